@@ -10,11 +10,14 @@ import type { EmittedEvent } from './event-feed.js';
 import { MAX_NAMED_IDS, type EntryEvent } from './event-schemas.js';
 
 /**
- * Entries are reported for at most this many blocks per commit, because a reorganisation may connect thousands of
- * blocks.
+ * Maximum number of blocks per tip change for which confirmed entries are reported. A reorganisation may connect
+ * thousands of blocks.
  */
 const MAX_CONFIRMED_BLOCKS = 100;
-/** Number of blocks whose entries are cached, so that they can be reported if a side branch becomes active. */
+/**
+ * Number of blocks whose entry ids are cached. If a side branch becomes active, the cache supplies the entries to
+ * report as confirmed.
+ */
 const MAX_REMEMBERED_BLOCKS = 200;
 
 /** The part of an event that describes a block's entries: their count and the first ids. */
@@ -25,14 +28,17 @@ export interface ChainReportsDeps {
   readonly forks: Pick<ForkQueries, 'view'>;
   readonly members: Pick<MembersService, 'events'>;
   readonly mempool: Pick<MempoolService, 'events' | 'isReconciling'>;
-  /** Whether a long sync is running. Its blocks get no events of their own; `syncEnded` reports the resulting tip. */
+  /**
+   * Whether a long sync is running. Blocks that arrive during the sync get no events; `syncEnded` reports only the
+   * resulting tip.
+   */
   readonly isCatchingUp: () => boolean;
   readonly emit: (event: EmittedEvent) => void;
 }
 
 /**
- * Emits events about blocks, tips and entries, in this order: new blocks, the new tip, confirmed entries, returned
- * entries, the final block.
+ * Emits events about blocks, tips and entries. When the tip changes, the order is: new blocks, the new tip, confirmed
+ * entries, entries that returned to the mempool, the newly finalised block.
  */
 export class ChainReports {
   readonly #deps: ChainReportsDeps;
@@ -43,7 +49,7 @@ export class ChainReports {
   #reportedBlocks: ReadonlyMap<BlockNode, unknown> = new Map();
   /** Entries that returned to the mempool, held back until the tip that caused their return has been reported. */
   #returned: Hash[] = [];
-  /** The new final block, held back until the current tip has been reported. */
+  /** The newly finalised block. Its event is held back until the current tip has been reported. */
   #final: BlockNode | undefined;
   readonly #entriesOf = new Map<BlockNode, Entries>();
 
@@ -91,7 +97,8 @@ export class ChainReports {
     this.#reportedBlocks = arrived;
     for (const [node, { transactions }] of arrived) this.#remember(node, transactions);
     if (this.#deps.isCatchingUp()) return;
-    // Earlier tip changes went unreported, so a sync has just ended, even if that has not been signalled yet.
+    // Tip changes go unreported only during a sync. If the previous tip was never reported, a sync has therefore just
+    // ended, even if `syncEnded` has not been called yet.
     if (change.previousTip !== this.#reportedTip) return this.syncEnded();
     for (const [node, block] of arrived) {
       this.#deps.emit({ type: 'block', block: this.#deps.forks.view(node, 'active', block) });
@@ -130,7 +137,10 @@ export class ChainReports {
     });
   }
 
-  /** Emits the held-back events, which must follow the tip and the entries that it confirms. */
+  /**
+   * Emits the events about returned entries and the finalised block. They were held back so that they follow the events
+   * about the new tip and its confirmed entries.
+   */
   #emitHeldBack(): void {
     if (this.#returned.length > 0) this.#deps.emit(entryEvent('returned', summarise(this.#returned)));
     this.#returned = [];

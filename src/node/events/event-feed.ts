@@ -84,13 +84,16 @@ export class EventFeed implements BeforeApplicationShutdown {
     const resumed = lastId === undefined ? undefined : this.#ring.resume(lastId);
     if (resumed !== undefined) return this.#streams.open({ sink, head: `${retry}\n`, number: resumed });
     const reset = { type: 'reset', atMs: this.#clock.nowMs(), id: this.lastId } satisfies FeedEvent;
-    // Always send the current id. Without data it is not an event, but it lets a client resume if it disconnects before
-    // the first event.
+    // Always send the current id. A server-sent message with an id but no data triggers no event in the client. The
+    // client still remembers the id, so it can resume even if it disconnects before the first event.
     const head = lastId === undefined ? '\n' : textOf(reset);
     this.#streams.open({ sink, head: retry + present + head, number: this.#ring.last });
   }
 
-  /** Generated lazily, so that the feed consumes no random numbers in simulations, which have no event clients. */
+  /**
+   * The random prefix of event ids that identifies this run of the node. It is generated lazily, so that the feed
+   * consumes no random numbers in simulations, which have no event clients.
+   */
   get #bootId(): string {
     return (this.#boot ??= Buffer.from(this.#random.bytes(6)).toString('hex'));
   }

@@ -3,14 +3,17 @@ import type { Writable } from 'node:stream';
 import { every, type Clock, type Timer } from '../common/clock.js';
 import type { EventRing } from './event-ring.js';
 
-/** Interval between heartbeat comments, which show both sides that the connection is alive. */
+/**
+ * Interval between heartbeats. A heartbeat is an empty server-sent comment line that shows both sides that the
+ * connection is alive.
+ */
 const HEARTBEAT_MS = 15_000;
 const HEARTBEAT = ':\n\n';
 /** Approximate size of one write. Unread events wait in the ring, not in a per-client buffer. */
 const WRITE_CHARS = 65_536;
 /**
- * This many unwritten events trigger an immediate flush. Otherwise the ring could overwrite them before the next
- * event-loop iteration.
+ * Once this many events are waiting to be written, they are flushed immediately. A flush normally waits for the next
+ * event-loop iteration, but by then newer events could have overwritten them in the ring buffer.
  */
 const MAX_UNWRITTEN = 50;
 

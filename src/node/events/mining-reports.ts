@@ -9,8 +9,8 @@ import { Throttle } from './throttle.js';
 const SEARCHES_PERIOD_MS = 100;
 
 /**
- * Emits events about nonce searches, for at most one search per 100 ms. A search that starts sooner is reported only if
- * it is still running when the interval ends.
+ * Emits events about nonce searches, for at most one search per 100 ms. A search that starts within 100 ms of the last
+ * reported start is reported only if it is still running when those 100 ms are over.
  */
 export class MiningReports {
   readonly #emit: (event: EmittedEvent) => void;

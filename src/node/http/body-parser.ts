@@ -19,7 +19,7 @@ export function useJsonBodies(adapter: FastifyAdapter, bodyLimitBytes: number, q
   instance.addHook('onRequest', (request, _reply, done) => {
     const encoding = request.headers['content-encoding'];
     if (isNdjson(request)) ndjsonRequests.add(request);
-    // Without the header, Fastify uses the catch-all parser below and does not validate the type.
+    // Remove the Content-Type header, so that Fastify does not validate it and uses the catch-all parser below.
     delete request.raw.headers['content-type'];
     if (encoding === undefined || encoding === 'identity') return done();
     done(
@@ -44,7 +44,7 @@ function parseInto(done: (error: Error | null, body?: unknown) => void, parse: (
   done(null, parsed);
 }
 
-/** Maximum number of brackets, commas and colons in a body. This is ten times as many as any route accepts. */
+/** Maximum total number of brackets, commas and colons in a body. This is ten times as many as any route accepts. */
 const MAX_STRUCTURE = 20_000;
 /**
  * Maximum nesting of arrays and objects, the same as in Bitcoin Core. Very deep values can be parsed but not serialised
@@ -70,13 +70,14 @@ export function parseJson(body: Uint8Array): unknown {
   return parsed;
 }
 
-/** Matches only keys, because every quote within a string is escaped. */
+/** Matches an object key in JSON text. It cannot match inside a string value, because every quote there is escaped. */
 const KEY = /"(\w+)"\s*:/g;
 
 /** Rejects duplicate keys, of which JSON.parse would silently keep the last. @throws HttpProblem 400 `duplicate-key` */
 function checkKeys(text: string, parsed: unknown): void {
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) return;
-  // Nested objects may legitimately repeat a key.
+  // Skip the check if the body has nested objects. The scan below ignores nesting, and two different objects may
+  // legitimately use the same key.
   if (Object.values(parsed).some((value) => typeof value === 'object' && value !== null && !isPlainList(value))) return;
   const seen = new Set<string>();
   for (const [, key] of text.matchAll(KEY)) {

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { NodeConfig } from '../config/node-config.js';
 import { MORE_THAN_PEERS } from '../peers/link/grpc-connections.js';
 
-/** Descriptors reserved for the database, the log, threads, name resolution and the runtime itself. */
+/** File descriptors reserved for the database, the log, threads, name resolution and the runtime itself. */
 const OWN_DESCRIPTORS = 96;
 const MIN_CONNECTIONS = 16;
 /** Connection limit of the JSON-RPC server, if it is enabled. Tools keep only a few connections open. */
@@ -33,8 +33,8 @@ export function waitingRequestsOf(config: NodeConfig, limit = openFileLimit()): 
 }
 
 /**
- * Returns the connection limit for the phones of a class. Each phone has one connection for events and a few
- * short-lived ones.
+ * Returns the connection limit of the classroom server, to which the students' phones connect. Each phone has one
+ * connection for events and a few short-lived ones.
  */
 export function roomConnectionsOf(config: NodeConfig): number {
   return 16 + 4 * config.class.maxGuests;

@@ -71,12 +71,15 @@ export function isTrusted(headers: FastifyRequest['headers'], trustedOrigins: re
 }
 
 /**
- * Suffixes under which no name can be registered: those of RFC 6761 and RFC 6762, ICANN's private-use name, and
- * Kubernetes services.
+ * Domain suffixes under which nobody can register a public name. They come from RFC 6761, RFC 6762, ICANN's reservation
+ * for private use, and Kubernetes service names.
  */
 const PRIVATE_ENDS = ['.localhost', '.local', '.internal', '.svc'];
 
-/** Matches `pod.some-service`. Top-level domains have no hyphen, except for the internationalised ones (`xn--`). */
+/**
+ * Matches names such as `pod.some-service`, whose last label contains a hyphen. Such a name cannot be public, because
+ * the only top-level domains with a hyphen are the internationalised ones (`xn--`).
+ */
 const HYPHEN_IN_LAST_LABEL = /\.(?!xn--)[a-z0-9]+-[a-z0-9-]+$/;
 
 /**

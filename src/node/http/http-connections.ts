@@ -99,7 +99,8 @@ export class HttpConnections {
     this.#exchanges.set(socket, exchange);
     this.open.begin(socket);
     response.once('close', () => this.open.end(socket));
-    // Without a listener, Node.js would also close a connection that is silent only because the node is still working.
+    // On a timeout, close the connection only if the client has stalled. Without this listener, Node.js would also
+    // close a connection that is silent because this node is still working on the response.
     response.on('timeout', () => {
       if (this.#isStalled(socket)) socket.destroy();
     });

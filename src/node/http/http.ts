@@ -12,7 +12,10 @@ import { PROBLEM_MEDIA_TYPE, createProblem } from './problem.js';
 import { RouteTable } from './registered-routes.js';
 import { RequestQueue, queueRequests } from './request-queue.js';
 
-/** Long enough for any id, so that a wrong one is reported as a wrong id and not as a bad route. */
+/**
+ * Maximum length of a path parameter. It is long enough for any id, so that a wrong id reaches its route and is
+ * reported as a wrong id, not as a bad route.
+ */
 const MAX_PARAMETER_CHARS = 1_024;
 
 /** The Fastify adapter for NestFactory.create, and the objects that limit and observe its server. */
@@ -36,7 +39,8 @@ export function createHttpServer(config: NodeConfig, clock: Clock): HttpServer {
     bodyLimit: bodyLimitBytes,
     serverFactory: connections.serverFactory,
     routerOptions: { maxParamLength: MAX_PARAMETER_CHARS },
-    // HttpConnections sends the 503 itself, in our problem format.
+    // During shutdown, HttpConnections sends the 503 instead of Fastify, so that the body is in our problem+json
+    // format.
     return503OnClosing: false,
     frameworkErrors: answerUnroutable,
     clientErrorHandler: answerUnreadable,

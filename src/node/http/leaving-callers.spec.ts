@@ -6,7 +6,7 @@ import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { waitFor } from '../../../test/support/wait.js';
 
 const BLOCKS = 400;
-/** After this many event-loop iterations without a step, the work is considered finished. */
+/** The node's work is considered finished after this many event-loop iterations in which it reads no block. */
 const QUIET_TURNS = 50;
 const AUTHOR = `SHA256:${'A'.repeat(43)}`;
 
@@ -39,7 +39,7 @@ beforeEach(async () => {
 
 afterEach(() => rest.close());
 
-/** Resolves with the number of steps once the work has stopped. */
+/** Waits until the node has stopped reading blocks, and resolves with the number of blocks read. */
 async function allSteps(): Promise<number> {
   for (let [seen, quiet] = [steps, 0]; quiet < QUIET_TURNS; quiet++) {
     await nextTurn();

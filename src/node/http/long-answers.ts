@@ -9,8 +9,8 @@ import { clientOf } from '../config/client-address.js';
 import { mustGetThrough } from './work-limiter.js';
 
 /**
- * A response up to this size needs no slot. It fits in the operating system's socket buffer, and the connection limit
- * already bounds the number of such responses.
+ * A response up to this size does not count towards the limit on concurrent long responses. It fits in the operating
+ * system's socket buffer, and the connection limit already bounds the number of such responses.
  */
 const SHORT_BYTES = 65_536;
 /** Size of the chunks in which a response is written to the socket. */
@@ -20,7 +20,7 @@ const CHUNK_BYTES = 65_536;
  * less than 128 MiB. Higher limits would not serve clients faster, because the node generates one chunk at a time.
  */
 const LIMITS = { total: 64, perClient: 16, local: 48, remote: 64 };
-/** A client that has read nothing for this long may be evicted in favour of another. */
+/** If a client has read nothing for this long, its response may be aborted to make room for another long response. */
 const EVICTABLE_AFTER_MS = 2_000;
 /**
  * A client that reads nothing of a long response for this long is disconnected. Other connections use less memory, so
@@ -116,7 +116,8 @@ export function logBrokenAnswers(instance: FastifyInstance, log: LogLimiter): vo
   instance.addHook('onSend', (request, reply, payload, done) => {
     if (!(payload instanceof Readable)) return done(null, payload);
     payload.on('error', (error) => {
-      // Before the headers are sent, the error becomes an ordinary error response.
+      // Log only if the response was cut off. An error that occurs before the headers are sent becomes an ordinary
+      // error response instead.
       if (!reply.raw.headersSent || request.raw.socket.destroyed) return;
       const route = `${request.method} ${request.routeOptions.url}`;
       log.write(

@@ -6,7 +6,7 @@ import { LAST_EVENT_HEADER } from './last-event.js';
 /** Browsers treat these names as three origins, although they refer to the same machine. */
 const LOOPBACK_NAMES = ['127.0.0.1', 'localhost', '[::1]'];
 
-/** Returns the origins of the pages of the lab's nodes, or none if the lab is disabled. */
+/** Returns the origins from which the nodes in the lab serve their web pages, or none if the lab is disabled. */
 export function labOrigins({ lab }: NodeConfig): readonly string[] {
   if (!lab.enabled) return [];
   return lab.nodes.flatMap((origin) => {
@@ -19,7 +19,9 @@ export function labOrigins({ lab }: NodeConfig): readonly string[] {
   });
 }
 
-/** Lets pages of these origins read responses and send the headers that writes need. */
+/**
+ * Enables CORS, so that web pages from these origins can read responses and send the headers that write requests need.
+ */
 export function shareWithOrigins(adapter: FastifyAdapter, origins: readonly string[]): void {
   if (origins.length === 0) return;
   adapter.enableCors({

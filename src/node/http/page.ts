@@ -24,7 +24,8 @@ export function servePage(instance: FastifyInstance, connectTo: readonly string[
 }
 
 /**
- * Entries are untrusted. If one is ever interpreted as markup, this policy stops it from running code or sending data.
+ * Builds the page's Content-Security-Policy. The page shows entries, which are untrusted. If an entry is ever
+ * interpreted as markup, the policy stops it from running code or sending data.
  */
 function contentSecurityPolicy(connectTo: readonly string[]): string {
   // Leave out IPv6 addresses. A policy cannot name them, and browsers complain in the console if it tries to.

@@ -13,7 +13,7 @@ import { MinerStoppedError } from '../miner/miner.service.js';
 import { isStorageFull } from '../storage/storage-errors.js';
 import { PROBLEM_MEDIA_TYPE, createProblem, type ProblemFacts } from './problem.js';
 
-/** This delay is a guess, because mining time depends entirely on the difficulty. */
+/** Retry-After value for a full mining queue. It is a guess, because mining time depends entirely on the difficulty. */
 const MINE_RETRY_SECONDS = 5;
 
 /** HTTP statuses for malformed and oversized input. All other rule violations are 422. */
@@ -118,7 +118,7 @@ export class ProblemFilter implements ExceptionFilter {
   #refusalOfFramework(exception: HttpException, request: FastifyRequest): Refusal {
     const status = exception.getStatus();
     switch (status) {
-      // A 403 comes only from the static files of /docs, for a path that escapes their directory.
+      // A 403 arises only when a path under /docs escapes the directory of static files. Treat it as an unknown route.
       case 403:
       case 404:
         return this.#refusalOfRoute(request);

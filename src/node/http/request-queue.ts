@@ -17,7 +17,8 @@ export class RequestQueue {
   /** Runs `task` as soon as a time slice has time left. */
   add(task: () => void): void {
     this.#waiting.push(task);
-    // Each task gets its own immediate, so its microtasks run before the next task and count against the slice.
+    // Each task gets its own setImmediate callback. The microtasks that a task creates therefore run before the next
+    // task, and their time counts against the time slice.
     setImmediate(() => this.#next());
   }
 

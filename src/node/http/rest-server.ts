@@ -26,8 +26,9 @@ import { boundWork, isBoundedRead } from './work-limiter.js';
 import { chargeOtherWrites, requireWriteToken } from './write-access.js';
 
 /**
- * Maximum number of connections waiting to be accepted. Further clients get no error and retry after 1, 3 and 7 s, so
- * the backlog must be large enough for a burst. The system may impose a lower limit (4,096 on Linux).
+ * Maximum number of connections waiting to be accepted. When this backlog is full, a new client gets no error; its
+ * system retries the connection after 1, 3 and 7 s. To avoid those delays, the backlog must be large enough for a
+ * burst. The operating system may impose a lower limit (4,096 on Linux).
  */
 const LISTEN_BACKLOG = 4_096;
 
@@ -85,7 +86,8 @@ export class RestServer {
     const { adapter, queue } = this.http;
     const { bodyLimitBytes, rateLimitPerSecond, corsOrigins } = config.http;
     const instance = adapter.getInstance();
-    // Cheap, uninformative rejections come first. Only authorised callers learn what is wrong with their request.
+    // The checks that are cheap and reveal little come first, so that only authorised callers learn what else is wrong
+    // with their request.
     if (rateLimitPerSecond > 0) limitRate(instance, rateLimitPerSecond, clock);
     const labPageOrigins = labOrigins(config);
     if (!corsOrigins.includes('*')) refuseOtherOrigins(instance, [...corsOrigins, ...labPageOrigins]);

@@ -9,7 +9,10 @@ import type { RequestQueue } from './request-queue.js';
  * not be faster. Each request retains a block of up to 1 MiB and the data derived from it.
  */
 const MAX_RUNNING = 32;
-/** Limit per remote client. A browser opens this many connections to one host, however many tabs it has. */
+/**
+ * Maximum number of concurrent requests per remote client. It equals the number of connections that a browser opens to
+ * one host, however many tabs it has.
+ */
 const MAX_PER_CLIENT = 6;
 /** Limit for the local machine, where a proxy may represent many clients. */
 const MAX_LOCAL = 24;
@@ -102,7 +105,8 @@ export function boundWork(
   instance.addHook('preHandler', (request, reply, done) => {
     if (!isBounded(request)) return done();
     if (reply.raw.destroyed) return done(callerLeft());
-    // Go through the queue again, because many slots may be freed at the same moment.
+    // When the request gets its slot, send it through the request queue again. Many slots may be freed at the same
+    // moment, and the waiting requests should not all run at once.
     const work: Work = { client: clientOf(request.ip), begin: () => queue.begin(request, done) };
     request.endWork = () => limiter.end(work);
     reply.raw.once('close', request.endWork);

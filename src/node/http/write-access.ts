@@ -5,7 +5,8 @@ import type { QuotasService } from '../tokens/quotas.service.js';
 import type { WriteTokens, Writer } from '../tokens/write-tokens.js';
 
 /**
- * Quota charged for any write other than posting entries, because mined blocks and history proofs also use disk space.
+ * Bytes charged to a writer's quota for any write other than posting entries. Such writes are not free, because mined
+ * blocks and history proofs also use disk space.
  */
 const OTHER_WRITE_BYTES = 1_000;
 

@@ -13,12 +13,12 @@ import { HealthStore } from './health.store.js';
 const PROBE_PERIOD_MS = 5_000;
 /**
  * Minimum time that the node stays unready after a storage fault, unless a block is stored successfully. A successful
- * probe is not enough, because its few bytes may fit on a disk that has no space for a block.
+ * probe write to the database is not enough, because its few bytes may fit on a disk that has no space for a block.
  */
 const FAULT_HOLD_MS = 30_000;
 /**
- * Being a few blocks behind is normal during gossip. A node that is further behind is syncing, and its responses would
- * mislead.
+ * The node is unready when it is more than this many blocks behind, because it is then syncing and its responses would
+ * mislead. Being a few blocks behind is normal during gossip.
  */
 const MAX_BLOCKS_BEHIND = 24;
 
@@ -60,7 +60,10 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
     this.setReady('shutdown', false, 'the node is shutting down');
   }
 
-  /** Clears `reason` if `ok` is true, and sets it otherwise. `detail` describes what is wrong. */
+  /**
+   * Sets or clears one reason for being unready: clears `reason` if `ok` is true, and sets it otherwise. `detail`
+   * describes what is wrong.
+   */
   setReady(reason: string, ok: boolean, detail = 'not ready'): void {
     if (ok) this.#objections.delete(reason);
     else this.#objections.set(reason, detail);
@@ -72,7 +75,8 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
 
   /** Marks the node unready after a fault (a full disk, a broken invariant) until a later write succeeds. */
   reportFault(error: Error): void {
-    // These faults are reported under other reasons, and do not imply that writes fail.
+    // These faults do not imply that writes fail, so they do not set the `storage` reason. They have their own reasons
+    // for being unready.
     if (error instanceof BlockDamagedError || error instanceof TransientFault) return;
     this.#faultMs = this.clock.monotonicMs();
     this.setReady('storage', false, `the last write failed: ${error.message}`);
@@ -101,8 +105,8 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
   }
 
   /**
-   * Returns all reasons and warnings except `sync`, whose progress is reported elsewhere. Reads no files: the state of
-   * the data directory is the one that StorageWatch saw last.
+   * Returns the results of reasons() and warnings(), except the `sync` reason, because sync progress is reported
+   * elsewhere. Reads no files: for the data directory, it uses the result of the last check by StorageWatch.
    */
   problems(): string[] {
     return [...this.#knownReasons().filter((reason) => !reason.startsWith('sync:')), ...this.warnings()];
@@ -116,7 +120,8 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
 
   #checkSync(): void {
     const { height, targetHeight } = this.peers.syncStatus();
-    // Headers alone do not count, because they may belong to a branch whose blocks never arrive.
+    // Count the node as behind only while it is catching up. Knowing higher headers is not enough, because they may
+    // belong to a branch whose blocks never arrive.
     const behind = this.peers.isCatchingUp ? targetHeight - height : 0;
     this.setReady('sync', behind <= MAX_BLOCKS_BEHIND, `${behind} blocks behind`);
   }

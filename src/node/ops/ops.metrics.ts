@@ -9,9 +9,9 @@ import { registerProcessMetrics } from './process-metrics.js';
 /** The counters of a slot pool (connections or long responses) that are read at each scrape. */
 export interface SlotReadings {
   readonly size: number;
-  /** Total since start-up. */
+  /** Number of evictions since start-up. */
   readonly evicted: number;
-  /** Total since start-up. */
+  /** Number of refusals since start-up. */
   readonly refused: number;
 }
 
@@ -112,7 +112,10 @@ export class OpsMetrics {
     });
   }
 
-  /** `route` must be the pattern (/blocks/:id) and never the actual path, which callers control. */
+  /**
+   * Records the duration of a request. `route` must be the pattern (/blocks/:id). It becomes a metric label, so it must
+   * never be the actual path, which callers control.
+   */
   observeRequest(method: string, route: string, status: number, seconds: number): void {
     this.#requestSeconds.observe({ method, route, status: String(status) }, seconds);
   }

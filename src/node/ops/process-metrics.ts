@@ -3,8 +3,9 @@ import { Registry, collectDefaultMetrics } from 'prom-client';
 import { mirrorCounter } from '../common/mirror-metrics.js';
 
 /**
- * The subset of prom-client's default metrics that dashboards and alerts use. The event-loop lag and the total heap
- * size are also listed, because collecting them is what updates the lag quantiles and the used heap size.
+ * The subset of prom-client's default metrics that dashboards and alerts use. Two more are listed for their side
+ * effects: collecting the event-loop lag updates the lag quantiles, and collecting the total heap size updates the used
+ * heap size.
  */
 const PROCESS_METRICS = [
   'process_start_time_seconds',
@@ -25,7 +26,7 @@ const PROCESS_METRICS = [
 ];
 
 const POLL_MS = 50;
-/** Shorter delays are normal and harmless. */
+/** An event-loop delay longer than this counts as a stall. Shorter delays are normal and harmless. */
 const STALL_MS = 100;
 
 let processRegistry: Registry | undefined;

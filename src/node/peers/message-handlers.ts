@@ -40,15 +40,16 @@ type Unhandled =
 /** Messages that Connections handles. */
 type HandledByConnections = 'ping' | 'goodbye';
 /**
- * Makes the compiler require a handler for every other message, because a peer is penalised for sending a message that
- * has none.
+ * This type makes the compiler require a handler for every message that is not excluded here. A forgotten handler would
+ * harm honest peers, because a peer is penalised for sending a message that has no handler.
  */
 type Handlers = Required<Omit<HandlerTable, Unhandled | 'unsupported' | 'blockEntries' | HandledByConnections>>;
 
 /** Returns the handlers for all messages that a peer may send after the handshake. */
 export function messageHandlers(peer: Peer, deps: MessageHandlersDeps): Handlers {
   const { chain, discovery, receiver, entries, compactBlocks, votes } = deps;
-  // Sends no response if the budget delays it too long. The peer then retries or asks another node.
+  // The fallback for a request that waited too long for the peer's budget: send no response. The peer then retries or
+  // asks another node.
   const none = (): undefined => {};
   return {
     getPeers: () => ({ $case: 'peers', value: discovery.serve() }),
@@ -56,7 +57,8 @@ export function messageHandlers(peer: Peer, deps: MessageHandlersDeps): Handlers
     getChainLength: () => ({ $case: 'chainLength', value: { tip: encodeTip(chain.tip) } }),
     getHeaders: (message) => peer.budget.answer(() => headersFor(chain, message), none),
     getBlocks: (message) => {
-      // Respond even when late: the peer penalises a missing response, but not an empty one.
+      // If the request waited too long, send an empty list. The peer would penalise us for a missing response, but not
+      // for an empty one.
       const late = (): Body => ({ $case: 'blocks', value: { blocks: [] } });
       return peer.budget.answer(() => blocksFor(chain, message), late);
     },
@@ -91,7 +93,8 @@ function headersFor(chain: ChainService, { locator, stopHash }: BodyOf<'getHeade
     return { answer: { $case: 'headers', value: { headers } }, bytes: sizeOf(headers) };
   } catch (error) {
     if (!(error instanceof BlockDamagedError)) throw error;
-    // Sending only the headers before the corrupt one would make this node's claimed chain work look false.
+    // A stored header is corrupt, so decline the whole request. If we sent only the headers before the corrupt one, the
+    // peer would conclude that we had overstated our chain work.
     return { answer: { $case: 'unsupported', value: {} }, bytes: LIMITS.headers * HEADER_BYTES };
   }
 }

@@ -89,7 +89,7 @@ describe('/peers/bans', () => {
     const unknownPeer = new FakeChannel('203.0.113.7');
     rest.node.peers.acceptInbound(unknownPeer);
     unknownPeer.deliverBytes(Uint8Array.of(1, 2, 3));
-    // Bans expire on the monotonic clock, so `until` may vary by a millisecond between requests.
+    // `until` is computed from the monotonic clock for each request and may vary by a millisecond, so match it loosely.
     const ban = { subject: 'host:203.0.113.7', until: expect.stringMatching(/Z$/), code: 'malformed-message' };
     expect((await rest.get('/peers/bans')).json).toEqual({ bans: [ban] });
     const unknown = await rest.fetch('/peers/bans/203.0.113.8', { method: 'DELETE' });

@@ -67,8 +67,8 @@ export class PeersController {
   connect(@Param('id', { schema: nodeIdSchema }) id: string): PeerLink {
     const { connected } = this.#linkOf(id);
     this.peers.allow(id);
-    // The lab may still refuse the node, so look up the link again. There is none if the node was known only because it
-    // was refused.
+    // Only the operator's refusal was lifted, and the lab may have its own, so look up the state again. `linkOf` now
+    // returns undefined if we knew of the node only through the lifted refusal.
     return { id, connected, refused: this.peers.linkOf(id)?.refused ?? false };
   }
 

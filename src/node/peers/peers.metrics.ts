@@ -96,7 +96,8 @@ export class PeersMetrics implements TrafficMeter {
       labelNames: ['from'],
       registers,
     });
-    // Start every series at zero. Otherwise rate() and increase() miss its first event.
+    // Start every series at zero. Otherwise Prometheus's rate() and increase() would miss the first event of each
+    // series.
     for (const type of MESSAGE_TYPES) {
       for (const direction of ['sent', 'received'] as const) this.#count(type, direction, 0, 0);
       this.#dropped.inc({ type }, 0);
@@ -141,7 +142,7 @@ export class PeersMetrics implements TrafficMeter {
     this.#rebuilds.inc({ from });
   }
 
-  /** Registers the gauges that mirror state. */
+  /** Registers the gauges whose values are read from `source` at each scrape. */
   observe(source: PeersMetricsSource): void {
     const registers = [this.registry];
     new Gauge({

@@ -209,9 +209,9 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
   }
 
   /**
-   * Handles blocks in the chain whose time is in the future. The chain drops them only if peers also reject them as too
-   * new, which shows that they were mined while our clock was ahead. Otherwise it may be our clock that is wrong now,
-   * so the first such block is announced again to get the peers' verdicts.
+   * Handles blocks in our chain whose timestamps are in the future. Either our clock was ahead when they were mined, or
+   * it is behind now. To find out which, this announces the first such block again. The chain drops the blocks only if
+   * the peers also reject them as too new.
    */
   #checkFuture(): void {
     const first = this.chain.fromFuture;

@@ -60,7 +60,8 @@ describe('A node under attack', () => {
       const peer = await greet(net, host, 'peer');
       const data = Array.from({ length: 5 }, (_, n) => `${n}`.padEnd(16_000, 'x'));
       const unknown = mineChain(host.chain.genesis, 2, () => data).blocks[1]!;
-      // Corrupt the body. The node would ban the peer if it verified the block.
+      // Corrupt the body, so that the test can tell whether the node verifies the block: if it did, it would ban the
+      // peer.
       const raw = Buffer.concat([unknown.bytes.subarray(0, -1), Buffer.of(0xff)]);
       const value = { block: { raw }, tip: encodeTip(host.chain.genesis) };
       const request = peer.session.request({ $case: 'newBlock', value }, 'verdict', 5_000);

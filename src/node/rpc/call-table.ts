@@ -18,7 +18,7 @@ export interface RpcCall {
   run(...values: never[]): unknown;
 }
 
-/** Ties the types of the parameters to those of `run`. */
+/** Defines an RPC call. The helper lets the compiler check that the argument types of `run` match `parameters`. */
 export function rpcCall<const P extends readonly RpcParameter<unknown>[]>(call: {
   readonly method: string;
   readonly parameters: P;

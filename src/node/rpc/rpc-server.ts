@@ -25,9 +25,9 @@ import { boundWork } from '../http/work-limiter.js';
 const RPC_CONNECTIONS_PER_ADDRESS = 25;
 /** Large enough for a 1 MiB block in hex plus the surrounding JSON. */
 const BODY_LIMIT_BYTES = 3 * 1024 * 1024;
-/** The same delay as in Bitcoin Core, to slow down password guessing. */
+/** Delay before rejecting wrong credentials, to slow down password guessing. Bitcoin Core uses the same delay. */
 const REFUSAL_DELAY_MS = 250;
-/** The type has no charset parameter, because some clients reject one. */
+/** The Content-Type of responses. It has no charset parameter, because some clients reject one. */
 const JSON_TYPE = 'application/json';
 
 interface RpcServerDeps {

@@ -15,7 +15,10 @@ export function resolveAdvertised(advertised: string, remoteHost: string): strin
   return isDialableFrom(whole, remoteHost) ? whole : undefined;
 }
 
-/** Reports whether the address can be dialled and refers to the same machine here as on the sender's host. */
+/**
+ * Reports whether we can dial an address that a peer at `senderHost` sent us. A loopback address from a remote peer
+ * does not qualify, because it refers to a different machine for us than for the peer.
+ */
 export function isDialableFrom(address: string, senderHost: string): boolean {
   const parsed = parseAddress(address);
   return parsed !== undefined && (!isLoopback(parsed.host) || isLoopback(senderHost));

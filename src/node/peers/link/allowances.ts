@@ -7,16 +7,16 @@ import { TokenBucket, type Rate } from '../../common/token-bucket.js';
  */
 export const RARE_MESSAGES: Rate = { perSecond: 10, burst: 1_000 };
 /**
- * Rate limit for the node addresses that a peer sends. 60 a minute is enough for a fast-growing network. The excess is
- * ignored without blame, because many nodes may really be joining.
+ * Rate limit for the node addresses that a peer sends. 60 a minute is enough for a fast-growing network. Excess
+ * addresses are ignored without a penalty, because many nodes may really be joining.
  */
 export const ADDRESSES: Rate = { perSecond: 1, burst: 200 };
 
-/** A peer is blamed for rare messages at most once per this interval. */
+/** A peer that exceeds the `RARE_MESSAGES` limit is penalised at most once in this interval. */
 const BLAME_EVERY_MS = 1_000;
 /**
- * Number of disconnected peers to remember. Fewer peers than this reconnect in the time that an allowance needs to
- * refill, so forgetting the oldest does no harm.
+ * Number of disconnected peers whose rate-limit state is remembered. Forgetting the oldest does no harm: fewer peers
+ * than this reconnect in the time that an allowance needs to refill, so the oldest allowance is already full again.
  */
 const MAX_LEFT = 1_000;
 
@@ -53,14 +53,17 @@ export class Allowances {
   }
 }
 
-/** The allowances of all peers. A peer that reconnects as the same subject keeps its counts. */
+/** The rate-limit state of all peers. A peer that reconnects with the same identity gets its previous state back. */
 export class AllowanceBook {
   /** Disconnected peers, in the order in which they left. */
   readonly #left: { readonly subject: string; readonly allowances: Allowances }[] = [];
 
   constructor(private readonly clock: Clock) {}
 
-  /** @param subject the identity that is held responsible for the peer's behaviour, as in Scoring. */
+  /**
+   * Returns the allowances for a peer that has just connected.
+   * @param subject the identity under which Scoring tracks the peer ("node:<key>" or "host:<address>").
+   */
   enter(subject: string): Allowances {
     const index = this.#left.findLastIndex((one) => one.subject === subject);
     const [found] = index < 0 ? [] : this.#left.splice(index, 1);

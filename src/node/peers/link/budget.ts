@@ -23,11 +23,14 @@ const BYTES_PER_MESSAGE = 4 * 1024;
 const BYTES_PER_ENTRY = 1024;
 const BYTES_PER_MS = 32 * 1024;
 /**
- * Responses are delayed once this fraction of a budget is used, so that responses alone never exhaust the budget, which
- * would stop the node from reading the peer's messages.
+ * Our responses to a peer are delayed once this fraction of a budget is used. Responses alone therefore never exhaust
+ * the budget. That matters because the node stops reading a peer's messages when its budget is exhausted.
  */
 const SHARE_OF_ANSWERS = 1 / 4;
-/** A session whose debt is at most this much never waits, whatever other sessions do. */
+/**
+ * A session that owes at most this much never has to wait, even if other sessions have exhausted the budgets that it
+ * shares with them.
+ */
 const RESERVED_BYTES = 256 * 1024;
 /**
  * The node stops reading from a peer that has this many requests queued. An honest node has at most two open requests
@@ -105,8 +108,8 @@ export class PeerBudget {
   #isHeld = false;
 
   /**
-   * @param shared the debts of the peer's host and of all peers.
-   * @param changed re-evaluates all budgets.
+   * @param shared two debts that this peer shares with others: the debt of its host, and the total debt of all peers.
+   * @param changed a callback that re-evaluates the budgets of all peers.
    */
   constructor(
     readonly session: PayingSession,
@@ -122,14 +125,14 @@ export class PeerBudget {
     this.charge(Math.max(bytes, BYTES_PER_MESSAGE));
   }
 
-  /** Charges the peer before it is known whether the cost was useful. */
+  /** Charges the peer for work. If the work turns out to be useful, `refund` returns the cost. */
   charge(cost: number): void {
     for (const debt of this.#debts) debt.owed += cost;
-    // Every update re-evaluates all budgets, so trigger one only if this peer may now have to wait.
+    // `changed` re-evaluates the budgets of all peers, so call it only if this peer may now have to wait.
     if (!this.#isHeld && this.mustWait()) this.changed();
   }
 
-  /** Refunds a cost that turned out to be useful. */
+  /** Refunds the cost of work that turned out to be useful. */
   refund(cost: number): void {
     for (const debt of this.#debts) debt.repay(cost);
   }

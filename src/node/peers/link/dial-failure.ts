@@ -34,7 +34,8 @@ export function isForOperators(reason: string): boolean {
  */
 export async function explainDialFailure(address: string, details: string, hasTls: boolean): Promise<string> {
   const cause = /Last error: (?:Error: )?([^]*?)(?: \([^()]*Z\))?\. Resolution note/.exec(details)?.[1]?.trim();
-  // A TLS server closes a plain connection silently, but so do other servers. Probe to find out which it was.
+  // A TLS server silently closes an unencrypted connection, but servers also do that for other reasons. Try a TLS
+  // handshake to find out whether this server requires TLS.
   if (!hasTls && cause?.startsWith('Failed to connect') && (await speaksTls(address))) return SPEAKS_TLS;
   const text = cause ?? details;
   const reason = hasTls && cause !== undefined ? tlsReason(cause) : undefined;

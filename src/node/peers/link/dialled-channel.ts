@@ -51,7 +51,7 @@ export class DialledChannel extends GrpcChannel {
 
   override close(): void {
     if (this.#deps.sockets.isAnswered) super.close();
-    // Nothing was sent, so there is nothing to wait for.
+    // The server has not responded, so grpc-js has sent none of our messages yet and there is nothing to flush.
     else this.#deps.stream.cancel();
   }
 }

@@ -25,8 +25,8 @@ export class DialledSockets {
   #isOver = false;
 
   /**
-   * Whether the other side has sent any byte. An HTTP/2 server does so immediately, and grpc-js sends no message until
-   * then.
+   * Whether the server has sent any byte. An HTTP/2 server sends its first bytes immediately, and grpc-js sends no
+   * message before it has received them.
    */
   get isAnswered(): boolean {
     return this.#all.some(({ bytesRead }) => bytesRead > 0);

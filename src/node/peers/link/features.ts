@@ -1,6 +1,6 @@
 /**
  * The features that this version announces in its Hello.
- * `unsupported`: the node ignores unknown bodies, and answers unknown requests with Unsupported.
+ * `unsupported`: the node ignores messages of unknown types, and answers unknown requests with Unsupported.
  * `compact-blocks`: the node rebuilds announced blocks from its mempool.
  */
 export const FEATURE_NAMES = ['unsupported', 'compact-blocks'] as const;

@@ -85,7 +85,8 @@ describe('GrpcChannel', () => {
     expect(acceptor.messages.slice(1).every((message) => message === text)).toBe(true);
   });
 
-  // The next two tests fail if Node stops exposing a stream's HTTP/2 connection, which would make distant peers slow.
+  // The next two tests fail if Node stops exposing a stream's HTTP/2 connection. The receive window could then not be
+  // enlarged, which would make transfers from distant peers slow.
   it('counts received bytes on both ends, including those of an incomplete message', async () => {
     const { dialler, acceptor } = await pair();
     await waitFor('the first message', () => acceptor.messages.length === 1);

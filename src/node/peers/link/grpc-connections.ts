@@ -8,14 +8,14 @@ import type { CreatedStream } from './grpc-link.js';
 
 /** The diagnostics channel on which Node publishes each inbound HTTP/2 stream. */
 const STREAM_CREATED = 'http2.server.stream.created';
-/** A connection without a stream is closed after this long. Nodes and probes open a stream immediately. */
+/** A connection without a stream is closed after this long. Nodes and health probes open a stream immediately. */
 const IDLE_MS = 10_000;
 const SWEEP_MS = 1_000;
-/** Connections allowed in addition to those of peers, for new nodes and probes. */
+/** Connections allowed in addition to those of peers, for nodes that are not peers yet and for health probes. */
 export const MORE_THAN_PEERS = 128;
 /** Limit per remote address. It allows for several nodes behind one router. */
 const MAX_PER_ADDRESS = 64;
-/** A peer needs one stream, and a probe needs one briefly. */
+/** A peer needs only one stream per connection, and a health probe needs one briefly. */
 export const MAX_STREAMS_PER_CONNECTION = 8;
 
 /**
@@ -25,8 +25,8 @@ export const MAX_STREAMS_PER_CONNECTION = 8;
 export class GrpcConnections {
   readonly open: OpenConnections;
   /**
-   * The raw sockets by their addresses and ports. The map is needed because HTTP/2 and TLS do not expose their
-   * underlying socket.
+   * The raw TCP sockets, keyed by `keyOf`. The map is needed to find the socket of a stream, because HTTP/2 and TLS do
+   * not expose their underlying socket.
    */
   readonly #sockets = new Map<string, Socket>();
   /** The number of peer streams on each connection. */
@@ -86,7 +86,10 @@ export class GrpcConnections {
   };
 }
 
-/** The local end is part of the key, because the streams of all servers in this process are published together. */
+/**
+ * Identifies a connection by both of its ends. The local end is included because Node publishes the streams of all
+ * servers in this process on one diagnostics channel.
+ */
 function keyOf({ localAddress, localPort, remoteAddress, remotePort }: Socket): string {
   return `${localAddress} ${localPort} ${remoteAddress} ${remotePort}`;
 }

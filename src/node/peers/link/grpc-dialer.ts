@@ -34,8 +34,8 @@ export class GrpcDialer implements Dialer {
   }
 
   dial(address: string): Channel {
-    // Use a separate subchannel pool, because the shared one would reuse the back-off and the old DNS answer of an
-    // earlier dial.
+    // Give this client its own subchannel pool. The pool that grpc-js shares between clients would reuse the back-off
+    // and the stale DNS result of an earlier dial.
     const client = new PeerClient(address, this.#credentials, {
       ...GRPC_OPTIONS,
       'grpc.use_local_subchannel_pool': 1,

@@ -9,13 +9,13 @@ import { PEER_SERVICE_DEFINITION } from './grpc-definition.js';
  */
 const FIRST_WINDOW_BYTES = 512 * 1024;
 /**
- * The window grows only if throughput has increased by this factor. On a slow link a larger window would only lengthen
- * the queue.
+ * The receive window grows only if throughput has increased by this factor since the window last grew. On a slow link a
+ * larger window would only make more data queue up.
  */
 const MIN_SPEEDUP = 1.25;
 /**
- * Real round trips take less than a second. A link that needs longer to deliver the first window is therefore limited
- * by bandwidth, not by distance.
+ * The throughput below which a link counts as slow: one initial window per second. Real round trips take less than a
+ * second, so a slower link is limited by its bandwidth and not by its latency.
  */
 const SLOW_BYTES_PER_MS = FIRST_WINDOW_BYTES / 1_000;
 /** Minimum interval between measurements, except while the window is growing. */

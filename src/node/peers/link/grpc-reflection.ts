@@ -27,7 +27,10 @@ export function addGrpcReflection(server: Pick<Server, 'addService'>): void {
   });
 }
 
-/** The library would buffer responses without limit for a client that does not read them. */
+/**
+ * Stops reading requests while the client is not reading responses. The reflection library would otherwise buffer the
+ * responses without limit.
+ */
 function applyBackpressure(stream: Stream): void {
   stream.on('data', () => {
     if (stream.writableNeedDrain) stream.pause();

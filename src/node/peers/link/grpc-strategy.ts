@@ -19,8 +19,8 @@ export class GrpcStrategy extends ServerGrpc {
 
   override async createClient(): Promise<grpc.Server> {
     const server = new grpc.Server(this.grpcOptions.channelOptions);
-    // The credentials are "insecure" because TLS has been handled by then. grpc-js still reads the peer's certificate
-    // from an injected TLS socket.
+    // The credentials are "insecure" because our listeners complete any TLS handshake before they inject a connection.
+    // grpc-js still reads the peer's certificate from an injected TLS socket.
     this.#listeners = await this.openListeners(
       server.createConnectionInjector(grpc.ServerCredentials.createInsecure()),
     );
@@ -33,8 +33,8 @@ export class GrpcStrategy extends ServerGrpc {
   }
 
   /**
-   * Stops Nest from loading a second copy of grpc-js. Also skips proto-loader, which a predefined service does not
-   * need.
+   * Returns our own import of grpc-js, so that Nest does not load a second copy. For proto-loader it returns an empty
+   * object, because the service definition is already generated and no .proto file has to be parsed.
    */
   protected override loadPackageSynchronously(name: string): never {
     return (name === '@grpc/grpc-js' ? grpc : {}) as never;

@@ -40,7 +40,7 @@ export function createTlsAcceptor(
     requestCert: true,
     rejectUnauthorized: true,
     ALPNProtocols: ['h2'],
-    // grpc-js applies this variable to outbound connections, so inbound ones follow it too.
+    // grpc-js applies this environment variable to outbound connections. Apply it to inbound connections too.
     ciphers: process.env['GRPC_SSL_CIPHER_SUITES'],
   });
   server.on('secureConnection', (socket) => {

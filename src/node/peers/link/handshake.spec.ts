@@ -22,7 +22,7 @@ describe('a Proof', () => {
     ['signed with another key', new Handshake(identityOf('evil'), genesis, 'inbound', nonceOf(2)).prove(ours)],
     ['from another session', new Handshake(identityOf('them'), genesis, 'inbound', nonceOf(3)).prove(ours)],
     ['for another nonce of ours', them.prove({ ...ours, nonce: nonceOf(9) })],
-    // A malicious peer could obtain this proof by relaying our nonce to a node that it dials under its own key.
+    // A malicious peer could obtain this proof by dialling `them` with its own key and our nonce.
     ['made for a peer that relayed our nonce', them.prove({ ...ours, publicKey: identityOf('evil').key.publicKey })],
     ['made for the opposite role', new Handshake(identityOf('them'), genesis, 'outbound', nonceOf(2)).prove(ours)],
     [

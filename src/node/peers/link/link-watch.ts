@@ -9,10 +9,10 @@ const MOVING_BYTES_PER_SECOND = 8 * 1024;
  */
 const LARGE_BYTES = 32 * 1024;
 
-/** Counts the bytes received on a channel, including those of an incomplete message. */
+/** Counts the bytes received on a channel, including those of a message that is still arriving. */
 export class Incoming {
   #largeBytes = 0;
-  /** The connection's byte count when the last message was complete. */
+  /** The value of `bytes` when the most recent message finished arriving. */
   #beforeNext: number;
 
   constructor(private readonly channel: Channel) {

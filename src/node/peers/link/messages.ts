@@ -8,8 +8,8 @@ export type BodyCase = Body['$case'];
 export type BodyOf<C extends BodyCase> = Extract<Body, { $case: C }>['value'];
 
 /**
- * The label of a message in metrics and rate limits: its body's case, or 'unknown' if this version does not know the
- * body.
+ * The name of a message type in metrics and rate limits: the `$case` of its body, or 'unknown' if this version does not
+ * know the body.
  */
 export type MessageKind = BodyCase | 'unknown';
 
@@ -20,7 +20,7 @@ export type MessageKind = BodyCase | 'unknown';
 const MAX_FIELDS = 60_000;
 /** The smallest field consists of a tag and a length. */
 const MIN_FIELD_BYTES = 2;
-/** Field numbers of PeerMessage whose bodies this version decodes. */
+/** The range of PeerMessage field numbers whose bodies this version can decode. */
 export const FIRST_BODY_FIELD = 3;
 export const LAST_BODY_FIELD = 27;
 
@@ -30,7 +30,10 @@ interface MessageFacts {
   readonly feature?: Feature;
   /** The message has low priority, so all other messages are sent ahead of it. */
   readonly isBulk?: true;
-  /** Honest nodes rarely send this message except as a timely response. The excess is ignored (see RARE_MESSAGES). */
+  /**
+   * Honest nodes rarely send this message, other than as a response to a request that is still open. All other
+   * occurrences are rate-limited (see RARE_MESSAGES).
+   */
   readonly isRare?: true;
 }
 
@@ -54,15 +57,15 @@ export const MESSAGES: Readonly<Record<BodyCase, MessageFacts>> = {
   transactions: { isRare: true, isBulk: true },
   getMempool: { isRare: true },
   mempool: { isRare: true, isBulk: true },
-  // Verdicts are not marked as rare, because a busy node may receive all of them after its announcements have timed
-  // out.
+  // A verdict is the response to a block announcement. It is not marked `isRare`, because a busy node may receive all
+  // its verdicts after the announcements have timed out, and late responses count as rare messages.
   verdict: {},
   goodbye: { isRare: true },
   // Sent only in response to a peer that uses a newer protocol feature.
   unsupported: { isRare: true },
   newCompactBlock: { feature: 'compact-blocks' },
   getBlockEntries: { feature: 'compact-blocks' },
-  // No feature is needed, because only a peer with the feature requests block entries.
+  // This response needs no `feature`, because only a peer that supports 'compact-blocks' requests block entries.
   blockEntries: { isRare: true },
   votes: { feature: 'finality' },
 };
@@ -107,9 +110,9 @@ export function decodeMessage(bytes: Uint8Array): PeerMessage {
 }
 
 /**
- * Counts the fields of the message and its body before any objects are allocated. An empty element takes two bytes on
- * the wire but about a hundred in memory, so 8 MiB of them would take a gigabyte. Unknown bodies are not decoded, so
- * the size limit is enough for them.
+ * Rejects a message with too many fields, including those of its body, before any objects are allocated. An empty list
+ * element takes two bytes on the wire but about a hundred in memory, so 8 MiB of them would take a gigabyte. Bodies of
+ * unknown kinds are never decoded, so the limit on message size is enough for them.
  */
 function checkFieldCount(bytes: Uint8Array): void {
   const reader = new BinaryReader(bytes);

@@ -17,8 +17,8 @@ const MAX_ID = 0xffff_ffff;
  * - 'closed': the session ended.
  * - 'timeout': the peer was silent.
  * - 'slow': data was arriving, but the caller could not wait longer.
- * - 'wrong-answer': the response was of the wrong kind, for which the peer is blamed.
- * - 'unsupported': one of the nodes does not know this exchange, for which no one is blamed.
+ * - 'wrong-answer': the response was of the wrong kind. The peer is at fault.
+ * - 'unsupported': one of the nodes does not know this kind of request or response. Neither is at fault.
  */
 export class RequestFailedError extends Error {
   override readonly name = 'RequestFailedError';

@@ -7,7 +7,7 @@ const plain = createParams({ network: 'test', difficulty: 1 });
 const fast = createParams({ network: 'test', difficulty: 1, fastBlocks: true });
 const unrelated = createParams({ network: 'other', difficulty: 5 });
 
-/** The reason sent by releases that predate fast blocks. */
+/** Builds the refusal reason as it was worded by releases that predate the `blockchain.fast_blocks` setting. */
 const releasedReason = (found: string, expected: string): string =>
   `other network: genesis ${found}, expected ${expected} (same network name and rules?)`;
 

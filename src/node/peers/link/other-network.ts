@@ -2,8 +2,8 @@ import type { Hash } from '../../../consensus/codec.js';
 import { differsOnlyInFastBlocks, type ConsensusParams } from '../../../consensus/params.js';
 
 /**
- * Hashes are shortened to this length where a reason also names a setting, because peers show only 200 characters of a
- * reason.
+ * Genesis hashes are shortened to this length in a refusal reason that also mentions `blockchain.fast_blocks`. With
+ * full hashes it would exceed the 200 characters of a reason that peers show.
  */
 const SHORT_HASH_DIGITS = 16;
 
@@ -24,8 +24,9 @@ export function otherNetworkReason(peerGenesis: Hash, params: ConsensusParams): 
 }
 
 /**
- * Clarifies a peer's reason for refusing this node. Releases that predate fast blocks name only the genesis hashes, so
- * if the fast-blocks setting is the only difference, this returns a text that says so.
+ * Clarifies a peer's reason for refusing this node. Releases that predate the `blockchain.fast_blocks` setting mention
+ * only the two genesis hashes. If that setting is the only difference between the nodes, this returns a text that says
+ * so.
  */
 export function explainRefusal(reason: string, params: ConsensusParams): string {
   const peerGenesis = /^other network: genesis [0-9a-f]{64}, expected ([0-9a-f]{64}) /.exec(reason)?.[1];

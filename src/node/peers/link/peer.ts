@@ -8,7 +8,7 @@ import { SeenCache } from './seen-cache.js';
 import type { Session } from './session.js';
 import type { PeerTip } from './wire.js';
 
-/** How many blocks and entries are remembered as known to each peer. */
+/** Number of blocks and entries for which we remember, per peer, that the peer already has them. */
 export const KNOWN_ITEMS = 20_000;
 const ANNOUNCED_BLOCKS = 1_000;
 
@@ -76,7 +76,7 @@ export class Peer {
   readonly announced = new SeenCache(ANNOUNCED_BLOCKS);
   #tip: PeerTip;
 
-  /** Also makes the session refuse to send messages that the peer does not support. */
+  /** As a side effect, configures `session` to refuse to send messages that the peer does not support. */
   constructor({ identity, session, direction, dialled, tip, connectedAtMs, lastSeenMs, budget, allowances }: PeerInit) {
     this.identity = identity;
     this.session = session;

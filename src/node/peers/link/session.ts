@@ -127,7 +127,7 @@ export class Session {
     return this.#channel.provenNodeId;
   }
 
-  /** See Channel. */
+  /** See Channel.widen. */
   widen(maxBytes: number): void {
     this.#channel.widen?.(maxBytes);
   }
@@ -137,7 +137,7 @@ export class Session {
     return new LinkWatch(this.#incoming, this.#clock);
   }
 
-  /** See Channel. */
+  /** See Channel.named. */
   named(nodeId: string): void {
     this.#channel.named?.(nodeId);
   }
@@ -221,7 +221,7 @@ export class Session {
       this.#meter.received(kind ?? 'unknown', bytes.length);
       if (body === undefined) this.#meter.receivedUnknown(roleOf(id, inReplyTo));
       if (this.#requests.answered(inReplyTo, body)) return;
-      // A response that arrives after its timeout has no open request. It is ignored without blame.
+      // A response that arrives after its request has timed out is ignored without a penalty.
       if (this.gate(body, bytes.length) && inReplyTo === 0) this.#handle(id, body);
     } catch (error) {
       this.#blame(error, kind);

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 
 /**
- * Listens on every address of a host, such as both 127.0.0.1 and ::1 for "localhost". One bound address is enough,
- * because a machine may lack IPv4 or IPv6.
+ * Listens on every address of a host, such as both 127.0.0.1 and ::1 for "localhost". Succeeds if at least one address
+ * can be bound, because a machine may lack IPv4 or IPv6.
  * @throws Error if the host cannot be resolved or none of its addresses can be bound.
  */
 export async function listenOnHost(host: string, port: number, accept: (socket: Socket) => void): Promise<Server[]> {

@@ -15,8 +15,8 @@ const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
     "its certificate is not from this network's authority: make one with the authority's files (`minichain certs`)",
   ],
   [/INVALID_PURPOSE|unsuitable|unsupported certificate/i, 'its certificate is not meant for this use'],
-  // A client gets this error if the server rejects its certificate, because in TLS 1.3 the client finishes its
-  // handshake first.
+  // A client gets this generic error if the server rejects its certificate. In TLS 1.3 the client finishes its side of
+  // the handshake before the server checks the certificate.
   [/^Failed to connect/, 'it aborted the TLS handshake and may have rejected our certificate; its log says why'],
   [
     /HTTP_REQUEST|WRONG_VERSION_NUMBER|wrong version|packet length/i,

@@ -233,7 +233,8 @@ describe('messages', () => {
     const body = Buffer.alloc(1_000_000, Buffer.from('0a00', 'hex'));
     const message = Buffer.concat([Buffer.from('fa3ec0843d', 'hex'), body]);
     expect(decodeMessage(message).body).toBeUndefined();
-    // Decoded as a known list, the same bytes would become half a million objects.
+    // The same body is rejected under the field number of a known kind, where it would decode to half a million
+    // objects.
     expect(codeOf(() => decodeMessage(Buffer.concat([Buffer.from('3ac0843d', 'hex'), body])))).toBe(
       'oversized-message',
     );
@@ -242,7 +243,8 @@ describe('messages', () => {
   it('of a known kind may have unknown fields, inside and outside the body', () => {
     const known = encodeMessage({ id: 1, inReplyTo: 0, body: { $case: 'goodbye', value: { reason: 'bye' } } });
     const longer = Buffer.from(known);
-    // The body is the last field, so appending a field to it only requires adding six to its length.
+    // Append an unknown six-byte field to the body. The body is the last field of the message, so only its length byte
+    // has to be adjusted.
     longer[longer.indexOf(0xaa) + 2]! += 6;
     const message = Buffer.concat([longer, Buffer.from('9a0603aabbcc', 'hex'), Buffer.from('f83e07', 'hex')]);
     expect(decodeMessage(message).body).toEqual({ $case: 'goodbye', value: { reason: 'bye' } });

@@ -21,7 +21,10 @@ export const LIMITS = {
   blocksRequested: 512,
   /** No more blocks are added to a Blocks response beyond this size. A single block always fits. */
   blocksBytes: 2 * 1024 * 1024,
-  /** A response with fewer bytes of items was not truncated for size, because no block or entry is larger than this. */
+  /**
+   * A response whose items total less than this cannot have been cut short by the 2 MiB limit. One more item would have
+   * fitted, because no block or entry is larger than 1 MiB.
+   */
   fullAnswerBytes: 1024 * 1024,
   transactions: 2_000,
   transactionsBytes: 2 * 1024 * 1024,
@@ -95,7 +98,7 @@ export function checkBlockCount(count: number): void {
 
 /**
  * Decodes a block. The size is checked first, because decoding 8 MiB of tiny transactions would take seconds.
- * @param known see openBlock.
+ * @param known the header hash, if the caller has already computed it.
  * @throws RuleError `bad-blk-length`, and the errors of decodeBlock.
  */
 export function* readWireBlock(raw: Uint8Array, known?: Hash): Steps<Block> {

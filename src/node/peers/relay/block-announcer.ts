@@ -99,8 +99,9 @@ export class BlockAnnouncer {
 
   /**
    * Sends a verified block that this node mined on the current tip, before the block is stored. Waiting for the disk
-   * here and again at each peer would delay the block and lose more blocks to forks. Bitcoin Core also relays a new
-   * block before connecting it (BIP 152). Until the block is stored, our messages still report the previous tip.
+   * here and again at each peer would slow the block's spread, so more blocks would be lost to forks. Bitcoin Core also
+   * relays a new block before connecting it (BIP 152). Until the block is stored, our messages still report the
+   * previous tip.
    */
   announceFound(block: VerifiedBlock): void {
     if (this.#ports.isCatchingUp()) return;
@@ -134,8 +135,8 @@ export class BlockAnnouncer {
   #send(node: BlockNode, block: Block | undefined): void {
     const { tip } = this.#chain;
     const chainWork = node.chainWork > tip.chainWork ? node.chainWork : tip.chainWork;
-    // A peer with more work does not need our blocks, unless members decide which chain is valid. A peer with equal
-    // work does need them, or ties would go unnoticed.
+    // A peer with more work does not need our blocks. The exception is a network with members ('finality'), where votes
+    // can choose a chain with less work. A peer with equal work does need our blocks, or it would never notice the tie.
     const isLacking = (peer: Peer): boolean =>
       (peer.tip.chainWork <= chainWork || peer.supports('finality')) &&
       !peer.known.has(node.hash) &&
@@ -153,8 +154,8 @@ export class BlockAnnouncer {
   }
 
   /**
-   * Reports whether the block is already in the peer's chain. This keeps synced blocks from being sent back to their
-   * sources.
+   * Reports whether the block is already in the peer's chain. This keeps a block that we got through a sync from being
+   * sent back to the peer that supplied it.
    */
   #isBelowTipOf(peer: Peer, node: BlockNode): boolean {
     const tip = this.#chain.node(peer.tip.hash);

@@ -6,7 +6,10 @@ import type { Peer } from '../link/peer.js';
  * queued.
  */
 const SMALL_BYTES = 32 * 1024;
-/** Limit on one peer's blocks that await verification. Honest peers announce only a few at a time. */
+/**
+ * Maximum total size of the blocks from one peer that are waiting to be verified. Honest peers announce only a few at a
+ * time.
+ */
 const MAX_WAITING_BYTES = 16 * 1024 * 1024;
 
 interface Queue {
@@ -53,7 +56,8 @@ export class BlockOrder {
   }
 
   /**
-   * Runs `work` after any processing of the same block or its parent, as sent by other peers, has finished.
+   * Runs `work` for a block. If the same block or its parent is already being processed because another peer sent it,
+   * waits for that to finish first.
    * @throws whatever `work` throws.
    */
   async once<T>(hash: Hash, parent: Hash, work: () => Promise<T>): Promise<T> {

@@ -8,7 +8,10 @@ import type { Peer } from '../link/peer.js';
 import { RequestFailedError } from '../link/open-requests.js';
 import { shortIdAt, shortIdsOf } from './short-ids.js';
 
-/** Timeout for fetching entries. The wait does not delay other peers' announcements of the same block. */
+/**
+ * Timeout for fetching a block's missing entries from a peer. If another peer announces the same block meanwhile, that
+ * announcement is processed without waiting.
+ */
 const RESPONSE_TIMEOUT_MS = 10_000;
 /** Number of pending entries whose short ids are compared per event-loop iteration. */
 const SLICE_ENTRIES = 5_000;
@@ -70,7 +73,8 @@ export class BlockRebuilder {
     const wanted = draft.wanted();
     const ids = wanted.size === 0 ? [] : entries.availableIds();
     let found = 0;
-    // Miners include entries in order of arrival, so nearly all matches are in the first slices.
+    // Both the mempool and mined blocks order entries by arrival, so nearly all matches are in the first slices of
+    // `ids`.
     for (let start = 0; start < ids.length && wanted.size > 0; start += SLICE_ENTRIES) {
       if (start > 0) await turns.next();
       const slice = ids.slice(start, start + SLICE_ENTRIES);

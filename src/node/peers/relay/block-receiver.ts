@@ -21,14 +21,14 @@ import type { BlockRebuilder, Rebuild } from './block-rebuild.js';
 
 /**
  * A branch is far behind if it trails our chain by more than the work of this many blocks. Bitcoin Core uses the same
- * value, which there is one day of blocks. Forks between connected honest nodes are far shorter.
+ * value; in Bitcoin, 144 blocks are one day. Forks between connected honest nodes are far shorter.
  */
 const FAR_BEHIND_BLOCKS = 144n;
 const FAR_BEHIND = {
   code: 'too-little-chainwork',
   detail: 'the block is on a branch with much less work than our chain',
 };
-/** If a block is accepted within this time of being mined, the clocks of the two nodes are taken to agree. */
+/** If one node accepts another's block within this time of the block's timestamp, their clocks are taken to agree. */
 const FRESH_SECONDS = 600;
 /** Maximum number of log lines about received blocks, per host and minute. */
 const MAX_BLOCK_LOG_LINES = 600;
@@ -143,9 +143,9 @@ export class BlockReceiver {
   }
 
   /**
-   * Reports whether the block is on a branch with much less work than our chain. Such blocks are cheap to mine on an
-   * old block with low difficulty, and could fill the disk. If the branch ever overtakes our chain, a header sync will
-   * find it.
+   * Reports whether the block is on a branch with much less work than our chain. An attacker could fill the disk with
+   * such blocks, because they are cheap to mine on top of an old block with low difficulty. Rejecting them loses
+   * nothing: if the branch ever overtakes our chain, a header sync will find it.
    */
   #isFarBehind(hash: Hash, header: BlockHeader): boolean {
     const { chain } = this.#deps;
@@ -199,7 +199,8 @@ export class BlockReceiver {
           // If entries were matched by short id, the error may come from a collision, which is not the peer's fault.
           if (!(error instanceof RuleError) || !filled.isGuessed) throw error;
         }
-        // If the block itself is invalid, its header has been marked invalid by now.
+        // Verification failed. If the cause was the block itself and not a collision, its header is now marked invalid,
+        // so this check ends the attempt before any entries are fetched again.
         const outcome = chain.validateHeader(hash, header);
         if (outcome !== undefined) return outcome;
         if (await rebuilder.fetchAll(peer, hash, draft)) return acceptDraft('all');

@@ -10,7 +10,10 @@ import { KNOWN_ITEMS, type Peer } from '../link/peer.js';
 import { shortIdsOf } from './short-ids.js';
 import { decodeHash } from '../link/wire.js';
 
-/** TCP's initial congestion window (RFC 6928). A block smaller than this arrives no sooner in compact form. */
+/**
+ * TCP's initial congestion window (RFC 6928). A block of up to this size is sent in a single burst, so it would arrive
+ * no sooner in compact form.
+ */
 const FIRST_FLIGHT_BYTES = 14_600;
 /**
  * Number of announced blocks whose entries peers may still request. It equals the maximum number of blocks that are
@@ -18,7 +21,7 @@ const FIRST_FLIGHT_BYTES = 14_600;
  */
 const REMEMBERED_BLOCKS = 8;
 
-/** The recipient's methods that are used here. */
+/** The methods that this file needs from the peer to which a block is announced. */
 type Receiver = Pick<Peer, 'supports' | 'has'>;
 
 /** A block that was announced without its entries. */
@@ -70,8 +73,8 @@ export class CompactBlocks {
 
   /** Returns the positions of the entries that were neither sent to the peer nor received from it. */
   #lackingAt(peer: Receiver, entries: readonly Transaction[]): number[] {
-    // With this many pending entries, the ones being mined are too old to still be in `peer.known`. Assume that the
-    // peer has them.
+    // `peer.known` holds only the most recent KNOWN_ITEMS ids. With more pending entries than that, the block's
+    // entries, which are the oldest, have already dropped out of it. Assume that the peer has them.
     if (this.mempool.size + entries.length > KNOWN_ITEMS) return [];
     return entries.flatMap(({ id }, position) => (peer.has(id) ? [] : position));
   }

@@ -12,9 +12,9 @@ import type { Peer } from '../link/peer.js';
 import { LIMITS, checkCount, decodeHashes, decodeTransactions, encodeHashes, inBatches } from '../link/wire.js';
 
 /**
- * An entry is sent immediately unless a message was just sent. After each message there is a pause of this long per
- * entry in the message, up to MAX_WAIT_MS. Under load this batches entries, and entries that are mined during the pause
- * are never sent.
+ * After each message of entries, sending pauses for this long per entry in that message, up to MAX_WAIT_MS. Outside a
+ * pause, a new entry is sent immediately. Under load, the pauses collect entries into batches, and an entry that is
+ * mined during a pause is never sent.
  */
 const WAIT_PER_ENTRY_MS = 2;
 const MAX_WAIT_MS = 5;
@@ -41,7 +41,7 @@ export interface EntryGossipDeps {
 export class EntryGossip {
   readonly #deps: EntryGossipDeps;
   readonly #waiting = new Map<string, Entry>();
-  /** Entries received from peers that the mempool is still storing. */
+  /** Entries that were received from peers and that the mempool has not finished storing. */
   readonly #arriving = new Map<Hash, Transaction>();
   /** Ids of entries that have not been sent to a peer yet because its link was congested. */
   readonly #behind = new Map<Peer, Set<Hash>>();
@@ -66,9 +66,9 @@ export class EntryGossip {
   }
 
   /**
-   * Fetches the peer's pending entries that we lack. Both sides do this when a session opens. The number of requests is
-   * bounded, because a page of ids is requested again only after a response of at least LIMITS.fullAnswerBytes, and an
-   * empty response ends the exchange.
+   * Fetches the peer's pending entries that we lack. Both sides do this when a session opens. A peer cannot prolong the
+   * exchange without sending data: ids that it left unanswered are requested again only if its response had at least
+   * LIMITS.fullAnswerBytes, and an empty response ends the exchange.
    * @throws WireError, RuleError, RequestFailedError, or an internal error.
    */
   async fetchMempool(peer: Peer): Promise<void> {
@@ -85,7 +85,8 @@ export class EntryGossip {
         if (transactions.length === 0) return;
         const missing = new Set(wanted);
         await this.#receive(peer, { transactions }, missing);
-        // If the response was not full, the entries missing from it have been mined in the meantime.
+        // If the response was not cut short by the size limit, the entries that it omits have been mined in the
+        // meantime, so do not request them again.
         const bytes = transactions.reduce((sum, { raw }) => sum + raw.length, 0);
         wanted = bytes < LIMITS.fullAnswerBytes ? [] : await this.#missing([...missing]);
       }

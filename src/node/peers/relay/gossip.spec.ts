@@ -241,7 +241,8 @@ describe('Gossip', () => {
       await mineAt(now - 3_600);
       expect(logged("ahead of its peers'")).toBe(1);
       value = { result: Verdict_Result.RESULT_DUPLICATE, code: '', detail: '' };
-      // To a node whose clock is ahead, everyone else's blocks look old, so an accepted old block proves nothing.
+      // Accepting a block with an old timestamp does not show that the clocks agree: a node whose clock is ahead also
+      // sees everyone else's blocks as old.
       await mineAt(now - 3_000);
       expect(logged('agrees with those')).toBe(0);
       await mineAt(now);

@@ -10,7 +10,7 @@ export function encodeClaim({ key, term, signature }: MiningClaim): EncodedClaim
 }
 
 /**
- * Passes a peer's claim to `lead`.
+ * Decodes a mining claim received from a peer and passes it to `lead.accept`.
  * @param onCheck called before the signature is checked.
  * @returns whether to relay the claim.
  * @throws WireError

@@ -1,15 +1,17 @@
 import { createCipheriv } from 'node:crypto';
 import { hashToBytes, type Hash } from '../../../consensus/codec.js';
 
-/** With 50,000 pending entries, about one full block in 2,000 has a short id collision. */
+/**
+ * Length of a short id. At this length, with 50,000 pending entries, about one in 2,000 full blocks has a collision.
+ */
 export const SHORT_ID_BYTES = 5;
 /** AES-128 block size and key size. */
 const CIPHER_BYTES = 16;
 
 /**
  * Computes the short ids of entries in the block with this hash, as defined in peer.proto. They depend on the block
- * hash, so an attacker cannot prepare a collision before the block is mined. BIP 152 uses SipHash, which node:crypto
- * lacks.
+ * hash, so an attacker cannot prepare a collision before the block is mined. They use AES, because node:crypto lacks
+ * the SipHash that BIP 152 uses.
  * @returns SHORT_ID_BYTES bytes per id, in order.
  */
 export function shortIdsOf(block: Hash, ids: readonly Hash[]): Buffer {

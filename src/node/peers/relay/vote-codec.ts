@@ -28,7 +28,10 @@ export function decodeSigned({ key, signature }: WireEndorsement): Endorsement {
   throw new WireError('malformed-message', 'a key or signature of the wrong length');
 }
 
-/** Version 0 is encoded as an empty field, which is what minichain 0.2 sends. */
+/**
+ * Encodes the id of a version of the member list. The id of version 0 is the genesis hash. It is encoded as an empty
+ * field, which is what minichain 0.2 sends.
+ */
 export function encodeVersionId(id: string, genesis: Hash): Buffer {
   return id === genesis ? Buffer.alloc(0) : hashToBytes(id);
 }

@@ -5,7 +5,7 @@ import type { Peer } from '../link/peer.js';
 /** Maximum time that relayed signatures wait to be combined with this member's next message. */
 export const RELAY_DELAY_MS = 20;
 
-/** Votes and cosignatures of one version of the member list. */
+/** Votes and cosignatures that all belong to the same version of the member list. */
 export interface Signatures {
   readonly versionId: string;
   readonly votes: readonly SignedVote[];

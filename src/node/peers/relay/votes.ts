@@ -49,12 +49,14 @@ const MAX_OPEN_REQUESTS = 8;
 /** Maximum number of cosignatures or endorsements in one message. All are checked in one event-loop iteration. */
 const MAX_SIGNATURES = 200;
 /**
- * Size of the cache of verified votes. The cache is needed because a relayed copy may arrive after the member's next
- * vote.
+ * Size of the cache of verified votes. The cache avoids verifying a vote twice when a relayed copy arrives late, after
+ * the same member's next vote has replaced the original.
  */
 const MAX_CHECKED_VOTES = 1_000;
 const MAX_NOTE_CHARS = 32_768;
-/** Limit on the combined text of all list versions in one message: about 2,000 versions with five members each. */
+/**
+ * Limit on the combined text of all member-list versions in one message: about 2,000 versions with five members each.
+ */
 const MAX_HISTORY_CHARS = 1_500_000;
 
 export interface VoteGossipDeps {
@@ -69,11 +71,11 @@ export interface VoteGossipDeps {
   readonly considerSync: (peer: Peer) => void;
 }
 
-/** Carries the members' votes, their signatures of the log and the versions of their list between nodes. */
+/** Exchanges the members' votes, their signatures of the log, and versions of the member list with other nodes. */
 export class VoteGossip {
   readonly #deps: VoteGossipDeps;
   readonly #nonces: bigint[] = [];
-  /** For each peer, the unknown list version that has already triggered a request. */
+  /** For each peer, the id of the unknown member-list version about which we have already sent that peer a request. */
   readonly #requestedFor = new WeakMap<Peer, string>();
   /** Verified votes, keyed by version id and signature. */
   readonly #checked = new BoundedMap<string, SignedVote>(MAX_CHECKED_VOTES);
@@ -133,8 +135,8 @@ export class VoteGossip {
     if (message.answer !== undefined) this.#acceptResponse(message.answer, versionId, message.votes);
     if (membership.parts.voting.missingBlock !== undefined) considerSync(peer);
     if (message.asks !== 0n) this.#respond(peer, versionId, message.asks);
-    // A peer with an unknown list version may be ahead, so send it a request, once per version. Its response would
-    // contain the commits that ended this node's version.
+    // A peer that uses a member-list version unknown to us may be ahead of us, so send it a request, once per version.
+    // If it is ahead, its response contains the commit votes that ended our current version.
     const isUnknown = !membership.history.some(({ id }) => id === versionId);
     if (!isUnknown || this.#requestedFor.get(peer) === versionId) return;
     this.#requestedFor.set(peer, versionId);
@@ -159,15 +161,15 @@ export class VoteGossip {
   #acceptVotes(peer: Peer, votes: readonly Vote[]): readonly SignedVote[] {
     const { membership } = this.#deps;
     if (membership.needsConfirmation) return [];
-    // In version 0 the peer may have a longer member list than this node, so too many votes are ignored and not
-    // penalised.
+    // While we are on version 0 of the member list, an honest peer may have a longer list and hence more votes than we
+    // allow. Ignore such a message instead of penalising the peer.
     const isExcess = membership.version.number === 0 && !isOld(peer) && votes.length > this.#maxVotes;
     if (isExcess) return [];
     checkCount(votes.length, this.#maxVotes, 'votes');
     const { voting } = membership.parts;
     const unseen = voting.accept(votes.flatMap((vote) => this.#check(peer, vote) ?? []));
-    // Refund only votes up to one round past the last certified round, because a member can sign any number of votes
-    // for later rounds.
+    // Refund only votes up to one round past the last certified round. A member can sign any number of votes for later
+    // rounds, so refunding those would let it flood us for free.
     peer.budget.refund(COST * unseen.filter(({ round }) => round <= voting.certifiedRound + 1).length);
     return unseen;
   }
@@ -256,8 +258,9 @@ export class VoteGossip {
     peer.budget.charge(COST * (1 + response.checkpoints.length) + costOf(charsOf(response.history)));
     const commits = membership.commitsThatEnded(peerVersionId);
     const handover = commits.length === 0 ? [] : [this.#messageOf(peerVersionId, commits)];
-    // A peer in version 0 may be a new node, which should adopt the current list rather than start from the founders'
-    // list. It therefore gets the response first.
+    // A peer on version 0 of the member list may be a new node, which should adopt the current list rather than start
+    // from the founders' list. It therefore gets the response, which contains the current list, before the commits that
+    // ended version 0.
     const messages = peerVersionId === genesis ? [response, ...handover] : [...handover, response];
     for (const message of messages) this.#send(peer, message);
   }
@@ -287,8 +290,8 @@ export class VoteGossip {
   }
 
   /**
-   * Reports whether votes can be exchanged with the peer. minichain 0.2 would treat votes of a later list version as
-   * forgeries.
+   * Reports whether votes can be exchanged with the peer. A peer that runs minichain 0.2 qualifies only while the
+   * member list is at version 0, because it would treat votes under later versions as forgeries.
    */
   #isPartner(peer: Peer): boolean {
     return peer.supports('finality') && (this.#deps.membership.version.number === 0 || !isOld(peer));
@@ -309,8 +312,9 @@ export class VoteGossip {
   }
 
   /**
-   * Limit on votes per message. It leaves room for one extra member, whom a peer may already know while the list is
-   * being changed in version 0, and for the votes that a peer adds as evidence of a contradiction.
+   * Limit on votes per message. The `+ 1` allows for one extra member, because a peer may already know of a new member
+   * while version 0 of the member list is being edited. The limit also leaves room for the votes that a peer adds as
+   * evidence of a contradiction.
    */
   get #maxVotes(): number {
     return VOTES_PER_MEMBER * (this.#deps.membership.version.members.length + 1) * 2;

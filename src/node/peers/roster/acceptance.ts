@@ -62,8 +62,8 @@ export interface AcceptanceDeps {
 
 /**
  * Decides which sessions to keep. A peer must send a valid Hello, prove its key, be neither banned nor refused, and get
- * a slot. This class also chooses between two sessions with the same node. An unproven claim never affects another
- * session.
+ * a slot. This class also chooses between two sessions with the same node. A peer that has not proved its key yet can
+ * never cause another session to be closed.
  */
 export class Acceptance {
   readonly #deps: AcceptanceDeps;
@@ -74,7 +74,7 @@ export class Acceptance {
 
   /**
    * Validates a Hello, without side effects. An inbound peer that would be rejected anyway is not asked for its proof.
-   * An outbound peer is, because the proof identifies the node at that address.
+   * An outbound peer is always asked, because its proof tells us which node is at the dialled address.
    * @param host the peer's host, used if its Hello contains only a port.
    * @throws WireError `malformed-message` if a field has the wrong size.
    */
@@ -122,8 +122,8 @@ export class Acceptance {
   }
 
   /**
-   * Finds an existing session with the same node. With mTLS the node id counts too, because the owner of one
-   * certificate could otherwise fill all slots by generating keys.
+   * Finds an existing session with the same key. With mTLS, a session with the same node id also matches, because the
+   * owner of one certificate could otherwise fill all slots by generating keys.
    */
   #existingSession({ key, nodeId }: PeerIdentity): Peer | undefined {
     const { areCertificatesRequired, peers } = this.#deps;
@@ -138,22 +138,24 @@ export class Acceptance {
     const { heartbeat, self } = this.#deps;
     const isSameProcess = existing.key === identity.key && existing.identity.instanceNonce === identity.instanceNonce;
     if (!isSameProcess) return this.#resolveRivals(existing, identity);
-    // Two nodes that dial each other simultaneously must keep the same session: the one dialled by the lower key. We
-    // send no proof on a dial if we are already connected, so this case arises only if both dials were in flight.
+    // Two nodes that dial each other simultaneously must both keep the same session: the one that the node with the
+    // lower key dialled. This case arises only if both dials were in flight together, because a dialler that is already
+    // connected never sends its proof.
     if (direction === 'inbound' && existing.direction === 'outbound' && identity.key < self.key.id) {
       existing.session.close(DUPLICATE_SESSION);
       return undefined;
     }
-    // A peer that dials us has lost its session, so ours may be dead too and is probed. Do not probe after our own
-    // dial, which implies nothing about the existing session. On a slow link the pong could be queued behind blocks,
-    // and the probe would end a healthy session.
+    // If the peer dials us again, it has lost the existing session, so our end may be dead too. Probe it. If we were
+    // the dialler, there is no sign that the session is dead, and a probe could do harm: on a slow link the pong could
+    // be queued behind blocks, and the timeout would end a healthy session.
     if (direction === 'inbound') heartbeat.probe(existing, 'replaced by a new session');
     return { kind: 'duplicate', reason: DUPLICATE_SESSION };
   }
 
   /**
-   * Handles a second process with the same key. A restarted node has to retry until its old session is found to be
-   * dead.
+   * Rejects a second process that has the same key as a connected peer, and probes that peer. If the node has merely
+   * restarted, the probe closes the dead session and a later retry succeeds. If the peer responds, the retry is
+   * rejected as 'key-in-use'.
    */
   #resolveRivals(existing: Peer, { instanceNonce }: PeerIdentity): Rejection {
     if (existing.rival?.instanceNonce === instanceNonce && existing.rival.isPeerAlive) {

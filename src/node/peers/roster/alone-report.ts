@@ -31,7 +31,10 @@ export interface AloneReportDeps {
   readonly hasPeers: () => boolean;
 }
 
-/** Logs once, soon after the start, why a node with bootstrap nodes has no peers. Dialling continues regardless. */
+/**
+ * If the node has bootstrap addresses but no peers soon after it starts, logs the reason once. Dialling continues
+ * regardless.
+ */
 export class AloneReport {
   readonly #deps: AloneReportDeps;
   #timer: Timer | undefined;

@@ -1,7 +1,10 @@
 import { isKeyId, type KeyId } from '../link/node-key.js';
 
 const BOOTSTRAP_RETRY_LIMIT_MS = 10_000;
-/** Maximum back-off for a learnt address that has been reached before, and (below) for one that never has. */
+/**
+ * Maximum back-off for an address learnt from a peer. The first limit applies if we have reached the address before,
+ * and the second if we never have.
+ */
 const REACHED_RETRY_LIMIT_MS = 60_000;
 const UNREACHED_RETRY_LIMIT_MS = 300_000;
 
@@ -21,7 +24,9 @@ export interface Entry {
   senderRange: string | undefined;
   /** When a node last responded at this address, in wall-clock time. Shown to operators and stored across restarts. */
   lastSeenMs: number | undefined;
-  /** `lastSeenMs` in monotonic time. Negative if that was long before this process started. */
+  /**
+   * The same moment as `lastSeenMs`, in monotonic time. Negative if that moment was long before this process started.
+   */
   answeredAtMs: number | undefined;
   failures: number;
   /** Earliest monotonic time for the next dial. */

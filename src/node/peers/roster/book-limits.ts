@@ -2,7 +2,10 @@ import type { Entry } from './book-entry.js';
 import type { HostRanges } from './host-ranges.js';
 
 const MAX_ENTRIES = 1_000;
-/** Limits on learnt addresses: per untrusted host, per untrusted range, and per range of the peers that sent them. */
+/**
+ * Limits on learnt addresses: how many may be on one untrusted host, how many may be in one untrusted IP range, and how
+ * many unverified ones may come from the peers of one IP range.
+ */
 const MAX_PER_HOST = 4;
 const MAX_PER_RANGE = 64;
 const MAX_PER_SENDER_RANGE = 128;

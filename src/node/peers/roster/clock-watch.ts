@@ -10,7 +10,7 @@ const ADVICE = 'check date, time and time zone of this machine';
  * each block.
  */
 export class ClockWatch {
-  /** Peers whose blocks are in our future, with the offset in seconds. */
+  /** Peers whose blocks have timestamps too far ahead of our clock, mapped to the difference in seconds. */
   readonly #ahead = new Map<Peer, number>();
   /** Peers that have rejected our blocks as too new. */
   readonly #behind = new Set<Peer>();

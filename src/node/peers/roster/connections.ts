@@ -35,15 +35,20 @@ import { SlotPolicy } from './slot-policy.js';
 const STABLE_SESSION_MS = 10_000;
 /** Maximum number of inbound sessions that have not completed the handshake. */
 const MAX_ARRIVING = 64;
-/** The same limit per remote host. Several nodes behind one router may start together. */
+/**
+ * Maximum number of unfinished inbound handshakes per remote host. Several nodes behind one router may start together.
+ */
 const MAX_ARRIVING_PER_HOST = 8;
 /** Maximum number of log lines about sessions per host and minute, enough for all nodes that may share one address. */
 const MAX_SESSION_LOG_LINES = 60;
 /** Limit on incoming bytes that are in flight or unread, for all peers together. */
 const MAX_UNREAD_BYTES = 128 * 1024 * 1024;
-/** The same limit per peer. At a 250 ms round trip it allows 16 MiB a second, the rate at which a peer serves data. */
+/**
+ * Limit on incoming bytes that are in flight or unread, per peer. At a 250 ms round trip it allows 16 MiB a second,
+ * which is the highest rate at which a peer serves data.
+ */
 const MAX_UNREAD_BYTES_PER_PEER = 4 * 1024 * 1024;
-/** Number of duplicate node ids to remember as already reported. */
+/** Each node id that two nodes share is reported only once. This is the number of reported ids to remember. */
 const MAX_SHARED_IDS = 1_000;
 
 /** Returns how many incoming bytes may be in flight or unread per peer, if there are up to `maxPeers` peers. */
@@ -287,7 +292,8 @@ export class Connections {
     this.#allowances.leave(subjectOf(peer.key, peer.session.remoteHost)!, peer.allowances);
     if (!this.#stopped) this.#updateProtectedPeers();
     if (clock.monotonicMs() - peer.connectedAtMs >= STABLE_SESSION_MS) book.lost(peer.key);
-    // Closing a duplicate session is benign, even if the peer was the first to decide which one to close.
+    // Closing a duplicate session is benign. Check the peer's Goodbye too, because the peer may have noticed the
+    // duplicate first.
     const isBenign = BENIGN_REASONS.has(reason) || peer.farewell === DUPLICATE_SESSION;
     const level = isBenign ? 'debug' : peer.farewell === KEY_IN_USE ? 'warn' : 'info';
     const suffix = peer.farewell === KEY_IN_USE ? `: ${KEY_IN_USE}` : '';

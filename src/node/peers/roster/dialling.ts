@@ -18,8 +18,8 @@ const DIAL_CHECK_MS = 250;
  */
 const MAX_DIALLING = 8;
 /**
- * Additional concurrent dials for bootstrap nodes and protected peers, so that they do not wait for unresponsive
- * addresses.
+ * Additional concurrent dials for bootstrap nodes and protected peers, so that these dials do not have to wait while
+ * unresponsive addresses use up MAX_DIALLING.
  */
 const MAX_DIALLING_RESERVED = 4;
 /**
@@ -28,13 +28,14 @@ const MAX_DIALLING_RESERVED = 4;
  */
 const MAX_LOOKUPS = 2;
 /**
- * Names learnt from peers have this smaller limit, which leaves capacity for looking up the names of bootstrap nodes.
+ * Maximum number of concurrent DNS lookups for names learnt from peers. It is below MAX_LOOKUPS, which leaves capacity
+ * for the names of bootstrap nodes.
  */
 const MAX_LEARNT_LOOKUPS = 1;
 /**
- * While all outbound slots are in use, one is offered to another address at this interval. The interval also bounds how
- * long a group of nodes stays isolated after they have filled their few slots with each other. Bitcoin Core uses 5
- * minutes.
+ * While all outbound slots are in use, the node tries at this interval to replace one outbound peer with a new one. If
+ * a group of nodes have filled all their slots with each other, the interval also bounds how long they stay cut off
+ * from the rest of the network. Bitcoin Core uses 5 minutes.
  */
 const ROTATE_MS = 2 * 60_000;
 
@@ -108,7 +109,8 @@ export class Dialling {
 
   #dialLimit(isReserved: boolean): number {
     const max = isReserved ? MAX_DIALLING + MAX_DIALLING_RESERVED : MAX_DIALLING;
-    // Always allow one dial of a bootstrap node or protected peer, because another peer is evicted for it if necessary.
+    // Allow one dial of a bootstrap node or protected peer even if no slot is free. If the dial succeeds, another peer
+    // is evicted to make room.
     return Math.min(max, Math.max(this.#deps.slots.freeSlots('outbound', isReserved), isReserved ? 1 : 0));
   }
 

@@ -8,7 +8,7 @@ import { LIMITS, checkCount } from '../link/wire.js';
 
 const RESPONSE_TIMEOUT_MS = 5_000;
 /**
- * Number of addresses suggested to a node for which we have no slot. With this many, it should find a node that has a
+ * Number of addresses suggested to a node for which we have no slot. Among this many, at least one is likely to have a
  * free slot.
  */
 const MAX_ALTERNATIVES = 16;

@@ -87,7 +87,8 @@ describe('An eclipse attack', () => {
         peer.sayHello(host.chain.genesis);
       }
       await clock.advance(3 * MINUTE_MS);
-      // Up to two of the sixteen slots are reserved, but only one is withheld because only one such node is absent.
+      // Up to two of the sixteen slots are reserved for absent bootstrap nodes and protected peers. Only `boot` is
+      // absent, so one slot stays free.
       expect(host.connected()).toHaveLength(15);
       expect(hasBoot(host)).toBe(false);
       const again = open(BOOT, { nodeId: 'boot', dataDir, bootstrap: who === 'it dials' ? [host.address] : [] });

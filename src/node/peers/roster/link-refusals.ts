@@ -1,17 +1,17 @@
 import { isKeyId, type KeyId } from '../link/node-key.js';
 
-/** The origin of a refusal. Each origin can lift only its own refusals. */
+/** Who asked for a node to be refused. The operator and the lab can each lift only their own refusals. */
 export type Refuser = 'operator' | 'lab';
 
 /** A node with which this node refuses to have a session. */
 export interface RefusedLink {
   /** The node id or key under which the node was refused. */
   readonly name: string;
-  /** The keys that had this name at the time of the refusal. */
+  /** The keys of the nodes that `name` referred to at the time of the refusal. */
   readonly keys: ReadonlySet<KeyId>;
   /** The node's last known address, or undefined if it has never been seen. */
   readonly address: string | undefined;
-  /** The origins of the refusal. Never empty. */
+  /** Who asked for the refusal. Never empty. */
   readonly by: ReadonlySet<Refuser>;
 }
 
@@ -48,7 +48,7 @@ export class LinkRefusals {
   }
 
   /**
-   * Lifts the refusal made by `by`. The node stays refused if another origin also refuses it.
+   * Lifts the refusal made by `by`. The node stays refused if the other Refuser also refuses it.
    * @param name the node id or key under which the node was refused.
    */
   allow(name: string, by: Refuser): void {

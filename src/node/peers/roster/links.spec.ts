@@ -124,13 +124,13 @@ describe('Links', () => {
       dials += 1;
       c.peers.acceptInbound(channel);
     });
-    // Node a learns c's address from b.
+    // Node `a` learns the address of `c` from `b`.
     const d = open('d', { bootstrap: ['b:9000', 'c:9000'] });
     await clock.until('a knows c', () => a.peers.list().some(({ address }) => address === 'c:9000'), 60_000);
     await clock.advance(120_000);
     expect(a.connected()).toEqual(['b', 'd']);
     expect(d.connected()).toEqual(['a', 'b', 'c']);
-    // Node a dials that address at most once; b and d dial it once each.
+    // Node `a` dials the address of `c` at most once; `b` and `d` dial it once each.
     expect(dials).toBeLessThanOrEqual(3);
   });
 

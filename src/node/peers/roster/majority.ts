@@ -37,7 +37,7 @@ export class Majority {
     const others = new Map<string, boolean>();
     for (const address of bootstrap.flatMap((one) => (book.at(one) === undefined ? seeds.behind(one) : one))) {
       const known = book.at(address);
-      // The address is our own.
+      // The book has no entry for our own address, so this skips ourselves.
       if (known === undefined) continue;
       // A firewall may keep us from dialling the node, so also accept a connected peer that advertises this address.
       const claimant = peers.all.find(({ identity }) => identity.address === address);

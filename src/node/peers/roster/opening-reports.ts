@@ -21,8 +21,8 @@ const REMIND_MS = 60 * 60_000;
 const MAX_REMEMBERED = 1_000;
 
 /**
- * Logs why sessions were refused. Each address and reason is logged once an hour, and repeats are logged at debug
- * level.
+ * Logs why sessions were refused. Each combination of address and reason is logged once an hour. Repeats within the
+ * hour appear only at debug level.
  */
 export class OpeningReports {
   /** When each message was last logged. */

@@ -22,7 +22,10 @@ import type { Seeds } from './seeds.js';
 import { Session, type HandlerTable, type TrafficMeter } from '../link/session.js';
 import { NO_FREE_SLOT } from './slot-policy.js';
 
-/** Timeout for the Hello, which arrives after two or three round trips, and separately for the Proof. */
+/**
+ * How long to wait for the peer's Hello, which takes two or three round trips to arrive. The same timeout then starts
+ * again for the peer's Proof.
+ */
 const HANDSHAKE_TIMEOUT_MS = 5_000;
 /** Maximum number of unknown messages before the Proof. A newer node may send a few, but has no reason to send many. */
 const MAX_UNKNOWN = 20;
@@ -180,8 +183,8 @@ export class Openings {
   }
 
   /**
-   * Returns a gate that limits unknown messages and ignores them without a response, because nothing is served before
-   * the handshake.
+   * Returns the message filter for a session whose handshake is in progress. The filter limits messages of unknown
+   * kinds. It drops them without a response, because a peer is served nothing until the handshake is complete.
    */
   #gate(session: Session): Session['gate'] {
     let unknown = 0;
@@ -222,7 +225,8 @@ export class Openings {
   #acceptProven(opening: Opening, hello: BodyOf<'hello'>, identity: PeerIdentity): boolean {
     const { session, handshake, dialled } = opening;
     const rejection = this.#deps.acceptance.acceptProven(identity, session, dialled);
-    // Also send our proof to another process that has our key, so that it learns of the conflict.
+    // As the dialler, send our proof if we accept the peer. Also send it if the peer's key is already in use, so that
+    // the peer learns of the conflict.
     if (dialled !== undefined && (rejection === undefined || rejection.kind === 'key-in-use')) {
       session.notify({ $case: 'proof', value: handshake.prove(hello) });
     }

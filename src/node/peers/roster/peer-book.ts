@@ -13,8 +13,8 @@ import { LIMITS } from '../link/wire.js';
 const MAX_OWN = 100;
 const MAX_PROTECTED_PEERS = 2;
 /**
- * Maximum number of reached addresses per node. The same limit applies separately to addresses that the node only
- * advertises.
+ * Maximum number of addresses kept per node at which we have reached it. The same limit applies separately to
+ * unverified addresses that the node advertises for itself.
  */
 const MAX_PER_NODE = 4;
 /** Delay, with jitter, before the address that a connected node advertises is verified by dialling it. */
@@ -53,8 +53,8 @@ export class PeerBook {
   readonly #entries = new Map<string, Entry>();
   readonly #own = new SeenCache(MAX_OWN);
   /**
-   * Protected peers from the previous run that have not been dialled yet. They are dialled before all other addresses,
-   * once.
+   * Protected peers from the previous run that have not been dialled yet. The first dial of each takes priority over
+   * all other addresses.
    */
   readonly #undialledProtected: Set<string>;
   #protectedPeers: readonly string[];
@@ -156,7 +156,8 @@ export class PeerBook {
     const entry = this.#entries.get(address);
     if (entry?.source !== 'learnt' || entry.lastSeenMs !== undefined) return;
     entry.claimedBy = key;
-    // Delay only the first time, so that repeated claims cannot postpone the dial.
+    // Delay the dial only if the address is new, so that a peer cannot postpone the dial by advertising the address
+    // repeatedly.
     if (isNew) entry.nextDialMs += CHECK_CLAIM_MS * between(this.random, 0.5, 1.5);
     this.#forgetFormer(key);
   }
@@ -272,8 +273,8 @@ export class PeerBook {
   }
 
   /**
-   * Forgets all but the most recent learnt addresses of a node. Otherwise a node whose address keeps changing, such as
-   * a container that gets a new IP at each restart, would fill the book.
+   * Keeps only the MAX_PER_NODE most recent reached addresses of a node, and as many advertised ones. Otherwise a node
+   * whose address keeps changing, such as a container that gets a new IP at each restart, would fill the book.
    */
   #forgetFormer(key: KeyId): void {
     const learnt = [...this.#entries.values()]

@@ -30,7 +30,10 @@ export interface PeerView {
   readonly tip: Hash | null;
   readonly chainWork: string | null;
   readonly score: number;
-  /** Why the last dial failed, or that a connected peer is not on the branch that the members made final. */
+  /**
+   * Why the last dial failed. For a connected peer, a message saying that the peer is not on the branch that the
+   * members made final.
+   */
   readonly problem: string | null;
 }
 
@@ -100,7 +103,7 @@ export class PeerViews {
     ];
   }
 
-  /** Returns the number of nodes in `list` and, if none is connected, the reason. */
+  /** Counts the known and the connected nodes. If none is connected, also reports why a dial failed. */
   summary(): PeersSummary {
     const all = this.list();
     const connected = this.#deps.peers.size;

@@ -21,7 +21,7 @@ export interface BanRow {
 }
 
 /**
- * Key of the `meta` row that lists the protected peers' addresses, separated by spaces. "Anchors" in the key means
+ * Key of the `meta` row that lists the protected peers' addresses, separated by spaces. "Anchors" is another name for
  * protected peers.
  */
 const PROTECTED_PEERS_KEY: MetaKey = 'peer_anchors';
@@ -47,8 +47,8 @@ export class PeerStore {
   }
 
   /**
-   * Retries writes that failed because of a transient fault, such as another program's lock. After any other fault,
-   * they are retried with the next write.
+   * Retries the pending writes if they failed because of a transient fault, such as another program's lock. After any
+   * other fault this does nothing; the pending writes are then retried with the next new write.
    */
   retry(): void {
     if (this.#isFaultTransient) this.#writeAll();

@@ -7,7 +7,9 @@ import { PENALTIES } from './penalty-points.js';
 import type { Scoring } from './scoring.js';
 import type { Session } from '../link/session.js';
 
-/** A repeated block counts as one rare message per this many bytes. */
+/**
+ * A repeated block announcement counts against the peer's `RARE_MESSAGES` limit, as one message per this many bytes.
+ */
 const REPEAT_BYTES = 64 * 1024;
 
 /** Counters for penalties and rate limits. */
@@ -40,10 +42,13 @@ export class Penalties {
     this.penalise(peer.session, peer, error);
   }
 
-  /** Like `blame`, but also works during the handshake (`peer` is undefined), when any broken rule ends the session. */
+  /**
+   * Like `blame`, but also works during the handshake, while `peer` is still undefined. During the handshake, any
+   * broken rule ends the session.
+   */
   penalise(session: Session, peer: Peer | undefined, { code, message }: RuleError | WireError): void {
-    // These rules carry no penalty, because our own clock or pinned blocks may be at fault. The code that checks them
-    // reports the mismatch.
+    // Some rules carry no penalty, because the fault may lie with our own clock or our own pinned blocks. Nothing is
+    // logged here; the code that checks those rules reports the mismatch.
     if (PENALTIES[code] === 0) return;
     const banned = this.#scoring.penalise(peer?.key, session.remoteHost, code);
     this.#meter.penalised(code, banned);

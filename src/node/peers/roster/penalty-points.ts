@@ -5,10 +5,11 @@ export type PenaltyCode = RuleCode | WireError['code'];
 
 /**
  * Penalty points for each broken rule. Breaking a consensus rule costs 100 points, an immediate ban, because no honest
- * node relays such data. The penalty is zero if the peer may be honest: our own clock may be wrong (time-too-new), and
- * pinned blocks are a local setting (checkpoint-mismatch, and bad-prevblk for the descendants of such a block).
- * bad-prevblk can be free because a peer whose chain breaks any other rule is penalised for the first invalid block,
- * which its headers reveal.
+ * node relays such data. Three rules carry no penalty, because the peer may be honest:
+ * - time-too-new: our own clock may be wrong.
+ * - checkpoint-mismatch: pinned blocks are a local setting.
+ * - bad-prevblk: the block may descend from one that only conflicts with our pinned blocks. If the ancestor breaks any
+ * other rule, the peer's headers lead us to that ancestor, and the peer is penalised for it instead.
  */
 export const PENALTIES: Readonly<Record<PenaltyCode, number>> = {
   'high-hash': 100,
@@ -51,6 +52,7 @@ export const PENALTIES: Readonly<Record<PenaltyCode, number>> = {
   // The peer advertises a better branch but withholds its blocks. A stalled link can look the same, but not four times
   // in ten minutes.
   stalling: 25,
-  // Applied for 100,000 useless headers. Doing that twice is a flood.
+  // The peer sent the maximum of 100,000 headers, and they still show less work than our chain. Doing that twice is a
+  // flood and leads to a ban.
   'low-work-headers': 60,
 };

@@ -104,9 +104,9 @@ export class Scoring {
 }
 
 /**
- * Returns the subject to which a penalty applies. This is the peer's host, because new keys cost nothing. On loopback
- * it is the key, because all nodes of a local cluster share the host. Bitcoin Core also exempts local addresses from
- * bans by host.
+ * Returns the subject to which a penalty applies. This is normally the peer's host, because a peer could escape a ban
+ * of its key by generating a new one. For a loopback peer it is the key, because all nodes of a local cluster share one
+ * host. Bitcoin Core also exempts local addresses from bans by host.
  * @param key undefined until the peer has proved it.
  */
 export function subjectOf(key: KeyId | undefined, remoteHost: string): string | undefined {

@@ -23,7 +23,10 @@ describe('a bootstrap name that resolves to several addresses', () => {
   onHostNetwork((network) => ({ clock, net, hosts, open: openHost } = network));
 
   const ip = (index: number): string => `10.0.0.${index}`;
-  /** Opens a node that knows only the name and listens on all interfaces, so it does not know its own address. */
+  /**
+   * Opens a node whose only bootstrap address is the DNS name `SEED`. It listens on all interfaces, so it does not know
+   * its own address.
+   */
   const open = (index: number, options: HostOptions = {}): PeersHost =>
     openHost(ip(index), { nodeId: `node-${index}`, bootstrap: [SEED], advertised: ':9000', ...options });
   const isMeshed = (): boolean => hosts.every((host) => host.connected().length === hosts.length - 1);

@@ -11,8 +11,8 @@ import type { PeerBook } from './peer-book.js';
 /** Maximum number of addresses learnt from one lookup. If a name has more, later lookups learn others. */
 const MAX_ADDRESSES = 32;
 /**
- * A name that led to ourselves is dialled again after this time, because behind a load balancer it may then lead to
- * another node.
+ * If dialling a DNS name connected us to ourselves, the name is dialled again after this time. It may point to a load
+ * balancer, which may pick another node next time.
  */
 const SELF_RETRY_MS = 60_000;
 
@@ -27,9 +27,10 @@ export interface SeedsDeps {
 }
 
 /**
- * Handles bootstrap names that may resolve to several nodes: a headless service, a DNS seed, or the containers of a
+ * Handles bootstrap DNS names that may resolve to several nodes: a headless service, a DNS seed, or the containers of a
  * scaled service. A name with several addresses is never dialled directly, because the dial might reach ourselves or a
- * dead node. Instead its addresses are learnt each time the name is due, so that nodes added later are found too.
+ * dead node. Instead, each time the name is due for a dial, its addresses are added to the peer book, so that nodes
+ * added later are found too.
  */
 export class Seeds {
   readonly #deps: SeedsDeps;
@@ -51,8 +52,9 @@ export class Seeds {
   }
 
   /**
-   * Reports whether the address is a name that must be resolved before it is dialled. This includes learnt names, so
-   * that their lookups can be limited: a lookup cannot be cancelled, and blocks a thread until DNS responds.
+   * Reports whether the address is a DNS name that must be resolved before it is dialled. This includes names learnt
+   * from peers, so that their lookups can be limited. The limit matters because a lookup cannot be cancelled, and
+   * blocks a thread until DNS responds.
    */
   mustLookUp(address: string): boolean {
     return this.#deps.dialer.resolve !== undefined && isName(address);

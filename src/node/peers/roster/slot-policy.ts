@@ -13,7 +13,7 @@ import {
   planEviction,
 } from './slots.js';
 
-/** Goodbye reason that a full node sends to a newcomer. */
+/** Goodbye reason that a node sends to a newcomer when all its peer slots are taken. */
 export const NO_FREE_SLOT = 'no free slot';
 const EVICTED = 'evicted: another peer needs the slot';
 const ROTATED = 'rotated: another address takes its turn';
@@ -39,8 +39,8 @@ export interface SlotPolicyDeps {
 }
 
 /**
- * Allocates slots. Sessions are limited per direction, per host and per range. Bootstrap nodes and protected peers are
- * exempt from these limits.
+ * Decides which nodes get one of the limited peer slots. Sessions are limited per direction, per host and per IP range.
+ * Bootstrap nodes and protected peers are exempt from these three limits.
  */
 export class SlotPolicy {
   readonly #deps: SlotPolicyDeps;

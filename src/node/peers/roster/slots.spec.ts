@@ -36,7 +36,10 @@ describe('directionCap', () => {
 
 describe('planEviction', () => {
   const evicted = (...peers: Holder[]): string | undefined => planEviction(peers, NOW_MS)?.name;
-  /** Enough other peers that a candidate remains after the exempt quarter and half. */
+  /**
+   * planEviction exempts the fastest quarter of the peers and the longest-connected half of the rest. These extra peers
+   * use up those exemptions, so that the peer under test can be evicted.
+   */
   const old = Array.from({ length: 8 }, (_, index) => holder(`old${index}`, { connectedAtMs: index, latencyMs: 10 }));
 
   it('evicts the newest peer that has delivered nothing', () => {

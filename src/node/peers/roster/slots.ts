@@ -1,6 +1,6 @@
 import type { Direction } from '../link/peer.js';
 
-/** A peer cannot be evicted until it has had this long to be useful. */
+/** A new peer cannot be evicted for this long, which gives it time to deliver something useful. */
 const TRIAL_MS = 5 * 60_000;
 /** How long delivering a new block or entry exempts a peer from eviction. */
 const USEFUL_MS = 10 * 60_000;
@@ -48,10 +48,10 @@ export interface SlotHolder {
 
 /**
  * Selects the peer to evict for a newcomer: an inbound peer that has been connected for a while and delivered nothing
- * new. As in Bitcoin Core, but simplified, peers that an attacker cannot easily imitate are exempt: those that recently
- * delivered something, then the quarter with the lowest latency, then the longest-connected half of the rest. Among the
- * remaining peers, the host with the most sessions loses its newest one.
- * @returns undefined if no peer is clearly worse than an unknown one, in which case the newcomer is rejected.
+ * new. In a simplified version of Bitcoin Core's rule, peers with qualities that an attacker cannot easily imitate are
+ * exempt: those that recently delivered something, then the quarter with the lowest latency, then the longest-connected
+ * half of the rest. Among the remaining peers, the host with the most sessions loses its newest one.
+ * @returns undefined if no peer is clearly worse than the untested newcomer, in which case the newcomer is rejected.
  */
 export function planEviction<T extends SlotHolder>(peers: Iterable<T>, nowMs: number): T | undefined {
   const inbound = [...peers].filter(({ direction }) => direction === 'inbound');

@@ -17,7 +17,7 @@ describe('a node without a free slot', () => {
     return host;
   };
 
-  // Otherwise a node that knows only nodes without free slots would never find a peer.
+  // Without such suggestions, a node that knows only nodes without free slots would never find a peer.
   it('suggests other addresses to a newcomer that knows no other node', async () => {
     const full = open('full', { maxPeers: 1 });
     const guest = open('guest', { bootstrap: [full.address] });

@@ -9,8 +9,8 @@ import { verifyWireBlock } from '../link/wire.js';
 import type { BlockWindow } from './block-window.js';
 
 /**
- * Limits on what one event-loop iteration verifies or commits, which amount to some tens of milliseconds. At least one
- * block is always processed.
+ * Limits on how much one event-loop iteration verifies or commits. A batch at these limits takes some tens of
+ * milliseconds. At least one block is always processed.
  */
 const MAX_BATCH_BLOCKS = 256;
 const MAX_BATCH_BYTES = 2 * 1024 * 1024;
@@ -27,8 +27,8 @@ export interface BlockConnectorPorts {
   /** Called when the window may have advanced, so that more blocks can be requested. */
   moved(): void;
   /**
-   * Called at the end. 'invalid' means that a block of the branch is permanently invalid, whichever peer sends its
-   * body.
+   * Called when connecting has ended. 'invalid' means that a block of the branch is itself invalid, so fetching its
+   * body from another peer would not help.
    */
   ended(result: 'complete' | 'invalid'): void;
   /** Called on an internal error. */
@@ -86,8 +86,8 @@ export class BlockConnector {
   }
 
   /**
-   * Verifies the next blocks, up to the limits of one event-loop iteration and one commit. Returns false if there was
-   * nothing more to verify before committing.
+   * Verifies the next blocks, until this event-loop iteration's budget is used up or there are enough blocks for one
+   * commit. Returns false if it did no work, because the next block has not arrived or the commit is already full.
    */
   #verify(): boolean {
     const { chain, window } = this.#deps;
@@ -135,7 +135,8 @@ export class BlockConnector {
     const sender = window.ahead(offset)!.sender!;
     this.#verification = undefined;
     ports.refused(sender, error);
-    // Only the body is invalid, so another peer may have the right one. Discard everything else from this sender.
+    // If only the body is invalid, another peer may have the right body. Discard this block and all later ones from the
+    // same sender, so that they are requested again.
     if (error.verdict === 'body') return window.distrust(sender, offset);
     while (this.#verified.length > 0) this.#connect();
     ports.ended('invalid');

@@ -172,7 +172,7 @@ describe('BlockDownload', () => {
     expect(batch()).toBe(8);
     answer(40);
     expect(batch()).toBe(64);
-    // This response belongs to an earlier, smaller batch.
+    // A response with 8 blocks belongs to an earlier, smaller batch, so it must not increase the batch size.
     answer(40, 8);
     expect(batch()).toBe(64);
     answer(40);

@@ -16,8 +16,8 @@ import { LIMITS, checkBlockCount, encodeHashes } from '../link/wire.js';
 const REQUESTS_PER_PEER = 2;
 /**
  * Blocks that a peer has not sent after this time are also requested from another peer, and the first response wins. If
- * data is still arriving from the first peer, the other peer is asked only if it may be SPEEDUP_FACTOR times as fast,
- * because our own link may be the bottleneck, and fetching the blocks twice would then take twice as long.
+ * data is still arriving from the first peer, our own link may be the bottleneck, and fetching the blocks twice would
+ * then take twice as long. In that case another peer is asked only if it may be SPEEDUP_FACTOR times as fast.
  */
 const LATE_MS = 2_000;
 const SPEEDUP_FACTOR = 4;
@@ -210,8 +210,8 @@ export class BlockDownload {
   }
 
   /**
-   * Penalises a peer that has sent no block for too long. An honest peer on a slow link eventually sends something,
-   * because its batches keep shrinking.
+   * Penalises a peer that has sent no block for too long. An honest peer on a slow link eventually delivers something,
+   * because each timeout makes us request fewer blocks from it at once.
    */
   #penaliseIfStalling({ peer, requestedAtMs }: BlockRequest): void {
     const silentMs = Math.round(this.#deps.clock.monotonicMs() - requestedAtMs);

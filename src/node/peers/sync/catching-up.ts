@@ -2,15 +2,16 @@ import type { Clock, Timer } from '../../common/clock.js';
 
 const WINDOW_MS = 2_000;
 /**
- * Minimum number of blocks per WINDOW_MS that counts as catching up. A lower threshold would let a peer pause this
- * node's mining for no more work than the pause costs this node.
+ * Minimum number of blocks per WINDOW_MS that counts as catching up. Catching up pauses this node's mining, so causing
+ * it must be expensive. With a lower threshold, mining the required blocks would cost a peer no more work than this
+ * node loses during the pause.
  */
 const MIN_BLOCKS_PER_WINDOW = 64;
 
 /**
- * Tracks whether blocks are arriving so fast that mining and announcing should pause until the rest has arrived. Only
- * received blocks that move the tip count, never headers or claims. Otherwise a peer could halt this node by
- * advertising a better branch and delivering it slowly or not at all.
+ * Tracks whether blocks are arriving so fast that mining and announcing should pause until the rest has arrived. It
+ * counts only received blocks that advance the tip, and never headers or a peer's claimed tip. Otherwise a peer could
+ * halt this node by advertising a better branch and delivering it slowly or not at all.
  */
 export class CatchingUp {
   #isCatchingUp = false;

@@ -9,8 +9,8 @@ import type { Peer } from '../link/peer.js';
 import { LIMITS, decodeHeaders, encodeHashes, type HashedHeader } from '../link/wire.js';
 
 /**
- * Time limit for fetching headers. Each new header adds RUN_MS_PER_HEADER, which is enough to download full responses
- * at 64 kbit/s.
+ * Time limit for fetching headers. Each new header extends the limit by RUN_MS_PER_HEADER, which is enough to download
+ * full responses at 64 kbit/s.
  */
 const RUN_MS = 30_000;
 const RUN_MS_PER_HEADER = 10;
@@ -24,7 +24,7 @@ const MAX_ROUNDS = 50;
 /** Maximum number of headers that one fetch keeps in memory. */
 export const MAX_RUN_HEADERS = MAX_ROUNDS * LIMITS.headers;
 
-/** Callback for a header that has to wait because of a `time-too-new` error. */
+/** Called when a header cannot be accepted yet because its timestamp is too far in the future (`time-too-new`). */
 export type TooNew = (error: RuleError) => void;
 
 /** Headers of a peer's chain whose blocks we lack. */
@@ -42,7 +42,10 @@ export interface HeaderFetchOptions {
   readonly peer: Peer;
   readonly chain: ChainService;
   readonly clock: Clock;
-  /** Timeout for each response. While other peers are waiting, it also limits the whole fetch. */
+  /**
+   * Timeout for each response. While other peers are waiting for their turn to sync, it is also the time limit for the
+   * whole fetch.
+   */
   readonly timeoutMs: number;
   readonly othersWait?: () => boolean;
   /** Called if a header is too far in the future. The branch ends before that header. */
@@ -143,7 +146,7 @@ function cutBackTo(branch: BlockNode[], hash: Hash): BlockNode | undefined {
   return branch[index];
 }
 
-/** Returns the headers of our active chain that follow the first locator hash on that chain. */
+/** Finds the first hash in `locator` that is on our active chain, and returns the headers that follow that block. */
 export function serveHeaders(chain: ChainService, locator: readonly Hash[], stopHash: Hash | undefined): Buffer[] {
   const fork = chain.findLocatorFork(locator);
   const stop = stopHash === undefined ? undefined : chain.node(stopHash);

@@ -8,11 +8,11 @@ const FIRST_BATCH_BLOCKS = 4;
 /** Maximum growth factor of the batch after a fast response. The largest batch is reached in a few round trips. */
 const MAX_GROWTH = 8;
 /**
- * If the round trip to a peer takes this long or longer, a batch may fill a whole response. With smaller batches the
- * round trip would limit throughput.
+ * A peer counts as far away if the round trip to it takes this long or longer. We request as many blocks from such a
+ * peer as fit in one response, because with smaller batches the round trip would limit throughput.
  */
 const FAR_MS = 50;
-/** Batch limit for nearby peers, for which smaller batches keep both sides busy. */
+/** Batch limits for nearby peers. Smaller batches keep both the peer and this node busy. */
 const MAX_BATCH_BLOCKS = 128;
 const MAX_BATCH_BYTES = 1024 * 1024;
 
@@ -21,7 +21,10 @@ interface Pace {
   readonly batchBlocks: number;
   /** Speed of the peer's last response, or undefined before the first one. */
   readonly bytesPerSecond?: number;
-  /** Duration of the peer's fastest response. Other responses may include time spent waiting for this node. */
+  /**
+   * Duration of the peer's fastest response, used as an estimate of the round trip. Slower responses may include time
+   * in which this node was too busy to read them.
+   */
   readonly minMs: number;
 }
 
@@ -82,7 +85,8 @@ export class RequestPace {
   }
 
   /**
-   * Records an empty response. The peer may lack just one of the blocks, so a smaller batch may still get the others.
+   * Records an empty response and reduces the batch size. The peer may lack just one of the requested blocks, so a
+   * smaller batch may still get the others.
    */
   respondedEmpty(peer: Peer): void {
     const pace = this.#paceOf(peer);

@@ -9,7 +9,9 @@ const MAX_TIMEOUT_MS = 40_000;
 
 interface Attempt {
   readonly triedAtMs: number;
-  /** Number of consecutive failed runs. Failures delay the next attempt, but a peer is never given up. */
+  /**
+   * Number of consecutive failed sync runs with the peer. Failures delay the next attempt, but we never stop trying.
+   */
   readonly failures: number;
   readonly retryAtMs: number;
 }
@@ -25,7 +27,10 @@ export class SyncQueue {
     return this.#retryAtMs(peer) <= nowMs;
   }
 
-  /** Returns the due peer whose last attempt is the oldest. Ties go to the peer with the most work. */
+  /**
+   * Returns the peer that was tried longest ago, among those whose back-off has expired. Ties go to the peer with the
+   * most work.
+   */
   next(peers: readonly Peer[], nowMs: number): Peer | undefined {
     const due = peers.filter((peer) => this.isDue(peer, nowMs));
     due.sort((a, b) => this.#lastAttemptMs(a) - this.#lastAttemptMs(b) || Number(b.tip.chainWork - a.tip.chainWork));
@@ -58,7 +63,7 @@ export class SyncQueue {
     this.#records.set(peer, { triedAtMs: nowMs, failures, retryAtMs: nowMs + waitMs });
   }
 
-  /** Makes all peers due. */
+  /** Forgets all earlier attempts, so that every peer can be tried immediately. */
   forget(): void {
     this.#records = new WeakMap();
   }

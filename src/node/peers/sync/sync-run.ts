@@ -16,7 +16,10 @@ const LOG_EVERY_MS = 5_000;
 const MAX_SYNC_LOG_LINES = 60;
 /** A sync of fewer blocks than this is routine and is not logged. */
 const NOTEWORTHY_BLOCKS = 10;
-/** A run that connects fewer than GIVE_WAY_BLOCKS blocks in this time yields to other branches. */
+/**
+ * A sync run that connects fewer than GIVE_WAY_BLOCKS blocks in this time counts as slow. It then lets waiting peers
+ * with other branches go first.
+ */
 const GIVE_WAY_MS = 10_000;
 const GIVE_WAY_BLOCKS = 320;
 
@@ -24,7 +27,10 @@ const GIVE_WAY_BLOCKS = 320;
 export interface SyncRunPorts {
   peers(): Iterable<Peer>;
   blame(peer: Peer, error: RuleError | WireError): void;
-  /** Reports whether the members follow the peer's chain, which makes it worth syncing regardless of its work. */
+  /**
+   * Reports whether the peer may have blocks that the members have voted for and that we lack. Its chain is then worth
+   * syncing regardless of its work.
+   */
   isWanted(peer: Peer): boolean;
   /** Called if a header from the peer is too far in the future. The header will be requested again. */
   tooNew(peer: Peer, error: RuleError): void;
@@ -35,8 +41,8 @@ export interface SyncRunPorts {
   /** Reports whether another peer that may have a better chain is waiting for this run to finish fetching headers. */
   othersWaitForHeaders(): boolean;
   /**
-   * Like `othersWaitForHeaders`, but for blocks. Peers for which `isSource` is true are part of this run and do not
-   * count.
+   * Reports whether another peer that may have a better chain is waiting for this run to finish downloading blocks.
+   * Peers for which `isSource` is true already supply blocks to this run and do not count.
    */
   othersWait(isSource: (peer: Peer) => boolean): boolean;
   /**
@@ -166,8 +172,8 @@ export class SyncRun {
   }
 
   /**
-   * Downloads the blocks from all peers that have them. A slow download yields if other peers are waiting. Blocks that
-   * are already connected are kept.
+   * Downloads the blocks from all peers that have them. If the download is slow and other peers are waiting, it is
+   * stopped or moved to the background. Blocks that are already connected are kept.
    */
   async #fetchBlocks(branch: readonly BlockNode[], end: BlockNode): Promise<DownloadResult> {
     const { chain, clock, pace, ports } = this.#deps;
@@ -189,7 +195,8 @@ export class SyncRun {
       const isSlow = this.#done - doneBefore < GIVE_WAY_BLOCKS;
       doneBefore = this.#done;
       if (!isSlow || !ports.othersWait((other) => this.isSource(other))) return;
-      // On a slow link one response may outlast the check interval, and stopping now would mean fetching it again.
+      // If data is still arriving, let the download continue in the background. On a slow link one response may take
+      // longer than GIVE_WAY_MS, and stopping now would mean fetching it again.
       if (download.isReceiving) ports.moveToBackground();
       else download.stop('gave-way');
     });
@@ -201,17 +208,18 @@ export class SyncRun {
   }
 
   /**
-   * Penalises a peer whose headers do not support its claimed tip. A chain's work never decreases, so headers sent
-   * after a claim must show at least the claimed work. A peer is also penalised if its headers hit the limit on their
-   * number without reaching our own chain's work, because they may be cheap ones from an old fork. The headers are
-   * discarded in both cases.
+   * Penalises a peer in two cases, and the headers are discarded in both:
+   * - Its headers show less work than the tip that it claimed earlier. An honest chain's work never decreases.
+   * - It sent the maximum number of headers without reaching our own chain's work. They may be cheaply mined headers
+   * from an old fork.
    */
   #checkClaim(claimed: PeerTip, { nodes, end }: HeaderBranch): void {
     const { peer, chain, ports } = this.#deps;
     const ours = chain.tip.chainWork;
     // With finality, an honest peer may switch to a chain with less work, so its claim cannot be checked.
     if (peer.supports('finality')) return;
-    // The headers need not cover blocks that have reached us by another route in the meantime.
+    // Do not check the claim if the headers were cut short by a timestamp in the future, or if we have meanwhile got
+    // the claimed tip, or as much work, by another route.
     if (end === 'too-new' || ours >= claimed.chainWork || chain.node(claimed.hash) !== undefined) return;
     const shown = nodes.at(-1)?.chainWork ?? 0n;
     if (end === 'whole' && shown < claimed.chainWork) {

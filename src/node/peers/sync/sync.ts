@@ -14,8 +14,8 @@ import { SyncRun, type SyncRunPorts } from './sync-run.js';
 import { SyncQueue } from './sync-queue.js';
 
 /**
- * Maximum number of runs that fetch headers concurrently. An additional run starts only after the previous one has
- * taken EXTRA_RUN_DELAY_MS.
+ * Maximum number of sync runs that fetch headers concurrently. An additional run starts only once the previous one has
+ * been running for EXTRA_RUN_DELAY_MS.
  */
 const MAX_HEADER_RUNS = 3;
 const EXTRA_RUN_DELAY_MS = 2_000;
@@ -51,10 +51,11 @@ export interface SyncPorts extends Pick<SyncRunPorts, 'peers' | 'blame' | 'tooNe
 }
 
 /**
- * Brings our chain up to the best one that any peer advertises. One run at a time downloads blocks. Peers that
- * advertise more work in the meantime are tried one by one when that run ends, so no sync is missed or depends on a
- * single peer. A run that makes little progress yields to them: it ends, or continues in the background if large blocks
- * are still arriving. If a peer is slow to send headers, other peers are queried in parallel.
+ * Brings our chain up to the best one that any peer advertises. One SyncRun at a time downloads blocks. Peers that
+ * advertise more work in the meantime are tried one by one when that run ends, so no better chain is missed and
+ * progress never depends on a single peer. A run that makes little progress lets those waiting peers go first: it ends,
+ * or continues in the background if large blocks are still arriving. If a peer is slow to send headers, other peers are
+ * queried in parallel.
  */
 export class Sync {
   #state: SyncState = 'idle';
@@ -62,7 +63,7 @@ export class Sync {
   readonly #runs = new Set<SyncRun>();
   /** The run that is downloading blocks. */
   #main: SyncRun | undefined;
-  /** A run that has yielded but is still receiving blocks in the background. */
+  /** A slow run that has let another run go first, but is still receiving blocks in the background. */
   #background: SyncRun | undefined;
   #lastRate = 0;
   #startedAtMs = -Infinity;
@@ -90,7 +91,9 @@ export class Sync {
     return this.#catchingUp.isCatchingUp;
   }
 
-  /** Whether a peer advertises a better chain than ours. Peers whose claims have repeatedly failed do not count. */
+  /**
+   * Whether a peer advertises a better chain than ours. A peer does not count if syncing with it has failed repeatedly.
+   */
   get isBehind(): boolean {
     for (const peer of this.ports.peers()) {
       const isBetter = peer.tip.chainWork > this.chain.tip.chainWork;
@@ -153,8 +156,9 @@ export class Sync {
   }
 
   /**
-   * Reports whether the peer has an unknown tip with at least as much work as ours, or one that the members follow.
-   * Equal work counts because ties would otherwise go unnoticed.
+   * Reports whether the peer is worth syncing with. Its tip must be unknown to us. It must also have at least as much
+   * work as ours, unless the peer may have blocks that the members have voted for. Equal work is enough because we
+   * would otherwise never notice a tie.
    */
   #isWorthwhile(peer: Peer): boolean {
     const { chainWork, hash } = peer.tip;
