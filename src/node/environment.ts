@@ -48,11 +48,14 @@ export interface NodeOverrides {
 
 /** Everything that must exist before the Nest application is created. */
 interface Environment {
-  /** The configuration, with a concrete port for peers. */
+  /** The configuration. If the node runs a gRPC server, a peer port of 0 has been replaced by a free port. */
   readonly config: NodeConfig;
   readonly logger: Logger;
   readonly adapter: FastifyAdapter;
-  /** The global module that provides the environment, followed by the modules of the additions. */
+  /**
+   * The global module that provides the environment, followed by the modules of the extensions in
+   * `NodeOverrides.additions`.
+   */
   readonly imports: (Type | DynamicModule)[];
 }
 
@@ -89,7 +92,10 @@ export async function createEnvironment(settings: NodeConfig, overrides: NodeOve
   return { config, logger, adapter: http.adapter, imports: [environment, ...additions.map(({ module }) => module)] };
 }
 
-/** Labels every series with the node id, so that dashboards and alerts do not depend on the scraper's labels. */
+/**
+ * Creates the metrics registry. It labels every series with the node id, so that dashboards and alerts do not depend on
+ * the scraper's labels.
+ */
 function createRegistry(config: NodeConfig): Registry {
   const registry = new Registry();
   registry.setDefaultLabels({ node: config.node.nodeId });

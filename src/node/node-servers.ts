@@ -10,7 +10,10 @@ import { PeerServer } from './peers/link/peer-server.js';
 import { RPC_SERVER } from './rpc/rpc.provider.js';
 import type { RpcServer } from './rpc/rpc-server.js';
 
-/** Opens and closes the node's servers in order. Nest cannot inject the application, so the methods receive it. */
+/**
+ * Opens and closes the node's servers in order. Nest cannot inject its own application object, so the methods take it
+ * as a parameter.
+ */
 @Injectable()
 export class NodeServers {
   readonly #added = new Map<string, AddedServer>();
@@ -29,7 +32,7 @@ export class NodeServers {
     return this.rpcServer ?? undefined;
   }
 
-  /** The servers of the additions, by name. */
+  /** The servers that extensions add to the node (see Addition), by name. */
   get added(): ReadonlyMap<string, AddedServer> {
     return this.#added;
   }

@@ -9,7 +9,8 @@ import { Column, HASHES_PER_CHUNK, HashColumn, KeyIndex } from './store/columns.
  */
 const FAMILY = 64;
 /**
- * Number of recently used families kept alive, so that rules that walk ancestors do not recreate their nodes each time.
+ * Number of recently used Family objects that are protected from garbage collection. Without this, each consensus rule
+ * that walks a block's ancestors would have to recreate their BlockNode objects.
  */
 const RECENT = 16;
 const FIRST_SWEEP = 256;
@@ -18,8 +19,8 @@ export const PAGE = HASHES_PER_CHUNK;
 const LINK_BYTES = 12;
 
 /**
- * A sequence of consecutive blocks that have the same bits and therefore each add the same work. It may be on any
- * branch.
+ * A sequence of consecutive blocks that have the same `bits` (difficulty target) and therefore each add the same work.
+ * The sequence may be on any branch.
  */
 interface WorkRun {
   readonly bits: number;
@@ -37,7 +38,10 @@ export interface TreePage {
   readonly links: Buffer;
 }
 
-/** The nodes created so far for one range of consecutive ids. Each node references its family and so keeps it alive. */
+/**
+ * The BlockNode objects created so far for one range of consecutive block ids. Each node references its family and so
+ * keeps it alive.
+ */
 class Family implements Parents {
   readonly nodes: (LinkedNode | undefined)[] = Array.from({ length: FAMILY });
 
@@ -61,7 +65,9 @@ export class BlockIndex {
   readonly #runOf = new Column();
   readonly #runs: (WorkRun | undefined)[] = [undefined];
   readonly #byHash: KeyIndex;
-  /** Id of the first block stored at each height. `#othersAt` has the ids of any later ones. */
+  /**
+   * Id of the first block stored at each height. `#othersAt` has the ids of any blocks stored later at the same height.
+   */
   readonly #firstAt = new Column();
   readonly #othersAt = new Map<number, number[]>();
   /** Ids of blocks without a known child, except the most recently added block. */
@@ -73,7 +79,8 @@ export class BlockIndex {
   #lastId = 0;
 
   /**
-   * @param genesis must, like every node in the tree, come from linkHeader() and have a unique id above 0.
+   * @param genesis the root of the tree. Like every node in the tree, it must come from linkHeader() and have a unique
+   * id above 0.
    * @param expected the approximate number of blocks that will be added soon.
    */
   constructor(genesis: BlockNode, expected?: number) {
@@ -116,8 +123,8 @@ export class BlockIndex {
   }
 
   /**
-   * Yields the ids of a block and of its ancestors, from the block down. Creates no nodes, so it is suitable for whole
-   * chains.
+   * Yields the id of a block, then the ids of its ancestors down to the genesis block. Creates no BlockNode objects, so
+   * it is cheap enough to walk a whole chain.
    */
   *ancestorIds({ id }: BlockNode): Generator<number> {
     for (let at = id; at !== 0; at = this.#parents.get(at)) yield at;

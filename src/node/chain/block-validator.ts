@@ -23,11 +23,17 @@ import type { BlockReader } from './store/block-reader.js';
 import type { ChainStore } from './store/chain.store.js';
 import type { LookAhead } from './store/entry-index.js';
 
-/** All refused blocks share one log limit, because the chain does not know which peer sent a block. */
+/**
+ * All refused blocks share one log rate limit. A limit per peer is not possible here, because the chain does not know
+ * which peer sent a block.
+ */
 const REFUSED: LimitedLine = { level: 'info', kind: 'refused blocks', host: 'peers' };
 /** Above this many transactions, looking up a block's entries and storing the block takes tens of milliseconds. */
 const BIG_BLOCK_TRANSACTIONS = 1_000;
-/** Cost of one step of looking up entries (see Steps). In a large index, each entry is on a different database page. */
+/**
+ * Cost of one step of looking up a block's entries in the entry index (see Steps). The cost is high because, in a large
+ * index, each entry is on a different database page.
+ */
 const LOOK_UP_COST = 4_000;
 
 export interface BlockValidatorOptions {
@@ -175,8 +181,8 @@ export class BlockValidator {
       }
     }
     metrics.rejected.inc({ code: error.code });
-    // Report a conflict with a pinned block only when it is first found. An error that repeats a stored result has no
-    // `expected` field.
+    // Report a conflict with a pinned block only when it is first found. If the same block arrives again, the error is
+    // built from the stored verdict and has no `expected` field.
     if (error.code === 'checkpoint-mismatch' && error.data['expected'] !== undefined)
       guard.reportPinnedBlockConflict(error);
     else this.#logLimiter.write(REFUSED, { hash, code: error.code, ...error.data }, `Block refused: ${error.message}`);

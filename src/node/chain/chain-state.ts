@@ -5,7 +5,8 @@ import { Column } from './store/columns.js';
 import { planReorg } from '../../consensus/fork-choice.js';
 
 /**
- * The in-memory state of the chain: the tree of stored blocks and its active branch. It is never ahead of the database.
+ * The in-memory state of the chain: the tree of stored blocks and its active branch. This state changes only after the
+ * change has been committed to the database.
  */
 export class ChainState {
   readonly tree: BlockIndex;
@@ -45,7 +46,10 @@ export class ChainState {
     return height >= 0 && height <= this.#tip.height ? this.tree.byId(this.#active.get(height)) : undefined;
   }
 
-  /** Height of the highest stored block; with retargeting, a side branch may be longer than the active chain. */
+  /**
+   * Height of the highest stored block on any branch. This can exceed the tip's height: when difficulty varies, a side
+   * branch can have more blocks than the active chain but less work.
+   */
   get topHeight(): number {
     return this.tree.topHeight;
   }

@@ -19,8 +19,9 @@ const RETRY_MS = 1_000;
 /** Maximum number of entry index rows that may be buffered in memory. */
 const MAX_INDEX_ROWS = 131_072;
 /**
- * Maximum time that index rows stay buffered. A crash loses the buffer, which is then rebuilt from the blocks. If one
- * of those blocks is corrupt, the node must assume that it may contain any entry, so the delay is kept short.
+ * Maximum time that entry index rows stay buffered in memory. A crash loses the buffered rows, which are then rebuilt
+ * from their blocks. If one of those blocks is corrupt, the node must assume that the block may contain any entry. A
+ * short delay keeps the number of such blocks small.
  */
 const INDEX_AFTER_MS = 60_000;
 
@@ -34,7 +35,10 @@ export interface BatchResult {
 export interface Arrival {
   /** Arrival time of each block, in milliseconds since the epoch. Defaults to now. */
   readonly receivedMs?: readonly number[];
-  /** Defaults to 'now'. Use 'soon' if another node also has the blocks. */
+  /**
+   * Defaults to 'now'. Use 'soon' if another node also has the blocks, so that they can be fetched again if the write
+   * is lost.
+   */
   readonly durability?: Durability;
 }
 
@@ -47,7 +51,10 @@ export interface ChainWriterOptions extends Omit<BlockValidatorOptions, 'params'
   readonly events: ChainEvents;
 }
 
-/** Performs every change to the chain: first on disk, then in memory, and then it emits the events. */
+/**
+ * Performs every change to the chain. Each change is written to disk, then applied in memory, and finally announced
+ * through events.
+ */
 export class ChainWriter {
   forkRule: ForkRule = WORK_DECIDES;
   readonly #options: ChainWriterOptions;
@@ -143,19 +150,19 @@ export class ChainWriter {
 
   /**
    * Selects the tip again among all stored branches, after the fork rule's preferences have changed.
-   * @param latest see leave().
+   * @param latest the latest block time that is not too far in the future.
    */
   follow(latest: number): void {
     const { tip, tree } = this.#options.state;
-    // Include the final block itself as a candidate: after a recovery, the fork rule may forbid the only branch that
-    // extends it.
+    // Include the highest final block as a candidate, even if it is not a tip. After a recovery, the fork rule may
+    // forbid the only branch that extends that block.
     const best = this.#best(tip, latest, [...tree.tips, this.forkRule.final() ?? tip]);
     if (best !== tip) this.#moveTo(best);
   }
 
   /**
-   * Returns the best of `from` and the tips in `ends`. A tip with a future timestamp is skipped if chain work is the
-   * only reason to prefer it.
+   * Returns the block that the fork rule prefers among `from` and the tips in `ends`. A tip whose timestamp is after
+   * `latest` is skipped if chain work is the only reason to prefer it.
    */
   #best(from: BlockNode, latest: number, ends: readonly BlockNode[] = this.#options.state.tree.tips): BlockNode {
     return ends.reduce((tip, other) => {
@@ -174,8 +181,8 @@ export class ChainWriter {
 
   #isPreferred(node: BlockNode, tip: BlockNode): boolean {
     if (!this.forkRule.isBetter(node, tip)) return false;
-    // In a network with members, the final block already limits reorganisations. Applying max_reorg_depth as well could
-    // prevent the members from ever agreeing.
+    // In a network with members, a reorganisation already cannot disconnect a final block. Applying max_reorg_depth as
+    // well could prevent the members from ever agreeing on one branch.
     return this.forkRule.final() !== undefined || this.#options.guard.admit(node, tip);
   }
 
@@ -294,8 +301,8 @@ export class ChainWriter {
     const { tip, forkPoint, connected, disconnected } = change;
     metrics.connected.inc(connected.length);
     const facts = { height: tip.height, hash: tip.hash, connected: connected.length };
-    // The miner or the receiving code already logs each block, so an extension is logged only at debug level. No other
-    // code sees a reorganisation, so that is logged at info level.
+    // The code that mined or received a block has already logged it, so extending the chain is logged only at debug
+    // level. A reorganisation is logged nowhere else, so it is logged at info level.
     if (disconnected.length === 0) log.debug(facts, `Chain extended to block ${tip.height}`);
     else {
       log.info(

@@ -25,7 +25,7 @@ const DEFAULT_BLOCKS = 100;
 /** Equal to the maximum number of headers in one peer-to-peer message. */
 const MAX_HEADERS = 2_000;
 const MAX_PACE_BLOCKS = 10_000;
-/** The number of blocks that a chart can show individually. */
+/** The default is small enough for a chart to show each block individually. */
 const DEFAULT_PACE_BLOCKS = 50;
 
 const fromSchema = integerText(

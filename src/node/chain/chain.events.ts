@@ -46,8 +46,9 @@ export interface ChainEventMap {
    */
   readonly committing: TipChange;
   /**
-   * Emitted after the commit, so that listeners that wrote in `committing` can update their in-memory state. They all
-   * finish before `tip` is emitted, so the miner and gossip see a mempool that reflects the new tip.
+   * Emitted after the commit, so that listeners that wrote SQL during `committing` can update their in-memory state.
+   * All listeners of this event finish before `tip` is emitted, so the miner and gossip see a mempool that reflects the
+   * new tip.
    */
   readonly committed: TipChange;
   /** Emitted after `committed`, once per commit. */
@@ -67,7 +68,7 @@ export interface ChainEventMap {
   readonly repaired: BlockNode;
 }
 
-/** The emitter of the chain's events. The chain knows its listeners only through this class. */
+/** The emitter of the chain's events. The chain notifies other modules only through this class. */
 export class ChainEvents extends EventHub<ChainEventMap> {
   readonly #waiting: (() => void)[] = [];
   #isPublishing = false;

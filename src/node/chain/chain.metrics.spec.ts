@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { accept, mineOn, openChain, type TestChain } from '../../../test/support/chain-builders.js';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
 
-/** A multiple of 30 seconds. */
+/** The start time is a multiple of 30 seconds, the interval at which the block used to compare nodes is chosen. */
 const START_SECONDS = Date.UTC(2026, 5, 1) / 1000;
 
 let clock: VirtualClock;
@@ -21,7 +21,7 @@ async function gauge({ registry }: TestChain, name: string): Promise<number> {
   return (await registry.getSingleMetric(`minichain_chain_${name}`)!.get()).values[0]!.value;
 }
 
-/** Formats a fingerprint as the last 12 hex digits of its hash. */
+/** Formats a fingerprint as 12 hex digits, which are the last 12 digits of the block's hash. */
 function shown(fingerprint: number): string {
   return fingerprint.toString(16).padStart(12, '0');
 }

@@ -10,8 +10,8 @@ import type { AcceptOutcome } from './chain.events.js';
 /** Blocks younger than this are left out when nodes are compared, because they may still be propagating. */
 const PROPAGATION_SECONDS = 15;
 /**
- * Nodes are not scraped simultaneously, so the compared value must stay constant for longer than a round of scrapes
- * takes.
+ * How often the block used to compare the nodes' chains is chosen again. Nodes are not scraped simultaneously, so the
+ * choice must stay the same for longer than it takes to scrape all nodes.
  */
 const COMPARED_EVERY_SECONDS = 30;
 

@@ -40,7 +40,7 @@ export class ChainService implements BeforeApplicationShutdown {
   readonly #guard: ReorgGuard;
   readonly #validator: BlockValidator;
   readonly #writer: ChainWriter;
-  /** Entries whose signatures need no second check. */
+  /** Remembers the entries whose signatures have been verified, so that they are not verified again. */
   readonly signatures = new SignatureMemory();
 
   constructor(
@@ -102,7 +102,10 @@ export class ChainService implements BeforeApplicationShutdown {
     return this.#orphans.bytes;
   }
 
-  /** Why the last branch was refused, if that refusal may have left this node alone on its chain. */
+  /**
+   * Why the node last refused to switch to a branch, if that refusal may have left it on a different chain from its
+   * peers.
+   */
   get refusedBranch(): string | undefined {
     return this.#guard.problem;
   }
@@ -113,8 +116,8 @@ export class ChainService implements BeforeApplicationShutdown {
   }
 
   /**
-   * The first of the recent blocks that this node would now reject as too new, if any. Such a block was mined while the
-   * clock was ahead.
+   * The earliest of the recent active blocks whose timestamp this node would now reject as too far in the future, if
+   * any. Such a block was mined while the clock was ahead.
    */
   get fromFuture(): BlockNode | undefined {
     let first: BlockNode | undefined;
@@ -128,8 +131,8 @@ export class ChainService implements BeforeApplicationShutdown {
   }
 
   /**
-   * Disconnects the block `fromFuture` and its descendants, unless that block is final. Their entries return to the
-   * mempool.
+   * Disconnects the block that `fromFuture` returns and its descendants, unless that block is final. Their entries
+   * return to the mempool.
    */
   leaveFuture(): void {
     const first = this.fromFuture;
@@ -253,7 +256,7 @@ export class ChainService implements BeforeApplicationShutdown {
     return this.#reader.findEntry(id, (node) => this.#state.isActive(node));
   }
 
-  /** Finds an entry in any stored block, active or not, that `isWanted` accepts. */
+  /** Finds an entry among the stored blocks, active or not, for which `isWanted` returns true. */
   findStoredTransaction(id: Hash, isWanted: (node: BlockNode) => boolean): FoundTransaction | undefined {
     return this.#reader.findEntry(id, isWanted);
   }
@@ -297,7 +300,9 @@ export class ChainService implements BeforeApplicationShutdown {
     return this.#state.competingTips().filter((other) => !this.#writer.forkRule.isBetter(this.tip, other));
   }
 
-  /** Counts and logs a peer's headers that conflict with a pinned block, once per branch. */
+  /**
+   * Counts and logs a conflict between a peer's headers and a pinned block. Each conflicting branch is reported once.
+   */
   reportPinnedBlockConflict(error: RuleError): void {
     this.#guard.reportPinnedBlockConflict(error);
   }
@@ -312,8 +317,8 @@ export class ChainService implements BeforeApplicationShutdown {
   }
 
   /**
-   * Checks all context-free rules, which is most of the cost of a block. For a big block, also looks up its entries
-   * ahead of time. Writes nothing, except to record a block as permanently invalid.
+   * Checks all context-free rules, which is most of the cost of validating a block. For a big block, also looks up its
+   * entries in the entry index ahead of time. Writes nothing, except to record a block as permanently invalid.
    * @throws RuleError
    */
   verifyInSteps(block: Block): Steps<VerifiedBlock> {

@@ -101,7 +101,7 @@ beforeAll(async () => {
     const salt = saltLength === undefined ? undefined : Buffer.from(random.bytes(saltLength)).toString('hex');
     const timestamp = random.below(2) === 0 ? undefined : random.below(2 ** 47);
     const { status, json } = await rest.post('/blocks', { data, salt, timestamp });
-    // Only a transaction of exactly 64 bytes is rejected. Try again with another string.
+    // The node rejects a transaction that is exactly 64 bytes long. In that case, try again with another string.
     if (json.code === 'bad-txn-64-bytes') count -= 1;
     else {
       if (status !== 202) throw new Error(`seed ${seed}: ${JSON.stringify(json)}`);

@@ -39,7 +39,7 @@ describe('a lookup of many entries', () => {
     expect(count).toBe(MAX_BLOCKS_PER_LOOKUP);
     expect(load).toHaveBeenCalledTimes(MAX_BLOCKS_PER_LOOKUP);
     expect([...found]).toEqual(ids.slice(0, MAX_BLOCKS_PER_LOOKUP));
-    // Blocks are not read again for entries that were already found.
+    // The second lookup gets twice as far, because it does not read the blocks of already found entries again.
     expect(node.chain.lookUp(ids).count).toBe(2 * MAX_BLOCKS_PER_LOOKUP);
     expect(node.chain.hasTransactions(ids)).toEqual(new Set(ids));
     expect(load).toHaveBeenCalledTimes(BLOCKS);

@@ -4,7 +4,10 @@ import { verifyBlock } from '../../consensus/verify-block.js';
 import { OrphanPool } from './orphan-pool.js';
 
 const genesis = genesisNode();
-/** A wall-clock time, which does not affect how long a block is kept. */
+/**
+ * An arbitrary wall-clock arrival time. The pool expires blocks by monotonic time, so this value does not affect
+ * expiry.
+ */
 const WALL_MS = Date.UTC(2026, 5, 1);
 const roomy = { maxCount: 100, maxBytes: 1_000_000, maxAgeMs: 1_000 };
 

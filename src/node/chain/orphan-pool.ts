@@ -8,7 +8,10 @@ export interface OrphanLimits {
   readonly maxAgeMs: number;
 }
 
-/** Large enough for blocks that arrive out of order. A longer gap is filled by a sync, which does not use the pool. */
+/**
+ * The limits leave enough room for blocks that arrive out of order. If many blocks are missing, the node fetches them
+ * with a sync, which does not use the pool.
+ */
 export const ORPHAN_LIMITS: OrphanLimits = { maxCount: 200, maxBytes: 16 * 1024 * 1024, maxAgeMs: 10 * 60_000 };
 
 /** A block that waits for its parent. */

@@ -18,7 +18,7 @@ export class ReorgGuard {
   /** Messages of the pinned block conflicts that have already been reported. */
   readonly #reported = new Set<string>();
 
-  /** Describes the last branch refused since the tip last switched branches. */
+  /** Describes the most recent refusal of a branch. Cleared when the tip switches branches. */
   problem: string | undefined;
   /** Like `problem`, but set only by a conflict with a pinned block. */
   pinnedBlockConflict: string | undefined;
@@ -59,7 +59,7 @@ export class ReorgGuard {
 
   /**
    * Counts and logs a block or header that differs from the pinned block at its height. The metric label and the
-   * message say "checkpoint", after the setting `blockchain.checkpoints`.
+   * message use the word "checkpoint", because blocks are pinned with the setting `blockchain.checkpoints`.
    */
   reportPinnedBlockConflict({ message, data }: RuleError): void {
     if (this.#reported.has(message)) return;

@@ -6,14 +6,14 @@ import type { CheckedSignatures } from '../../consensus/verify-block.js';
 /** Number of signatures checked per event-loop iteration. This takes about 10 ms on an idle machine. */
 export const SIGNATURES_PER_ITERATION = 100;
 /**
- * Remember two full blocks: two nodes that mine concurrently put the same entries into both blocks, and either may
- * arrive first.
+ * Number of checked entries to remember: enough for two full blocks. Two nodes that mine concurrently put the same
+ * entries into their blocks, and either block may arrive first.
  */
 const RECENT = 2 * MAX_BLOCK_TRANSACTIONS;
 
 /**
- * Tracks entries whose signatures need no second check: the entries of recent blocks, and those in the sources passed
- * to trust().
+ * Tracks entries whose signatures are already verified and need no second check. These are the entries of recent
+ * blocks, plus the entries of every collection passed to trust().
  */
 export class SignatureMemory implements CheckedSignatures {
   readonly #recent = new BoundedMap<Hash, true>(RECENT);

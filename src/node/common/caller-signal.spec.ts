@@ -5,7 +5,10 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { callerSignal } from './caller-signal.js';
 
 let server: FastifyInstance;
-/** The reply is wrapped in an object because it is thenable: a promise would wait until the reply is sent. */
+/**
+ * The reply is wrapped in an object because a FastifyReply is thenable. A promise resolved with the bare reply would
+ * not settle until the reply is sent.
+ */
 let begun: PromiseWithResolvers<{ readonly reply: FastifyReply }>;
 let answer: PromiseWithResolvers<string>;
 

@@ -27,8 +27,8 @@ export function callerSignal({ raw }: Pick<FastifyReply, 'raw'>): AbortSignal {
 }
 
 /**
- * Injects the request's callerSignal as a route parameter. Required by routes whose work spans several event-loop
- * iterations.
+ * Injects the request's callerSignal() as a parameter of a route handler. A route whose work spans several event-loop
+ * iterations must use it, so that the work stops when the caller disconnects.
  */
 export const Caller = createParamDecorator((_: unknown, context: ExecutionContext) =>
   callerSignal(context.switchToHttp().getResponse<FastifyReply>()),

@@ -2,21 +2,22 @@ export interface SlotLimits {
   readonly total: number;
   /** Limit for each remote client. */
   readonly perClient: number;
-  /** Limit for the local machine, where a proxy may represent many clients. */
+  /** Limit for the local machine. It is separate from `perClient` because a local proxy may represent many clients. */
   readonly local: number;
   /** Limit for all remote clients together. */
   readonly remote: number;
 }
 
 /**
- * A limited pool of slots for resources that the node allocates for clients. When a limit is reached, a new holder may
- * evict a holder that is waiting for its client. The victim is chosen from the client with the most slots. A client
- * therefore cannot lock others out merely by occupying slots.
+ * A limited pool of slots for resources, such as connections, that the node allocates for clients. A resource that
+ * occupies a slot is called a holder. When a limit is reached, a new holder may evict one that is only waiting for its
+ * client to act. The evicted holder is chosen from the client with the most slots. A client therefore cannot lock
+ * others out merely by occupying slots.
  */
 export class Slots<Holder> {
   /**
-   * The client of each holder, oldest holder first. Clients are named by clientOf(), so undefined means the local
-   * machine.
+   * The client of each holder, oldest holder first. The client comes from clientOf(), which returns undefined for the
+   * local machine.
    */
   readonly #clients = new Map<Holder, string | undefined>();
   readonly #counts = new Map<string | undefined, number>();
@@ -24,8 +25,8 @@ export class Slots<Holder> {
   #refused = 0;
 
   /**
-   * @param waiting ranks a holder that is waiting for its client. The holder with the highest rank is evicted first,
-   * and one with rank 0 is never evicted.
+   * @param waiting returns a holder's eviction rank, which is positive if the holder is only waiting for its client to
+   * act. The holder with the highest rank is evicted first, and one with rank 0 is never evicted.
    * @param evict terminates a holder that has lost its slot.
    */
   constructor(
@@ -97,7 +98,8 @@ export class Slots<Holder> {
   }
 
   /**
-   * Returns a predicate for the clients whose eviction would free a slot for `client`, or undefined if a slot is free.
+   * Returns undefined if a slot is free for `client`. Otherwise returns a predicate that tests whether evicting a
+   * holder of a given client would free such a slot.
    */
   #rivalsOf(client: string | undefined): ((rival: string | undefined) => boolean) | undefined {
     const { total, perClient, local, remote } = this.limits;

@@ -3,7 +3,9 @@ export interface Timer {
   cancel(): void;
 }
 
-/** Time and timers of a node, so that a simulation can run many nodes on one virtual clock. */
+/**
+ * A node's source of time and timers. It is an interface so that a simulation can run many nodes on one virtual clock.
+ */
 export interface Clock {
   /**
    * Wall time in milliseconds since the epoch. Use it only for timestamps that other machines, users or a later run of
@@ -37,9 +39,10 @@ export const systemClock: Clock = {
 };
 
 /**
- * Queues a task so that each event-loop iteration runs only one. Node would otherwise run all pending immediates
- * together, and the steps of several long jobs would add up to one long iteration. Do not call unref() on the
- * immediate: it would then wait for the next event, which may be seconds away.
+ * Queues a task. Each event-loop iteration runs only one queued task. With a setImmediate() per task, Node.js would run
+ * all pending tasks together, and the steps of several long jobs would add up to one long iteration. Do not call
+ * unref() on the immediate: the task would then run only when some other event wakes the loop, which may be seconds
+ * later.
  */
 function runSoon(task: () => void): Timer {
   const waiting: (typeof soon)[number] = { task };

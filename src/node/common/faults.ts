@@ -5,7 +5,7 @@ import { EventHub } from './event-hub.js';
 import type { Logger } from './logger.js';
 import { LOGGER, REGISTRY } from './tokens.js';
 
-/** A transient fault that recurs after this long counts as a new fault. */
+/** A transient fault counts as a new fault if it recurs after not being reported for this long. */
 const TRANSIENT_FAULT_GAP_MS = 60_000;
 
 /**
@@ -13,7 +13,7 @@ const TRANSIENT_FAULT_GAP_MS = 60_000;
  * corrupted or lost, and the caller may retry.
  */
 export class TransientFault extends Error {
-  /** @param code a stable kebab-case word for programs. */
+  /** @param code a stable kebab-case identifier that programs can match on. */
   constructor(
     message: string,
     readonly code: string,
@@ -26,8 +26,9 @@ export class TransientFault extends Error {
 
 /**
  * Collects faults of the node itself, such as a full disk, an I/O error or a listener that threw. Each fault is logged
- * and counted, but a transient fault only once for as long as it lasts. Subscribers (the health service) decide on the
- * consequences. Neither a peer's rule violation nor a rejected post is a fault.
+ * and counted. A transient fault is logged and counted only once, however often it is reported while it lasts.
+ * Subscribers (the health service) decide on the consequences. Neither a peer's rule violation nor a rejected POST
+ * request is a fault.
  */
 @Injectable()
 export class Faults {
@@ -62,7 +63,9 @@ export class Faults {
     return this.#hub.on('fault', listener);
   }
 
-  /** Records a transient fault only once, although every write reports it while it lasts. */
+  /**
+   * Records a transient fault only when it begins. Every failed write reports the fault again for as long as it lasts.
+   */
   #recordTransient(error: TransientFault): void {
     const nowMs = systemClock.monotonicMs();
     const lastMs = this.#lastMs.get(error.code) ?? -Infinity;

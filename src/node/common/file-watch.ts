@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs';
 
 /**
- * Detects changes to a file by polling. Editors and Kubernetes replace the file, or a link to it, so a watcher on the
- * original file would miss the change.
+ * Detects changes to a file by polling. Editors and Kubernetes do not modify a file in place: they replace the file or
+ * a symbolic link to it. A file system watcher on the original file would therefore miss the change.
  */
 export class FileWatch {
   #readStamp: string | undefined;
@@ -11,8 +11,8 @@ export class FileWatch {
   constructor(private readonly path: string) {}
 
   /**
-   * Returns true once per change, but only after the file has been stable for two calls. Until then it may be half
-   * written.
+   * Returns true once per change, but only when two consecutive calls find the file in the same state. A file that is
+   * still changing may be half written.
    */
   hasChanged(): boolean {
     const stamp = this.#stamp();

@@ -20,14 +20,20 @@ export function expected(what: string): (issue: { readonly input?: unknown }) =>
   return (issue) => `expected ${what}, got ${describeInput(issue.input)}`;
 }
 
-/** Lists the first few names of keys or parameters, followed by the number of omitted ones. */
+/**
+ * Formats a list of key or parameter names for an error message. Shows the first few names, followed by the number of
+ * omitted ones.
+ */
 export function listNames(names: readonly string[]): string {
   const shown = names.slice(0, SHOWN_NAMES).map(describeInput);
   const more = names.length - shown.length;
   return more > 0 ? `${shown.join(', ')} and ${more} more` : shown.join(', ');
 }
 
-/** Builds the zod error message for a strict object in a body. The message lists the unknown and the known keys. */
+/**
+ * Builds the zod error message for an object in a request body that must not have unknown keys. The message lists the
+ * unknown and the known keys.
+ */
 export function bodyError(
   knownKeys: readonly string[],
   what: string,

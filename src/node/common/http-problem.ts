@@ -1,9 +1,10 @@
-/** Additional JSON-safe fields for the body of a problem. */
+/** Additional JSON-safe fields for the response body of an HttpProblem. */
 export type ProblemData = Readonly<Record<string, unknown>>;
 
 /**
  * An error for the REST caller, sent as an RFC 9457 problem+json body with this HTTP status. `code` is a stable
- * kebab-case word for programs. `detail` is a sentence that says what is wrong and what was expected.
+ * kebab-case identifier that programs can match on. `detail` is a sentence that says what is wrong and what was
+ * expected.
  */
 export class HttpProblem extends Error {
   override readonly name = 'HttpProblem';

@@ -22,8 +22,8 @@ export interface LimitedLine {
   /** The host that caused the line, or undefined for the local machine. */
   readonly host: string | undefined;
   /**
-   * Lines written per host and minute (default 10). A value above 100 also raises the limit for all hosts together.
-   * Must be the same for all lines of one kind.
+   * Maximum number of lines written per host and minute (default 10). The limit for all hosts together is 100 or this
+   * value, whichever is greater. Must be the same for all lines of one kind.
    */
   readonly perHost?: number;
 }
@@ -36,7 +36,7 @@ interface Period {
   isSummaryScheduled: boolean;
   written: number;
   readonly hosts: Map<string, { written: number; leftOut: number }>;
-  /** Suppressed lines of the hosts beyond MAX_HOSTS. */
+  /** Number of suppressed lines from hosts that are not in `hosts`, because it already had MAX_HOSTS entries. */
   leftOutOfOthers: number;
 }
 

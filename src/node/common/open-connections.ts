@@ -4,12 +4,16 @@ import { Slots } from './client-slots.js';
 import { RateLimiter } from './token-bucket.js';
 
 /**
- * The fraction of all connections that the local machine may use. It replaces the per-address limit there, because all
- * local clients share one address. Remote clients together may use the same fraction. This reserves a tenth for each
- * side, so local health checks are served however many remote clients connect.
+ * The fraction of the total connection limit that the local machine may use. All local clients share one address, so
+ * the per-address limit does not apply to them. All remote clients together may also use at most this fraction. A tenth
+ * of the connections is thus reserved for local clients and a tenth for remote ones, so local health checks are served
+ * however many remote clients connect.
  */
 const SHARE = 0.9;
-/** Dropped requests allowed per client and second. A client that exceeds this rate is blocked. */
+/**
+ * Maximum number of one client's requests that the server may drop per second (see dropped()). A client that exceeds
+ * this rate is blocked.
+ */
 const MAX_DROPPED = 500;
 /** If a client at its connection limit opens another connection, that counts as this many dropped requests. */
 const RENEWAL_COST = 10;
@@ -27,7 +31,7 @@ export interface OpenConnectionsInit {
   readonly limits: ConnectionLimits;
   /** Maps an address to the client whose limit it counts against. Returns undefined for loopback. */
   readonly clientOf: (address: string) => string | undefined;
-  /** Reports whether a busy connection is waiting for its client to finish sending or to read. */
+  /** Reports whether a busy connection is waiting for its client to finish sending a request or to read a response. */
   readonly isStalled?: (socket: Socket) => boolean;
   /** Rejects a connection that exceeds the limits. By default the socket is simply closed. */
   readonly refuse?: (socket: Socket) => void;
@@ -162,7 +166,10 @@ export class OpenConnections {
     for (const socket of this.#slots.holders) socket.destroy();
   }
 
-  /** Blocks a client for a while. Closing its new connections immediately costs a tenth as much as serving them. */
+  /**
+   * Blocks a client for a while. Its new connections are then closed immediately, which costs a tenth as much as
+   * serving them.
+   */
   #block(client: string): void {
     this.#blockedUntilMs.set(client, performance.now() + BLOCK_MS);
   }

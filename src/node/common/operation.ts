@@ -16,7 +16,10 @@ export interface Operation {
   readonly isRateLimited: boolean;
   /** Whether the request bypasses the request queue. Only for routes that are cheap however much data the node has. */
   readonly isUrgent: boolean;
-  /** Whether the response lasts until the caller disconnects, which makes its duration meaningless. */
+  /**
+   * Whether the response stays open until the caller disconnects. The duration of such a response is left out of the
+   * request metrics.
+   */
   readonly isStream: boolean;
   /**
    * Whether the route can cause harm. If so, a web page may call it only from an explicitly trusted origin and must
@@ -42,8 +45,8 @@ interface Declared {
   readonly query?: { readonly shape: object };
   readonly repeatableParameters?: readonly string[];
   /**
-   * Set to false for routes that orchestrators and Prometheus poll. Otherwise a flood from the same address would get
-   * their polls refused, and the node would look dead.
+   * Set to false for routes that orchestrators and Prometheus poll. Otherwise a flood of requests from the poller's
+   * address would use up its rate limit. The polls would then be refused, and the node would look dead.
    */
   readonly isRateLimited?: boolean;
   /** Set to true for routes that must report the node's health even during a flood. */

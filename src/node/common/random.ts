@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 
-/** A node's source of randomness, so that a simulation can seed it. */
+/** A node's source of randomness. It is an interface so that a simulation can supply a seeded source. */
 export interface Random {
   /** Returns a uniformly distributed number in [0, 1). */
   next(): number;

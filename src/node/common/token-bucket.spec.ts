@@ -52,8 +52,8 @@ describe('RateLimiter', () => {
       expect(limiter.take(`other ${i}`, 0)).toBe(0);
       expect(limiter.take('flood', 0) === 0).toBe(i === 0);
     }
-    // The last 99 clients and the flooder fill the 100 entries. Any earlier client has been forgotten and counts as
-    // new.
+    // The limiter remembers 100 clients: the last 99 "other" clients and the client "flood". Any earlier client has
+    // been forgotten and counts as new.
     expect([limiter.take('other 9901', 0), limiter.take('other 9900', 0)]).toEqual([1000, 0]);
   });
 });

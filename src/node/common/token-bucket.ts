@@ -54,8 +54,8 @@ export class TokenBucket {
   }
 
   /**
-   * Whether more than a full burst was refused recently. An honest client that sends slightly too much stays below
-   * that.
+   * Whether more than `burst` tokens were refused recently. An honest client that only slightly exceeds the rate does
+   * not reach this threshold.
    */
   get isFlooded(): boolean {
     return this.#excess > this.rate.burst;

@@ -6,7 +6,7 @@ const TOPICS = ['tokens', 'witness', 'members'] as const;
 type Topic = (typeof TOPICS)[number];
 type WarningSource = () => string | readonly string[] | undefined;
 
-/** Collects warnings for the health service from modules that may not import it. */
+/** Passes warnings to the health service on behalf of modules that are not allowed to import that service. */
 @Injectable()
 export class Warnings {
   readonly #sources = new Map<Topic, WarningSource>();

@@ -10,9 +10,9 @@ export const longAnswerTurns = new Turns((task) => void setImmediate(task));
 
 /**
  * Streams a JSON response, generating it in time slices while it is sent.
- * @param pieces the parts of the text, in order. An error thrown before the first chunk becomes an ordinary error
- * response. A later error can only abort the response, and clients then repeat the request. A route must therefore
- * report a block that is known to be corrupt before its first chunk.
+ * @param pieces the parts of the text, in order. An error thrown before the first chunk is sent becomes an ordinary
+ * error response. A later error can only abort the response, and clients then repeat the request. If a route already
+ * knows that a requested block is corrupt, it must therefore throw before the first chunk.
  */
 export function answerJson(pieces: Iterable<string>): StreamableFile {
   const stream: Readable = Readable.from(failingLater(inChunks(pieces, () => stream.destroyed)), { objectMode: false });
@@ -40,8 +40,8 @@ export function* textsOf(values: Iterable<unknown>): Generator<[string]> {
 }
 
 /**
- * Yields empty pieces until the whole text is generated, so that an error anywhere in it becomes an ordinary error
- * response.
+ * Holds back all pieces until the whole text is generated, and yields empty strings in the meantime. Nothing is sent
+ * before then, so an error at any point can still become an ordinary error response.
  */
 export function* heldBack(pieces: Iterable<string>): Generator<string> {
   const held: string[] = [];
@@ -53,8 +53,8 @@ export function* heldBack(pieces: Iterable<string>): Generator<string> {
 }
 
 /**
- * Delays an error until the written chunks have been sent. Otherwise the client may get no status line, as if the node
- * were down.
+ * Rethrows an error from `chunks` only after the chunks already written have been sent. Otherwise the client may not
+ * even receive the HTTP status line, and the node would appear to be down.
  */
 async function* failingLater(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   try {
@@ -66,10 +66,10 @@ async function* failingLater(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buff
 }
 
 /**
- * Joins small pieces into chunks to save writes. Also yields to the event loop after each time slice, because a fast
- * reader would otherwise occupy the loop until the last piece.
- * @param isAbandoned reports whether the stream was destroyed. Checking it avoids finishing a slow chunk that will not
- * be read.
+ * Joins small pieces into chunks to save writes. Also yields to the event loop after each time slice, because a client
+ * that reads quickly would otherwise keep the loop busy until the last piece.
+ * @param isAbandoned reports whether the stream was destroyed. Checking it avoids spending time on a chunk that nobody
+ * will read.
  */
 async function* inChunks(pieces: Iterable<string>, isAbandoned: () => boolean): AsyncGenerator<Buffer> {
   const slice = new Slice();

@@ -35,7 +35,7 @@ describe('a path in a setting', () => {
     ['/srv/${NODE}/data', 'variables are not expanded'],
     ['%APPDATA%/minichain', 'variables are not expanded'],
     ['file:///srv/chain', 'not an address'],
-    // This is what TOML makes of "C:\test\new" in double quotes.
+    // In a double-quoted TOML string, the \t and \n of "C:\test\new" become a tab and a newline, as they do here.
     ['C:\test\new', 'write backslashes between single quotes'],
     ['-----BEGIN CERTIFICATE-----\nMIIB', 'not its content'],
     ...(process.platform === 'win32'

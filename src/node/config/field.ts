@@ -82,7 +82,10 @@ export function path(file: string | undefined, traits: Traits<string>): Field<st
   return field(schema, (value) => value, traits);
 }
 
-/** Either a usable path or a problem, phrased to follow the setting's name in an error message. */
+/**
+ * Either a usable path or a problem. The problem is worded so that an error message can put it after the setting's
+ * name.
+ */
 type UserPath = { readonly path: string } | { readonly problem: string };
 
 /** A path that starts with ./, ../ or /./ is taken literally. */
@@ -91,8 +94,8 @@ const QUOTED = /^(["'])(.*)\1$/s;
 const HOME = /^(?:~|\$HOME|\$\{HOME\})(?=\/|$)/;
 const VARIABLE = /\$\{?\w|%\w+%/;
 /**
- * Matches a path up to the last folder whose name looks like a variable. If that folder exists, the name is literal, as
- * in My%20Old%20Files.
+ * Matches a path up to the last folder whose name looks like an environment variable. If that folder exists, its name
+ * is taken literally and not rejected as a variable. An example is My%20Old%20Files.
  */
 const WITH_VARIABLE = /^.*(?:\$\{?\w|%\w+%)[^/\\]*[/\\]/s;
 const CONTROL = /\p{Cc}/u;
@@ -147,7 +150,7 @@ export function textList(
   return field(schema, listFromText, traits);
 }
 
-/** Key-value pairs from an environment variable. Unlike a TOML table, they may repeat a key. */
+/** Key-value pairs from an environment variable. Unlike in a TOML table, the same key may occur more than once. */
 class Pairs {
   constructor(readonly entries: readonly (readonly [string, unknown])[]) {}
 }
@@ -207,7 +210,10 @@ function textSchema(expected: string, isValid: (value: string) => boolean): z.Zo
   return z.string({ error }).refine(isValid, { error });
 }
 
-/** Allows surrounding spaces, because `set PORT=8091 && ...` on Windows leaves a trailing one. */
+/**
+ * Converts the text to a number if it is an integer. Allows surrounding spaces, because `set PORT=8091 && ...` on
+ * Windows leaves a trailing space in the value.
+ */
 function numberFromText(value: string): unknown {
   return /^\s*-?\d{1,15}\s*$/.test(value) ? Number(value) : value;
 }

@@ -35,7 +35,7 @@ describe('the text for --join', () => {
     const joined = join(text);
     expect(paramsOf(joined).genesis.hash).toBe(paramsOf(config).genesis.hash);
     expect(joined.network.bootstrapNodes).toEqual([ADDRESS]);
-    // The text also works if the same network settings are configured as well.
+    // The join text also works on a node whose own configuration already has the same network settings.
     expect(join(text, { ...NODE, ...env }).blockchain).toEqual(config.blockchain);
   });
 

@@ -12,8 +12,8 @@ const P2P_PORT = settingOf('p2p_port');
 const BOOTSTRAP_NODES = settingOf('bootstrap_nodes');
 
 /**
- * The settings that determine the genesis block, keyed by the word that precedes their value in a join text. The
- * network name has no word.
+ * The settings that determine the genesis block, keyed by the word that precedes their value in a join text (see
+ * formatJoin()). The network name appears without such a word, so its key is ''.
  */
 const WORDS: ReadonlyMap<string, Setting> = new Map(
   Object.entries({
@@ -117,8 +117,8 @@ export function applyJoin(text: string, given: GivenSettings, problems: string[]
 }
 
 /**
- * Checks that the resulting configuration has the genesis hash in the join text. Returns the problem, or undefined if
- * it matches.
+ * Checks that the genesis hash of `config` starts with the digits given in the join text. Returns an error message, or
+ * undefined if they match.
  */
 export function findJoinProblem({ network }: JoinText, config: NodeConfig): string | undefined {
   if (network === undefined || paramsOf(config).genesis.hash.startsWith(network.genesisStart)) return undefined;

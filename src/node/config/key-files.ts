@@ -9,15 +9,20 @@ import { whyUnreadable } from './wording.js';
 const KEYS = ['ca', 'cert', 'key'] as const;
 type TlsKey = (typeof KEYS)[number];
 
-/** A longer value is probably a key given by mistake, and must not be shown. A P-256 key is 184 characters long. */
+/**
+ * A path setting longer than this is probably a private key that was pasted in place of its path, so it must not be
+ * shown in messages. A P-256 key is 184 characters long.
+ */
 const MAX_PATH_CHARS = 150;
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /**
  * Reads the files of `[network.tls]` and checks that they belong together: the certificate must name this node, be
- * issued by the authority and match the key. Adds every error to `problems` without showing any file's content.
- * @param origin returns where a setting was given, for messages, or undefined if it was not given.
+ * issued by the certificate authority and match the key. Adds every error to `problems` without showing any file's
+ * content.
+ * @param origin returns where a setting was given, for use in error messages. It returns undefined for a setting that
+ * was not given.
  * @returns undefined if mTLS is off or a file cannot be used.
  */
 export function readTls(
@@ -133,8 +138,8 @@ function readKey(pem: string): KeyObject {
 }
 
 /**
- * Reports whether a chain of signatures leads from the first certificate, through the others in its file, to an
- * authority.
+ * Reports whether the first certificate in `chain` was issued by one of `authorities`, either directly or through the
+ * other certificates in `chain`.
  */
 function isIssuedBy(chain: readonly X509Certificate[], authorities: readonly X509Certificate[]): boolean {
   let current = chain[0]!;

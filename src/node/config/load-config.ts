@@ -14,7 +14,7 @@ import { readTokenFile } from './token-file.js';
 import { whyUnreadable } from './wording.js';
 import { isLoopback } from './address.js';
 
-/** Returns where the user gave a setting, for messages, or undefined if the setting has its default. */
+/** Returns where the user gave a setting, for use in error messages. Returns undefined if the user did not give it. */
 type OriginOf = (section: keyof SettingValues, property: string) => string | undefined;
 
 export interface ConfigInput {
@@ -23,14 +23,20 @@ export interface ConfigInput {
   readonly env?: Environment | undefined;
   /** Host name of this machine, container or pod. Defaults to the system's host name. */
   readonly hostName?: string | undefined;
-  /** Pass false for offline commands. The files of network.tls and witness.key may then be missing or unreadable. */
+  /**
+   * Pass false for commands that do not run the node. The files named by network.tls and witness.key may then be
+   * missing or unreadable.
+   */
   readonly needsTls?: boolean | undefined;
   /** Whether to read the files of [members]. Defaults to `needsTls`. */
   readonly needsMembers?: boolean | undefined;
   readonly flags?: StartFlags | undefined;
 }
 
-/** Flags of `minichain start`. They add to the file and the environment, and must not contradict them. */
+/**
+ * Flags of `minichain start`. They supplement the settings from the configuration file and the environment, and must
+ * not contradict those settings.
+ */
 export interface StartFlags {
   /** Whether other machines may connect to this node. */
   readonly open?: boolean | undefined;
@@ -60,8 +66,8 @@ export function loadConfig(
   } catch (error) {
     throw new ConfigError([`${path}: ${whyUnreadable(error)}`]);
   }
-  // Reject an empty file, such as a failed export leaves behind. The node would otherwise start with the default id and
-  // data directory instead of its own.
+  // Reject an empty file, which a failed export may have left behind. Otherwise the node would start with the default
+  // id and data directory instead of its own.
   if (toml.trim() === '' && path !== '/dev/null') {
     throw new ConfigError([`${path}: is empty; to start with the defaults, leave --config out`]);
   }
@@ -122,7 +128,10 @@ export function parseConfig(input: ConfigInput): NodeConfig {
   return whole;
 }
 
-/** Applies --open. A node behind a tunnel or proxy may still listen on loopback if it has an advertised address. */
+/**
+ * Applies --open, which makes the node listen for peers on all interfaces unless node.p2p_host is set. A loopback host
+ * contradicts --open, except if an advertised address is set, because the node may then be behind a tunnel or proxy.
+ */
 function openToOthers(given: GivenSettings, problems: string[]): void {
   const p2pHost = settingOf('node', 'p2pHost');
   const present = given.get(p2pHost);

@@ -9,7 +9,7 @@ import type { MembersSection } from './node-config.js';
 import { DEFAULT_NETWORK } from './schema.js';
 import { whyUnreadable } from './wording.js';
 
-/** File names in `members.folder`: the key of this node's member, and the record of its votes. */
+/** File names in `members.folder`: the key that this node votes with, and the record of its votes. */
 export const MEMBER_KEY = 'key';
 export const MEMBER_VOTES = 'votes.json';
 /**
@@ -52,7 +52,9 @@ export function readMembers(
   };
 }
 
-/** @returns the parsed member list, or a problem phrased to follow the file name in an error message. */
+/**
+ * @returns the parsed member list, or a problem that is worded so that an error message can put it after the file name.
+ */
 export function readMemberList(path: string): SignerFile | string {
   try {
     const bytes = readListBytes(path);
@@ -80,7 +82,7 @@ function whyBadLine({ lines, stolen }: SignerFile): string | undefined {
   for (const { names, namespaces = '', lineNumber } of [...lines, ...stolen]) {
     if (!names.every(isMemberName))
       return `has a tab or another control character in the name on line ${lineNumber}: remove it`;
-    // A pattern with surrounding spaces matches nothing, so the member would silently lose its vote.
+    // A namespace pattern with surrounding spaces matches nothing, so the member would silently lose its vote.
     const isPadded = (pattern: string): boolean => pattern !== pattern.trim() && /^\s*(minichain|\*)/.test(pattern);
     if (namespaces.split(',').some(isPadded)) return `has a space in the namespaces on line ${lineNumber}: remove it`;
   }
@@ -102,8 +104,8 @@ function whyBadVoters({ lines, stolen }: SignerFile): string | undefined {
     keys.add(fingerprint);
     if (validBefore !== Infinity || stolenKeys.has(fingerprint)) continue;
     hasVoter = true;
-    // A key restricted to namespaces does not count as a second key, because a member may have one key for each
-    // network.
+    // The check below rejects a member with two voting keys. Keys restricted to namespaces are exempt, because a member
+    // may have one key for each network.
     if (namespaces !== undefined) continue;
     const double = names.find((name) => voters.has(name));
     if (double !== undefined) {

@@ -34,7 +34,7 @@ export interface TlsSection {
 
 interface NetworkSection {
   readonly name: string;
-  /** Addresses as "host:port". The node redials them indefinitely. */
+  /** Addresses of the peers to connect to at start-up, as "host:port". The node redials them indefinitely. */
   readonly bootstrapNodes: readonly string[];
   readonly maxPeers: number;
   readonly heartbeatSeconds: number;
@@ -76,7 +76,7 @@ interface MempoolSection {
 interface HttpSection {
   /** Bearer token that write requests must carry, or undefined if none is set. */
   readonly writeToken: string | undefined;
-  /** The path of a file with named tokens. */
+  /** The path of a file that lists write tokens, each with a name. */
   readonly writeTokensFile: string | undefined;
   readonly corsOrigins: readonly string[];
   /** Host names, in addition to the node's own, that a write request may be addressed to. "*" allows any. */
@@ -88,25 +88,27 @@ interface HttpSection {
   readonly maxConnections: number;
   /** Maximum open connections from one client address. Loopback has a higher limit. */
   readonly maxConnectionsPerAddress: number;
-  /** Maximum requests, from all clients together, that may wait for an entry. */
+  /**
+   * Maximum number of requests, from all clients together, that may be held open with `?wait=` to wait for an entry.
+   */
   readonly maxWaitingRequests: number;
 }
 
 /** Settings of the lab, which injects faults deliberately. */
 interface LabSection {
   readonly enabled: boolean;
-  /** Origins of the REST APIs of the nodes that are shown together. */
+  /** The REST API origin of each node in the lab, including this one. */
   readonly nodes: readonly string[];
 }
 
-/** Settings of a class, in which guests join and mine with their phones. */
+/** Settings of a class: a session in which guests join and mine with their phones. */
 interface ClassSection {
   /** Listening port. Undefined disables the class, and 0 selects any free port. */
   readonly port: number | undefined;
   readonly host: string;
   /** The code that guests need to join. If undefined, a new one is generated at each start. */
   readonly code: string | undefined;
-  /** Target interval between blocks mined by all guests together. */
+  /** Target time between consecutive guest-mined blocks, counting the blocks of all guests together. */
   readonly spacingSeconds: number;
   readonly maxGuests: number;
 }
@@ -116,7 +118,10 @@ interface RpcSection {
   /** Listening port. Undefined disables the server, and 0 selects any free port. */
   readonly port: number | undefined;
   readonly host: string;
-  /** User name that goes with `password`. If undefined, both are in the file `.cookie` in the data directory. */
+  /**
+   * User name that goes with `password`. If undefined, clients read the user name and password from the file `.cookie`
+   * in the data directory.
+   */
   readonly user: string | undefined;
   readonly password: string | undefined;
 }
@@ -137,7 +142,7 @@ interface WitnessSection {
 export interface MembersSection {
   /** members.txt as it was at start-up. If undefined, there is no voting and chain work alone decides. */
   readonly list: { readonly path: string; readonly file: SignerFile } | undefined;
-  /** The key of this node's member, or undefined if the node does not vote. */
+  /** The member key that this node votes with, or undefined if the node does not vote. */
   readonly key: OwnKey | undefined;
   /** Path of the record of this member's votes. */
   readonly votesPath: string | undefined;

@@ -19,7 +19,7 @@ export const OTHER_VARIABLES = ['MINICHAIN_URL', 'MINICHAIN_TOKEN', 'MINICHAIN_I
 
 /**
  * Matches Kubernetes "service link" variables, which every pod receives for each service in its namespace. A service
- * named minichain or minichain-something produces variables with our prefix that are not meant for the node.
+ * named minichain or minichain-something produces variables that start with MINICHAIN_ but are not node settings.
  */
 const SERVICE_LINK = /_SERVICE_(HOST|PORT)(_[A-Z0-9_]+)?$|_PORT_\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?$/;
 const SERVICE_LINK_VALUE = /^(tcp|udp|sctp):\/\//;
@@ -37,7 +37,8 @@ export function parseDocument(toml: string, source: string): Record<string, unkn
 }
 
 /**
- * Adds the settings from a TOML file to `given`, and errors in its names and structure to `problems`.
+ * Adds the settings from a TOML file to `given`. Errors in the file's structure or in its section and key names are
+ * added to `problems`.
  * @param source the file name used in messages.
  * @returns false if the text has a syntax error.
  */

@@ -34,7 +34,10 @@ const PHONE_HOST = 'an IP address or host name of this machine (not 0.0.0.0: it 
  * The default network name. Unnamed networks share it, and therefore share a genesis block if their rules are the same.
  */
 export const DEFAULT_NETWORK = 'minichain';
-/** The difficulty for new networks with members. Votes protect their blocks, so more work would only add delay. */
+/**
+ * The difficulty for new networks with members. It is low because the members' votes protect the blocks, so more proof
+ * of work would only add delay.
+ */
 export const MEMBER_DIFFICULTY = 1;
 const CALENDAR =
   'the address of a calendar such as "https://alice.btc.calendar.opentimestamps.org" (http only on loopback)';
@@ -207,8 +210,8 @@ export const SECTIONS = {
       doc: 'Host names, besides the node\'s own, that write requests may use in the Host header; "*" = any.',
     }),
     bodyLimitBytes: wholeNumber(1024, 16_777_216, {
-      // Enough for a list of 1,000 entries of 1,000 bytes. A single entry can take up to 96 KiB if every byte is
-      // escaped as \uXXXX.
+      // Enough for a list of 1,000 entries of 1,000 bytes each. It also fits the largest single entry, which takes 96
+      // KiB of JSON if every byte is escaped as \uXXXX.
       default: 1_048_576,
       doc: 'Maximum size of a request body, in bytes.',
     }),
@@ -346,8 +349,8 @@ export const SETTINGS: readonly Setting[] = Object.entries(SECTIONS).flatMap(([s
 );
 
 /**
- * Reports whether the value is a valid node or network name. A name of only dots is not, because the data directory is
- * named after the node.
+ * Reports whether the value is a valid node or network name. A name that consists only of dots is invalid, because the
+ * node's name is used as the name of its data directory.
  */
 export function isName(value: string): boolean {
   return isNodeId(value) && !/^\.+$/.test(value);

@@ -3,7 +3,7 @@ import { plainText } from '../../consensus/proofs/plain-text.js';
 import type { NodeConfig } from './node-config.js';
 import { whyUnreadable } from './wording.js';
 
-/** The name under which metrics show `http.write_token`. */
+/** The token in the setting `http.write_token` has no name of its own, so metrics show it under this name. */
 export const UNNAMED_TOKEN = 'write_token';
 
 const NAME = /^[A-Za-z0-9][\w.-]{0,30}$/;
@@ -62,10 +62,11 @@ function readLine(line: string, earlier: readonly NamedToken[]): NamedToken | st
   return isOtherQuota ? 'an earlier line gives this name another quota' : { name, token, dailyBytes };
 }
 
-/** @returns NaN unless the text is a size. */
+/** @returns the number of bytes in a size given as text, or NaN if the text is not a valid size. */
 function bytesOf(text: string): number {
   const [, amount, unit = ''] = QUOTA.exec(text) ?? [];
   const unitBytes = UNIT_BYTES.get(unit.toLowerCase()) ?? NaN;
-  // Reject a fractional number of bytes, because "10.000" means ten thousand in many countries.
+  // Reject a decimal point if the unit is bytes. "10.000" would be read as 10 bytes, but means ten thousand in many
+  // countries.
   return unitBytes === 1 && amount?.includes('.') === true ? NaN : Math.floor(Number(amount) * unitBytes);
 }

@@ -50,7 +50,7 @@ const TOML_MISTAKES: readonly (readonly [rest: RegExp, hint: string, reason?: st
   [/^$/, 'a value or a closing bracket is missing', 'invalid value'],
   [/^/, 'write a path with backslashes between single quotes', 'escape'],
   [/^[A-Za-z~/]/, 'write text between quotes', 'invalid value'],
-  // The parser reads the start of `info` as the number `inf`.
+  // For an unquoted word such as `info`, the parser reads `inf` as a number and then expects the line to end.
   [/^[\w.:/-]+\s*(#|$)/, 'write text between quotes', 'end-of-line'],
 ];
 
@@ -69,7 +69,9 @@ export function tomlHint(rest: string, reason: string): string {
   return hint === undefined ? '' : `; ${hint}`;
 }
 
-/** Explains why a file could not be read, phrased to follow the file name. */
+/**
+ * Explains why a file could not be read. The text is worded so that an error message can put it after the file name.
+ */
 export function whyUnreadable(error: unknown): string {
   const { code } = error as NodeJS.ErrnoException;
   if (code === 'ERR_ENCODING_INVALID_ENCODED_DATA') return 'is not UTF-8 text';

@@ -40,7 +40,7 @@ async function checked(damage?: Damage): Promise<DataCheck> {
   acceptBatch(node.chain, mineChain(node.chain.genesis, BLOCKS, (index) => [`entry number ${index}.`]).blocks);
   try {
     if (damage === undefined) return await checkData(dataDir, () => undefined);
-    // Give the node time to write the first page of the tree.
+    // Give the node time to save the first page of the block tree to `tree_pages`.
     await clock.advance(1_000);
   } finally {
     node.close();

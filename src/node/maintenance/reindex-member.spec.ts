@@ -17,7 +17,10 @@ import { TABLES, maintenanceOfKey } from '../storage/tables.js';
 
 type Settings = Record<string, string>;
 
-/** The settings of a node that is the only member, is a witness, and anchors its chain at a local calendar. */
+/**
+ * The settings of a node that is the only member, is a witness, and anchors its chain with a local OpenTimestamps
+ * calendar server.
+ */
 async function memberSettings(dataDir: string): Promise<Settings> {
   const directory = temporaryDirectory();
   const servers = await TimeServers.start(1);
@@ -76,8 +79,8 @@ function read<T>(dataDir: string, query: (database: Connection) => T): T {
 }
 
 /**
- * Reads the rows that cannot be rebuilt. The tables are listed here, not taken from the registry, so that a wrong
- * registry entry fails the test.
+ * Reads the rows that a reindex cannot rebuild from the blocks. The tables are listed here, not taken from the table
+ * registry, so that a wrong registry entry fails the test.
  */
 function irreplaceableRows(database: Connection): Record<string, unknown[]> {
   const sources = ['past_votes', 'log_signed', 'anchors', `meta WHERE key LIKE 'witness:%'`];

@@ -66,8 +66,8 @@ function imageOf({ chain, mempool, database }: TestChain) {
 }
 
 /**
- * Creates a data directory with a chain, a side branch of equal work, pending entries (posted, received and returned)
- * and a ban.
+ * Creates a data directory with a chain, a side branch of equal work, pending entries and a ban. The pending entries
+ * are of three kinds: posted to the node, received from a peer, and returned by a reorganisation.
  */
 async function buildNode(): Promise<Built> {
   const dataDir = temporaryDirectory();

@@ -75,8 +75,8 @@ export interface ReindexProgress {
 }
 
 /**
- * Thrown if there is no database, or none of its blocks belongs to the configured network. The latter usually means
- * that the configuration is meant for another data directory.
+ * Thrown if there is no database, or if none of its blocks belongs to the configured network. The second case usually
+ * means that the configuration is meant for another data directory.
  */
 export class NothingToReindexError extends Error {
   override readonly name = 'NothingToReindexError';
@@ -311,7 +311,8 @@ function swap(file: string, spare: string): string {
 }
 
 /**
- * Hard-links `file` as `name`, so that the database is never missing. Falls back to a copy if links are not supported.
+ * Gives `file` the additional name `name` with a hard link. Unlike a rename, this leaves no moment at which the
+ * database file is missing. Falls back to a copy if links are not supported.
  */
 function keepUnder(file: string, name: string): void {
   try {

@@ -15,10 +15,10 @@ import { BackupError } from '../storage/backup-file.js';
 import { openSpareDatabase } from '../storage/database.js';
 
 interface MirrorOptions {
-  /** Folder that contains a copy of /log/. */
+  /** Folder that contains a copy of the files that a node serves under /log/. */
   readonly folder: string;
   readonly params: ConsensusParams;
-  /** The content of members.txt or of an export. */
+  /** The member list to check the checkpoint's signatures against: the content of members.txt or of an export. */
   readonly members: Uint8Array | undefined;
   /** Called with the completed fraction, from 0 to 1. */
   readonly onProgress: (part: number) => void;

@@ -4,7 +4,10 @@ import { openBlock } from '../../consensus/block.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
 import type { ConfirmedEntry } from './mempool-schemas.js';
 
-/** Limits on how much of the chain one search reads. The response's `next` is the height at which to continue. */
+/**
+ * Limits on how much of the chain one search reads. If a search stops at a limit, the response's `next` field gives the
+ * height at which to continue.
+ */
 const MAX_BLOCKS = 1_000;
 const MAX_BYTES = 64 * 1024 * 1024;
 
@@ -13,15 +16,16 @@ export interface AuthorSearch {
   readonly author: string;
   /** Height at which to start searching downwards. Defaults to the tip. */
   readonly from?: number | undefined;
-  /** The search stops after the block in which this number of entries is reached. */
+  /** The search stops once it has found this many entries, but it first finishes the current block. */
   readonly limit: number;
 }
 
 type Chain = Pick<ChainService, 'tip' | 'nodeAt' | 'getBlockBytes'>;
 
 /**
- * Yields, in chunks, the JSON of the entries on the active chain that a key signed, newest block first. Blocks are read
- * as the caller consumes the chunks. Some chunks are empty, so that the caller gets a chance to pause.
+ * Yields, in chunks, the JSON of the active chain's entries that were signed by the key `author`, newest block first.
+ * Blocks are read as the caller consumes the chunks. Some chunks are empty, so that the caller gets a chance to yield
+ * to the event loop.
  */
 export function* textOfAuthorSearch(chain: Chain, { author, from, limit }: AuthorSearch): Generator<string> {
   const { tip } = chain;
@@ -50,7 +54,10 @@ export function* textOfAuthorSearch(chain: Chain, { author, from, limit }: Autho
   yield `],"next":${height >= 0 ? height : null}}`;
 }
 
-/** Caches `test` per key, because a few keys sign many entries and each fingerprint costs a hash. */
+/**
+ * Caches the result of `test` for each key. Typically a few keys sign many entries, and `test` has to hash the key to
+ * get its fingerprint.
+ */
 function memoised(test: (key: Buffer) => boolean): (key: Buffer) => boolean {
   const known = new Map<string, boolean>();
   return (key) => {

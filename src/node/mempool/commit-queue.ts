@@ -14,7 +14,7 @@ import type { Pool } from './pool.js';
  */
 const COMMIT_ENTRIES = 1_000;
 const COMMIT_BYTES = 2 * 1024 * 1024;
-/** Maximum time that a commit is delayed while each event-loop iteration brings more submissions. */
+/** A commit is postponed as long as each event-loop iteration brings more submissions, but for at most this long. */
 const GATHER_MS = 5;
 /** Retry interval and timeout for a commit while another program has the database locked. */
 const BUSY_RETRY_MS = 50;
@@ -29,7 +29,10 @@ export interface CommitQueueOptions {
   readonly metrics: MempoolMetrics;
   /** Called once per fault, however many submissions it affects. */
   readonly fault: (error: Error) => void;
-  /** Called after each commit, once per origin. */
+  /**
+   * Called after each commit, once for each source of the added transactions. `origin` is the id of the peer that sent
+   * them, or undefined if they were posted to this node.
+   */
   readonly added: (transactions: readonly Entry[], origin: string | undefined) => void;
 }
 
@@ -109,7 +112,8 @@ export class CommitQueue {
     const { pool, limits, chain, store, metrics, added } = this.#options;
     const commit = new GroupedCommit(pool, limits, store);
     const admissions: Admission[][] = [];
-    // Only entries posted to this node are promised durability. Peers keep their own copy of what they send.
+    // The node promises durability only for entries posted to it, which have no `origin`. Peers keep their own copy of
+    // what they send.
     const mustBeDurable = requests.some(({ origin }) => origin === undefined);
     const startedMs = performance.now();
     try {

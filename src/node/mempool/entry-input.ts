@@ -33,12 +33,15 @@ const choices = {
   signature: armourSchema.optional(),
 };
 
-/** A list item given as an object, which can have its own timestamp, salt or signature. */
+/**
+ * An item of the `data` list that is given as an object instead of a string. It can have its own timestamp, salt or
+ * signature.
+ */
 const listedSchema = z
   .strictObject({ data: z.string({ error: expected('a string') }), ...choices }, { error: bodyError(KEYS, 'a string') })
   .superRefine(checkSigned);
 
-/** The properties of such a list item, for the OpenAPI document. */
+/** The properties of a `data` list item that is given as an object, for the OpenAPI document. */
 const LISTED_PROPERTIES = {
   data: TEXT,
   ...Object.fromEntries(

@@ -14,7 +14,7 @@ export type Admission = 'accepted' | 'duplicate' | 'full';
 export interface Submission {
   readonly transactions: readonly Entry[];
   readonly origin: string | undefined;
-  /** If true, either all of the transactions fit or none is accepted. */
+  /** If true, the transactions are accepted only if all of them fit into the mempool. */
   readonly isAtomic?: boolean;
 }
 
@@ -36,8 +36,9 @@ export class GroupedCommit {
   }
 
   /**
-   * Decides on the transactions of one submission in order, and writes the accepted ones.
-   * @param mined contains the ids of those that are already on the active chain. It may contain other ids too.
+   * Accepts or refuses each transaction of one submission, in order, and writes the accepted ones.
+   * @param mined contains the ids of the submitted transactions that are already on the active chain. It may contain
+   * other ids too.
    */
   admit({ transactions, origin, isAtomic = false }: Submission, mined: ReadonlySet<Hash>): Admission[] {
     const limits = origin === undefined ? this.limits : this.#gossipLimits;

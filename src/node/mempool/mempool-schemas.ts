@@ -22,17 +22,23 @@ const progressShape = {
 };
 
 /**
- * Fields that are present only if the request used `?wait=`. For a list, they describe the entry that is furthest from
- * the awaited state.
+ * Response fields that are present only if the request used `?wait=`. If a list of entries was posted, the fields
+ * describe the entry that is furthest from the awaited state.
  */
 const waitedShape = z.object(progressShape).partial().shape;
 
-/** The acknowledgement of POST /blocks with one entry. Its released OpenAPI name is `Receipt`. */
+/**
+ * The acknowledgement of POST /blocks with one entry. The OpenAPI document calls it `Receipt`, because that name has
+ * already been released.
+ */
 const acknowledgementSchema = z
   .object({ id: hashSchema, status: statusSchema, ...waitedShape })
   .meta({ id: 'Receipt' });
 
-/** The acknowledgement of POST /blocks with a list. Its released OpenAPI name is `Receipts`. */
+/**
+ * The acknowledgement of POST /blocks with a list. The OpenAPI document calls it `Receipts`, because that name has
+ * already been released.
+ */
 const listAcknowledgementSchema = z
   .object({
     ids: z.array(hashSchema).meta({ description: 'The ids of the entries, in the order of the list.' }),

@@ -284,7 +284,8 @@ describe('POST /blocks with timestamp and salt', () => {
     [{ salt: 'ab'.repeat(33) }, 400, /^salt: /],
     [{ salt: 'xy' }, 400, /^salt: /],
     [{ salt: 7 }, 400, /^salt: /],
-    // 9 bytes before the salt, one byte for each of the two lengths, the salt and the data add up to 64.
+    // This transaction is exactly 64 bytes long: 9 bytes before the salt, 2 length bytes, 16 bytes of salt and 37 of
+    // data.
     [{ data: 'y'.repeat(37), salt: 'ab'.repeat(16) }, 422, /exactly 64 bytes.*a salt of another length/],
   ])('rejects %j', async (wrong, status, detail) => {
     rest = await startRestApp();

@@ -16,8 +16,8 @@ export class MempoolFullError extends Error {
 
 export interface MempoolEventMap {
   /**
-   * Entries were added and committed. `isReturned` is true if a reorganisation returned them. `origin` is the id of the
-   * peer that sent them, if any.
+   * Entries were added and committed. `isReturned` is true if they came back to the mempool because a reorganisation
+   * disconnected their block. `origin` is the id of the peer that sent them, if any.
    */
   readonly added: {
     readonly transactions: readonly Entry[];

@@ -14,14 +14,14 @@ export interface MempoolGauges {
 }
 
 /**
- * Reasons for refusing a valid transaction. Gossip is refused sooner than posts, because part of the capacity is
- * reserved for posts.
+ * Reasons for refusing a valid transaction. `full-for-gossip` applies to transactions from peers. They are refused
+ * before the mempool is full, because part of its capacity is reserved for entries posted to this node.
  */
 const ADMISSION_REFUSALS = ['full', 'full-for-gossip', 'duplicate'] as const;
 
 export type RefusalReason = (typeof ADMISSION_REFUSALS)[number];
 
-/** All reasons for refusing a transaction outside a block. */
+/** All reasons for refusing a transaction that arrives on its own rather than in a block. */
 const REFUSALS = [...ADMISSION_REFUSALS, ...RULE_CODES.filter((code) => /^bad-(txn|sig)/.test(code))];
 
 @Injectable()

@@ -42,7 +42,7 @@ export interface EntryChoices {
   readonly salt?: Uint8Array | undefined;
 }
 
-/** A list item that has its own timestamp and salt, or a signature. */
+/** One item of a list of posted entries. It has its own timestamp and salt, or a signature. */
 interface ListedEntry extends EntryChoices {
   readonly data: string;
   readonly signed?: KeyAndSignature | undefined;
@@ -229,8 +229,8 @@ export class MempoolService implements BeforeApplicationShutdown {
         throw new RuleError(error.code, `data.${index}: ${error.message}`, { ...error.data, index });
       }
     }
-    // Reposted entries may each be in a different block that must be read, so look them up incrementally before the
-    // commit.
+    // An entry with a given salt or signature may have been posted and mined before. Checking that can mean reading a
+    // different block for each entry, so spread the lookups over several event-loop iterations before the commit.
     if (entries.some(({ salt, signed }) => salt !== undefined || signed !== undefined)) {
       const ids = transactions.map(({ id }) => id);
       await this.chain.lookUpIncrementally(ids, this.#turns, caller);
@@ -241,13 +241,14 @@ export class MempoolService implements BeforeApplicationShutdown {
   }
 
   /**
-   * Accepts or refuses each of a peer's transactions individually and returns the results. Rejects only on an internal
-   * fault.
+   * Accepts or refuses each of a peer's transactions individually and returns the results. The promise rejects only on
+   * an internal fault.
    */
   async acceptFromPeer(transactions: readonly Transaction[], origin: string): Promise<PeerTransactionResult[]> {
     const results: PeerTransactionResult[] = [];
     for (let start = 0; start < transactions.length;) {
-      // Yield explicitly, because a slice without valid transactions does not wait for a commit.
+      // Yield to the event loop between slices. Awaiting #acceptSlice() is not enough: if a slice has no valid
+      // transactions, it does not wait for a commit and so never yields.
       if (start > 0) await this.#turns.next();
       const end = sliceEnd(transactions, start);
       results.push(...(await this.#acceptSlice(transactions.slice(start, end), origin)));
@@ -321,8 +322,8 @@ export class MempoolService implements BeforeApplicationShutdown {
       return this.chain.hasTransactions(ids);
     } catch (error) {
       if (!(error instanceof BlockDamagedError)) throw error;
-      // Only a running node can repair the block, so start anyway and treat no entry as mined. That is safe: a mined
-      // entry was either removed when its block was stored, or will be removed by reconciliation.
+      // Only a running node can repair the corrupt block, so start anyway and treat no pending entry as mined. That is
+      // safe: a mined entry either left the mempool when its block was stored, or will leave it during reconciliation.
       return new Set();
     }
   }

@@ -14,8 +14,9 @@ interface Row {
 }
 
 /**
- * Stores the mempool in SQLite. Writes must run inside transact() or a transaction of the chain. Lookups by id use the
- * in-memory Pool, because an index on random ids would cost more than all other writes together.
+ * Stores the mempool in SQLite. Writes must run inside transact() or inside the chain's SQLite transaction. Lookups by
+ * id use the in-memory Pool, because maintaining a database index on the random ids would cost more than all other
+ * writes together.
  */
 export class MempoolStore {
   readonly #database: Database;
@@ -42,7 +43,10 @@ export class MempoolStore {
     this.#transact(work, durability);
   }
 
-  /** @throws DataDirLostError if the open files are no longer where the next start will look for them. */
+  /**
+   * @throws DataDirLostError if the open database files are no longer at the paths where the next start will look for
+   * them.
+   */
   checkFiles(): void {
     checkFiles(this.#database);
   }
@@ -76,8 +80,8 @@ export class MempoolStore {
   }
 
   /**
-   * Returns the ids of blocks that joined or left the active chain and are not reconciled yet. Their table is named
-   * `unsettled_blocks`.
+   * Returns the ids of blocks that joined or left the active chain, and whose entries have not yet been reconciled with
+   * the mempool. The ids are stored in the table `unsettled_blocks`.
    */
   loadUnreconciled(): number[] {
     return this.#statements.unreconciled.all();
@@ -122,8 +126,8 @@ function prepareStatements(database: Database) {
     insert: database.prepare<[number, Buffer, 0 | 1, Buffer]>(
       'INSERT INTO mempool (sequence, id, acknowledged, bytes) VALUES (?, ?, ?, ?)',
     ),
-    // Update only rows that really change, because SQLite does not sync a commit that rewrites the same values. See
-    // createTransact().
+    // Update only rows that really change. If a commit only rewrote the same values, SQLite would not sync it.
+    // createTransact() would still count those rows as changes and skip its own sync too.
     acknowledge: database.prepare<[string]>(`UPDATE mempool SET acknowledged = 1 WHERE acknowledged = 0 AND ${listed}`),
     delete: database.prepare<[string]>(`DELETE FROM mempool WHERE ${listed}`),
     unreconciled: database.prepare<[], number>('SELECT block_id FROM unsettled_blocks').pluck(),

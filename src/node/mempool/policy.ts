@@ -17,8 +17,9 @@ export interface MempoolUsage {
 export const RETRY_AFTER_SECONDS = 10;
 
 /**
- * Gossiped entries may fill four fifths of the mempool, and the rest is reserved for posts. A flood from the network
- * therefore cannot lock out this node's own users until they have filled that share themselves.
+ * Entries from peers may fill four fifths of the mempool. The last fifth is reserved for entries posted to this node.
+ * However many entries peers send, this node's own users can therefore post until they have filled that fifth
+ * themselves.
  */
 export function limitsForGossip({ maxTransactions, maxBytes }: MempoolLimits): MempoolLimits {
   return { maxTransactions: Math.ceil(maxTransactions * 0.8), maxBytes: Math.ceil(maxBytes * 0.8) };

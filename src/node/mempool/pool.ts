@@ -3,8 +3,8 @@ import { fingerprintOf } from '../../consensus/ssh-signature.js';
 import type { Entry } from '../../consensus/transaction.js';
 
 /**
- * A pending transaction. `isAcknowledged` means that this node has promised to keep it, because it was posted here or
- * was mined before a reorganisation.
+ * A pending transaction. `isAcknowledged` means that this node has promised to keep it, either because it was posted
+ * here or because it was in a block that a reorganisation disconnected.
  */
 export interface PoolEntry {
   readonly transaction: Entry;

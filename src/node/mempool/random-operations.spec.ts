@@ -69,7 +69,7 @@ class Model {
     }
   }
 
-  /** Every known entry is either on the active chain or pending, never both. */
+  /** The ids that should be pending: all known entries that are not on the active chain. */
   get waiting(): Set<Hash> {
     const mined = new Set(entriesOf(this.active).map(({ id }) => id));
     return new Set([...this.known.keys()].filter((id) => !mined.has(id)));
@@ -134,8 +134,8 @@ class Run {
   }
 
   /**
-   * Mines on a recent block. The block has known entries, sometimes a foreign one, and occasionally one that is already
-   * in its branch.
+   * Mines a child of a recent block. The new block contains some entries that the node knows. Sometimes it also has an
+   * entry that the node has never seen, and occasionally one that is already in its branch, which makes it invalid.
    */
   mine(): void {
     const parent =
@@ -226,8 +226,8 @@ class Run {
   }
 
   /**
-   * Records the entries of the active chain, which return to the mempool like posted ones if their block is
-   * disconnected.
+   * Adds the entries of the active chain to the model's known entries. Like posted entries, they must return to the
+   * mempool if their block is disconnected.
    */
   #learn(): void {
     for (const transaction of entriesOf(this.model.active)) this.model.known.set(transaction.id, transaction);

@@ -53,7 +53,7 @@ describe('a reorganisation that moves many entries', () => {
     expect(chain.tip.hash).toBe(theirs[4]!.hash);
     expect(mempool.isReconciling).toBe(true);
     expect(reconciled).toBe(0);
-    // An entry that has not been returned yet can still be found.
+    // An entry that is still waiting to return to the mempool can already be found with find().
     const early = mine[0]!.transactions.find(isEntry)!;
     expect(mempool.has(early.id)).toBe(false);
     expect(mempool.find(early.id)).toEqual(early);
@@ -78,7 +78,7 @@ describe('a reorganisation that moves many entries', () => {
     const { chain, mempool, database } = open();
     const both = entry('in both');
     acceptBatch(chain, mineChain(genesisNode(), 1, () => [both]).blocks);
-    // Too big to be reconciled before the next reorganisation.
+    // A block with this many entries is too big to be reconciled before the next reorganisation.
     const big = Array.from({ length: 1_100 }, (_, index) => `${index}`);
     acceptBatch(chain, mineChain(genesisNode(), 2, (index) => (index === 0 ? [both] : big)).blocks);
     acceptBatch(chain, mineChain(genesisNode(), 3).blocks);
@@ -110,7 +110,8 @@ describe('a reorganisation that moves many entries', () => {
       expect(accept(chain, mineOn(theirs.nodes[11]!))).toMatchObject({ kind: 'reorganised', depth: 12 });
       return written;
     };
-    // The new block, the tip, and one row for each of the 24 blocks that moved.
+    // One row for the new block, one for the tip, and one for each of the 24 other blocks that joined or left the
+    // active chain.
     expect([rowsWritten(5), rowsWritten(200)]).toEqual([26, 26]);
   });
 

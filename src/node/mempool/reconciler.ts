@@ -15,7 +15,10 @@ const STEP_DECODED = 2_000;
 interface Work {
   readonly node: BlockNode;
   readonly entries: readonly Entry[];
-  /** Number of entries, counted from the start, that still have to be processed. */
+  /**
+   * Number of entries that still have to be processed. Processing runs backwards, so these are the first `left`
+   * entries.
+   */
   left: number;
 }
 
@@ -37,19 +40,23 @@ export interface ReconciledStep {
 /**
  * Reconciles the mempool with the blocks that a reorganisation connected or disconnected. Each of their entries is
  * looked up in the current active chain: it leaves the mempool if it is found, and returns to the mempool otherwise.
- * Each step is bounded, however many entries moved. The work resumes after a restart, because the commit that moves the
- * tip records each such block as unreconciled, and only the commit that reconciles the block's last entry deletes that
- * record.
+ * Each step does a bounded amount of work, however many entries are affected.
+ *
+ * The work resumes after a restart. The commit that moves the tip records each of these blocks as unreconciled, and a
+ * block's record is deleted only by the commit that reconciles its last entry.
  */
 export class Reconciler {
   readonly #blocks = new Set<BlockNode>();
   /** Corrupt blocks, which are skipped until they are repaired. */
   readonly #damaged = new Set<BlockNode>();
-  /** Decoded blocks that are not finished, highest first. Each is processed from its last entry to its first. */
+  /**
+   * Blocks that are decoded but not fully reconciled, highest first. Each is processed from its last entry to its
+   * first.
+   */
   #ahead: Work[] = [];
   /** The block being decoded, which comes after those in `#ahead`. */
   #reading: Reading | undefined;
-  /** The remaining blocks, highest last. Undefined if the list must be recomputed. */
+  /** The unreconciled blocks that are still to be decoded, highest last. Undefined if the list must be recomputed. */
   #unread: BlockNode[] | undefined;
 
   constructor(
@@ -77,8 +84,9 @@ export class Reconciler {
 
   add(blocks: readonly BlockNode[]): void {
     for (const node of blocks) this.#blocks.add(node);
-    // The block in progress continues, unless it has moved again and must start over. The remaining blocks are sorted
-    // again, because a newly added one may be higher.
+    // Keep the progress on the block that is being reconciled. If that block is among `blocks`, it has joined or left
+    // the active chain again and must start over. The remaining blocks are sorted again, because a newly added one may
+    // be higher.
     if (blocks.length === 0) return;
     this.#reading = undefined;
     this.#unread = undefined;
@@ -100,7 +108,7 @@ export class Reconciler {
     try {
       return this.#step();
     } catch (fault) {
-      // Start the blocks in progress over. Reconciling an entry twice is harmless.
+      // Restart the partly reconciled blocks from the beginning. Reconciling an entry twice is harmless.
       this.#ahead = [];
       this.#reading = undefined;
       this.#unread = undefined;
@@ -110,10 +118,11 @@ export class Reconciler {
 
   #step(): ReconciledStep {
     const next = this.#nextEntries();
-    // Each entry may now be in a different big block, so lookUp() may stop early and cover only the first `count`
-    // entries.
+    // On the new active chain, each entry may be in a different big block that has to be read. lookUp() may therefore
+    // stop early and cover only the first `count` entries.
     const { count, found: isMined } = this.chain.lookUp(next.map(({ id }) => id));
-    // `next` is in reverse block order. Prepending each batch in forward order leaves the mempool in block order.
+    // `next` runs backwards through the blocks, and so do successive steps. Each step therefore reverses its entries
+    // and prepends them to the mempool, which leaves them in their original block order.
     const entries = next.slice(0, count).toReversed();
     const done = this.#finish(count);
     const mined = entries.filter(({ id }) => isMined.has(id) && this.pool.has(id)).map(({ id }) => id);
@@ -124,8 +133,9 @@ export class Reconciler {
     let stored: readonly PoolEntry[] = [];
     this.store.transact(() => {
       this.store.delete(this.pool.sequencesOf(mined));
-      // Some of these entries are already in the pool, because a peer sent them in the meantime. Acknowledge those too:
-      // a client may have seen them confirmed, so this node must keep them, wherever they were posted.
+      // Some unmined entries are already in the pool, because a peer sent them in the meantime. Mark those as
+      // acknowledged, like the returned ones. A client may have seen them confirmed, so this node must keep them even
+      // if they were posted to another node.
       this.store.acknowledge(this.pool.sequencesOf(unmined.map(({ id }) => id)));
       stored = this.store.prepend(returned);
       for (const node of done) this.store.deleteUnreconciled(node.id);
@@ -145,7 +155,7 @@ export class Reconciler {
     let bytes = STEP_BYTES;
     for (let index = 0; remaining > 0 && bytes > 0; index++) {
       if (index === this.#ahead.length) {
-        // Decoding a large part of a big block uses up the budget of a step.
+        // Decoding counts as work too. If this step has already decoded many transactions, do not decode any more.
         if (decoded > STEP_ENTRIES) break;
         decoded += this.#decodeNext();
       }

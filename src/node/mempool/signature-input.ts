@@ -4,7 +4,10 @@ import { HttpProblem } from '../common/http-problem.js';
 import type { Hash } from '../../consensus/codec.js';
 import { decodeArmour, signatureNamespace, type KeyAndSignature } from '../../consensus/ssh-signature.js';
 
-/** An armoured signature has about 400 characters for an Ed25519 key, and 3,000 for a large RSA key. */
+/**
+ * Maximum length of an SSH signature in its ASCII-armoured text form. Such a signature has about 400 characters for an
+ * Ed25519 key, and 3,000 for a large RSA key.
+ */
 const MAX_ARMOUR_CHARS = 8_192;
 const MAX_SHOWN_CHARS = 100;
 

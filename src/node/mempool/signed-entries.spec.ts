@@ -90,7 +90,8 @@ describe('signed entries in the mempool', () => {
     const node = open();
     const entries = Array.from({ length: 30 }, (_, i) => signedEntry(`entry ${i}`, GENESIS));
     await gossip(node, entries.slice(0, 20));
-    // Subtract the one step that checks all other rules.
+    // Count the signatures that still need checking. verifyInSteps() takes one step for each of them, plus one step for
+    // all other rules.
     const unchecked = (block: ReturnType<typeof mineOn>): number => [...node.chain.verifyInSteps(block)].length - 1;
     const [first, rival] = [mineOn(genesisNode(), entries), mineOn(genesisNode(), entries)];
     expect(unchecked(first)).toBe(10);

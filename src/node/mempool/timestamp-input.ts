@@ -6,7 +6,10 @@ const WHAT_TIMESTAMP =
   `a time such as "2026-01-01T00:00:00.000Z", or whole milliseconds since 1970, ` +
   `from 1970-01-01T00:00:00.000Z (0) to ${new Date(MAX_TIMESTAMP_MS).toISOString()} (${MAX_TIMESTAMP_MS})`;
 
-/** Matches RFC 3339, plus the offsets without a colon or minutes that `date`, Java and PostgreSQL write. */
+/**
+ * Matches an RFC 3339 date and time. Also accepts UTC offsets of the forms +0100 and +01, which `date`, Java and
+ * PostgreSQL write.
+ */
 const DATE_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?(Z|[+-]\d\d(?::?\d\d)?)?$/i;
 
 /** The time of a posted entry, as milliseconds since the epoch. */

@@ -22,7 +22,7 @@ interface TipEffect {
   readonly mined: readonly Hash[];
   /** Blocks whose entries are reconciled afterwards, in bounded steps. */
   readonly unreconciled: readonly BlockNode[];
-  /** Whether storing this commit's blocks was already expensive. */
+  /** Whether this commit stored more than BIG_ENTRIES transactions, and so has already taken a long time. */
   readonly isBig: boolean;
 }
 
@@ -44,12 +44,15 @@ export interface TipFollowerOptions {
 
 /**
  * Updates the mempool for each new tip. Cheap updates happen in the commit that moves the tip. Blocks that a
- * reorganisation moved are reconciled afterwards, in steps.
+ * reorganisation connected or disconnected are reconciled afterwards, in steps.
  */
 export class TipFollower {
   readonly #options: TipFollowerOptions;
   readonly #reconciling: SteppedJob;
-  /** Effects computed in `committing`, kept until `committed` applies them in memory. */
+  /**
+   * The effect of each tip change. It is computed during the chain's `committing` event, and applied in memory during
+   * the `committed` event.
+   */
   readonly #effects = new WeakMap<TipChange, TipEffect>();
 
   constructor(options: TipFollowerOptions) {
@@ -94,8 +97,8 @@ export class TipFollower {
     const { mined, unreconciled, isBig } = this.#effects.get(change)!;
     this.#reportMined(mined.filter((id) => pool.delete(id)));
     reconciler.add(unreconciled);
-    // Most reorganisations are small and finish in the first step. After big blocks, defer that step to keep this
-    // event-loop iteration short.
+    // Most reorganisations are small, so running the first reconciliation step now usually finishes them. If the commit
+    // stored big blocks, defer that step to keep this event-loop iteration short.
     if (isBig) this.#reconciling.soon();
     else this.#reconciling.now();
   }
@@ -116,9 +119,9 @@ export class TipFollower {
 }
 
 /**
- * Plans the effect of a tip change. Blocks that arrived with this commit are in memory, so their entries leave the
- * mempool immediately, unless there are too many. All other connected or disconnected blocks must first be read from
- * disk.
+ * Plans the effect of a tip change on the mempool. Blocks that arrived with this commit are in memory, so their entries
+ * leave the mempool immediately, unless there are too many. All other connected or disconnected blocks must first be
+ * read from disk, so they are left for reconciliation.
  */
 function planTipEffect({ connected, disconnected, arrived }: TipChange, pool: Pick<Pool, 'has'>): TipEffect {
   const mined: Hash[] = [];
@@ -127,8 +130,8 @@ function planTipEffect({ connected, disconnected, arrived }: TipChange, pool: Pi
   for (const node of connected) {
     const block = arrived.get(node);
     stored += block?.transactions.length ?? 0;
-    // It is enough to ask the pool, because it contains every entry that is in the mempool table. It may contain extra
-    // entries while an earlier tip's events are still being emitted.
+    // The mempool table need not be queried, because the in-memory pool contains every entry in that table. While an
+    // earlier tip's events are still being emitted, the pool may also contain entries that the table no longer has.
     const waiting = block?.transactions.filter((item) => isEntry(item) && pool.has(item.id)) ?? [];
     if (block === undefined || mined.length + waiting.length > BIG_ENTRIES) unreconciled.push(node);
     else for (const { id } of waiting) mined.push(id);

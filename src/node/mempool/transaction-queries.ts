@@ -69,7 +69,10 @@ export class TransactionQueries {
     return this.#confirmed(id) ?? this.#pending(id);
   }
 
-  /** Returns 'confirmed' if all of these stored entries are on the active chain, otherwise 'pending'. */
+  /**
+   * Returns 'confirmed' if all of these entries are on the active chain, otherwise 'pending'. The entries must already
+   * be in the mempool or the chain.
+   */
   statusOf(ids: readonly Hash[]): TransactionStatus['status'] {
     // An entry in the mempool cannot also be in the chain, except during reconciliation.
     if (!this.#mempool.isReconciling && ids.some((id) => this.#mempool.has(id))) return 'pending';

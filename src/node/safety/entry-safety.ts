@@ -6,7 +6,10 @@ import type { Hash } from '../../consensus/codec.js';
 import type { MempoolService } from '../mempool/mempool.service.js';
 import type { EntrySafety } from '../miner/miner-schemas.js';
 
-/** The attacker's shares of the total hash rate, in percent, for which chances are reported. */
+/**
+ * The chance that an attacker undoes an entry is reported for each of these attacker strengths, given in percent of the
+ * total hash rate.
+ */
 const POWERS = [10, 30, 50] as const;
 
 const FINAL =
@@ -99,7 +102,10 @@ function describeChances(chances: EntrySafety['chances']): string {
   );
 }
 
-/** Describes the work instead of the chances, which are meaningless if no one mines against the attacker. */
+/**
+ * Describes the work that an attacker would have to redo. This is used if the node does not mine continuously. An
+ * attacker's chance of winning a race is meaningless when no one mines against them.
+ */
 function describeWork(hashes: number, seconds: number): string {
   return (
     `, with the work of about ${formatLargeCount(hashes)} tries. While the network is idle, no more work is added, so anyone who repeats ` +

@@ -57,7 +57,8 @@ describe('backup and restore', () => {
           mineChain(node.chain.genesis, BLOCKS, (index) => [`${index} ${'x'.repeat(9_000)}`]).blocks,
         );
         const posted = node.mempool.submit('waits');
-        // Force the commit, because the virtual clock does not advance.
+        // Force the mempool to commit the entry now. Its commit timer would never fire, because the virtual clock does
+        // not advance.
         node.mempool.beforeApplicationShutdown();
         acknowledged.push((await posted).id);
       }

@@ -19,8 +19,9 @@ import { DATABASE_FILE, DATA_FILES } from './data-files.js';
 const PAGES_PER_STEP = 1_024;
 
 /**
- * How many characters of the backup's name are kept in the temporary name. The limit keeps that name within 255 bytes,
- * given that each character takes up to three bytes and SQLite adds suffixes.
+ * The backup is first written to a temporary file, whose name includes at most this many characters of the final name.
+ * The limit keeps the temporary name within 255 bytes, given that each character takes up to three bytes and SQLite
+ * adds suffixes.
  */
 const MAX_NAME_START = 60;
 
@@ -40,9 +41,9 @@ interface BackupOptions {
 
 /**
  * Copies a snapshot of a node's database, whether or not the node is running. One read transaction holds the snapshot
- * while the node continues to write, which grows its WAL. Without that transaction, SQLite's backup would restart at
- * each commit and never finish on a busy node. The copy gets its final name only after an integrity check, so `file` is
- * never a partial backup.
+ * for the whole copy. The node can continue to write, but its WAL grows in the meantime. Without that transaction,
+ * SQLite's backup would restart at each commit and never finish on a busy node. The copy gets its final name only after
+ * an integrity check, so `file` is never a partial backup.
  * @throws BackupError, DatabaseTooNewError
  */
 export async function backUp(options: BackupOptions): Promise<BackupSummary> {
@@ -82,7 +83,7 @@ function checkTarget(file: string, dataDir: string, isForced: boolean): void {
   const present = statOf(file);
   if (present === undefined) return;
   if (present.isDirectory()) throw new BackupError(`${file} is a directory: give the name of a file in it`);
-  // A special file such as /dev/null or /dev/stdout would be replaced by a regular file.
+  // Reject a special file such as /dev/null or /dev/stdout, because the backup would replace it with a regular file.
   if (!present.isFile()) throw new BackupError(`${file} is not a regular file: give the name of one`);
   if (!isForced) throw alreadyThere(file);
 }
@@ -106,8 +107,8 @@ async function copy(database: string, partial: string, options: BackupOptions): 
 
 /**
  * Opens a node's database read-only. The node may be running.
- * @param begin SQL to run first. If it begins a transaction, the snapshot is taken by the test query that this function
- * runs next.
+ * @param begin SQL to run right after opening. This function then runs a test query. If `begin` starts a transaction,
+ * that query fixes the snapshot that the transaction sees.
  * @throws BackupError
  */
 export function openToRead(database: string, begin = ''): Connection {
@@ -158,7 +159,8 @@ function checkCopy(partial: string, database: string): BackupSummary {
 function publish(partial: string, file: string, isForced: boolean): void {
   if (isForced) return renameSync(partial, file);
   try {
-    // Unlike a rename, a link fails if the name has been taken in the meantime.
+    // Give the backup its final name with a hard link. If another file has taken that name in the meantime, a link
+    // fails, whereas a rename would overwrite the file.
     linkSync(partial, file);
     rmSync(partial);
   } catch (error) {

@@ -7,12 +7,13 @@ import { DatabaseDamagedError } from './storage-errors.js';
 /**
  * Creates the database file on a first start, but refuses to start at height 0 if a database was lost. The cases are
  * distinguished as follows:
- * - An empty file without a node key was left by a first start that was killed, because the key is created only after
- *   the first commit.
- * - An empty file beside a key means a lost database, even if the key was provisioned before the first start. This
- *   program cannot have left the file empty, because it names a new file only after writing its first page. (Earlier
- *   versions could, if they were killed in their first milliseconds.)
- * - A missing file means a first start, or that the operator wants to fetch the chain again.
+ * - If the database file is empty and there is no node key, a first start was killed. The key is created only after the
+ *   first commit, so nothing was lost.
+ * - If the database file is empty and there is a node key, the database counts as lost. This holds even if an operator
+ *   supplied the key before the first start. This program cannot have left the file empty, because it gives a new
+ *   database its final name only after writing the first page. (Earlier versions could, if they were killed in their
+ *   first milliseconds.)
+ * - If the database file is missing, this is a first start, or the operator wants to fetch the chain again.
  * @param key the path of the node key.
  * @throws DatabaseDamagedError
  */

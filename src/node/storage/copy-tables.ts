@@ -29,8 +29,8 @@ export interface CopyReport {
 }
 
 /**
- * Copies the tables and `meta` keys that the registry marks as `copy` from a database that may be corrupt, and reports
- * what it left behind.
+ * Copies the tables and `meta` keys that the registry (tables.ts) marks as `copy`. The source database may be corrupt.
+ * Returns a report of what was not copied.
  * @throws SqliteError if the target cannot be written.
  */
 export function copyTables(source: Database, target: Database): CopyReport {
@@ -81,7 +81,10 @@ function copyTable(source: Database, target: Database, { name: table, maintenanc
   };
 }
 
-/** A row is invalid if it lacks a column or violates a constraint. */
+/**
+ * Returns a function that inserts one row. That function returns 'invalid' if the row lacks a column or violates a
+ * constraint.
+ */
 function prepareInsert(
   target: Database,
   table: string,

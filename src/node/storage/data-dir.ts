@@ -14,8 +14,8 @@ export class DataDirUnusableError extends Error {
 }
 
 /**
- * Creates the data directory if it is missing. Checks that this process can write to it and to any existing `files`,
- * and can read any existing `readFiles`, which may be mounted read-only.
+ * Creates the data directory if it is missing. Checks that this process can write to the directory and to those of
+ * `files` that exist. Those of `readFiles` that exist only have to be readable, because they may be mounted read-only.
  * @throws DataDirUnusableError
  */
 export function prepareDataDir(dataDir: string, files: readonly string[], readFiles: readonly string[] = []): void {

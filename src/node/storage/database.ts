@@ -26,7 +26,10 @@ interface Identity {
 
 export type Database = Sqlite.Database;
 
-/** Larger files skip the corruption check at start-up, because it reads the whole file (at about 1 GB/s). */
+/**
+ * The corruption check at start-up is skipped for a database larger than this, because the check reads the whole file
+ * (at about 1 GB/s).
+ */
 const WHOLE_CHECK_MAX_BYTES = 16 * 1024 * 1024;
 const PAGE_CACHE_KIB = 8 * 1024;
 /** Size to which the WAL file is truncated. It can temporarily grow larger during a long read or heavy writing. */
@@ -37,7 +40,10 @@ export const WAL_LIMIT_BYTES = 8 * 1024 * 1024;
  * place.
  */
 class LockedDatabase extends Connection {
-  /** Referenced here because a garbage-collected connection would drop its lock. */
+  /**
+   * The connection that holds the directory's lock. Keeping this reference prevents it from being garbage-collected,
+   * which would release the lock.
+   */
   readonly #lock: Database;
   readonly #dataDir: string;
   #guard: FileGuard | undefined;
@@ -98,7 +104,8 @@ export function openDatabase(dataDir: string, log: Logger): Database {
 }
 
 /**
- * Prepares the data directory. The key needs only read access, because it may be a mounted secret.
+ * Prepares the data directory. The node key file needs only read access, because it may be a secret that is mounted
+ * read-only.
  * @throws DataDirUnusableError
  */
 export function prepareFiles(dataDir: string): void {
@@ -159,7 +166,8 @@ function prepare(database: Database, file: string, log: Logger): Database {
   database.pragma(`cache_size = -${PAGE_CACHE_KIB}`);
   migrate(database, file, log);
   createOptionalTables(database);
-  // From here on, waiting for another program's lock would block the event loop. Callers retry instead.
+  // Start-up is over, so never wait for another program's lock from now on: waiting would block the event loop. Callers
+  // retry instead.
   database.pragma('busy_timeout = 0');
   return database;
 }
@@ -208,8 +216,8 @@ function migrate(database: Database, file: string, log: Logger): void {
 }
 
 /**
- * Records which files are open under the given paths. SQLite keeps writing to a deleted or moved file without any
- * error, and the next start would not find that data.
+ * Detects that an open file has been deleted, moved or replaced, by remembering which file each path referred to.
+ * SQLite keeps writing to such a file without any error, and the next start would not find that data.
  */
 class FileGuard {
   readonly #files: readonly Identity[];

@@ -3,9 +3,9 @@ import { dirname, join, resolve } from 'node:path';
 import { DATA_FILES } from './data-files.js';
 
 /**
- * Keeps files accessible to the node's user when root runs a command on the node's data. Call this before creating
- * anything. The returned function changes the owner of `files`, and of any directories created for them, to the owner
- * of the nearest directory that already existed.
+ * Keeps files accessible to the node's user when root runs a command on the node's data. Call this before creating any
+ * files, and call the returned function afterwards. That function changes the owner of `files` and of any directories
+ * created for them. The new owner is the owner of the nearest directory that already existed.
  */
 export function keepOwner(dataDir: string, files: readonly string[] = DATA_FILES): () => void {
   const directory = resolve(dataDir);
@@ -21,7 +21,8 @@ export function keepOwner(dataDir: string, files: readonly string[] = DATA_FILES
       try {
         lchownSync(path, uid, gid);
       } catch {
-        // In a container, root may lack this capability. The node then reports the ownership problem when it starts.
+        // In a container, root may not be allowed to change a file's owner. The node then reports the ownership problem
+        // when it starts.
       }
     }
   };

@@ -6,9 +6,10 @@ export const FIRST_SCHEMA = 6;
 const REQUIRED_TABLES = TABLES.filter(({ isRequired }) => isRequired);
 
 /**
- * The schema, step by step from FIRST_SCHEMA on. Append only: existing databases have already applied the released
- * steps. To add a table, declare it as optional in tables.ts instead of adding a step here, because earlier releases
- * refuse a database with a newer schema.
+ * The SQL steps that build the schema, one for each version from FIRST_SCHEMA on. Only append to this list, because
+ * existing databases have already applied the released steps. To add a table, declare it as optional in tables.ts
+ * instead of adding a step here. A new step raises the schema version, and earlier releases refuse a database with a
+ * newer version.
  */
 export const migrations: readonly string[] = [REQUIRED_TABLES.map(({ ddl }) => ddl).join('\n')];
 

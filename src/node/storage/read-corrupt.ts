@@ -16,7 +16,9 @@ type ScanItem =
 /** The result of looking for the first row at or after a rowid. */
 type Seek = number | 'end' | 'corrupt';
 
-/** The search for the end of a corrupt range advances by this fraction of the distance that it has covered. */
+/**
+ * When searching for the end of a corrupt range of rowids, each step is this fraction of the distance covered so far.
+ */
 const SEARCH_STEP_FRACTION = 1 / 256;
 
 /** Whether the error means a corrupt page, a failed read, or a schema that has lost a table. */

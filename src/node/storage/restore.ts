@@ -17,7 +17,7 @@ interface RestoreOptions {
   readonly params: ConsensusParams;
   /** Called with the number of bytes copied and the total. */
   readonly onProgress?: (done: number, total: number) => void;
-  /** Builds the database at the given path, for a `file` that is not a database and cannot simply be copied. */
+  /** Builds the database at the given path. Pass this if `file` is not a database and so cannot simply be copied. */
   readonly build?: ((spare: string) => Promise<void>) | undefined;
 }
 

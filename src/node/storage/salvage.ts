@@ -62,7 +62,8 @@ export class Salvage {
       // Without these settings, SQLite refuses to read a file that is shorter than its header claims.
       this.#database.unsafeMode(true);
       tryRead(() => this.#database.pragma('writable_schema = ON'));
-      // Empty the WAL, so that the file is self-contained when it is later replaced.
+      // Merge the WAL into the database file. A reindex later replaces this file and keeps the old one, which should
+      // then be complete without its WAL.
       tryRead(() => this.#database.pragma('wal_checkpoint(TRUNCATE)'));
       const version = tryRead(() => this.#database.pragma('user_version', { simple: true }) as number) ?? 0;
       checkSchema(file, version);
@@ -86,8 +87,8 @@ export class Salvage {
   }
 
   /**
-   * Returns the ids of the tip and of its ancestors as far down as they are readable, lowest first. This reads the
-   * headers of all blocks.
+   * Returns the ids of the tip and its ancestors, lowest first. The list goes down only as far as the headers are
+   * readable. This reads the headers of all blocks.
    * @param onProgress called at intervals with the number of headers read, and awaited.
    */
   async activeBlockIds(onProgress: (done: number) => Promise<void>): Promise<number[]> {
@@ -152,7 +153,10 @@ export class Salvage {
     }
   }
 
-  /** Copies the tables and `meta` keys that the registry marks as `copy`, and reports what it left behind. */
+  /**
+   * Copies the tables and `meta` keys that the registry (tables.ts) marks as `copy`. Returns a report of what was not
+   * copied.
+   */
   copyTables(target: Database): Omit<CopyReport, 'unreadable'> {
     const { unreadable, ...report } = copyTables(this.#database, target);
     this.#unreadable += unreadable;
@@ -197,7 +201,8 @@ export class Salvage {
       let isDamaged: boolean;
       try {
         row = next.get(after);
-        // In a corrupt B-tree a search can end anywhere, and going backwards would loop forever.
+        // In a corrupt B-tree, a search can return any row. Treat a row that is not after the previous one as
+        // corruption, or the scan would loop forever.
         isDamaged = row !== undefined && row.id <= after;
       } catch (error) {
         if (!isCorruption(error)) throw error;

@@ -169,7 +169,7 @@ describe('the WAL', () => {
         return log - checkpointed < 1_000;
       });
     }
-    // 150 MiB were written, but the WAL restarts once it reaches 4,000 pages (16 MiB).
+    // 150 MiB were written, but the WAL stays short, because it is restarted once it reaches 4,000 pages (16 MiB).
     expect(longest).toBeLessThan(8_000);
   });
 });

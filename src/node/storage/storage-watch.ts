@@ -47,7 +47,10 @@ export class StorageWatch implements OnApplicationBootstrap, BeforeApplicationSh
     await this.#walCheckpointer.stop();
   }
 
-  /** Calls `listener` with the problem when the data directory is lost, and with undefined when it is back. */
+  /**
+   * Calls `listener` with a description of the problem when the open database files are no longer in the data
+   * directory. Calls it with undefined when they are back.
+   */
   onChange(listener: (problem: string | undefined) => void): void {
     this.#listeners.add(listener);
   }

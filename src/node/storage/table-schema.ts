@@ -47,7 +47,10 @@ export function findTableProblem(database: Sqlite.Database): string | undefined 
   return undefined;
 }
 
-/** Lets SQLite parse the DDL, so that the registry need not list the columns a second time. */
+/**
+ * Returns the columns that a table's DDL declares. It runs the DDL in a scratch database, so that the registry
+ * (tables.ts) need not list the columns a second time.
+ */
 function declaredColumns({ name, ddl }: Table): Column[] {
   const scratch = new Connection(':memory:');
   try {

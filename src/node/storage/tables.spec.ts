@@ -32,7 +32,10 @@ const DROP_OPTIONAL_TABLES = TABLES.filter(({ isRequired }) => !isRequired)
   .map(({ name }) => `DROP TABLE ${name};`)
   .join('');
 const NUMBERS_TO_200 = 'WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 200)';
-/** Spans several overflow pages. The marker is on one of them, as `brokenRow` requires. */
+/**
+ * A text long enough to span several SQLite overflow pages. The marker 'long row' lies on one of those pages, as
+ * `brokenRow` requires.
+ */
 const LONG_TEXT = `hex(zeroblob(3000)) || 'long row' || hex(zeroblob(8000))`;
 
 interface StoppedNode {

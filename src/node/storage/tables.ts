@@ -14,13 +14,17 @@ interface TableDeclaration {
    * lack them, and an earlier release ignores them, so adding one needs no new schema version.
    */
   readonly isRequired: boolean;
-  /** The table and its indexes. The DDL of an optional table runs at every start, so it needs IF NOT EXISTS. */
+  /**
+   * The SQL that creates the table and its indexes. For an optional table it runs at every start, so it needs IF NOT
+   * EXISTS.
+   */
   readonly ddl: string;
 }
 
 /** Every table of a node's database. Hashes are BLOBs of 32 bytes in internal order, and times count from the epoch. */
 const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
-  // Every stored block, including side blocks. The hash has no index because the tree in memory serves as one.
+  // Every stored block, including side blocks. There is no index on the block hash, because lookups by hash use the
+  // in-memory block tree.
   blocks: {
     maintenance: 'revalidate',
     isRequired: true,
@@ -60,7 +64,8 @@ const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
       ) STRICT;`,
   },
 
-  // The position of each entry in every stored block, including side blocks. Complete up to `entries_indexed_to` in `meta`.
+  // The position of each entry in every stored block, including side blocks. The `meta` key `entries_indexed_to` gives
+  // the block id up to which this table is complete.
   entries: {
     maintenance: 'rebuild',
     isRequired: true,
@@ -83,7 +88,7 @@ const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
       ) STRICT, WITHOUT ROWID;`,
   },
 
-  // The id has no index because all ids are in memory.
+  // The pending entries. The `id` column has no index, because lookups by id use the in-memory pool.
   mempool: {
     maintenance: 'revalidate',
     isRequired: true,
@@ -140,7 +145,7 @@ const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
       ) STRICT;`,
   },
 
-  // The Merkle tree of the log. Complete up to `log_read_to` in `meta`.
+  // The Merkle tree of the transparency log. The `meta` key `log_read_to` records how far this table is complete.
   log_tiles: {
     maintenance: 'rebuild',
     isRequired: false,
@@ -162,7 +167,7 @@ const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
       ) STRICT;`,
   },
 
-  // The cosignatures of checkpoints that a quorum has signed.
+  // The members' cosignatures for each log checkpoint that a quorum has signed.
   log_signed: {
     maintenance: 'copy',
     isRequired: false,
@@ -202,7 +207,8 @@ const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
       CREATE INDEX IF NOT EXISTS anchors_by_time ON anchors (submitted_ms);`,
   },
 
-  // The statements of witnesses in the active chain. Complete up to `statements_read_to` in `meta`.
+  // The witness statements that the active chain contains. The `meta` key `statements_read_to` records how far this
+  // table is complete.
   statements: {
     maintenance: 'rebuild',
     isRequired: false,
@@ -236,9 +242,9 @@ const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
       ) STRICT, WITHOUT ROWID;`,
   },
 
-  // `history_rows` is complete for this block and its ancestors. An earlier release knows neither table, so it either
-  // leaves both unchanged or drops both in a reindex. The two therefore stay consistent, and indexing can always
-  // continue from this block.
+  // The block up to which `history_rows` is complete: that table covers this block and its ancestors. An earlier
+  // release knows neither table, so it either leaves both unchanged or drops both in a reindex. The two therefore stay
+  // consistent, and indexing can always continue from this block.
   history_progress: {
     maintenance: 'rebuild',
     isRequired: false,
@@ -260,8 +266,9 @@ export const TABLES: readonly Table[] = Object.entries(DECLARATIONS).map(([name,
 type KeyMaintenance = Extract<Maintenance, 'copy' | 'rebuild'>;
 
 /**
- * The keys of `meta`. A key that records how far a rebuilt table has been filled must be marked `rebuild` too, or that
- * table would never be filled again.
+ * The keys of the `meta` table, and what `reindex` does with each. If a key records how far a `rebuild` table has been
+ * filled, the key must be marked `rebuild` too. Otherwise the emptied table would count as complete and never be filled
+ * again.
  */
 const META_KEYS = {
   entries_indexed_to: 'rebuild',
@@ -270,8 +277,8 @@ const META_KEYS = {
   // The program version that filled `invalid_blocks`.
   verdicts_of: 'rebuild',
   health_probe_ms: 'rebuild',
-  // The protected peers, which are dialled first after a start. The key says "anchors" because it was released under
-  // that name.
+  // The protected peers, which are dialled first after a start. The key calls them "anchors" because a released version
+  // already uses that name.
   peer_anchors: 'copy',
   // The number of bytes that each write token has stored today.
   token_usage: 'copy',
@@ -281,7 +288,7 @@ const META_KEYS = {
 const META_KEY_PREFIXES = {
   // The last block that a witness has signed, by the fingerprint of its key.
   'witness:': 'copy',
-  // The state of this node's member.
+  // The state that this node keeps as a voting member.
   member_: 'copy',
 } as const satisfies Record<string, KeyMaintenance>;
 

@@ -42,9 +42,9 @@ export function createTransact(database: Database): Transact {
   const atOnce = (work: () => void): void => {
     const before = changes.get();
     transact.immediate(work);
-    // SQLite syncs nothing for a commit without changes. The caller may still acknowledge data that an earlier 'soon'
-    // commit wrote, so sync the WAL here. Statements must avoid an UPDATE that rewrites the same values: SQLite syncs
-    // nothing for it either, but it counts as a change and would defeat this check.
+    // SQLite does not sync a commit that changes nothing. After such a commit, the caller may still promise to keep
+    // data that an earlier 'soon' commit wrote, so sync the WAL here. Callers must avoid an UPDATE that rewrites the
+    // same values. SQLite does not sync that either, but counts it as a change, so the sync here would be skipped too.
     if (changes.get() === before && !database.memory) syncWal();
   };
   return (work, durability = 'now') => {

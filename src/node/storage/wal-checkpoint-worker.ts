@@ -1,5 +1,6 @@
-// Worker thread that runs a WAL checkpoint on request. Copying 60 MiB can take a second, which must not block the event
-// loop. Node.js loads this file directly, as .ts from src and as .js from dist.
+// Worker thread that runs a WAL checkpoint on request. A checkpoint that copies 60 MiB into the database can take a
+// second, which is too long to block the main thread. Node.js loads this file directly, as .ts from src and as .js from
+// dist.
 import { setTimeout as wait } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import Sqlite from 'better-sqlite3';

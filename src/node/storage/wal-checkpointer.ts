@@ -4,17 +4,21 @@ import type { Clock } from '../common/clock.js';
 import { FULL_SYNC } from './database-file.js';
 import { WAL_LIMIT_BYTES, type Database } from './database.js';
 
-/** Number of uncopied WAL pages that triggers a WAL checkpoint. This is SQLite's own default. */
+/**
+ * A WAL checkpoint starts once this many WAL pages are waiting to be copied into the database. This is SQLite's own
+ * default.
+ */
 const DUE_PAGES = 1_000;
 /**
- * Length in pages at which the WAL counts as long and needs help to restart. SQLite restarts the WAL only once all of
- * it is copied, and the worker never gets that far if writes never pause.
+ * From this length in pages, the WAL counts as long, and the main thread may finish the checkpoint itself (see
+ * SMALL_PART). SQLite restarts the WAL only once all of it has been copied into the database, and the worker never gets
+ * that far if writes never pause.
  */
 const LONG_PAGES = 4_000;
 /**
- * If the uncopied part of a long WAL is at most this fraction, the main thread copies it synchronously, so that no
- * write can add to it meanwhile. At LONG_PAGES that is 250 pages, or a few milliseconds. The allowance grows with the
- * WAL, so the WAL is eventually restarted at any write rate.
+ * Applies to a WAL of at least LONG_PAGES. If at most this fraction of it is still uncopied, the main thread copies the
+ * rest synchronously, so that no write can add to it meanwhile. At LONG_PAGES that is 250 pages, or a few milliseconds.
+ * The permitted number of pages grows with the WAL, so the WAL is eventually restarted at any write rate.
  */
 const SMALL_PART = 1 / 16;
 /** Delay before the next attempt after a fault. */

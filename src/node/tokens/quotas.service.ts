@@ -14,8 +14,8 @@ import { WriteTokens, type Writer } from './write-tokens.js';
 
 const DAY_MS = 86_400_000;
 /**
- * Poll interval for changes to the token file. Usage is saved at the same interval, so a crash loses at most this much
- * of it.
+ * Poll interval for changes to the token file. The tokens' usage counts are saved at the same interval, so a crash
+ * loses at most one interval's usage.
  */
 const POLL_MS = 1_000;
 
@@ -64,7 +64,8 @@ export class QuotasService implements OnApplicationBootstrap, BeforeApplicationS
       labelNames: ['token'],
       registers: [registry],
       collect() {
-        // A series must exist before the first refusal, or rate() would miss that refusal.
+        // Initialise each token's series to 0. If a series first appeared with a refusal, rate() would miss that
+        // refusal.
         for (const { name } of tokens.writers) this.inc({ token: name }, 0);
       },
     });
@@ -130,7 +131,8 @@ export class QuotasService implements OnApplicationBootstrap, BeforeApplicationS
 
   #save(): void {
     if (this.#isSaved) return;
-    // After a failure, retry only on the next write, so that a full disk does not log an error every second.
+    // Mark the usage as saved even if saving fails. Saving is then retried only when the usage next changes, so a full
+    // disk does not log an error every second.
     this.#isSaved = true;
     try {
       this.#store.save(this.#usage);

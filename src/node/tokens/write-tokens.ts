@@ -9,7 +9,10 @@ export type Writer = Omit<NamedToken, 'token'>;
 /** The tokens that permit writes: `http.write_token`, and those of `http.write_tokens_file`. */
 export class WriteTokens {
   readonly #watch: FileWatch | undefined;
-  /** Keyed by the token's hash, so that lookup time reveals nothing about a token. */
+  /**
+   * Writers by the hash of their token. With the token itself as the key, the time that a lookup takes could reveal
+   * parts of a valid token.
+   */
   #writers = new Map<string, Writer>();
   #problem: string | undefined;
 
@@ -26,7 +29,10 @@ export class WriteTokens {
     return [...new Map([...this.#writers.values()].map((writer) => [writer.name, writer])).values()];
   }
 
-  /** Why the file is currently unusable, if it is. The tokens that were last loaded stay valid. */
+  /**
+   * Why the token file is currently unusable, or undefined if it is usable. While it is unusable, the tokens that were
+   * last loaded stay valid.
+   */
   get problem(): string | undefined {
     return this.#problem;
   }

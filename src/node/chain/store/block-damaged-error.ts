@@ -5,7 +5,10 @@ import type { BlockNode } from '../../../consensus/block-tree.js';
  */
 export class BlockDamagedError extends Error {
   override readonly name = 'BlockDamagedError';
-  /** False if the correct bytes cannot be written over the corrupt ones, so that only a reindex helps. */
+  /**
+   * False if the correct bytes cannot be written over the corrupt ones. In that case, only a reindex can repair the
+   * database.
+   */
   readonly isRepairable: boolean;
 
   constructor(

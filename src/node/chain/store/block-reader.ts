@@ -15,9 +15,9 @@ export interface FoundTransaction {
   readonly transaction: Transaction;
 }
 
-/** The result of looking up a prefix of the requested ids. */
+/** The result of a lookup, which may have stopped before the end of the requested ids. */
 export interface LookedUp {
-  /** Length of the prefix that was looked up. */
+  /** Number of ids that were looked up, counted from the start of the list. */
   readonly count: number;
   readonly found: Set<Hash>;
 }
@@ -39,8 +39,8 @@ export interface BlockReaderEvents {
 }
 
 /**
- * Reads stored blocks by hash and entries by id. A corrupt block is never returned: every read throws BlockDamagedError
- * until the block is repaired.
+ * Reads stored blocks by hash and entries by id. A corrupt block is never returned: every read of that block throws
+ * BlockDamagedError until it is repaired.
  */
 export class BlockReader {
   /**
@@ -76,7 +76,7 @@ export class BlockReader {
   }
 
   /**
-   * Decodes the block's transactions lazily, because a full block takes tens of milliseconds.
+   * Decodes the block's transactions lazily, because decoding a full block takes tens of milliseconds.
    * @throws BlockDamagedError
    */
   *transactions(node: BlockNode): Generator<Transaction, undefined> {
@@ -89,7 +89,8 @@ export class BlockReader {
   }
 
   /**
-   * Finds the entry with this id in the first block that `isWanted` accepts.
+   * Finds the entry with this id. Only blocks for which `isWanted` returns true are searched, and the first match is
+   * returned.
    * @param nodes resolves block ids. Pass a Draft if some blocks are not in the tree yet.
    * @param locations the entry's candidate locations, if the caller already has them.
    * @throws BlockDamagedError
@@ -143,8 +144,8 @@ export class BlockReader {
         const isRead = this.store.cachedBytes(node) === 0;
         const weight = this.store.isChecked(node) ? 1 : FIRST_READ;
         if (isRead && count > 0 && read >= maxBytes) return { count, found };
-        // Check all of this block's candidates now. The ids may alternate between many blocks, which would otherwise be
-        // read again for each id.
+        // Check now every requested id that the index locates in this block. Consecutive ids may alternate between many
+        // blocks, so checking one id at a time would read the same blocks repeatedly.
         for (const candidate of candidates) {
           const transaction = this.#guarded(node, () => this.store.loadTransaction(node, candidate.offset));
           if (transaction.id !== candidate.id) continue;
@@ -194,7 +195,7 @@ export class BlockReader {
     this.events.repaired(node);
   }
 
-  /** Reports whether the cache alone shows that a wanted block contains the entry. */
+  /** Reports whether the entry is known, from the cache alone, to be in a block for which `isWanted` returns true. */
   #isCachedInWantedBlock(id: Hash, isWanted: (node: BlockNode) => boolean): boolean {
     const blockId = this.#blockIdOfEntry.get(id);
     return blockId !== undefined && isWanted(this.state.nodeById(blockId)!);

@@ -1,8 +1,9 @@
 const MAX_BYTES = 8 * 1024 * 1024;
 
 /**
- * An 8 MiB LRU cache of block bodies, keyed by block id. A caller that looks up one entry often looks up its neighbours
- * next. After a reorganisation, those neighbours can be spread over all blocks of the other branch.
+ * An 8 MiB LRU cache of block bodies, keyed by block id. A caller that looks up one entry often looks up neighbouring
+ * entries next. The cache holds several bodies because, after a reorganisation, entries that shared a block on one
+ * branch can be spread over all blocks of the other.
  */
 export class BodyCache {
   /** The cached bodies, least recently used first. */

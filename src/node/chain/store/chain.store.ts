@@ -65,7 +65,7 @@ export class ChainStore {
     return this.#database.open;
   }
 
-  /** The database file, for messages. */
+  /** The path of the database file, for use in error messages. */
   get file(): string {
     return this.#database.name;
   }
@@ -104,7 +104,8 @@ export class ChainStore {
   }
 
   /**
-   * Yields the links of the stored blocks from `fromId` on, in order of arrival, so parents precede their children.
+   * Yields a BlockLink for each stored block from `fromId` on. The blocks come in order of arrival, so parents precede
+   * their children.
    * @param batchSize the number of rows read per query.
    */
   *loadLinks(fromId = 0, batchSize = LINKS_PER_READ): Generator<BlockLink> {
@@ -169,12 +170,12 @@ export class ChainStore {
     return this.#index.lookAhead(transactions);
   }
 
-  /** Whether enough entry index rows are buffered that indexStep() should run. */
+  /** Whether enough entry index rows are buffered that the caller should write some with indexStep(). */
   get isIndexBehind(): boolean {
     return this.#index.isBehind;
   }
 
-  /** Makes `isIndexBehind` true for any number of buffered rows, until they are written. */
+  /** Makes `isIndexBehind` true until the currently buffered rows are written, however few they are. */
   expediteIndex(): void {
     this.#index.expedite();
   }
@@ -195,7 +196,7 @@ export class ChainStore {
   }
 
   /**
-   * Reads the blocks whose index rows a previous run did not write, one block per step.
+   * Rebuilds the entry index rows that were still unwritten when the node last stopped. Reads one block per step.
    * @param nodeById resolves block ids.
    */
   *restoreIndex(nodeById: (id: number) => BlockNode | undefined): Generator<{ done: number; total: number }> {
@@ -252,8 +253,9 @@ export class ChainStore {
   }
 
   /**
-   * Reports whether the body has been checked against its Merkle root. If not, the next read is slower: it hashes all
-   * entries, because a CRC-32 is easily forged.
+   * Reports whether the body has been checked against its Merkle root since the node started. If not, the next read is
+   * slower, because it hashes all entries to make that check. The stored CRC-32 alone is not enough, because it is
+   * easily forged.
    */
   isChecked({ id }: BlockNode): boolean {
     return ((this.#checked.get(id >>> 5) >>> (id & 31)) & 1) === 1;
@@ -324,7 +326,7 @@ export class ChainStore {
 
   /**
    * Converts SQLite corruption errors and decoding errors to BlockDamagedError. The block was valid when it was stored,
-   * so no peer is at fault.
+   * so a decoding error means local corruption and not that a peer sent an invalid block.
    */
   #translatingErrors<T>(node: BlockNode, read: () => T): T {
     try {

@@ -34,7 +34,10 @@ export class HashColumn {
     return this.#chunks[Math.floor(index / HASHES_PER_CHUNK)]!.subarray(start, start + HASH_BYTES);
   }
 
-  /** Returns the last four bytes of the hash. In a block hash in display order, these bytes are random. */
+  /**
+   * Returns the last four bytes of the hash, for use as a hash table key. They suit that purpose because a block hash
+   * in display order starts with zeros but ends with random bytes.
+   */
   keyOf(index: number): number {
     const start = (index % HASHES_PER_CHUNK) * HASH_BYTES;
     return this.#chunks[Math.floor(index / HASHES_PER_CHUNK)]!.readUInt32BE(start + HASH_BYTES - 4);
@@ -61,8 +64,9 @@ const SHARDS = 256;
 const INITIAL_SLOTS = 16;
 
 /**
- * A hash table of positive integers with random 32-bit keys, at about six bytes per value. Several values may share a
- * key. The table has 256 shards that grow at different times, so that no single insertion is slow.
+ * A hash table whose values are positive integers and whose keys are random 32-bit numbers. It uses about six bytes per
+ * value. Several values may share a key. The table has 256 shards that grow at different times, so that no single
+ * insertion is slow.
  */
 export class KeyIndex {
   readonly #shards: { count: number; slots: Uint32Array }[];

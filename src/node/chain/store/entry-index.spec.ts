@@ -22,7 +22,10 @@ import { DATABASE_FILE } from '../../storage/data-files.js';
 import { BlockDamagedError } from './block-damaged-error.js';
 
 const MANY = 2_500;
-/** This many blocks of MANY entries each trigger a flush, which writes STEP rows at a time. */
+/**
+ * This many blocks, with MANY entries each, are enough to trigger a flush of the entry index. A flush writes STEP rows
+ * at a time.
+ */
 const BLOCKS = 7;
 const STEP = 2_000;
 
@@ -72,7 +75,7 @@ describe('the entry index', () => {
     while (clock.runNext());
   };
 
-  /** Accepts enough blocks to trigger a flush in the following iterations. */
+  /** Accepts enough blocks to make the entry index flush during the following event-loop iterations. */
   const acceptEnough = (): Block[] =>
     Array.from({ length: BLOCKS }, (_, count) => {
       const block = next(many(`block ${count}`));

@@ -28,15 +28,15 @@ interface Flush {
 /** Number of ids looked up per step. In a large index, each id is on a different database page. */
 const LOOKUP_IDS = 1_000;
 /**
- * A flush starts when the buffered rows plus the blocks added since the last flush reach this number. The larger a
- * flush, the more of its rows share a database page.
+ * A flush starts when the number of buffered rows plus the number of blocks added since the last flush reaches this
+ * value. Larger flushes are cheaper per row, because more of their rows share a database page.
  */
 const FLUSH_ROWS = 16_384;
 /** Number of rows written per commit. They are adjacent in key order, so they touch few pages. */
 const STEP_ROWS = 2_000;
 /** Number of rows per INSERT statement. */
 const BULK = 250;
-/** Key in `meta` for the id of the last block up to which the table is complete. */
+/** Key in the `meta` table. Its value is the block id up to which the `entries` table is complete. */
 const INDEXED_KEY: MetaKey = 'entries_indexed_to';
 
 /**
@@ -101,8 +101,8 @@ export class EntryIndex {
   }
 
   /**
-   * Removes the buffered rows of a transaction that failed. They must not be written, because other blocks may reuse
-   * their block ids after a restart.
+   * Removes the rows that were buffered during a failed SQLite transaction. They must not be written, because other
+   * blocks may reuse their block ids after a restart.
    */
   rolledBack(): void {
     for (const { blockId, transactions } of this.#uncommitted) {
@@ -179,8 +179,8 @@ export class EntryIndex {
   }
 
   /**
-   * Returns the live look-aheads of other blocks. Drops the look-ahead of the block being stored, and any that were
-   * garbage-collected.
+   * Returns the LookAhead objects that are still in use for blocks other than the one being stored. Stops tracking the
+   * stored block's own LookAhead, and any that were garbage-collected.
    */
   #othersThan(stored: readonly Transaction[]): LookAhead[] {
     if (this.#lookAheads.length === 0) return [];
@@ -213,12 +213,12 @@ export class EntryIndex {
 }
 
 /**
- * Finds the entries of one block in other blocks. The lookup runs in steps before the block is stored, and the result
- * is kept up to date as other blocks are stored in the meantime.
+ * Finds out whether the entries of a new block also occur in stored blocks. The lookup runs in steps before the new
+ * block is stored, and the result is kept up to date as other blocks are stored in the meantime.
  */
 export class LookAhead {
   readonly #locations = new Map<Hash, EntryLocation[]>();
-  /** The block's transaction ids, sorted by prefix. */
+  /** The block's transaction ids, sorted by their index key (see prefixOf()). */
   readonly #ids: readonly Hash[];
   readonly #prefixes: Float64Array;
   #done = 0;
@@ -249,8 +249,8 @@ export class LookAhead {
   }
 
   /**
-   * Invalidates the look-ahead when its block is being stored. It gets no updates after that, so if storing fails and
-   * is retried, its result would miss the blocks stored in between.
+   * Invalidates the look-ahead when its block is being stored, because the look-ahead gets no updates after that. If
+   * storing failed and a retry reused the result, it would miss the blocks stored in between.
    */
   end(): void {
     this.#done = -Infinity;
@@ -264,7 +264,8 @@ export class LookAhead {
 }
 
 function prepareStatements(database: Database) {
-  // OR IGNORE, because rows from a flush that a crash interrupted are written again.
+  // OR IGNORE is needed because a crash can interrupt a flush. The rows that were already written are then written
+  // again after the restart.
   const insert = 'INSERT OR IGNORE INTO entries (prefix, place) VALUES';
   return {
     insertOne: database.prepare<[number, number]>(`${insert} (?, ?)`),

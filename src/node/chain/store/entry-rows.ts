@@ -9,9 +9,9 @@ export interface EntryLocation {
 }
 
 /**
- * Index rows in key order, so that adjacent rows share table pages. A prefix is the last 48 bits of an entry id. A
- * packed location (the SQL column `place`) is the block id times OFFSETS plus the offset. Typed arrays spare the
- * garbage collector thousands of small objects.
+ * Entry index rows, sorted by key so that adjacent rows share table pages. Each row has a key and a location. The key
+ * is called a prefix and is the last 48 bits of the entry id. The location (the SQL column `place`) is packed as
+ * `blockId * OFFSETS + offset`. Typed arrays spare the garbage collector thousands of small objects.
  */
 export interface Rows {
   readonly prefixes: Float64Array;
@@ -19,15 +19,15 @@ export interface Rows {
 }
 
 /**
- * A body is at most 1 MiB, so an offset needs 20 bits. That leaves 33 bits for the block id in a double's exact integer
- * range.
+ * Number of possible offsets in a block body, which is at most 1 MiB. A packed location is a double with 53 exact bits:
+ * the offset takes 20 of them, which leaves 33 for the block id.
  */
 export const OFFSETS = 2 ** 20;
 const PREFIX_DIGITS = 12;
 
 /**
- * Buffered rows, as packed locations by prefix. Nearly every prefix has a single location, so a list is allocated only
- * for the second and later ones.
+ * Index rows that are not yet written, as a map from prefix to packed location. Nearly every prefix has a single
+ * location, so a list is allocated only for a prefix with additional locations.
  */
 export class WaitingRows {
   readonly #locations = new Map<number, number>();

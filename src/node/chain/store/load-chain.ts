@@ -26,7 +26,10 @@ export class WrongNetworkError extends Error {
   }
 }
 
-/** The stored active chain conflicts with a block that was pinned later. The CLI recognises this error by its name. */
+/**
+ * The stored active chain conflicts with a block that was pinned after the chain was stored. The CLI recognises this
+ * error by its name.
+ */
 export class PinnedBlockConflictError extends Error {
   override readonly name = 'PinnedBlockConflictError';
 
@@ -54,8 +57,9 @@ export interface LoadProgress {
 }
 
 /**
- * Loads the block tree and the stored tip, or writes the genesis block if the database is empty. The tip is not
- * selected again, so the block seen first still wins a tie.
+ * Loads the block tree and the stored tip, or writes the genesis block if the database is empty. The stored tip is used
+ * without running fork choice again. Among tips with equal work, the one seen first therefore still wins after a
+ * restart.
  * @param nowMs the arrival time to record for the genesis block, in milliseconds since the epoch.
  * @throws WrongNetworkError, PinnedBlockConflictError, DatabaseDamagedError
  */
@@ -132,15 +136,15 @@ function checkLeaves(tree: BlockIndex, store: ChainStore): void {
 }
 
 /**
- * Drops the records of invalid blocks that depend on something that may have changed: the pinned blocks or the program
- * version.
+ * Forgets that a block is invalid if that verdict may no longer hold. The pinned blocks or the program version may have
+ * changed since the verdict was recorded.
  */
 function dropVerdicts(store: ChainStore): void {
   const codes = RULE_CODES.filter((code) => RULES[code] === 'until-restart');
   store.transact(() => store.verdicts.drop(codes, `minichain ${VERSION}, rule set ${RULE_SET}`));
 }
 
-/** Explains why the genesis blocks differ and how to keep the stored chain. */
+/** Explains why the stored genesis block differs from the configured one, and how to keep the stored chain. */
 function differenceOf(params: ConsensusParams, found: { readonly hash: Hash; readonly bits: number }): string {
   const ruleSet = ruleSetOf(found.hash, params);
   return ruleSet === undefined
@@ -150,8 +154,8 @@ function differenceOf(params: ConsensusParams, found: { readonly hash: Hash; rea
 }
 
 /**
- * Lists the settings that may differ. The stored difficulty can be read from the genesis block. The other settings
- * affect only its hash, so their old values cannot be read back.
+ * Lists the settings that may have changed since the stored chain was created. The old difficulty can be read from the
+ * stored genesis block. The other settings affect only that block's hash, so their old values cannot be read back.
  */
 function settingsOf(params: ConsensusParams, genesis: { readonly hash: Hash; readonly bits: number }): string {
   const [found, configured] = [difficultyOf(genesis.bits), difficultyOf(params.limitBits)];

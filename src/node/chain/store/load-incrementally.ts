@@ -42,8 +42,8 @@ export async function loadChainIncrementally(
 }
 
 /**
- * Wraps `report` so that `signal` aborts the load at the next report. A load can take a minute, and aborting it loses
- * nothing.
+ * Wraps `report` so that, once `signal` is aborted, the next progress report throws and stops the load. Loading the
+ * chain can take a minute, and stopping it early loses no data.
  */
 export function untilAborted(signal: AbortSignal, report: LoadingReport): LoadingReport {
   return (text) => {

@@ -30,8 +30,8 @@ export class VerdictStore {
   }
 
   /**
-   * Deletes the records with these codes. Deletes all records if a different program `version` wrote them, because it
-   * may have had other rules or a bug.
+   * Deletes the records with these codes. If a different program `version` wrote the records, deletes all of them
+   * instead, because that version may have had other rules or a bug.
    */
   drop(codes: readonly RuleCode[], version: string): void {
     if (this.#statements.version.get(VERSION_KEY) !== version) {

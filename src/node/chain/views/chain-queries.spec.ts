@@ -108,12 +108,15 @@ describe('page', () => {
   });
 });
 
-/** Retargets every four blocks towards a 10 s spacing. Initially, one hash in 16 meets the target. */
+/**
+ * Parameters that retarget every four blocks, aiming for 10 s between blocks. Initially, one hash in 16 meets the
+ * target.
+ */
 const RETARGETING = createParams({ network: 'test', difficulty: 1, retargetInterval: 4, targetSpacingSeconds: 10 });
 
 /**
- * Builds a chain whose first block is 1,000 s after the genesis block. `seconds` are the intervals of the following
- * blocks.
+ * Builds a chain whose first mined block is 1,000 s after the genesis block. Each value in `seconds` adds another block
+ * that many seconds after its parent.
  */
 function chainOf(params: ConsensusParams, ...seconds: readonly number[]): void {
   node.close();
@@ -144,8 +147,8 @@ describe('the pace of the chain', () => {
     chainOf(RETARGETING, ...Array<number>(11).fill(1));
     const { blocks, nextRetarget } = queries.pace(50);
     const hashes = blocks.map((block) => block.hashes);
-    // The first retarget includes the long gap after the genesis block, so the work stays the same. The second retarget
-    // quadruples it.
+    // The period measured by the first retarget includes the long gap after the genesis block, so the work per block
+    // stays the same. The second retarget quadruples the work.
     expect(hashes.slice(0, 7)).toEqual(Array(7).fill(16));
     expect(hashes[7]).toBe(64);
     expect(hashes[11]).toBe(256);

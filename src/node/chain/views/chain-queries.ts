@@ -100,8 +100,8 @@ export class ChainQueries {
 
   /**
    * Returns at most `limit` blocks from height `from` up, or the newest blocks if `from` is omitted. The blocks are
-   * read lazily, because a thousand full blocks are a gigabyte. They are selected now, and disconnected blocks stay
-   * stored, so a reorganisation during the iteration cannot mix two chains.
+   * read lazily, because a thousand full blocks are a gigabyte. A reorganisation during the iteration cannot mix two
+   * chains: the blocks are selected during this call, and they stay stored even if they are disconnected.
    */
   page(request: PageRequest): LazyChainPage {
     const { tip, finalBlock } = this.#chain;
@@ -127,7 +127,7 @@ export class ChainQueries {
     return { length: tip.height + 1, tip: tip.hash, from, headers };
   }
 
-  /** Returns the interval and difficulty of each of the newest `limit` active blocks. */
+  /** For each of the newest `limit` active blocks, returns its difficulty and the time since its parent. */
   pace(limit: number): Pace {
     const { height } = this.#chain.tip;
     const { retargetInterval, targetSpacingSeconds } = this.#chain.params;
@@ -137,7 +137,8 @@ export class ChainQueries {
     for (let index = first; index <= height; index++) {
       const node = this.#chain.nodeAt(index)!;
       const { time, bits } = node;
-      // The genesis time is fixed by the rules, so the interval after it means nothing.
+      // The genesis block's time is a constant and not a real mining time, so the interval between it and block 1 is
+      // meaningless.
       const seconds = before.height === 0 ? null : time - before.time;
       blocks.push({ index, time, seconds, difficulty: difficultyOf(bits), hashes: Number(workOf(bits)) });
       before = node;

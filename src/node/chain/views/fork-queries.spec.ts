@@ -37,7 +37,10 @@ function forks(from?: number, to?: number): Forks {
   return whole(queries.forks(range.from, range.to));
 }
 
-/** Summarises a response in one line: runs as "4-9", and blocks as "10" followed by the status unless it is active. */
+/**
+ * Summarises a response in one line. A run of blocks appears as its height range, such as "4-9". A single block appears
+ * as its height, followed by its status if it is not active.
+ */
 function shape({ runs, blocks }: Forks): string {
   const parts = [
     ...runs.map(({ from, to, count }) => ({ at: from, text: `${from}-${to}${count === to - from + 1 ? '' : '?'}` })),

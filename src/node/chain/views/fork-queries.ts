@@ -11,12 +11,13 @@ import type { Orphan } from '../orphan-pool.js';
 export const MAX_HEIGHTS = 10_000;
 export const DEFAULT_HEIGHTS = 100;
 
-/** Minimum length at which a stretch without forks is summarised as a run. */
+/** Consecutive heights without forks are summarised as one range (a run) if there are at least this many. */
 const MIN_RUN = 6;
 /** Number of the newest active blocks that are never summarised, because readers look at them most. */
 const SHOWN_BELOW_TIP = 20;
 /**
- * Maximum number of blocks whose miner and entry count are cached. Reading those again means reading the whole block.
+ * Maximum number of blocks whose miner and entry count are cached. Without the cache, getting these two values requires
+ * reading the whole block.
  */
 const MAX_HEADS = 5_000;
 
@@ -61,7 +62,7 @@ export class ForkQueries {
 
   /**
    * Returns the blocks at these heights. The blocks are selected now, but each one's miner and entry count are read as
-   * the caller iterates. Both are null for a corrupt block.
+   * the caller iterates. For a corrupt block, the miner and entry count are null.
    */
   forks(from: number, to: number): LazyForks {
     const { tip } = this.#chain;
@@ -105,8 +106,9 @@ export class ForkQueries {
   }
 
   /**
-   * Finds long stretches in which each height and both its neighbours have a single block. Checking the neighbours
-   * keeps the block where a fork begins visible.
+   * Finds long ranges of heights without forks, which the response summarises as runs. A height qualifies only if it
+   * and the heights directly above and below it each have a single block. This keeps the block where a fork begins out
+   * of the runs, so that it is listed individually.
    */
   #runs(from: number, to: number, orphanHeights: ReadonlySet<number>): Forks['runs'] {
     const isSingle = (height: number): boolean =>

@@ -8,12 +8,14 @@ import type { ChainService } from '../../chain/chain.service.js';
 /** The effect of a recovery on one node's final blocks. */
 export type Losses =
   | { readonly kind: 'none' }
-  /** The node lacks its own final block, so it cannot count what is lost. */
+  /** The node does not have the block that it recorded as final, so it cannot count the lost blocks. */
   | { readonly kind: 'final-block-missing'; readonly hash: Hash }
   | {
       /**
+       * What happens to the final blocks at heights `from` to `to`:
        * - `dropped`: the blocks leave the chain.
-       * - `at-most`: the node lacks the plan's branch, which may contain some or all of the blocks.
+       * - `at-most`: the node lacks the plan's branch, which may contain some or all of the blocks. Only the others
+       *   leave the chain.
        * - `reopened`: the blocks stay, but have to become final again.
        */
       readonly kind: 'dropped' | 'at-most' | 'reopened';
@@ -33,8 +35,9 @@ export function lossesOf(chain: ChainService, finalHash: Hash, start: RecoverySt
   const range = { from: fork.height + 1, to: final.height, entries: countEntries(chain, fork, final) };
   if (fork.hash !== stored.hash) return { kind: 'dropped', ...range };
   if (stored.hash !== hash) {
-    // `fork` is the highest locator block that this node has. If the next higher locator block is the child of `fork`,
-    // the fork point is certain. Otherwise the real fork point may lie between the two, and fewer blocks may be lost.
+    // This node lacks the plan's start block. Of the ancestors listed in that block's locator, `fork` is the highest
+    // one that this node has. If the next higher ancestor in the locator is the child of `fork`, the fork point is
+    // certain. Otherwise the real fork point may lie between the two, and fewer blocks may be lost.
     return { kind: locatorHeights(height).includes(fork.height + 1) ? 'dropped' : 'at-most', ...range };
   }
   const barred = start.kind === 'before' ? chain.node(start.droppedChild) : undefined;

@@ -1,4 +1,4 @@
-// The file format in which companies exchange a recovery plan (src/consensus/membership/README.md).
+// The file format in which a network's members exchange a recovery plan (src/consensus/membership/README.md).
 import { z } from 'zod';
 import { RecoveryError, type RecoveryPlan } from '../../../consensus/membership/recovery-plan.js';
 import { isMemberName, readHistory, readVersion, versionText } from '../../../consensus/membership/version.js';

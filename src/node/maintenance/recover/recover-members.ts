@@ -25,8 +25,8 @@ import { ownKeyOf, withStoppedNode, type StoppedNode } from './stopped-node.js';
 
 export interface RecoveryRequest {
   /**
-   * A height in the active chain, or the hash of any stored block. If neither `at` nor `before` is set, the recovery
-   * starts at the final block.
+   * `at` and `before` each name a block, by a height in the active chain or by the hash of any stored block. If neither
+   * is set, the recovery starts at the highest final block.
    */
   readonly at?: string | undefined;
   readonly before?: string | undefined;
@@ -37,10 +37,16 @@ export interface RecoveryRequest {
 /** A plan as one node would sign it, and its consequences for that node. */
 export interface Review extends Amended {
   readonly losses: Losses;
-  /** Versions and keys that this node does not know and has to accept on the word of the plan's author. */
+  /**
+   * Member list versions and keys in the plan that this node does not know. The node cannot verify them and has to
+   * trust the plan's author.
+   */
   readonly unknownVersions: readonly Version[];
   readonly unknownKeys: readonly ListedMember[];
-  /** The name of this node's key in the new list. */
+  /**
+   * The member name that the plan's new member list gives to this node's key, or undefined if the key is not in that
+   * list.
+   */
   readonly signer: string | undefined;
 }
 
@@ -63,7 +69,8 @@ export function planRecovery(
     const unknown = without.find((name) => !names.includes(name));
     if (unknown !== undefined) throw new RecoveryError(`${unknown} is not a member: the list has ${list(names)}`);
     const plan: RecoveryPlan = {
-      // Recoveries are ordered by time, so the time must increase even if a clock was wrong.
+      // Recoveries are ordered by time, so this plan's time must be later than the previous recovery's even if a clock
+      // was wrong.
       time: Math.max(time, lastRecoveryTime(node.history) + 1),
       start: startOf(node, request),
       without: [...new Set(without)],

@@ -57,21 +57,22 @@ export class StoppedNode implements NodeKnowledge {
     this.hasContradiction = record?.contradiction !== undefined;
   }
 
-  /** The id of the version whose installation was interrupted. */
+  /** The id of the member list version whose installation was interrupted, if any. */
   get unfinishedInstall(): string | undefined {
     return new UnfinishedInstall(this.database).versionId;
   }
 
   /**
-   * Activates the last version in `history`. If this method is interrupted, the node refuses to start until the
-   * installation is repeated.
+   * Activates the last member list version in `history`. If this method is interrupted, the node refuses to start until
+   * the installation is repeated.
    */
   install(history: History): void {
     const { id, block, members } = inForce(history);
     const marker = new UnfinishedInstall(this.database);
     marker.begin(id);
     this.#histories.save({ history, commits: this.#histories.load()?.commits ?? {} });
-    // Keep an existing record of this version: if only the version history was lost, the record may contain votes.
+    // If the node already has a vote record for this member list version, keep it. The node may have lost only its
+    // version history, in which case the record may contain votes.
     if (this.#record?.genesis !== id) {
       const counter = openSaveCounter(this.database);
       const saves = Math.max(counter.load(), this.#record?.saves ?? 0) + 1;
@@ -100,8 +101,8 @@ export function ownKeyOf({ members: { key } }: NodeConfig): MemberKey | undefine
 
 /**
  * Runs `work` with the data directory locked.
- * @param mayBeNew whether to create a missing database. If false, a missing database is assumed to mean a wrong
- * directory.
+ * @param mayBeNew whether to create the database if it is missing. If false, a missing database is an error, because
+ * the configuration probably names the wrong directory.
  * @throws DataDirInUseError if the node is running; RecoveryError; ConfigError
  */
 export function withStoppedNode<T>(config: NodeConfig, mayBeNew: boolean, work: (node: StoppedNode) => T): T {
