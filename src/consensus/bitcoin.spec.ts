@@ -38,7 +38,7 @@ const BACK_IN_TIME = [
   '01000000ac448dc8cdc96008660d1d428c77b8e02af7b0b470785c32760e1d46000000009c285653909817cbb1bfe64671b5131dd64fc32ab4f6f3a39a326fe5eb5d7b7df1538249ffff001d13e126fb',
 ];
 
-/** The headers on both sides of a retarget, and the first header of the interval. */
+/** The last header before a retarget, the first header after it, and the first header of the interval that it ends. */
 interface Retarget {
   /** Height of the first header after the retarget. */
   readonly height: number;
@@ -47,7 +47,7 @@ interface Retarget {
   readonly next: string;
   readonly hashes: readonly string[];
   readonly bits: readonly [string, string];
-  /** Chain work of the last header of the interval, and of the next one. */
+  /** Chain work of the interval's last header, and of the header that follows it. */
   readonly chainWork: readonly [bigint, bigint];
 }
 
@@ -82,7 +82,7 @@ const RETARGETS: readonly Retarget[] = [
     bits: ['1d00d86a', '1d00c428'],
     chainWork: [0x8751410913c0n, 0x87528f22ef20n],
   },
-  // The interval took less than a quarter of two weeks, so the clamp applies.
+  // The interval took less than a quarter of the intended two weeks, so the retarget counts it as exactly a quarter.
   {
     height: 68544,
     first:
@@ -134,7 +134,10 @@ const BLOCK = {
 
 const bytesOf = (hex: string): Buffer => Buffer.from(hex, 'hex');
 
-/** Returns a node `blocks` heights above `first` but linked directly to it. All skipped headers have the same bits. */
+/**
+ * Returns a node for the header `hex`. The node is `blocks` heights above `first`, but has `first` as its parent. Its
+ * chain work assumes that all skipped headers have the same bits as `hex`.
+ */
 function nodeAbove(first: BlockNode, hex: string, blocks: number): BlockNode {
   const { time, bits } = decodeHeader(bytesOf(hex));
   const chainWork = first.chainWork + BigInt(blocks) * workOf(bits);

@@ -109,7 +109,8 @@ describe('locatorHeights', () => {
         for (let i = 1; i < heights.length; i++) {
           const step = heights[i - 1]! - heights[i]!;
           expect(step).toBeGreaterThan(0);
-          // Limiting the step ensures that only about half of the headers that a peer sends can be redundant.
+          // A peer sends headers from the last locator block that it knows, so a large step makes it resend known
+          // headers. This limit on the step keeps the known headers to about half of those sent.
           expect(step).toBeLessThanOrEqual(Math.max(1, 2 * (tipHeight - heights[i - 1]!)));
           if (i < 10) expect(step).toBe(1);
         }

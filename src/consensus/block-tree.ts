@@ -64,8 +64,8 @@ export class LinkedNode implements BlockNode {
   }
 
   /**
-   * Drops the direct parent reference and uses `parents` instead, so that a tip does not keep its whole chain in
-   * memory.
+   * Drops the direct reference to the parent. From now on the parent is looked up in `parents`, so that a tip does not
+   * keep its whole chain in memory.
    */
   findParentIn(parents: Parents): this {
     this.#parent = undefined;

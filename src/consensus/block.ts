@@ -29,8 +29,8 @@ export function createBlock(header: BlockHeader, transactions: readonly Transact
 }
 
 /**
- * A block with only the header and the count decoded. `transactions` decodes the rest lazily so that the caller can
- * pause, because a full block takes tens of milliseconds.
+ * A block of which only the header and the transaction count are decoded. Iterating over `transactions` decodes the
+ * rest lazily. This lets the caller pause in between, because decoding a full block takes tens of milliseconds.
  */
 export interface OpenedBlock extends Omit<Block, 'transactions'> {
   /** Number of transactions that the encoding declares. */

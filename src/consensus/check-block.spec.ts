@@ -37,14 +37,15 @@ describe('checkBlock', () => {
   });
 
   it('rejects an inner Merkle row that is presented as transactions (CVE-2017-12842)', () => {
-    // An entry of 64 bytes. In the attack, the block's miner searches for two ids that together decode as such an
-    // entry.
+    // An entry of 64 bytes. In the attack, the block's miner searches for two transaction ids whose concatenation
+    // decodes as such an entry.
     const forged = rawData(20, 'd'.repeat(33));
     expect(forged.bytes.length).toBe(64);
     expect(ruleOfList(forged)).toBe('bad-txn-64-bytes');
     expect(ruleOfList(forged, rawData(20, 'e'.repeat(33)))).toBe('bad-txn-64-bytes');
     expect(ruleOfList(coinbase, forged)).toBe('bad-txn-64-bytes');
-    // Two honest ids are also 64 bytes, and their hash, read as a transaction id, is the honest root.
+    // The two ids of an honest block also make 64 bytes when concatenated. If these bytes are passed off as one
+    // transaction, its id equals the honest block's Merkle root.
     const honest = committedBlock([coinbase, a]);
     const row = Buffer.concat([coinbase, a].map(({ id }) => hashToBytes(id)));
     const pair: Transaction = { ...rawData(0, 'd'), bytes: row, id: honest.header.merkleRoot };

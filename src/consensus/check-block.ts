@@ -9,7 +9,8 @@ import { checkTransaction, checkTransactionSize, skipTransaction } from './trans
 
 /**
  * Context-free checks (Bitcoin's CheckBlock): the body must be well-formed and the header must commit to it. Signatures
- * are checked in verify-block.ts. A code whose verdict is `body` invalidates only the received body, not the header.
+ * are checked in verify-block.ts. Errors that rule-error.ts classifies as `body` invalidate only the received body, not
+ * the header.
  * @throws RuleError `bad-blk-count`, `bad-txnmrklroot`, `bad-txns-duplicate`, `bad-txn-64-bytes`, `bad-blk-length`,
  * `bad-cb-missing`, `bad-cb-multiple`, `txn-already-in-chain` (twice in this block), or any error of checkTransaction.
  */
@@ -67,7 +68,8 @@ function checkRoot({ root, mutated }: MerkleResult, expected: Hash): void {
   if (root !== expected) {
     throw new RuleError('bad-txnmrklroot', `Merkle root is ${root}, the header says ${expected}`);
   }
-  // Checked after the root: only a mutated list with the right root is known to be a forgery of the honest list.
+  // `mutated` is checked after the root. Only if the root matches is a list with repeated hashes known to be a forgery
+  // of the block's real transaction list.
   if (mutated) throw new RuleError('bad-txns-duplicate', 'a row of the Merkle tree repeats a node (CVE-2012-2459)');
 }
 

@@ -65,7 +65,7 @@ describe('checkProofOfWork', () => {
 });
 
 describe('checkHeaderContext', () => {
-  /** Eleven times with a median of 50. The parent's own time, 10, is far below the median. */
+  /** The last of eleven headers whose times have a median of 50. Its own time, 10, is far below the median. */
   const parent = linkTimes([90, 80, 70, 60, 51, 50, 45, 40, 30, 20, 10], LIMIT).at(-1)!;
   const NOW = 1000;
   const ruleOf = (
@@ -111,7 +111,8 @@ describe('checkHeaderContext', () => {
   });
 
   it('requires the retargeted bits at an interval boundary', () => {
-    // Eleven blocks took -80 s instead of 88 s: clamped to a quarter.
+    // The interval of eleven blocks should take 88 s, but its timestamps span -80 s. The retarget raises that span to
+    // the minimum, a quarter of 88 s.
     expect(ruleOf({ bits: 0x1e3fffc0 }, { retargetInterval: 11, targetSpacingSeconds: 8 })).toBeUndefined();
     expect(ruleOf({ bits: LIMIT }, { retargetInterval: 11 })).toBe('bad-diffbits');
     expect(ruleOf({ bits: LIMIT }, { retargetInterval: 12 })).toBeUndefined();

@@ -79,8 +79,8 @@ export function checkBits(header: BlockHeader, parent: BlockNode, params: Header
 type TimeParams = Pick<HeaderParams, 'medianTimeSpan' | 'fastBlocks'>;
 
 /**
- * Returns the lowest valid time for a child of `parent`: the median time past with fast blocks, otherwise one second
- * more.
+ * Returns the lowest valid time for a child of `parent`. If `params.fastBlocks` is set, this is the parent's median
+ * time past. Otherwise it is one second later than that median.
  */
 export function earliestBlockTime(parent: BlockNode, params: TimeParams): number {
   const median = medianTimePast(parent, params.medianTimeSpan);

@@ -12,8 +12,8 @@ const Y8 = 0x7a03ac9277fdc74ec6cc392cfa53202a0f67100d760b3cba4fd84d3d706a17c7n;
 const FIELD = bigEndian(P);
 const ORDER = bigEndian(L);
 /**
- * The y coordinates of the 8 points of small order. Counting both signs, and the two coordinates that also have a
- * non-canonical form (y + P), these are 14 encodings.
+ * The y coordinates of the 8 points of small order. They cover 14 encodings: each y can have either sign bit for x, and
+ * two of the five values can also be written non-canonically as y + P.
  */
 const SMALL_ORDER = new Set([0n, 1n, P - 1n, Y8, P - Y8].map((y) => bigEndian(y).toString('latin1')));
 /** The DER prefix of a public key: SubjectPublicKeyInfo of RFC 8410. */
@@ -38,7 +38,8 @@ export function checkPublicKey(key: Uint8Array): void {
 }
 
 /**
- * Checks that the signature is canonically encoded, so that nobody can derive a second entry from a signed one.
+ * Checks that the signature is canonically encoded. Otherwise anyone could re-encode the signature of a signed entry
+ * and obtain a second valid entry.
  * @throws RuleError `bad-sig-encoding`.
  */
 export function checkSignatureEncoding(signature: Uint8Array): void {
@@ -90,7 +91,10 @@ function parsedPublicKey(key: Uint8Array): KeyObject {
   return parsed;
 }
 
-/** @param point y in little endian, with the sign of x in the highest bit. */
+/**
+ * Returns the reason why an encoded point is invalid, or undefined if it is acceptable.
+ * @param point y in little endian, with the sign of x in the highest bit.
+ */
 function faultOfPoint(point: Uint8Array): string | undefined {
   const y = reversed(point);
   y[0]! &= 0x7f;

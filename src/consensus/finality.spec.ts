@@ -166,7 +166,7 @@ describe('finalising a block', () => {
 });
 
 describe('fork choice', () => {
-  /** Creates the branches 1-2 and 11-12-13 on the genesis. */
+  /** Creates two branches that start at the genesis: blocks 1 and 2, and blocks 11, 12 and 13. */
   function fork(): { chain: Tree; short: BlockNode; long: BlockNode } {
     const chain = linearChain(2);
     const short = chain.tip;
@@ -248,7 +248,7 @@ describe('a member', () => {
     const core = ann(linearChain(1), { lists: [['ann', 'bob', 'cyd', 'dee']] });
     core.next(sign);
     core.addVotes([vote('bob', 'prepare', 9, 7), vote('cyd', 'prepare', 8, 8), vote('dee', 'prepare', 6, 8)]);
-    // Two of four members have left round 6, so it can no longer reach a quorum.
+    // Bob and Cyd, two of the four members, are past round 6, so that round can no longer reach a quorum.
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 8, 1)]);
     const alone = ann(linearChain(1));
     alone.next(sign);

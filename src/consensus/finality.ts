@@ -13,7 +13,9 @@ export interface Vote {
   readonly kind: 'prepare' | 'commit';
   readonly round: number;
   readonly hash: Hash;
-  /** The highest round for which the member knew a certificate. For a commit, this is the vote's own round. */
+  /**
+   * The round of the latest certificate that the member knew when it voted. For a commit, this is the vote's own round.
+   */
   readonly source: number;
 }
 
@@ -31,7 +33,7 @@ export interface VoteRecord<V extends Vote> {
   /** The certificate with the highest round. */
   readonly certified: Certificate<V>;
   readonly final: Certificate<V>;
-  /** The member may have cast votes up to this round that it no longer has (see recover). */
+  /** The highest round in which this member may have cast a vote that it has since lost (see recover). */
   readonly forgotten: number;
   /** A certificate that conflicts with the final block. */
   readonly contradiction?: Certificate<V> | undefined;
@@ -61,9 +63,9 @@ export interface FinalityOptions<V extends Vote> {
 }
 
 /**
- * Returns the smallest group size at which any two groups share two members, so that one faulty member cannot make two
- * conflicting blocks final. With three members, that would require all three. The quorum is two instead, and if a
- * conflict occurs, the votes prove who equivocated.
+ * Returns the size of a quorum: the smallest size at which any two groups of members have two members in common. One
+ * faulty member then cannot make two conflicting blocks final. A network of three members is an exception, because this
+ * rule would require all three. Its quorum is two, and if a conflict occurs, the votes prove who equivocated.
  */
 export function quorumOf(members: number): number {
   return Math.floor(members / 2) + (members > 3 && members % 2 === 1 ? 2 : 1);
@@ -77,7 +79,10 @@ export function provesEquivocation(one: Vote, other: Vote): boolean {
   return prepare.source < commit.round && commit.round < prepare.round;
 }
 
-/** Each failed round takes seconds, so no honest member is this far ahead of the others. */
+/**
+ * Votes that are more than this many rounds ahead of the other members are implausible. Each failed round takes
+ * seconds, so no honest member gets this far ahead.
+ */
 const MAX_ROUNDS_AHEAD = 1_000;
 
 export class Finality<V extends Vote> {
@@ -103,7 +108,8 @@ export class Finality<V extends Vote> {
     this.#forgotten = record?.forgotten ?? 0;
     this.contradiction = record?.contradiction;
     for (const vote of [...(record?.own ?? []), ...this.#certified.votes, ...this.#final.votes]) this.#recordVote(vote);
-    // The chain may be older than the record, or may have been deleted.
+    // The node's chain may lack the certified block, because the chain may be older than the vote record or may have
+    // been deleted.
     if (options.chain.node(this.#certified.hash) === undefined) this.#missing = this.#certified;
   }
 
@@ -136,8 +142,9 @@ export class Finality<V extends Vote> {
   }
 
   /**
-   * Returns the branch that contains the final block, or else the certified block, if only one branch does. Returns
-   * undefined otherwise, in which case work decides.
+   * Chooses between two branches by the members' votes. If exactly one branch contains the final block, returns that
+   * branch. Otherwise, if exactly one contains the certified block, returns that one. Otherwise returns undefined, and
+   * the caller compares their work.
    */
   decides(one: BlockNode, other: BlockNode): 'one' | 'other' | undefined {
     for (const { hash } of [this.#final, this.#certified]) {
@@ -184,8 +191,8 @@ export class Finality<V extends Vote> {
 
   /**
    * Lets a member that has lost its own votes resume safely. Call it once n - q + 1 other members (n members, quorum q)
-   * have sent their views. At least one of them knows the last certificate that this member committed to, and this
-   * member cannot have voted more than one round beyond the highest round in those views.
+   * have each sent their `view`. At least one of them knows the last certificate that this member committed to. Also,
+   * this member cannot have voted more than one round beyond the highest round in those views.
    */
   recover(): void {
     const rounds = [...this.#last.values()].map(({ round }) => round);
@@ -226,15 +233,15 @@ export class Finality<V extends Vote> {
 
   /**
    * Prepares a block in a new round once this member's last round is over. A round is over as soon as it has produced a
-   * certificate or the other members have moved on; waiting for the timeout would then make the members advance one at
-   * a time. A round that times out is over only if a quorum has reached it. Otherwise a disconnected member would run
-   * ahead and could not vote with the others later.
+   * certificate or the other members have moved on. Waiting for the timeout in these cases would make the members
+   * advance one at a time. A timeout ends a round only if a quorum has reached that round. Without this condition, a
+   * disconnected member would run ahead and could not vote with the others later.
    */
   #prepare(isOverdue: boolean): Vote | undefined {
     const { tip } = this.#options.chain;
     if (tip.hash === this.#final.hash || !this.#follows(this.#certified.hash)) return undefined;
-    // A member that lost its record may have committed to a certificate that nobody else has seen, so it must stay on
-    // the branch of that commit.
+    // If this member lost its vote record, its last commit may be for a certificate that nobody else has seen. The
+    // member must still stay on the branch of the block that it committed to.
     const commit = this.#own('commit');
     if (commit !== undefined && commit.round > this.#certified.round && !this.#follows(commit.hash)) return undefined;
     const last = this.#own('prepare')?.round ?? 0;
@@ -249,7 +256,8 @@ export class Finality<V extends Vote> {
 
   /**
    * Returns the block to propose after a failed round. If blocks are mined faster than votes propagate, no two members
-   * have the same tip, but they share an older block whose height is a multiple of a power of two.
+   * have the same tip. Each member therefore steps back to a height that is a multiple of a power of two, where the
+   * members are likely to pick the same block.
    */
   #behindTip(): BlockNode {
     const { chain } = this.#options;
@@ -265,7 +273,10 @@ export class Finality<V extends Vote> {
     return Math.max(0, ...votes.map(({ round }) => round).filter(isShared));
   }
 
-  /** Returns the first round that can still succeed. Too many members have left the earlier ones. */
+  /**
+   * Returns the first round that can still succeed. In every earlier round, so many members have moved on that the rest
+   * cannot form a quorum.
+   */
   #firstOpen(): number {
     const { length } = this.#options.lists[0]!;
     const round = this.#preparedRounds()[length - quorumOf(length)] ?? 0;
@@ -273,8 +284,8 @@ export class Finality<V extends Vote> {
   }
 
   #isPlausibleRound(round: number): boolean {
-    // Measure from the second highest round, because one faulty member cannot raise it, while honest members raise it
-    // with each failed round.
+    // Measure from the second highest round that a member has prepared in. One faulty member could raise the highest
+    // round, but not the second highest. Honest members raise both with each failed round.
     const [, secondHighest = 0] = this.#preparedRounds();
     return round <= Math.max(this.#certified.round, this.#missing?.round ?? 0, secondHighest) + MAX_ROUNDS_AHEAD;
   }
@@ -286,7 +297,10 @@ export class Finality<V extends Vote> {
       .sort((one, other) => other - one);
   }
 
-  /** Returns the block on the active chain with the most prepares in this round, or `own` if there is none. */
+  /**
+   * Returns the block on the active chain that has the most prepare votes in `round`. If no eligible block has such a
+   * vote, returns `own`, this member's own proposal.
+   */
   #choice(round: number, own: BlockNode): Hash {
     const { chain } = this.#options;
     const there = this.#prepared((at) => at === round).flatMap(({ hash }) => {
@@ -352,7 +366,10 @@ export class Finality<V extends Vote> {
     return true;
   }
 
-  /** Builds a certificate from the votes that match this one, if they form a quorum and add new information. */
+  /**
+   * Builds a certificate from the votes in `among` that have the given kind, round and hash, if they form a quorum and
+   * add new information.
+   */
   #count({ kind, round, hash }: V, among: readonly V[]): void {
     const isOld = round <= (kind === 'prepare' ? this.#certified : this.#final).round;
     if (isOld && (kind === 'prepare' || this.#isFinal(hash))) return;
@@ -368,7 +385,8 @@ export class Finality<V extends Vote> {
     else {
       if (round > this.#certified.round) this.#certified = found;
       if (kind === 'commit') this.#final = found;
-      // The members may have abandoned the missing block, in which case no peer will ever send it.
+      // Stop waiting for a missing block that was only prepared, in an earlier round. The members may have abandoned
+      // that block, in which case no peer will ever send it.
       if (this.#missing?.votes[0]?.kind === 'prepare' && this.#missing.round < round) this.#missing = undefined;
     }
   }

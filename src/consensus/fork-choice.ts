@@ -16,8 +16,8 @@ export function isBetterTip(candidate: BlockNode, tip: BlockNode): boolean {
 export interface ForkRule {
   isBetter(candidate: BlockNode, tip: BlockNode): boolean;
   /**
-   * Reports whether the members agreed on a block that only the branch of `candidate` contains. If so, the timestamp of
-   * `candidate` does not matter.
+   * Reports whether the members agreed on a block that is on the branch of `candidate` but not on the branch of `tip`.
+   * If so, `candidate` may become the tip even if its timestamp is too far in the future.
    */
   isDecided(candidate: BlockNode, tip: BlockNode): boolean;
   /** The highest block that the members made final; undefined in a network without members. */

@@ -6,7 +6,7 @@ const digest = Buffer.alloc(HASH_BYTES);
 
 /** SHA-256 once, in digest order. */
 export function sha256(bytes: Uint8Array): Buffer {
-  // Node.js returns a string four times as fast as a newly allocated buffer.
+  // Node.js returns the digest four times as fast in a string as in a newly allocated buffer.
   return Buffer.from(hash('sha256', bytes, 'binary'), 'binary');
 }
 

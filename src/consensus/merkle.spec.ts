@@ -20,7 +20,8 @@ function naiveRoot(row: readonly Hash[]): Hash {
 }
 
 /**
- * Returns the shortest longer list with the same root, by repeating the last odd subtree. A full tree has no such list.
+ * Extends the list by as few ids as possible without changing its Merkle root. It does so by repeating the last subtree
+ * of the lowest row that has an odd length. This is impossible if the number of ids is a power of two.
  */
 function mutate(ids: readonly Hash[]): Hash[] {
   let subtree = 1;

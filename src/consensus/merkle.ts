@@ -4,8 +4,8 @@ import { sha256d } from './hash.js';
 export interface MerkleResult {
   readonly root: Hash;
   /**
-   * Whether two sibling nodes are equal. Such a list has the same root as a shorter one (CVE-2012-2459), so the block
-   * must be rejected without marking its header invalid.
+   * Whether two sibling nodes in the tree are equal. The list of ids then has the same root as a shorter list
+   * (CVE-2012-2459), so the block must be rejected without marking its header invalid.
    */
   readonly mutated: boolean;
 }

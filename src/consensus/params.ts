@@ -139,9 +139,10 @@ export function differsOnlyInFastBlocks(genesis: Hash, params: ConsensusParams):
 export const MIN_RETARGET_SECONDS = 4;
 
 /**
- * Rejects settings under which the target could fall to zero and stop the chain. An interval of 1 measures no gap at
- * all, because Bitcoin counts interval - 1 gaps. A quarter of a timespan below 4 s rounds to 0 s. Fast blocks let
- * miners freeze the block time that a retarget measures.
+ * Rejects settings under which the target could fall to zero and stop the chain. There are three cases. With an
+ * interval of 1 block, the measured duration is always 0, because Bitcoin measures only the interval - 1 gaps between
+ * the interval's blocks. With an intended duration below 4 s, the lower bound of a quarter rounds to 0 s. With fast
+ * blocks, miners can keep the timestamps that a retarget measures from advancing.
  */
 function checkRetarget({ retargetInterval, targetSpacingSeconds, fastBlocks }: HeaderParams): void {
   if (retargetInterval === 0) return;
@@ -170,7 +171,7 @@ function createGenesis(params: Omit<ConsensusParams, 'genesis'>, ruleSet = RULE_
     params.medianTimeSpan,
     params.maxFutureSeconds,
     params.maxBlockBytes,
-    // Included only if set, so that networks without fast blocks keep their genesis.
+    // Included only if set, so that networks without fast blocks have the same genesis as before this option existed.
     ...(params.fastBlocks ? ['fastBlocks'] : []),
   ]);
   const coinbase = createCoinbase(0, sha256(Buffer.from(rules, 'utf8')).readBigUInt64LE(), params.network);

@@ -4,7 +4,8 @@ import { publicKeyOf, signerOf } from './ed25519.js';
 type KeyFile =
   | { readonly kind: 'private'; readonly key: Ed25519Key }
   /**
-   * Signing needs ssh-keygen, which prompts for the passphrase of an encrypted key and uses the agent for a public key.
+   * Signing with such a file needs ssh-keygen. For an encrypted key, it prompts for the passphrase. For a public key,
+   * it asks the SSH agent to sign.
    */
   | { readonly kind: 'encrypted' | 'public' }
   | { readonly kind: 'refused'; readonly reason: string };

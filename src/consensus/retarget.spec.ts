@@ -6,7 +6,7 @@ import { calculateRetarget, nextBits } from './retarget.js';
 import { decodeBits, encodeBits } from './target.js';
 
 const LIMIT = 0x207fffff;
-/** Far enough from the limit for a factor of 4 either way. */
+/** A target so far below the limit that a retarget can multiply or divide it by 4. */
 const BITS = 0x1f400000;
 const TARGET = decodeBits(BITS).target;
 

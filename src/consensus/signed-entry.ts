@@ -9,8 +9,8 @@ import type { Encoded, TransactionKind } from './transaction-kind.js';
 const KIND_BYTE = 2;
 
 /**
- * An entry that its author signed with an SSH key. It has no timestamp and no salt, because an unsigned field would let
- * anyone submit the same text again under another id.
+ * An entry that its author signed with an SSH key. It has no timestamp and no salt, because the signature would not
+ * cover these fields. Anyone could change them and submit the same signed text again under another id.
  */
 export interface SignedTransaction extends Encoded {
   readonly kind: 'signed';

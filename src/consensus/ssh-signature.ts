@@ -86,8 +86,8 @@ export function decodeArmour(text: string): DecodedArmour {
 /** Encodes a private key as `ssh-keygen` writes it without a passphrase (OpenSSH's PROTOCOL.key). */
 export function privateKeyFile({ publicKey, seed }: { publicKey: Uint8Array; seed: Uint8Array }): string {
   const blob = keyBlob(publicKey);
-  // Two equal check numbers, which verify the passphrase, and then the key with an empty comment. The result is padded
-  // to a multiple of 8 bytes.
+  // The private section begins with two equal check numbers (zero here), which OpenSSH uses to verify a passphrase. The
+  // key and an empty comment follow. The section is padded to a multiple of 8 bytes.
   const secret = Buffer.concat([Buffer.alloc(8), blob, string(Buffer.concat([seed, publicKey])), string('')]);
   const padding = Buffer.from([1, 2, 3, 4, 5, 6, 7]).subarray(0, -secret.length & 7);
   const head = [Buffer.from('openssh-key-v1\0'), string('none'), string('none'), string(''), Buffer.from([0, 0, 0, 1])];

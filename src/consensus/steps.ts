@@ -1,6 +1,6 @@
 /**
- * Long-running work that can pause. Before each step, the generator yields the step's cost. One unit is the time to
- * decode and hash, or to check, one transaction: a few microseconds.
+ * Long-running work that can pause. Before each step, the generator yields the step's cost. One unit of cost is a few
+ * microseconds: about the time it takes to decode and hash one transaction, or to check one.
  */
 export type Steps<T> = Generator<number, T, void>;
 
@@ -19,7 +19,8 @@ export class IterationBudget {
   }
 
   /**
-   * Reserves budget for a step. Returns false if the step must wait for the next iteration. The first step always fits.
+   * Reserves budget for a step. Returns false if the step must wait for the next iteration. The first step of an
+   * iteration is always allowed, whatever it costs.
    */
   take(cost: number): boolean {
     if (this.#spent > 0 && this.#spent + cost > ITERATION_COST) return false;

@@ -90,8 +90,8 @@ export function formatBits(bits: number): string {
 }
 
 /**
- * Returns the compact target that requires `difficulty` leading zero hex digits. Compact rounding lowers the target by
- * up to 2^-16, so a hash with enough zeros still fails if its next 16 bits are all set.
+ * Returns the compact target that requires `difficulty` leading zero hex digits. Rounding to the compact form lowers
+ * the target by up to one part in 2^16. A hash with enough zeros therefore still fails if its next 16 bits are all set.
  * @throws RangeError unless `difficulty` is an integer in 0..63.
  */
 export function bitsOfDifficulty(difficulty: number): number {

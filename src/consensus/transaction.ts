@@ -9,8 +9,8 @@ import type { TransactionKind } from './transaction-kind.js';
 export type Transaction = CoinbaseTransaction | DataTransaction | SignedTransaction;
 
 /**
- * A transaction that carries data. Users submit entries, the mempool stores them, and a reorganisation returns them to
- * it.
+ * A transaction that carries data. Users submit entries, and the mempool holds them until they are mined. If a
+ * reorganisation undoes an entry's block, the entry returns to the mempool.
  */
 export type Entry = Exclude<Transaction, CoinbaseTransaction>;
 

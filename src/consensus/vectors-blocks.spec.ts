@@ -120,7 +120,10 @@ describe.skipIf(vectors.isMissing)(`bitcoinjs-lib's fixtures${vectors.note}`, ()
   }
 
   const read = (): Fixtures => JSON.parse(readVectorText('bitcoinjs-block.json')) as Fixtures;
-  /** The fixtures have hashes in internal order. */
+  /**
+   * Converts a hash from the internal byte order, which the fixtures use, to the reversed order in which Bitcoin shows
+   * it.
+   */
   const shown = (hex: string): string => hashFromBytes(Buffer.from(hex, 'hex'));
 
   it('have the expected header fields, hashes, proof-of-work results and bodies', () => {

@@ -10,8 +10,8 @@ describe.skipIf(vectors.isMissing)(`edge cases of Ed25519${vectors.note}`, () =>
     expect(validOf(cases, isSignedBy)).toHaveLength(43);
   });
 
-  // This is case 3 in the paper's table (key and R of mixed order). That table has one row for every two of these
-  // cases.
+  // Number 7 has a key and an R of mixed order. The table in the speccheck paper lists it as case 3, because that table
+  // has one row for every two of these test cases.
   it('accepts only number 7 of the 15 speccheck cases', () => {
     const cases = readSpeccheck();
     expect(cases).toHaveLength(15);

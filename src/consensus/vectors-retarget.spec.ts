@@ -19,9 +19,9 @@ describe.skipIf(vectors.isMissing)(`all of Bitcoin's retargets up to block 832,6
   }
 
   /**
-   * Links the headers in the file, which are the first and the last of each interval. Bits are constant within an
-   * interval, so the work of the 2,014 skipped headers is known. The last header can link directly to the first,
-   * because nextBits reads no other ancestor.
+   * Links the headers in the file, which are the first and the last of each retarget interval. Bits are constant within
+   * an interval, so the work of the 2,014 skipped headers is known. An interval's last header can use that interval's
+   * first header as its parent, because nextBits reads no other ancestor.
    */
   function linkBoundaries(): { bytes: Buffer; node: BlockNode; expected: Boundary }[] {
     const lines = readVectorText('mainnet-retarget-boundaries.jsonl').trim().split('\n');
@@ -129,7 +129,8 @@ describe.skipIf(vectors.isMissing)(`Bitcoin Core's arithmetic${vectors.note}`, (
       expect(decoded.target).toBe(BigInt(`0x${vector.target}`));
       // encodeBits handles only unsigned targets, whereas Core's GetCompact can set the sign.
       const sign = decoded.negative ? 0x800000 : 0;
-      // For this vector, the file wrongly has the canonical form from the next line of Core's test (0x80 -> 02008000).
+      // The vector file has a wrong canonical form for 01123456. It was copied from the next line of Bitcoin Core's
+      // test (0x80 -> 02008000).
       const canonical = vector.compact === '01123456' ? '01120000' : vector.canonical;
       expect(formatBits(encodeBits(decoded.target) + sign)).toBe(canonical);
       const isValid = decoded.target > 0n && !vector.negative;

@@ -72,7 +72,8 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
     expect(tree.genesis.hash).toBe('000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f');
     expect([tip.height, tip.chainWork]).toEqual([8999, 9000n * 0x100010001n]);
     expect([...tree.tips]).toEqual([tip]);
-    // Some headers are older than their parents, so the rule cannot be "later than the parent".
+    // Some of Bitcoin's headers are older than their parents, so the time rule cannot require a header to be later than
+    // its parent.
     expect(earlierThanParent).toBe(24);
   });
 

@@ -9,8 +9,8 @@ import { checkSignature, hasSignature } from './transaction.js';
 declare const VERIFIED: unique symbol;
 
 /**
- * A block that has passed every context-free rule. Only this file creates the type, so no block is checked twice or
- * skipped.
+ * A block that has passed every context-free rule. Only this file creates values of this type, so the type guarantees
+ * that the checks have run and need not be repeated.
  */
 export type VerifiedBlock = Block & { readonly [VERIFIED]: true };
 
@@ -27,7 +27,8 @@ export interface CheckedSignatures {
  * Runs all checks that do not need the chain: proof of work, Merkle root, size and transactions. Signatures come last,
  * because 10,000 of them take about a second. This is the expensive part of validation, so it runs before any database
  * transaction opens.
- * @param checked signatures that were already verified; by default all are verified.
+ * @param checked ids of transactions whose signatures need not be verified again. If omitted, every signature is
+ * verified.
  * @throws RuleError `high-hash`, or any error of checkSignature or checkBlock.
  */
 export function* verifyInSteps(

@@ -13,7 +13,8 @@ export interface SignedVote extends Vote {
 }
 
 /**
- * Domain prefixes. The signed bytes of entries begin with "SSHSIG", so no signature can be mistaken for another kind.
+ * Each kind of signed message begins with its own prefix, so that a signature of one kind cannot pass for another.
+ * Signed entries use the prefix "SSHSIG".
  */
 const DOMAIN = Buffer.from('minichain vote');
 const RESPONSE = Buffer.from('minichain answer');
@@ -28,7 +29,7 @@ function bytesOf({ kind, round, source, hash }: Omit<Vote, 'member'>, versionId:
   return Buffer.concat([DOMAIN, hashToBytes(versionId), numbers, hashToBytes(hash)]);
 }
 
-/** The status of its member list that a member reports in response to a request for votes. */
+/** What a member reports about its member list when it responds to a request for votes. */
 export interface ListStatus {
   /** Identifies the list: 64 hex digits. */
   readonly digest: string;
@@ -68,8 +69,8 @@ export interface MiningClaim {
   /** The member's public key: 64 hex digits. */
   readonly key: string;
   /**
-   * Orders the claims: the highest term wins. It is the time of the claim in milliseconds since the epoch, but at least
-   * the previous term plus one.
+   * Orders the claims: the highest term wins. The term is the time of the claim in milliseconds since the epoch, raised
+   * if necessary to the previous term plus one.
    */
   readonly term: number;
   readonly signature: Uint8Array;

@@ -36,8 +36,8 @@ describe.skipIf(vectors.isMissing)(`Ed25519 edge cases in the browser${vectors.n
     }
   });
 
-  // Newer versions of OpenSSL reject points of small order themselves, so node:crypto cannot show the effect of rules
-  // 25 and 26.
+  // This test shows the effect of the rules `bad-sig-key` and `bad-sig-encoding`. It uses the browser's verifier
+  // instead of node:crypto, because newer versions of OpenSSL reject points of small order even without these rules.
   it('would be accepted far more often by the verification equation alone', () => {
     const lax = readCctv().filter(({ key, signature, message }) => inBrowser(message, key, signature));
     expect(lax.length).toBeGreaterThan(150);

@@ -11,8 +11,8 @@ export function hash(algorithm: keyof typeof HASHES, bytes: Uint8Array, encoding
 }
 
 /**
- * Verifies like OpenSSL, and unlike the library's own `verify`: the encoding of S * B - k * A must equal the
- * signature's R, without a cofactor.
+ * Verifies a signature as OpenSSL does: the encoding of S * B - k * A must equal the signature's R, without a cofactor.
+ * The curve library's own `verify` uses a different check.
  * @param key SubjectPublicKeyInfo of an Ed25519 key, which ends in the 32 bytes of the key.
  */
 export function verify(
@@ -53,7 +53,10 @@ export function createPrivateKey(key: DerKey): DerKey {
   return key;
 }
 
-/** `export` derives the public key. It is only called if `der` is a private key. */
+/**
+ * The result's `export` method treats `der` as a private key and derives its public key. consensus/ never calls
+ * `export` if `der` is a public key.
+ */
 export function createPublicKey(der: DerKey): DerKey & { export(): Buffer } {
   return { ...der, export: () => Buffer.from(ed25519.getPublicKey(der.key.slice(-32))) };
 }

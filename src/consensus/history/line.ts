@@ -1,4 +1,5 @@
-// Version 1 of a history's bytes (src/consensus/history/README.md). Members must compute identical bytes, so it must never change.
+// Version 1 of the byte format of a history (src/consensus/history/README.md). All members must compute identical
+// bytes, so this format must never change.
 import type { Hash } from '../codec.js';
 
 /** The position of an entry in the chain. */
@@ -9,7 +10,7 @@ export interface Position {
 }
 
 export interface HistoryEntry extends Position {
-  /** The highest time of the entry's block and all earlier blocks, in seconds since the epoch. */
+  /** The latest timestamp among the entry's block and all earlier blocks, in seconds since the epoch. */
   readonly time: number;
   readonly id: Hash;
   /** Fingerprint of the signing key, or null for an unsigned entry. */

@@ -8,7 +8,7 @@ const FINGERPRINT = /^SHA256:[A-Za-z0-9+/]{43}$/;
 /** Selects the entries that match every field that is present. */
 export interface HistoryQuery {
   readonly key?: string | undefined;
-  /** Fingerprints of keys. An entry matches if one of them signed it. */
+  /** Fingerprints of public keys. An entry matches if it was signed with one of these keys. */
   readonly authors?: readonly string[] | undefined;
   /** Start of the time range, in seconds since the epoch, inclusive. */
   readonly since?: number | undefined;
@@ -34,7 +34,8 @@ export function problemOfQuery({
 }
 
 /**
- * Returns the form of a query that signed texts use: fields in a fixed order, and authors sorted without duplicates.
+ * Returns the query in the form in which it appears in signed texts: fields in a fixed order, and authors sorted
+ * without duplicates.
  */
 export function canonicalQuery({ key, authors = [], since, until }: HistoryQuery): HistoryQuery {
   return {

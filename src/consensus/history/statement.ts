@@ -1,10 +1,11 @@
-// The two signed entries of a completeness proof (src/consensus/history/README.md). Each has exactly one valid text.
+// The two signed entries of a completeness proof: the request and the statement (src/consensus/history/README.md). For
+// given field values, each has exactly one valid text.
 import type { Hash } from '../codec.js';
 import { RESERVED_KEY_PREFIX } from './keys.js';
 import type { Position } from './line.js';
 import { canonicalQuery, problemOfQuery, type HistoryQuery } from './query.js';
 
-/** Version of the key rule, the history lines and these texts. */
+/** One version number covers the key rule (keys.ts), the history lines (line.ts) and the texts in this file. */
 const HISTORY_VERSION = 1;
 export const REQUEST_KEY = `${RESERVED_KEY_PREFIX}request`;
 export const statementKeyOf = (requestId: Hash): string => `${RESERVED_KEY_PREFIX}statement/${requestId}`;
@@ -12,19 +13,19 @@ export const statementKeyOf = (requestId: Hash): string => `${RESERVED_KEY_PREFI
 /** A member's request that all members sign a statement about a query. */
 export interface HistoryRequest {
   readonly query: HistoryQuery;
-  /** 32 hex digits, so that the same query can be requested again. */
+  /** 32 hex digits that make the request unique, so that the same query can be requested again. */
   readonly nonce: string;
 }
 
-/** A member's assertion that the log has exactly these `count` entries for the query before the given position. */
+/** A member's assertion that exactly `count` entries match the query in the log before the position `before`. */
 export interface HistoryStatement {
   readonly requestId: Hash;
   readonly query: HistoryQuery;
   /** The position of the request entry in the chain. */
   readonly before: Position;
-  /** The time of the request, as in a history line. */
+  /** The time of the request entry, defined like `HistoryEntry.time`. */
   readonly time: number;
-  /** The number of the member list version that was in force at the request. */
+  /** The version number of the member list that was in force at the position of the request. */
   readonly listVersion: number;
   readonly count: number;
   /** SHA-256 of the history's bytes, in hex. */

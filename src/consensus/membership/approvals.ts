@@ -9,7 +9,7 @@ export interface Approval {
   readonly proposal: Proposal;
   /** The text of the proposal. */
   readonly text: string;
-  /** Only a key's approval with the highest serial counts. */
+  /** Orders the approvals that one key has signed. Only the one with the highest serial counts. */
   readonly serial: number;
 }
 
@@ -17,7 +17,9 @@ export interface Approval {
 export interface PendingChange {
   readonly proposal: Proposal;
   readonly approved: readonly ListedMember[];
-  /** All members of the old and the new list that have not approved. Not all of them are needed. */
+  /**
+   * All members of the old and the new list that have not approved. The change may take effect without some of them.
+   */
   readonly notApproved: readonly ListedMember[];
   /** The subset of `notApproved` that must approve before the change takes effect: keys that are new to the log. */
   readonly required: readonly ListedMember[];
@@ -38,8 +40,8 @@ export function readApproval(key: MemberKey, data: string): Approval | undefined
 }
 
 /**
- * Returns the approvals that count after one more block. A key outside the list counts only while a member's approval
- * names it, so unknown keys cannot make the result grow.
+ * Returns the approvals that count after one more block. An approval by a key outside the member list counts only while
+ * some member approves a proposal that includes this key. Unknown keys therefore cannot make the result grow.
  * @param current the approvals that counted before the block.
  * @param added the approvals in the block, in order.
  */
@@ -63,7 +65,7 @@ export function approvalsAfter(
   return [...byKey.values()].filter(({ key }) => hasKey(members, key) || isNamed(key));
 }
 
-/** Returns the valid successors that have approvals, most approvals first. */
+/** Returns the valid proposals for the next member list that have approvals, most approvals first. */
 export function pendingChanges(history: History, current: readonly Approval[]): PendingChange[] {
   const byText = new Map<string, { proposal: Proposal; keys: MemberKey[] }>();
   for (const { text, proposal, key } of current) {
@@ -76,15 +78,16 @@ export function pendingChanges(history: History, current: readonly Approval[]): 
 }
 
 /**
- * Returns the successor that has enough approvals, if any. There is at most one, because quorums of the old list
- * overlap.
+ * Returns the proposal that has enough approvals to take effect, if any. There is at most one, because any two quorums
+ * of the old list overlap, and only one approval per key counts.
  */
 export function acceptedBy(history: History, current: readonly Approval[]): Proposal | undefined {
   return pendingChanges(history, current).find(({ isAccepted }) => isAccepted)?.proposal;
 }
 
 /**
- * A change needs a quorum of the old list, a quorum of the new list, and every new key. In version 1 all keys are new.
+ * Evaluates a proposal that `keys` have approved. To be accepted, it needs approval from a quorum of the old list, a
+ * quorum of the new list, and every new key. In a proposal for version 1, all keys count as new.
  */
 export function changeOf(history: History, proposal: Proposal, keys: readonly MemberKey[]): PendingChange {
   const now = inForce(history);

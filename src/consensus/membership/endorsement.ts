@@ -1,11 +1,14 @@
-// Lets a node without a history of the member list decide which history to trust.
+// Lets a node that does not yet have the member list's history decide which of the histories it is offered to trust.
 import { hashToBytes } from '../codec.js';
 import { isSignedBy } from '../ed25519.js';
 import { quorumOf } from '../finality.js';
 import { votersIn, type FileKey } from './member-file.js';
 import { hasKey, type MemberKey, type Version } from './version.js';
 
-/** A member's signed assertion that a version is in force on its node. The version's id covers all earlier versions. */
+/**
+ * A member's signed assertion that a version of the member list is in force on the member's node. It also vouches for
+ * all earlier versions, because a version's id depends on them.
+ */
 export interface Endorsement {
   readonly key: MemberKey;
   /** 128 hex digits. */
@@ -32,8 +35,8 @@ export function confirmersOf(
 }
 
 /**
- * Reports whether enough keys in members.txt endorse the version. A new node trusts the current file and never the
- * founders, whose retired keys could forge a history.
+ * Reports whether enough keys in members.txt endorse the version. A new node trusts the keys in its current members.txt
+ * rather than those of the network's founders, because the founders' retired keys could forge a history.
  * @param endorsers keys whose endorsements of the version were verified.
  */
 export function isVouchedFor(
@@ -44,8 +47,8 @@ export function isVouchedFor(
 ): boolean {
   const { keys, needed } = confirmersOf(file, ownKey);
   if (keys.filter((key) => endorsers.includes(key)).length < Math.max(1, needed)) return false;
-  // Endorsements of an old version can be replayed. That is harmless unless keys that have left form a quorum of that
-  // version.
+  // An attacker can replay endorsements of an old version. That is harmless unless the members of that version that no
+  // longer vote in members.txt are enough to form its quorum.
   const voters = votersIn(file);
   return version.members.filter(({ key }) => !hasKey(voters, key)).length < quorumOf(version.members.length);
 }

@@ -50,7 +50,7 @@ it('gives a plain list a fingerprint that covers dates, but not order or comment
 });
 
 const NAMES = ['Acme Corp', 'bolt', 'corp', 'dora', 'emil'];
-/** Block times may repeat and go back. */
+/** Random changes of the member list. Their block times may repeat or decrease. */
 const changes = fc.record({
   names: fc.subarray(NAMES, { minLength: 1 }),
   rekeyed: fc.subarray(NAMES),

@@ -1,4 +1,4 @@
-// The auditor's file: an allowed_signers file whose comments contain all versions of the member list.
+// The export of the member list for auditors: an allowed_signers file whose comments contain all versions of the list.
 import type { Hash } from '../codec.js';
 import { sha256 } from '../hash.js';
 import { decodeSignerText } from '../proofs/allowed-signers.js';
@@ -27,7 +27,8 @@ export function writeExport(history: History): string {
 
 /**
  * Parses an export. Only its encoding, line endings and trailing blanks may have changed since it was written.
- * @returns undefined for a plain list, which has no `#|` lines. Version 0 of the result has no members.
+ * @returns the history, in which version 0 has no members. Returns undefined if the file has no `#|` lines, which means
+ * that it is a plain members.txt.
  * @throws ProofError `network` if it is the export of another network, `signers` if it was changed.
  */
 export function readExport(file: Uint8Array | string, genesis: Hash): History | undefined {
@@ -68,8 +69,8 @@ function versionTextsIn(lines: readonly string[]): string[] {
 }
 
 /**
- * Returns one line for each key in the history. The dates are for ssh-keygen and minichain 0.2; grading does not use
- * them.
+ * Returns one line for each key in the history. The lines' validity dates are only for ssh-keygen and minichain 0.2.
+ * They are not used to grade a proof's signatures.
  */
 export function fileKeysOfHistory(history: History): FileKey[] {
   const { dated, retiredAt } = rosterOfHistory(history);
@@ -87,7 +88,10 @@ export function fileKeysOfHistory(history: History): FileKey[] {
   return [...keys.values()];
 }
 
-/** Block times can repeat or go back, but ssh-keygen refuses a line unless 0 < valid-after < valid-before. */
+/**
+ * Adjusts the dates so that 0 < valid-after < valid-before, because ssh-keygen refuses any other line. The dates come
+ * from block times, which can repeat or decrease.
+ */
 function writableDates(
   after: number | undefined,
   before: number | undefined,
@@ -103,8 +107,8 @@ export function fingerprintOfHistory(history: History): string {
 }
 
 /**
- * Returns the fingerprint of a plain members.txt. It covers the network, names, keys and dates, but not order, comments
- * or line endings.
+ * Returns the fingerprint of a plain members.txt. It covers the network, names, keys and dates. It ignores the order of
+ * lines, comments and line endings.
  */
 export function fingerprintOfFile(file: readonly FileKey[], genesis: Hash): string {
   const lines = file.map(({ name, key, validAfter, validBefore, isStolen }) =>

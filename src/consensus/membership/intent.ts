@@ -6,7 +6,7 @@ import type { History, ListedMember, Proposal } from './version.js';
 export type MemberFileIntent =
   /** The file describes the list in force. Approving `proposal` withdraws an earlier approval. */
   | { readonly kind: 'same'; readonly proposal: Proposal }
-  /** The file lists different members, or declares a key stolen. */
+  /** The file's members differ from the list in force, or the file declares a key stolen. */
   | { readonly kind: 'change'; readonly proposal: Proposal }
   /** The file is older than the list in force, or was edited incorrectly. The node approves nothing. */
   | { readonly kind: 'stale'; readonly reason: string };
@@ -36,13 +36,13 @@ export function listsBeforeTheLog(
   file: readonly FileKey[],
 ): Pick<Proposal, 'dated' | 'past'> {
   const hasDates = file.some(({ validAfter, validBefore }) => (validAfter ?? validBefore) !== undefined);
-  // Stolen lines are kept, because an old list would have a lower quorum without them.
+  // Lines marked `# stolen` are kept in `dated`, because an old list would have a lower quorum without them.
   return { dated: hasDates ? file : [], past: hasSameMembers(zero, members) ? [] : [zero] };
 }
 
 /**
- * Returns the reason why the file is stale, if it is. A missing line does not count as a removal, because restoring a
- * backup of the file would then undo a change.
+ * Returns the reason why the file is stale, if it is. A file that lacks a current member's line is stale; it does not
+ * propose to remove that member. Otherwise, restoring a backup of the file would undo the addition of a member.
  */
 function whyStale(history: History, file: readonly FileKey[]): string | undefined {
   const { members } = inForce(history);

@@ -29,14 +29,14 @@ export type RecoveryStart =
   /** The highest block that any signer knows to be final. */
   | { readonly kind: 'highest-final'; readonly block: LocatedBlock }
   | { readonly kind: 'at'; readonly block: LocatedBlock }
-  /** The parent of `droppedChild`. The branch that starts at `droppedChild` is barred. */
+  /** `block` is the parent of `droppedChild`. Nodes must not follow the branch that starts at `droppedChild`. */
   | { readonly kind: 'before'; readonly block: LocatedBlock; readonly droppedChild: Hash };
 
 export interface RecoverySignature {
   readonly key: MemberKey;
   /**
-   * The signer's final block at the time of signing. By signing, the member does not agree to lose blocks that become
-   * final later.
+   * The signer's final block at the time of signing. The signature does not mean that the member agrees to lose any
+   * blocks that become final after this one.
    */
   readonly final: Hash;
   /** 128 hex digits. */
@@ -44,10 +44,13 @@ export interface RecoverySignature {
 }
 
 /**
- * A recovery plan. Every node derives the new version from these fields, so the version cannot contain anything else.
+ * A recovery plan. Every node derives the new version of the member list from these fields, so that version cannot
+ * contain anything that the plan does not show.
  */
 export interface RecoveryPlan {
-  /** When the plan was made, in seconds since the epoch. Keys retire at this time. */
+  /**
+   * When the plan was made, in seconds since the epoch. The keys that the plan removes count as retired from this time.
+   */
   readonly time: number;
   readonly start: RecoveryStart;
   /** The names that lose their vote. */
@@ -58,9 +61,12 @@ export interface RecoveryPlan {
   readonly history: History;
   /** The keys of members.txt, if the history ends with version 0. */
   readonly file: readonly FileKey[];
-  /** The other lists that signers had as version 0, if the history ends with version 0. */
+  /**
+   * If the history ends with version 0: the lists that signers had as their version 0, where these differ from the
+   * plan's version 0.
+   */
   readonly otherLists: readonly (readonly ListedMember[])[];
-  /** The versions of branches that the recovery abandons. */
+  /** The versions of the member list that took effect on branches which the recovery abandons. */
   readonly abandoned: readonly Version[];
   readonly signatures: readonly RecoverySignature[];
 }

@@ -9,7 +9,7 @@ import { hasSameMembers, inForce, type History, type Version } from './version.j
 export interface NodeKnowledge {
   readonly chain: Pick<VotedChain, 'node' | 'contains'>;
   readonly history: History;
-  /** The node's highest final block, which may be missing from the chain after a restore. */
+  /** The node's highest final block. It may be missing from the chain if the node was restored from a backup. */
   readonly final: Hash;
   readonly hasContradiction: boolean;
   /** Whether the node has counted votes under its version 0. If not, version 0 merely reflects its members.txt. */
@@ -24,7 +24,7 @@ export interface Amended {
   readonly amendments: readonly Amendment[];
 }
 
-/** The versions of this node that the plan neither continues nor abandons. */
+/** Returns the versions in this node's history that the plan lists neither in its own history nor as abandoned. */
 export function versionsMissingFrom(plan: RecoveryPlan, history: History): Version[] {
   const known = new Set([...plan.history, ...plan.abandoned].map(({ id }) => id));
   return history.filter(({ id }) => !known.has(id));

@@ -7,9 +7,12 @@ import type { DatedMember, History, ListedMember, MemberKey } from './version.js
 export interface Roster {
   /** The member lists, oldest first. The last one is in force. */
   readonly lists: readonly (readonly ListedMember[])[];
-  /** Stolen keys. Their signatures are ignored, but they still count towards the size of a quorum. */
+  /**
+   * Stolen keys. Their signatures are ignored, but the keys still count as members when the size of a quorum is
+   * computed.
+   */
   readonly stolen: readonly MemberKey[];
-  /** The lines of members.txt from before the list was stored in the log. */
+  /** The lines that members.txt had before the member list was stored in the log. */
   readonly dated: readonly DatedMember[];
   /** When keys left the list, in seconds since the epoch. */
   readonly retiredAt: ReadonlyMap<MemberKey, number>;
@@ -23,9 +26,10 @@ export interface Signature {
 }
 
 /**
- * - `full`: a quorum of the list in force.
- * - `earlier`: a quorum of an earlier list, including two current members.
- * - `weak`: a quorum with fewer than two current members, or one that follows only from the dates in the list.
+ * - `full`: a quorum of the list in force has signed.
+ * - `earlier`: a quorum of an earlier list has signed, and two current members are among the signers.
+ * - `weak`: a quorum has signed, but fewer than two of the signers are current members, or the signers form a quorum
+ * only by the validity dates in members.txt.
  */
 export type Grade = 'full' | 'earlier' | 'weak';
 
@@ -38,7 +42,10 @@ export interface Grading {
   readonly weakness: Weakness | undefined;
   /** The time by which the entry provably existed, in seconds since the epoch. */
   readonly time: number;
-  /** The list whose quorum has signed (for `dates-only`, the signers), and the size of that quorum. */
+  /**
+   * The list of which a quorum has signed. If the weakness is `dates-only`, the signers themselves. `needed` is the
+   * size of the quorum.
+   */
   readonly list: readonly ListedMember[];
   readonly needed: number;
 }
@@ -48,7 +55,8 @@ export interface Grading {
  */
 export function rosterOfFile(file: readonly FileKey[]): Roster {
   const stolen = file.flatMap(({ key, isStolen }) => (isStolen ? key : []));
-  // A stolen key stays in the older lists, whose quorums it must not lower, but it is never in force.
+  // A stolen key stays in the older lists, because removing it would lower their quorums. It is never part of the list
+  // in force.
   const lists: ListedMember[][] = listsByDates(file);
   const today = votersIn(file);
   if (today.length > 0 && today.length !== lists.at(-1)?.length) lists.push(today);
@@ -60,7 +68,8 @@ export function rosterOfHistory(history: History): Roster {
   const versions = history.slice(1);
   const dated = versions.flatMap((version) => version.dated);
   const retiredAt = retirementsByDates(dated);
-  // The keys of version 0 voted until version 1 took effect, whatever their lines said.
+  // The keys of version 0 voted until version 1 took effect, even if their lines in members.txt gave an earlier end
+  // date.
   for (const { key } of versions[0]?.past.flat() ?? []) retiredAt.delete(key);
   const seen = new Set(dated.map(({ key }) => key));
   for (const { members, past, time } of versions) {
@@ -79,8 +88,8 @@ export function gradeSignatures(roster: Roster, signatures: readonly Signature[]
   const vouching = beforeRetirement(roster, sorted);
   const vouchersNeeded = Math.min(2, namesIn(lists.flat()));
   let weak: Grading | undefined;
-  // The newest list with a quorum sets the time. Using the earliest time of any list would let a founder choose the
-  // time.
+  // The newest list of which a quorum has signed determines the proof's time. If the earliest time of any list counted,
+  // a founding member could choose the time.
   for (const list of lists.toReversed()) {
     const needed = quorumOf(namesIn(list));
     const time = timeOfQuorum(list, needed, sorted);
@@ -90,15 +99,17 @@ export function gradeSignatures(roster: Roster, signatures: readonly Signature[]
       const grade = list === lists.at(-1) ? 'full' : 'earlier';
       return { grade, weakness: undefined, time: Math.max(time, vouchedAt, weak?.time ?? 0), list, needed };
     }
-    // An older list may still contain the replaced key of a current member.
+    // Keep searching. An older list may yield a better grade, because it may contain a key that a current member signed
+    // with and has since replaced.
     weak ??= { grade: 'weak', weakness: 'former-members', time, list, needed };
   }
   return weak ?? gradeByDates(roster.dated, sorted);
 }
 
 /**
- * Like gradeSignatures, but requires `needed` members of one list instead of its quorum. The grade still depends on the quorum.
- * @returns undefined if fewer have signed.
+ * Like gradeSignatures, but requires signatures from `needed` members of one list instead of from its quorum. The grade
+ * still depends on whether a quorum has signed.
+ * @returns undefined if fewer than `needed` members have signed.
  */
 export function gradeWithNeed(roster: Roster, signatures: readonly Signature[], needed: number): Grading | undefined {
   const sorted = usableSignatures(roster, signatures);
@@ -129,7 +140,8 @@ function usableSignatures({ stolen }: Roster, signatures: readonly Signature[]):
 function todaysKeysIn({ lists }: Roster, list: readonly ListedMember[]): ListedMember[] {
   const today = lists.at(-1) ?? [];
   const later = lists.slice(lists.indexOf(list));
-  // A name that has left and returned may belong to somebody else.
+  // Only names that appear in every later list count. A name that was removed and added again may now belong to
+  // somebody else.
   const hasStayed = (name: string): boolean => later.every((members) => members.some((member) => member.name === name));
   return [...today, ...list.filter(({ name }) => hasStayed(name))];
 }
@@ -138,7 +150,10 @@ function beforeRetirement({ retiredAt }: Roster, signatures: readonly Signature[
   return signatures.filter(({ key, time }) => time <= (retiredAt.get(key) ?? Infinity));
 }
 
-/** Grades by the rule of minichain 0.2, which also accepts signatures from both sides of a date. */
+/**
+ * Grades by the rule of minichain 0.2: a signature counts if its key was valid at the time of signing. A quorum may
+ * therefore combine signatures from before and after a change of members.
+ */
 function gradeByDates(dated: readonly DatedMember[], sorted: readonly Signature[]): Grading | undefined {
   const valid = withinDates(dated, sorted);
   const last = valid.at(-1);
@@ -170,13 +185,17 @@ export function timeOfQuorum(
   return undefined;
 }
 
-/** Returns the list that was valid just before each date, and the list after the last date. */
+/**
+ * Returns the member lists that the lines' validity dates imply: the list just before each date, and the list after the
+ * last date.
+ */
 function listsByDates(dated: readonly DatedMember[]): DatedMember[][] {
   const times = new Set([Infinity]);
   for (const { validAfter, validBefore } of dated) {
-    // Go back a whole second, so that a key that begins one second after its predecessor ends leaves no gap.
+    // Look a whole second before this key begins. If its predecessor ends one second earlier, a shorter step would land
+    // in the gap where neither key is valid.
     if (validAfter !== undefined) times.add(validAfter - 1);
-    // Go back half a second, so that a key that begins in the same second is not yet included.
+    // Look half a second before this key ends, so that a successor that begins in the same second is not yet included.
     if (validBefore !== undefined) times.add(validBefore - 0.5);
   }
   return [...times]

@@ -20,11 +20,11 @@ export interface DatedMember extends ListedMember {
 /** The starting point of a version that operators have forced with `member recover`. */
 export interface RecoveryPoint {
   readonly block: Hash;
-  /** A child of `block` whose branch is barred. */
+  /** A child of `block`. Nodes must not follow the branch that starts at this child. */
   readonly droppedChild: Hash | undefined;
 }
 
-/** A successor of the list in force. */
+/** A proposed next version of the member list. */
 export interface Proposal {
   readonly number: number;
   /** The id of the previous version. */
@@ -43,11 +43,14 @@ export interface Proposal {
 }
 
 export interface Version extends Proposal {
-  /** The version's id, which votes sign in place of the genesis hash. */
+  /** The version's id. Votes under this version sign the id in place of the genesis hash. */
   readonly id: string;
   /** The block at which the version takes effect. */
   readonly block: Hash;
-  /** The time of that block, or when a recovery was planned, in seconds since the epoch. */
+  /**
+   * The timestamp of `block`, in seconds since the epoch. For a version that a recovery installed, the time when the
+   * recovery was planned.
+   */
   readonly time: number;
 }
 
@@ -89,8 +92,8 @@ export function lastRecoveryTime(history: History): number {
 }
 
 /**
- * Reports whether the key has left the list; such a key can never return. Version 0 is ignored, because it can differ
- * between nodes.
+ * Reports whether the key has left the member list; such a key can never return. Keys that were only in version 0 do
+ * not count as retired, because version 0 can differ between nodes.
  */
 export function isRetired(history: History, key: MemberKey): boolean {
   return (
@@ -100,8 +103,8 @@ export function isRetired(history: History, key: MemberKey): boolean {
 }
 
 /**
- * Returns the version that applies until the log contains a list. Its id is the genesis hash, so its votes are
- * compatible with minichain 0.2.
+ * Returns the version that applies until the log contains a member list. Votes sign their version's id, and this
+ * version's id is the genesis hash, which keeps its votes compatible with minichain 0.2.
  */
 export function versionZero(genesis: Hash, members: readonly ListedMember[]): Version {
   const empty = { stolen: [], dated: [], past: [], recovery: undefined };
@@ -136,7 +139,8 @@ export function readProposal(text: string): Proposal | undefined {
   if (after === undefined) return undefined;
   const rows = (word: string): string[][] =>
     lines.filter((line) => line.startsWith(`${word} `)).map((line) => line.split(' ').slice(1));
-  // A malformed word is dropped or replaced here, so the comparison below rejects the text.
+  // Parsing drops or replaces malformed words. The re-encoded text then differs from the input, so the comparison below
+  // rejects it.
   const proposal: Proposal = {
     number: Number(number),
     after,

@@ -38,9 +38,12 @@ export interface SignerFile {
 
 export const MAX_SIGNERS_BYTES = 1_048_576;
 
-/** As in ssh-keygen, the names end at the first blank or closing quote, and a backslash escapes nothing. */
+/**
+ * Matches the names at the start of a line. As in ssh-keygen, they end at the first blank or closing quote, and a
+ * backslash escapes nothing.
+ */
 const NAMES = /^[ \t]*(?=[^ \t])([^ \t"]*)(?:"([^"]*)"|(?=[ \t]))[ \t]*/;
-/** Blanks between quotes do not end the options. */
+/** Matches a line's options, which end at the first blank outside quotes. */
 const OPTIONS = /^(?:[^ \t"]|"(?:\\"|\\(?!")|[^"\\])*")+[ \t]+/;
 const OPTION = /^(?:(cert-authority)|(namespaces|valid-after|valid-before)="((?:\\"|\\(?!")|[^"\\])*)")?(?:,(?!$)|$)/i;
 const KEY = /^((?:sk-)?(?:ssh|ecdsa)-[^ \t]+)[ \t]+([^ \t]+)/;
@@ -96,15 +99,16 @@ function keyCountOf(text: string): number {
 }
 
 /**
- * Parses one line. @returns undefined for a certificate authority, which signs no entries, or an error message as a
- * string.
+ * Parses one line.
+ * @returns a string with an error message if the line is invalid. Returns undefined if the line is for a certificate
+ * authority, which signs no entries.
  */
 function readLine(line: string): SignerLine | string | undefined {
   if (/[\v\f]/.test(line)) return 'has a control character';
   const [head = '', unquoted = '', quoted = ''] = NAMES.exec(line) ?? [];
   if (/\s/.test(unquoted)) return 'has a character that only looks like a space: type the line again';
   const rest = line.slice(head.length);
-  // ssh-keygen treats a second key as a comment, so a member would silently be missing.
+  // ssh-keygen would treat a second key on the line as a comment, and that key's member would silently be missing.
   if (keyCountOf(rest) > 1) return 'has several keys: put each on a line of its own';
   const optionsText = KEY.test(rest) ? '' : (OPTIONS.exec(rest)?.[0] ?? '');
   const [, type, base64 = ''] = KEY.exec(rest.slice(optionsText.length)) ?? [];
@@ -181,7 +185,7 @@ export function membersOf(lines: readonly SignerLine[], genesis: Hash): Member[]
   return members.map((keys) => ({ name: keys[0]!.names[0]!, keys }));
 }
 
-/** @param time seconds since the epoch. */
+/** Reports whether `time`, in seconds since the epoch, is within the line's validity dates. */
 export function isValidAt({ validAfter, validBefore }: SignerLine, time: number): boolean {
   return time >= validAfter && time <= validBefore;
 }

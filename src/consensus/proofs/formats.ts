@@ -58,7 +58,7 @@ const KNOWN =
   'a proof is a .tlog-proof, JSON, an OpenTimestamps file (.ots), or hex digits as `minichain proof` writes them';
 
 /**
- * Detects the format of a proof, however it was saved. Does not verify the proof.
+ * Detects the format of a proof, whatever text encoding it was saved in. Does not verify the proof.
  * @throws ProofError `format` if the file contains no proof.
  */
 export function readProofFile(file: Uint8Array): ProofFile {

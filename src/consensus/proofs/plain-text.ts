@@ -1,11 +1,11 @@
 const UTF8_MARK = [0xef, 0xbb, 0xbf] as const;
 const UTF16_MARKS = { 'utf-16le': [0xff, 0xfe], 'utf-16be': [0xfe, 0xff] } as const;
-/** Number of leading two-byte ASCII characters that identifies UTF-16 without a byte order mark. */
+/** A file without a byte order mark is taken to be UTF-16 if it begins with this many two-byte ASCII characters. */
 const UTF16_PROBE_CHARS = 8;
 
 /**
- * Converts a text file to UTF-8 without a byte order mark, because PowerShell writes UTF-16 and Windows editors add a
- * mark. Other files are returned unchanged.
+ * Converts a text file to UTF-8 without a byte order mark. This is needed because PowerShell writes UTF-16 and Windows
+ * editors add a byte order mark. A file that is neither UTF-16 nor marked is returned unchanged.
  */
 export function plainText(file: Uint8Array): Buffer {
   const bytes = Buffer.from(file.buffer, file.byteOffset, file.byteLength);

@@ -53,7 +53,7 @@ export class ProofError extends Error {
   }
 }
 
-/** @returns undefined instead of throwing ProofError. */
+/** Calls `check` and returns its result, or undefined if it throws a ProofError. */
 export function unlessRefused<T>(check: () => T): T | undefined {
   try {
     return check();

@@ -14,7 +14,8 @@ export interface ReadEntry {
  * Decodes and validates an entry.
  * @param id the expected id, or undefined to accept any.
  * @param genesis identifies the network that the entry must be signed for. If undefined, the signature is not checked.
- * @throws ProofError `transaction` unless the bytes are a valid entry with this id, or `signature`.
+ * @throws ProofError `transaction` unless the bytes are a valid entry with this id; `signature` if its signature is
+ * invalid.
  */
 export function readEntry(
   bytes: Uint8Array,

@@ -23,7 +23,10 @@ interface DueRequest {
   readonly author: string | null;
 }
 
-/** Follows the members' final entries, and posts this member's statement for each recent request among them. */
+/**
+ * Reads the entries that members have signed as those entries become final. For each recent history request among them,
+ * posts this member's statement.
+ */
 @Injectable()
 export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
   readonly #log: Logger;
@@ -34,8 +37,8 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
   #cursor = { height: 0, index: 0 };
   #state: 'idle' | 'running' | 'run again' = 'idle';
   /**
-   * Whether the index has caught up once. The flag stays true, because under steady load the index can always be a
-   * block behind.
+   * Whether the history index has caught up with the chain at least once. The flag is never reset, because under steady
+   * load the index may be a block behind at every check.
    */
   #isIndexBuilt = false;
   #retry: Timer | undefined;

@@ -19,8 +19,8 @@ export interface FinalRequest {
 }
 
 /**
- * Returns the list version whose members made the block at this height final. A handover block still belongs to the old
- * version.
+ * Returns the version of the member list whose members made the block at this height final. The block at which a new
+ * version takes effect still belongs to the old version.
  * @returns undefined for version 0, which can differ between nodes.
  */
 export function versionAt(height: number, history: History, chain: Pick<ChainService, 'node'>): Version | undefined {
@@ -33,7 +33,7 @@ export function trustedMembers({ members }: Version, history: History): ListedMe
   return members.filter(({ key }) => !stolen.includes(key));
 }
 
-/** The earliest block time of a request that members still answer. */
+/** Returns the oldest block time that a request may have for members to still answer it. */
 export function oldestAnsweredTime(clock: Clock): number {
   return Math.max(0, nowSeconds(clock) - MAX_REQUEST_AGE_SECONDS);
 }

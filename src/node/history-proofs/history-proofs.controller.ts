@@ -56,7 +56,8 @@ export class HistoryProofsController {
     @Caller() caller: AbortSignal,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<ProofOutcome> {
-    // Release this request's slot before waiting, so that it does not keep other reads from starting.
+    // Release this request's slot in the HTTP work limiter before waiting, so that the wait does not keep other reads
+    // from starting.
     reply.request.endWork?.();
     return withStatus(reply, await this.proofs.find(id, { timeoutMs, caller }));
   }

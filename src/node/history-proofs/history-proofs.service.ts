@@ -13,11 +13,11 @@ import { ProofCollector, type Statements } from './proof-collector.js';
 import { RETRY_AFTER_SECONDS, provingMembership, stillIndexing } from './refusals.js';
 import { Requester } from './requester.js';
 
-/** How long a proof that has a quorum waits for the remaining members. */
+/** Once a quorum has signed, how long to wait for the statements of the remaining members. */
 const GRACE_MS = 400;
 /**
- * How long to wait for the index. Under load the index is briefly behind; a longer lag means that it is still being
- * built.
+ * How long to wait for the history index to catch up. Under load it is only briefly behind the chain; a longer lag
+ * means that it is still being built.
  */
 const INDEX_WAIT_MS = 2_000;
 
@@ -114,7 +114,7 @@ export class HistoryProofsService {
     }
   }
 
-  /** Sleeps for the duration, or until the next change or until the caller disconnects. */
+  /** Sleeps for `durationMs`. Wakes early if an event occurs that can advance a proof, or if the caller disconnects. */
   #sleep(durationMs: number, caller: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {

@@ -25,7 +25,10 @@ interface DigestOptions {
   readonly caller?: AbortSignal;
 }
 
-/** Returns the exclusive bound that includes all entries up to this height without referring to a later block. */
+/**
+ * Returns a position after every entry in the block at `height`, for use as an exclusive bound. The position is still
+ * within that block, so it does not depend on a later one.
+ */
 export function endOfBlock(height: number): Position {
   return { height, index: MAX_BLOCK_TRANSACTIONS + 1 };
 }

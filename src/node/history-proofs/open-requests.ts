@@ -14,7 +14,7 @@ interface OpenRequest {
   readonly request: FinalRequest;
   /** The first statement of each member, by name. */
   readonly texts: Map<string, string>;
-  /** Dissenters about whom a warning was already logged. */
+  /** Members whose statement differs from the quorum's, and about whom a warning was already logged. */
   readonly named: Set<string>;
 }
 
@@ -24,11 +24,12 @@ interface Requester {
 }
 
 /**
- * Tracks recent requests and their statements, built from the members' final entries in log order. The rate limit and
- * the maximum age bound the number of requests. Logs a warning for each outvoted member.
+ * Tracks recent requests and their statements, which it reads from the members' final entries in log order. The rate
+ * limit and the maximum age bound the number of tracked requests. Logs a warning for each member whose statement
+ * differs from the quorum's.
  */
 export class OpenRequests {
-  /** Open requests, oldest first, indexed by the entry key of their statements. */
+  /** Open requests, oldest first. Each is stored under the `key` field that statements answering it have. */
   readonly #open = new Map<string, OpenRequest>();
   readonly #requesters = new Map<string, Requester>();
 

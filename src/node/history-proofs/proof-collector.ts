@@ -28,7 +28,10 @@ export type Statements = Map<string, SignedStatement>;
 /** Reads a request and its statements from the chain, and assembles the proof. */
 @Injectable()
 export class ProofCollector {
-  /** Histories are assembled one at a time, which bounds memory use. */
+  /**
+   * The most recently queued assembly. Each assembly waits for the previous one, so that only one history is being
+   * built in memory at a time.
+   */
   #lastAssembly: Promise<unknown> = Promise.resolve();
 
   constructor(

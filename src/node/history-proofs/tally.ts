@@ -7,7 +7,7 @@ export interface Tally {
   readonly agreed: string | undefined;
   /** The largest group of members with equal statements. */
   readonly signers: string[];
-  /** Members that have signed another text. */
+  /** Members whose statement differs from that of `signers`. */
   readonly dissenters: string[];
   readonly missing: string[];
 }

@@ -17,14 +17,16 @@ import { RowBuffer, type BufferLimits } from './row-buffer.js';
 import { TermReader } from './term-reader.js';
 import { termsOf } from './terms.js';
 
-// Work is counted in bytes of entries rather than measured, so that simulations stay reproducible.
+// Work is estimated instead of timed, so that simulations stay reproducible. One unit corresponds to one byte of
+// entries.
 /** Work per step, which takes about 5 ms. */
 const STEP_WORK = 1024 * 1024;
 const ROW_WORK = 512;
 const DECODE_WORK = 1024;
 const BLOCK_READ_WORK = 8 * 1024;
 /**
- * Limit on the new blocks that are kept decoded in memory until they are indexed. Further blocks are read from disk.
+ * Maximum total size of the new blocks that are kept decoded in memory until they are indexed. Blocks beyond this limit
+ * are read back from disk.
  */
 const MAX_ARRIVED_BYTES = 4 * 1024 * 1024;
 const RETRY_MS = 5_000;
@@ -83,12 +85,15 @@ export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationSh
 
   /** The highest block of the active chain up to which the index is complete. */
   get indexed(): BlockNode {
-    // Each row records its block id, so a reorganisation needs no deletions.
+    // After a reorganisation, step back to the fork point. The rows of undone blocks can stay in the index, because
+    // each row records which block it belongs to.
     this.#indexed = activeAncestor(this.#chain, this.#indexed);
     return this.#indexed;
   }
 
-  /** The error that describes the next block's corruption, if the index has to wait until that block is repaired. */
+  /**
+   * If the index is stuck because the next block is corrupt and awaits repair, the error that describes the corruption.
+   */
   get obstacle(): BlockDamagedError | undefined {
     const next = this.#next;
     return next && this.#chain.damagedBlocks.get(next);
@@ -139,8 +144,8 @@ export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationSh
       this.#arrived.set(node, block);
       this.#arrivedBytes += block.bytes.length;
     }
-    // Index the next block now only if it is in memory. A disk read can be slow, and this event-loop iteration has
-    // already stored a block.
+    // Index the next block at once only if it is in memory. Otherwise defer it, because a disk read can be slow and
+    // this event-loop iteration has already spent time storing a block.
     const next = this.#next;
     if (next !== undefined && this.#arrived.has(next)) this.#reading.now();
     else this.#reading.soon();

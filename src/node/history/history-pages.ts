@@ -95,7 +95,8 @@ export class HistoryPages {
       await longAnswerTurns.next(caller);
       slice.restart();
     }
-    // A cursor from another node can be ahead of the index, and must not move backwards.
+    // A cursor that came from another node can be ahead of this node's index. In that case, return it unchanged so that
+    // the client's position does not move backwards.
     const isAhead = after !== undefined && start !== undefined && start.height > top.height;
     const cursor = next ?? (isAhead ? writeCursor(after) : cursorAfterBlock(top.hash));
     return { entries, next, cursor, indexedHeight: top.height, height: this.chain.tip.height };

@@ -93,8 +93,9 @@ export class HistoryQueries {
   }
 
   /**
-   * Yields the entries that match at least one term of every filter. Each filter skips ahead to the others' position,
-   * so the rarest filter determines the cost.
+   * Yields the entries that match at least one term of every filter. The filters take turns skipping ahead to their
+   * next match, each starting where the previous one stopped. The filter with the fewest matches therefore determines
+   * the cost.
    */
   *#lookUp(filters: readonly (readonly TermReader[])[], from: Position, end: Position): Generator<SearchStep> {
     const entries = new EntryReader(this.chain);

@@ -33,7 +33,8 @@ function readSeconds(text: string): number | undefined {
   if (/^\d{1,10}$/.test(text)) return Number(text);
   // An unescaped + in a URL arrives as a space.
   const time = text.replace(/ (?=\d\d:\d\d$)/, '+');
-  // Block times are whole seconds, so rounding up is exact for both bounds.
+  // Round up to whole seconds. Block times are whole seconds too, so this selects the same entries as the exact time
+  // would, for both `since` and `until`.
   return isoTime.safeParse(time).success ? Math.ceil(Date.parse(time) / 1000) : undefined;
 }
 

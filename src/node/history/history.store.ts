@@ -5,7 +5,7 @@ import type { Database } from '../storage/database.js';
 import { translatingCorruption } from '../storage/storage-errors.js';
 import { createTransact, type Transact } from '../storage/transact.js';
 
-/** Maps one term to one entry of one stored block. */
+/** Maps one term (the hash of a key or an author) to one entry of one stored block. */
 export interface IndexRow extends Position {
   readonly term: number;
   readonly blockId: number;

@@ -14,7 +14,7 @@ export interface BufferLimits {
 }
 
 const DEFAULT_LIMITS: BufferLimits = { rows: 50_000, blockBytes: 32 * 1024 * 1024, rowsPerStep: 500 };
-/** Reading even an empty block takes as long as reading this many bytes. */
+/** The fixed cost of reading a block, even an empty one, expressed as the number of bytes that take as long to read. */
 const BLOCK_OVERHEAD_BYTES = 4_096;
 
 type RowsByTerm = Map<number, IndexRow[]>;
@@ -28,8 +28,8 @@ interface Batch {
 }
 
 /**
- * Keeps the newest rows in memory, and writes them in large sorted batches. Terms are random, so in a small batch
- * nearly every row would write a different database page.
+ * Keeps the newest index rows in memory, and writes them in large sorted batches. Rows are ordered by term, which is a
+ * hash, so in a small batch nearly every row would land on a different database page.
  */
 export class RowBuffer {
   #byTerm: RowsByTerm = new Map();

@@ -12,7 +12,7 @@ const STEP_BYTES = 256 * 1024;
 
 /**
  * Presents the chain as a transparency log. Each block contributes one leaf per entry, then one leaf with its coinbase
- * and header. A root therefore identifies exactly one block.
+ * and header. Because the headers are included, a root of the log identifies exactly one block.
  */
 export class ChainLog {
   #last: BlockNode | undefined;

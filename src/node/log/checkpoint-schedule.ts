@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../common/clock.js';
 
 /** Blocks that become final less than this far apart form a burst. */
 export const BURST_GAP_MS = 100;
-/** During a burst, members sign the blocks whose height is a multiple of this. */
+/** During a burst of final blocks, members sign checkpoints only for blocks whose height is a multiple of this. */
 export const BURST_STRIDE = 16;
 
 /** The sizes of the log after each block. */
@@ -13,16 +13,17 @@ export interface LogSizes {
 }
 
 /**
- * Chooses the checkpoints that a member signs. A proof needs a quorum on the same checkpoint, so members normally sign
- * one for every final block. That takes a fifth of a round's CPU time, so during a burst they sign only for every
- * BURST_STRIDE-th block, for the last block of the burst, and for blocks that a caller waits for.
+ * Chooses the checkpoints that a member signs. A proof needs a quorum of signatures on the same checkpoint, so members
+ * normally sign one for every final block. Doing so takes a fifth of the CPU time of a voting round. When blocks become
+ * final in a rapid burst, members therefore sign only for every BURST_STRIDE-th block, for the last block of the burst,
+ * and for blocks that a caller waits for.
  */
 export class CheckpointSchedule {
   #lastFinalMs = -Infinity;
   /** The timer that ends the current burst, or undefined outside a burst. */
   #burstEnd: Timer | undefined;
   #isTipWanted = false;
-  /** The size of the largest checkpoint that each other key has signed. */
+  /** For each key other than this member's, the size of the largest checkpoint that the key has signed. */
   readonly #othersSizes = new Map<string, number>();
 
   constructor(
@@ -45,7 +46,10 @@ export class CheckpointSchedule {
     this.#lastFinalMs = this.clock.monotonicMs();
   }
 
-  /** Makes the last block due even during a burst, because a caller of this node is waiting for a proof. */
+  /**
+   * Requests a checkpoint for the log's last block even during a burst, because a client of this node is waiting for a
+   * proof.
+   */
   hurry(): void {
     this.#isTipWanted = true;
     this.onDue();
@@ -59,7 +63,10 @@ export class CheckpointSchedule {
     this.#othersSizes.set(key, Math.max(size, this.#othersSizes.get(key) ?? 0));
   }
 
-  /** Returns the size of the largest due checkpoint, or 0 if none is due. That checkpoint may already be signed. */
+  /**
+   * Returns the size of the largest checkpoint that this member should sign now, or 0 if there is none. The member may
+   * have signed that checkpoint already.
+   */
   takeDueSize(log: LogSizes, signedSize: number): number {
     const end = log.sizeAt(log.height);
     const isTipDue = this.#burstEnd === undefined || this.#isTipWanted;

@@ -16,7 +16,10 @@ export function acceptsGzip(header = ''): boolean {
   return weight > 0 && weight >= (weights.get('identity') ?? 0);
 }
 
-/** Compresses on the thread pool at the fastest level, because any client can request a bundle of several megabytes. */
+/**
+ * Compresses on the thread pool and at the fastest level, because any client can request an entry bundle of several
+ * megabytes.
+ */
 export function gzipped(bytes: Buffer): Promise<Buffer> {
   return gzipAsync(bytes, { level: constants.Z_BEST_SPEED });
 }

@@ -35,7 +35,7 @@ export class LogController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<StreamableFile> {
     const tile = await this.queries.tile(path, caller);
-    // Tiles of hashes do not compress.
+    // Only entry bundles are worth compressing. The other tiles contain hashes, which do not compress.
     const isBundle = path.startsWith('entries/');
     const isCompressed = isBundle && acceptsGzip(reply.request.headers['accept-encoding']);
     const body = isCompressed ? await gzipped(tile) : tile;

@@ -17,7 +17,10 @@ export interface SignedTime {
 
 /** Key in the `meta` table for the hash of the last block in the log. */
 const READ_TO_KEY: MetaKey = 'log_read_to';
-/** This value is part of the stored format. A level covers 8 bits of a leaf index, so 8 levels suffice for any log. */
+/**
+ * The number of tile levels, which is part of the stored format. A level covers 8 bits of a leaf index, so 8 levels
+ * suffice for any log.
+ */
 const TILE_LEVELS = 8;
 const MAX_SIGNED_ROWS = 8;
 
@@ -29,18 +32,18 @@ export interface LogStore extends Tiles {
   sizeAt(height: number): number;
   setSize(height: number, size: number): void;
   setLastBlock(hash: Hash): void;
-  /** Returns the first few checkpoints of at least this size. */
+  /** Returns the first few stored checkpoints that have at least `size` leaves. */
   signedFrom(size: number): Signed[];
-  /** Returns the last checkpoint of at most this size, as a list of zero or one rows. */
+  /** Returns the last stored checkpoint that has at most `size` leaves, as a list of zero or one rows. */
   signedUpTo(size: number): Signed[];
   /**
-   * Returns the size of the last checkpoint of at most this size, and the time at which it reached a quorum, in seconds
-   * since the epoch.
+   * Finds the last stored checkpoint that has at most `size` leaves. Returns its size, and the time at which it reached
+   * a quorum, in seconds since the epoch.
    */
   signedTimeUpTo(size: number): SignedTime | undefined;
   /**
-   * Stores a checkpoint. Of two adjacent checkpoints, the smaller is deleted if the larger proves the same or an
-   * earlier time.
+   * Stores a checkpoint that reached a quorum at `time`. A checkpoint is deleted as redundant if the next larger one
+   * reached its quorum at the same time or earlier.
    */
   saveSigned(signed: Signed, time: number): void;
   dropSignedAbove(size: number): void;

@@ -9,7 +9,8 @@ import { plainError } from '../storage/backup-file.js';
 import { formatTilePath } from './tile-path.js';
 
 /**
- * Yields the blocks in a mirror of /log/, one entry bundle at a time.
+ * Yields the blocks in a mirror, which is a folder with a copy of a node's /log/ files. Reads one entry bundle at a
+ * time.
  * @param size the number of leaves to read.
  * @throws BackupError, RuleError
  */

@@ -70,8 +70,8 @@ export class SignedLog {
   }
 
   /**
-   * Returns the newest checkpoint or, if `from` is given, the first one with at least that many leaves. Checkpoints
-   * whose signatures are now graded weak are skipped.
+   * Returns the newest checkpoint or, if `from` is given, the first one with at least that many leaves. Skips
+   * checkpoints whose signatures would give only a weak proof under today's member list.
    */
   signedNote(from?: number): string | undefined {
     for (const row of this.#candidates(from)) {
@@ -87,7 +87,8 @@ export class SignedLog {
   /**
    * Accepts the signatures that current members made on a checkpoint.
    * @param onCheck called before each signature check.
-   * @returns a note with the unseen signatures, to be relayed, or undefined if there are none.
+   * @returns a signed note with the signatures that are new to this node, for relaying to peers. Undefined if none are
+   * new.
    */
   accept({ text, size, signatures, network }: Checkpoint, onCheck: () => void): string | undefined {
     if (network.genesis !== this.chain.genesis.hash) return undefined;
@@ -129,8 +130,9 @@ export class SignedLog {
   }
 
   /**
-   * Yields stored checkpoints in order of preference. The first checkpoints of later list versions are included,
-   * because they prove the earliest time if the signers of the older checkpoints have left.
+   * Yields stored checkpoints in order of preference. These include the first checkpoints under each later version of
+   * the member list. If the signers of the older checkpoints are no longer members, one of those checkpoints proves the
+   * earliest time.
    */
   *#candidates(from: number | undefined): Generator<Signed> {
     const { store } = this.log;

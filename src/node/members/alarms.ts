@@ -12,7 +12,10 @@ export class Alarms {
     private readonly events: MembersEvents,
   ) {}
 
-  /** All alarms in the order in which they were raised, except that a contradiction comes first. */
+  /**
+   * All alarms in the order in which they were raised. The exception is the alarm about contradicting final blocks,
+   * which always comes first.
+   */
   get all(): readonly string[] {
     return [...new Set([this.#contradiction ?? [], ...this.#texts].flat())];
   }

@@ -14,7 +14,7 @@ import type { StoredText } from '../storage/stored-text.js';
 /** Limits on the blocks and bytes that are read in one event-loop iteration. */
 const STEP_BLOCKS = 128;
 const STEP_BYTES = 2 * 1024 * 1024;
-/** The position is saved every this many final blocks, which bounds what a restart has to read again. */
+/** The scan's position is saved after every this many final blocks, which bounds what a restart has to read again. */
 const SAVE_EVERY_BLOCKS = 500;
 
 /** The set of approvals that is in effect from this block on. */
@@ -29,13 +29,19 @@ interface SavedPosition {
   readonly approvals: readonly { readonly key: string; readonly data: string }[];
 }
 
-/** The first block of the active chain in which one proposal for the next version has enough approvals. */
+/**
+ * The handover block, with its proposal. This is the first block of the active chain at which a proposal for the next
+ * version has enough approvals.
+ */
 export interface Handover {
   readonly block: BlockNode;
   readonly proposal: Proposal;
 }
 
-/** Reads the approvals in the active chain, from the start of the version in force to the tip or the handover block. */
+/**
+ * Reads the approvals in the active chain, starting at the block where the list version in force took effect. Stops at
+ * the tip, or earlier at the handover block, where a proposal has enough approvals.
+ */
 export class ApprovalScan {
   /** The marks in chain order. The list is empty while the version's first block is not in the active chain. */
   #marks: Mark[] = [];
@@ -44,8 +50,8 @@ export class ApprovalScan {
   #savedHeight = 0;
 
   /**
-   * @param list identifies the list in force. The version id is not enough, because version 0 can change and keep its
-   * id.
+   * @param list identifies the list in force. The version id is not enough, because the members of version 0 can change
+   * while its id stays the same.
    */
   constructor(
     private readonly chain: ChainService,

@@ -65,8 +65,8 @@ export class Approver {
   }
 
   /**
-   * Reports whether a repeated approval must wait. Without this back-off, two nodes with the same key and different
-   * files would fill the chain by overruling each other.
+   * Reports whether this node must wait before it posts the same approval again. Without this back-off, two nodes with
+   * the same key and different members.txt files would fill the chain by overruling each other's approvals.
    */
   #isTooEarlyFor(text: string): boolean {
     const { clock, mempool } = this.#deps;
@@ -83,8 +83,8 @@ export class Approver {
     const { members, number } = inForce(history);
     if (!hasKey(members, key) || membership.isNewcomer) return this.#invitation(key, wish.proposal);
     const isMigration = number === 0 && !membership.isMigrationWaiting;
-    // If this key has an earlier approval, approve even an unchanged list. That withdraws the earlier approval, whose
-    // proposal could otherwise still reach a quorum months later.
+    // If this key has already approved a proposal, post a new approval even if members.txt matches the list in force.
+    // The new approval withdraws the earlier one, whose proposal could otherwise still reach a quorum months later.
     return wish.kind === 'change' || isMigration || own !== undefined ? wish.proposal : undefined;
   }
 
@@ -107,8 +107,8 @@ export class Approver {
     const { gate, voting } = membership.parts;
     this.#isPosting = true;
     try {
-      // The chain may already contain the same entry from a time when it did not count. An entry is never accepted
-      // twice, so try the next serial number.
+      // The chain may already contain an identical approval that did not count when it was posted. The chain never
+      // accepts an entry twice, so in that case try the next serial number.
       for (let serial = firstSerial; ; serial++) {
         const data = approvalText(proposal, serial);
         const signed = membership.isNewcomer ? gate.approveAsNewcomer(data) : gate.approve(data, voting.state);

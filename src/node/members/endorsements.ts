@@ -23,7 +23,10 @@ export class Endorsements {
     }
   }
 
-  /** Reports whether enough trusted keys have endorsed `offered` for a node with the history `own` to adopt it. */
+  /**
+   * Reports whether a node whose history is `own` may adopt the history `offered`. It may if enough keys that it trusts
+   * have endorsed the last version of `offered`.
+   */
   vouchFor(offered: History, own: History, file: readonly FileKey[], ownKey: MemberKey | undefined): boolean {
     const endorsers = this.of(inForce(offered).id).map(({ key }) => key);
     const { id, members, number } = inForce(own);

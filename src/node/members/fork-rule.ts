@@ -7,26 +7,26 @@ import type { ChainService } from '../chain/chain.service.js';
 import type { ApprovalScan } from './approval-scan.js';
 import type { PastVotes } from './past-votes.store.js';
 
-/** The stored blocks whose branches a recovery has barred. */
+/** Returns the stored blocks that a recovery has barred. Nodes must not follow a branch that contains one of them. */
 export function barredBlocks(chain: ChainService, history: History): BlockNode[] {
   const hashes = history.flatMap(({ recovery }) => recovery?.droppedChild ?? []);
   return hashes.flatMap((hash) => chain.node(hash) ?? []);
 }
 
 /**
- * Returns the last final block of an earlier list version. This is the fallback for a node that was offline, and has
- * learnt of a version before it has that version's first block.
+ * Returns the last final block of an earlier list version. A node that was offline can learn of a new version before it
+ * has that version's first block. Until then, it uses this block as its final block.
  */
 export function earlierFinalBlock(chain: ChainService, history: History, pastVotes: PastVotes): BlockNode {
-  // Ignore the versions before the last recovery, because it may have abandoned their final blocks.
+  // Ignore the versions before the last recovery, because the recovery may have abandoned their final blocks.
   const lastRecovery = history.findLastIndex(({ recovery }) => recovery !== undefined);
   const hash = pastVotes.lastFinalIn(history.slice(Math.max(0, lastRecovery)).map(({ id }) => id));
   return chain.node(hash ?? chain.genesis.hash) ?? chain.genesis;
 }
 
 /**
- * Returns the fork choice rule for a network with members. A barred branch always loses. Otherwise the votes decide,
- * and then chain work.
+ * Returns the fork choice rule for a network with members. A branch that a recovery has barred always loses. Between
+ * other branches the votes decide, and if they do not, chain work does.
  */
 export function forkRuleOf(
   chain: ChainService,

@@ -28,8 +28,8 @@ const schema = z.object({
 export interface KeptHistory {
   readonly history: History;
   /**
-   * Maps a version id to the commits that made its handover block final. Peers that are still in that version need
-   * them.
+   * Maps a version's id to the commit votes that ended that version by making its handover block final. Peers that are
+   * still in that version need these votes.
    */
   readonly commits: Readonly<Record<string, readonly SignedVote[]>>;
 }
@@ -65,8 +65,8 @@ export class HistoryKeeper {
       'give each network a folder of its own, or move this file away',
     );
     if (inFile === undefined || inDatabase === undefined) return inFile ?? inDatabase;
-    // Prefer the copy with the later recovery, and only then the longer one, because a recovery can replace the longer
-    // history of an abandoned branch.
+    // Prefer the copy with the later recovery. Length only breaks a tie, because the history that a recovery installs
+    // can be shorter than the one that it abandons.
     const lead =
       lastRecoveryTime(inFile.history) - lastRecoveryTime(inDatabase.history) ||
       inFile.history.length - inDatabase.history.length;

@@ -66,7 +66,7 @@ export class ListReport {
     return { state: wish.kind, problem: wish.kind === 'stale' ? wish.reason : null, fingerprint };
   }
 
-  /** The notes that need action on this node. */
+  /** Messages about problems with the member list that this node's operator must fix. */
   get warnings(): string[] {
     const { file, uninstalledRecovery } = this.membership;
     return [

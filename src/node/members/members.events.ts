@@ -6,13 +6,16 @@ import type { EventHub } from '../common/event-hub.js';
 export interface MembersEventMap {
   /** This node's member has cast these votes, and they are on disk. */
   readonly votes: readonly SignedVote[];
-  /** The tip has not become final in time, or it is time for the periodic roll call. */
+  /** The tip has not become final in time, or the periodic request for all members' votes (the roll call) is due. */
   readonly overdue: undefined;
   /** This block and all its ancestors are now final. */
   readonly final: BlockNode;
   /** This node's member may vote and sign again. */
   readonly recovered: undefined;
-  /** This version has taken effect, or the node needs to request its peers' votes again for another reason. */
+  /**
+   * The given version of the member list has taken effect. Also emitted without a change of version, to make the node
+   * request its peers' votes again.
+   */
   readonly version: Version;
   /** This node's member has signed a new claim to be the mining member. */
   readonly claim: MiningClaim;

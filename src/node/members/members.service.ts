@@ -44,7 +44,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     this.#watch = list && new ListWatch(list, { chain, clock, config, database, events, faults, log }, mempool);
   }
 
-  /** Undefined in a network without members, as are the getters below. */
+  /** Undefined in a network without members. The getters below are also undefined in such a network. */
   get membership(): Membership | undefined {
     return this.#watch?.membership;
   }
@@ -63,7 +63,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     return this.membership?.parts.obstacles.problem;
   }
 
-  /** One sentence on whether the tip is final, and who is missing. */
+  /** One sentence that says whether the tip is final, and which members are missing. */
   get summary(): string | undefined {
     return this.membership?.parts.obstacles.summary;
   }

@@ -40,13 +40,13 @@ export class Membership {
   readonly #histories: HistoryKeeper;
   readonly #keeper: RecordKeeper;
   readonly #endorsements = new Endorsements();
-  /** The keys whose nodes have responded with the same list. Used only in version 0. */
+  /** The keys of members whose nodes have reported the same member list as this node has. Used only in version 0. */
   readonly #confirmers = new Set<MemberKey>();
   #kept: KeptHistory;
   #isReleased = false;
   /**
-   * Whether a key in members.txt has endorsed a later version than this node has. If so, the network has moved on, and
-   * nodes with new keys must not start a second history among themselves.
+   * Whether a key in members.txt has endorsed a later version of the member list than this node has. If so, the network
+   * already has a history of the list, and nodes with new keys must not start a second one among themselves.
    */
   #hasSeenLaterVersion = false;
   #parts: MemberParts;
@@ -103,7 +103,10 @@ export class Membership {
     return this.version.number === 0 && this.#isReleased && this.migration.isWaiting;
   }
 
-  /** Whether no list is pinned yet, so that version 0 follows the content of members.txt. */
+  /**
+   * Whether the node is in version 0 and its vote record does not yet pin the members. In that state, version 0 changes
+   * whenever members.txt does.
+   */
   get isProvisional(): boolean {
     return this.version.number === 0 && !isPinned(this.#keeper.record);
   }
@@ -117,8 +120,8 @@ export class Membership {
   }
 
   /**
-   * Whether the node ignores votes until members confirm its list. This applies if members.txt has retired keys: such a
-   * file cannot belong to a new network, so a later list may already be in force.
+   * Whether the node must ignore votes until other members confirm its member list. Confirmation is needed if
+   * members.txt has retired keys. Such a file cannot belong to a new network, so a later list may already be in force.
    */
   get needsConfirmation(): boolean {
     if (!this.isProvisional || votersIn(this.file.keys).length === this.file.keys.length) return false;
@@ -201,8 +204,8 @@ export class Membership {
     const offered = readHistory(this.history[0], texts);
     if (offered === undefined || inForce(offered).id !== versionId) return;
     this.#hasSeenLaterVersion ||= offered.length > this.history.length;
-    // Compare times as well as version numbers, because this node's history may be the longer one if the recovery
-    // abandoned its branch.
+    // Look for a recovery that this node has not installed. Version numbers alone are not enough, so times are compared
+    // too: if the recovery abandoned this node's branch, this node may have the higher version number.
     const installedAt = lastRecoveryTime(this.history);
     const recovery = offered.find(
       (version) =>
@@ -216,8 +219,9 @@ export class Membership {
   }
 
   /**
-   * Reports whether the responding member already uses the list in this node's file. A member on minichain 0.2 switches
-   * lists at a restart. If this node kept the old list, the two could lock on different certificates.
+   * Reports whether the responding member already uses the changed list in this node's members.txt, while this node
+   * still uses the old list. This happens because a member on minichain 0.2 switches lists when it restarts. If this
+   * node kept the old list, the two nodes could lock on different certificates.
    */
   #isOvertakenBy({ digest }: MemberResponse): boolean {
     if (this.version.number > 0 || this.#parts.voting.isChangingList) return false;

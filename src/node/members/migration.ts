@@ -4,8 +4,9 @@ import type { Clock } from '../common/clock.js';
 const QUIET_MS = 10 * 60_000;
 
 /**
- * Delays version 1 in a network that has run minichain 0.2. Nodes of that release get no finality after version 1, so
- * this node approves it only after seeing no such node for ten minutes.
+ * Delays version 1 of the member list in a network that has run minichain 0.2. Once version 1 is in force, nodes that
+ * still run 0.2 no longer see blocks become final. This node therefore approves version 1 only after it has seen no
+ * such node for ten minutes.
  */
 export class Migration {
   /** Returns the node ids of connected peers that support votes but not list versions. */

@@ -8,14 +8,15 @@ import type { SigningGate } from './signing-gate.js';
 import type { Voters } from './voters.js';
 
 /**
- * Interval at which the mining member renews its claim, for nodes that missed the claim or marked the member as failed.
+ * Interval at which the mining member renews its claim. Renewals are for nodes that missed the claim or have marked the
+ * mining member as failed.
  */
 const RENEWAL_MS = 10_000;
 /** Renewals that arrive faster than this are neither verified nor relayed. */
 const MIN_RENEWAL_MS = 1_000;
 /**
- * How far a term may be ahead of this node's clock. Without a bound, a member could claim the highest possible term and
- * keep the role permanently.
+ * How far a claim's term, which is a time in milliseconds, may be ahead of this node's clock. Without a bound, a member
+ * could claim the highest possible term and stay the mining member permanently.
  */
 const MAX_TERM_AHEAD_MS = 2 * 3_600_000;
 /** A member that fails twice within this time is ignored for IGNORE_MS. A single failure may be an accident. */
@@ -74,8 +75,8 @@ export class MiningLead {
   }
 
   /**
-   * This member's zero-based position in the order in which members take over from the mining member, or undefined on a
-   * follower.
+   * This member's zero-based position in the order in which members take over from the mining member. Undefined on a
+   * follower (a node without a member).
    */
   get rank(): number | undefined {
     const { gate, voters } = this.#deps.parts();
@@ -84,7 +85,10 @@ export class MiningLead {
     return (names.indexOf(gate.member) - names.indexOf(this.member ?? '') - 1 + names.length) % names.length;
   }
 
-  /** Claims the role for this node's member, or renews its claim if that is due. Does nothing on a follower. */
+  /**
+   * Makes this node's member claim the role of mining member, or renews its claim if that is due. Does nothing on a
+   * node without a member.
+   */
   claimRole(): void {
     const { clock, events, parts } = this.#deps;
     const { gate } = parts();

@@ -45,7 +45,7 @@ export class Obstacles {
     return this.#deps.voting.isOverdue ? [...own, ...this.#whyOverdue(own.length > 0)] : own;
   }
 
-  /** One sentence on whether the tip is final, and who is missing. */
+  /** One sentence that says whether the tip is final, and which members are missing. */
   get summary(): string {
     const { chain, rollCall, voting } = this.#deps;
     if (voting.contradiction !== undefined) return 'the log is split: two final blocks contradict each other';

@@ -10,8 +10,8 @@ import { UnfinishedInstall } from './unfinished-install.js';
 import { VoteFile, type KeptVotes } from './vote-file.js';
 
 /**
- * Returns the file of the vote record. A follower keeps its record in the data directory, and has none with an
- * in-memory database.
+ * Returns the file of the vote record. A follower (a node without a member) keeps its record in the data directory. If
+ * its database is in memory, it has no such file.
  */
 export function voteFileOf({ members: { votesPath }, node: { dataDir } }: NodeConfig): VoteFile | undefined {
   if (votesPath !== undefined) return new VoteFile(votesPath);
@@ -38,12 +38,12 @@ export function openRecord(
   const isCurrent = (record: KeptVotes): boolean => {
     const isOfKnownVersion = record.genesis === network || history?.some(({ id }) => id === record.genesis) === true;
     if (!isOfKnownVersion || (record.isRecovering ?? record.own.length === 0)) return false;
-    // Minichain 0.2 wrote no save counter. An old copy of its record is recognised because the database has a later
-    // final block.
+    // Records of minichain 0.2 have no save counter, so an old copy needs another test: the record is old if the
+    // database has a later final block than the record does.
     const lastFinal = openPastVotes(database, record.genesis, network).lastFinal();
     if (lastFinal.some(({ round }) => round > record.final.round)) return false;
-    // A downgrade drops the counter from the record, which then looks like an old copy. Normally other members would
-    // supply the votes, but a sole member has no one to ask, so its record is accepted.
+    // A downgrade to minichain 0.2 drops the save counter from the record, which then looks like an old copy. Normally
+    // the other members would supply the missing votes. A sole member has no one to ask, so its record is accepted.
     const isLoneAndReleased = record.saves === undefined && record.lists.flat().length === 1;
     return isLoneAndReleased || (record.saves ?? 0) >= counter.load();
   };

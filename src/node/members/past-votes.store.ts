@@ -12,8 +12,9 @@ const IDS_PER_ROUND = 2;
 const ID_OFFSETS: Readonly<Record<SignedVote['kind'], number>> = { prepare: 0, commit: 1 };
 
 /**
- * Stores the certificates of earlier rounds. If an equivocating member has split the network, one side may be several
- * rounds ahead, and these certificates contain the evidence.
+ * Stores the certificates of earlier rounds, as evidence of equivocation. If a member has split the network by
+ * equivocating, one side may since have advanced several rounds, so the conflicting vote is only in an earlier
+ * certificate.
  */
 export interface PastVotes {
   keep(certificate: Certificate<SignedVote>): void;

@@ -52,8 +52,8 @@ export class RecordKeeper {
   save(record: Omit<KeptVotes, 'saves'>): boolean {
     const { counter, file } = this.#deps;
     const saves = ++this.#saves;
-    // The counter is written last. If it were ahead of the record after a crash, the record would look like an old
-    // copy.
+    // The database's save counter is written last. If a crash left it higher than the count in the record, the record
+    // would look like an old copy.
     const isSaved =
       this.#attempt('the database', () => this.#syncBlocks()) &&
       this.#attempt(file?.path, () => file?.save({ ...record, saves })) &&
@@ -68,8 +68,8 @@ export class RecordKeeper {
   }
 
   /**
-   * Syncs the database if the tip is newer than the last sync. Members vote only for blocks of the active chain, and
-   * none of those arrived later than the tip.
+   * Syncs the database if the tip was stored after the last sync. Checking the tip is enough: members vote only for
+   * blocks of the active chain, and none of those arrived later than the tip.
    */
   #syncBlocks(): void {
     const { chain, counter } = this.#deps;

@@ -2,15 +2,18 @@ import { quorumOf } from '../../consensus/finality.js';
 import type { Voters } from './voters.js';
 
 /**
- * The reason why the vote record may lack votes of this member. This applies even to a new key, because the member may
- * have voted with an earlier key.
+ * The reason why the vote record may lack votes of this member. Even the record of a new key may lack votes, because
+ * the member may have voted with an earlier key.
  */
 export type RecordGap = 'new' | 'missing or old';
 
 export type RecoveryState =
   /** The record is complete, or this node has no member. */
   | { readonly name: 'complete' }
-  /** The record looks complete. One response from another member can still reveal that it is an old copy. */
+  /**
+   * The record looks complete, but the member waits for one response from another member, which could reveal that the
+   * record is an old copy.
+   */
   | { readonly name: 'confirming' }
   /** The member may have cast votes that the record lacks. Other members have to supply them. */
   | { readonly name: 'recovering'; readonly gap: RecordGap };
@@ -63,8 +66,8 @@ export class Recovery {
 
   /**
    * Moves to `complete` if enough members have responded.
-   * @param lacksBlocks whether blocks that the others certified are missing. Without them the member would ignore its
-   * own commits.
+   * @param lacksBlocks whether this node lacks blocks that the other members have certified. Without those blocks, the
+   * member would ignore its own earlier commits.
    * @returns the previous state, or undefined if the state did not change.
    */
   tryToComplete(lacksBlocks: boolean): RecoveryState | undefined {
@@ -76,8 +79,8 @@ export class Recovery {
   }
 
   /**
-   * Responses required before this member may vote. During recovery the responders must overlap every quorum, so that
-   * one of them knows this member's last commit.
+   * The number of responses required before this member may vote. During recovery, every possible quorum must include
+   * at least one responder, so that some responder knows this member's last commit.
    */
   get #responsesNeeded(): number {
     const members = this.voters.names.length;

@@ -3,7 +3,7 @@ import type { Clock, Timer } from '../common/clock.js';
 /** A round times out after this long. Each further timeout is longer, until a block becomes final. */
 const FIRST_TIMEOUT_MS = 2_000;
 const TIMEOUT_GROWTH = 1.5;
-/** Upper limit of the round timeout. Also the poll interval while idle, to detect missing members. */
+/** Upper limit of the round timeout. An idle node also polls the members at this interval, to detect missing ones. */
 const MAX_TIMEOUT_MS = 60_000;
 
 /** The timeout of a voting round. */

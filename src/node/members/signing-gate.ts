@@ -42,9 +42,9 @@ export interface SigningGateOptions {
 
 /**
  * Owns the member's key. This class releases a new vote, cosignature, approval or history statement only if:
- * 1. its block is synced to disk;
- * 2. the record that contains it is synced to disk;
- * 3. the record has all earlier votes of this member;
+ * 1. the block that it refers to is synced to disk;
+ * 2. the vote record that contains it is synced to disk;
+ * 3. the vote record has all earlier votes of this member;
  * 4. no contradicting final block is known.
  */
 export class SigningGate {
@@ -124,27 +124,32 @@ export class SigningGate {
   }
 
   /**
-   * Signs an approval without the gate's conditions, because a key that joins with version 1 may never be able to
-   * complete its recovery in version 0.
+   * Signs an approval without checking the conditions in the class comment. A key that joins with version 1 may never
+   * be able to complete its vote record in version 0, so it might never meet them.
    */
   approveAsNewcomer(text: string): KeyAndSignature | undefined {
     return this.#signEntry(text);
   }
 
   /**
-   * Signs a response without the gate's conditions, because two recovering members would otherwise wait for each other.
+   * Signs a response to a request for votes. The conditions in the class comment are not checked, because two
+   * recovering members would otherwise wait for each other.
    */
   signResponse(nonce: bigint, list: Uint8Array, votes: readonly Uint8Array[]): KeyAndSignature | undefined {
     return this.member === undefined ? undefined : this.#sign(responseBytes(this.#options.network, nonce, list, votes));
   }
 
-  /** Signs a mining claim without the gate's conditions, because a claim asserts nothing about any block. */
+  /**
+   * Signs a mining claim. The conditions in the class comment are not checked, because a claim asserts nothing about
+   * any block.
+   */
   signMiningClaim(term: number): KeyAndSignature | undefined {
     return this.member === undefined ? undefined : this.#sign(claimBytes(this.#options.network, term));
   }
 
   /**
-   * Endorses the version in force without the gate's conditions, because a version is on disk before it takes effect.
+   * Endorses the version in force. The conditions in the class comment are not checked, because a version is always on
+   * disk before it takes effect.
    */
   endorse(): Endorsement | undefined {
     const signed = this.member === undefined ? undefined : this.#sign(endorsementBytes(this.#options.versionId));
@@ -157,7 +162,10 @@ export class SigningGate {
     return this.#save(state, this.lastCheckpoint);
   }
 
-  /** Returns the key if conditions 3 and 4 of the class comment are met. */
+  /**
+   * Returns the key if the vote record has all earlier votes of this member and no contradicting final block is known
+   * (conditions 3 and 4 of the class comment).
+   */
   #usableKey({ contradiction }: VotingState): OwnKey | undefined {
     const { key, recovery } = this.#options;
     return recovery.isComplete && contradiction === undefined ? key : undefined;
@@ -172,8 +180,8 @@ export class SigningGate {
       network,
       signed,
       isRecovering: recovery.hasGap,
-      // Omit the member's own votes during a recovery, because that is how minichain 0.2 recognises that the recovery
-      // must continue.
+      // Omit the member's own votes during a recovery. Minichain 0.2 does not read `isRecovering`, and takes an empty
+      // `own` as the sign that the recovery must continue.
       own: recovery.hasGap ? [] : state.own,
       zero: recovery.isComplete || isPinned(keeper.record) ? zero : undefined,
     });

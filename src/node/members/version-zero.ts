@@ -1,5 +1,5 @@
-// Version 0 is the member list before it is in the log. A node pins that list in its vote record, so that editing
-// members.txt does not replace it.
+// Version 0 is the member list that applies until a list is stored in the log. A node saves ("pins") version 0 in its
+// vote record, so that editing members.txt does not replace it.
 import { votersIn, type FileKey } from '../../consensus/membership/member-file.js';
 import { hasKey, type ListedMember } from '../../consensus/membership/version.js';
 import type { KeptVotes } from './vote-file.js';
@@ -17,7 +17,8 @@ export function isPinned(record: KeptVotes | undefined): record is KeptVotes {
 export function pinnedListOf(record: KeptVotes | undefined, file: readonly FileKey[]): PinnedList | undefined {
   if (!isPinned(record)) return undefined;
   if (record.zero !== undefined) return record.zero;
-  // A record of minichain 0.2 has only names. Use each name's voting key from the file, or its last key if none votes.
+  // A record of minichain 0.2 has only the members' names. For each name, use its voting key from members.txt. If the
+  // name has no voting key, use its last key in the file.
   const voters = votersIn(file);
   const members = (record.lists[0] ?? []).flatMap((name): ListedMember[] => {
     const line = voters.find((voter) => voter.name === name) ?? file.findLast((other) => other.name === name);

@@ -23,20 +23,21 @@ const certificate = z.object({ round, hash: hex(64), votes: z.array(voteSchema) 
 const schema = z.object({
   /**
    * The id of the list version that the votes belong to. The field is named `genesis` because minichain 0.2 compares it
-   * with the genesis hash, and so rejects records of every version except 0.
+   * with the genesis hash. Only version 0 has that hash as its id, so minichain 0.2 rejects records of all later
+   * versions.
    */
   genesis: hex(64),
   /** The genesis hash. Records of minichain 0.2 lack this field and the other optional fields. */
   network: hex(64).optional(),
   /** Whether `own` may lack votes. */
   isRecovering: z.boolean().optional(),
-  /** Version 0 of the list, and whether minichain 0.2 has run with it. */
+  /** The members of version 0. `isReleased` says whether minichain 0.2 has run with this list. */
   zero: z
     .object({ members: z.array(z.object({ name: z.string(), key: hex(64) })), isReleased: z.boolean() })
     .optional(),
   /**
-   * The member names with which the node votes. In version 0 there are two lists while a change of one member is not
-   * final yet.
+   * The member lists under which the node votes, each as an array of names. Normally there is one. In version 0 there
+   * are two while a change of one member is not final yet.
    */
   lists: z.array(z.array(z.string())),
   own: z.array(voteSchema),
@@ -59,8 +60,8 @@ export type KeptVotes = VoteRecord<SignedVote> & Omit<z.output<typeof schema>, k
 const MIN_FILE_BYTES = 256 * 1024;
 const MIN_RECORDS_PER_FILE = 16;
 /**
- * A power failure may leave any sector of a write unwritten, so that it still contains the padding. No record contains
- * this many spaces in a row.
+ * After a power failure, any disk sector of the last write may still contain the file's padding of spaces. This string
+ * detects such a sector, because no record contains this many spaces in a row.
  */
 const UNWRITTEN_SECTOR = ' '.repeat(512);
 
@@ -78,7 +79,8 @@ interface OpenSpace {
  */
 export class VoteFile {
   /**
-   * The free space in the file. Undefined after a start or a failed save, because the last line may then be incomplete.
+   * The free space in the file. Undefined after the node starts or a save fails, because the file's last line may then
+   * be incomplete.
    */
   #space: OpenSpace | undefined;
 

@@ -24,8 +24,8 @@ export class Voters {
     const { id, members, number } = version;
     this.names = members.map(({ name }) => name);
     this.digest = number === 0 ? digestOf(members) : id;
-    // Nodes of minichain 0.2 count the votes of replaced keys, so version 0 needs those keys to verify such nodes'
-    // certificates.
+    // Nodes of minichain 0.2 count votes by keys that have since been replaced. To verify the certificates of such
+    // nodes, version 0 must count those keys too.
     this.#counted = number === 0 ? [...members, ...file.filter(({ isStolen }) => !isStolen)] : members;
   }
 

@@ -42,8 +42,8 @@ export class Voting {
   readonly #finality: Finality<SignedVote>;
   readonly #timer: RoundTimer;
   /**
-   * The lists that vote. In version 0 there are two while a change of one member is not final yet. `Finality` shares
-   * this array and sees changes to it.
+   * The member lists whose quorums count. In version 0 there are two while a change of one member is not final yet.
+   * `Finality` shares this array and sees changes to it.
    */
   readonly #lists: (readonly string[])[];
   /**
@@ -51,7 +51,10 @@ export class Voting {
    * count as final under that list.
    */
   readonly #firstRound: number;
-  /** The final block according to the record on disk. `Finality` is ahead of this block while saves fail. */
+  /**
+   * The final block according to the vote record on disk. While saves fail, `Finality` may already have a later final
+   * block.
+   */
   #savedFinal: BlockNode;
   #isContradictionSaved: boolean;
   #isOverdue = false;
@@ -108,7 +111,10 @@ export class Voting {
     return this.#deps.chain.tip.hash === this.#savedFinal.hash;
   }
 
-  /** The hash of a block that the members follow and this node has yet to fetch, regardless of its chain work. */
+  /**
+   * The hash of a block that the members follow and that this node lacks. The node must fetch it even if its branch has
+   * less work.
+   */
   get missingBlock(): string | undefined {
     return this.#finality.missing?.hash;
   }
@@ -178,7 +184,8 @@ export class Voting {
     }
     const own = unseen.filter(({ member }) => member === gate.member);
     if (own.some(({ key }) => key === gate.key)) this.#onUnknownOwnVote();
-    // These votes were signed with the member's previous key, so skip the rounds in which that key may have voted.
+    // Any remaining votes in `own` were signed with this member's previous key. Skip the rounds in which that key may
+    // have voted.
     else if (own.length > 0) this.#finality.recover();
     chain.follow();
     this.#run();
@@ -230,8 +237,8 @@ export class Voting {
   }
 
   /**
-   * Repeats `#step` until nothing changes. A step can move the tip, and the resulting event calls this method
-   * re-entrantly.
+   * Repeats `#step` until nothing changes. A step can move the tip, and the resulting event calls this method again.
+   * Such a nested call only requests one more step.
    */
   #run(isOverdue = false): void {
     const { clock, faults, gate, onIdle, recovery, scan } = this.#deps;
@@ -319,8 +326,8 @@ export class Voting {
   }
 
   /**
-   * Reports whether a quorum of the new list has committed the final block. The smaller of the two lists may have made
-   * the block final without that quorum.
+   * Reports whether a quorum of the new list has committed the final block. During a list change, a quorum of either
+   * list can make a block final, so a quorum of the smaller list may have done so alone.
    */
   #isFinalByNewList(): boolean {
     const { final } = this.#finality;

@@ -95,7 +95,8 @@ export class EntriesController {
     if (format !== 'json') return answerBytes(found(id, this.queries.bytes(id)), format);
     const status = found(id, this.queries.status(id));
     if (goal === undefined) return status;
-    // Release this request's slot before waiting, so that it does not keep other reads from starting.
+    // Release this request's slot in the HTTP work limiter before waiting, so that the wait does not keep other reads
+    // from starting.
     reply.request.endWork?.();
     const request = { goal, timeoutMs, caller: callerSignal(reply) };
     const { isReached, progress, proofs } = await this.waiting.wait(request, () => [id]);

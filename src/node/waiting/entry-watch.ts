@@ -7,8 +7,8 @@ import { SteppedJob } from '../common/stepped-job.js';
 import type { Goal } from './wait-schemas.js';
 
 /**
- * Maximum number of waits that are ended or looked up again in one event-loop iteration, so that sending their
- * responses does not delay the next votes.
+ * Maximum number of waits that one event-loop iteration handles, by ending them or by looking up their entry's block
+ * again. The limit keeps the responses to these waits from delaying the next votes.
  */
 const STEP_WAITS = 64;
 const RETRY_MS = 1_000;
@@ -32,8 +32,8 @@ interface Wait {
 }
 
 /**
- * Follows entries into blocks, and blocks to their goals. Waits are indexed by entry until the entry is mined, and by block
- * afterwards, so a new block or vote costs no query for each wait.
+ * Waits for entries to be mined, and then for their blocks to reach a goal such as finality. Waits are indexed by entry
+ * until the entry is mined, and by block afterwards. A new block or vote therefore does not need one query per wait.
  */
 export class EntryWatch {
   readonly #options: EntryWatchOptions;
@@ -121,8 +121,8 @@ export class EntryWatch {
         else this.#move(wait, blockOf(wait.id));
       }
     }
-    // If this step handled any wait, run another, because a moved wait may now belong to a block that this step has
-    // already visited.
+    // If this step handled any wait, run another step. A wait whose block was undone may have been moved to a block
+    // that this step had already visited.
     this.#isDue = budget < STEP_WAITS ? this.#byBlock.size + this.#unread.length > 0 : this.#unread.length > 0;
   }
 

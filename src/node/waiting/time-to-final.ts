@@ -6,8 +6,8 @@ import type { EntryWatch } from './entry-watch.js';
 
 const BUCKETS_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300, 600];
 /**
- * Maximum number of mempool commits measured concurrently, which bounds memory while nothing becomes final. Further
- * commits are not measured.
+ * Maximum number of mempool commits (batches of entries stored together) that are measured at the same time. This
+ * bounds memory while nothing becomes final. Further commits are not measured.
  */
 export const MAX_MEASURED_COMMITS = 4_096;
 /** Entries that are still not final after this time are recorded with this duration. */

@@ -134,7 +134,10 @@ export class WaitingService implements OnModuleDestroy {
     this.members.checkNotSplit();
   }
 
-  /** Runs before the HTTP server closes, so every waiting caller still receives its ids. */
+  /**
+   * Ends all waits. This hook runs before the HTTP server closes, so every waiting caller still receives a response
+   * with the ids of its entries.
+   */
   onModuleDestroy(): void {
     this.#isStopped = true;
     this.#watch.stop();
@@ -160,8 +163,8 @@ export class WaitingService implements OnModuleDestroy {
   }
 
   /**
-   * Waits for the entries one at a time, starting with the last. A list is mined in order, so the earlier entries then
-   * need only a lookup.
+   * Waits for the entries one at a time, starting with the last. The entries are mined in order, so once the last one
+   * has reached the goal, the earlier ones need only a lookup.
    */
   async #blocksOf(ids: readonly Hash[], request: WaitRequest, endMs: number): Promise<(BlockNode | undefined)[]> {
     const { goal, caller } = request;

@@ -20,8 +20,8 @@ function merkleBlock(leaves: number, pos: number): Buffer {
   return encodeMerkleBlock(header, MerkleTree.of(some), [pos]);
 }
 
-// The tests start at two transactions, because a block with an entry also has a coinbase. bitcore-lib treats a single
-// hash as a block without a match.
+// The tests skip blocks with a single transaction, in which bitcore-lib finds no match. Such blocks never need a proof,
+// because a block with an entry also has a coinbase.
 describe('a merkleblock, read by bitcore-lib', () => {
   it('is valid and shows the one transaction, for blocks of 2 to 4,000 transactions', () => {
     const positions = fc

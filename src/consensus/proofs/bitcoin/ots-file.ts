@@ -35,7 +35,7 @@ export type OtsStep =
  */
 type KnownAttestation =
   | { readonly kind: 'bitcoin'; readonly height: number }
-  /** The calendar at this address has promised to commit the result to Bitcoin. */
+  /** The calendar (an OpenTimestamps server) at `uri` has promised to commit the result of the steps to Bitcoin. */
   | { readonly kind: 'pending'; readonly uri: string };
 type OtsAttestation = KnownAttestation | { readonly kind: 'other'; readonly name: string };
 
@@ -61,7 +61,9 @@ export function encodeOts(digest: Uint8Array, steps: readonly OtsStep[], height:
   return encodeOtsPaths(digest, [{ steps, attestation: { kind: 'bitcoin', height } }]);
 }
 
-/** Encodes a proof for a file's SHA-256. Paths share any steps that they begin with in common. */
+/**
+ * Encodes a proof for a file's SHA-256. If several paths begin with the same steps, those steps are encoded only once.
+ */
 export function encodeOtsPaths(digest: Uint8Array, paths: readonly KnownPath[]): Buffer {
   return Buffer.concat([OTS_MAGIC, encodeVaruint(VERSION), Buffer.from([0x08]), digest, encodeTimestamp(paths)]);
 }
@@ -94,7 +96,10 @@ export function decodeTimestamp(bytes: Uint8Array, length: number): OtsPath[] {
   return paths;
 }
 
-/** Applies the steps to a message. @throws ProofError `format` for operations that calendars do not use. */
+/**
+ * Applies the steps to a message.
+ * @throws ProofError `format` if a step uses an operation that OpenTimestamps calendars do not use.
+ */
 export function resultOf(message: Uint8Array, steps: readonly OtsStep[]): Buffer {
   let bytes: Uint8Array = message;
   for (const step of steps) {
@@ -107,7 +112,8 @@ export function resultOf(message: Uint8Array, steps: readonly OtsStep[]): Buffer
 }
 
 /**
- * Decodes any version 1 proof. As strict as the Python library, and also requires numbers in their shortest form.
+ * Decodes any version 1 proof. It is as strict as the Python library of OpenTimestamps, and also requires numbers in
+ * their shortest form.
  * @throws ProofError `format`.
  */
 export function decodeOts(bytes: Uint8Array): OtsFile {

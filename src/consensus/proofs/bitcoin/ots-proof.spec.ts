@@ -12,7 +12,7 @@ const chain = ProofChain.mine(4, (height) => (height === 2 ? ['one', encodeDataT
 const block = chain.blocks[2]!;
 const route = routeOfStampedFile(block.transactions[2]!.bytes, FILE, chain.branch(2, 2));
 const toBlock = [...route.steps, ...stepsToBlock(encodeHeader(block.header))];
-/** Sample steps from the block hash to the calendars. */
+/** Made-up steps that continue from the block hash, as a calendar would add them. */
 const further: OtsStep[] = [{ op: 'append', argument: Buffer.from('others') }, { op: 'sha256' }];
 
 function anchored(...attestations: KnownPath['attestation'][]): Buffer {

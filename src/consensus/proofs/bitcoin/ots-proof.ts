@@ -23,7 +23,8 @@ export function otsOfRoute({ digest, steps }: OtsRoute, height: number): Buffer 
 }
 
 /**
- * Returns the route that stamps the entry itself as a file. `entry` is the body of `GET /transactions/:id?format=raw`.
+ * Returns the route for a proof in which the stamped file is the encoded entry itself. `entry` is the response body of
+ * `GET /transactions/:id?format=raw`.
  */
 export function routeOfEntry(entry: Uint8Array, branch: MerkleBranch): OtsRoute {
   return { digest: sha256(entry), steps: [{ op: 'sha256' }, ...stepsOf(branch)] };
@@ -51,7 +52,7 @@ export function stepsToBlock(header: Buffer): OtsStep[] {
   ];
 }
 
-/** The calendars' claims about a hash. Verifying them requires access to Bitcoin. */
+/** What the OpenTimestamps calendars claim about a hash. Verifying these claims requires access to Bitcoin. */
 export interface BitcoinTime {
   /**
    * Heights of the Bitcoin blocks that reportedly contain the hash, ascending. Empty while all calendars are pending.
@@ -75,7 +76,10 @@ interface OtsProof {
   readonly entry: Buffer | undefined;
   readonly id: Hash;
   readonly branch: MerkleBranch;
-  /** The block's height, or its header if the proof is anchored in Bitcoin. */
+  /**
+   * The minichain block that contains the entry, given by its height. If the proof continues from that block to
+   * Bitcoin, the block is given by its header instead.
+   */
   readonly block: { readonly height: number } | { readonly header: Buffer; readonly bitcoin: BitcoinTime };
 }
 
@@ -102,7 +106,7 @@ export function readOtsProof(bytes: Uint8Array): OtsProof {
   return { digest, entry, id, branch: readBranch(rest), block: { height } };
 }
 
-/** The parts of a header before and after the Merkle root, and the index of the step that adds the first part. */
+/** The bytes of a header before and after its Merkle root. `at` is the index of the step that prepends `before`. */
 interface HeaderSteps {
   readonly at: number;
   readonly before: Buffer;
@@ -122,7 +126,8 @@ function headerIn(steps: readonly OtsStep[]): HeaderSteps | undefined {
 
 function readAnchored(digest: Buffer, paths: readonly OtsPath[], { at, before, after }: HeaderSteps): OtsProof {
   const { steps } = paths[0]!;
-  // Decoded paths share the step objects of their common prefix, so comparing identity is enough.
+  // The step at `at + 3` yields the block hash, and all paths must agree up to there. Decoded paths share the step
+  // objects of their common prefix, so it is enough to compare that one step by identity.
   if (paths.some((path) => path.steps[at + 3] !== steps[at + 3])) {
     throw new ProofError('attestation', 'the proof leads through several blocks, not one');
   }

@@ -90,7 +90,10 @@ describe('branches and partial trees of 1 to 4,000 leaves', () => {
   });
 });
 
-/** Encodes a tree of five leaves with this many hashes. Two hashes and the flags 0x1d select the last leaf. */
+/**
+ * Encodes a partial tree for a block of five transactions, with `hashes` dummy hashes and the given flag bytes. For
+ * example, two hashes and the flag byte 0x1d select the last transaction.
+ */
 function tree(hashes: number, flags: readonly number[]): Buffer {
   const filling = Array.from({ length: hashes }, (_, n) => hashToBytes(fakeHash(n + 1)));
   return Buffer.concat([Buffer.from([5, 0, 0, 0, hashes]), ...filling, Buffer.from([flags.length, ...flags])]);

@@ -5,13 +5,13 @@ export const STATEMENT_FILE = 'statement.json';
 export const HISTORY_FILE = 'history.jsonl';
 const SIGNATURE_SUFFIX = '.sig';
 /**
- * Members sign histories of up to 8 MiB. This limit is well above that, so that a history which was saved as UTF-16 is
- * still recognised.
+ * Members sign histories of up to 8 MiB. This limit is well above that, so that a history is still recognised after it
+ * has grown by being saved as UTF-16.
  */
 export const MAX_HISTORY_FILE_BYTES = 32 * 1024 * 1024;
 
 const MAX_NAME_CHARS = 64;
-/** Windows reserves these names, whatever follows the dot. */
+/** Matches file names that Windows reserves for devices. They are reserved with any extension. */
 const DEVICE = /^(?=(con|prn|aux|nul|com\d|lpt\d)(\.|$))/i;
 
 /**
@@ -25,7 +25,8 @@ export function isHistoryFolder(names: readonly string[]): boolean {
 }
 
 /**
- * Excludes names that begin with `._`: on some disks and in archives, macOS adds such a metadata file for each file.
+ * Reports whether the name is that of a signature file. Names that begin with `._` are excluded: on some disks and in
+ * archives, macOS adds a metadata file with this prefix for each file.
  */
 export function isSignatureName(name: string): boolean {
   return name.endsWith(SIGNATURE_SUFFIX) && !name.startsWith('._');

@@ -31,7 +31,8 @@ export function checkHistoryProof(files: HistoryFiles, options: CosignatureOptio
   }
   const signers = checkSigners(text, statement, files.signatures, options);
   const entries = checkHistory(files.history, statement);
-  // Checked last, because this error tells the user that only the line endings or the encoding are wrong.
+  // This check comes last, because its error tells the user that nothing is wrong except the line endings or the
+  // encoding.
   if (!text.equals(files.statement)) throw convertedError('format', STATEMENT_FILE);
   return { ...statement, ...signers, entries };
 }

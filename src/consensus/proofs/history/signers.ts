@@ -15,7 +15,7 @@ import { ProofError } from '../proof-error.js';
 const NAMESPACE = /^minichain\/([\da-f]{64})$/;
 
 export interface SignatureFile {
-  /** Used only in messages. The member list determines who owns the key. */
+  /** The file's name, used only in messages. The signer is identified by looking up the key in the member list. */
   readonly name: string;
   readonly bytes: Uint8Array;
 }
@@ -24,9 +24,14 @@ export interface SignatureFile {
 export interface HistorySigners extends Omit<Cosigned, 'network' | 'timeSeconds' | 'signed'> {
   /** Signatures identify their network by its genesis, not by its name. */
   readonly network: { readonly genesis: Hash };
-  /** Sorted by name; `key` is a fingerprint. A retired key is no longer in force. */
+  /**
+   * The signers, sorted by name. `key` is the key's fingerprint. `isRetired` means that the key is no longer in force.
+   */
   readonly signed: readonly { readonly name: string; readonly key: string; readonly isRetired: boolean }[];
-  /** Whether the list is an export. A plain members.txt cannot confirm the statement's list version. */
+  /**
+   * Whether the member list is an export, which contains all versions. With a plain members.txt, the list version that
+   * the statement names cannot be confirmed.
+   */
   readonly hasVersions: boolean;
 }
 
@@ -55,7 +60,7 @@ export function checkSigners(
     );
   }
 
-  // These signatures have no time of their own, so each is dated by the statement.
+  // These signatures have no time of their own, so each is given the statement's time.
   const dated = valid
     .filter(({ key }) => named === undefined || hasKey(named, key))
     .map(({ key }) => ({ key, time: statement.time }));

@@ -5,11 +5,14 @@ import { listOf, momentInWords, say, type Sentence } from '../log/sentence.js';
 import { CLOCK_TOLERANCE_SECONDS, conditionOf, nameWarningsOf, signersOf, weaknessOf } from '../log/verdict.js';
 import type { HistoryProven } from './history-proof.js';
 
-/** Block times have 32 bits. A statement can claim a much later time, which could not be formatted as a date. */
+/**
+ * The upper limit of block times, which have 32 bits. A statement can claim a much later time, which could not be
+ * formatted as a date.
+ */
 const MAX_SECONDS = 2 ** 32;
 
 export interface HistoryVerdict {
-  /** Warnings, each of which turns a valid proof's result amber. */
+  /** Warnings. If there are any, a valid proof's result is shown in amber. */
   readonly warnings: readonly Sentence[];
   /** The findings. The first sentence states the query and the count. */
   readonly findings: readonly [Sentence, ...Sentence[]];

@@ -13,8 +13,8 @@ export const RESULT_NAMES: Readonly<Record<AuditRow['result'], string>> = {
 };
 
 /**
- * Returns one valid proof for each member list fingerprint. There can be several, because a plain members.txt has a
- * different fingerprint in each network.
+ * Returns one valid proof for each distinct fingerprint of the member list. One audit can see several fingerprints,
+ * because a plain members.txt has a different fingerprint in each network.
  */
 export function listsOf({ rows }: Audit): TlogProven[] {
   const proofs = rows.flatMap((row) => ('proven' in row ? row.proven : []));

@@ -10,7 +10,8 @@ import { checkTlogProof, type TlogProven } from './tlog-proof.js';
 const GRADES = ['weak', 'earlier', 'full'];
 const DOCUMENT = 'a contract';
 const SINCE = 'valid-after="19700102Z"';
-// Dropping a signature from this proof leaves a quorum of an earlier list, which would prove an earlier time.
+// If a corrupt signature in this proof were ignored, the remaining ones could still form a quorum of an earlier list,
+// and would then prove an earlier time.
 const PROOF = proofSignedAt({ acme: 100, bolt: 200, corp: 300 }, DOCUMENT);
 const LISTS = {
   export: writeExport(historyOf([['acme'], ['acme', 'bolt', 'corp'], ['acme', 'bolt', 'corp', 'dora']])),

@@ -73,7 +73,7 @@ export function isCosignedBy({ bytes, time }: Cosignature, text: string, key: Si
   return key.fingerprint !== undefined && isSignedBy(signedBytes(text, time), key.publicKey, bytes.subarray(12));
 }
 
-/** The keys of the member that a signature names. */
+/** Returns the keys of the member whose name is on the signature. */
 export function keysNamedBy({ name }: Cosignature, members: readonly Member[]): readonly SignerLine[] {
   return members.find((member) => noteName(member.name) === name)?.keys ?? [];
 }
@@ -98,8 +98,8 @@ export function verifierKey(name: string, publicKey: Uint8Array): string {
 }
 
 /**
- * The signed bytes of votes, entries, SSH and TLS have different prefixes, so a cosignature cannot be mistaken for any
- * of them.
+ * Returns the bytes that a cosignature signs. Signatures for votes, entries, SSH and TLS cover bytes with other
+ * prefixes, so a cosignature cannot be mistaken for any of them.
  */
 const signedBytes = (text: string, time: number): Buffer => Buffer.from(`cosignature/v1\ntime ${time}\n${text}`);
 const noteName = (name: string): string => name.replaceAll(/[\s+]/g, '_');

@@ -11,7 +11,7 @@ import { textOf } from './sentence.js';
 export interface CosignatureOptions {
   /** The content of members.txt or of an export. */
   readonly members: Uint8Array | string;
-  /** The number of members to require instead of a quorum. */
+  /** How many members must have signed. If undefined, a quorum is required. */
   readonly need?: number | undefined;
   /** The name or genesis of the network that the checkpoint must belong to. */
   readonly network?: string | undefined;
@@ -23,18 +23,21 @@ export interface CosignatureOptions {
 export interface Cosigned {
   readonly network: { readonly name: string; readonly genesis: string };
   /**
-   * The time by which the entry existed, in seconds since the epoch, unless `needed` members lied or had wrong clocks.
+   * The time by which the entry existed, in seconds since the epoch. It can be wrong only if `needed` members lied or
+   * had wrong clocks.
    */
   readonly timeSeconds: number;
   readonly needed: number;
-  /** Sorted by name; `key` is a fingerprint. A retired key is no longer in force. */
+  /**
+   * The signers, sorted by name. `key` is the key's fingerprint. `isRetired` means that the key is no longer in force.
+   */
   readonly signed: readonly {
     readonly name: string;
     readonly key: string;
     readonly timeSeconds: number;
     readonly isRetired: boolean;
   }[];
-  /** Messages that explain why the other signatures do not count. */
+  /** One message for each signature that does not count, giving the reason. */
   readonly notCounted: readonly string[];
   readonly grade: Grade;
   /** Undefined unless the grade is weak. */
@@ -113,8 +116,8 @@ export function checkCosignatures(checkpoint: Checkpoint, options: CosignatureOp
 }
 
 /**
- * Rejects a corrupt signature of a listed member. If it were ignored like an unknown key's signature, the remaining
- * ones could form a quorum of an earlier list and prove an earlier time.
+ * Throws if a listed member's signature is corrupt. If that signature were merely ignored, like one by an unknown key,
+ * the remaining signatures could form a quorum of an earlier list and prove an earlier time.
  * @throws ProofError `signature`
  */
 function rejectCorruptSignatures({ signatures, others, text }: Checkpoint, { lines }: MemberList): void {

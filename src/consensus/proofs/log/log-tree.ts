@@ -10,7 +10,7 @@ const PAIR = Buffer.alloc(1 + 2 * HASH_BYTES, 1);
 
 export interface Tiles {
   readTile(level: number, number: number): Buffer;
-  /** The last tile of a level is written again as it fills. */
+  /** Stores a tile. The last tile of a level may be partial, and is written again whenever it grows. */
   writeTile(level: number, number: number, hashes: Buffer): void;
 }
 

@@ -30,8 +30,8 @@ const IGNORED: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Pairs files by name first, and the rest by content. Names come first so that a changed document is reported as
- * failed, not merely as lacking a proof.
+ * Pairs documents with proofs, first by file name and then, for the remaining files, by content. Names come first so
+ * that a changed document is reported as failed, not merely as lacking a proof.
  */
 export function pairFiles(files: readonly GivenFile[]): { pairs: Pair[]; ignored: IgnoredFile[] } {
   const byPath = new Map(files.map((file) => [file.path, file]));
@@ -49,7 +49,7 @@ export function pairFiles(files: readonly GivenFile[]): { pairs: Pair[]; ignored
     pairs.push(...loose.map((proof) => ({ document, proof })));
     if (named.has(document) || loose.length > 0) continue;
     const reason = matching.length === 0 ? whyIgnored(document) : undefined;
-    // A copy of a document shares its proof.
+    // If this document is a copy of one that has a proof, that proof covers the copy too.
     if (reason === undefined) pairs.push({ document, proof: matching[0] });
     else ignored.push({ path: document.path, reason });
   }
@@ -79,7 +79,7 @@ function digestIn({ bytes }: GivenFile): Buffer | undefined {
   return bytes && unlessRefused(() => stampedDigest(readTlogProof(bytes).entry));
 }
 
-/** Pairs a single document with a single proof, whatever their names. */
+/** If the only files are one unpaired document and one unpaired proof, pairs them whatever their names. */
 function joinedIfAlone(pairs: Pair[]): Pair[] {
   const [first, second] = pairs;
   if (pairs.length !== 2 || first?.proof !== undefined || second?.document !== undefined) return pairs;

@@ -17,8 +17,8 @@ const PLAIN_WORD = /^[\w./][\w.@/\\-]*$/;
 const HIDDEN = /(?! )[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/gu;
 
 /**
- * Template tag that builds a Sentence. Strings and numbers count as our own words, and nested sentences are inserted
- * unchanged.
+ * Template tag that builds a Sentence. Interpolated strings and numbers are treated as trusted text, so user-supplied
+ * text must be passed as a Name. Nested sentences are inserted unchanged.
  */
 export function say(words: TemplateStringsArray, ...values: readonly (string | number | Name | Sentence)[]): Sentence {
   return words.flatMap((word, at) => {

@@ -18,8 +18,8 @@ export const WEAKNESSES: Readonly<Record<Weakness, string>> = {
 };
 
 /**
- * Returns the sentences of the verdict: that the members must confirm the fingerprint (unless the caller supplied it),
- * then the warnings, then the findings.
+ * Returns the sentences of the verdict. Unless the caller supplied the member list's fingerprint, the first sentence
+ * says that the members must confirm that fingerprint. The warnings follow, and then the findings.
  * @param fileName the name of the document that was checked against the proof.
  */
 export function verdictOf(proof: TlogProven, fileName: string | undefined, nowSeconds: number): Sentence[] {
@@ -34,7 +34,7 @@ export function conditionOf(fingerprint: string): Sentence {
   return say`This is valid only if the members confirm the fingerprint ${fingerprint}.`;
 }
 
-/** Returns the warnings, each of which turns a valid proof's result amber. */
+/** Returns the warnings. If there are any, a valid proof's result is shown in amber. */
 export function warningsOf(proof: TlogProven, fileName: string | undefined, nowSeconds: number): Sentence[] {
   const early = proof.signed.filter(({ timeSeconds }) => timeSeconds > nowSeconds + CLOCK_TOLERANCE_SECONDS);
   return [

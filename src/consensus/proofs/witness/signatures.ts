@@ -102,7 +102,7 @@ function countMembers(
   if (total === 0) {
     throw new ProofError('signers', `the list of signers has no key for this network (namespace minichain/${genesis})`);
   }
-  // The default is a majority, so that the two sides of a partition cannot both produce valid proofs.
+  // The default is a majority, so that the two sides of a network partition cannot both produce valid proofs.
   const needed = need ?? Math.floor(total / 2) + 1;
   const signed = members.filter((member) => votes.some((vote) => isSignatureOf(member, vote)));
   const notCounted = [...new Set(votes.map(({ key }) => key))]

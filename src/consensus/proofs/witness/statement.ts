@@ -5,7 +5,7 @@ import type { BlockPlace } from '../work/header-tree.js';
 export const STATEMENT_BEGINNING = 'minichain witness: block ';
 const FORM =
   /^minichain witness: block (0|[1-9]\d{0,9}) is ([0-9a-f]{64})\. I checked it and all blocks before it\. I sign no other block \1\.$/;
-/** Also matches texts that the parser rejects but that a person could mistake for a statement. */
+/** Matches anything that a person could mistake for a witness statement, including texts that readStatement rejects. */
 const LIKE_A_STATEMENT = /^\s*minichain\s+witness\s*:/i;
 const LIKE_AN_APPROVAL = /^\s*minichain\s+members\s*:/i;
 

@@ -27,19 +27,20 @@ interface WitnessRecord {
 }
 
 /**
- * Stores the last block that a key has signed. It must be persistent, or the key might sign two blocks at one height.
+ * Stores the last block that a key has signed. The store must survive restarts, or the key might sign two blocks at one
+ * height.
  */
 export interface WitnessMemory {
   load(): BlockPlace | undefined;
   /** Returns only after the block is recorded on disk. */
   save(block: BlockPlace): void;
-  /** The block up to which no new entries were found. This is only a cache, and need not be persistent. */
+  /** Earlier searches found no new entries up to this block. This is only a cache, and need not be persistent. */
   quietTo?: BlockPlace | undefined;
 }
 
 export type Witnessed =
   | { readonly kind: 'signed'; readonly block: BlockPlace; readonly entry: Hash }
-  /** No settled block contains new entries. */
+  /** No settled block contains an entry that the key has not yet vouched for. */
   | { readonly kind: 'nothing-new' }
   /** The chain no longer has a block that the key has signed. */
   | { readonly kind: 'alarm'; readonly block: BlockPlace };
@@ -52,11 +53,12 @@ export async function signSettled(chain: WitnessedChain, memory: WitnessMemory, 
   const height = (await chain.height()) - SETTLED + 1;
   const hash = height > 0 ? await chain.hashAt(height) : undefined;
   const from = Math.max(last?.height ?? 0, await quietHeight(chain, memory)) + 1;
-  // Statements are entries too. They are ignored here, or each signature would trigger another one.
+  // Witness statements are entries too, but hasNewEntries ignores them. Otherwise each statement would trigger another
+  // one.
   const hasNewEntries = height >= from && (await chain.hasNewEntries(from, height));
   if (last !== undefined) {
-    // Fetched after the hash that is about to be signed, so that a reorganisation that affected that hash is detected
-    // here.
+    // Check that the chain still has the last signed block. This lookup must come after `hash` was fetched: if `hash`
+    // came from a reorganisation that removed the last signed block, the lookup then detects it.
     const found = await chain.hashAt(last.height);
     if (found !== undefined && found !== last.hash) return { kind: 'alarm', block: last };
     // The node does not have the last signed block yet, because it is downloading its chain again.

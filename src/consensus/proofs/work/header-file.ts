@@ -8,7 +8,8 @@ const HEADER_DIGITS = HEADER_BYTES * 2;
 const WANTED = 'a page of GET /headers, a proof as JSON, or headers of 80 bytes from the genesis on';
 
 /**
- * Reads a file with headers: a page of GET /headers, a proof as JSON, or headers from the genesis on, as bytes or as hex digits.
+ * Reads a file that contains headers. It may be a page of GET /headers, a JSON proof, or the concatenated headers from
+ * the genesis on. Concatenated headers may be raw bytes or hex digits.
  * @throws ProofError `format`, `rules`.
  */
 export function parseHeaderFile(file: Uint8Array): HeaderSource {

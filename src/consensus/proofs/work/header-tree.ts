@@ -35,7 +35,7 @@ export class HeaderTree {
   #best: BlockNode;
 
   /**
-   * @param root the genesis header, or the height and hash of the base block, which the first header follows.
+   * @param root either the genesis header, or the height and hash of the base block (the parent of the first header).
    * @param params the network's parameters. Without them, each header only has to meet its own target.
    */
   constructor(

@@ -13,7 +13,10 @@ export const JSON_PROOF_VERSIONS = [1, 2] as const;
 /** A network's parameters as GET /network returns them. `genesis` is derived from the other fields. */
 export interface ProofNetwork extends Omit<NetworkRules, 'limitBits' | 'fastBlocks'> {
   readonly limitBits: string;
-  /** Absent unless set. Programs that do not know this field reject a proof that contains it. */
+  /**
+   * Omitted for networks without fast blocks, because programs that do not know this field reject a proof that contains
+   * it.
+   */
   readonly fastBlocks?: true | undefined;
   readonly genesis: Hash;
 }
@@ -28,12 +31,12 @@ export interface JsonProofHead {
   readonly transaction: string;
   readonly block_height: number;
   readonly block_hash: Hash;
-  /** Siblings from the leaf up, as Esplora's merkle-proof has them. */
+  /** The Merkle branch: the sibling hashes from the leaf up, as in the `merkle-proof` response of the Esplora API. */
   readonly merkle: readonly Hash[];
   readonly pos: number;
   /**
-   * The base block, which the first header follows: the genesis, or a block that the verifier must know. The field has
-   * nothing to do with anchoring in Bitcoin; it keeps its name for compatibility.
+   * The base block, which is the parent of the first header. It is either the genesis or a block that the verifier must
+   * already know. The field has nothing to do with anchoring in Bitcoin; it keeps its name for compatibility.
    */
   readonly anchor: BlockPlace;
   /** The block of the last header. */
@@ -72,7 +75,8 @@ export function parseJsonProof(text: string): JsonProof {
 }
 
 /**
- * Rejects JSON that users save by mistake: error responses and responses of other routes. @throws ProofError `format`
+ * Rejects JSON that users may have saved instead of a proof: an error response, or the response of another API route.
+ * @throws ProofError `format`
  */
 function checkIsProof(value: unknown): void {
   if (typeof value !== 'object' || value === null || 'proof' in value) return;

@@ -8,8 +8,8 @@ import { ProofError } from '../proof-error.js';
 export const MAX_BRANCH = Math.ceil(Math.log2(MAX_BLOCK_TRANSACTIONS));
 
 /**
- * The path from a transaction to the Merkle root, with Esplora's field names. `merkle` lists the siblings from the leaf
- * up.
+ * The path from a transaction to the Merkle root. The field names are those of the Esplora block explorer's API.
+ * `merkle` lists the sibling hashes from the leaf up.
  */
 export interface MerkleBranch {
   readonly merkle: readonly Hash[];

@@ -25,7 +25,8 @@ export function paramsOfNetwork(network: ProofNetwork): ConsensusParams {
   try {
     params = paramsOfRules({ ...network, limitBits: Number.parseInt(network.limitBits, 16) });
   } catch (error) {
-    // Compare by name, because Buffer's errors may come from another realm, as in Jest.
+    // Compare the name instead of using instanceof, because Buffer's errors may come from another JavaScript realm, as
+    // they do under Jest.
     const { name, message } = error as Error;
     if (name !== 'RangeError') throw error;
     throw new ProofError('rules', `no network has these parameters: ${message}`);

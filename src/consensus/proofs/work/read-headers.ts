@@ -15,8 +15,8 @@ interface HeaderNode {
 }
 
 /**
- * Fetches all headers of the active chain, page by page. The first page fixes the target length, so that the loop ends
- * even while the chain grows.
+ * Fetches all headers of the active chain, page by page. It stops at the chain length that the first page reports, so
+ * that the loop ends even while the chain grows.
  */
 export async function readHeaders(node: HeaderNode): Promise<HeaderSource> {
   const network = networkOf(await node.network());

@@ -37,7 +37,8 @@ const LENGTH = 30;
 const HEIGHT = 12;
 
 /**
- * Positions of an entry and of a stamped file in block 12. The latter ends an odd row, so it is its own Merkle sibling.
+ * Positions in block 12 of an ordinary entry and of an entry that stamps a file. The second is the last leaf of an odd
+ * row, so it is its own Merkle sibling.
  */
 const [ENTRY, STAMPED] = [3, 4];
 

@@ -47,14 +47,17 @@ export interface Proven {
   /** Expected number of hashes needed to mine the blocks from the entry's block to the tip. */
   readonly work: bigint;
   /**
-   * The base block, which the first header follows; undefined if that is the genesis. The field keeps its name for
-   * compatibility.
+   * The base block, which is the parent of the first header; undefined if that block is the genesis. The field is
+   * called `anchor` only for compatibility.
    */
   readonly anchor: BlockPlace | undefined;
   readonly basis: Basis;
   /** The witnesses that have signed the block or a later one; undefined for a proof without signatures. */
   readonly signatures?: Signatures | undefined;
-  /** The calendars' claims about Bitcoin, which are not verified here. Undefined unless the proof is anchored. */
+  /**
+   * What the OpenTimestamps calendars claim about Bitcoin. These claims are not verified here. Undefined unless the
+   * proof is anchored in Bitcoin.
+   */
   readonly bitcoin?: BitcoinTime | undefined;
 }
 
@@ -150,8 +153,8 @@ export function verifyMerkleBlock(bytes: Uint8Array, headers: TrustedHeaders, op
 }
 
 /**
- * Locates the block of a proof that contains its header but not its height. @throws ProofError `block`, or as
- * chainPositionOf.
+ * Locates a block by its header, for proofs that do not state the block's height.
+ * @throws ProofError `block`, or as chainPositionOf.
  */
 function positionOfHeader(
   header: Uint8Array,

@@ -43,7 +43,8 @@ export function describeProof(proof: Proven): ProofWords {
     ...(basis === 'work'
       ? [`that no other chain has more work: ask a node that you trust for block ${tip.height}`]
       : []),
-    // A signature of a block also vouches for all its ancestors.
+    // This caveat is omitted if listed witnesses have signed, because a signature of a block also vouches for all its
+    // ancestors, including the base block.
     ...(anchor === undefined || members !== undefined
       ? []
       : [`which chain block ${anchor.height} (${anchor.hash}) belongs to; the headers begin after that block`]),
