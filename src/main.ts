@@ -9,8 +9,8 @@ import { sourceStack } from './cli/source-stack.js';
 import { StandardError } from './cli/output/standard-error.js';
 
 /**
- * Time to wait for pending work after the command has finished. Anything slower is hung, such as a log that nobody
- * reads or a DNS lookup that gets no response.
+ * Time to wait for pending work after the command has finished. Work that takes longer is assumed to be hung, such as a
+ * write to a log that nobody reads or a DNS lookup that gets no response.
  */
 const LINGER_MS = 500;
 
@@ -29,7 +29,7 @@ process.on('uncaughtException', (error: unknown) => {
   void stderr.end(`minichain: crashed: ${report}\n`, EXIT.failed);
 });
 
-// A node limits its heap later, after it has loaded.
+// For `start`, runNode() limits heap growth later, once the node's modules are loaded.
 if (process.argv[2] !== 'start') limitHeapGrowth();
 
 const { env, stdin } = process;

@@ -57,7 +57,7 @@ describe('docs/cli.md', () => {
   const page = readFileSync('docs/cli.md', 'utf8');
 
   it('names every command', () => {
-    // Subcommands are listed in brackets after their command.
+    // The documentation lists subcommands in parentheses after their command.
     const named = [...page.matchAll(/`minichain ([a-z-]+)[^`]*`(?: \((.*?)\))?/g)].flatMap(([, command, list = '']) => [
       command,
       ...[...list.matchAll(/`(.*?)`/g)].map(([, subcommand]) => `${command} ${subcommand}`),

@@ -46,9 +46,9 @@ export function locateDatabase(
 }
 
 /**
- * Rejects a missing, relative data_dir if the configuration file is outside the working directory. Such a file most
- * likely belongs to a service that starts in another directory, so the data directory would be created in the wrong
- * place.
+ * Throws if data_dir is a relative path that does not exist and the configuration file is outside the working
+ * directory. Such a file most likely belongs to a service that starts in another directory. Continuing would create the
+ * data directory in the wrong place.
  */
 function checkRelativeDataDir(given: string, dataDir: string, configPath: string | undefined): void {
   if (configPath === undefined || isAbsolute(given) || existsSync(dataDir)) return;

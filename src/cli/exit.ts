@@ -8,7 +8,10 @@ export const EXIT = {
   alarm: 4,
   /** `submit --lines` posted all lines except those that it reported as skipped. */
   skipped: 5,
-  /** The code that shells report for a process killed by SIGPIPE. Node.js ignores that signal. */
+  /**
+   * The reader of the output closed the pipe. Shells report this code for a process killed by SIGPIPE. Node.js ignores
+   * that signal, so the CLI sets the code itself.
+   */
   readerGone: 141,
 } as const;
 

@@ -21,7 +21,8 @@ export function commandName(env: Terminal['env']): string {
 export function endWithNpm({ env, stderr }: Pick<Terminal, 'env' | 'stderr'>): void {
   if (env['npm_execpath'] === undefined && env['npm_lifecycle_event'] === undefined) return;
   const npm = findNpm(process.ppid);
-  // No ancestor is npm, so the variables were only inherited, for example from a shell that npm started earlier.
+  // If no ancestor is npm, its environment variables were only inherited, for example from a shell that npm started
+  // earlier.
   if (npm === undefined) return;
   const timer = setInterval(() => {
     if (isAlive(npm)) return;

@@ -12,7 +12,7 @@ import * as storageErrors from '../node/storage/storage-errors.js';
 import { CliError } from './exit.js';
 import { toCliError } from './plain-errors.js';
 
-/** Every error class that these modules export has a message that says what to do. */
+/** Names of all error classes that these modules export. Their messages say what to do, so they need no stack trace. */
 const names = [backupFile, dataDir, loadChain, nodeKey, reindex, storageErrors]
   .flatMap((module) => Object.values<unknown>(module))
   .flatMap((value) => (typeof value === 'function' && value.prototype instanceof Error ? value.name : []));

@@ -11,10 +11,10 @@ export function singleInput(value: string, previous: string | undefined): string
 }
 
 /**
- * Warns about each of these options that is on the command line. This is not an error, because earlier releases
- * accepted them.
+ * Warns that an option has no effect, for each option in `flags` that the user gave. This is not an error, because
+ * earlier releases accepted such command lines.
  * @param flags long option names, such as `--timeout`.
- * @param when completes the sentence, such as "without --wait".
+ * @param when completes the sentence "... has no effect", such as "without --wait".
  */
 export function warnOfUnused(command: Command, flags: readonly string[], when: string, { stderr }: Terminal): void {
   for (const option of command.options) {

@@ -1,6 +1,6 @@
 /**
- * Request and response types of the REST API. This file is the only place where the client imports them from the node.
- * The schemas next to the node's controllers define them.
+ * Request and response types of the REST API. They are defined by the schemas next to the node's controllers. No other
+ * file of the client imports them from the node directly.
  */
 export type {
   BlockView,

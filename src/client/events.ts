@@ -20,15 +20,15 @@ export interface EventsOptions {
    * Start after the event with this id, such as the `eventId` of a response. By default only new events are yielded.
    */
   readonly lastEventId?: string | undefined;
-  /** Ends the iteration without an error. */
+  /** Aborting this signal ends the iteration without an error. */
   readonly signal?: AbortSignal | undefined;
   /** Called each time the stream opens, before any of its events is yielded. */
   readonly onOpen?: (() => void) | undefined;
   /** Called each time the stream is interrupted. The client then reconnects. */
   readonly onBreak?: ((error: MinichainError) => void) | undefined;
   /**
-   * Keep retrying even if the first stream cannot be opened or the node refuses it permanently. Only `signal` then ends
-   * the iteration.
+   * Keep retrying even if the first attempt to open the stream fails, or the node refuses a request permanently. The
+   * iteration then ends only when `signal` is aborted.
    */
   readonly isPatient?: boolean | undefined;
   /**

@@ -80,8 +80,8 @@ describe('follow', () => {
   });
 
   /**
-   * Returns a client that receives the given responses first and the node's afterwards. `undefined` passes a request to
-   * the node.
+   * Returns a client whose first requests get the given `answers` instead of reaching the node. If an answer is
+   * `undefined`, that request goes to the node, as do all requests after the last answer.
    */
   const behindProxy = (...answers: (Response | Error | undefined)[]): MinichainClient =>
     new MinichainClient(clientOf(one).url, {

@@ -17,8 +17,8 @@ const UNKNOWN_BLOCK = 'block-not-found';
 
 export interface FollowOptions {
   /**
-   * Continue after the item with this `position`, or start with the block at this height. The default is the start of
-   * the chain.
+   * Where to start. A string is the `position` of an item that was yielded earlier, and the iteration continues after
+   * that item. A number is the height of the first block to read. The default is the start of the chain.
    */
   readonly from?: string | number | undefined;
   /**
@@ -26,7 +26,7 @@ export interface FollowOptions {
    * reorganisations are very rarely visible.
    */
   readonly confirmations?: number | undefined;
-  /** Ends the iteration without an error. */
+  /** Aborting this signal ends the iteration without an error. */
   readonly signal?: AbortSignal | undefined;
   /**
    * Keep retrying even if no node responds in the first 30 s or a node refuses permanently. Only `signal` or an invalid
@@ -35,7 +35,10 @@ export interface FollowOptions {
   readonly isPatient?: boolean | undefined;
   /** Called before a failed request is repeated. */
   readonly onRetry?: ((error: MinichainError) => void) | undefined;
-  /** Called once per reason when an entry is waiting for its `confirmations` and no new block arrives. */
+  /**
+   * Called when an entry is waiting for its `confirmations` and no new block arrives. It is called once for each
+   * distinct reason for the stall.
+   */
   readonly onNoBlocks?: ((stall: NoBlocks) => void) | undefined;
 }
 
@@ -171,8 +174,9 @@ class ChainReader {
   }
 
   /**
-   * Returns the position of the highest marked block that the node also has. Returns undefined if the node is merely
-   * behind, that is, if its chain matches every mark up to its own height.
+   * Finds where the node's chain diverges from a position. The position's `marks` are its own block and selected
+   * ancestors. Returns the position of the highest mark that is in the node's chain. Returns undefined if the node is
+   * merely behind, that is, if its chain matches every mark up to its own height.
    * @param isKnown whether a node has accepted this position before.
    * @throws MinichainError `position-gone`
    */

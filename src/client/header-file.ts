@@ -6,7 +6,7 @@ import type { QueryOf } from './routes.js';
 
 const HEADER_BYTES = 80;
 const PAGE_HEADERS = 2_000;
-/** Number of blocks to step back first when searching for the fork point. The step then doubles. */
+/** The search for the fork point first steps back this many blocks. Each further step is twice as long. */
 const FIRST_STEP = 6;
 
 interface HeaderNode {
@@ -14,8 +14,9 @@ interface HeaderNode {
 }
 
 /**
- * Returns the headers of the active chain as one file, 80 bytes each, starting with the genesis block. `kept` is an
- * older file. Only newer headers are downloaded, plus replacements for any that a reorganisation has undone.
+ * Returns the headers of the active chain as one file, 80 bytes each, starting with the genesis block. `kept` is a
+ * header file from an earlier call. Only the headers that it lacks are downloaded, including replacements for any that
+ * a reorganisation has undone.
  * @throws MinichainError `other-network` if `kept` starts with a different genesis block.
  */
 export async function continueHeaders(

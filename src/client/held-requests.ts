@@ -1,8 +1,8 @@
 import { MinichainError } from './minichain-error.js';
 
 /**
- * If a node is too old to hold requests, the client polls it for this long and then tries a held request again, in case
- * the node has been upgraded.
+ * Older nodes cannot hold a request open until an entry is ready. The client polls such a node for this long. It then
+ * tries a held request again, in case the node has been upgraded.
  */
 const OLD_NODE_MS = 60_000;
 
@@ -14,7 +14,10 @@ export type WaitQuery = {
   readonly timeoutMs?: number | undefined;
 };
 
-/** Sends requests that the node holds until an entry is ready, and remembers when the node cannot do that. */
+/**
+ * Sends requests that the node holds open until an entry is ready (long polling). Remembers if the node is too old to
+ * support this.
+ */
 export class HeldRequests {
   #pollUntilMs = 0;
 

@@ -20,9 +20,9 @@ export interface HistoryOptions {
   readonly final?: boolean | undefined;
   /** Entries per request: 100 by default, at most 1,000. */
   readonly pageSize?: number | undefined;
-  /** Ends the iteration without an error. */
+  /** Aborting this signal ends the iteration without an error. */
   readonly signal?: AbortSignal | undefined;
-  /** Called before a request is repeated. The code is `history-indexing` while the node builds its index. */
+  /** Called before a request is repeated. The error's code is `history-indexing` while the node builds its index. */
   readonly onRetry?: ((error: MinichainError) => void) | undefined;
 }
 
@@ -56,8 +56,9 @@ export async function* readHistory(
   const { follow = false, final = false, signal } = options;
   const reader = new PageReader(node, query, options);
   let cursor = options.after;
-  // The caller may already have entries up to this height. If it passed `after`, the height is unknown, because cursors
-  // are opaque.
+  // The height of the last entry that the caller has received. A reorganisation is reported only if it undoes blocks at
+  // or below this height. If the caller passed `after`, the height is unknown because cursors are opaque, so assume
+  // that any reorganisation affects the caller.
   let yieldedHeight = cursor === undefined ? 0 : Infinity;
   let pollMs = FIRST_POLL_MS;
   try {

@@ -8,7 +8,7 @@ const TIMEOUT_MS = 10_000;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 /** A body up to this size arrives in one piece, so it is read without the overhead of a stream. */
 const SHORT_BODY_BYTES = 1_024;
-/** Response header with the id of the last event that the node emitted before it built the response. */
+/** Name of the response header that holds the id of the node's newest event at the time the request arrived. */
 const LAST_EVENT_HEADER = 'x-event-id';
 
 export interface FetchInit {
@@ -34,8 +34,8 @@ export interface HttpOptions {
   /** The node's write token, if it has one. */
   readonly token?: string | undefined;
   /**
-   * Replaces the transport. The default is the global `fetch`, or node:http when Node.js connects to a node on the same
-   * machine.
+   * Replaces the function that sends HTTP requests. The default is the global `fetch`. Under Node.js, requests to a
+   * minichain node on the same machine use node:http by default.
    */
   readonly fetch?: Fetch | undefined;
   /**
@@ -148,7 +148,8 @@ export class Http {
     { signal, timeoutMs = this.#timeoutMs }: RequestOptions,
     request: (signal: AbortSignal, onPart: () => void) => Promise<T>,
   ): Promise<T> {
-    // AbortSignal.timeout() is avoided: combined with another signal, it may be garbage-collected before it fires.
+    // Do not use AbortSignal.timeout(). If its signal is combined with another one, it may be garbage-collected before
+    // it fires.
     const deadline = new AbortController();
     const limitMs = timeoutMs ?? TIMEOUT_MS;
     let timer: ReturnType<typeof setTimeout> | undefined;
@@ -228,7 +229,7 @@ function parseUrl(given: string): string {
     throw new MinichainError({ code: 'bad-url', detail: `${port} is a port without a host: write localhost:${port}` });
   }
   const address = (text.includes('://') ? text : `http://${text}`).replace(/(\?[^#]*)?#\/.*$/, '');
-  // Older browsers have no URL.parse().
+  // URL.parse() would be simpler, but older browsers do not have it.
   const url = URL.canParse(address) ? new URL(address) : null;
   if (url && /^https?:$/.test(url.protocol) && !url.search && !url.hash && !url.username && !url.password) {
     return url.href.replace(/\/+$/, '');

@@ -10,7 +10,7 @@ function printOnce(warning: string): void {
   printed.add(warning);
 }
 
-/** Warns about entries whose `key` is ignored. Each kind of warning is reported once. */
+/** Warns when an entry's text has a `key` field that nodes will ignore. Each kind of warning is reported once. */
 export class KeyWarnings {
   readonly #reported = new Set<string>();
 

@@ -6,8 +6,8 @@ type LabRoute = Extract<Route, `${'POST' | 'DELETE'} /lab/${string}`>;
 const FOR_ALL = new Set<Route>(['POST /lab/partition', 'POST /lab/shares', 'POST /lab/heal', 'POST /lab/reset']);
 
 /**
- * Reports whether the request must be sent to every node. That is not necessary in a cluster, where one node forwards
- * it to the others.
+ * Reports whether the caller must send this request to every node itself. Some routes apply to the whole network. In a
+ * cluster one request is still enough, because the node that receives it forwards it to the others.
  */
 export function isForEachNode(route: Route, lab: LabView | undefined): boolean {
   return lab?.cluster == null && FOR_ALL.has(route);
@@ -15,12 +15,16 @@ export function isForEachNode(route: Route, lab: LabView | undefined): boolean {
 
 /**
  * Returns a function for each operation of a lab.
- * @param ask sends the request, or returns a description of it.
+ * @param ask is called with each operation's request, and its result is returned. It may send the request, or only
+ * return a description of it.
  */
 export function labCalls<T>(ask: <R extends LabRoute>(route: R, input: InputOf<R>) => T) {
   return {
     partition: (groups: string[][], seconds?: number) => ask('POST /lab/partition', { body: { groups, seconds } }),
-    /** Sets the fault of a link. An empty fault restores the link. */
+    /**
+     * Sets the simulated fault of a link between two nodes: a cut, a delay or jitter. A fault with none of these
+     * restores the link.
+     */
     disturb: (id: string, fault: LinkInput) =>
       fault.cut || fault.delayMs || fault.jitterMs
         ? ask('POST /lab/links/:id', { params: { id }, body: fault })
@@ -30,8 +34,8 @@ export function labCalls<T>(ask: <R extends LabRoute>(route: R, input: InputOf<R
     /** Changes the mining settings. Omitted fields keep their values. */
     setMining: (body: MiningRequest) => ask('POST /lab/mining', { body }),
     /**
-     * Makes the whole network find a block about every `seconds`.
-     * @param shares percent of the hash rate, by node. Unlisted nodes share the remainder.
+     * Makes the whole network find a block about every `seconds` seconds.
+     * @param shares each node's percentage of the total hash rate. Unlisted nodes share the remainder.
      */
     steady: (seconds?: number, shares: Readonly<Record<string, number>> = {}) =>
       ask('POST /lab/shares', { body: { shares, seconds } }),

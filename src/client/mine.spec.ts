@@ -24,8 +24,8 @@ interface Proxy {
 }
 
 /**
- * Starts a proxy in front of the node that cuts connections after `idleMs` of silence. The first `losing` responses are
- * dropped.
+ * Starts a proxy in front of the node. The proxy cuts connections after `idleMs` of silence. `losing` is the number of
+ * responses that it drops at the start.
  */
 async function startProxy(idleMs: number, losing = 0): Promise<Proxy> {
   const proxy = { url: '', cuts: 0 };

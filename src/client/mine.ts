@@ -40,7 +40,8 @@ export async function mineBlocks(
     try {
       const answer = await post({ blocks: blocks - mined.length, waitMs, requestId }, options);
       mined.push(...answer.blocks);
-      // A node that responds early with too few blocks will not mine more on the next request.
+      // If the node responds with too few blocks long before `waitMs` is over, it has stopped mining. Another request
+      // would not yield more blocks.
       const isOver = performance.now() - startMs < waitMs / 2;
       if (mined.length >= blocks || isOver) return { blocks: mined };
       requestId = newId();

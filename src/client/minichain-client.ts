@@ -49,7 +49,10 @@ import { waitForEntry, type Confirmed, type WaitOptions } from './wait-for.js';
 
 /** Timeout of a request that waits for a signed proof. The node holds the request for at most half of this time. */
 const HELD_PROOF_MS = 10_000;
-/** Calendars may be slow, and the node hashes its whole chain for the first anchor. */
+/**
+ * Timeout for creating an anchor. It is long because OpenTimestamps calendars may be slow, and because the node hashes
+ * its whole chain for the first anchor.
+ */
 const ANCHOR_TIMEOUT_MS = 60_000;
 
 /** Selects where the headers of a proof start, and which block the entry must be in. */
@@ -102,8 +105,8 @@ export class MinichainClient {
   }
 
   /**
-   * Calls any route that returns JSON. Returns the parsed body, its text, and the id of an event that the response
-   * already reflects.
+   * Calls any route that returns JSON. Returns the parsed body, the raw text, and `eventId`. The response reflects all
+   * events up to the one with that id.
    */
   ask<R extends Route>(route: R, input: InputOf<R>, options?: RequestOptions): Promise<Answer<AnswerOf<R>>> {
     const { method, path, body } = requestOf(route, input);
@@ -186,8 +189,8 @@ export class MinichainClient {
   }
 
   /**
-   * Returns the node's anchors. An anchor is a hash over all blocks that the node submitted to OpenTimestamps
-   * calendars.
+   * Returns the node's anchors. An anchor is a single hash that covers all blocks up to some height. The node submits
+   * this hash to OpenTimestamps calendars.
    */
   anchors(options?: RequestOptions): Promise<Anchors> {
     return this.#call('GET /anchors', {}, options);
@@ -206,7 +209,7 @@ export class MinichainClient {
     return this.#call('GET /witnesses', { query }, options);
   }
 
-  /** Returns the members, whose votes make blocks final, and reports which of them are missing. */
+  /** Returns the members, whose votes make blocks final, and reports which of them cannot be reached. */
   members(options?: RequestOptions): Promise<Members> {
     return this.#call('GET /members', {}, options);
   }
@@ -220,7 +223,8 @@ export class MinichainClient {
   }
 
   /**
-   * Makes the node approve version 1 of the member list without waiting for older peers. Migration cannot be undone.
+   * Moves the member list into the log: makes the node approve version 1 of the list without waiting for peers that run
+   * an older release. This cannot be undone.
    */
   migrateMembers(options?: RequestOptions): Promise<Members> {
     return this.#call('POST /members/migrate', {}, options);
@@ -279,7 +283,7 @@ export class MinichainClient {
 
   /**
    * Like submit, but posts up to 1,000 texts, prepared entries or signed entries. The node accepts all of them or none.
-   * A repeated text becomes one entry.
+   * A text that occurs several times in the list becomes a single entry.
    */
   submitAll(
     list: readonly (string | Pick<PreparedEntry, 'id' | 'body'>)[] | PreparedEntries,
@@ -329,8 +333,8 @@ export class MinichainClient {
   }
 
   /**
-   * Asks the members to sign that the history of a query is complete, for verifyHistoryProof. The query becomes a
-   * permanent, public entry.
+   * Asks the members to sign a statement that the list of entries matching `query` is complete. Check the result with
+   * verifyHistoryProof. The query itself is posted as a permanent, public entry.
    * @param options `timeoutMs` limits the wait for the members' signatures and defaults to 60 s.
    * @throws MinichainError `bad-query`, `not-proven` after the timeout, `other-history` if the response does not match
    * the query, `no-history` if the node is too old, or the node's refusal.
@@ -365,8 +369,8 @@ export class MinichainClient {
   /**
    * Returns the proof that the members have signed, for verifyTlogProof. Members sign shortly after the entry becomes
    * final.
-   * @param options `timeoutMs` limits the wait for the signatures and defaults to 10 s. The call then fails with 409
-   * `block-unsigned` or `entry-pending`.
+   * @param options `timeoutMs` limits the wait for the signatures and defaults to 10 s. When it expires, the call fails
+   * with 409 `block-unsigned` or `entry-pending`.
    */
   tlogProof(id: string, { timeoutMs = 10_000, signal }: RequestOptions = {}): Promise<string> {
     const entry = `/transactions/${encodeURIComponent(id)}`;

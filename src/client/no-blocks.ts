@@ -14,7 +14,9 @@ const REQUEST_MS = 1_000;
 export interface NoBlocks {
   /** Number of confirmations that the entry has. */
   readonly confirmations: number;
-  /** Number of blocks that `mine` would have to mine, or 0 if the entry is waiting for votes. */
+  /**
+   * Number of blocks that are still needed to reach the required confirmations, or 0 if the entry is waiting for votes.
+   */
   readonly missing: number;
   /** A human-readable explanation. */
   readonly reason: string;
@@ -30,7 +32,8 @@ export class NoBlocksWatch {
   constructor(private readonly node: { status(options: RequestOptions): Promise<Status> }) {}
 
   /**
-   * Must be called after each poll of the chain. Resolves with the reason why no block arrives, once per reason.
+   * Must be called after each poll of the chain. If the wait has stalled, resolves with the reason. Each distinct
+   * reason is returned only once, and all other calls resolve with undefined.
    * @param confirmations the confirmations of the waiting entry.
    * @param height the height of the tip, if known.
    * @param final whether the entry needs the members' votes once it is in a block.
@@ -49,8 +52,8 @@ export class NoBlocksWatch {
       this.#reason = undefined;
       return undefined;
     }
-    // A block may have arrived during the status request, so a reason is reported only if the next poll shows no
-    // change.
+    // This reason was fetched by the previous call. It was held back because a block might have arrived during that
+    // status request. The chain has not changed since, so the reason can now be reported.
     const reason = this.#reason;
     this.#reason = undefined;
     if (reason !== undefined && !this.#reported.has(reason)) {
@@ -74,8 +77,8 @@ function whyNotFinal({ final, height, members }: Status): string | undefined {
 }
 
 /**
- * Explains why the node mines no block, or returns undefined if it is mining or about to. An older node does not report
- * `emptyBlocks` and mines no empty blocks.
+ * Explains why the node mines no block, or returns undefined if it is mining or about to. An older node omits
+ * `emptyBlocks` from its status, and is treated as one that never mines empty blocks.
  */
 export function whyNoBlocks(
   { mining, sync }: Pick<Status, 'mining' | 'sync'>,

@@ -25,7 +25,10 @@ export const defaultFetch: Fetch = (address, init) => {
   return isDirect ? nodeFetch(address, init) : globalThis.fetch(address, init);
 };
 
-/** Uses node:http, which also reaches the ports that `fetch` refuses (10080, 6000, 5060...). */
+/**
+ * A `fetch` replacement built on node:http. Unlike `fetch`, it does not refuse certain ports, such as 10080, 6000 and
+ * 5060.
+ */
 export const nodeFetch: Fetch = (address, { method, headers, body, signal }) =>
   new Promise((resolve, reject) => {
     signal.throwIfAborted();
@@ -37,7 +40,8 @@ export const nodeFetch: Fetch = (address, { method, headers, body, signal }) =>
       options.agent = direct ??= new http.Agent({ keepAlive: true, maxFreeSockets: Infinity, timeout: IDLE_MS });
     }
     const outgoing = request(address, options, (incoming) => resolve(answerOf(incoming)));
-    // A listener is cheaper than the `signal` option, which watches the whole stream.
+    // Use an abort listener instead of the request's `signal` option. That option is more expensive, because it watches
+    // the whole stream.
     const abort = (): void => void outgoing.destroy(new Error('the request was aborted'));
     signal.addEventListener('abort', abort);
     outgoing.on('close', () => signal.removeEventListener('abort', abort));

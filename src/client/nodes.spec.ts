@@ -71,7 +71,8 @@ describe('a client of several nodes', () => {
   it("does not use a node whose network differs from the majority's", async () => {
     const client = new MinichainClient([foreign!, one!, two!].map(addressOf));
     expect((await client.network()).network).toBe('minichain');
-    // The client cannot detect the wrong network while that node is the only one running.
+    // While the node of the other network is the only one that responds, the client cannot tell that its network is the
+    // wrong one.
     let isAlone = true;
     const early = new MinichainClient([foreign!, one!, two!].map(addressOf), {
       fetch: (url, init) =>

@@ -102,8 +102,8 @@ export class Nodes {
   }
 
   /**
-   * Asks all nodes concurrently for their network, and adopts the most common one. The first node to respond cannot be
-   * trusted, because it may be the only one from another network.
+   * Asks all nodes concurrently which network they serve, and adopts the most common answer. Adopting the first answer
+   * would be unsafe, because that node may be the only one from another network.
    * @throws MinichainError `other-network` if there is a tie.
    */
   async #discoverNetwork(): Promise<void> {

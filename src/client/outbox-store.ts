@@ -21,8 +21,8 @@ export interface OutboxStore {
    */
   done(receipt: JsonProof, tlogProof?: string): Promise<void>;
   /**
-   * Replaces a receipt that a reorganisation has undone with its entry. Without this method, the old receipt stays
-   * until `done` is called again.
+   * Called when a reorganisation has undone the block of a receipt. Must remove the receipt and store the entry as
+   * waiting again. If this method is absent, the old receipt stays until `done` is called again.
    */
   undone?(entry: KeptEntry): Promise<void>;
 }
@@ -42,8 +42,8 @@ const REASONS: Readonly<Record<string, string>> = {
 
 /**
  * Returns an outbox store in a folder, with `waiting/ID.json` for each entry and `receipts/ID.json` for each receipt.
- * `proofs/ID.tlog-proof` has its own folder, because programs parse every file in `receipts` as JSON. Files are written
- * atomically.
+ * The members' proofs go to `proofs/ID.tlog-proof`. They are not JSON, and other programs parse every file in
+ * `receipts` as JSON. Files are written atomically.
  * @throws MinichainError `outbox-folder`
  */
 export async function outboxFolder(folder: string): Promise<OutboxStore> {
@@ -70,7 +70,9 @@ export async function outboxFolder(folder: string): Promise<OutboxStore> {
       () => true,
       () => false,
     );
-  /** Makes new directory entries survive a power failure. Windows does this itself, and rejects a sync of a folder. */
+  /**
+   * Syncs a folder, so that new file names in it survive a power failure. Windows needs no such sync, and rejects it.
+   */
   const syncFolder = async (path: string): Promise<void> => {
     if (globalThis.process.platform === 'win32') return;
     const handle = await open(path, 'r');
@@ -81,8 +83,8 @@ export async function outboxFolder(folder: string): Promise<OutboxStore> {
     }
   };
   /**
-   * Creates a folder and its parents. Node's `recursive` option hangs on file systems that allow no new folders, such
-   * as /proc.
+   * Creates a folder and its parents. Does not use mkdir's `recursive` option, which hangs on file systems that allow
+   * no new folders, such as /proc.
    */
   const makeFolder = async (path: string): Promise<void> => {
     try {

@@ -236,7 +236,7 @@ describe('a receipt that a reorganisation has undone', () => {
       await waitFor('the entry is sent', async () => (await node!.mempool()).entries.length === 1);
       await node!.mine(1);
       await waitFor('the entry has a receipt', () => outbox.waiting === 0);
-      // The first block is in both chains.
+      // Copy the first block to the other network, so that the reorganisation below does not undo it.
       if (ids.length === 1) await copyBlocks(here, others, 1, 1);
     }
     await network!.mine(3);

@@ -33,8 +33,8 @@ export interface OutboxOptions {
   /** Called with each receipt after it is stored. An entry gets a new receipt if a reorganisation undoes the first. */
   readonly onReceipt?: ((receipt: JsonProof) => void) | undefined;
   /**
-   * Called with each failure, and with a `no-blocks` error that explains why confirmations do not arrive. The entries
-   * stay in the outbox and are retried.
+   * Called with each failure. Also called with a `no-blocks` error if entries stop gaining confirmations, to explain
+   * why. In either case the entries stay in the outbox and are retried.
    */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
@@ -69,14 +69,14 @@ export class Outbox {
   readonly #pending = new Map<string, PendingEntry>();
   /** Newly added entries, for which no submission has been attempted. */
   readonly #added = new Set<PendingEntry>();
-  /** The entries of the newest receipts, with their blocks. */
+  /** The entries that most recently got receipts, each with the height and hash of its block. */
   readonly #receipted = new Map<string, JsonProof['tip'] & { readonly entry: KeptEntry }>();
   readonly #stop = new AbortController();
   #wake = Promise.withResolvers<void>();
   readonly #end: Promise<void>;
   /**
-   * The node and tip of the last round. If the node changes or this tip leaves its chain, all pending entries and
-   * watched receipts must be checked again.
+   * The node and tip that the last call of #round() saw. If the client switches to another node, or this tip leaves the
+   * node's chain, all pending entries and recent receipts must be checked again.
    */
   #seen = { url: '', height: 0, tip: '' };
   /** Entries in blocks up to this height can get their receipts. */
@@ -177,8 +177,8 @@ export class Outbox {
     const asksFinal = confirmations === undefined && this.#pending.size > 0;
     const final = asksFinal ? (await this.client.status({ signal })).final : null;
     if (asksFinal) this.#needsFinal = Boolean(final);
-    // Cap the height at the tip that this round fetched, because the next round would not notice if a higher block were
-    // undone.
+    // The final block may be higher than the tip that this round fetched, so cap the height at that tip. The next round
+    // detects a reorganisation only by checking that tip, and would not notice if a higher block were undone.
     this.#safeHeight = final ? Math.min(final.height, height) : height - (confirmations ?? SETTLED) + 1;
     const now = performance.now();
     const isDue = (pending: PendingEntry): boolean => {
@@ -207,8 +207,8 @@ export class Outbox {
   }
 
   /**
-   * Asks the node to wait for the oldest sent entry, so that the next round starts as soon as that entry can get its
-   * receipt. Failures are ignored here, because the regular rounds report them.
+   * Sends a request that the node holds open until the oldest sent entry can get its receipt. The response starts the
+   * next round immediately. Failures are ignored here, because the regular rounds report them.
    */
   #awaitOldest(): void {
     if (this.#awaited?.isSent === true && this.#pending.has(this.#awaited.entry.id)) return;
@@ -269,7 +269,8 @@ export class Outbox {
       }
       const proof = await this.client.proof(id, { headers: 'block', signal });
       pending.block = proof.block_height;
-      // After a failover, the proof may come from a node that is behind, so lower the safe height by that node's lag.
+      // After a failover, the proof may come from a node whose tip is lower than `height`. Lower the safe height by the
+      // difference.
       if (pending.block > this.#safeHeight - Math.max(0, height - proof.tip.height)) return;
       const receipt = receiptOf(proof);
       if (verifyProof(receipt).id !== id) throw new MinichainError({ code: 'other-id', detail: `no proof of ${id}` });
@@ -298,8 +299,8 @@ export class Outbox {
   }
 
   /**
-   * Returns the members' proof, or undefined if the node or too many members run a release that does not sign proofs.
-   * The receipt must not wait indefinitely in that case.
+   * Returns the member-signed proof. Returns undefined if the node, or too many of the members, run a release that does
+   * not sign proofs. Otherwise the entry would wait for its receipt forever.
    */
   async #tlogProofOf(id: string): Promise<string | undefined> {
     try {

@@ -3,8 +3,8 @@ import { MinichainError } from './minichain-error.js';
 /** Hex digits kept from the end of a block hash. The start of a hash is mostly zeros. */
 const TAIL_DIGITS = 12;
 /**
- * A position marks each of this many most recent ancestors, which covers most reorganisations. Older marks are
- * increasingly far apart.
+ * A position records this many of its block's nearest ancestors without gaps, which covers most reorganisations. The
+ * older ancestors that it records are increasingly far apart.
  */
 const DENSE = 6;
 const GROWTH = 4;
@@ -27,7 +27,7 @@ export interface Position {
   readonly marks: readonly [Mark, ...Mark[]];
 }
 
-/** Returns the heights to mark for a position at `height`, in descending order. */
+/** Returns the heights of the blocks that a position at `height` records in its `marks`, in descending order. */
 export function heightsToMark(height: number): number[] {
   const heights: number[] = [];
   for (let depth = 0; depth < height; depth = depth < DENSE ? depth + 1 : depth * GROWTH) heights.push(height - depth);

@@ -17,7 +17,7 @@ import { SharedPosts, type SharedEntry } from './shared-posts.js';
 import { noMembers, type WaitOptions } from './wait-for.js';
 
 const SUBMIT_TIMEOUT_MS = 30_000;
-/** Timeout of the single attempt to post the entries of several callers as one list. */
+/** Timeout for posting the entries of several `submit` calls as one list. That request is not retried. */
 const SHARED_POST_MS = 10_000;
 
 type TimedRequest = RequestOptions & { readonly timeoutMs: number };
@@ -87,8 +87,8 @@ export class Poster {
   }
 
   /**
-   * Posts an entry that must become final, in a single request if the node can wait. Never posts to a network without
-   * members.
+   * Posts an entry that must become final. If the node can hold the request open until then, one request is enough. If
+   * the network has no members, throws without adding the entry.
    */
   async #postForFinal(post: Post, request: TimedRequest): Promise<PostResponse> {
     try {

@@ -53,8 +53,8 @@ export function prepareEntry(data: string, { timestampMs = Date.now(), salt }: E
 }
 
 /**
- * Like prepareEntry, for a text that an SSH key has signed. Only the node verifies the signature, because that requires
- * knowing the network.
+ * Like prepareEntry, for a text that an SSH key has signed. The signature is not verified here, because that requires
+ * the network's genesis hash. The node verifies it.
  * @param signature the output of `ssh-keygen -Y sign`.
  * @throws MinichainError `bad-signature-armour`, `unsupported-signature`, or the code of a broken rule.
  */
@@ -91,10 +91,14 @@ export function prepareList(
   };
 }
 
-/** Returns a salt length with which none of the texts encodes to the forbidden size of 64 bytes. */
+/**
+ * A transaction of exactly 64 bytes is invalid. Returns a salt length that gives none of the texts a transaction of
+ * that size.
+ */
 function saltBytesFor(texts: readonly string[]): number {
   const used = new Set(texts.map((text) => new TextEncoder().encode(text).length));
-  // In a transaction this short, the kind, the time and the two lengths take 11 bytes.
+  // In a transaction of about 64 bytes, the kind, the timestamp and the lengths of salt and text take 11 bytes
+  // together.
   const isFree = (saltBytes: number): boolean => !used.has(FORBIDDEN_TRANSACTION_BYTES - 11 - saltBytes);
   const candidates = [...Array(MAX_SALT_BYTES + 1).keys()].slice(SALT_BYTES);
   return candidates.find(isFree) ?? SALT_BYTES;

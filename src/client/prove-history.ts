@@ -24,9 +24,10 @@ export interface ProofRoutes {
 }
 
 /**
- * Posts the request once, because each request is a permanent entry, and then waits for the members.
- * @throws MinichainError `bad-query`, `not-proven` after the timeout, `other-history` if the response does not match the query,
- *   `no-history` if the node is too old, or the node's refusal.
+ * Requests a history proof and waits for the members to sign it. The POST is never retried, because each one adds a
+ * permanent entry to the chain.
+ * @throws MinichainError `bad-query`, `not-proven` after the timeout, `other-history` if the response does not match
+ * the query, `no-history` if the node is too old, or the node's refusal.
  */
 export async function requestHistoryProof(
   routes: ProofRoutes,

@@ -3,9 +3,12 @@ import type { TrustedHeaders } from '../consensus/proofs/work/trusted-headers.js
 import type { Proven } from '../consensus/proofs/work/verify-proof.js';
 import { trustHeaders, verifyProof } from './verify.js';
 
-/** Reduces a proof to the header of the entry's own block. The result is about 1 kB, however long the chain is. */
+/**
+ * Removes all headers from a proof except that of the entry's own block. The result is about 1 kB, however long the
+ * chain is.
+ */
 export function receiptOf(proof: JsonProof): JsonProof {
-  // The proof format calls the base block `anchor`.
+  // The proof's `anchor` is the block just before its first header.
   const { block_height: height, block_hash: hash, anchor: baseBlock, headers } = proof;
   const [own, before] = [height - baseBlock.height - 1, height - baseBlock.height - 2];
   if (before >= 0) throw new RangeError('the headers of the proof do not begin with its block');

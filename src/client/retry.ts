@@ -17,7 +17,7 @@ export interface RetryOptions {
 /**
  * Repeats an attempt that failed because a node is unreachable or busy. The delay grows exponentially, and is at least
  * the node's Retry-After.
- * @param attempt receives its own timeout.
+ * @param attempt receives the time limit for that one attempt.
  * @throws the last error, if the next attempt would start after `timeoutMs`.
  */
 export async function retry<T>(
@@ -58,7 +58,7 @@ export function pause(delayMs: number, signal: AbortSignal | undefined, keepsAli
       clearTimeout(timer);
       reject(signal!.reason as Error);
     };
-    // The delay is capped because a longer timer would fire immediately.
+    // The delay is capped at the maximum that setTimeout supports, because a longer timer would fire immediately.
     const timer = setTimeout(
       () => {
         signal?.removeEventListener('abort', end);

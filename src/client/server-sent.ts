@@ -3,7 +3,7 @@ import { MinichainError } from './minichain-error.js';
 
 /** Silence after which a stream counts as dead. A node sends a keep-alive comment every 15 s. */
 export const SILENCE_MS = 45_000;
-/** A node's largest event has about 10,000 characters. */
+/** Size limit for one message. It is generous: a node's largest event has about 10,000 characters. */
 const MAX_MESSAGE_CHARS = 1_048_576;
 
 /** One message in a stream of server-sent events. */
@@ -41,7 +41,7 @@ export async function* readMessages(
       }
     }
   } finally {
-    // The stream may have failed already.
+    // Ignore errors from cancel(), which rejects if the stream has already failed.
     await reader.cancel().catch(() => undefined);
   }
 }

@@ -1,7 +1,8 @@
 import type { PreparedEntry } from './prepare-entry.js';
 
 /**
- * A node accepts 1,000 entries in a list. MAX_CHARS keeps a list far below the node's default limit for a request body.
+ * A node accepts at most 1,000 entries in one list. MAX_CHARS keeps a list far below the node's default size limit for
+ * a request body.
  */
 const MAX_ENTRIES = 1_000;
 const MAX_CHARS = 100_000;
@@ -15,9 +16,9 @@ interface Group {
 }
 
 /**
- * Posts the entries that are submitted in one event-loop iteration as a single list, because the overhead of a request
- * exceeds the cost of an entry. The list is only a first attempt. If it fails, each caller posts its own entry, with
- * its own retries and errors.
+ * Collects the entries that are submitted in one event-loop iteration and posts them as a single list. This is faster,
+ * because a request costs more than an entry does. The list is posted only once. If that fails, each caller posts its
+ * own entry, with its own retries and errors.
  */
 export class SharedPosts {
   #open: Group | undefined;
@@ -25,7 +26,11 @@ export class SharedPosts {
   /** @param post resolves with true if all entries are final. */
   constructor(private readonly post: (entries: readonly SharedEntry[]) => Promise<boolean>) {}
 
-  /** @returns true if the entry is final; false if the caller has to post it. Posting it again creates no second entry. */
+  /**
+   * Adds an entry to the next list.
+   * @returns true if the entry became final, or false if the caller has to post it itself. Posting it again creates no
+   * second entry.
+   */
   add(entry: SharedEntry): Promise<boolean> {
     const chars = entry.body.data.length;
     const open = this.#open;
@@ -47,7 +52,10 @@ export class SharedPosts {
   }
 }
 
-/** Browsers have no setImmediate. There, entries share a list only if the same task submits them. */
+/**
+ * Resolves at the end of the current event-loop iteration. Browsers have no setImmediate, so a microtask is used there.
+ * In a browser, entries therefore share a list only if the same task submits them.
+ */
 function endOfIteration(): Promise<void> {
   const { setImmediate = queueMicrotask } = globalThis as { setImmediate?: (task: () => void) => void };
   return new Promise((resolve) => setImmediate(resolve));

@@ -51,8 +51,8 @@ export function trustHeaders(sources: readonly (HeaderSource | Uint8Array)[]): T
 }
 
 /**
- * Verifies a JSON proof offline, using only the consensus rules. A valid proof shows how much work covers the entry
- * that it contains, which may not be the entry that you expect. Compare `entry.data` and `id` with your own, and
+ * Verifies a JSON proof offline, using only the consensus rules. A valid proof shows how much work covers some entry,
+ * but that may not be the entry that you expect. Compare the result's `entry.data` and `id` with your own, and its
  * `network.genesis` with your network's.
  * @param proof the result of the client's `proof` method, or the text of a proof file.
  * @throws ProofError, whose `check` names the check that failed.
@@ -90,7 +90,8 @@ export interface TlogChecks extends Pick<ProofChecks, 'file' | 'need'> {
 
 /**
  * Verifies offline that a quorum of the members signed a `.tlog-proof`. Unless you pass `file`, compare the result's
- * `id` or `entry.data` with your own. A weak proof does not throw, so check `grade`.
+ * `id` or `entry.data` with your own. A proof that is valid but weak is not rejected, so also check the result's
+ * `grade`.
  * @param members the content of members.txt, or the output of `minichain member export`.
  * @throws ProofError
  */
@@ -120,10 +121,10 @@ export interface HistoryProofParts {
 }
 
 /**
- * Verifies offline that a history is complete. Compare the result's `query` with the query that you expect. A weak
- * proof does not throw, so check `grade`.
+ * Verifies offline that a history is complete. Compare the result's `query` with the query that you expect. A proof
+ * that is valid but weak is not rejected, so also check the result's `grade`.
  * @param members the content of members.txt, or the output of `minichain member export`.
- * @param checks `network` must be a genesis hash here.
+ * @param checks `network` must be a genesis hash here, not a name.
  * @throws ProofError
  */
 export function verifyHistoryProof(

@@ -12,7 +12,10 @@ import { pause } from './retry.js';
 const FIRST_POLL_MS = 100;
 const MAX_POLL_MS = 1_000;
 const POLL_GROWTH = 1.5;
-/** A node holds one request for at most this long, so that progress and stalls are reported. */
+/**
+ * Longest time for which the node is asked to hold one request open. It is short, because the client can report
+ * progress and stalls only between requests.
+ */
 const MAX_HOLD_MS = 1_000;
 /** An entry that was just posted to another node may take this long to arrive. */
 const GOSSIP_MS = 1_000;
@@ -37,8 +40,8 @@ export interface WaitOptions {
   /** Called each time the node is unreachable or busy. The request is then repeated. */
   readonly onRetry?: ((error: MinichainError) => void) | undefined;
   /**
-   * Called once per reason when no new block arrives or the members are not voting. The wait continues. Call `mine` to
-   * add the missing blocks.
+   * Called when no new block arrives or the members are not voting, once for each distinct reason. The wait continues.
+   * Call `mine` to add the missing blocks.
    */
   readonly onNoBlocks?: ((stall: NoBlocks) => void) | undefined;
 }
@@ -74,7 +77,8 @@ export async function waitForEntry(
   let last: TransactionStatus | undefined;
   let reason: string | undefined;
   let isKept = false;
-  // If `onProgress` is set, the first request is not held, so that the callback receives the current state immediately.
+  // If `onProgress` is set, do not let the node hold the first request open, so that the callback receives the current
+  // state immediately.
   let mayHold = onProgress === undefined;
   const wait = final ? 'final' : confirmations;
   const isValidGoal = final || (Number.isInteger(confirmations) && confirmations >= 1 && confirmations < 1e9);
@@ -93,7 +97,7 @@ export async function waitForEntry(
       };
       const held = isHeld ? await node.held.attempt(requestMs, hold) : undefined;
       last = held ?? (await node.transaction(id, {}, request));
-      // Older nodes omit `final`.
+      // `final` is null in a network without members, and older nodes omit it.
       if (final && typeof last.final !== 'boolean') throw noMembers();
       const isSafe = final ? last.final : confirmations === 1 || last.confirmations >= confirmations;
       if (isConfirmed(last) && isSafe) return last;
@@ -107,8 +111,9 @@ export async function waitForEntry(
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
       if (error.code === 'no-members') throw noMembers();
-      // While a reorganisation returns the entries of the old branch to the mempool, an entry may briefly be in neither
-      // a block nor the mempool.
+      // "Not found" is retried if the entry may still appear. An outbox may not have sent it yet, or it may still be on
+      // its way from another node. If the node had it before, a reorganisation may be moving it from a block back to
+      // the mempool.
       const mayArrive = isKept || last !== undefined || performance.now() + pollMs < gossipEndMs;
       const isInTransit = error.code === 'transaction-not-found' && mayArrive;
       if (!error.isTransient && !isInTransit) throw error;

@@ -3,7 +3,7 @@
  * them.
  */
 export const BROWSERS = {
-  /** A node's web page. These versions introduced the newest features that the page uses. */
+  /** For a node's web page. These are the first versions that support every feature that the page uses. */
   page: ['chrome120', 'firefox125', 'safari17.4'],
   /** The page for phones. Phones at a school are often several years old. */
   phones: ['chrome91', 'firefox114', 'safari15'],

@@ -17,8 +17,8 @@ export function exitImmediately(code: number): never {
 }
 
 /**
- * Shuts this process down as SIGTERM would. On Windows a real signal would kill the process without running its
- * handlers.
+ * Shuts this process down as SIGTERM would. On Windows it calls the signal's handlers directly, because a real signal
+ * would kill the process without running them.
  */
 export function stopSelf(): void {
   if (process.platform !== 'win32' || !process.emit('SIGTERM', 'SIGTERM')) process.kill(process.pid, 'SIGTERM');

@@ -39,9 +39,7 @@ export class LineSink {
   /** Whether the output so far ends in the middle of a line. */
   #isTorn = false;
 
-  /**
-   * @param onRecovered called once after lines were dropped, when writing works again.
-   */
+  /** @param onRecovered called when writing works again after lines were dropped. */
   constructor(
     private readonly fd: number,
     private readonly onRecovered: (dropped: DroppedLines) => void = () => {},
@@ -58,7 +56,7 @@ export class LineSink {
   /** Queues one or more whole lines. Never throws or blocks. */
   write(text: string): void {
     if (this.#waiting.length + text.length > MAX_WAITING_CHARS) {
-      // While a retry is pending, keep the failed write's error as the reason.
+      // If a retry is pending, the buffer is full because a write failed. Report that write's error as the reason.
       this.#drop(text, this.#retry === undefined ? 'nobody reads it' : this.#reason);
       return;
     }

@@ -1,7 +1,10 @@
 const LINE_FEED = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 const BYTE_ORDER_MARK = '\uFEFF';
-/** A byte order mark and a carriage return do not count towards the limit. */
+/**
+ * Extra buffer space for a byte order mark (3 bytes) and a carriage return, which do not count towards a line's length
+ * limit.
+ */
 const MAX_FRAMING_BYTES = 4;
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -30,7 +33,10 @@ export class LineSplitter {
     return this.#length > 0;
   }
 
-  /** Yields the lines that this chunk completes. An overlong line is reported before its end, which may never come. */
+  /**
+   * Yields the lines that this chunk completes. An overlong line is reported as soon as it exceeds the limit, because
+   * its end may never arrive.
+   */
   *push(chunk: Buffer): Generator<Line> {
     for (let start = 0; start < chunk.length;) {
       const feed = chunk.indexOf(LINE_FEED, start);

@@ -14,8 +14,8 @@ export function makeDirectory(path: string, mode?: number): void {
 }
 
 /**
- * Returns true if the directory was created or already exists. Returns false if a parent was missing, although another
- * process may have created the parent since.
+ * Returns true if the directory was created or already exists. Returns false if a parent was missing at the time of the
+ * attempt. Another process may have created that parent since.
  */
 function tryMakeDirectory(path: string, mode: number | undefined): boolean {
   try {

@@ -62,15 +62,16 @@ export function sentence(network: Network): Sentence {
 }
 
 /**
- * Reports whether a node is joining: others have a longer chain, and the node's tip is the genesis block or a block
- * with unknown ancestry. A joining node is about to download that chain, so it does not count as a side of a split.
+ * Reports whether a node is joining the network. That is the case if its chain is shorter than the longest one, and its
+ * tip is the genesis block or has unknown ancestry. A joining node is about to download the longest chain, so its
+ * different tip is not reported as a split.
  */
 function isJoining({ tip }: NodeTip, highest: NodeTip, network: Network): boolean {
   if (tip!.height >= highest.tip!.height) return false;
   return tip!.height === 0 ? highest.tip!.height > 1 : forkHeight([tip!, highest.tip!], network) === undefined;
 }
 
-/** @param others the number of connected nodes that are not in `up`. */
+/** @param others the number of nodes that are still joining, which the caller has left out of `up`. */
 function describe(up: readonly NodeTip[], network: Network, others: number): Sentence {
   const groups = groupByTip(up);
   const [first] = groups;

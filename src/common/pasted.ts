@@ -2,7 +2,10 @@
 const INVISIBLE = /[\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff]/g;
 /** Matches a whole hash inside a sentence, a page URL, quotes or brackets. */
 const WHOLE = /(?<![\da-z])(?:0x)?([\da-f]{64})(?![\da-z])/g;
-/** Matches a hash, its start, or its start and end separated by dots, as pages and tables shorten it. */
+/**
+ * Matches a whole hash, a prefix of one, or the shortened form in pages and tables: a prefix and a suffix separated by
+ * dots.
+ */
 const SHORTENED = /^([\da-f]{4,64})(?:\.{2,3}([\da-f]{1,60})?)?$/;
 const HASH_DIGITS = 64;
 
@@ -49,8 +52,8 @@ export function readPastedHeight(text: string): number | undefined {
 }
 
 /**
- * Normalises a text for comparison: case, white space, quotes, and letters with several encodings (macOS stores ü as u
- * plus a combining mark).
+ * Normalises a text for comparison. Removes differences in case, white space and style of quotes. Also unifies letters
+ * that have several encodings: macOS, for example, stores ü as u plus a combining mark.
  */
 export function foldText(text: string): string {
   return text

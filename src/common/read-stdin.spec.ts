@@ -4,7 +4,10 @@ import { readStdinSync } from './read-stdin.js';
 
 vi.mock('node:fs', { spy: true });
 
-/** Each step is a text that the pipe delivers, or the code of an error. */
+/**
+ * Mocks the reads from standard input. Each step is either a text that one read returns, or the code of an error that
+ * it throws.
+ */
 function pipeGives(...steps: (string | { code: string })[]): void {
   vi.mocked(readSync).mockImplementation((_handle, buffer) => {
     const step = steps.shift() ?? '';

@@ -3,7 +3,10 @@ import { readSync } from 'node:fs';
 const CHUNK_BYTES = 64 * 1024;
 const RETRY_MS = 20;
 
-/** Reads standard input to its end. `readFileSync(0)` fails on an empty pipe once Node.js has made it non-blocking. */
+/**
+ * Reads standard input to its end. Does not use `readFileSync(0)`, which fails on an empty pipe once Node.js has made
+ * the pipe non-blocking.
+ */
 export function readStdinSync(): Buffer {
   const chunks: Buffer[] = [];
   for (;;) {

@@ -2,7 +2,10 @@ import { matchesHashPart, foldText, readPastedHash } from './pasted.js';
 
 const MEMPOOL_PAGE_ENTRIES = 1_000;
 const DIGEST_DIGITS = 64;
-/** A SHA-256 in the output of a tool. Older versions of certutil print a space after each byte. */
+/**
+ * Matches a SHA-256 digest in the pasted output of a hashing tool. Older versions of certutil print a space after each
+ * byte.
+ */
 const DIGEST = /(?<![\da-z])(?:[\da-f]{64}|(?:[\da-f]{2} ){31}[\da-f]{2})(?![\da-z])/g;
 
 interface SearchedEntry {
@@ -29,7 +32,7 @@ export function matcherOf(query: string): Matcher {
       matchesHash(id) ||
       (data !== null && foldText(data).includes(text)) ||
       (author !== undefined && query.includes(author)) ||
-      // The salt of a stamp is the SHA-256 of the file.
+      // An entry that stamps a file has the file's SHA-256 as its salt.
       (salt?.length === DIGEST_DIGITS && (digests.has(salt) || matchesHash(salt))),
   };
 }

@@ -10,7 +10,7 @@ export function syncFile(file: string): void {
   try {
     syncContent(dirname(file));
   } catch (error) {
-    // Windows and some network file systems cannot sync a directory. SQLite ignores this too.
+    // Windows and some network file systems cannot sync a directory. Ignore that failure, as SQLite does.
     if (!NO_DIRECTORY_SYNC.has((error as NodeJS.ErrnoException).code)) throw error;
   }
 }

@@ -17,7 +17,8 @@ export function undoChance(share: number, confirmations: number): number {
   if (share <= 0 || confirmations * Math.log(4 * share * others) < MIN_LOG) return 0;
   let chance = 0;
   let logTerm = Math.log(2) + confirmations * Math.log(share);
-  // Each term is the case in which the other miners have `found` blocks when the attacker finishes.
+  // Each term is the probability that the other miners have exactly `found` blocks when the attacker finds its last
+  // one. The terms include the formula's factor of 2.
   for (let found = 0; found < confirmations; found++) {
     chance += Math.exp(logTerm);
     logTerm += Math.log((others * (confirmations + found)) / (found + 1));

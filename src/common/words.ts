@@ -35,7 +35,7 @@ export interface NodeLetter {
   readonly index: number;
 }
 
-/** An id that ends in a number up to this is treated as a numbered cluster node. */
+/** An id that ends in a number from 1 to this limit gets the corresponding letter, as node-2 gets B. */
 const MAX_NUMBERED = 26;
 
 /**

@@ -5,8 +5,9 @@ import { CliError, EXIT } from '../exit.js';
 import type { NodeClient } from './node-client.js';
 
 /**
- * Checks that the node can anchor. Call this before posting, because an entry cannot be taken back.
- * @throws CliError if the node has no calendars.
+ * Checks that the node can anchor its chain in Bitcoin. Call this before posting an entry, because a posted entry
+ * cannot be taken back.
+ * @throws CliError if the node has no OpenTimestamps calendars.
  */
 export async function checkCalendars(client: NodeClient): Promise<void> {
   const { calendars } = await client.call((api) => api.anchors());

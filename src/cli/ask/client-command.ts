@@ -24,7 +24,10 @@ export function clientCommand(
     .option('--json', json);
 }
 
-/** Creates a subcommand that only reads from a node and does not print the node's response. */
+/**
+ * Creates a subcommand that has --url but neither --token nor --json. Use it for commands that only read from a node
+ * and do not print the node's response.
+ */
 export function nodeCommand(nameAndArguments: string, summary: string): Command {
   return new Command(nameAndArguments)
     .summary(summary)
@@ -43,7 +46,8 @@ export function clientOf(options: ClientOptions, { env, stderr }: Terminal): Nod
   if (lowerCase !== undefined)
     throw new CliError(`${lowerCase} has no effect: write ${lowerCase.toUpperCase()}`, EXIT.usage);
   const url = options.url ?? (env['MINICHAIN_URL'] || undefined);
-  // Inside a node's container, use that node's token. It must not be sent to any other node.
+  // Inside a node's container, the environment holds that node's write token. Use it only if no URL was given, because
+  // it must not be sent to any other node.
   const ownToken = url === undefined ? env['MINICHAIN_HTTP_WRITE_TOKEN'] : undefined;
   // Tokens contain no white space, but a token read from a file may end with some.
   const token = (options.token ?? (env['MINICHAIN_TOKEN'] || ownToken || undefined))?.trim();
@@ -63,7 +67,8 @@ export function print<T>(
 }
 
 /**
- * Returns a commander parser for a whole number from `low` to `high`. It also accepts numbers as our tables print them.
+ * Returns a commander parser for a whole number from `low` to `high`. The parser also accepts a number that was pasted
+ * from one of the CLI's tables.
  */
 export function wholeNumberArgument(low: number, high: number): (text: string) => number {
   return (text) => {

@@ -109,7 +109,8 @@ export function reasonOf(error: MinichainError): string {
 
 function refusal({ status, code, retryAfterMs = 0, isTransient }: MinichainError, detail: string): CliError {
   const facts = [code === `http-${status}` ? '' : printable(code, 64), `HTTP ${status}`].filter(Boolean);
-  // A node includes its own error code in every error response.
+  // A node includes its own error code in every error response. The fallback code `http-<status>` therefore means that
+  // something other than a node responded.
   const isFromProxy = code === `http-${status}` && PROXY_STATUSES.has(status!);
   if (isFromProxy) {
     const hint = ": start the node behind it, or correct the proxy's upstream address";

@@ -3,7 +3,10 @@ import { CliError, EXIT } from '../exit.js';
 import type { NodeClient } from './node-client.js';
 import type { Terminal } from '../output/terminal.js';
 
-/** Addresses of the first nodes of `minichain cluster`. All are tried, because the first may have been killed. */
+/**
+ * Addresses of the first three nodes that `minichain cluster` starts. They are tried in turn, because the first node
+ * may have been killed.
+ */
 const CLUSTER_URLS = [8091, 8092, 8093].map((port) => `http://127.0.0.1:${port}`);
 
 /**

@@ -26,7 +26,10 @@ export async function submitEntry(
   return client.call(async (api) => asAnswer(await api.submit(entry, { signature, onRetry })));
 }
 
-/** Reports whether the request certainly did not reach the node. A connection that was cut may have delivered it. */
+/**
+ * Reports whether it is certain that the request never reached the node. If the connection was cut, the request may
+ * have arrived first, so the result is false.
+ */
 export function neverArrived(cause: unknown): boolean {
   const { code } = (cause instanceof AggregateError ? cause.errors[0] : cause) as NodeJS.ErrnoException;
   return code !== 'ECONNRESET' && code !== 'EPIPE';

@@ -7,7 +7,10 @@ import { printable } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
 import type { NodeClient } from './node-client.js';
 
-/** Returns the path for the members' proof next to the proof at `out`, or undefined if `out` is a pipe or a device. */
+/**
+ * Returns the path of the member-signed .tlog-proof file that belongs next to the proof file `out`. Returns undefined
+ * if `out` is a pipe or a device.
+ */
 export function tlogPathBeside(out: string): string | undefined {
   if (!isNamedFile(out)) return undefined;
   return `${out.replace(/(\.proof)?\.(json|ots)$/, '')}.tlog-proof`;
@@ -24,7 +27,7 @@ export function saveTlogProof(client: NodeClient, id: string, path: string, term
       if (!(await api.status()).final) return false;
       const proof = await api.tlogProof(id);
       if (readTlogProof(proof).entry.id !== id) throw new ProofError('transaction', 'the node proved another entry');
-      // The user did not name this path, so a proof that is already there is kept.
+      // The user did not choose this path, so an existing file must not be lost. replaceProof() keeps a copy of it.
       replaceProof(path, Buffer.from(proof), undefined, terminal);
       return true;
     } catch (error) {

@@ -14,7 +14,7 @@ interface EntryWait {
   readonly confirmations?: number;
   /** Whether to wait until the entry is final. */
   readonly final?: boolean;
-  /** Whether to request that the node mine the missing blocks. */
+  /** Whether to ask the node to mine the blocks that are still needed for the confirmations. */
   readonly mine?: boolean | undefined;
   readonly onProgress?: (status: TransactionStatus) => void;
 }

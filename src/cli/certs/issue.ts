@@ -41,7 +41,7 @@ export async function createAuthority(name: string, validity: Validity): Promise
 
 /**
  * Issues a node certificate for both client and server use. The common name is the node id, which other nodes check.
- * `hosts` (DNS names and IP addresses) are for other clients, which check the name that they dialled.
+ * `hosts` lists DNS names and IP addresses. Clients that are not nodes compare these with the host that they dialled.
  */
 export async function issueNodeCertificate(
   authority: Issued,

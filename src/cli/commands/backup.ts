@@ -95,7 +95,10 @@ export function restoreCommand(terminal: Terminal): Command {
 
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
-/** Shows the progress of the copy. The integrity check that follows takes about as long. */
+/**
+ * Returns a callback that shows the progress of the copy. It then announces the integrity check, which takes about as
+ * long as the copy.
+ */
 function showBytes(command: string, line: ProgressLine): (done: number, total: number) => void {
   return (done, total) => {
     const copied = `${percent(done / total)}, ${bytes(done)} of ${bytes(total)}`;

@@ -24,8 +24,8 @@ function removeCommand(terminal: Terminal): Command {
     .addHelpText('after', '\nExample:\n  minichain bans remove node-7')
     .argument('<subject>', 'node id, host, or a subject as `minichain bans` lists it')
     .action(async (given: string, _options: ClientOptions, command: Command) => {
-      // The parent command has the same options and consumes any that precede the subcommand's name, so merge both
-      // sets.
+      // The parent command has the same options as this subcommand, and consumes those that precede the subcommand's
+      // name. Merge the options of both commands.
       const options = command.optsWithGlobals<ClientOptions>();
       const client = clientOf(options, terminal);
       const subject = await resolveName(given, async () =>

@@ -6,7 +6,7 @@ import { plural } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
 
 const MAX_DAYS = 36_500;
-/** Base name of the authority's own files. */
+/** Base name of the certificate authority's files, ca.crt and ca.key. */
 const RESERVED = 'ca';
 
 interface Options {

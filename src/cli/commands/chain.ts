@@ -12,7 +12,7 @@ import type { Answer, NodeClient } from '../ask/node-client.js';
 import { resolveHash } from '../ask/resolve-hash.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
-/** Longer texts are truncated, except with --json. */
+/** An entry's text is truncated to this length, except with --json. */
 const MAX_DATA = 200;
 const MAX_MINER = 20;
 const MAX_NAME = 64;
@@ -64,7 +64,8 @@ export function blockCommand(terminal: Terminal): Command {
 }
 
 /**
- * Finds a block by height or hash. If the digits could be either, an existing height takes precedence.
+ * Finds a block by height or hash. If `given` could be either a height or a hash prefix, and a block exists at that
+ * height, returns that block.
  * @throws CliError as `resolveHash` does.
  */
 async function findBlock(client: NodeClient, given: string, { stderr }: Terminal): Promise<Answer<StoredBlock>> {

@@ -19,8 +19,8 @@ interface Options {
 }
 
 /**
- * What members.txt says about the key in `members.folder`. The list in force may differ, because it is stored in the
- * log, which this command does not read.
+ * What members.txt says about this node's member key, which is in `members.folder`. The member list in force may differ
+ * from members.txt. That list is stored in the log, which this command does not read.
  */
 interface OwnMember {
   /** The key's fingerprint. */
@@ -35,10 +35,10 @@ interface ConfigSummary {
   readonly nodeId: string;
   readonly network: string;
   readonly difficulty: number;
-  /** Absent unless set. */
+  /** Present only if fast blocks are enabled. */
   readonly fastBlocks?: true;
   readonly genesis: string;
-  /** The address that other nodes connect to. `tls` is whether they need a certificate. */
+  /** The address that other nodes connect to. `tls` says whether those nodes need a certificate. */
   readonly peers: string;
   readonly tls: boolean;
   readonly rest: string;

@@ -67,7 +67,8 @@ export function initCommand(terminal: Terminal): Command {
         MINICHAIN_BLOCKCHAIN_DIFFICULTY: String(difficulty),
         MINICHAIN_BLOCKCHAIN_FAST_BLOCKS: String(fastBlocks),
       };
-      // This node id is only needed for validation. The file omits it, so that each machine gets its own.
+      // The node id in `env` below is only needed to pass validation. The written file omits it, so that each machine
+      // gets its own id.
       const list = members === undefined ? {} : { MINICHAIN_MEMBERS_LIST: members };
       const env = { MINICHAIN_NODE_NODE_ID: 'node', ...list, ...(join === undefined ? own : {}) };
       const config = parseConfig({ env, flags: { join } });

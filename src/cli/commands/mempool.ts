@@ -10,10 +10,10 @@ import { CliError, EXIT } from '../exit.js';
 import type { NodeClient } from '../ask/node-client.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
-/** Longer texts are truncated, except with --json. */
+/** An entry's text is truncated to this length, except with --json. */
 const MAX_DATA = 200;
 const MAX_AUTHOR = 64;
-/** Maximum number of entries of one event that get their own line. */
+/** An event can cover many entries. At most this many are printed on their own lines, and the rest are only counted. */
 const MAX_NAMED = 20;
 
 interface MempoolOptions extends WatchOptions {
@@ -69,7 +69,8 @@ async function followMempool(
     if (more > 0) write(plural(more, 'more entry', 'more entries'));
   };
   await untilStopped(async (signal, stop) => {
-    // Open the stream first, so that events that arrive while the list is fetched are printed after it.
+    // Open the event stream before fetching the mempool. Events that arrive during the fetch are printed after the
+    // mempool.
     const { promise: isTried, resolve: tried } = Promise.withResolvers<void>();
     let isListed = false;
     const list = async (): Promise<void> => {

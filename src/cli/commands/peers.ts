@@ -45,8 +45,8 @@ function linkCommand(
     .addHelpText('after', `\nExample:\n  minichain peers ${name} node-2`)
     .argument('<node-id>', 'node id as `minichain peers` lists it')
     .action(async (given: string, _options: ClientOptions, command: Command) => {
-      // The parent command has the same options and consumes any that precede the subcommand's name, so merge both
-      // sets.
+      // The parent command has the same options as this subcommand, and consumes those that precede the subcommand's
+      // name. Merge the options of both commands.
       const options = command.optsWithGlobals<ClientOptions>();
       const client = clientOf(options, terminal);
       const id = await resolveName(given, async () =>

@@ -11,11 +11,11 @@ import { CliError, EXIT } from '../exit.js';
 import { NodeBusyError, type NodeClient } from '../ask/node-client.js';
 import { ProgressLine } from '../output/progress-line.js';
 
-/** Long enough for a path and a few sentences. */
+/** Maximum printed length of a problem that the node reports. It allows for a path and a few sentences. */
 const MAX_PROBLEM = 1_000;
 
 const POLL_MS = 250;
-/** A node that has just started needs a moment to reach its peers. */
+/** How long to wait for the node to reach a peer. A node that has just started needs a moment to connect. */
 const PEERS_DEADLINE_MS = 15_000;
 /** How long a node may be unreachable while it starts or restarts. */
 const START_DEADLINE_MS = 30_000;
@@ -64,7 +64,7 @@ function showStatus(status: Status, width: number): string {
   return [table, ...problems.map((problem) => wrapped(problem, width))].join('\n');
 }
 
-/** Formats the finality of the tip and, if it is lower, the height of the last final block. */
+/** Formats the node's summary of finality. If the tip is not final, appends the height of the last final block. */
 function finalText({ final, height, members = '' }: Status): string {
   const isBehind = final !== null && final.height < height;
   return `${printable(members, MAX_PROBLEM)}${isBehind ? `; the last final block is ${count(final.height)}` : ''}`;

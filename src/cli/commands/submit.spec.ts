@@ -33,11 +33,12 @@ describe('submit', () => {
     });
     const first = await run(['submit', 'a "b"', '--url', url, '--token', 't1']);
     const second = await run(['submit', '-', '--url', url], {
-      // The form in which PowerShell pipes text.
+      // PowerShell adds a byte order mark and a final CRLF to piped text.
       stdin: '\ufeffline 1\nline 2\r\n',
       env: { MINICHAIN_TOKEN: 't2\r' },
     });
-    // A container's token is only for that container's node.
+    // In a container, this variable holds the token of the container's own node. It must not be sent to a node chosen
+    // with --url.
     await run(['submit', 'c', '--url', url], { env: { MINICHAIN_HTTP_WRITE_TOKEN: 't3' } });
     expect([first.out, second.code]).toEqual([expect.stringMatching(/^[0-9a-f]{64} is pending\n$/), 0]);
     expect(seen).toEqual([

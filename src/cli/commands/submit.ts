@@ -17,7 +17,10 @@ import { waitForEntry } from '../ask/wait-for-entry.js';
 import { singleInput, warnOfUnused } from '../unused-input.js';
 
 const DEFAULT_TIMEOUT_SECONDS = 60;
-/** Large enough to read any RSA signature (up to 3,000 bytes), so that the error can name its type. */
+/**
+ * RSA signatures are not accepted, but the limit is large enough to read one (up to 3,000 bytes). The error can then
+ * name the signature's type instead of its size.
+ */
 const MAX_SIGNATURE_BYTES = 65_536;
 
 interface SubmitOptions extends ClientOptions {
@@ -109,8 +112,8 @@ function linesOptionsOf(argument: string | undefined, options: SubmitOptions): L
 }
 
 /**
- * Earlier releases had no value for `--wait`, so the entry could follow it. For compatibility, the word after `--wait`
- * is the entry unless the entry is given in another way.
+ * In earlier releases `--wait` took no value, so `submit --wait TEXT` posted TEXT. For compatibility, the word after
+ * `--wait` is still treated as the entry, unless the entry is given as an argument or with --file.
  */
 function readWait(
   argument: string | undefined,

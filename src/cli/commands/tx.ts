@@ -58,8 +58,8 @@ function showEntry(entry: TransactionStatus, width: number, members: string | un
 }
 
 /**
- * Keeps the text's line breaks, indents its lines to set them apart from our output, and escapes all other control
- * characters.
+ * Formats an entry's text for the terminal. Keeps line breaks and escapes all other control characters. Indents the
+ * lines, so that they cannot be mistaken for the command's own output.
  */
 function printableLines(text: string): string {
   return text

@@ -106,7 +106,8 @@ describe('witness', () => {
       err: expect.stringContaining(`ALARM: the chain no longer has block 1 (${hash})`),
     };
     expect(await sign(key)).toEqual(alarm);
-    // The statement is mined again like any other entry, so the alarm can be derived from the chain alone.
+    // The reorganisation undid the witness's statement, so it is mined again like any other entry. A witness with a new
+    // state file then finds the statement in the chain and raises the same alarm.
     await mine(1);
     const others = ['--state', join(directory, 'new')];
     expect(await run(['witness', '--once', '--key', key, '--url', url, ...others])).toEqual(alarm);

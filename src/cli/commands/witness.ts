@@ -113,7 +113,7 @@ function inWords(outcome: Exclude<Witnessed, { kind: 'alarm' }>): string {
   return `block ${count(block.height)} (${block.hash}) signed, by entry ${printable(entry)}\n`;
 }
 
-/** The chain of the witness's node, accessed over REST. */
+/** Gives the witness access to a node's chain over REST. */
 class NodeChain implements WitnessedChain {
   constructor(
     private readonly client: NodeClient,
@@ -168,8 +168,8 @@ interface State extends StateOwner {
 }
 
 /**
- * Stores the last signed block in a file. @throws CliError if the file is corrupt, belongs to another key, or cannot be
- * written.
+ * Returns a memory that stores the last signed block in a file.
+ * @throws CliError if the file is corrupt, belongs to another key, or cannot be written.
  */
 function stateFile(path: string, { genesis, author }: StateOwner): WitnessMemory {
   checkOut(path);

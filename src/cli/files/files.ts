@@ -7,7 +7,10 @@ import { bytes, printable } from '../output/format.js';
 /** This limit exceeds the size of any entry. A file above it cannot be an entry, so only its SHA-256 is needed. */
 const MAX_ENTRY_FILE_BYTES = 32_768;
 
-/** Devices that reach end of file, and this process's open file descriptors. */
+/**
+ * Matches the device paths that may be read as input: devices that reach end of file, and a process's open file
+ * descriptors.
+ */
 const FINITE_DEVICES = /^\/(dev\/(null|stdin|tty|fd\/\d+)|proc\/(self|\d+)\/fd\/\d+)$/;
 
 /** Paths such as /dev/stdout and /proc/self/fd/1, which look like regular files if the stream is redirected to one. */
@@ -30,7 +33,7 @@ interface Input {
   readonly stdin?: Readable;
   /** Name of the input in error messages, such as "the proof". */
   readonly what: string;
-  /** Size limit in bytes. A device may never reach end of file. */
+  /** Size limit in bytes. Without a limit, reading a device might never end. */
   readonly maxBytes: number;
 }
 

@@ -15,7 +15,8 @@ import { unwritable } from './out-file.js';
 
 /**
  * Returns a member's line for members.txt. If the folder has no key, creates a key and an empty vote record. A folder
- * that has a key is never changed, because a missing vote record means that the member may have voted.
+ * that has a key is never changed, even if its vote record is missing. The member may already have voted, and an empty
+ * record would hide that.
  * @throws CliError
  */
 export function memberLine(name: string, folder: string): string {
@@ -43,7 +44,7 @@ function makeKey(folder: string): void {
   handOver();
 }
 
-/** Preserves the vote record of a missing key, because the key needs it if it is found again. */
+/** Renames the vote record that a missing key left behind. If that key is found again, it needs its record. */
 function keepOldRecord(path: string): void {
   if (!existsSync(path) || [EMPTY_VOTES, ''].includes(readFileSync(path, 'utf8'))) return;
   renameSync(path, unusedOldPath(path));

@@ -14,8 +14,8 @@ import { writeOut } from './out-file.js';
 
 const STOLEN_MARK = '# stolen ';
 /**
- * Prefix of the comments in which an export stores the versions of the list. They are dropped, because they would be
- * wrong in an edited file.
+ * An export stores the versions of the member list in comments with this prefix. Those comments are dropped, because
+ * they would be wrong in an edited file.
  */
 const EXPORT_MARK = '#|';
 /** White space and commas between quotes do not separate fields or options. */
@@ -33,7 +33,7 @@ export interface KeyLine {
   readonly isStolen: boolean;
 }
 
-/** `other` is a comment, a blank line or a certificate authority. */
+/** A line of kind `other` is a comment, a blank line, or a line that names a certificate authority. */
 export type FileLine = KeyLine | { readonly kind: 'other'; readonly text: string };
 
 type DateOption = 'valid-after' | 'valid-before';

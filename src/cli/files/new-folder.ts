@@ -23,7 +23,7 @@ export function writeNewFolder(folder: string, files: ReadonlyMap<string, string
   });
 }
 
-/** Lets `use` fill a temporary folder on the same file system. */
+/** Creates a temporary folder on the same file system as `folder`, and passes it to `use`. */
 function withStaging(folder: string, exitCode: ExitCode, use: (staging: string) => void): void {
   const staging = join(isFolder(folder) ? folder : dirname(resolve(folder)), `.minichain-${randomUUID()}`);
   try {

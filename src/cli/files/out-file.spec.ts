@@ -127,7 +127,8 @@ describe.each([
     writeFileSync(at('kept'), 'old', { mode: 0o400 });
     asUnprivilegedUser(() => {
       expect(refusal(at('closed/proof'))).toContain('this user may not write there');
-      // access(2) checks the real user rather than the effective one, so skip this assertion when running as root.
+      // access(2) checks the real user id, and this test changes only the effective one. Skip the assertion if the real
+      // user is root.
       if (process.getuid!() !== 0) expect(refusal(at('kept'))).toContain('this user may not write there');
     });
     expect(readFileSync(at('kept'), 'utf8')).toBe('old');

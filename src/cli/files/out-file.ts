@@ -32,7 +32,10 @@ const REASONS: Readonly<Record<string, string>> = {
   ENOTDIR: 'a part of its path is not a directory',
   EROFS: 'that is a read-only file system',
 };
-/** Paths of file descriptors that are already open. They are appended to, because they may already contain output. */
+/**
+ * Matches the paths of file descriptors that are already open. Writes to these paths append, because the descriptor may
+ * already have received output.
+ */
 const OPEN_DESCRIPTOR = /^\/(dev\/(stdout|stderr|fd\/\d+)|proc\/(self|\d+)\/fd\/\d+)$/;
 
 /**

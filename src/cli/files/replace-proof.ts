@@ -5,7 +5,8 @@ import { isNamedFile, unusedOldPath } from './files.js';
 import { writeOut } from './out-file.js';
 
 /**
- * Writes a proof. A different file at that path is first copied to `<path>.oldN`, so a failed write loses nothing.
+ * Writes a proof. If `path` already holds a file with different content, first copies that file to `<path>.oldN`, so
+ * that nothing is lost even if the write fails.
  * @param fault why the existing file does not verify, if it was checked.
  */
 export function replaceProof(path: string, content: Buffer, fault: string | undefined, { stderr }: Terminal): void {

@@ -11,7 +11,9 @@ export async function readSignersFile(path: string, stdin: Readable): Promise<Si
 }
 
 /**
- * Like `readSignersFile`, but also returns the bytes, because an export is checked as a whole. @throws CliError (usage)
+ * Like `readSignersFile`, but also returns the file's bytes. An exported member list is verified from its full text,
+ * not from the parsed lines.
+ * @throws CliError (usage)
  */
 export async function readListFile(path: string, stdin: Readable): Promise<{ bytes: Buffer; lines: SignerLine[] }> {
   const bytes = await readInput({ path, stdin, what: 'the list of signers', maxBytes: MAX_SIGNERS_BYTES });

@@ -11,9 +11,12 @@ import type { LineReport } from './line-report.js';
 /** The most entries that a node accepts in one request. */
 export const MAX_BATCH_ENTRIES = 1_000;
 const REQUEST_MS = 30_000;
-/** A batch that exceeds the whole mempool or quota would never be accepted, so these errors split the batch. */
+/**
+ * Error codes after which the batch is split in half. Retrying it unchanged might never succeed, because the batch may
+ * be larger than the whole mempool or quota.
+ */
 const CAPACITY_CODES: ReadonlySet<string> = new Set(['mempool-full', 'quota-exceeded']);
-/** After these node or proxy errors, it is unknown whether the request was stored. */
+/** If a node or proxy responds with one of these statuses, it is unknown whether the entries were stored. */
 const UNCERTAIN_STATUSES: ReadonlySet<number> = new Set([500, 502, 504]);
 
 export type Goal = 'stored' | 'confirmed' | 'final';

@@ -4,13 +4,19 @@ import { reasonOf } from '../ask/node-client.js';
 import { duration } from '../output/format.js';
 import type { LineReport } from './line-report.js';
 
-/** Caps the pause between attempts. Retry-After can ask for a whole day, but an operator may raise the quota sooner. */
+/**
+ * Caps the pause between attempts. When a quota is exhausted, Retry-After can ask for a whole day, but an operator may
+ * raise the quota sooner.
+ */
 const MAX_PAUSE_MS = 60_000;
 const REMINDER_MS = 600_000;
 /** Statuses that are retried in addition to transient errors: request timeout, internal error and full disk. */
 const RETRIED_STATUSES: ReadonlySet<number | undefined> = new Set([408, 500, 507]);
 
-/** Repeats a request until it succeeds or is refused permanently. Reports each new reason, and the recovery. */
+/**
+ * Repeats a request until it succeeds or is refused permanently. Reports each new reason for a failure, and reports
+ * when the request succeeds after failing.
+ */
 export async function keepTrying<T>(attempt: () => Promise<T>, report: LineReport, signal: AbortSignal): Promise<T> {
   let reported: { readonly code: string; readonly atMs: number } | undefined;
   for (let failures = 0; ; failures++) {

@@ -7,7 +7,7 @@ import type { LineReport } from './line-report.js';
 
 const RUN_ID_BYTES = 12;
 
-/** An entry whose id is fixed, and the number of its line. */
+/** An entry whose id has already been computed, and the number of the input line that it came from. */
 export interface LineEntry extends Pick<PreparedEntry, 'id' | 'body'> {
   readonly line: number;
 }
@@ -30,7 +30,7 @@ export class LineEntries {
   /** Returns undefined for an empty line, and for a line that it reports as skipped. */
   async prepare(line: Line): Promise<LineEntry | undefined> {
     if (line.kind === 'empty') return undefined;
-    // Count skipped lines too, so that readers of the log can see the gap.
+    // Skipped lines also take a sequence number, so that readers of the log can see the gap.
     this.#sequence++;
     if (line.kind !== 'text') {
       const reason = line.kind === 'too-long' ? `it has more than ${MAX_DATA_BYTES} bytes` : 'it is not valid UTF-8';

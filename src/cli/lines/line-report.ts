@@ -5,7 +5,7 @@ export class LineReport {
   posted = 0;
   skipped = 0;
   #lastPosted = 0;
-  /** The last line of any request whose outcome is unknown. */
+  /** The highest line number that was sent in a request whose outcome is unknown. */
   #lastInDoubt = 0;
   #firstAwaited: number | undefined;
 

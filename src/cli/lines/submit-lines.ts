@@ -13,7 +13,10 @@ import { LineEntries, type LineEntry } from './line-entries.js';
 import { LineReport } from './line-report.js';
 import { readLines } from './read-lines.js';
 
-/** Time to post the remaining lines after a signal. Docker kills a process after 10 s. */
+/**
+ * Time allowed for posting the remaining lines after SIGINT or SIGTERM. It is shorter than the 10 s that Docker waits
+ * before it kills the process.
+ */
 const GRACE_MS = 8_000;
 /** Limits the size of a batch of long lines. If a node or proxy has a lower limit, the poster splits the batch. */
 const MAX_BATCH_CHARS = 250_000;

@@ -27,8 +27,8 @@ export class BlockTree {
 
   add(block: TreeBlock): void {
     const known = this.#blocks.get(block.hash);
-    // A block may be an orphan on one node and connected on another. Prefer the connected report, and keep the earliest
-    // arrival time.
+    // One node may report a block as an orphan while another node has its parent. Prefer the report in which the block
+    // is not an orphan, and keep the earliest arrival time.
     const isBetter = known === undefined || known.status === 'orphan';
     const receivedMs = Math.min(block.receivedMs, known?.receivedMs ?? Infinity);
     this.#blocks.set(block.hash, { ...(isBetter ? block : known), receivedMs });
@@ -67,7 +67,8 @@ export class BlockTree {
     const hashes = new Set<string>();
     let at: TreeBlock | undefined = end;
     for (; at !== undefined && !main.has(at.hash); at = this.get(at.previousHash)) hashes.add(at.hash);
-    // A branch that does not connect to the chain is an orphan, or forks below the known blocks.
+    // Omit a branch that does not connect to the chain. Such a branch either begins with an orphan, or forks below the
+    // lowest known block.
     return at === undefined ? [] : [{ forkHeight: at.height, length: hashes.size, end, hashes }];
   }
 

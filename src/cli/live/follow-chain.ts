@@ -3,13 +3,17 @@ import type { NodeClient } from '../ask/node-client.js';
 
 const PAGE_BLOCKS = 500;
 /**
- * Number of emitted blocks to remember. After a deeper reorganisation, output restarts at the lowest remembered block.
+ * Number of emitted blocks to remember. If a reorganisation undoes more blocks than this, output restarts at the height
+ * of the lowest remembered block.
  */
 const MAX_REMEMBERED_BLOCKS = 2_000;
 
 interface ChainListener {
   block(block: BlockView): void;
-  /** Called when emitted blocks have left the chain. Their replacements follow. */
+  /**
+   * Called when the emitted blocks at heights `from` to `to` have left the active chain. Their replacements are emitted
+   * next.
+   */
   left(from: number, to: number): void;
 }
 

@@ -10,7 +10,10 @@ const LEAVE = `${ESCAPE}?7h${ESCAPE}?25h${ESCAPE}?1049l`;
 const BEGIN_FRAME = `${ESCAPE}?2026h`;
 const END_FRAME = `${ESCAPE}?2026l`;
 const CLEAR = `${ESCAPE}2J`;
-/** Sent before a line's text. Clearing after a full-width line would erase its last character. */
+/**
+ * Erases the current line. It is sent before the line's text, because erasing after a full-width text would remove its
+ * last character.
+ */
 const CLEAR_LINE = `${ESCAPE}2K`;
 const DEFAULT_ROWS = 24;
 const DEFAULT_COLUMNS = 80;
@@ -48,7 +51,8 @@ export class LiveScreen {
     this.#enter();
     this.#input.on('data', this.#onKeys);
     process.on('SIGWINCH', this.#onResize).on('SIGCONT', this.#onContinue);
-    // Restore the terminal however the process ends. A crash report written to the alternate screen would be lost.
+    // Leave the alternate screen no matter how the process ends. Do so before a crash is reported, because text on the
+    // alternate screen is lost.
     process.once('exit', this.#restore).prependListener('uncaughtException', this.#restore);
   }
 

@@ -8,7 +8,7 @@ import { describeEvent, isNotable } from './describe-event.js';
 import type { Figures } from './node-feed.js';
 
 const MAX_NOTICES = 100;
-/** Lab changes that every node of a cluster reports. They are shown only once. */
+/** Kinds of lab change that every node of a cluster reports. Each such change is shown once, not once per node. */
 const SHARED: ReadonlySet<string> = new Set(['partition', 'process', 'chain', 'heal', 'reset', 'end']);
 const DUPLICATE_WINDOW_MS = 3_000;
 /** Shown instead of a node id for cluster-wide lab events. */
@@ -16,7 +16,7 @@ const LAB = 'lab';
 const LAB_EFFECT_MS = 5_000;
 
 export interface NodeState {
-  /** Escaped for printing. */
+  /** The node's id, already escaped for printing. */
   nodeId: string;
   link: 'connecting' | 'live' | 'down';
   /** Why the node is down. Empty otherwise. */
@@ -126,7 +126,7 @@ export class NetworkView {
     });
   }
 
-  /** Returns the tips of the first node's peers that are not watched directly. */
+  /** Returns the tips of those peers of the first node that are not themselves being watched. */
   #tipsOfPeers(): NodeTip[] {
     const [home] = this.nodes;
     if (home === undefined || home.link === 'down') return [];

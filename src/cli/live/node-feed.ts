@@ -4,9 +4,15 @@ import type { Answer, NodeClient } from '../ask/node-client.js';
 import { downReason } from './down-reason.js';
 import { followEvents } from './event-stream.js';
 
-/** Number of heights below the tip to request. GET /forks collapses ranges without forks. */
+/**
+ * Number of heights below the tip to request. The response stays small, because GET /forks collapses ranges without
+ * forks.
+ */
 const TREE_HEIGHTS = 1_000;
-/** Poll interval, because latencies and hash rates change without an event. */
+/**
+ * Interval between polls of the status and the peers. Polling is needed because latencies and hash rates change without
+ * an event.
+ */
 const FIGURES_EVERY_MS = 5_000;
 /** Minimum pause between two polls, however many events arrive. */
 const FIGURES_PAUSE_MS = 1_000;
@@ -23,7 +29,9 @@ interface FeedListener {
   snapshot(figures: Figures, forks: Forks): void;
   event(event: FeedEvent, id: string): void;
   figures(figures: Figures): void;
-  /** Delivers blocks that were added by a sync, which emits no block events. */
+  /**
+   * Delivers blocks that were added by a sync. A sync emits no block events, so these blocks are fetched separately.
+   */
   forks(forks: Forks): void;
   /** Called when the node does not respond. Retrying continues. */
   lost(reason: string): void;

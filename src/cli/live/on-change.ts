@@ -14,11 +14,11 @@ interface ChangeWatch {
   /** Whether an event may have changed what is shown. */
   readonly isRelevant: (event: FeedEvent) => boolean;
   /**
-   * Queries the node and shows the result. Runs once at the start, never concurrently, and again if something changed
-   * while it ran.
+   * Queries the node and shows the result. It is called once at the start and then after changes. Calls never overlap:
+   * if something changes during a call, another call follows.
    */
   readonly refresh: () => Promise<void>;
-  /** Minimum pause between two runs, however many events arrive. */
+  /** Minimum pause between two calls of `refresh`, however many events arrive. */
   readonly pauseMs: number;
   /** Interval at which to refresh even without an event. By default only events trigger a refresh. */
   readonly everyMs?: number;
@@ -63,7 +63,8 @@ export async function onChange(watch: ChangeWatch): Promise<void> {
         failed.abort();
         break;
       }
-      // The event stream reports an unreachable node, but not an error response such as the one for a corrupt block.
+      // The event stream's listener already reports an unreachable node. Report only error responses here, such as the
+      // one for a corrupt block.
       if (error.exitCode !== EXIT.unreachable && error.reason !== reportedReason) {
         terminal.stderr.write(`minichain: ${error.reason}; still waiting\n`);
         reportedReason = error.reason;

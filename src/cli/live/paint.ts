@@ -1,6 +1,6 @@
 import { colour } from '../output/terminal.js';
 
-/** Colour never carries information that the text does not also give. */
+/** Terminal styles. They only add emphasis: the text must give the same information without colour. */
 const STYLES = {
   plain: undefined,
   strong: 'bold',

@@ -1,9 +1,12 @@
 /** Minimum pause between redraws, so that a remote terminal and the reader can keep up. */
 const MIN_PAUSE_MS = 200;
-/** Redraw interval without events, because the displayed ages keep growing. */
+/** Redraw interval when nothing changes. The screen shows ages, such as "4 s", which must keep counting up. */
 const TICK_MS = 1_000;
 
-/** Schedules redraws: as soon as something changes, but at most five times and at least once per second. */
+/**
+ * Schedules a redraw as soon as something changes. Redraws happen at most five times per second, and at least once per
+ * second.
+ */
 export class Redraw {
   #timer: NodeJS.Timeout | undefined;
   #drawnMs = -Infinity;

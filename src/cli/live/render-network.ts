@@ -47,7 +47,7 @@ export function renderNetwork(view: NetworkView, letters: Letters, frame: Frame)
   const notices = noticeLines(view, letters, frame);
   const sections = [nodes];
   let left = maxRows - cost(nodes);
-  // Reserve rows for the optional sections, as long as the block list keeps its minimum.
+  // Reserve rows for the optional sections, as long as the block list keeps its minimum number of rows.
   const wanted = [branches, notices, peers].filter((section) => section.length > 0);
   const reserved: string[][] = [];
   for (const section of wanted) {
@@ -75,7 +75,10 @@ function titleLine(view: NetworkView, { columns, nowMs, paint }: Frame): string 
     : `${paint('strong', left)}${' '.repeat(gapBefore(right))}${paint('faint', right)}`;
 }
 
-/** Wraps the summary onto a second line if it does not fit, because it is the first thing that a reader looks for. */
+/**
+ * Wraps the summary onto a second line if it does not fit on one. Readers look at the summary first, so it gets the
+ * extra room.
+ */
 function twoLines(text: string, columns: number): string[] {
   if (cellsOf(text) <= columns) return [text];
   const words = text.split(' ');
@@ -115,7 +118,10 @@ function nodeLines(view: NetworkView, letters: Letters, maxRows: number, { colum
   return more === 0 ? lines : [...lines, paint('faint', cutEnd(`and ${plural(more, 'more node')}`, columns))];
 }
 
-/** Formats peer latencies as "B 1.2, C 0.8" for a few peers with letters, and otherwise as a count and a range. */
+/**
+ * Formats the latencies of a node's peers. If there are at most three peers and each has a letter as its label, lists
+ * them, as in "B 1.2, C 0.8". Otherwise gives the number of peers and the range of their latencies.
+ */
 function latencies({ peers, link }: NodeState, letters: Letters): string {
   if (link !== 'live') return '';
   const connected = peers.filter((peer) => peer.connected);
@@ -198,8 +204,8 @@ function blockLines(view: NetworkView, letters: Letters, maxRows: number, { colu
 }
 
 /**
- * Formats the letters of the nodes whose chain contains the block, in fixed positions. Returns a word if no chain
- * contains it.
+ * Shows which nodes have the block in their chain: each node's letter if it does, and dashes if it does not. If only
+ * one node is watched, returns "active" instead. If no chain contains the block, returns "orphan" or "side block".
  */
 function membershipOf(
   block: TreeBlock,
@@ -258,7 +264,8 @@ function paintTable(
   paintCell: (cell: string, column: number, row: number) => string,
 ): string[] {
   const [heading, ...others] = fitColumns(rows, isRight, fit);
-  // The first column is never dropped, so its index stays 0.
+  // fitColumns() may drop columns, which shifts the indexes that `paintCell` receives. It never drops the first column,
+  // so index 0 is reliable.
   return [
     paint('faint', joinCells(heading!).trimEnd()),
     ...others.map((cells, row) => joinCells(cells.map((cell, column) => paintCell(cell, column, row))).trimEnd()),

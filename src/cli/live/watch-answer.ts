@@ -27,8 +27,8 @@ export function withWatch(command: Command): Command {
 }
 
 /**
- * Shows a response once. With --watch, redraws it in place on a terminal, and otherwise prints it again after each
- * change.
+ * Shows a node's response once, or after each change with --watch. On a terminal, --watch redraws the response in
+ * place. If the output is not a terminal, it prints the response again.
  */
 export async function showAnswer<T>(options: WatchOptions, terminal: Terminal, shown: Shown<T>): Promise<void> {
   const client = clientOf(options, terminal);

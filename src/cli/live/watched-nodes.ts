@@ -45,7 +45,7 @@ async function requireAnyReachable(clients: readonly NodeClient[]): Promise<read
   return unique;
 }
 
-/** Returns undefined if the node has no lab. */
+/** Fetches the state of the node's lab, or returns undefined if the node has no lab. */
 async function labOf(client: NodeClient): Promise<LabView | undefined> {
   try {
     return (await client.ask('GET /lab', {})).body;

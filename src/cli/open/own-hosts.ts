@@ -16,13 +16,16 @@ export interface OwnHost {
 const VIRTUAL =
   /^(br-|bridge|cali|cni|docker|flannel|lxc|lxd|podman|tailscale|tap|tun|utun|vboxnet|veth|virbr|vmnet|wg|zt)|VirtualBox|VMware|Hyper-V|WSL|Tailscale/i;
 /**
- * Link-local addresses. In IPv4, such an address means that the interface was not assigned a real one. In IPv6, other
- * machines cannot use it without adding their own interface name.
+ * These two patterns match link-local addresses. An IPv4 link-local address means that the interface was not assigned a
+ * real address. An IPv6 one is unusable as printed, because other machines would have to add their own interface name.
  */
 const UNMANAGED = /^169\.254\./;
 const UNUSABLE = /^fe80:/i;
 
-/** Returns the addresses at which other machines can reach a server that listens on `listenHost`, most likely first. */
+/**
+ * Returns the addresses at which other machines can reach a server that listens on `listenHost`. The address most
+ * likely to work comes first.
+ */
 export function ownHosts(
   listenHost: string,
   interfaces: ReturnType<typeof networkInterfaces> = networkInterfaces(),

@@ -6,7 +6,10 @@ import stringWidth from 'string-width';
  */
 const SINGLE_CELL_TEXT = /^[ -~…]*$/;
 
-/** Limit for truncated text, because a long run of combining marks would be drawn over the lines above and below. */
+/**
+ * Truncated text keeps at most this many UTF-16 code units per terminal cell. Combining marks take no cells, but a long
+ * run of them would be drawn over the lines above and below.
+ */
 const MAX_CODE_UNITS_PER_CELL = 4;
 
 /** Created on first use, because it loads locale data. */
@@ -23,7 +26,10 @@ export function cutEnd(text: string, width: number): string {
   return width < 1 ? '' : `${takeCells(graphemesOf(text), width - 1).join('')}…`;
 }
 
-/** Shortens a text to at most `width` cells by replacing its middle with "…". Used for hashes, whose ends differ most. */
+/**
+ * Shortens a text to at most `width` cells by replacing its middle with "…". Used for hashes, so that both their first
+ * and their last digits remain visible.
+ */
 export function cutMiddle(text: string, width: number): string {
   if (fits(text, width)) return text;
   if (width < 3) return cutEnd(text, width);

@@ -11,7 +11,10 @@ export function describeVoters(names: readonly string[]): string {
   return `${list(names.map((name) => printable(name)))}; a final block needs ${quorumOf(names.length)}`;
 }
 
-/** Returns one sentence for each pending change to the member list, and one for each of the node's notes. */
+/**
+ * Returns one sentence for each pending change to the member list, and one for each remark in `notes`, which the node
+ * reports along with the list.
+ */
 export function describeChanges(pending: readonly string[], notes: readonly string[]): string[] {
   return [...pending.map((summary) => `Pending: ${summary}`), ...notes.map((note) => `Note: ${note}`)];
 }

@@ -1,6 +1,9 @@
 import type { Forks, TreeBlock } from '../../client/answers.js';
 
-/** One line of the graph: the lanes on the left, and the block or run to show next to them. */
+/**
+ * One line of the graph. `lines` is the drawing of the branches on the left. Next to it is shown either a block or a
+ * collapsed run of blocks.
+ */
 interface GraphLine {
   readonly lines: string;
   readonly block?: TreeBlock;
@@ -18,8 +21,8 @@ interface Row {
 const SIGNS = { active: '●', side: '○', orphan: '?' } as const;
 
 /**
- * Draws the block tree, highest block first. The active chain is the leftmost lane. Each other branch has its own lane
- * down to its fork point.
+ * Draws the block tree, highest block first. Each branch is a vertical line, called a lane, that runs down to its fork
+ * point. The active chain is the leftmost lane.
  */
 export function forkGraph({ blocks, runs, tip }: Forks): GraphLine[] {
   const rows: Row[] = [
@@ -45,8 +48,8 @@ export function forkGraph({ blocks, runs, tip }: Forks): GraphLine[] {
     }
     const isActive = block.status === 'active';
     const waiting = [...lanes.keys()].filter((lane) => lanes[lane] === block.hash);
-    // Active blocks always use lane 0. They cannot be matched by hash, because `lanes[0]` is stale after a collapsed
-    // run.
+    // Active blocks always use lane 0. They cannot be looked up in `lanes` by hash, because a collapsed run of blocks
+    // does not update `lanes[0]`.
     const at = isActive ? 0 : (waiting[0] ?? freeLane(lanes));
     if (isActive) hasBegun = true;
     const merging = waiting.filter((lane) => lane !== at);
@@ -63,7 +66,10 @@ export function forkGraph({ blocks, runs, tip }: Forks): GraphLine[] {
   return lines;
 }
 
-/** Sorts the active block last at each height, so that branches that fork below it are drawn next to it. */
+/**
+ * Sorts the active block last among the blocks at its height. The lanes of the other branches have then already begun,
+ * and are drawn next to it.
+ */
 function orderOf({ block }: Row): number {
   return block?.status === 'active' ? 1 : 0;
 }

@@ -38,8 +38,8 @@ export function table(rows: readonly (readonly (string | number)[])[], fit: Fit 
 }
 
 /**
- * Formats one name and value per line, with the values aligned. Lines wider than `width` cells are shortened, hashes in
- * the middle.
+ * Formats one name and value per line, with the values aligned. If a line is wider than `width` cells, its value is
+ * shortened. A hash loses its middle, and any other value loses its end.
  */
 export function pairs(entries: readonly (readonly [string, string])[], width = Infinity): string {
   const names = Math.max(...entries.map(([name]) => name.length));

@@ -1,8 +1,9 @@
 import { stopSelf } from '../../common/exit.js';
 
 /**
- * Stops the process cleanly on SIGHUP if its output is a terminal, and otherwise ignores the signal, as nohup expects.
- * nohup sets SIGHUP to be ignored, but Node.js resets that at start-up, so redirected output is the only sign of nohup.
+ * Stops the process cleanly on SIGHUP if its output is a terminal. Otherwise ignores the signal, so that nohup works.
+ * nohup normally does that itself, but Node.js resets the signal's handling at start-up. Redirected output is then the
+ * only sign that nohup was used.
  */
 export function handleHangUp(): void {
   const isAtTerminal = process.stdout.isTTY || process.stderr.isTTY;

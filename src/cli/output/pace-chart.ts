@@ -7,8 +7,8 @@ const LABEL_CELLS = 11;
 const BARS = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
 /**
- * Draws one dot per block, whose height shows the block interval, and a line for the target interval. Bars below show
- * each block's difficulty.
+ * Draws a chart with one dot per block. A dot's vertical position shows the time since the previous block, and a line
+ * marks the target time. Bars below the chart show each block's difficulty.
  */
 export function paceChart(pace: BlockTimes, width: number): string {
   const blocks = pace.blocks.slice(-Math.max(1, width - LABEL_CELLS - 1));

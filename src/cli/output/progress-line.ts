@@ -34,7 +34,7 @@ export class ProgressLine {
     }
   }
 
-  /** Writes a permanent line. */
+  /** Writes a line that stays on the screen, unlike the progress text. */
   note(text: string): void {
     this.terminal.stderr.write(`${this.#isShown ? '\r\x1b[K' : ''}${text}\n`);
     this.#isShown = false;

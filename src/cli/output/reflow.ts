@@ -3,7 +3,7 @@ import { wrapped } from './format.js';
 
 /** Matches a table row, whose last column begins after two or more spaces. */
 const ROW = /^( +\S.* {2,})(\S.*)$/;
-/** A narrower last column would be unreadable. */
+/** If less width remains for a table's last column, the row is not wrapped, because the result would be unreadable. */
 const MIN_COLUMN_WIDTH = 24;
 
 /**

@@ -8,7 +8,9 @@ import type { Output } from './terminal.js';
 const STDERR = 2;
 /** Delay before retrying a write to a full pipe or terminal. */
 const EAGAIN_RETRY_MS = 50;
-/** If the final report takes longer to write, nobody is reading it. */
+/**
+ * How long to wait for the last message to be written before exiting. A slower write means that nobody is reading it.
+ */
 const REPORT_LIMIT_MS = 1_000;
 
 const writeSome = promisify(write);
@@ -44,7 +46,7 @@ export class StandardError implements Output {
     if (this.#isEnding) return;
     this.#isEnding = true;
     await Promise.race([this.write(text), sleep(REPORT_LIMIT_MS)]);
-    // Exit listeners flush any remaining output.
+    // Run the exit listeners explicitly, so that they flush any remaining output.
     process.emit('exit', code);
     exitImmediately(code);
   }

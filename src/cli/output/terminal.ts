@@ -21,8 +21,8 @@ export interface Terminal {
 }
 
 /**
- * Reports whether to use colours. Follows https://no-color.org and https://force-color.org; the latter wins, as it does
- * in Node.js.
+ * Reports whether to use colours. Follows https://no-color.org and https://force-color.org. FORCE_COLOR takes
+ * precedence over NO_COLOR, as it does in Node.js.
  */
 export function hasColours(output: Output, env: Terminal['env']): boolean {
   if (env['FORCE_COLOR'] !== undefined) return env['FORCE_COLOR'] !== '0' && env['FORCE_COLOR'] !== 'false';

@@ -16,12 +16,15 @@ import { printable } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
 
 const MAX_SHOWN = 300;
-/** Large enough to read any RSA key (up to 13,000 bytes), so that the error can name its type. */
+/**
+ * RSA keys cannot sign entries, but the limit is large enough to read one (up to 13,000 bytes). The error can then name
+ * the key's type instead of its size.
+ */
 const MAX_KEY_BYTES = 65_536;
 
 /**
- * Signs an entry with an OpenSSH key. A key without a passphrase is used directly. For any other key, ssh-keygen
- * prompts for the passphrase or uses the agent.
+ * Signs an entry with an OpenSSH key. A private key without a passphrase is used directly. Any other key is passed to
+ * ssh-keygen, which prompts for the passphrase or uses the SSH agent.
  * @param genesis hash of the network's genesis block.
  * @returns the SSH signature.
  * @throws CliError if the key cannot sign, or if only a witness may sign this text.
@@ -100,9 +103,9 @@ function checkPermissions(path: string): void {
 
 /**
  * Returns an environment in which ssh-keygen prompts for a passphrase on the terminal, if there is one. By default,
- * data on stdin makes ssh-keygen assume that there is no terminal. It then starts SSH_ASKPASS if DISPLAY is set, even
- * if that program is not installed, and otherwise may read the passphrase from the data. The user's own
- * SSH_ASKPASS_REQUIRE is respected.
+ * ssh-keygen assumes that there is no terminal when the data to sign arrives on stdin. If DISPLAY is set, it then tries
+ * to start SSH_ASKPASS, even if that program is not installed. If DISPLAY is not set, it may read the passphrase from
+ * the data. If the user has set SSH_ASKPASS_REQUIRE, the environment is returned unchanged.
  */
 function promptEnv(env: Terminal['env'], hasTerminal: boolean): Terminal['env'] {
   if (process.platform === 'win32' || env['SSH_ASKPASS_REQUIRE']) return env;

@@ -10,7 +10,8 @@ const PUBLIC_KEY_BYTES = 32;
 export type StreamSigner = (data: string, genesis: string, signal: AbortSignal) => Promise<string>;
 
 /**
- * Loads a key once to sign many entries, without a process or a passphrase prompt for each.
+ * Loads a key once in order to sign many entries. This avoids starting a process or prompting for the passphrase for
+ * each entry.
  * @throws CliError
  */
 export async function openStreamSigner(keyPath: string, env: Terminal['env']): Promise<StreamSigner> {

@@ -15,7 +15,10 @@ export interface NamedKey {
   readonly isStolen: boolean;
 }
 
-/** The keys of members in all versions of the list, so that a name also finds entries signed before a key rotation. */
+/**
+ * Returns the members' keys from all versions of the member list. Old keys are included so that a search by name also
+ * finds entries that were signed before a key rotation.
+ */
 export async function memberKeys(client: NodeClient): Promise<NamedKey[]> {
   try {
     const { body } = await client.ask('GET /members', {});
@@ -32,8 +35,8 @@ export async function memberKeys(client: NodeClient): Promise<NamedKey[]> {
 }
 
 /**
- * Resolves one --author value (a fingerprint, a member's name or a public key file) to fingerprints. @throws CliError
- * (usage)
+ * Resolves one --author value (a fingerprint, a member's name or a public key file) to fingerprints.
+ * @throws CliError (usage)
  */
 export async function fingerprintsOf(author: string, members: readonly NamedKey[], stdin: Readable): Promise<string[]> {
   if (author.startsWith('SHA256:')) return [author];

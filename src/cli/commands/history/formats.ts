@@ -17,7 +17,10 @@ export interface Format {
 }
 
 const CELLS = { time: 19, block: 9, state: 7, author: 18, id: 13 } as const;
-/** If fewer cells remain beside the other columns, the text is printed on its own line. */
+/**
+ * Minimum width of the text column, in terminal cells. If the other columns leave less room, an entry's text is printed
+ * on its own line.
+ */
 const MIN_TEXT_CELLS = 50;
 const INDENT = '  ';
 /** Characters that JSON.stringify leaves in place and a terminal may interpret. */

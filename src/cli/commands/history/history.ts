@@ -90,7 +90,8 @@ export function historyCommand(terminal: Terminal): Command {
       const query = await queryOf(key, options, members, terminal);
       if (options.prove !== undefined) return proveHistory(client, query, options.prove, terminal, options);
       const listing = { client, query, format: formatOf(options, members, terminal), options, terminal };
-      // Ctrl-C counts as success only with --follow, because an interrupted export is incomplete.
+      // Ctrl-C is the normal way to end --follow, so it counts as success there. Without --follow it counts as a
+      // failure, because the output is incomplete.
       await (options.follow ? untilStopped((signal) => list(listing, signal)) : list(listing));
     });
 }

@@ -54,8 +54,8 @@ export async function proveHistory(
 }
 
 /**
- * Verifies the proof against the node's own member list, which only catches a faulty response. The auditor verifies it
- * against a list that the members have confirmed.
+ * Verifies the proof against the member list that the same node supplied. This catches a faulty response, but not a
+ * dishonest node. The auditor later verifies the proof against a list that the members have confirmed.
  */
 function checkResponse(proof: HistoryProof, members: string): HistoryProven {
   try {

@@ -41,6 +41,7 @@ function readDate(text: string): number | undefined {
   const asUtc = new Date(`${local}Z`);
   // Date accepts February 30 as a day in March, so check that the date survives a round trip.
   if (Number.isNaN(asUtc.getTime()) || !asUtc.toISOString().startsWith(local)) return undefined;
-  // Block times are whole seconds, so rounding up selects the same entries for both bounds.
+  // Block times are whole seconds, and --since is inclusive while --until is exclusive. Rounding up therefore does not
+  // change which entries either option selects.
   return Math.ceil(Date.parse(`${local}${fraction}${zoneHours}:${zoneMinutes}`) / 1_000);
 }

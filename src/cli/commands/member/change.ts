@@ -1,4 +1,5 @@
-// `member add` and `member remove`: both edit members.txt, and the node posts the approval.
+// `member add` and `member remove`. Both commands only edit members.txt. The node then posts its approval of the edited
+// list.
 import type { Command } from 'commander';
 import { membersOf } from '../../../consensus/proofs/allowed-signers.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
@@ -19,7 +20,10 @@ interface ChangeOptions extends ClientOptions {
   readonly stolen?: boolean;
 }
 
-/** The information that the node provides for a change. The commands also work without it. */
+/**
+ * What the node reports that helps to check an edit of members.txt. The commands also work if the node cannot be
+ * queried.
+ */
 interface NodeReport {
   readonly inForce?: ListInForce;
   readonly genesis?: string;
@@ -69,7 +73,7 @@ async function change(terminal: Terminal, options: ChangeOptions, edit: (context
   const { stdout, stderr } = terminal;
   const warn = async (warnings: readonly (string | undefined)[]): Promise<void> => {
     const sentences = warnings.flatMap((warning) => (warning === undefined ? [] : `Warning: ${warning}`));
-    // Standard error may be asynchronous, and warnings must precede the result.
+    // Writes to standard error may be asynchronous. Wait for this one, so that the warnings appear before the result.
     if (sentences.length > 0) await stderr.write(paragraphs(sentences, widthOf(stderr)));
   };
   // The node may take seconds to respond. Reading the file afterwards preserves any edit saved in the meantime.

@@ -22,7 +22,7 @@ const listed = (id: string): { name: string; key: string } => ({ name: nameOf(id
 const THREE = ['acme', 'bolt', 'corp'];
 const FOUR = [...THREE, 'dora'];
 
-/** @param lists the keys of version 0, 1 and so on. */
+/** @param lists the keys of each version of the member list, starting with version 0. */
 function viewOf(lists: readonly (readonly string[])[], missing: readonly string[] = []): Members {
   return {
     summary: 'block 7 is final',

@@ -126,8 +126,8 @@ function listSections(plan: RecoveryPlan): Section[] {
 }
 
 /**
- * Warns about versions and keys in the plan that this node does not know. A forged one would let its author forge
- * proofs, and a stopped node cannot check whether they are genuine.
+ * Warns about member list versions and keys that are in the plan but unknown to this node. Someone who slipped a forged
+ * version or key into the plan could forge proofs. A stopped node cannot check whether they are genuine.
  */
 function trustSections({ unknownKeys, unknownVersions }: Review): Section[] {
   const sections = unknownVersions.map((version): Section => [

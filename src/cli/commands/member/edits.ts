@@ -12,7 +12,10 @@ export interface EditContext {
   readonly lines: readonly FileLine[];
   /** The lines that apply to this network. */
   readonly keys: readonly KeyLine[];
-  /** The list in force, or undefined if the node did not report it. In that case no key counts as pending. */
+  /**
+   * The member list in force, or undefined if the node did not report it. If it is undefined, isPending() is false for
+   * every key.
+   */
   readonly inForce: ListInForce | undefined;
   /** Whether `--stolen` was given. */
   readonly isStolen: boolean;
@@ -30,7 +33,10 @@ export interface Edit {
 /** Maps each old line to its replacement, or to `dropped` to delete it. */
 type Replacements = Map<FileLine, KeyLine | 'dropped'>;
 
-/** Adds a member or its new key, or withdraws the removal of a key. @throws CliError (usage) */
+/**
+ * Adds a new member, gives an existing member a new key, or withdraws the removal of a key.
+ * @throws CliError (usage)
+ */
 export function addKey(context: EditContext, added: KeyLine): Edit {
   const { path, keys, inForce, isStolen, now } = context;
   const name = nameOf(added);
@@ -43,7 +49,8 @@ export function addKey(context: EditContext, added: KeyLine): Edit {
   if (listed !== undefined && hasVote(listed)) return declarePredecessorStolen(context, name, others);
 
   const current = others.filter((line) => isInForce(context, line) || (hasVote(line) && !isPending(context, line)));
-  // If the member has no current key, --stolen applies to its retired keys, because a thief can backdate a signature.
+  // If the member has no current key, --stolen applies to its retired keys. A retired key is still useful to a thief,
+  // who can backdate a signature.
   const ending = isStolen && current.length === 0 ? others : current;
   const replacements: Replacements = new Map();
   for (const line of others) if (isPending(context, line)) replacements.set(line, 'dropped');
@@ -70,7 +77,8 @@ export function removeMember(context: EditContext, name: string): Edit {
   const own = linesOf(context, name);
   const voting = own.filter(hasVote);
   if (!isStolen && voting.some((line) => isPending(context, line))) return withdrawKey(context, name, own);
-  // If the member has no voting key, --stolen applies to its retired keys, because a thief can backdate a signature.
+  // If the member has no voting key, --stolen applies to its retired keys. A retired key is still useful to a thief,
+  // who can backdate a signature.
   const ending = isStolen && voting.length === 0 ? own.filter((line) => !line.isStolen) : voting;
   if (ending.length === 0) throw refusal(`${path} gives no vote to ${name}`);
   const end = isStolen ? asStolen : asEnded;
@@ -91,14 +99,17 @@ function replacementWarning(line: KeyLine): string {
 function checkNotRetired(context: EditContext, added: KeyLine, listed: KeyLine | undefined): void {
   const { inForce } = context;
   if (isInForce(context, added)) return;
-  // If the node did not report its list, a line with an end date may be a pending removal, so it does not count as
-  // retired.
+  // A line with an end date is either a retired key or a removal that has not taken effect yet. Only the list in force
+  // can tell them apart. If the node did not report that list, the key does not count as retired.
   const hasEnded = listed !== undefined && (listed.isStolen || (inForce !== undefined && !hasVote(listed)));
   if (!hasEnded && !includesKey(inForce?.retired ?? [], added.signer.fingerprint)) return;
   throw refusal(`this key is ${listed?.isStolen ? 'declared stolen' : 'retired'} and cannot return. ${NEW_KEY}`);
 }
 
-/** Handles a key that is already in the file, where only `--stolen` can change anything. */
+/**
+ * Handles `member add` for a key that is already in the file. With `--stolen`, declares the member's previous key
+ * stolen. Otherwise there is nothing to change, and the edit is refused.
+ */
 function declarePredecessorStolen(context: EditContext, name: string, others: readonly KeyLine[]): Edit {
   const { path, isStolen, now } = context;
   const previous = others.toSorted((one, other) => one.signer.validBefore - other.signer.validBefore).at(-1);

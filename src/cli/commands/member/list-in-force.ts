@@ -9,12 +9,15 @@ export interface Voter {
 
 /** What a node reports about the member list. */
 export interface ListInForce {
-  /** Undefined if the node runs an older release that reads members.txt only at start-up. */
+  /**
+   * The version number of the list. Undefined if the node runs an older release of minichain, which reads members.txt
+   * only at start-up.
+   */
   readonly version: number | undefined;
   readonly voters: readonly Voter[];
   /** The voters whose nodes cannot be reached. */
   readonly missing: readonly Voter[];
-  /** Keys of earlier versions that have left the list. */
+  /** Keys that were in an earlier version of the list and are no longer in it. */
   readonly retired: readonly Voter[];
 }
 
@@ -37,7 +40,10 @@ export function includesKey(voters: readonly Voter[], key: string | undefined): 
   return voters.some((voter) => voter.key === key);
 }
 
-/** A verifier key is NAME+ID+BASE64, and the last 32 bytes are the public key. */
+/**
+ * Derives the voter from the verifier key that an older node reports. A verifier key has the form NAME+ID+BASE64, and
+ * the last 32 bytes of the decoded BASE64 part are the public key.
+ */
 function votersOfOlderNode({ name, verifierKey = '' }: Members['members'][number]): Voter[] {
   const [, base64] = /\+[\da-f]{8}\+([\w+/]{44})$/.exec(verifierKey) ?? [];
   return base64 === undefined ? [] : [{ name, key: fingerprintOf(Buffer.from(base64, 'base64').subarray(-32)) }];

@@ -41,7 +41,7 @@ export function listCommand(terminal: Terminal): Command {
         const answer = await client.ask('GET /members', {});
         if (options.members === undefined) return print(terminal, options, answer, () => '');
         const file = readMembersBytes(options.members, terminal.stdin);
-        // An unreadable file does not change the exit code of --json.
+        // With --json, an unreadable file is reported in the `match` field and does not make the command fail.
         const match = await file.then(
           (bytes) => compare(client, bytes, answer.body),
           (error: unknown) => {
@@ -121,7 +121,7 @@ function rowsOf(view: Members, keys: readonly KeyLine[]): Row[] {
   ];
 }
 
-/** @param state shown if the line gives a vote. */
+/** @param state the text of the state column, used only if the line gives its key a vote. */
 function rowOfLine(line: KeyLine, state: string): Row {
   const { fingerprint = 'cannot vote', validBefore } = line.signer;
   if (hasVote(line)) return [nameOf(line), fingerprint, state];

@@ -1,4 +1,5 @@
-// Compares a member list, which a member has been asked to confirm, with the lists that the member's node knows.
+// A member may be asked to confirm that a member list file is genuine. This module compares such a file with the lists
+// that the member's own node knows.
 import type { Members } from '../../../client/answers.js';
 import { list } from '../../../common/words.js';
 import type { Hash } from '../../../consensus/codec.js';
@@ -10,14 +11,17 @@ import { ProofError } from '../../../consensus/proofs/proof-error.js';
 type Versions = NonNullable<Members['versions']>;
 
 export interface FileMatch {
-  /** `export` and `plain` match a version. `own` matches only the node's members.txt. */
+  /**
+   * `export` and `plain` mean that the file matches a version of the member list, as an export or as a plain
+   * members.txt. `own` means that it matches no version, but does match the node's own members.txt.
+   */
   readonly kind: 'export' | 'plain' | 'own' | 'none';
   /** The fingerprint as `verify` shows it, or null if `verify` would reject the file for this network. */
   readonly fingerprint: string | null;
   readonly version: number | null;
   /** Whether the matched version is in force. */
   readonly isCurrent: boolean;
-  /** Fingerprints of the keys that later versions declare stolen. */
+  /** Fingerprints of the keys that were declared stolen after the matched version. */
   readonly stolenSince: readonly string[];
   readonly sentence: string;
 }

@@ -34,7 +34,8 @@ export function staleWarning(
 }
 
 /**
- * A change needs a quorum of the old list and a quorum of the new one. Nodes with new keys are assumed to run.
+ * Returns warnings if a change of the member list may fail to reach a quorum. A change needs a quorum of the old list
+ * and a quorum of the new one. A node whose key is being added is assumed to be running.
  * @param missing the old voters that cannot be reached.
  */
 export function quorumWarnings(old: readonly Voter[], wanted: readonly Voter[], missing: readonly Voter[]): string[] {

@@ -2,12 +2,16 @@ import { CliError, type ExitCode } from '../../exit.js';
 import { printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
 
-/** Posts the entry of a file. @returns the step that waits for the entry and writes its proofs. */
+/**
+ * Posts the entry that stamps a file.
+ * @returns a function that waits for the entry and writes its proofs.
+ */
 type Post = (path: string) => Promise<() => Promise<void>>;
 
 /**
- * Posts all files first, then waits for each. A failure does not stop the others. @throws CliError at the end if any
- * file failed.
+ * Posts an entry for every file first, and then waits for each entry. If one file fails, the other files are still
+ * stamped.
+ * @throws CliError at the end if any file failed.
  */
 export async function stampEach(paths: readonly string[], { stderr }: Terminal, post: Post): Promise<void> {
   const given = new Set(paths);
@@ -31,8 +35,8 @@ export async function stampEach(paths: readonly string[], { stderr }: Terminal, 
 }
 
 /**
- * Returns the files for which `stamp` could have written a proof at this path. Network names may contain dots, so there
- * can be several candidates.
+ * Returns the documents whose proof `stamp` could have written at this path. A proof's file name can include the
+ * network name, which may itself contain dots, so there can be several candidates.
  */
 function documentsOf(path: string): string[] {
   const [, stem, suffix] = /^(.+)\.(ots|tlog-proof)(?:\.old\d+)?$/s.exec(path) ?? [];

@@ -1,5 +1,5 @@
-// Reads the proofs that earlier runs of `stamp` left next to a file. Their entries are reused, because a new entry
-// would prove a later time.
+// Reads the proofs that earlier runs of `stamp` left next to a file. `stamp` reuses the entries in those proofs,
+// because a new entry would only prove that the file existed at a later time.
 import { prepareEntry, type PreparedEntry } from '../../../client/prepare-entry.js';
 import { decodeOts, MAX_OTS_BYTES } from '../../../consensus/proofs/bitcoin/ots-file.js';
 import { readOtsProof } from '../../../consensus/proofs/bitcoin/ots-proof.js';
@@ -12,7 +12,10 @@ import { CliError, EXIT } from '../../exit.js';
 import { isFile, readInput, type DataFile } from '../../files/files.js';
 import { printable } from '../../output/format.js';
 
-/** @returns the .ots file at this path if it proves this document. @throws CliError if it does not, unless forced. */
+/**
+ * @returns the content of the .ots file at `path`, if it is a proof of `file`.
+ * @throws CliError if the existing file is not a proof of `file`, unless `isForced` is set.
+ */
 export async function readOlderOts(path: string, file: DataFile, isForced: boolean): Promise<Buffer | undefined> {
   if (!isFile(path) || path === '-') return undefined;
   const bytes = await readInput({ path, what: 'the older proof', maxBytes: MAX_OTS_BYTES }).catch((error: unknown) => {

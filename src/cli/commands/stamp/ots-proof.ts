@@ -89,7 +89,7 @@ export async function ensureOtsProof(
   }
 }
 
-/** @param json the node's proof of the entry, with the headers from its block on. */
+/** @param json the node's proof of the entry. It includes the header of the entry's block and the headers after it. */
 async function write(job: OtsJob, json: string, anchor: boolean, terminal: Terminal): Promise<BitcoinTime | undefined> {
   const { client, file, entry, ots, older } = job;
   const headers = trustHeaders([parseHeaderFile(Buffer.from(json))]);
@@ -108,13 +108,14 @@ async function write(job: OtsJob, json: string, anchor: boolean, terminal: Termi
   const content = await anchoredProof(client, entry.id);
   const { bitcoin } = checked(() => verify(content));
   const before = older && bitcoinTimeIn(older);
-  // `ots upgrade` may already have completed the file. Keep it if so, because a later Bitcoin block proves less.
+  // `ots upgrade` may already have linked the existing file to Bitcoin. Keep that file if its Bitcoin block is earlier
+  // than the new proof's, because it proves an earlier time.
   if (before !== undefined && Math.min(...before.blocks) < Math.min(...(bitcoin?.blocks ?? []))) return before;
   save(content);
   return bitcoin;
 }
 
-/** Verifies a proof from the node rather than trusting it. */
+/** Runs `verify` on a proof that the node returned, because the node is not trusted. */
 function checked(verify: () => Proven): Proven {
   try {
     return verify();

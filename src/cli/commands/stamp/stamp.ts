@@ -85,10 +85,11 @@ async function post(path: string, options: StampOptions, terminal: Terminal): Pr
   if (anchor) await checkCalendars(client);
   const ots = out ?? (anchor ? `${path}.ots` : `${path}.${network}.ots`);
   const older = await readOlderOts(ots, file, force);
-  // With --out, the proof next to the file is not written, so an existing one is not a conflict.
+  // With --out, the .tlog-proof next to the document is not overwritten, so it is no error if it proves something else.
   const signedEntry = await entryOfTlog(`${path}${TLOG_SUFFIX}`, file, genesis, force || out !== undefined);
   const entry = entryOfOts(older) ?? signedEntry ?? entryOf(path, file);
-  // Check the output path first, because the name and hash cannot be withdrawn once they are posted.
+  // Check the output path before posting, because the document's name and hash cannot be withdrawn once they are
+  // posted.
   checkOut(ots);
   await submitEntry(client, entry, terminal);
   return { client, path, network, genesis, file, entry, signedEntry, ots, older };
@@ -103,7 +104,7 @@ async function finish(job: Job, options: StampOptions, tlogProofs: TlogProofs, t
   try {
     if (tlog) isSigned = await client.call((api) => tlogProofs.ensure(api, { path: tlog, file, genesis, ids }));
   } finally {
-    // Report the .ots file, which exists even if the members have not signed.
+    // Print the result even if there is no member-signed proof yet, because the .ots file has already been written.
     const isToStdout = ots === '-' || ots === '/dev/stdout';
     terminal[isToStdout ? 'stderr' : 'stdout'].write(show(job, stamped, isSigned ? tlog : undefined, options));
   }
@@ -129,7 +130,7 @@ function show(job: Job, { proven, bitcoin }: Stamped, tlog: string | undefined, 
 
 /**
  * Builds the entry for a file. The timestamp is the file's modification time, so an unchanged file gives the same
- * entry. The text is long enough that the entry never has the forbidden size of 64 bytes.
+ * entry. Entries of exactly 64 bytes are invalid, and the text is long enough to rule out that size.
  */
 function entryOf(path: string, { sha256, modifiedMs }: DataFile): PreparedEntry {
   const timestampMs = Math.min(Math.max(modifiedMs, 0), MAX_TIMESTAMP_MS);

@@ -15,8 +15,8 @@ import { printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
 
 /**
- * Total time to wait for extra signatures. All files of one run share this budget: a member that missed a checkpoint
- * never signs it, so each file could otherwise wait in vain.
+ * Total time to wait for signatures beyond the quorum. All files of one run share this budget. A member that missed a
+ * checkpoint never signs it, so with separate budgets every file could wait the full time in vain.
  */
 const WAIT_FOR_ALL_MS = 3_000;
 const POLL_MS = 100;
@@ -35,7 +35,7 @@ export class TlogProofs {
   constructor(private readonly terminal: Terminal) {}
 
   /**
-   * Keeps a valid proof, or writes a new one.
+   * Keeps the existing .tlog-proof if it is valid, and otherwise writes a new one.
    * @returns false if the network has no members.
    * @throws CliError if no valid proof could be obtained.
    */
@@ -57,8 +57,8 @@ export class TlogProofs {
     });
     const newFault = faultOf(() => {
       if (exported === undefined) {
-        // Until the member list is in the log, only the node knows the earlier keys that may have signed. So check the
-        // data, but not the signatures.
+        // The node has no export until the member list is in the log. The proof may be signed by earlier keys that only
+        // the node knows, so the signatures cannot be checked here. Check only that the entry matches the document.
         const { entry } = readTlogProof(proof);
         checkData(file, entry.bytes, entry);
       } else checkTlogProof(proof, { members: exported, data: file, network: genesis });
@@ -78,7 +78,10 @@ export class TlogProofs {
     );
   }
 
-  /** Waits briefly for more signatures than the quorum, so that the proof survives the loss of a key. */
+  /**
+   * Fetches the proof. Waits briefly for more signatures than the quorum needs, so that the proof survives the loss of
+   * a key.
+   */
   async #fetch(api: MinichainClient, ids: readonly string[], { members }: Members): Promise<string> {
     const [id = '', ...later] = ids;
     let proof = await (later.length === 0 ? api.tlogProof(id) : api.tlogProof(id).catch(unlessStatus(404)));
@@ -111,8 +114,8 @@ function faultOf(check: () => void): string | undefined {
 }
 
 /**
- * Formats the keys in force as a plain list, for nodes that have no export. A verifier key is `name+id+base64(type,
- * key)`.
+ * Formats the keys in force as a plain member list. This is used if the node cannot export its list. A verifier key has
+ * the form `name+id+base64(type, key)`.
  */
 function listInForce({ members }: Members): string {
   const lines = members.flatMap(({ name, verifierKey }) => {

@@ -27,8 +27,9 @@ import type { VerifyOptions } from './options.js';
 import { framedByList } from './tlog-proof.js';
 
 /**
- * @returns the history's folder if the paths name that folder or its files, otherwise undefined.
- * @throws CliError (usage) if they also name something else.
+ * @returns the folder that `history --prove` wrote, if `paths` name that folder or files in it. Otherwise returns
+ * undefined.
+ * @throws CliError (usage) if `paths` name such a folder and also something else.
  */
 export function historyFolderOf(paths: readonly string[]): string | undefined {
   const folders = new Set(paths.map(folderAt));
@@ -41,7 +42,8 @@ function folderAt(path: string): string | undefined {
   if (isFolder(path)) return isHistoryFolder(namesIn(path)) ? resolve(path) : undefined;
   if (!isFile(path) || !isPartOfHistory(basename(path)) || isFile(`${path}${TLOG_SUFFIX}`)) return undefined;
   const parts = namesIn(dirname(path)).filter(isPartOfHistory);
-  // Require more than one file, because a single file with such a name may be a proof of another kind.
+  // Require several of a history's files in the folder. A lone file with one of their names may be a different kind of
+  // proof.
   return parts.length > 1 && isHistoryFolder(parts) ? resolve(dirname(path)) : undefined;
 }
 
@@ -90,7 +92,8 @@ function show(proof: HistoryProven, ignored: readonly string[], width: number): 
   const [headline, ...details] = findings;
   const others =
     ignored.length === 0 ? [] : [say`Not part of the proof: ${listOf(ignored.map((name) => [{ name }]))}.`];
-  // Indent continuation lines, so that a history key cannot imitate a paragraph of the result.
+  // A sentence can quote a history key, which is untrusted text. Indent continuation lines, so that such text cannot
+  // imitate a paragraph of the result.
   const item = (sentence: Sentence): string => wrapped(textOf(sentence), width - 2).replaceAll(/\n(?!$)/g, '\n  ');
   const parts = [warnings, [headline], details, limits, others].map((part) => part.map(item).join(''));
   return framedByList(proof, parts, 'Keys that signed', width);

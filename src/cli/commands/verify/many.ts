@@ -45,7 +45,11 @@ export async function verifyMany(paths: readonly string[], options: VerifyOption
   if (!holds) throw new CliError('not everything is proven', EXIT.failed);
 }
 
-/** Returns all files below a folder, or a file together with its proof or document. @throws CliError (usage) */
+/**
+ * For a folder, returns all files below it. For a document or a .tlog-proof, returns that file and the other file of
+ * the pair, if it exists.
+ * @throws CliError (usage)
+ */
 function filesAt(path: string): string[] {
   if (path === '-') throw new CliError('standard input can only be a single proof: name files', EXIT.usage);
   if (!pathExists(path)) throw new CliError(`there is no file or folder ${printable(path)}`, EXIT.usage);
@@ -55,8 +59,8 @@ function filesAt(path: string): string[] {
 }
 
 /**
- * Lists files recursively. Symbolic links to folders and unreadable folders are returned as they are, so that they
- * appear in the report.
+ * Lists files recursively. Does not follow symbolic links, and cannot descend into unreadable folders. In both cases
+ * the path itself is listed, so that it appears in the report.
  */
 function filesBelow(folder: string): string[] {
   try {

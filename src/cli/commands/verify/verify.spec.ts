@@ -38,7 +38,10 @@ type Row = { document: string | null; proof: string; result: string };
 
 const SIGNED = { acme: 3_000, bolt: 3_000 };
 
-/** Creates a folder with these files and the member export. @returns the folder, followed by the --members option. */
+/**
+ * Creates a folder with these files and an export of the member list.
+ * @returns the arguments for `verify`: the folder, followed by the --members option.
+ */
 function folderOf(files: Readonly<Record<string, string>>): [string, string, string] {
   const directory = temporaryDirectory();
   for (const [name, content] of Object.entries({ ...files, 'auditor.txt': writeExport(HISTORY) })) {
