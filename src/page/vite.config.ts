@@ -6,8 +6,8 @@ import { languageFiles } from './language/language-files.js';
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 /**
- * Bundles the scripts of the first view into one file, which compresses better. The plugin skips verify.html, because a
- * library build has no chunks.
+ * Bundles the scripts that the page loads at startup into one file, which compresses better than several. The plugin
+ * does not apply to verify.html, which is built in library mode and has no chunks.
  */
 const oneFirstScript: Plugin = {
   name: 'one-first-script',

@@ -31,7 +31,7 @@ export const coinbases = fc
   .record({
     height: uint32,
     extraNonce: fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
-    // 16 code points are at most 64 bytes.
+    // Sixteen code points take at most 64 bytes in UTF-8, so the name fits in a coinbase.
     miner: fc.string({ unit: 'binary', maxLength: 16 }).filter((name) => !name.includes('\0')),
   })
   .map(({ height, extraNonce, miner }) => createCoinbase(height, extraNonce, miner));

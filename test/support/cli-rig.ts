@@ -104,7 +104,7 @@ export const accept: Route = (body) => {
   return { status: 202, body: { id, status: 'pending' } };
 };
 
-/** The response to `?wait=` from an earlier release, which does not know that parameter. */
+/** How a node of an earlier release responds to `?wait=`, a parameter that it does not know. */
 const CANNOT_WAIT: ReturnType<Route> = {
   status: 400,
   body: { detail: 'unknown query parameter "wait"', code: 'invalid-request' },

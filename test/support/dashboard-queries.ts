@@ -28,7 +28,7 @@ export interface Panel {
   readonly gridPos: { readonly x: number; readonly y: number; readonly w: number; readonly h: number };
   readonly fieldConfig?: { readonly defaults: FieldDefaults; readonly overrides: readonly FieldOverride[] };
   readonly options?: { readonly textMode?: string };
-  /** The shortest step between two points. */
+  /** The panel's minimum time interval between two data points. */
   readonly interval?: string;
   readonly targets?: readonly Target[];
 }

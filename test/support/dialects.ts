@@ -26,7 +26,9 @@ const FUTURE = {
   verdictResult: 99,
   firstRequest: 0x8000_0000,
 } as const;
-/** NewerDialect sends extra messages of an unknown type once per this many ordinary messages. */
+/**
+ * NewerDialect adds messages of a type that current nodes do not know. It does so once per this many ordinary messages.
+ */
 const NOVELTY_EVERY = 5;
 
 interface Message {
@@ -46,9 +48,9 @@ export interface Dialect {
 }
 
 /**
- * The current protocol without the feature list in Hello, the Unsupported message or any later addition. Unlike this
- * dialect, real nodes of that age also had no keys, so current nodes reject them (`no-key`) even though their
- * protocol_version is the same.
+ * Simulates an older node: the current protocol without the feature list in Hello, the Unsupported message or any later
+ * addition. The simulation differs from real nodes of that age in one way. Those had no keys, so current nodes reject
+ * them (`no-key`) even though their protocol_version is the same.
  */
 export class OlderDialect implements Dialect {
   /** Hosts that sent a message type that an older node does not know. */
@@ -69,7 +71,7 @@ export class OlderDialect implements Dialect {
  * A future protocol version with extra features, extra fields in every message, a new verdict and new message types.
  */
 export class NewerDialect implements Dialect {
-  /** Counts of the items sent that current nodes do not know, by kind. */
+  /** How many items of each kind this dialect has sent that are unknown to current nodes. */
   readonly sent = { notifications: 0, requests: 0, answers: 0, fields: 0, enums: 0 };
   /** Number of this dialect's new requests that were answered with Unsupported. */
   refusals = 0;
@@ -86,7 +88,8 @@ export class NewerDialect implements Dialect {
       textField(FUTURE.messageField, 'more'),
     ]);
     this.sent.fields += 1;
-    // No message may precede the Hello or follow the Goodbye.
+    // Add the extra messages only now and then. They follow the ordinary message, because nothing may precede the
+    // Hello. They are never added to a Goodbye, because nothing may follow it.
     if (message.kind === MESSAGE.goodbye || this.#messages % NOVELTY_EVERY > 0) return [rewritten];
     this.sent.notifications += 1;
     this.sent.requests += 1;

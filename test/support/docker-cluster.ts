@@ -57,8 +57,8 @@ export class DockerCluster {
   }
 
   /**
-   * Docker publishes ports through the network whose name sorts first. This name therefore contains `a`, and the name
-   * of the P2P network contains `z`.
+   * Name of the network through which the nodes publish their ports. Docker uses the network whose name sorts first for
+   * that, so this name has `-a-` where the P2P network's name has `-z-`.
    */
   get opsNetwork(): string {
     return `${this.run}-a-ops`;

@@ -19,7 +19,10 @@ const NO_WAIT: WaitStrategy = {
   getStartupTimeout: () => 0,
 };
 
-/** A container as docker-compose.yml runs it: nothing writable but its volume and /tmp, no capabilities. */
+/**
+ * A container with the same restrictions as in docker-compose.yml: only its volume and /tmp are writable, and it has no
+ * Linux capabilities.
+ */
 export class HardenedContainer extends GenericContainer {
   readonly #later: NetworkAttachment[] = [];
 
@@ -34,7 +37,10 @@ export class HardenedContainer extends GenericContainer {
     this.hostConfig.ReadonlyRootfs = true;
   }
 
-  /** @param first the network that published ports belong to, provided that its name sorts first. */
+  /**
+   * @param first the network through which ports are to be published. Its name must sort before those of the `later`
+   * networks, because Docker chooses by name.
+   */
   withNetworks(first: NetworkAttachment, ...later: readonly NetworkAttachment[]): this {
     // Avoid withNetworkAliases, which would also leave the container on Docker's default network.
     this.withNetworkMode(first.network);
@@ -57,8 +63,8 @@ export class HardenedContainer extends GenericContainer {
   }
 
   /**
-   * Disables the health check. Each check starts a process, which costs much of a small machine's CPU if there are many
-   * containers.
+   * Disables the health check. Each check starts a process, and with many containers those processes use much of a
+   * small machine's CPU.
    */
   withoutHealthCheck(): this {
     this.createOpts.Healthcheck = { Test: ['NONE'] };

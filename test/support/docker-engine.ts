@@ -71,7 +71,10 @@ export async function removeImage(tag: string): Promise<void> {
   await container.dockerode.getImage(tag).remove({ force: true });
 }
 
-/** Returns the labels for a run's resources. The second label is for the reaper. */
+/**
+ * Returns the labels for a run's resources. The second label lets the testcontainers reaper remove them if the run is
+ * killed.
+ */
 export async function labelsOf(run: string): Promise<Record<string, string>> {
   const { sessionId } = await getReaper(await getContainerRuntimeClient());
   return { [RUN_LABEL]: run, [LABEL_TESTCONTAINERS_SESSION_ID]: sessionId };

@@ -23,8 +23,8 @@ export interface DockerNodeOptions {
   /** Name of the container and of its volume. */
   readonly name: string;
   /**
-   * The network that publishes the REST API and on which Prometheus scrapes the node. Its name must sort before the P2P
-   * network's.
+   * The network through which the REST API's port is published, and on which Prometheus scrapes the node. Its name must
+   * sort before the P2P network's, because Docker publishes ports through the first network by name.
    */
   readonly ops: NetworkAttachment;
   readonly p2p: NetworkAttachment;

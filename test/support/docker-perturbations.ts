@@ -37,8 +37,8 @@ export class PostStream {
 }
 
 /**
- * A fault applied to some nodes while entries are posted to all. It lasts until `entries` more are acknowledged, and is
- * then undone.
+ * A fault that is applied to some nodes while entries are being posted to all nodes. The fault is undone once `entries`
+ * more entries have been acknowledged.
  */
 export interface Perturbation {
   readonly name: string;

@@ -75,8 +75,8 @@ export class DockerPrometheus {
 }
 
 /**
- * Copies the configuration, changed to scrape every second and alert after three, so that tests need not wait for
- * minutes.
+ * Copies the Prometheus configuration and shortens its times, so that tests need not wait for minutes. The copy scrapes
+ * every second and fires alerts after three seconds.
  */
 function quickConfiguration(): string {
   const directory = mkdtempSync(join(tmpdir(), 'minichain-prometheus-'));

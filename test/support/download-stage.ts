@@ -23,7 +23,7 @@ export class DownloadStage {
   readonly ours = openChain({ clock: this.clock });
   readonly pace = new RequestPace();
   readonly links: PeerLink[] = [];
-  /** The peers that were blamed, as "<name> <code>" strings. */
+  /** The peers that the download reported as misbehaving, as "<name> <code>" strings. */
   readonly blamed: string[] = [];
 
   /** Mines blocks on our genesis block, and returns them with the BlockNodes that header sync would produce. */

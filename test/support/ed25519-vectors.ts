@@ -10,7 +10,7 @@ export interface SignatureCase {
 
 export type Verify = (message: Buffer, key: Buffer, signature: Buffer) => boolean;
 
-/** Reads the 914 test vectors of C2SP's CCTV. */
+/** Reads the 914 Ed25519 test vectors of CCTV, the C2SP project's collection of cryptography test vectors. */
 export function readCctv(): SignatureCase[] {
   const cases = JSON.parse(readVectorText('ed25519/cctv.json')) as { key: string; sig: string; msg: string }[];
   return cases.map(({ key, sig, msg }) => ({ key: hex(key), signature: hex(sig), message: Buffer.from(msg) }));

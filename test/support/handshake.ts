@@ -8,7 +8,7 @@ export interface OwnHello extends Record<string, unknown> {
   readonly instance_nonce: string;
 }
 
-/** The fields of the other side's Hello that are signed. */
+/** The fields of the other side's Hello that this side's Proof signs. */
 export interface TheirHello {
   readonly nonce: Buffer;
   readonly public_key: Buffer;
@@ -20,7 +20,8 @@ export interface Handshake {
 }
 
 /**
- * Creates a Hello with a new key, and its matching Proof. It follows peer.proto and uses none of this project's code.
+ * Creates a Hello with a new key, and its matching Proof. The implementation is based only on peer.proto and uses none
+ * of this project's code.
  */
 export function newHandshake(own: OwnHello): Handshake {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519');

@@ -10,9 +10,9 @@ const OTHERS = ['make', 'pgrep', 'pkill', 'ps', 'python', 'sqlite3', 'wget'];
 const ESSENTIAL = new Set(['bash', 'bsdutils', 'util-linux']);
 
 /**
- * Vitest's global setup. It shadows each optional tool in PATH with a script that fails, until a test declares the tool
- * with needOf() from programs.ts. A test that uses an undeclared tool therefore fails on every machine, not only on
- * those that lack the tool.
+ * Vitest's global setup. It shadows each optional tool in PATH with a script that fails. A test gets the real tool by
+ * declaring it with needOf() from programs.ts. A test that uses an undeclared tool therefore fails on every machine,
+ * not only on those that lack the tool.
  */
 export default function setup(): () => void {
   const directory = mkdtempSync(join(tmpdir(), HIDING_PREFIX));

@@ -4,7 +4,7 @@ import { shellQuote } from '../../src/common/shell-quote.js';
 /** The `minichain` program of this checkout. */
 export const LAUNCHER = resolve('scripts/minichain.mjs');
 
-/** A shell command that runs these words, whatever characters they contain. */
+/** Joins the words into a shell command, quoting them so that they may contain any characters. */
 export function shellCommand(...words: readonly string[]): string {
   return words.map(shellQuote).join(' ');
 }

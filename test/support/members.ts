@@ -31,7 +31,10 @@ export function memberFolder(directory: string, name: string, key = name): strin
 
 const RELEASED_FIELDS = new Set(['genesis', 'lists', 'own', 'certified', 'final', 'forgotten', 'signed']);
 
-/** The content of votes.json with only those fields of the record that minichain 0.2 writes. */
+/**
+ * Returns the content that minichain 0.2 would write to votes.json for this record. Fields that were added later are
+ * left out.
+ */
 export function asReleasedRecord(record: object): string {
   const fields = Object.entries(record).filter(([field]) => RELEASED_FIELDS.has(field));
   return `${JSON.stringify(Object.fromEntries(fields))}\n`;

@@ -46,8 +46,8 @@ export class MemoryNetwork {
   ) {}
 
   /**
-   * Whether the partition leaves channels open (see partitionSilently). As with TCP, messages across such a partition
-   * are held until the link heals, unless the session ends first.
+   * Whether the current partition was made with partitionSilently, which leaves channels open. As with TCP, messages
+   * across such a partition are held until the link heals, unless the session ends first.
    */
   get isSilent(): boolean {
     return this.#isSilent;
@@ -190,7 +190,7 @@ class End implements Channel {
   readonly #early: Uint8Array[] = [];
   #isPaused = false;
   #sent = 0;
-  /** Arrival time of the last fault-exempt message. */
+  /** Arrival time of the last handshake message (Hello or Proof) sent from this end. */
   #sparedUntilMs = 0;
   #lastDeliveryMs = 0;
 

@@ -26,11 +26,14 @@ export interface ChainBody {
 const NO_KEEP_ALIVE = { connection: 'close' };
 
 /**
- * A range below the ephemeral ports, which start at 32,768 on Linux. A restarted node therefore never finds its port
- * taken by an outgoing connection.
+ * The ports that test nodes listen on. They are below the ephemeral ports, which start at 32,768 on Linux. A restarted
+ * node therefore never finds its port taken by an outgoing connection.
  */
 const PORTS = { min: 12_000, count: 20_000 };
-/** Each Vitest worker uses its own share of the ports, so that concurrent test files never pick the same one. */
+/**
+ * The ports are divided into this many shares. Each Vitest worker uses its own share, so that concurrent test files
+ * never pick the same port.
+ */
 const PARTS = 16;
 const OWN_PART = Number(process.env['VITEST_POOL_ID'] ?? 0) % PARTS;
 const usedPorts = new Set<number>();

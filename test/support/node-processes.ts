@@ -5,8 +5,8 @@ import { NodeProcess, temporaryDirectory } from './node-process.js';
 export interface NodeProcesses {
   readonly path: string;
   /**
-   * @param settings extra MINICHAIN_* variables, without the prefix.
-   * @param prefix see NodeProcess.create(), which also describes `launcher`.
+   * Creates a node process. See NodeProcess.create() for `prefix` and `launcher`.
+   * @param settings extra MINICHAIN_* variables, without the leading `MINICHAIN_`.
    */
   readonly create: (
     nodeId: string,

@@ -17,7 +17,10 @@ export interface PhoneAnswer {
   readonly json: Record<string, unknown>;
 }
 
-/** Shared by all phones in the process. Each phone loads its own job before it scans. */
+/**
+ * The hashing kernel. All phones in the process can share it, because each phone loads its own job into it before
+ * trying nonces.
+ */
 const kernel = createKernel(loadKernel());
 
 /** Simulates the phone page without a browser. */

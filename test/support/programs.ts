@@ -4,7 +4,10 @@ import { basename } from 'node:path';
 interface Tool {
   /** The Debian package that provides the tool. */
   readonly package: string;
-  /** A shell command that succeeds if the tool works. On macOS, some tools exist only as stubs. */
+  /**
+   * A shell command that succeeds if the tool works. Finding the tool in PATH is not enough, because on macOS some
+   * tools exist only as stubs.
+   */
   readonly check: string;
 }
 
@@ -50,7 +53,10 @@ type ToolName = keyof typeof TOOLS;
 /** The status of a suite's prerequisite. */
 export interface Need {
   readonly isMissing: boolean;
-  /** A suffix for the suite's title. skip-summary.ts prints the reason in it when the run ends. */
+  /**
+   * A suffix for the suite's title that says why the suite is skipped, or an empty string. skip-summary.ts prints these
+   * reasons when the run ends.
+   */
   readonly note: string;
 }
 
@@ -65,8 +71,9 @@ export function need(isMet: boolean, reason: string): Need {
 export const linux = need(process.platform === 'linux', 'only Linux can do this');
 
 /**
- * Checks that these tools are installed, so that a suite can be skipped if any is missing. A test file can run only the
- * tools that it declares here (see hidden-tools.ts), so no test fails on a machine that lacks them.
+ * Checks that these tools are installed, so that a suite can be skipped if any is missing. The call also makes the
+ * tools available in PATH. A test file cannot run a tool that it has not declared this way (see hidden-tools.ts), so a
+ * missing tool causes a skip and never a failure.
  */
 export function needOf(...names: readonly ToolName[]): Need {
   process.env['PATH'] = pathWith(names);

@@ -51,8 +51,8 @@ export class PromQuery {
   }
 
   /**
-   * The expression without its thresholds, which returns the value that an alert watches even if the alert is not
-   * firing.
+   * The expression with its threshold comparisons removed. Querying it returns the value that an alert watches, even if
+   * the alert is not firing.
    */
   get measured(): string {
     return this.#measured(this.#root.firstChild!);

@@ -86,8 +86,8 @@ export class ProofChain {
   }
 
   /**
-   * @param baseHeight height of the base block, which the first header follows. The proof's JSON calls that block
-   * `anchor`.
+   * @param baseHeight height of the base block, which is the parent of the proof's first header. The proof's JSON calls
+   * that block `anchor`.
    */
   json(height: number, pos: number, baseHeight = 0): JsonProof {
     const block = this.blocks[height]!;

@@ -15,7 +15,10 @@ export function chooseSeed(): number {
   return Number(process.env['TEST_SEED'] ?? scaled(FIXED_SEED, randomInt(2 ** 31)));
 }
 
-/** Chooses a seed for the running test. If the test fails, its error has the command that replays it. */
+/**
+ * Chooses a seed for the running test. If the test fails, its error message includes the command that reruns it with
+ * this seed.
+ */
 export function drawSeed(): number {
   const seed = chooseSeed();
   drawnSeeds.push(seed);

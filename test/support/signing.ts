@@ -32,7 +32,10 @@ export function armourOf(data: string, genesis: string, key?: TestKey): string {
   return encodeArmour(signedEntry(data, genesis, key), signatureNamespace(genesis));
 }
 
-/** Returns the signature with S replaced by S + L, which still satisfies the Ed25519 verification equation. */
+/**
+ * Returns a different signature that still satisfies the Ed25519 verification equation. It adds the group order L to
+ * the signature's scalar S.
+ */
 export function malleated(signature: Uint8Array): Buffer {
   const order = 2n ** 252n + 27742317777372353535851937790883648493n;
   const s = BigInt(`0x${Buffer.from(signature.subarray(32)).reverse().toString('hex')}`) + order;

@@ -20,9 +20,9 @@ const systemError = (code: string): Error => Object.assign(new Error(`${code}: s
  */
 export class SimDisk {
   fault: DiskFault | undefined;
-  /** Every line of the vote record that was ever safe from a power cut. */
+  /** Every line of the vote record that has ever been synced to disk, and would therefore have survived a power cut. */
   readonly syncedRecords = new Set<string>();
-  /** The id of the last block that is safe from a power cut. */
+  /** The id of the last block that has been synced to disk, and would therefore survive a power cut. */
   syncedBlockId = 0;
   readonly #folder: string;
   readonly #recordPath: string;
@@ -85,7 +85,8 @@ export class SimDisk {
       this.#real.writeFileSync(path, (data as Buffer).subarray(0, 100), { ...(options as object), flush: false });
       throw systemError('ENOSPC');
     };
-    // Overwriting needs space too, on a copy-on-write file system.
+    // Simulate a full disk even for writes that overwrite existing bytes. On a copy-on-write file system, those need
+    // free space too.
     fs.writeSync = ((handle: number, data: Buffer, offset: number, length: number, position: number) => {
       const isFull = this.fault === 'record: no space' && fs.fstatSync(handle).ino === inodeOf(this.#recordPath);
       const written = this.#real.writeSync(handle, data, offset, isFull ? 100 : length, position);

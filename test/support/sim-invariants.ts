@@ -15,19 +15,19 @@ const MAX_SEEN_PER_PEER = 20_000;
 const MAX_IDLE_REQUESTS = 3;
 const IDLE_MS = 40_000;
 
-/** A condition that must be true after each run. It yields one line per violation. */
+/** Checks a condition that must be true after each run, and yields one line per violation. */
 export type Invariant = (net: SimNetwork) => Iterable<string> | AsyncIterable<string>;
 
 const nameOf = (node: Node): string => node.config.node.nodeId;
 
-/** All nodes have the same tip. */
+/** Yields a violation unless all nodes have the same tip. */
 export function* oneTip({ nodes }: SimNetwork): Iterable<string> {
   const tips = Map.groupBy(nodes, ({ chain }) => chain.tip.hash);
   if (tips.size <= 1) return;
   for (const [hash, holders] of tips) yield `tip ${hash} at ${holders.map(nameOf).join(' ')}`;
 }
 
-/** All nodes have the same block at every height. */
+/** Yields a violation unless all nodes have the same block at every height. */
 export function* sameHashes({ nodes }: SimNetwork): Iterable<string> {
   const [first, ...others] = nodes;
   if (first === undefined) return;
@@ -41,7 +41,7 @@ export function* sameHashes({ nodes }: SimNetwork): Iterable<string> {
   }
 }
 
-/** Each acknowledged entry is exactly once in the chain or the mempool of every node. */
+/** Yields a violation unless every node has each acknowledged entry exactly once, in its chain or its mempool. */
 export function* eachEntryOnce({ nodes, acknowledged }: SimNetwork): Iterable<string> {
   // Scan the blocks once per distinct tip. Then check each node's index, which is what clients query.
   for (const { chain } of new Map(nodes.map((node) => [node.chain.tip.hash, node])).values()) {
@@ -55,14 +55,17 @@ export function* eachEntryOnce({ nodes, acknowledged }: SimNetwork): Iterable<st
   }
 }
 
-/** SimNetwork saw no violation during the run. For example, no node's chain work decreased, even across a restart. */
+/**
+ * Yields the violations that SimNetwork recorded during the run, such as a node's chain work decreasing, even across a
+ * restart.
+ */
 export function* noViolations({ violations }: SimNetwork): Iterable<string> {
   yield* violations;
 }
 
 /**
- * Nodes have evidence only against members that really equivocated. Final blocks may conflict only in a three-member
- * network, and only if a node has evidence against a member.
+ * Yields a violation if a node has evidence against a member that did not equivocate. Conflicting final blocks are
+ * violations too, unless the network has three members and a node has evidence against one of them.
  */
 function* honestMembers({ nodes, equivocators: liars, contradictions }: SimNetwork): Iterable<string> {
   const provenEquivocators = new Set<string>();
@@ -78,7 +81,7 @@ function* honestMembers({ nodes, equivocators: liars, contradictions }: SimNetwo
   if (provenEquivocators.size === 0 || !canBeSplit) yield* contradictions;
 }
 
-/** No peer is banned, except those named. */
+/** Returns an invariant that reports every banned peer, except those named. */
 export function nobodyBanned(...except: readonly string[]): Invariant {
   const allowed = new Set(except.flatMap((name) => [`host:${name}`, `node:${name}`]));
   return function* ({ nodes, clock }) {
@@ -91,7 +94,7 @@ export function nobodyBanned(...except: readonly string[]): Invariant {
   };
 }
 
-/** No node is still busy with a sync. */
+/** Yields a violation for each node that is still syncing. */
 export function* noSyncStuck({ nodes }: SimNetwork): Iterable<string> {
   for (const node of nodes) {
     const { state } = node.peers.syncStatus();
@@ -99,7 +102,9 @@ export function* noSyncStuck({ nodes }: SimNetwork): Iterable<string> {
   }
 }
 
-/** Nodes' in-memory state is within its limits, and no request has leaked. The network must be idle. */
+/**
+ * Yields a violation if a node's in-memory state exceeds its limits or a request has leaked. The network must be idle.
+ */
 export async function* boundedMemory({ nodes, clock }: SimNetwork): AsyncIterable<string> {
   let sessions = 0;
   for (const node of nodes) {

@@ -41,7 +41,8 @@ interface Member {
 
 /**
  * Runs complete nodes in one process, on an in-memory network and in virtual time. The same seed and the same calls
- * produce the same run. Methods named with a verb perform an action, and methods such as `converged` wait for a state.
+ * produce the same run. Methods named with a verb, such as `kill`, perform an action. Methods named after a state, such
+ * as `converged`, wait for that state.
  */
 export class SimNetwork {
   readonly seed: number;
@@ -57,7 +58,10 @@ export class SimNetwork {
   readonly violations: string[] = [];
   /** Names of the equivocating members, whose keys are used by several nodes. */
   readonly equivocators = new Set<string>();
-  /** Conflicting final blocks, and quorums that voted against a final block. Only an equivocating member can cause them. */
+  /**
+   * Descriptions of conflicting final blocks, and of quorums that voted against a final block. Either can occur only if
+   * a member equivocates.
+   */
   readonly contradictions: string[] = [];
   readonly #finals = new Map<number, string>();
   /** Called with a description of each action and its virtual time, to trace a run. */
@@ -157,7 +161,7 @@ export class SimNetwork {
     this.counts.set(what, (this.counts.get(what) ?? 0) + times);
   }
 
-  /** Gives one member a disk that can fail. The member must use `isDurable`, and must be added after this call. */
+  /** Gives one member a disk that can fail. Add the member's node after this call, with the option `isDurable`. */
   simulateDisk(name: string, memberFolder: string): SimDisk {
     return (this.#disk = new SimDisk(memberFolder, join(this.directory, name)));
   }
@@ -232,7 +236,7 @@ export class SimNetwork {
   async post(name: string, data: string): Promise<string> {
     this.#trace(`post ${name} ${data.slice(0, 40)}`);
     const { chain, mempool } = this.node(name);
-    // Use a new key each time. With the same key, two posts of one text would be the same entry.
+    // Use a new key each time. With the same key, posting the same text twice would produce the same entry.
     const signer = this.#posts++ % 3 === 0 ? testKey(`poster ${this.#posts}`) : undefined;
     const posting =
       signer === undefined
@@ -250,7 +254,7 @@ export class SimNetwork {
     await this.until('every node is connected to every other', isMeshed, limitMs);
   }
 
-  /** Waits until these nodes (by default all) have one tip and the same mempool, and no sync runs. */
+  /** Waits until these nodes (by default all) have the same tip and the same mempool, and none of them is syncing. */
   async converged(names?: readonly string[], limitMs?: number): Promise<void> {
     const nodes = names === undefined ? this.nodes : names.map((name) => this.node(name));
     const isOne = (values: readonly string[]): boolean => new Set(values).size <= 1;
@@ -261,7 +265,9 @@ export class SimNetwork {
     await this.until('one tip and one mempool', isConverged, limitMs);
   }
 
-  /** Waits until these nodes (by default all) have one tip, which is final, and no entry waits for a block. */
+  /**
+   * Waits until these nodes (by default all) have the same tip, that tip is final, and no entry is waiting for a block.
+   */
   async final(names?: readonly string[], limitMs?: number): Promise<void> {
     const nodes = names === undefined ? this.nodes : names.map((name) => this.node(name));
     const isFinal = ({ app, chain, mempool }: Node): boolean =>

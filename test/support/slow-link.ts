@@ -25,7 +25,8 @@ class Direction {
     const { roundTripMs, bytesPerSecond = Infinity, jitterMs = 0 } = this.conditions;
     let waiting = 0;
     let lastAtMs = 0;
-    // Timers with different delays may fire out of order, so each timer runs the oldest task instead of its own.
+    // Timers with different delays may fire out of order. To keep the tasks in order, each timer runs the oldest
+    // waiting task instead of the one that it was set for.
     const tasks: (() => void)[] = [];
     const later = (task: () => void): void => {
       const nowMs = performance.now();
@@ -84,8 +85,8 @@ export class SlowLink {
   }
 
   /**
-   * Prepares a node that others reach only through the link. Returns the address to dial and the settings that the node
-   * needs.
+   * Reserves an address for a node that is yet to be started and that others should reach only through the link.
+   * Returns the address to dial and the settings that the node needs.
    */
   async reserveAddress(): Promise<{
     readonly p2pAddress: string;

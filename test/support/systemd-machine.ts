@@ -57,7 +57,8 @@ export class SystemdMachine {
       mkdirSync(join(root, name), { recursive: true });
     }
     for (const name of ['bin', 'sbin', 'lib', 'lib64']) symlinkSync(`usr/${name}`, join(root, name));
-    // systemd-nspawn requires os-release to recognise a system, and checks for it before /usr is mounted.
+    // systemd-nspawn needs an os-release file to recognise the directory as a system. It looks for the file before the
+    // host's /usr is mounted, so copy it in.
     for (const name of ['etc/os-release', 'usr/lib/os-release']) copyFileSync('/usr/lib/os-release', join(root, name));
     for (const [name, text] of Object.entries(FILES)) writeFileSync(join(root, name), text);
     symlinkSync('/usr/lib/systemd/system/basic.target', join(root, 'etc/systemd/system/default.target'));

@@ -57,7 +57,8 @@ export class TimeServers {
    */
   confirm(): number {
     for (const [name, promised] of this.#waiting) {
-      // Real paths are deeper: a transaction covers up to 100,000 hashes, and a block has thousands of transactions.
+      // Real paths are longer than this one, because a calendar's transaction covers up to 100,000 hashes and a Bitcoin
+      // block has thousands of transactions.
       const transaction = [prepend(randomBytes(90)), append(Buffer.alloc(4)), HASH, HASH];
       const steps = [HASH, ...up(4, HASH), ...transaction, ...up(3, HASH, HASH)];
       const height = FIRST_HEIGHT + this.#headers.length;

@@ -15,8 +15,8 @@ export class VirtualClock implements Clock {
   /** A binary min-heap of tasks. Cancelled tasks stay in it until they reach the top. */
   readonly #heap: Task[] = [];
   /**
-   * Monotonic time. Wall time is ahead of it by #wallAheadMs. The initial value is too small to be mistaken for a
-   * wall-clock time.
+   * Monotonic time. Wall time is ahead of it by #wallAheadMs. The initial value is small, so that it cannot be mistaken
+   * for a wall-clock time.
    */
   #nowMs = 12_345;
   #wallAheadMs: number;

@@ -15,7 +15,8 @@ export function unfinishedPages(walFile: string): number {
   const salt = wal.subarray(16, 24);
   let unfinished = 0;
   for (let at = HEADER_BYTES; at + frameBytes <= wal.length; at += frameBytes) {
-    // A different salt marks leftover frames from an earlier pass through the file.
+    // SQLite reuses the log file from its start and changes the salt each time. A frame with a different salt is left
+    // over from an earlier use.
     if (!wal.subarray(at + 8, at + 16).equals(salt)) break;
     const isCommit = wal.readUInt32BE(at + 4) > 0;
     unfinished = isCommit ? 0 : unfinished + 1;

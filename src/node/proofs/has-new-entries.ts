@@ -5,8 +5,8 @@ import { isEntry } from '../../consensus/transaction.js';
 import { readStatement } from '../../consensus/proofs/witness/statement.js';
 
 /**
- * Reports whether the active chain has any entries between these heights, inclusive. Witness statements do not count,
- * or each hourly statement would trigger the next one indefinitely.
+ * Reports whether the active chain has any entries between these heights, inclusive. Witness statements do not count.
+ * They are entries too, so each hourly statement would otherwise trigger the next one indefinitely.
  * @throws BlockDamagedError
  */
 export async function hasNewEntries(

@@ -120,8 +120,9 @@ export class ProofQueries {
     const baseBlock = this.#baseBlockOf(node, from);
     const nodes: BlockNode[] = [];
     for (let height = baseBlock.height + 1; height <= tip.height; height++) nodes.push(this.#chain.nodeAt(height)!);
-    // For blocks that are known to be corrupt, read the header in advance, so that a corrupt header throws before the
-    // response begins. A block in which only the body is corrupt does not affect the proof.
+    // The headers are normally read while the response is being sent. Read those of blocks known to be corrupt now, so
+    // that a corrupt header throws before the response begins. If only a block's body is corrupt, the proof is
+    // unaffected.
     this.#chain.getHeadersOf(nodes.filter((later) => this.#chain.damagedBlocks.has(later)));
     const head: JsonProofHead = {
       proof: 'minichain',
@@ -132,7 +133,7 @@ export class ProofQueries {
       block_height: node.height,
       block_hash: node.hash,
       ...branchOf(tree, pos),
-      // The proof format calls the base block `anchor`.
+      // The base block is the parent of the proof's first header. The proof format calls it `anchor`.
       anchor: { height: baseBlock.height, hash: baseBlock.hash },
       tip: { height: tip.height, hash: tip.hash },
       ...(vouched && { witnesses: vouched.witnesses }),
@@ -184,8 +185,8 @@ export class ProofQueries {
   }
 
   /**
-   * Returns the entry from the active chain.
-   * @throws HttpProblem, which reports the entry's location if the entry is elsewhere.
+   * Returns the entry from the active chain. If `block` is given, the entry must be in that block.
+   * @throws HttpProblem otherwise. If the node has the entry somewhere else, the problem says where.
    */
   find(id: Hash, block: Hash | undefined): FoundTransaction {
     const found = this.#chain.findTransaction(id);

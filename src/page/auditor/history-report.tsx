@@ -1,4 +1,4 @@
-// The result for a history on verify.html: the verdict, the entries and the member list.
+// Shows the result of checking a history on verify.html: the verdict, the entries and the member list.
 import type { JSX } from 'preact';
 import type { HistoryEntry } from '../../consensus/history/line.js';
 import { historySentencesOf, historyVerdictOf } from '../../consensus/proofs/history/verdict.js';

@@ -1,4 +1,4 @@
-// The result on verify.html: a card for one document, a summary and a table for several.
+// Shows the result on verify.html. One document gets a card. Several documents get a summary and a table.
 import type { JSX } from 'preact';
 import { RESULT_NAMES, conditionsOf, detailsOf, listsOf, summaryOf } from '../../consensus/proofs/log/audit-report.js';
 import { isAllProven, type Audit, type AuditRow } from '../../consensus/proofs/log/audit.js';

@@ -1,4 +1,5 @@
-// verify.html: an auditor drops documents, their proofs and the member list. No node and no network are needed.
+// The script of verify.html, where an auditor drags in documents, their proofs and the member list to check them. No
+// node and no network are needed.
 import '../../consensus/browser/buffer.js';
 import { render, type JSX } from 'preact';
 import { readFingerprint } from '../../consensus/membership/export.js';

@@ -10,7 +10,7 @@ export function LazyTimeline(props: TimelineProps): JSX.Element | null {
   return Timeline === undefined ? null : <Timeline key={props.entryKey} {...props} />;
 }
 
-/** Links to the timelines of an entry's keys. Their code is loaded when an entry is first opened. */
+/** Renders links to the timelines of an entry's keys. The component's code is loaded when an entry is first opened. */
 export function LazyKeyLinks({ data }: { readonly data: string }): JSX.Element | null {
   const { value: KeyLinks } = useAnswer('', loadKeyLinks);
   return KeyLinks === undefined ? null : <KeyLinks data={data} />;

@@ -8,7 +8,7 @@ import { t } from '../model/format.js';
 import { finalBlock, home, HOME_URL } from '../model/network.js';
 import { MinichainError, reasonOf, retryNoticeOf } from '../model/rest.js';
 
-/** The shortest time between two reads, however fast blocks arrive. */
+/** Minimum time between two reloads of the timeline, no matter how fast blocks arrive. */
 const REFRESH_MS = 500;
 const MAX_PAGE_ENTRIES = 1_000;
 
@@ -19,7 +19,10 @@ interface TimelineState {
   readonly notice?: string;
 }
 
-/** Returns the oldest `wanted` entries with a key, and reloads them when the tip or the final block changes. */
+/**
+ * Returns the oldest `wanted` entries that have this key. Reloads them when the tip changes or another block becomes
+ * final.
+ */
 export function useTimeline(key: string, wanted: number): TimelineState {
   const [state, setState] = useState<TimelineState>({ entries: [], hasMore: false });
   const chain = useRef('');

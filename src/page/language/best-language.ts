@@ -1,6 +1,7 @@
 /**
- * Returns the language for the first preference that has a match, such as `zh-CN` for `zh-Hans-SG`. Variants of a
- * language are ranked by exact code, then by script, then by region.
+ * Returns the available language that matches the earliest possible entry of `preferences`. For example, `zh-CN`
+ * matches `zh-Hans-SG`. Among several variants of a language, an exact match wins, then the same script, then the same
+ * region.
  */
 export function bestLanguage<T extends { readonly code: string }>(
   languages: readonly T[],

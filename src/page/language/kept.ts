@@ -1,4 +1,5 @@
-// Access to localStorage that ignores errors. A browser that blocks cookies throws on every access.
+// Wrappers around localStorage that ignore errors. In a browser that blocks cookies, every access to localStorage
+// throws.
 
 export function recall(key: string): string | undefined {
   try {
@@ -13,6 +14,6 @@ export function keep(key: string, value: string | undefined): void {
     if (value === undefined) localStorage.removeItem(key);
     else localStorage.setItem(key, value);
   } catch {
-    // The user will have to choose the language or join the class again on the next visit.
+    // Nothing was saved, so the user will have to choose the language or join the class again on the next visit.
   }
 }

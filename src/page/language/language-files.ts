@@ -29,7 +29,8 @@ export function textsOf(language: Texts, names: RegExp): Texts {
 }
 
 /**
- * Vite plugin that provides the module `virtual:languages` and one small script for each part of each language file.
+ * Vite plugin that provides the module `virtual:languages`. It also splits each language file into `parts`, which are
+ * patterns of text keys, and provides one small script per part.
  */
 export function languageFiles(parts: Readonly<Record<string, RegExp>>): Plugin {
   const entryOf = (code: string): string => {

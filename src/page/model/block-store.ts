@@ -33,7 +33,7 @@ export class BlockStore {
     this.version.value++;
   }
 
-  /** Removes all blocks. Used when the node has switched to a different chain. */
+  /** Removes all blocks. Used when the node now serves an entirely different chain. */
   clear(): void {
     this.#blocks.clear();
     this.version.value++;
@@ -82,8 +82,8 @@ export class BlockStore {
   }
 
   /**
-   * Returns how many milliseconds after the first node each node received the block, earliest first. The map is empty
-   * for the genesis block, which no node receives from a peer.
+   * Returns, for each node, how many milliseconds later than the first node it received the block. The map is sorted
+   * earliest first. It is empty for the genesis block, which no node receives from a peer.
    */
   delays(hash: string): ReadonlyMap<string, number> {
     const { height = 0, receivedMs } = this.#blocks.get(hash) ?? {};
@@ -93,7 +93,8 @@ export class BlockStore {
 
   parentOf(hash: string): string | undefined {
     const block = this.#blocks.get(hash);
-    // The blocks inside a run are unknown.
+    // A run summarises consecutive blocks under the hash of the last one. That block's parent is inside the run, and is
+    // therefore unknown.
     return block?.run === undefined ? block?.parent : undefined;
   }
 

@@ -5,7 +5,7 @@ import { t } from './format.js';
 
 export type Guest = ClassView['guests'][number];
 
-/** The class that mines for this node, or undefined if there is none. */
+/** The class of students who mine for this node, or undefined if there is none. */
 export const classroom = signal<ClassView | undefined>(undefined);
 
 const names = computed(

@@ -1,6 +1,6 @@
 /** Minimum interval between drawn steps, so that the user can follow them. */
 export const STEP_MS = 600;
-/** If more steps than this are queued, long steps are shortened to STEP_MS. */
+/** If more steps than this are queued, no step is shown for longer than STEP_MS. */
 const FEW_WAITING = 3;
 /** If more steps than this are queued, all but the last are drawn immediately. */
 const MAX_WAITING = 20;
@@ -44,7 +44,8 @@ export class DrawnSteps {
    */
   push(key: string | undefined, source: string, run: () => void): void {
     const action = { source, run };
-    // Preserve each source's order: an event never joins a step that precedes the source's last queued event.
+    // Keep the events of each source node in order. An event may not join a step that is queued before the last step
+    // with an event from the same source.
     const last = this.#waiting.findLastIndex(({ actions }) => actions.some((other) => other.source === source));
     const same =
       key === undefined
@@ -78,7 +79,7 @@ export class DrawnSteps {
     this.#isSet = true;
     this.#timer.after(Math.max(0, this.#nextMs - this.#timer.nowMs()), () => {
       this.#isSet = false;
-      // #catchUp may have drawn a step since the timer was set.
+      // The next step may not be due yet, because #catchUp may have drawn a step since the timer was set.
       const isDue = this.#timer.nowMs() >= this.#nextMs;
       const step = isDue ? this.#waiting.shift() : undefined;
       if (step !== undefined) this.#draw(step);

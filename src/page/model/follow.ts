@@ -25,9 +25,14 @@ const shownId = signal('');
 /** The entry whose progress the page displays. */
 export const followed = computed(() => journeys.value.get(shownId.value));
 
-/** Once the entry is in a block, the news line shows it for this long after each update. */
+/**
+ * Once the followed entry is in a block, the news line above the tree shows the entry for this long after each update.
+ */
 const NEWS_MS = 20_000;
-/** Number of recent entry events to keep, because the response to a post can arrive after the events about it. */
+/**
+ * Number of recent entry events to keep. Events about a posted entry can arrive before the POST response reveals its
+ * id, and are then applied afterwards.
+ */
 const RECENT = 500;
 const recent: { readonly nodeId: string; readonly event: EntryEvent }[] = [];
 
@@ -73,7 +78,7 @@ function advance(nodeId: string, { ids, state, atMs, block }: EntryEvent, only?:
         : { pendingMs: before ?? atMs, block: undefined };
     const byNode = new Map(entry.byNode).set(nodeId, stage);
     journeys.value = new Map(journeys.peek()).set(entry.id, { ...entry, byNode });
-    // A reorganisation takes precedence over the entry in the news line.
+    // If the news line is showing a reorganisation, do not replace that with the entry.
     if (entry.id === shownId.peek() && news.peek() !== 'reorg') showNews('entry', stage.block && NEWS_MS);
   }
 }

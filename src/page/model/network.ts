@@ -25,8 +25,8 @@ const feeds = new Map<string, NodeFeed>();
  */
 const aliases = new Set<string>();
 /**
- * Key of the step in which entries reach a mempool. This step is shown for longer than others, because a miner may take
- * the entries within milliseconds.
+ * Key of the drawing step that shows entries arriving in a mempool. This step is shown for longer than the others,
+ * because a miner may move the entries into a block within milliseconds.
  */
 const ENTRIES = 'entries';
 const ENTRIES_MS = 2_000;
@@ -40,12 +40,12 @@ export const homeRestarts = signal(0);
 /** Incremented whenever a node's lab state may have changed. */
 export const labChanges = signal(0);
 
-/** Incremented when the class changes. */
+/** Incremented whenever the state of the classroom changes. */
 export const classChanges = signal(0);
 
 /**
- * The home node's latest reorganisation. The rows (lanes) of the tree are arranged by the home node's active chain, so
- * another node's reorganisation only moves that node's marker (chip).
+ * The home node's latest reorganisation. Other nodes are left out, because the rows (lanes) of the block tree follow
+ * the home node's active chain. When another node reorganises, only its marker (chip) moves.
  */
 export const reorganised = signal<ReorgRecord | undefined>(undefined);
 
@@ -88,7 +88,10 @@ export const finalityProblem = computed(() => {
   return hasProblem || (isLate && summary.includes('not final: ')) ? `${capital(summary)}.` : undefined;
 });
 
-/** The expected number of hashes for a block like the tip: the tip's chain work minus its parent's. */
+/**
+ * The expected number of hashes needed to mine a block at the tip's difficulty. It equals the tip's chain work minus
+ * its parent's.
+ */
 export const triesPerBlock = computed(() => {
   void blocks.version.value;
   const tip = blocks.get(home.value?.tip?.hash ?? '');
@@ -163,8 +166,8 @@ function applySnapshot(url: string, { status, peers, mempool, forks }: Snapshot)
       searchingOn: status.mining.active ? forks.tip.hash : undefined,
     });
   });
-  // Clearing the store also removed the blocks reported by nodes that switched to this chain earlier, so fetch their
-  // blocks again.
+  // Other nodes may have switched to the new chain before the home node did. Clearing the block store also removed
+  // their blocks, so fetch those again.
   if (isOtherChain) {
     for (const node of nodes.peek()) if (node.url !== HOME_URL && isOnChain(node.status)) void refreshTree(node.url);
   }
@@ -184,8 +187,8 @@ function stepOf(event: NodeEvent): string | undefined {
 }
 
 /**
- * The events that are drawn. Lab events report deliberate faults and class events report attendance, so both are
- * excluded.
+ * The events that are drawn in the network view. Lab events (deliberate faults) and class events (attendance) are not
+ * drawn; they only increment labChanges and classChanges.
  */
 type DrawnEvent = Exclude<NodeEvent, { type: 'lab' | 'class' }>;
 

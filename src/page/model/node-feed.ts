@@ -75,7 +75,10 @@ export class NodeFeed {
     }
   }
 }
-/** Returns a snapshot and the sequence number of the last event that all of its parts reflect. */
+/**
+ * Fetches a snapshot, which takes several requests. Also returns the sequence number of the last event that is
+ * reflected in every one of the responses.
+ */
 async function fetchSnapshot(url: string): Promise<{ snapshot: Snapshot; sequence: number }> {
   const status = await requestSequenced(url, 'GET /status', {});
   const from = Math.max(0, status.body.height - TREE_HEIGHTS + 1);

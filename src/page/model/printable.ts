@@ -4,7 +4,10 @@
  */
 const INVISIBLE =
   '[\\u0000-\\u0008\\u000b-\\u001f\\u007f-\\u009f\\u00ad\\u061c\\u180e\\u200b-\\u200f\\u2028-\\u202e\\u2060-\\u206f\\u2800\\u3164\\ufeff\\uffa0\\ufff9-\\ufffb]';
-/** A letter of a script in which a joiner between two letters changes their shape, such as Arabic or Devanagari. */
+/**
+ * Matches a letter from a script such as Arabic or Devanagari, where a zero-width joiner between two letters changes
+ * their shape.
+ */
 const JOINING = '[[\\p{L}\\p{M}]--[\\p{scx=Latin}\\p{scx=Greek}\\p{scx=Cyrillic}\\p{scx=Common}]]';
 const PICTURE = '\\p{Extended_Pictographic}';
 
@@ -33,7 +36,10 @@ export function printable(text: string): string {
 }
 
 const characters = new Intl.Segmenter();
-/** UTF-16 code units to allow per character. A family emoji is one character but takes eleven units. */
+/**
+ * Number of UTF-16 code units assumed to be enough for one visible character. A family emoji, for example, takes
+ * eleven.
+ */
 const UNITS = 12;
 
 /** Returns the first `length` characters of untrusted text on one line, followed by "…" if it was truncated. */

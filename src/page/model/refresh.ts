@@ -46,15 +46,15 @@ export async function refreshFigures(): Promise<void> {
   );
 }
 
-/** If an event has more entries than this, the whole mempool is fetched instead. */
+/** If an event lists more entries than this, the page fetches the whole mempool instead of each entry. */
 const FEW_ENTRIES = 8;
 
 /** Number of `confirmed` entry events received, by node URL. */
 const confirmedEvents = new Map<string, number>();
 
 /**
- * Adds new entries to the displayed mempool individually, and keeps them there until their block is drawn. Fetching the
- * mempool instead would miss entries that a miner has already taken.
+ * Fetches new entries one by one and adds them to the displayed mempool, where they stay until their block is drawn.
+ * Fetching the whole mempool instead would miss entries that have already been mined.
  */
 export async function drawEntries(url: string, { state, count, ids }: EntryEvent): Promise<void> {
   const confirmedBefore = confirmedEvents.get(url) ?? 0;

@@ -8,7 +8,7 @@ import type { BlockRef, Reorg, TipEvent } from './wire.js';
 
 /** A reorganisation that the page saw. */
 export interface ReorgRecord {
-  /** The nodes that made the same switch, earliest first. */
+  /** The nodes that switched from the same old tip to the same new tip, earliest first. */
   readonly nodeIds: readonly string[];
   /** Start and end of the reorganisation, in milliseconds since the epoch by the first node's clock. */
   readonly atMs: number;
@@ -36,12 +36,15 @@ const NEWS_MS = 300_000;
 /** Newest first. */
 export const reorgs = signal<readonly ReorgRecord[]>([]);
 
-/** Reorganisations that occur within this time of each other are treated as results of the same partition healing. */
+/**
+ * If reorganisations occur within this time of each other, the page assumes that they have one cause: a network
+ * partition that has healed.
+ */
 const TOGETHER_MS = 30_000;
 
 /**
- * The reorganisation to show: the deepest of the recent ones, since a deep one is often followed by others that undo a
- * single block.
+ * The reorganisation to show. It is the deepest recent one rather than the newest, because a deep reorganisation is
+ * often followed by others that undo only a single block.
  */
 export const featuredReorg = computed(() => {
   const [newest] = reorgs.value;
@@ -55,8 +58,8 @@ export function recordReorg(nodeId: string, { tip, previous, atMs }: TipEvent, r
 }
 
 /**
- * Extends a recorded reorganisation to a new tip. A node connects a long branch in several steps, and reports only the
- * first as a reorganisation.
+ * Extends a recorded reorganisation to a new tip. This is needed because a node connects a long branch in several
+ * steps, and reports only the first step as a reorganisation.
  * @param miner the miner of the new tip. Blocks that the node mines itself are not part of the reorganisation.
  */
 export function extendReorg(nodeId: string, { tip, previous, atMs }: TipEvent, miner: string | undefined): void {
@@ -93,7 +96,7 @@ export function blocksThen(
   const top = Math.max(previous.height, tip.height);
   return all.filter(({ height, receivedMs }) => {
     if (height <= fork.height) return true;
-    // A run has no arrival times, so decide by its height.
+    // A run (one item that summarises consecutive blocks) has no arrival times, so decide by its height.
     if (receivedMs.size === 0) return height <= top;
     return (receivedMs.get(nodeIds[0]!) ?? Math.min(...receivedMs.values())) <= endMs;
   });

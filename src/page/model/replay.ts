@@ -11,7 +11,7 @@ const MAX_STEP_MS = 300;
 
 /** One frame of a replay. */
 interface Step {
-  /** The tip of the nodes at this step. */
+  /** Hash of the block that is the nodes' tip in this frame. */
   readonly hash: string;
   readonly text: string;
 }
@@ -27,9 +27,9 @@ interface Replay {
 export const replay = signal<Replay | undefined>(undefined);
 
 /**
- * The past state that the tree shows during a replay: the nodes are on block `hash`, and the top lane is the chain that
- * ends at `top`. The old branch stays on top until the new branch is complete, so that only one thing changes at a
- * time.
+ * The past state that the tree shows during a replay. The nodes have block `hash` as their tip, and the tree's top row
+ * is the chain that ends at block `top`. The old branch stays in the top row until the new branch is complete, so that
+ * only one thing changes at a time.
  */
 export const replayed = computed(() => {
   const shown = replay.value;

@@ -9,7 +9,7 @@ export type Route =
 const DETAIL_ROUTES = ['block', 'past', 'entry', 'proof', 'search'] as const;
 
 export const route = signal<Route>(parse(location.hash));
-/** Whether the page is in projector mode, which uses large type and shows only what a class needs. */
+/** Whether the page is in projector mode, which uses large type and shows only what a class of students needs. */
 export const isPresenting = signal(setting('present') !== undefined);
 /** Number of the open chapter, starting at 1. */
 export const chapterNumber = signal(numberOf(setting('learn')));
@@ -80,8 +80,8 @@ function parse(hash: string): Route {
   const name = DETAIL_ROUTES.find((known) => known === place);
   if (name === undefined || id === undefined) return { name: 'overview' };
   const text = decode(id);
-  // Chat programs may make the full stop after a link part of the link, so clean up the hash. Only `block` and `entry`
-  // are cleaned, because the ids of the other routes are not plain hashes.
+  // A chat program may treat the full stop after a link as part of the link, so remove such characters from the block
+  // or entry hash. The ids of the other routes are not plain hashes and are left as they are.
   const pasted = name === 'block' || name === 'entry' ? readPastedHash(text) : undefined;
   return { name, id: pasted?.isWhole ? pasted.start : text };
 }

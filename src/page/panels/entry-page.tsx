@@ -23,7 +23,7 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
   const url = `${HOME_URL}/transactions/${encodeURIComponent(id)}`;
   const now = `${id} ${home.value?.tip?.hash} ${home.value?.mempool.transactions} ${finalBlock.value?.hash}`;
   const { value, error } = useAnswer(now, () => request(HOME_URL, 'GET /transactions/:id', { params: { id } }));
-  // Safety also depends on the node's mining mode, which the lab can change.
+  // Reload the safety estimate after lab changes too. It depends on the node's mining mode, which the lab can change.
   const { value: safety } = useAnswer(`${now} ${labChanges.value}`, () =>
     request(HOME_URL, 'GET /transactions/:id/safety', { params: { id } }),
   );

@@ -5,7 +5,7 @@ import { t } from '../model/format.js';
 
 const FOLDED = 400;
 
-/** Shows untrusted text as plain text, with its own writing direction. Long text is collapsed. */
+/** Shows untrusted text as plain text. Its writing direction is independent of the page's. Long text is collapsed. */
 export function EntryText({ text }: { readonly text: string }): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const isLong = text.length > FOLDED;

@@ -102,7 +102,10 @@ export function HeaderBytes({ block }: { readonly block: Block }): JSX.Element {
   );
 }
 
-/** Shows the hash above the target, digit by digit. The hash is computed in the browser from the header bytes. */
+/**
+ * Shows the block's hash and, below it, the target, so that they can be compared digit by digit. The hash is computed
+ * in the browser from the header bytes.
+ */
 export function HashAgainstTarget({ block }: { readonly block: Block }): JSX.Element | null {
   const { value } = useAnswer(block.hash, async () => {
     const rules = await loadConsensus();

@@ -14,7 +14,7 @@ const LAST_WINNERS = 24;
 export function MiningPanel(): JSX.Element {
   const tries = triesPerBlock.value;
   const digits = Math.round(Math.log2(tries) / 4);
-  // With retargeting, the target rarely corresponds to a whole number of leading zeros.
+  // If the network adjusts its difficulty, the target rarely corresponds to a whole number of leading zero digits.
   const isWhole = Math.abs(tries / 16 ** digits - 1) < 0.001;
   return (
     <Panel title={t('mining.title')} url={`${HOME_URL}/status`}>

@@ -7,7 +7,10 @@ import { Panel } from '../ui/panel.jsx';
 
 const MAX_SHOWN = 5;
 
-/** Lists the reorganisations that this page has seen. The panel's JSON view shows the block tree at their heights. */
+/**
+ * Lists the reorganisations that this page has seen. The panel's JSON view shows the part of the block tree where they
+ * happened.
+ */
 export function ReorgPanel(): JSX.Element {
   const shown = reorgs.value.slice(0, MAX_SHOWN);
   const from = Math.min(...shown.map(({ fork }) => fork.height));

@@ -31,8 +31,8 @@ interface Result {
 }
 
 /**
- * Shows search results. A query can be a key, height, hash, id, author or the SHA-256 of a stamped file, or text in the
- * newest blocks and the mempool.
+ * Shows search results. A query can be a key, a height, a hash, an id, an author, or the SHA-256 of a stamped file. It
+ * can also be free text, which is searched for only in the newest blocks and the mempool.
  */
 export function SearchPage({ query }: { readonly query: string }): JSX.Element {
   const { value, error } = useAnswer(query, () => search(query));

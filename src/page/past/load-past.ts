@@ -5,7 +5,10 @@ import { t } from '../model/format.js';
 import { home, HOME_URL } from '../model/network.js';
 import { request, getBytes } from '../model/rest.js';
 
-/** Maximum number of later blocks to load and mine again. This is more than enough for the demonstration. */
+/**
+ * Maximum number of blocks after the edited one to load and mine again. This is more than enough to demonstrate
+ * rewriting the past.
+ */
 const MAX_LATER_BLOCKS = 40;
 const CONCURRENT_REQUESTS = 5;
 

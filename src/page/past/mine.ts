@@ -5,7 +5,7 @@ import type { MineReport, MineRequest } from './mine-worker.js';
 import { withHeader } from './rewrite.js';
 
 /**
- * Finds a new nonce for the block in a web worker.
+ * Mines the block again: searches in a web worker for a nonce that gives it a valid proof of work.
  * @param onTried called with the number of hashes tried so far.
  */
 export function mineAgain(

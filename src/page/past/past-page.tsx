@@ -139,8 +139,8 @@ function Workshop({ past }: { readonly past: Past }): JSX.Element {
 }
 
 /**
- * Returns the current stage of the rewrite, based on the rule that the first block breaks and the number of invalid
- * blocks.
+ * Returns the stage that the user has reached in rewriting the past. `code` is the consensus rule that the first block
+ * breaks, and `bad` is the number of invalid blocks.
  */
 function stepOf(isChanged: boolean, code: RuleCode | undefined, bad: number): 0 | 1 | 2 | 3 | 4 | 'forged' {
   if (!isChanged) return 0;

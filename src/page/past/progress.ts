@@ -1,6 +1,9 @@
 import { signal } from '@preact/signals';
 
-/** The user's progress in rewriting the past in the browser. */
+/**
+ * The user's progress in the demonstration in which they edit an old entry and mine its block and the later blocks
+ * again.
+ */
 export interface PastProgress {
   readonly firstHeight: number;
   readonly text: string;

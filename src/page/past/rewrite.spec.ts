@@ -75,7 +75,7 @@ describe('editing the past', () => {
   });
 
   it('invalidates the proof of work and the later blocks when the root is repaired', () => {
-    // One text in 256 satisfies the proof of work by chance, so try several.
+    // For one text in 256, the changed block still has a valid proof of work by chance, so try several texts.
     const repaired = ['a', 'b', 'c'].map((text) => repairRoot(rules, changeText(rules, honest[1]!, entryId, text)));
     const found = repaired.map((block) => codes(honest.with(1, block)));
     expect(found).toContainEqual([undefined, 'high-hash', 'bad-prevblk', 'bad-prevblk']);

@@ -19,8 +19,8 @@ import { runInSlices } from './time-slices.js';
 import { runCheck, type Verdict } from './verdict.js';
 
 /**
- * Limits memory use, because the browser keeps several copies of a proof. This size corresponds to about 600,000
- * blocks.
+ * Maximum size of a proof, which corresponds to about 600,000 blocks. The limit bounds memory use, because the browser
+ * keeps several copies of a proof.
  */
 export const MAX_PROOF_BYTES = 100 * 1024 * 1024;
 
@@ -68,7 +68,10 @@ export async function checkProof(file: Uint8Array, signal: AbortSignal): Promise
   return { form, verdict, proof: undefined };
 }
 
-/** Fetches all headers of the home node's active chain. The user already trusts that node by using its page. */
+/**
+ * Fetches all headers of the home node's active chain. They count as trusted, because the user already trusts that node
+ * by using the page that it serves.
+ */
 async function homeHeaders(signal: AbortSignal): Promise<TrustedHeaders> {
   const headers = await readHeaders({
     network: () => request(HOME_URL, 'GET /network', {}),

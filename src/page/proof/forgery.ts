@@ -14,8 +14,8 @@ export interface Forgery {
 }
 
 /**
- * Returns the next forgery on the path from the entry to the header. Returns undefined if the path is consistent, in
- * which case the forger still lacks the proof of work.
+ * Returns the next edit that a forger would make, working up the Merkle path from the entry to the header. Returns
+ * undefined once the path is consistent. The forger then still lacks a valid proof of work.
  */
 export function nextForgery(proof: JsonProof, { entryHash, id, root, headerRoot }: MerklePath): Forgery | undefined {
   if (entryHash !== id) return { label: t('proof.hide.id'), proof: { ...proof, id: entryHash } };

@@ -9,7 +9,7 @@ export interface Part {
   readonly at: number;
 }
 
-/** A named byte range within a part. `to` is exclusive. */
+/** A named byte range within an editable part of a proof. `to` is exclusive. */
 export interface Segment {
   readonly name: string;
   readonly from: number;
@@ -54,7 +54,10 @@ export function shiftedDigit(digit: string, by: number): string {
   return DIGITS[(DIGITS.indexOf(digit) + by + DIGITS.length) % DIGITS.length]!;
 }
 
-/** Changes one random byte of the entry, a sibling or a header. `random` returns a number in [0, 1). */
+/**
+ * Changes one random byte of the entry, of a sibling hash in the Merkle path, or of a header. `random` returns a number
+ * in [0, 1).
+ */
 export function changeAnyByte(proof: JsonProof, random: () => number): JsonProof {
   const below = (count: number): number => Math.floor(random() * count);
   const lists = (['merkle', 'headers'] as const).filter((name) => proof[name].length > 0);

@@ -24,7 +24,8 @@ export function ProofOffer({ id, block, isPending, onCheck }: ProofOfferProps): 
   const { tip, status } = home.value ?? {};
   const of = block === undefined ? '' : `&block=${block}`;
   const url = `${HOME_URL}/transactions/${encodeURIComponent(id)}/proof`;
-  // Probe with the merkleblock format, which is small regardless of the chain's length.
+  // Find out whether a proof exists by requesting it in the merkleblock format, which is small regardless of the
+  // chain's length.
   const { value, error } = useAnswer<Answer>(
     `${id} ${block} ${isPending} ${block === undefined ? '' : tip?.hash}`,
     () => (isPending ? Promise.resolve(PENDING) : probe(`${url}?format=merkleblock${of}`)),
@@ -88,8 +89,8 @@ function sizeOf(headers: number): string {
 }
 
 /**
- * Reports whether one of the node's Bitcoin anchors covers the entry. Most nodes have no anchors, so list them first to
- * avoid a proof request that would fail.
+ * Reports whether one of the node's Bitcoin anchors covers the entry. It fetches the list of anchors first, because
+ * most nodes have none and the proof request would then fail.
  */
 async function isAnchored(url: string): Promise<boolean> {
   const { anchors } = await askNode(HOME_URL, 'GET /anchors', {});

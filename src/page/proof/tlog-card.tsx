@@ -6,7 +6,10 @@ import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { rich, t } from '../model/format.js';
 import { printable } from '../model/printable.js';
 
-/** The verdict on a .tlog-proof. It is never green, because nobody has confirmed the member list that the node sent. */
+/**
+ * Shows the verdict on a .tlog-proof. Even a valid proof is not shown in green, because it was checked against a member
+ * list that the node sent and that nobody has confirmed.
+ */
 export function TlogCard({ result }: { readonly result: TlogProven | ProofError }): JSX.Element {
   if (result instanceof ProofError) {
     return (

@@ -4,7 +4,10 @@ import { t } from '../model/format.js';
 import { getBytes, MinichainError } from '../model/rest.js';
 import { useAnswer } from '../ui/use-answer.js';
 
-/** The members sign shortly after a block becomes final, but no event announces their signatures, so the page polls. */
+/**
+ * How often to ask whether the members have signed the block. They sign shortly after it becomes final, but no event
+ * announces their signatures.
+ */
 const POLL_MS = 2_000;
 
 interface TlogOfferProps {

@@ -17,7 +17,8 @@ interface VerdictCardProps {
 
 /** Shows the result of a check. Screen readers announce it when it changes. */
 export function VerdictCard({ verdict, changes, isStale = false }: VerdictCardProps): JSX.Element {
-  // A proof of work cannot show that its chain is the one that the home node follows, so query the node.
+  // A proof that rests only on proof of work does not show that its chain is the one that the home node follows, so ask
+  // the node.
   const open = verdict.holds && verdict.proven.basis === 'work' ? verdict.proven : undefined;
   const { value } = useAnswer(open?.tip.hash ?? '', async () => open && locateOnChain(open));
   const answer = open && value;

@@ -34,7 +34,7 @@ interface WorkshopProps {
 
 interface State {
   readonly proof: JsonProof;
-  /** A unique number for this state. Numbers are not reused after an undo. */
+  /** A unique number for this version of the edited proof. Numbers are not reused after an undo. */
   readonly number: number;
 }
 
@@ -62,8 +62,8 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
   const changes = changesOf(proof, before);
   const forgery = changes.length === 0 ? undefined : nextForgery(proof, path);
   const isChanged = states.length > 1;
-  // The check that still fails once no forgery is left to apply, or false. It can be `transaction`, because changing
-  // hashes cannot conceal bytes that are not a valid entry.
+  // The name of the check that still fails after the user has applied every available forgery, or false in any other
+  // situation. The name can be `transaction`, because forged hashes cannot conceal bytes that are not a valid entry.
   const hidden = forgery === undefined && changes.length > 0 && !verdict.holds && verdict.check;
   const isStale = of !== number;
   const shortVerdict = verdict.holds ? t('proof.holds.short') : `✗ ${titleOf(verdict.check)}`;

@@ -12,8 +12,8 @@ interface TabPort {
 type OpenStream = (url: string, options: EventsOptions) => AsyncIterable<ReceivedEvent>;
 
 /**
- * A tab that is silent for this long is assumed to be closed or suspended. It is served again when it next sends a
- * message.
+ * A tab that sends no message for this long is assumed to be closed or suspended. The hub resumes sending it events
+ * after its next message.
  */
 const GONE_MS = 150_000;
 /** How long a stream stays open while no tab is visible, so that briefly switching tabs does not interrupt it. */

@@ -11,8 +11,8 @@ export type TabMessage =
 export type HubMessage =
   | { readonly kind: 'ready' }
   /**
-   * `joined`: events start now, so the tab must fetch a snapshot. `resumed`: the stream continues without missing
-   * events.
+   * `joined` means that the tab receives events only from now on, so it must fetch a snapshot of the node's state.
+   * `resumed` means that the stream continues and no events were missed.
    */
   | { readonly kind: 'joined' | 'resumed' | 'lost'; readonly url: string }
   | { readonly kind: 'event'; readonly url: string; readonly id: string; readonly event: FeedEvent };

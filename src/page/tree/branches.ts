@@ -10,10 +10,13 @@ export interface TreeIndex {
   readonly sorted: readonly TreeBlock[];
 }
 
-/** Consecutive blocks that share a lane. */
+/** Consecutive blocks that are drawn in the same lane (row) of the tree. */
 interface Branch {
   readonly blocks: readonly TreeBlock[];
-  /** Lowest height at which the branch occupies its lane, including its edge to the fork point. */
+  /**
+   * Lowest height at which the branch occupies its lane. The line that connects the branch to its fork point counts
+   * too.
+   */
   readonly from: number;
   readonly to: number;
   /** Whether this is the chain in lane 0. */
@@ -83,7 +86,10 @@ export function findBranches({ byHash, children, top, sorted }: TreeIndex): Bran
 /** Assigns each branch the lowest lane that is free along its whole length. Lane 0 is reserved for the top chain. */
 export function assignLanes(branches: readonly Branch[]): Map<Branch, number> {
   const lanes = new Map<Branch, number>();
-  /** The first free height in each lane. Branches are sorted by start height, so one number per lane is enough. */
+  /**
+   * For each lane, the height from which it is free. Branches are sorted by start height, so no later branch could fit
+   * into a gap below that height.
+   */
   const freeFrom: number[] = [Number.POSITIVE_INFINITY];
   for (const branch of branches) {
     if (branch.isTop) {

@@ -9,18 +9,18 @@ const NARROW = 620;
 export const isNarrow = computed(() => viewport.value.width < NARROW);
 /** Column spacing and block width, in pixels at zoom 1. */
 export const grid = computed(() => (isNarrow.value ? { column: 62, box: 46 } : { column: 100, box: 76 }));
-/** Lane spacing and block height, in pixels at zoom 1. */
+/** Vertical distance between lanes (the rows of the tree), and the height of a block, in pixels at zoom 1. */
 export const LANE = 88;
 export const BOX_HEIGHT = 48;
 
-/** Space above lane 0 for the nodes' chips. */
+/** Space above the top row of blocks for the chips, the markers that show each node's tip. */
 const TOP = 66;
 /** Bottom margin. In a narrow viewport the buttons are below the tree instead of beside it. */
 const bottom = computed(() => (isNarrow.value ? 48 : 14));
 const ZOOM = { min: 0.4, max: 3 } as const;
 /** Limits of the automatic zoom: the highest zoom and the minimum number of visible columns. */
 const USUAL = { zoom: 1, columns: 1 } as const;
-/** Limits in projector mode, which makes blocks as large as possible. */
+/** Limits of the automatic zoom in projector mode, where blocks should be as large as possible. */
 const PRESENT = { zoom: ZOOM.max, columns: 7 } as const;
 /** Lowest automatic zoom. Text is not legible below it. */
 const MIN_LEGIBLE_ZOOM = 0.72;
@@ -34,7 +34,7 @@ interface Extent {
   readonly width: number;
   /** The first column that should be visible. */
   readonly from: number;
-  /** Number of lanes in use from that column onwards. */
+  /** Number of lanes (rows) in use from column `from` onwards. */
   readonly lanes: number;
   /** The column to bring into view, or undefined to show the last column. */
   readonly at: number | undefined;
@@ -72,7 +72,7 @@ export const camera = computed(() => {
   const scale = grid.value.column * zoom.value;
   const { left, right } = margin.value;
   const atTip = Math.min(left, width - right - extent.value.width * scale);
-  // Also show the column to the left of `at`, which contains that block's parent.
+  // Also show the parent of the block in column `at`. The parent is one column to the left.
   const atShown = left + (1 - (extent.value.at ?? extent.value.width)) * scale;
   const spare = Math.max(0, height - heightOf(extent.value.lanes) * zoom.value);
   return {
@@ -88,7 +88,7 @@ function visible(): { readonly from: number; readonly to: number } {
   return { from: -x / scale, to: (viewport.peek().width - x) / scale };
 }
 
-/** Number of extra columns to render, so that most pans need no re-render. */
+/** Number of extra columns to render outside the viewport, so that most panning needs no re-render. */
 const SPARE = 4;
 
 const firstColumn = computed(() => Math.floor(-camera.value.x / (grid.value.column * zoom.value) / SPARE) * SPARE);

@@ -7,14 +7,14 @@ import { centre, halfWidth, translate } from './places.js';
 import type { BlockBox } from './tree-block.js';
 
 const RADIUS = 12;
-/** Distance between chips. Three chips fit above a block. */
+/** Distance between chips, the markers that show each node's tip. Three chips fit above a block. */
 const GAP = 26;
 /** Distance between chips if there are more than three and they have delay labels. */
 const DELAY_GAP = 50;
 const CHIPS_PER_BLOCK = 3;
-/** Delays are not shown for more nodes than this, because they would hide the tree. */
+/** If more nodes than this are on a block, their chips get no delay labels, because the labels would hide the tree. */
 const MAX_DELAYS = 5;
-/** Width available for a block's chips if no other block has any. */
+/** Width available for a block's chips if no other block has chips. */
 const MAX_ROW_WIDTH = 400;
 /** Vertical distance from the centre of a block to the centre of its chips. */
 const RISE = BOX_HEIGHT / 2 + 25;
@@ -26,13 +26,17 @@ const DELAY_LINE = 11;
 interface Row {
   readonly box: BlockBox;
   /**
-   * How many milliseconds after the first node each node received the block. Empty if there is no space for the labels.
+   * For each node, how many milliseconds later than the first node it received the block. Empty if there is no space to
+   * show these delays.
    */
   readonly delays: ReadonlyMap<string, number>;
   readonly gap: number;
 }
 
-/** @param isAlone whether all nodes are on this block, which leaves the space beside it free. */
+/**
+ * @param isAlone whether all nodes have this block as their tip. No other block has chips then, so the row can be
+ * wider.
+ */
 function rowOf(box: BlockBox, delays: ReadonlyMap<string, number>, isAlone: boolean): Row {
   const { length } = box.chips;
   const hasDelays = isAlone && delays.size > 1 && length <= MAX_DELAYS && !isNarrow.value;

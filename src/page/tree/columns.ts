@@ -2,14 +2,17 @@ import { firstHeight, type TreeIndex } from './branches.js';
 import type { TreeBlock, TreeView } from './tree-block.js';
 
 interface Folding {
-  /** Minimum length of a run of quiet blocks (see isQuietBlock) that is folded. */
+  /** Minimum number of consecutive quiet blocks (see isQuietBlock) that are folded into one box. */
   readonly minRun: number;
   /** Number of blocks below a tip that are never folded. */
   readonly nearTip: number;
 }
 
 const USUAL: Folding = { minRun: 6, nearTip: 5 };
-/** Folding for phones, where both ends of a fork are visible only if the blocks between them are folded. */
+/**
+ * Tighter folding for phones, where a fork point and its tips fit on the screen only if the blocks between them are
+ * folded.
+ */
 const TIGHT: Folding = { minRun: 3, nearTip: 1 };
 /** Width of a capsule (a folded run of blocks), in columns. */
 const CAPSULE_WIDTH = 1.6;
@@ -30,7 +33,10 @@ interface Level {
   readonly isQuiet: boolean;
 }
 
-/** Assigns a column to every height. A long run of quiet heights shares one column. */
+/**
+ * Assigns a column to every height. Many consecutive heights whose blocks can be folded (see isQuietBlock) share one
+ * column.
+ */
 export function findColumns(index: TreeIndex, view: TreeView): Column[] {
   const { minRun, nearTip } = view.isTight === true ? TIGHT : USUAL;
   const columns: Column[] = [];

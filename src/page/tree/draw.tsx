@@ -70,7 +70,10 @@ interface ItemProps {
   readonly isTip: boolean;
 }
 
-/** Draws a box. Screen readers and the keyboard see only its rectangle, whose label contains all of the box's text. */
+/**
+ * Draws one box of the tree. Only the box's rectangle is exposed to screen readers and keyboard focus, so its label
+ * contains all of the box's text.
+ */
 export function TreeItem({ box, detail, isSelected, isFocusable, isTip }: ItemProps): JSX.Element {
   const { x, y } = centre(box);
   const colour = box.kind === 'block' && box.block.height > 0 ? nodeColour(box.block.miner) : '';
@@ -108,7 +111,7 @@ function BlockText({ box: { block }, isFull }: { readonly box: BlockBox; readonl
   if (block.height === 0) return <Lines height="0" about={isNarrow.value ? '' : t('tree.genesis')} isFull={isFull} />;
   if (isNarrow.value) return <Lines height={block.height} about={letter} isFull={isFull} />;
   const left = -grid.value.box / 2 + 11;
-  // A guest's block shows the guest's name, because that is what pupils look for.
+  // A block mined by a class guest shows the guest's name, because pupils look for their own names.
   const isGuest = guestNumber(block.miner) !== undefined;
   const entries = block.entries === 0 ? t('tree.empty') : t('tree.entries', { n: block.entries });
   // Squeeze longer labels to fit the box.

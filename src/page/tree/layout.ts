@@ -3,9 +3,9 @@ import { findColumns, type Column } from './columns.js';
 import type { BlockState, Box, Edge, Ghost, GhostBox, Layout, TreeBlock, TreeView } from './tree-block.js';
 
 /**
- * Positions every block of the tree. The height determines the column and the branch determines the lane (row), with
- * lane 0 for the chain that ends at `view.tip`. Long runs of blocks without forks are folded into one box, a capsule,
- * per lane.
+ * Positions every block of the tree. The height determines the column, and the branch determines the lane (row). Lane 0
+ * holds the chain that ends at `view.tip`. In each lane, a long run of blocks without forks is folded into one box,
+ * called a capsule.
  */
 export function layout(blocks: readonly TreeBlock[], view: TreeView): Layout {
   const index = indexTree(blocks, view.tip);
@@ -56,8 +56,8 @@ function columnByHeight(columns: readonly Column[]): Map<number, Column> {
 }
 
 /**
- * Creates the capsule for one branch's blocks in a column. Its range comes from those blocks, because a branch can
- * start or end within the column.
+ * Creates the capsule (a box of folded blocks) for one branch's blocks in a column. The capsule's height range comes
+ * from those blocks rather than from the column, because a branch can start or end within the column's range.
  */
 function capsule(column: Column, lane: number, state: BlockState, blocks: readonly TreeBlock[]): Box {
   const [from, to] = [firstHeight(blocks[0]!), blocks.at(-1)!.height];
@@ -75,7 +75,10 @@ function findEdges({ sorted, byHash }: TreeIndex, boxOf: ReadonlyMap<string, Box
   return edges;
 }
 
-/** Places each ghost where its block would appear: beside the parent, or in a new lane if that position is occupied. */
+/**
+ * Positions the ghosts, the placeholders for blocks that are being mined. Each goes where its block would appear:
+ * beside the parent, or in a new lane if that position is occupied.
+ */
 function placeGhosts(
   ghosts: readonly Ghost[],
   { children }: TreeIndex,
@@ -107,7 +110,7 @@ interface Window {
   readonly lanes: number;
 }
 
-/** Limits the size of the DOM. This many boxes need about 400 SVG elements. */
+/** Maximum number of boxes to render, which keeps the DOM small. This many boxes need about 400 SVG elements. */
 export const MAX_BOXES = 130;
 
 /** Returns the boxes and edges inside the window. If there are more than MAX_BOXES, keeps those nearest the middle. */

@@ -10,12 +10,12 @@ import { drawn, extent, isNarrow } from './camera.js';
 import { crop, layout } from './layout.js';
 import type { Box, Chip, Layout, TreeView } from './tree-block.js';
 
-/** Heights inside the capsules that the user has opened. */
+/** Heights of the blocks that the user has revealed by opening a capsule (a box of folded blocks). */
 export const unfolded = signal<ReadonlySet<number>>(new Set());
 
 /**
- * The layout's inputs other than the blocks. They are serialised so that they compare by value. Otherwise status
- * figures that change every second would trigger a new layout.
+ * The layout's inputs other than the blocks, serialised to a string so that they are compared by value. Otherwise the
+ * layout would be recomputed every second, whenever an unrelated number in a node's status changes.
  */
 const viewText = computed(() => {
   const past = replayed.value;
@@ -69,8 +69,8 @@ export const finalEnd = computed(() => {
 export const scene = computed(() => crop(tree.value, drawn.value));
 
 /**
- * Height of the fork that the page is describing, or else of the last block common to all tips. Infinity if neither is
- * known.
+ * The height that the viewport should keep visible. It is that of the fork that the page is describing or, if there is
+ * none, of the last block common to all tips. Infinity if neither is known.
  */
 const focusHeight = computed(() => {
   void blocks.version.value;

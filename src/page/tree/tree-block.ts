@@ -10,8 +10,8 @@ export interface TreeBlock {
   /** Whether the block's parent is unknown to every node that the page follows. */
   readonly isOrphan?: boolean;
   /**
-   * If set, this item represents a run of this many unknown blocks. `hash` and `height` are those of the run's last
-   * block, and `parent` is the parent of its first.
+   * If set, this item stands for this many consecutive blocks whose details are unknown (a run). `hash` and `height`
+   * are those of the run's last block, and `parent` is the parent of its first block.
    */
   readonly run?: number;
 }
@@ -29,7 +29,7 @@ export interface Ghost {
 }
 
 export interface TreeView {
-  /** Tip of the chain in lane 0. */
+  /** Tip of the chain that is drawn in lane 0, the top row. */
   readonly tip: string;
   /**
    * Tip of the active chain, if it differs from `tip`. This happens during a replay, because the new branch moves to
@@ -40,9 +40,9 @@ export interface TreeView {
   readonly ghosts: readonly Ghost[];
   /** Hash of the selected block, which is never folded. */
   readonly selected?: string | undefined;
-  /** Whether shorter runs are folded too. */
+  /** Whether to fold even short runs of blocks, as is needed on narrow screens. */
   readonly isTight?: boolean;
-  /** Heights inside the capsules that the user has opened. */
+  /** Heights of the blocks that the user has revealed by opening a capsule (a box of folded blocks). */
   readonly unfolded?: ReadonlySet<number>;
 }
 

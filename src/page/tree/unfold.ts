@@ -4,10 +4,10 @@ import type { ForkBlock } from '../model/wire.js';
 import { unfolded } from './scene.js';
 import type { CapsuleBox } from './tree-block.js';
 
-/** Opening a longer run reveals only this many of its newest blocks. */
+/** Opening a box of folded blocks reveals at most this many of them, the newest ones. */
 const MAX_SHOWN = 60;
 
-/** Opens a capsule, fetching any of its blocks that are not yet known. */
+/** Opens a capsule (a box of folded blocks), fetching any of its blocks that are not yet known. */
 export async function openCapsule({ from, to }: CapsuleBox): Promise<void> {
   const first = Math.max(from, to - MAX_SHOWN + 1);
   const heights = new Set(unfolded.value);

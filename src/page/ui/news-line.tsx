@@ -26,8 +26,8 @@ export function NewsLine(): JSX.Element {
 
 function Newest(): JSX.Element | null {
   if (replay.value?.isPlaying === false) return <Replay {...replay.value} />;
-  // Check `isCut` too: during a partition, the summary describes a side that has mined no block as merely behind, not
-  // as split.
+  // The mood alone can miss a partition: if one side has mined no block, the summary describes it as behind rather than
+  // split. `isCut` covers that case.
   const isSplit = summary.value.mood === 'split' || isCut.value;
   if (news.value === 'reorg' && !isSplit) return <Reorganisation />;
   if (news.value === 'entry') return <Journey />;
@@ -132,7 +132,10 @@ function Journey(): JSX.Element | null {
   );
 }
 
-/** Shows how long the entry really waited, because the page slows down each step to make it visible. */
+/**
+ * Shows how long the entry really waited in the mempool. The user cannot tell by watching, because the page slows down
+ * each step to make it visible.
+ */
 function Waited({ stages }: { readonly stages: readonly (readonly [string, Stage])[] }): JSX.Element | null {
   const waits = stages.flatMap(([nodeId, { pendingMs, block }]) => {
     const receivedMs = blocks.get(block?.hash ?? '')?.receivedMs.get(nodeId);
@@ -152,7 +155,8 @@ interface StopProps {
 function Stop({ nodeId, stage, firstMs }: StopProps): JSX.Element {
   if (stage === undefined) return <span class="stage waiting">{t('news.notYet')}</span>;
   const { pendingMs = firstMs, block } = stage;
-  // As elsewhere on the page, a block's delay is measured by its arrival time.
+  // Once the entry is in a block, show how much later than the first node this node received the block, as the rest of
+  // the page does.
   const delayMs = block === undefined ? pendingMs - firstMs : (blocks.delays(block.hash).get(nodeId) ?? 0);
   const where = block === undefined ? t('news.mempool') : t('ui.block', { height: block.height });
   return (

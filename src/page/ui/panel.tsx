@@ -70,8 +70,8 @@ const MAX_JSON_CHARS = 40_000;
 const tip = computed(() => home.value?.tip?.hash);
 
 /**
- * Shows the current response from a URL. It is refetched whenever the node's state changes, or only on a new tip if the
- * response is long.
+ * Shows the current response from a URL. A short response is refetched whenever the node's state changes. A long one is
+ * refetched only when the tip changes.
  */
 function Json({ url }: { readonly url: string }): JSX.Element {
   const [text, setText] = useState('…');

@@ -59,7 +59,7 @@ export function TopBar(): JSX.Element {
       </form>
       <nav aria-label={t('top.more')}>
         {route.value.name !== 'overview' && <a href={hrefOf({ name: 'overview' })}>{t('top.overview')}</a>}
-        {/* Hidden if there are members: the chapters cover only proof of work, and new lab chains have no members. */}
+        {/* Hidden in a network with members: chapters teach only proof of work, and new lab chains lack members. */}
         {chapterNumber.value === undefined && finalBlock.value === undefined && (
           <a href={learnHref(1)} onClick={(event) => here(event, () => learn(1))}>
             {t('top.learn')}

@@ -9,7 +9,8 @@ import type { BlockHashTree } from './block-hash-tree.js';
 
 const SHOWN = 100;
 /**
- * Maximum number of anchors to try for one block. After a deep reorganisation, some anchors no longer cover the block.
+ * Maximum number of anchors to examine when looking for one that covers a block. More than one may be needed, because
+ * an anchor made before a deep reorganisation may cover the undone branch instead of the block.
  */
 const MAX_TRIED = 1_000;
 
@@ -43,8 +44,8 @@ export class AnchorQueries {
   }
 
   /**
-   * Returns the paths from the Merkle root of an active block to Bitcoin, or to calendars whose attestations are still
-   * pending.
+   * Returns the OpenTimestamps paths that start at the Merkle root of `node`, a block of the active chain. Each path
+   * ends in a Bitcoin attestation, or in a calendar's attestation that is still pending.
    * @throws HttpProblem 409 `block-unanchored`, or the abort reason if the AbortSignal `caller` is aborted.
    */
   async pathsFrom(node: BlockNode, caller: AbortSignal): Promise<KnownPath[]> {

@@ -17,8 +17,8 @@ const PERIOD_MS = 3_600_000;
 /** Delay before the first run, which lets a starting node fetch the blocks that it missed. */
 const FIRST_MS = 60_000;
 /**
- * One follow-up pass checks at most this many pending anchors, and takes about this long at most. The next pass
- * continues with the older anchors.
+ * Limits on one pass that asks the calendars about pending anchors: the number of anchors, and the approximate
+ * duration. A pass goes from newer to older anchors, and the next pass continues where it stopped.
  */
 const MAX_OPEN = 48;
 const MAX_PASS_MS = 20_000;
@@ -47,7 +47,10 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
   readonly #end = new AbortController();
   /** Calendars whose last request failed. */
   readonly #failing = new Set<Calendar>();
-  /** Submission time of the anchor that was followed up last, in milliseconds since the epoch. */
+  /**
+   * Where the next follow-up pass resumes: it checks only anchors submitted before this time, in milliseconds since the
+   * epoch. Infinity makes it start again at the newest anchor.
+   */
   #followedToMs = Infinity;
   #timer: Timer | undefined;
   #submitting: Promise<Anchor> | undefined;
@@ -67,7 +70,8 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
   }
 
   /**
-   * Anchors all blocks up to the tip, unless they are already anchored, and follows up pending anchors.
+   * Anchors all blocks up to the tip, unless they are already anchored. Then asks the calendars whether pending anchors
+   * have reached Bitcoin.
    * @throws HttpProblem 409 `no-calendars`, 502 `calendars-failed`.
    */
   async anchor(): Promise<Anchor> {
@@ -89,7 +93,7 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
       if (await this.#isDue()) await this.anchor();
       else await this.followUp();
     } catch (error) {
-      // Calendar failures have already been logged.
+      // An HttpProblem here means that the calendars failed, which has already been logged.
       if (!this.#end.signal.aborted && !(error instanceof HttpProblem)) this.#deps.faults.report(error as Error);
     }
   }
@@ -102,7 +106,7 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
   async #isDue(): Promise<boolean> {
     const { store, chain, clock, turns } = this.#deps;
     const [last] = store.newest(1);
-    // The absolute value keeps a clock that was set back from delaying the next anchor.
+    // If the clock was set back, the elapsed time is negative. Math.abs keeps that from delaying the next anchor.
     if (last !== undefined && Math.abs(clock.nowMs() - last.submittedMs) < PERIOD_MS - FIRST_MS) return false;
     let anchored = last && chain.node(last.hash);
     while (anchored !== undefined && !chain.isActive(anchored)) anchored = anchored.parent;

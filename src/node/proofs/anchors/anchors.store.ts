@@ -61,8 +61,8 @@ export class AnchorStore {
   }
 
   /**
-   * Returns the hashes of anchored blocks at or above this height. Anchors that are in Bitcoin come first, and each
-   * group is sorted by ascending height.
+   * Returns the hash of the last block of each anchor whose height is at least `height`. Anchors that have reached
+   * Bitcoin come before pending ones. Both groups are sorted by ascending height.
    */
   from(height: number, limit: number): Hash[] {
     return this.#statements.from.all(height, limit).map((hash) => hashFromBytes(hash));

@@ -8,7 +8,7 @@ import { createParams } from '../../../consensus/params.js';
 import { resultOf } from '../../../consensus/proofs/bitcoin/ots-file.js';
 import { BlockHashTree, KEPT_BLOCKS, leafOf, rootOfRow, stepsInRow } from './block-hash-tree.js';
 
-/** A literal implementation of MTH from RFC 6962, section 2.1. */
+/** A literal implementation of the Merkle Tree Hash (MTH) from RFC 6962, section 2.1. */
 function rootByRfc(data: readonly Uint8Array[]): Buffer {
   if (data.length === 1) return sha256(Buffer.concat([Buffer.from([0]), data[0]!]));
   const split = 2 ** Math.ceil(Math.log2(data.length) - 1);

@@ -58,7 +58,7 @@ export class BlockHashTree {
   async #prepare(tip: BlockNode, caller?: AbortSignal): Promise<void> {
     const slice = new Slice();
     for (let index = 0; (index + 1) * KEPT_BLOCKS <= tip.height + 1; index++) {
-      // Rebuild the branch each time, because the chain may have changed during the pause.
+      // Create a new Branch in each iteration, because the chain may have changed while this loop yielded.
       this.#rootAt(new Branch(this.chain, tip), index);
       if (!slice.isOver) continue;
       await this.turns.next(caller);

@@ -5,12 +5,15 @@ import { ProofError } from '../../../consensus/proofs/proof-error.js';
 const MAX_RESPONSE_BYTES = 10_000;
 const TIMEOUT_MS = 5_000;
 /**
- * Limit on the steps from an anchor's root to Bitcoin; public calendars need about 90. The limit keeps a proof within
- * the 255 steps that an .ots file may have, since the path from an entry to the root takes up to 150.
+ * Limit on the steps from an anchor's root to Bitcoin; public calendars need about 90. A proof also needs up to 150
+ * steps from the entry to the anchor's root. Together they must fit in the 255 steps that an .ots file may have.
  */
 const MAX_STEPS = 100;
 
-/** A calendar failed or returned an invalid response. The message is a phrase that follows the calendar's address. */
+/**
+ * A calendar failed or returned an invalid response. The message has no subject, because callers put the calendar's
+ * address in front of it.
+ */
 export class CalendarError extends Error {
   override readonly name = 'CalendarError';
 }

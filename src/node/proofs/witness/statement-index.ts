@@ -6,9 +6,12 @@ import { fingerprintOf } from '../../../consensus/ssh-signature.js';
 import { readStatement, STATEMENT_BEGINNING } from '../../../consensus/proofs/witness/statement.js';
 import type { FoundStatement, StatementStore } from './statement.store.js';
 
-/** Few blocks contain a statement, so only blocks that contain this prefix are decoded. */
+/**
+ * The bytes that every witness statement starts with. Few blocks contain a statement, so a block is decoded only if
+ * these bytes occur in it.
+ */
 const BEGINNING = Buffer.from(STATEMENT_BEGINNING);
-/** Progress is saved at this block interval, even if no statement was found. */
+/** Indexing progress is saved after this many blocks, even if they contained no statement. */
 const BLOCKS_PER_SAVE = 1_000;
 
 type Chain = Pick<ChainService, 'nodeAt' | 'node' | 'isActive' | 'getBlockBytes' | 'genesis'>;

@@ -24,7 +24,7 @@ interface Row {
   readonly entry: Buffer;
 }
 
-/** Key in the `meta` table for the block up to which all statements are indexed. */
+/** The `meta` table stores under this key the hash of the last block whose statements have been indexed. */
 const READ_TO: MetaKey = 'statements_read_to';
 const COLUMNS = 'author, height, hash, entry';
 
@@ -38,7 +38,7 @@ export class StatementStore {
     this.#statements = prepareStatements(database);
   }
 
-  /** The block up to which the chain was read. */
+  /** The hash of the last block whose statements have been indexed. */
   get readTo(): Hash | undefined {
     const hash = this.#statements.readTo.get();
     return hash === undefined ? undefined : hashFromBytes(hash);
@@ -72,7 +72,9 @@ export class StatementStore {
     return authors;
   }
 
-  /** Returns the highest blocks that a key has signed, either on the active chain or off it. */
+  /**
+   * Returns the highest blocks that a key has signed. `isOnChain` selects blocks on the active chain or blocks off it.
+   */
   highestOf(author: string, isOnChain: boolean, limit: number): SignedBlock[] {
     return this.#statements.highest.all(author, Number(isOnChain), limit).map(signedBlock);
   }

@@ -7,7 +7,8 @@ import type { Witnesses } from './witness-schemas.js';
 const KEYS_IN_PAGE = 100;
 const SHOWN_MISSING = 10;
 /**
- * Limits for a proof whose request names no keys. They are needed because anyone can create keys and sign with them.
+ * If a proof request names no witness keys, the proof includes at most MAX_KEYS keys, and at most MAX_STATEMENTS
+ * statements are searched for them. The limits are needed because anyone can create keys and sign with them.
  */
 const MAX_KEYS = 100;
 const MAX_STATEMENTS = 1_000;
@@ -18,7 +19,7 @@ type Witness = Witnesses['witnesses'][number];
 
 /** The witness signatures to include in a proof. */
 interface Vouched {
-  /** The signed entries, in hex. */
+  /** The entries that contain the witness statements, in hex. */
   readonly witnesses: readonly string[];
   /** The highest block that any of the statements refers to. */
   readonly end: BlockNode;
@@ -57,7 +58,8 @@ export class WitnessQueries {
   }
 
   /**
-   * Returns one signature per key: of this block or, failing that, of the nearest later block that the key has signed.
+   * Returns one signature per key. It is the key's signature of the given block or, if there is none, of the nearest
+   * later block that the key has signed.
    * @param authors the fingerprints of the keys. The default is the keys that signed first.
    * @returns undefined if none of the keys has signed.
    */

@@ -81,7 +81,8 @@ it('never signs a second block at one height after a crash between recording a b
   await expect(sign()).rejects.toThrow('crash');
   expect(await sign()).toEqual({ kind: 'nothing-new' });
   expect(mempool.size).toBe(0);
-  // Replace block 3. The witness must assume that its signature of the first block 3 was published.
+  // Replace block 3 in a reorganisation. The witness must assume that its signature of the original block 3 was
+  // published.
   acceptBatch(chain, mineChain(nodes[1]!, 12, (at) => [`other ${at}`]).blocks);
   expect(await sign()).toEqual({ kind: 'alarm', block: { height: 3, hash: blocks[2]!.hash } });
   expect(mempool.list(0, 100).filter(({ data }) => readStatement(data) !== undefined)).toEqual([]);

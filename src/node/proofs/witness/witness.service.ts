@@ -18,8 +18,8 @@ import type { StatementIndex } from './statement-index.js';
 
 const PERIOD_MS = 3_600_000;
 /**
- * Delay before the first signature, which lets a starting node fetch the blocks that it missed. Also the retry delay
- * while the node may be cut off or lacks blocks.
+ * Delay before the first signature, which lets a starting node fetch the blocks that it missed. It is also the delay
+ * between retries while signing is suspended because the node lacks blocks or may be cut off from most other nodes.
  */
 const FIRST_MS = 60_000;
 
