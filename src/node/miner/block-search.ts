@@ -77,8 +77,8 @@ export class BlockSearch {
   }
 
   /**
-   * Handles new mempool entries. If one fits into the template, the search is cancelled as soon as it has run for
-   * REFRESH_MS, so that the next template includes the entry.
+   * Handles new mempool entries. If one of them fits into the current template, the search is cancelled once it has run
+   * for REFRESH_MS. The next template can then include the entry.
    */
   onAdded(transactions: readonly Entry[]): void {
     const run = this.#run;

@@ -15,7 +15,7 @@ function genesisNode(of: ConsensusParams): BlockNode {
   return linkHeader(of.genesis.hash, of.genesis.header, undefined);
 }
 
-/** Builds a chain of headers with these times and fake hashes on the genesis. */
+/** Builds a chain on top of the genesis block, with one header for each of `times`. The hashes are fake. */
 function chainWithTimes(of: ConsensusParams, times: readonly number[]): BlockNode {
   return times.reduce(
     (parent, time, index) => linkHeader(String(index).padStart(64, '0'), { time, bits: nextBits(parent, of) }, parent),

@@ -34,7 +34,7 @@ export interface TemplateOptions {
   readonly miner: string;
   /** A u64 that distinguishes this template from all others on the same parent. */
   readonly extraNonce: bigint;
-  /** The current time, since the epoch. */
+  /** The current time, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
 }
 

@@ -2,13 +2,17 @@ import { medianTimePast, type BlockNode } from '../../consensus/block-tree.js';
 import type { ConsensusParams } from '../../consensus/params.js';
 import { buildTemplate } from './block-template.js';
 
-/** Automatic mining in a member network keeps block time within this distance of the clock. */
+/** In a member network, automatic mining keeps block timestamps at most this far ahead of the clock. */
 const MAX_AHEAD_MS = 60_000;
-/** Block time moves in whole seconds and the median lags behind, so slowing down must start before the limit. */
+/**
+ * Mining slows down once block timestamps are this far ahead of the clock. It must slow down before MAX_AHEAD_MS,
+ * because timestamps move in whole seconds and their median lags behind.
+ */
 const SLOW_AHEAD_MS = MAX_AHEAD_MS - 3_000;
 /**
- * Six blocks move the median of the last eleven block times by one second, so at six blocks per second block time keeps
- * pace with the clock.
+ * Block spacing while timestamps are more than SLOW_AHEAD_MS ahead of the clock. A timestamp must exceed the median of
+ * the last eleven, which forces timestamps up by one second every six blocks. At six blocks per second, they therefore
+ * advance as fast as the clock.
  */
 const STEADY_SPACING_MS = 167;
 /**

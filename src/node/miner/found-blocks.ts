@@ -12,8 +12,8 @@ import type { SearchEnd, SearchStarted } from './miner.events.js';
 import type { MinerMetrics } from './miner.metrics.js';
 
 /**
- * Validating or storing a block with more transactions than this takes tens of milliseconds, so `submit` yields to the
- * event loop before and after.
+ * Validating or storing a block with more transactions than this takes tens of milliseconds. `submit` therefore yields
+ * to the event loop before it validates such a block and after it stores it.
  */
 const BIG_BLOCK_TRANSACTIONS = 1_000;
 
@@ -31,7 +31,7 @@ interface FoundBlocksDeps {
 
 interface KeptBlock {
   readonly block: VerifiedBlock;
-  /** When the block was found, since the epoch. No peer can have had it earlier. */
+  /** When the block was found, in milliseconds since the Unix epoch. No peer can have had it earlier. */
   readonly foundMs: number;
   readonly search: SearchStarted;
 }
@@ -44,8 +44,8 @@ export class FoundBlocks {
   readonly #deps: FoundBlocksDeps;
   #kept: KeptBlock | undefined;
   /**
-   * Whether the last block was stored. If not, later blocks are sent to peers only after they are stored, to avoid
-   * sending many blocks with the same parent.
+   * Whether the last attempt to store a block succeeded. Normally a block is sent to peers before it is stored. After a
+   * failure it is stored first, so that peers do not receive many blocks with the same parent.
    */
   #isStoring = true;
   #isStopped = false;
@@ -109,8 +109,8 @@ export class FoundBlocks {
   }
 
   /**
-   * Stores the block, or keeps it if the fault is temporary. Returns 'stale' if a competing block is on the active
-   * chain instead.
+   * Stores the block. If that fails because of a temporary fault, keeps the block for a retry and rethrows. Returns
+   * 'stale' if the block was stored but a competing block is on the active chain.
    */
   #store(found: KeptBlock): 'found' | 'stale' {
     const { chain, metrics, stored } = this.#deps;

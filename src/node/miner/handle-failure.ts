@@ -4,8 +4,8 @@ import { RuleError } from '../../consensus/rule-error.js';
 import type { RetryBackoff } from './retry-backoff.js';
 
 /**
- * Retry delay for a temporary fault. Another program's lock can end at any moment, and retrying to store a block is
- * cheap.
+ * Retry delay after a temporary storage fault. It is short, because another program can release its database lock at
+ * any moment, and trying again to store a block is cheap.
  */
 const STORE_RETRY_MS = 1_000;
 

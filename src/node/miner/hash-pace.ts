@@ -1,4 +1,7 @@
-/** Under a rate limit, hashing runs in batches that each use up about this much time, with waits in between. */
+/**
+ * Under a rate limit, hashing runs in batches with waits in between. A batch has as many hashes as the limit allows in
+ * this time.
+ */
 const BATCH_MS = 50;
 
 /**

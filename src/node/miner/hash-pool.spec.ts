@@ -95,7 +95,7 @@ describe('HashPool', () => {
     pool.limit(1);
     const before = pool.hashesDone;
     pool.limit(0);
-    // This is more than the first limit would allow within the test's timeout.
+    // At LIMIT hashes per second, the pool could not do this many hashes before the deadline.
     const many = (1.5 * LIMIT * DEADLINE.timeout) / 1000;
     await vi.waitFor(() => expect(pool.hashesDone).toBeGreaterThan(before + many), DEADLINE);
     pool.cancel();
@@ -172,7 +172,7 @@ describe('HashPool', () => {
     expect(logged).toContainEqual(
       expect.objectContaining({ level: 50, msg: 'Mining thread 0 crashed and was replaced' }),
     );
-    // At most the interrupted chunk was hashed twice.
+    // Only the chunk of nonces that the crash interrupted may have been hashed twice.
     expect(pool.hashesDone).toBeGreaterThanOrEqual(nonces);
     expect(pool.hashesDone).toBeLessThan(1.5 * nonces);
   });

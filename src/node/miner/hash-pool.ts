@@ -7,14 +7,14 @@ import { createKernel, loadKernel, type Kernel, type KernelKind, type KernelSour
 export interface HashWorkerData {
   readonly source: KernelSource;
   /**
-   * Shared memory, with one common cache line followed by one for each thread. The common line has the current job id
-   * at offset 0 (i32, 0 = none), and the per-thread limit in thousandths of a hash per second at offset 8 (u64, 0 =
-   * none). Threads that wait on the job id are woken when either value changes.
+   * Shared memory. Its first cache line is common to all threads, and each thread has one more line of its own. The
+   * common line has the current job id at offset 0 (i32, 0 = none), and the per-thread rate limit in thousandths of a
+   * hash per second at offset 8 (u64, 0 = none). Threads that wait on the job id are woken when either value changes.
    */
   readonly control: SharedArrayBuffer;
   /**
-   * Offset of this thread's counters in `control`: hashes done (u64), then job id << 32 | first nonce of its chunk
-   * (u64).
+   * Offset of this thread's two u64 counters in `control`. The first is the number of hashes done. The second is the
+   * thread's position: `(job id << 32) | first nonce of the current chunk`.
    */
   readonly controlOffset: number;
 }
@@ -45,14 +45,14 @@ export interface HashPoolOptions {
   readonly nonces?: number;
   /** See Hasher.limit; default 0. */
   readonly maxHashRate?: number;
-  /** Whether the calling thread tries an easy target itself, which is faster than a round trip to a thread. */
+  /** If true, the calling thread tries an easy target itself, which is faster than a round trip to a worker thread. */
   readonly triesEasyTargets?: boolean;
 }
 
 interface Thread {
   readonly index: number;
   worker: Worker;
-  /** Number of consecutive crashes without a completed chunk. */
+  /** How many times in a row the worker has crashed before it finished hashing a chunk of nonces. */
   crashes: number;
   /** The value of the hash counter when the current worker was started. */
   hashesAtStart: bigint;
@@ -73,14 +73,17 @@ const LIMIT_OFFSET = 8;
 const DEFAULT_NONCES = 2 ** 32;
 const MAX_JOB_ID = 0x7fff_ffff;
 const MAX_CRASHES = 3;
-/** A target whose top 16 bits are at least this takes at most 1,024 hashes on average, well under a millisecond. */
+/**
+ * A target is easy if its top 16 bits are at least this value. Meeting such a target takes at most 1,024 hashes on
+ * average, which is well under a millisecond.
+ */
 const MIN_EASY_TARGET = 0x40;
 const EASY_NONCES = 8_192;
 
 /**
  * Searches with worker threads, each on its own range of nonces. A job is cancelled by changing one word of shared
- * memory, which the threads poll about every millisecond. A crashed thread is replaced, and the new one resumes at its
- * last position.
+ * memory, which the threads poll about every millisecond. A crashed thread is replaced, and the new thread resumes
+ * where the crashed one stopped.
  */
 export class HashPool implements Hasher {
   readonly #options: HashPoolOptions;

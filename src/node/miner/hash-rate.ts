@@ -1,4 +1,4 @@
-/** The amount of search time that the rate covers. */
+/** The hash rate is averaged over this much search time. */
 const WINDOW_MS = 10_000;
 const BUCKET_MS = 1000;
 

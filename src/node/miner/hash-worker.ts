@@ -11,7 +11,10 @@ import type * as KernelModule from './kernel/kernel.js';
 const CHUNK_MS = 1;
 const MIN_CHUNK = 64;
 const MAX_CHUNK = 2 ** 22;
-/** A waiting thread reads the limit again after this long, because a change just before the wait would not wake it. */
+/**
+ * A thread that is waiting because of the rate limit reads the limit again after this long. Otherwise it would miss a
+ * change that was signalled just before it began to wait.
+ */
 const MAX_WAIT_MS = 250;
 const LOWEST_PRIORITY = 19;
 
@@ -71,8 +74,8 @@ function run(job: HashJob): void {
 }
 
 /**
- * Returns the next chunk size. Multiples of 64 keep the SIMD lanes full. The size changes gradually, because a single
- * measurement may be an outlier.
+ * Returns how many nonces the next scan should try. Multiples of 64 keep the SIMD lanes full. The number changes
+ * gradually, because a single measurement may be an outlier.
  */
 function nextChunk(elapsedMs: number): number {
   const factor = Math.min(4, Math.max(0.5, CHUNK_MS / elapsedMs));

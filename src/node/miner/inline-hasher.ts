@@ -3,14 +3,17 @@ import { HashPace } from './hash-pace.js';
 import type { Hasher, SearchResult } from './hasher.js';
 import { createKernel, type Kernel } from './kernel/kernel.js';
 
-/** About 2 ms of work, which is short enough not to delay the thread's other work. */
+/**
+ * The number of nonces to try before yielding to the event loop. They take about 2 ms, which is short enough not to
+ * delay the thread's other work.
+ */
 const SLICE_NONCES = 512;
 const DEFAULT_NONCES = 2 ** 32;
 
 /**
- * Searches in the calling thread with node:crypto, and yields to the event loop between slices. Used for `threads = 0`
- * and in simulations. It starts at nonce 0, so the same header always gives the same nonce. Without a rate limit it
- * reads no clock, and a nonce in the first slice is found within a microtask.
+ * Searches in the calling thread with node:crypto, and yields to the event loop after each slice of SLICE_NONCES
+ * nonces. Used for `threads = 0` and in simulations. It starts at nonce 0, so the same header always gives the same
+ * nonce. Without a rate limit it reads no clock, and a nonce in the first slice is found within a microtask.
  */
 export class InlineHasher implements Hasher {
   readonly #kernel: Kernel = createKernel({ kind: 'crypto' });

@@ -2,8 +2,8 @@ import type { Hash } from '../../consensus/codec.js';
 import type { Clock, Timer } from '../common/clock.js';
 
 /**
- * Allows for an entry to reach the mining member and the block to return over a slow link, plus that member's own
- * pauses.
+ * The base time to wait for a block from the mining member. It covers sending an entry to that member over a slow link,
+ * that member's own pauses, and sending the block back.
  */
 const BASE_TIMEOUT_MS = 850;
 /**
@@ -13,7 +13,7 @@ const BASE_TIMEOUT_MS = 850;
 const SUCCESSORS_SPREAD_MS = 450;
 /** Extra delay for a node that is not a member, so that all members time out first. */
 const FOLLOWER_DELAY_MS = 1_200;
-/** Fewer than 1 % of searches take longer than this multiple of the expected time. */
+/** The timeout includes this multiple of the expected search time. Fewer than 1 % of searches take longer than that. */
 const MINING_TIMES = 5;
 /**
  * Grace period after a timeout, in which a block that has already arrived can be read and validated. It grows with each
@@ -40,7 +40,7 @@ export interface LeadWatchOptions {
   };
   /** Reports whether the pending entries fill a whole block. */
   readonly hasBacklog: () => boolean;
-  /** See MiningLead.rank. */
+  /** Returns this node's place in the line of members that would take over the mining. See MiningLead.rank. */
   readonly rank: () => number | undefined;
   readonly expectedMiningMs: () => number;
   readonly onFailure: (failure: LeadFailure) => void;
@@ -51,7 +51,7 @@ export class LeadWatch {
   readonly #options: LeadWatchOptions;
   #silence: Timer | undefined;
   #omission: Timer | undefined;
-  /** Whether a new mining member has been given extra time for the entries of the current sample. */
+  /** Tracks the one-time deadline extension that a new mining member gets to mine the entries recorded by #sample(). */
   #extension: 'unused' | 'granted' | 'used' = 'unused';
 
   constructor(options: LeadWatchOptions) {
@@ -75,8 +75,8 @@ export class LeadWatch {
   }
 
   /**
-   * Gives a new mining member extra time. This happens only once, so that members cannot delay an entry forever by
-   * passing the role around.
+   * Gives a new mining member extra time. The extension is granted only once for the entries being watched, so that
+   * members cannot delay an entry forever by passing the role around.
    */
   onNewLead(): void {
     this.onTip();
@@ -110,8 +110,8 @@ export class LeadWatch {
   }
 
   /**
-   * Runs `task` after `count` timeouts and a grace period. A late timer shows that this machine is busy, so the grace
-   * period grows by that delay.
+   * Runs `task` after `count` timeout periods and a grace period. If the timer fires late, this machine is busy, so the
+   * grace period is extended by the timer's lateness.
    */
   #afterTimeouts(count: number, task: () => void): Timer {
     const { clock, mempool } = this.#options;

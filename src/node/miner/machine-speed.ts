@@ -1,7 +1,10 @@
 import { availableParallelism } from 'node:os';
 import { createKernel, loadKernel } from './kernel/kernel.js';
 
-/** Long enough to compile and warm up the fastest kernel, and short enough not to delay other work. */
+/**
+ * How long the speed measurement runs. This is long enough to compile and warm up the fastest kernel, and short enough
+ * not to delay other work.
+ */
 const MEASURE_MS = 8;
 const BURST_NONCES = 512;
 

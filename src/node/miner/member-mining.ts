@@ -13,8 +13,8 @@ import type { MemberRules, MiningRole } from './mining-policy.js';
 /** The longest pause to collect entries, so that mining continues even if finality stalls. */
 const MAX_COLLECTING_MS = 200;
 /**
- * After a block becomes final, its writers (the clients that submitted its entries) are expected to submit their next
- * entries concurrently. This is the time allowed for that, per writer.
+ * When a block becomes final, the clients that submitted its entries (its writers) are expected to submit their next
+ * entries, all at about the same time. The miner waits this long per writer for those entries.
  */
 const RETURN_MS_PER_WRITER = 1;
 /** The hash rate of a modest machine, assumed because the mining member's rate is unknown. */
@@ -30,7 +30,7 @@ export interface MemberMiningOptions {
   readonly log: Logger;
   /** Returns this node's measured hash rate and its rate limit. Each is 0 if there is none. */
   readonly hashRates: () => { readonly measured: number; readonly limit: number };
-  /** Called when a timer changes the role or ends a pause. */
+  /** Called when a pause ends, or when this node takes over the mining after a timeout. */
   readonly onDue: () => void;
 }
 
@@ -39,7 +39,7 @@ type Pace =
   | { readonly name: 'undecided' | 'free' }
   | { readonly name: 'pausing'; readonly untilMs: number; readonly timer: Timer };
 
-/** Automatic mining in a network with members: who mines, and how soon after the previous block (proto/README.md). */
+/** Decides which member of a network mines automatically, and how soon after the previous block (proto/README.md). */
 export class MemberMining implements MemberRules {
   readonly #options: MemberMiningOptions;
   readonly #watch: LeadWatch;
@@ -149,7 +149,7 @@ export class MemberMining implements MemberRules {
   get #collectingMs(): number {
     const { membership, mempool } = this.#options;
     const isUnderLoad = mempool.size > 1 || this.#tip.entries > 1;
-    // Entries accumulate during a long search anyway.
+    // There is no need to pause before a long search, because entries accumulate during the search anyway.
     const isSearchLong = this.#expectedMiningMs >= MAX_COLLECTING_MS;
     if (this.role !== 'lead' || this.#hasBacklog || !isUnderLoad || isSearchLong) return 0;
     if (!membership.parts.voting.isTipFinal) return MAX_COLLECTING_MS;

@@ -14,7 +14,7 @@ interface MineRequest {
   isAborted: boolean;
 }
 
-/** The queue already has MAX_MINE_REQUESTS requests. */
+/** Thrown when the queue already has MAX_MINE_REQUESTS requests. */
 export class MineQueueFullError extends Error {
   override readonly name = 'MineQueueFullError';
 
@@ -37,8 +37,8 @@ export class MineQueue {
   }
 
   /**
-   * Queues a request and resolves with `mined` once it contains `blocks` blocks. Blocks for other requests may lie
-   * between them.
+   * Queues a request for `blocks` blocks. Resolves with the array `mined` once that array has this many blocks. The
+   * blocks need not be consecutive in the chain, because other requests are served in between.
    * @param signal aborts the request. `resolveAborted` then resolves it with the blocks mined so far.
    * @param onAbort called when the request is aborted.
    * @param mined blocks from an earlier attempt. New blocks are appended, and remain there even if the request fails.
@@ -68,8 +68,8 @@ export class MineQueue {
   }
 
   /**
-   * Resolves aborted requests with the blocks that they have. Do not call this while a block may just have been found
-   * for one of them, or that block would be credited to nobody.
+   * Resolves each aborted request with the blocks mined for it so far. Do not call this while a search is ending. That
+   * search may have found a block for an aborted request, and the block would then be credited to nobody.
    */
   resolveAborted(): void {
     for (const request of this.#requests.filter(({ isAborted }) => isAborted)) {

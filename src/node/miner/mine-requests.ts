@@ -8,13 +8,19 @@ interface MineInput {
   readonly blocks: number;
   /** Maximum time until the response, which then contains the blocks mined so far. */
   readonly waitMs?: number | undefined;
-  /** Idempotency key chosen by the caller. A repeated request continues the first one and returns its blocks too. */
+  /**
+   * Idempotency key chosen by the caller. A request with the same key continues the earlier request, and its response
+   * includes the blocks that were already mined.
+   */
   readonly requestId?: string | undefined;
 }
 
 interface Remembered {
   readonly mined: BlockNode[];
-  /** Aborts the previous attempt, whose caller has lost the connection. */
+  /**
+   * Aborts the latest attempt. This happens when the request is repeated, because the caller is then no longer waiting
+   * for that attempt's response.
+   */
   stop: AbortController;
   ended: Promise<unknown>;
 }
@@ -34,7 +40,10 @@ export class MineRequests {
     private readonly clock: Clock,
   ) {}
 
-  /** @param disconnected aborted when the caller has closed the connection. @throws as MinerService.mine */
+  /**
+   * @param disconnected a signal that is aborted when the caller closes the connection.
+   * @throws the same errors as MinerService.mine.
+   */
   async run({ blocks, waitMs, requestId }: MineInput, disconnected: AbortSignal): Promise<readonly BlockNode[]> {
     const request = this.#remember(requestId);
     request.stop.abort();

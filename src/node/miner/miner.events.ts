@@ -14,7 +14,7 @@ import type { MiningReason } from './mining-policy.js';
 export const SEARCH_ENDS = ['found', 'exhausted', 'stale', 'refreshed', 'halted', 'failed'] as const;
 export type SearchEnd = (typeof SEARCH_ENDS)[number];
 
-/** Describes a search for a block on `parent` with this many entries. */
+/** Describes a search for a block that builds on `parent` and contains `entries` entries. */
 export interface SearchStarted {
   readonly parent: BlockNode;
   readonly entries: number;
@@ -26,8 +26,9 @@ export interface MinerEventMap {
   /** A search has begun. At difficulty 0 this happens thousands of times a second. */
   readonly started: SearchStarted;
   /**
-   * The search found a block, which has been validated and is about to be stored. It may be sent to peers now, so that
-   * this node can get it back from them after a failure. Not emitted while blocks cannot be stored.
+   * The search found a block, which has been validated and is about to be stored. The block may be sent to peers now,
+   * so that this node can get it back from them if it fails before storing it. Not emitted while blocks cannot be
+   * stored.
    */
   readonly sealed: VerifiedBlock;
   /**

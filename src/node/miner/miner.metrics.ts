@@ -4,7 +4,10 @@ import { mirrorCounter, mirrorGauge } from '../common/mirror-metrics.js';
 import { REGISTRY } from '../common/tokens.js';
 import { SEARCH_ENDS } from './miner.events.js';
 
-/** Why a block that was found did not become the tip: the tip had just changed, a rule was broken, or this node failed. */
+/**
+ * Why a found block did not become the tip. `stale`: the tip had just changed. `refused`: the block broke a rule.
+ * `fault`: this node failed.
+ */
 export const LOSS_REASONS = ['stale', 'refused', 'fault'] as const;
 
 /** The values that the metrics read from the miner at each scrape. */

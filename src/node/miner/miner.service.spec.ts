@@ -92,7 +92,7 @@ interface RigOptions {
   readonly auto?: boolean;
   readonly emptyBlocks?: MineEmptyBlocks;
   readonly params?: ConsensusParams;
-  /** The value that every random number has, from 0 to 1. */
+  /** The value that the fake random source always returns, from 0 to 1. */
   readonly random?: number;
   readonly clock?: VirtualClock;
 }
@@ -140,7 +140,7 @@ async function flush(): Promise<void> {
   for (let turn = 0; turn < 3; turn++) await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** Adds two tips of equal work on the genesis. The first one is the active tip. */
+/** Adds two competing blocks of equal work on top of the genesis block. The first one is the active tip. */
 function makeTie({ chain }: TestChain): [BlockNode, BlockNode] {
   const blocks = [mineOn(chain.genesis), mineOn(chain.genesis)];
   for (const block of blocks) accept(chain, block);

@@ -31,7 +31,10 @@ interface MinerStatus {
   readonly auto: boolean;
   /** Whether a nonce search is running. */
   readonly active: boolean;
-  /** Hashes per second over the last 10 s of searching, waits under a limit included. */
+  /**
+   * Hashes per second over the last 10 s of searching. Time spent waiting because of the rate limit counts as
+   * searching.
+   */
   readonly hashRate: number;
   /** Maximum hashes per second; 0 = no limit. */
   readonly maxHashRate: number;
@@ -213,15 +216,15 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     this.#wake();
   }
 
-  /** Sets or clears one cause to pause, such as the initial sync. Nothing is mined while any cause is set. */
+  /** Adds or removes a cause for pausing, such as the initial sync. Nothing is mined while any cause remains. */
   setPaused(cause: string, isPaused: boolean): void {
     this.#policy.setPaused(cause, isPaused);
     this.#wake();
   }
 
   /**
-   * Sets whether this node is connected to most other nodes. With `until_settled`, only such a node mines empty blocks
-   * to settle entries.
+   * Sets whether this node is connected to most other nodes. If `mineEmptyBlocks` is `until_settled`, the node mines
+   * empty blocks to confirm entries only while this is true.
    */
   setInMajority(isInMajority: boolean): void {
     this.#policy.isInMajority = isInMajority;
@@ -241,7 +244,8 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
   };
 
   /**
-   * Resolves aborted requests, unless a search is just ending. Even a cancelled search may have found a block for them.
+   * Resolves aborted requests, unless a search is just ending. That search may have found a block for one of the
+   * requests, even if the search was cancelled.
    */
   #resolveAborted(): void {
     const isEnding = this.#isSubmitting || (this.#search.isRunning && this.#reason === undefined);
@@ -259,7 +263,9 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     return this.#backoff.isWaiting || this.#found.hasKeptBlock ? undefined : this.#policy.reason;
   }
 
-  /** Whether the loop has work. A kept block is stored even while mining is paused. */
+  /**
+   * Whether the mining loop has work. Trying again to store a found block counts as work, even while mining is paused.
+   */
   get #hasWork(): boolean {
     return this.#reason !== undefined || (this.#found.hasKeptBlock && !this.#backoff.isWaiting);
   }
@@ -272,8 +278,8 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
         await this.hasher.start();
         const reason = this.#reason;
         if (reason !== undefined) await this.#mineBlock();
-        // Easy blocks can be found without ever yielding, which would starve other work such as noticing a disconnected
-        // caller.
+        // Yield to the event loop. Easy blocks can be found without ever yielding, which would starve other work such
+        // as noticing a disconnected caller.
         if (reason === 'request' || this.#policy.settings.mineEmptyBlocks === 'always') await nextTurn();
       } catch (error) {
         this.#onFailure(error);

@@ -9,7 +9,7 @@ describe('MiningPolicy', () => {
   let mempool: { size: number; acknowledgedCount: number; isReconciling: boolean };
   let isTied: boolean;
   let unsettled: { exist: boolean };
-  /** The policy's reason at the end of each delay. */
+  /** The value of `policy.reason` each time one of the policy's delays ended. */
   let due: (MiningReason | undefined)[];
   beforeEach(() => {
     clock = new VirtualClock();
@@ -21,8 +21,8 @@ describe('MiningPolicy', () => {
   });
 
   /**
-   * Creates a policy whose random number is 0.5. Its delays are 600 ms for other nodes' entries, 4 s for a tie, and 15
-   * s for settling.
+   * Creates a policy whose random source always returns 0.5. Its delays are then 600 ms for other nodes' entries, 4 s
+   * for a tie, and 15 s for settling.
    */
   function policyWith(autoMine = true, mineEmptyBlocks: MineEmptyBlocks = 'on_tie'): MiningPolicy {
     const policy: MiningPolicy = new MiningPolicy({

@@ -8,9 +8,9 @@ import type { BlockchainSection } from '../config/node-config.js';
  */
 const TIE_DELAY_MS: DelayMs = [2000, 6000];
 /**
- * The node that received an entry mines it immediately. The others mine it only after this delay, as a fallback.
- * Otherwise all of them would find a block within milliseconds of each other and tie (docs/architecture.md, "Mining and
- * ties").
+ * The node to which an entry was submitted mines it immediately. Other nodes mine it only after this delay, as a
+ * fallback. Without the delay, all nodes would find a block within milliseconds of each other and tie
+ * (docs/architecture.md, "Mining and ties").
  */
 const OTHERS_ENTRIES_DELAY_MS: DelayMs = [300, 900];
 
@@ -34,7 +34,7 @@ export type MiningSettings = Pick<BlockchainSection, 'autoMine' | 'mineEmptyBloc
  */
 export type MiningRole = 'lead' | 'standby' | 'alone';
 
-/** The additional policy of a network with members. */
+/** The additional rules for automatic mining that apply in a network with members. */
 export interface MemberRules {
   readonly role: MiningRole;
   /** Whether it is too soon after the previous block for automatic mining. */
@@ -71,11 +71,11 @@ export class MiningPolicy {
   readonly #othersEntries: DelayedReason;
   readonly #tie: DelayedReason;
   readonly #settling: DelayedReason;
-  /** Like isInMajority, this may be changed at any time. Call update() afterwards. */
+  /** The settings and isInMajority may be changed at any time. Call update() afterwards. */
   settings: MiningSettings;
   /**
-   * Whether this node is connected to most other nodes. Only such a node mines empty blocks to settle entries, because
-   * otherwise both sides of a partition would settle their own branch.
+   * Whether this node is connected to most other nodes. The node mines empty blocks to settle entries only if it is.
+   * Otherwise both sides of a partition would settle their own branch.
    */
   isInMajority = false;
 
@@ -121,7 +121,7 @@ export class MiningPolicy {
   }
 
   /**
-   * Sets or clears one cause to pause, such as the initial sync. While any cause is set, nothing is mined, even on
+   * Adds or removes a cause for pausing, such as the initial sync. While any cause remains, nothing is mined, even on
    * request.
    */
   setPaused(cause: string, isPaused: boolean): void {
@@ -129,7 +129,10 @@ export class MiningPolicy {
     else this.#pausedFor.delete(cause);
   }
 
-  /** Starts and cancels the delays. Call it after any change to the requests, mempool, chain or pauses. */
+  /**
+   * Starts or cancels the delays that precede automatic mining. Call it after any change to the requests, mempool,
+   * chain or pauses.
+   */
   update(): void {
     this.#tie.update();
     this.#settling.update();
@@ -206,7 +209,7 @@ class DelayedReason {
     this.#onDue = options.onDue;
   }
 
-  /** True from the end of the delay until the reason is gone. */
+  /** True from the end of the delay until the condition stops applying or reset() is called. */
   get isDue(): boolean {
     return this.#isDue;
   }

@@ -50,8 +50,8 @@ export class UnsettledEntries {
 }
 
 /**
- * Witness statements need no confirmations, because their signature alone proves them. Excluding them keeps a witness
- * that signs repeatedly from making the network mine forever.
+ * Reports whether a transaction is an entry that needs confirmations. Witness statements need none, because their
+ * signature alone proves them. If they did, a witness that signs repeatedly would make the network mine forever.
  */
 function isToBeSettled(transaction: Transaction): boolean {
   if (!isEntry(transaction)) return false;

@@ -6,7 +6,7 @@ import { printable } from '../../cli/output/format.js';
 const KEPT_LINES = 50;
 const LINE_CHARS = 400;
 
-/** A program's standard error as a bounded number of lines that are safe to print. */
+/** Collects a program's standard error. It keeps a bounded number of lines and makes them safe to print. */
 export class ErrorOutput {
   readonly #first: string[] = [];
   readonly #last: string[] = [];

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { ignoringErrors } from './processes.js';
 
 export const MAX_BYTES = 200e6;
-/** Minimum size charged for each file, which limits a folder to 10,000 files. */
+/** Each file counts as at least this many bytes towards MAX_BYTES, which limits a folder to 10,000 files. */
 const FILE_BYTES = 20_000;
 export const TOO_LARGE = 'its folder has more than 200 MB or 10,000 files';
 

@@ -18,10 +18,14 @@ const settings = {
 };
 /** Timeout for the nodes to respond or to relay a block. It is generous because the machine may be busy. */
 const NODE_WAIT_MS = 120_000;
-/** If the node takes longer than this to respond to the marker, it is probably keeping the program waiting too. */
+/**
+ * If the node takes longer than this to answer the marking code's requests, it is probably keeping the student's
+ * program waiting too.
+ */
 const SLOW_ANSWER_MS = 1_000;
 /**
- * Maximum attempts to start the nodes. Another program can take a port between the search for free ports and the start.
+ * Maximum attempts to start the nodes. An attempt can fail if another program takes a port after it was found to be
+ * free.
  */
 const NODE_STARTS = 3;
 
@@ -70,10 +74,11 @@ async function markOn(stage: Stage, attempt: LiveAttempt, record: RunRecord): Pr
     let answeredMs = performance.now();
     solution.isHeldUp = (): boolean => performance.now() - answeredMs > SLOW_ANSWER_MS;
     await stage.until(Infinity, async () => {
-      // Read this before the request, so that the response reflects everything that the program did.
+      // Check whether the program has ended before querying the node. If it has, the node's response is sure to reflect
+      // everything that the program did.
       const hasEnded = solution.fault !== undefined;
       const guest = await retryWhileBusy(stage, best).catch((error: unknown): never => {
-        // Convert the error, or `until` would retry the request forever.
+        // Replace NodeBusyError with a fatal error, or the enclosing `stage.until` would retry the request forever.
         throw error instanceof NodeBusyError ? nodesFailed(error.reason) : error;
       });
       answeredMs = performance.now();

@@ -1,9 +1,9 @@
-// Finds the processes of a solution, adds up their CPU time and kills them.
+// Finds the processes of a student's program, adds up their CPU time and kills them.
 import { execFileSync, spawnSync, type ChildProcess } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 
 export const IS_WINDOWS = process.platform === 'win32';
-/** Unit of the times in /proc, which does not depend on the kernel's own tick rate. */
+/** Times in /proc are given in these ticks, regardless of the kernel's own tick rate. */
 const TICKS_PER_SECOND = 100;
 
 export interface ProcessInfo {
@@ -30,7 +30,8 @@ export class CpuMeter {
   add(processes: readonly ProcessInfo[]): Usage {
     const current = new Map(processes.map((info) => [info.pid, info]));
     for (const info of this.#previous.values()) {
-      // The time of an exited process moves to the ancestor that waits for it. An orphan has no such ancestor.
+      // The CPU time of an exited process is added to that of the ancestor that waits for it. If no ancestor is left,
+      // the time must be recorded here instead.
       let heir: ProcessInfo | undefined = info;
       while (heir !== undefined && !current.has(heir.pid)) heir = this.#previous.get(heir.parent);
       if (heir === undefined) this.#endedSeconds += info.cpuSeconds;
@@ -43,8 +44,8 @@ export class CpuMeter {
 }
 
 /**
- * Lists the process group of `leader` and its descendants. On Linux, the list also includes processes whose TMPDIR is
- * `folder`.
+ * Lists the processes in the process group of `leader`, and all of their descendants. On Linux, the list also includes
+ * processes whose TMPDIR is `folder`.
  * @returns undefined if processes cannot be listed.
  */
 export function processesOf(leader: number, folder: string): ProcessInfo[] | undefined {
@@ -54,7 +55,7 @@ export function processesOf(leader: number, folder: string): ProcessInfo[] | und
   const hasFolder = (pid: number): boolean | undefined =>
     ignoringErrors(() => readFileSync(`/proc/${pid}/environ`).includes(`TMPDIR=${folder}\0`));
   const found = new Set(all.filter(({ pid, group }) => group === leader || hasFolder(pid)));
-  // The loop also visits the entries that it adds.
+  // Add all descendants. Iterating over a Set also visits the items that are added during the loop.
   for (const { pid } of found) for (const info of all) if (info.parent === pid) found.add(info);
   return [...found];
 }

@@ -20,21 +20,21 @@ export function selfishShare({ alpha: a, gamma: g }: Omit<Odds, 'seed'>): number
 }
 
 /**
- * Tolerance for chance in the share earned in one race. It is at least 3.5 standard deviations, as race.spec.ts
- * verifies.
+ * Returns how far a miner's share of the chain in one race may deviate from the expected share by chance. The margin is
+ * at least 3.5 standard deviations, as race.spec.ts verifies.
  */
 export const marginOf = (alpha: number): number => 0.006 / (1 - 2 * alpha) ** (2 / 3);
 
 export class Race {
-  /** Number of blocks on each branch since the fork. */
+  /** Number of blocks since the fork on this miner's branch (`own`) and on the other miners' branch (`others`). */
   own = 0;
   others = 0;
   found = 0;
   readonly #chain = { own: 0, others: 0 };
   readonly #luck: Buffer;
   /**
-   * True if the other miners have just found a block. A branch of equal length that is published now can still reach
-   * some of them before that block does.
+   * True if the other miners have just found a block. If this miner now publishes a branch of equal length, the branch
+   * can still reach some of those miners before their own new block does.
    */
   #canTie = false;
   #isTie = false;

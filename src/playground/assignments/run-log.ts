@@ -5,7 +5,10 @@ import type { Attempt, Mark, RunRecord } from './solution.js';
 
 const LINE_CHARS = 1_000;
 
-/** Marks an attempt by calling `mark`, which fills in the record. Writes the log to `logPath` even if marking fails. */
+/**
+ * Grades an attempt by calling `mark`, which also fills in the RunRecord for the log. Writes the log to `logPath` even
+ * if `mark` throws.
+ */
 export async function withLog(
   attempt: Attempt & { readonly seed?: number },
   mark: (record: RunRecord) => Promise<Mark[]>,

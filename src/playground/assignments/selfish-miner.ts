@@ -28,7 +28,8 @@ function markRace(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
       race.decide(action);
     }
     const minShare = selfishShare(attempt) - marginOf(alpha);
-    // A weak miner gains nothing from selfish mining, so it is not required to beat honest mining.
+    // The share that is needed to count as beating honest mining. It is capped at `minShare`, because a miner with
+    // little hash power gains nothing from selfish mining.
     const ahead = Math.min(minShare, alpha + marginOf(alpha));
     const against = (points: number, who: string, share: number, needed: number): Mark => {
       const reason = `It got ${percent(race.share)} of the chain; ${who} ${percent(share)} (needed: ${percent(needed)})`;

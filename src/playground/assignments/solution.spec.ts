@@ -10,7 +10,10 @@ import { NotMarkedError } from './solution.js';
 const need = needOf('python3', 'setsid');
 const NODE = `"${process.execPath}"`;
 
-/** Marks `command` with a limit of one second of CPU time, in a folder that contains `code` as a.py. */
+/**
+ * Grades the program that `command` runs, with a limit of one second of CPU time. The program's folder contains `code`
+ * as a.py.
+ */
 async function mark(
   command: string,
   code = '',

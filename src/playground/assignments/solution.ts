@@ -55,9 +55,15 @@ export interface RunRecord {
 export interface Solution {
   /** The reason why the program cannot continue, or undefined if it can. */
   fault: string | undefined;
-  /** Whether the program has shown that it runs. After that, no exit code is interpreted as a failure to start. */
+  /**
+   * Whether the program has shown any sign of running. Once it has, its exit code is never interpreted as a failure to
+   * start.
+   */
   hasStarted: boolean;
-  /** Reports whether the program may be waiting for the marker. Such waiting does not count as idle time. */
+  /**
+   * Reports whether the program may be waiting for the marking code or its nodes. Such waiting does not count as idle
+   * time.
+   */
   isHeldUp: () => boolean;
   /** Writes a line to the program and waits for one line in response. Returns undefined after a fault. */
   ask(line: string): Promise<string | undefined>;
@@ -187,7 +193,7 @@ export async function withSolution<T>(
     cleanUp();
     errors.end();
     record.errorLines = errors.lines;
-    // Wait for the last write, or the marks could appear in the middle of a stack trace.
+    // Wait until the program's error output has been written, or the marks could appear in the middle of a stack trace.
     await lastWrite;
   }
 }

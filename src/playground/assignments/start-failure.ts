@@ -4,7 +4,8 @@ import { basename, resolve } from 'node:path';
 /** Shell exit codes for a command that is not executable (126) or not found (127, or 9009 on Windows). */
 const NOT_STARTED_CODES = new Set([126, 127, 9009]);
 /**
- * Start failures of cmd.exe and Java are recognised by their text, because both exit with 1 like any failing program.
+ * When cmd.exe or Java cannot start a program, it exits with 1 like any failing program. These failures are therefore
+ * recognised by their error message.
  */
 const NOT_STARTED_TEXT = /is not recognized as an internal or external command|Could not find or load main class/;
 

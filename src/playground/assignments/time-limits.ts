@@ -9,7 +9,7 @@ const BACKSTOP = { factor: 10, unmeasuredFactor: 3, minSeconds: 120 };
 
 export interface Overrun {
   readonly reason: string;
-  /** False if a busy machine could be the cause. */
+  /** Whether the program is certainly at fault. False if a busy machine could have caused the overrun. */
   readonly isOwnFault: boolean;
 }
 
@@ -21,7 +21,7 @@ export class TimeLimits {
 
   constructor(private readonly seconds: number) {}
 
-  /** Called when the program has responded or is waiting for the marker. */
+  /** Called when the program has responded or is waiting for the marking code. */
   resetIdleTime(): void {
     this.#idleMs = 0;
   }
@@ -46,7 +46,8 @@ export class TimeLimits {
       this.#activeAtCpuSeconds = cpuSeconds;
       this.resetIdleTime();
     }
-    // Count checks instead of reading the clock, so that a stall of the marker itself is not charged as idle time.
+    // Count checks instead of reading the clock, so that a stall of this process does not count as the program's idle
+    // time.
     if (isAsleep) this.#idleMs += CHECK_EVERY_MS;
     const idleSeconds = Math.max(MIN_IDLE_SECONDS, this.seconds);
     return this.#idleMs > idleSeconds * 1000 ? `it did nothing for ${idleSeconds} seconds (--seconds)` : undefined;

@@ -71,7 +71,7 @@ export class ClassData {
       rmdirSync(this.directory);
       return true;
     } catch {
-      // The directory contains other files or is a mount point.
+      // Deleting the directory fails if it contains other files or is a mount point.
       return !existsSync(this.directory) || userFilesIn(this.directory).length === 0;
     }
   }

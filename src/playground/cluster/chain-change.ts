@@ -7,8 +7,8 @@ import { KeptChains, type Chain } from './kept-chains.js';
 import type { PlannedNode } from './plan-cluster.js';
 
 /**
- * How long to wait for the node that requested the change to report that it has responded to its client. After that the
- * change begins anyway.
+ * A chain change stops all nodes, so it waits until the node that received the HTTP request reports that it has sent
+ * the response. If no report arrives within this time, the change begins anyway.
  */
 const RESPONSE_TIMEOUT_MS = 2_000;
 /** How long to wait for a node to start. A node that takes longer is assumed to be loading a long chain. */
@@ -44,7 +44,7 @@ export class ChainChange {
   readonly #hooks: Hooks;
   readonly #kept: KeptChains;
   #chains: readonly Chain[];
-  /** The current chain. During a change, this is the destination. */
+  /** The current chain. During a change, this is the chain that the nodes are switching to. */
   #current: Chain;
   #change: Change | undefined;
 

@@ -38,7 +38,7 @@ export class ChildNode {
     const config = plan.configPath === undefined ? [] : ['--config', plan.configPath];
     this.#process = spawn(process.execPath, [...NODE_FLAGS, launcher, 'start', ...config], {
       env: plan.env,
-      // The IPC channel closes when this process exits, and the node then stops itself.
+      // The IPC channel closes when this parent process exits, and the node then stops itself.
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       // Each node gets its own process group (on Windows, its own console). Ctrl-C then reaches only this process,
       // which stops the nodes in an orderly way.

@@ -14,7 +14,9 @@ import { refusalOf } from './cluster-refusal.js';
 /** How long to wait for a node to acknowledge an order. A node that takes longer is busy or has died unnoticed. */
 const ORDER_TIMEOUT_MS = 3_000;
 
-/** Starts the cluster's side of the lab, which carries out a lab request from any one node on all nodes. */
+/**
+ * Starts the cluster's side of the lab. It receives lab requests from individual nodes and applies them to all nodes.
+ */
 export function openLab(cluster: Cluster): void {
   const lab = new ClusterLab(cluster);
   cluster.events.on('message', (nodeId, message) => lab.received(nodeId, message)).on('changed', () => lab.changed());
@@ -36,7 +38,7 @@ class ClusterLab {
   readonly #chain: ChainChange;
   #partition: (Partition & { readonly endsAtMs: number }) | undefined;
   readonly #shares = new LabSetting<SharedHashRate>();
-  /** Id of the node that hosts a class, while its guests are mining. */
+  /** Id of the node that hosts a class. It is set only while the guests of that class are mining. */
   #host: string | undefined;
   #lastId = 0;
 
@@ -138,7 +140,7 @@ class ClusterLab {
     }
   }
 
-  /** Forgets all injected faults, which end together with the node processes. */
+  /** Forgets all injected faults. Called when all nodes are stopped, because the faults end with the node processes. */
   #endFaults(): void {
     this.#partition = undefined;
     this.#shares.end();

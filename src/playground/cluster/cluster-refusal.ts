@@ -23,7 +23,7 @@ export function chainChanging(): ClusterRefusal {
   return new ClusterRefusal('chain-changing', 'the nodes are switching to another chain: try again in a few seconds');
 }
 
-/** Converts an error from `act` or `check` to the form that the lab and the command line report. */
+/** Converts an error from `Cluster.act` or `Cluster.check` to the form that the lab and the command line report. */
 export function refusalOf(error: unknown): Refusal {
   return { code: error instanceof ClusterRefusal ? error.code : 'failed', message: (error as Error).message };
 }

@@ -30,8 +30,8 @@ export type ControlRequest = z.infer<typeof requestSchema>;
 type ControlResponse = { readonly nodes: ClusterNodeView[] } | { readonly code: string; readonly message: string };
 
 /**
- * Opens a socket through which the same user's other processes control the cluster. Each connection carries one request
- * and one response.
+ * Opens a socket through which other processes of the same user can control the cluster. Each connection carries one
+ * request and one response.
  * @returns a function that closes the socket.
  * @throws a system error if no socket can be created at this path.
  */
@@ -134,8 +134,8 @@ function isListening(path: string): Promise<boolean> {
 }
 
 /**
- * Calls `use` with the socket's address. If the path is too long for an address, the call runs in the socket's
- * directory and gets only the file name.
+ * Calls `use` with the socket's address. If the path is too long for an address, temporarily changes the working
+ * directory to the socket's directory and passes only the file name.
  */
 function withAddress<T>(path: string, use: (address: string) => T): T {
   // Windows uses named pipes instead of socket files.

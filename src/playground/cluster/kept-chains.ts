@@ -94,7 +94,7 @@ export class KeptChains {
         MINICHAIN_NODE_DATA_DIR: join(directory, config.node.nodeId),
         // Clear the checkpoints, because they name blocks of the first chain.
         MINICHAIN_BLOCKCHAIN_CHECKPOINTS: '',
-        // Run without members, because their votes also refer to the first chain.
+        // Run without members, because the members' stored votes refer to the first chain.
         MINICHAIN_MEMBERS_LIST: undefined,
         MINICHAIN_MEMBERS_FOLDER: undefined,
       }),
@@ -122,8 +122,8 @@ export class KeptChains {
   }
 
   /**
-   * Returns an unused name based on the time in seconds. Names must be unique, because two networks with the same name
-   * could merge.
+   * Returns an unused chain name that contains the date and time, to the second. Names must be unique, because two
+   * networks with the same name could merge.
    */
   #newName(): string {
     for (let ms = Date.now(); ; ms += 1_000) {

@@ -10,7 +10,7 @@ const FILE = 'rules.toml';
 const DIFFICULTY_VARIABLE = 'MINICHAIN_BLOCKCHAIN_DIFFICULTY';
 const FAST_BLOCKS_VARIABLE = 'MINICHAIN_BLOCKCHAIN_FAST_BLOCKS';
 
-/** The parameters in which a cluster's member network differs from the nodes' configuration files. */
+/** The settings that `cluster --members` chooses itself, instead of taking them from the nodes' configuration files. */
 interface MemberRules {
   readonly difficulty: number;
   readonly fastBlocks: boolean;
@@ -22,8 +22,8 @@ export type RuleFlags = { readonly [Rule in keyof MemberRules]?: MemberRules[Rul
 /** Chooses the rules of a new network and stores them in `directory`. @throws CliError */
 export function createRules(directory: string, node: PlannedNode, flags: RuleFlags): void {
   const { blockchain } = node.config;
-  // If retargeting is configured, keep the configured values: retargeting is incompatible with fast blocks, and the
-  // difficulty is then a lower limit that the user chose.
+  // If retargeting is configured, default to the configured values. Fast blocks cannot be combined with retargeting.
+  // The configured difficulty is kept because, with retargeting, it is a lower limit that the user chose.
   const defaults = blockchain.retargetInterval > 0 ? blockchain : { difficulty: MEMBER_DIFFICULTY, fastBlocks: true };
   const { difficulty = defaults.difficulty, fastBlocks = defaults.fastBlocks } = requestedRules(node, flags);
   writeOut(
@@ -42,7 +42,7 @@ fast_blocks = ${fastBlocks}
  */
 export function loadRules(directory: string, node: PlannedNode, flags: RuleFlags): Record<string, string> {
   const path = join(directory, FILE);
-  // Earlier releases wrote no such file: their networks follow the nodes' configuration.
+  // Earlier releases wrote no rules file. A network that they created takes its rules from the nodes' configuration.
   const config = existsSync(path) ? loadConfig({ path, env: { MINICHAIN_NODE_NODE_ID: 'node' } }) : node.config;
   const { difficulty, fastBlocks } = config.blockchain;
   const requested = requestedRules(node, flags);

@@ -20,7 +20,8 @@ export function withMembers(nodes: readonly PlannedNode[], flags: RuleFlags = {}
   if (!existsSync(name)) {
     makeMembers(nodes, directory);
     createRules(directory, first, flags);
-    // Write the name last. If this run is interrupted, the missing name makes the next run create everything again.
+    // Write the network name last. If this run is interrupted, the name file is missing, so the next run creates
+    // everything again.
     writeOut(name, `members-${randomBytes(4).toString('hex')}\n`);
   }
   const networkEnv = {

@@ -28,7 +28,9 @@ export function chainCommands(terminal: Terminal): readonly (readonly [Command, 
   const show = (options: ClientOptions, answer: Answer<LabView>): void =>
     print(terminal, options, answer, (lab) => showChains(chainsOf(lab), widthOf(terminal.stdout)));
 
-  /** Returns lab calls that request another chain and wait until all nodes have switched. */
+  /**
+   * Returns the lab operations for this command. Each requests another chain and waits until all nodes have switched.
+   */
   const callsOf = (one: Command) =>
     labCalls(async (route, input) => {
       const options = one.optsWithGlobals<ClientOptions>();
@@ -77,8 +79,8 @@ export function chainCommands(terminal: Terminal): readonly (readonly [Command, 
 }
 
 /**
- * Polls until all nodes are on this chain, and returns the lab's state. The polled node may be unreachable in the
- * meantime.
+ * Polls until all nodes are on the chain `name`, and returns the lab's state. The polled node restarts during the
+ * switch, so it may be unreachable for a while.
  * @throws CliError if the nodes returned to the previous chain.
  */
 async function waitForChain(node: NodeClient, name: string): Promise<Answer<LabView>> {

@@ -53,7 +53,10 @@ export function labCommand(terminal: Terminal): Command {
   const add = (one: Command, example: string): void => {
     command.addCommand(one.addHelpText('after', `\nExample:\n  minichain lab ${example}`));
   };
-  /** Returns lab calls that use this command's options and print the first node's response. */
+  /**
+   * Returns the lab operations for this command. They send their requests with the command's options. If a request goes
+   * to several nodes, only the first response is printed.
+   */
   const callsOf = (one: Command) =>
     labCalls(async (route, input) => {
       const options = one.optsWithGlobals<ClientOptions>();
@@ -189,8 +192,9 @@ interface Reached {
 }
 
 /**
- * Fetches the lab state from the node that the options select.
- * @throws the first node's CliError if no node responds.
+ * Fetches the lab state from the node that the options select. If they select none, tries the default cluster ports in
+ * turn.
+ * @throws the CliError of the first node tried if no node responds.
  */
 function read(terminal: Terminal, options: ClientOptions): Promise<Reached> {
   return reachNode(options, terminal, async (client) => ({ client, answer: await client.ask('GET /lab', {}) }));
@@ -201,8 +205,8 @@ function show(terminal: Terminal, options: ClientOptions, { answer }: Pick<Reach
 }
 
 /**
- * Returns the URLs of these nodes, or of all running nodes if `nodeIds` is empty. An undefined element means the node
- * that responded.
+ * Returns the URLs of the nodes in `nodeIds`, or of all running nodes if it is empty. Outside a cluster, returns
+ * `[undefined]`, which stands for the node that supplied the lab state.
  */
 function urlsOf({ nodeId: own, cluster }: LabView, nodeIds: readonly string[]): (string | undefined)[] {
   if (cluster === null) {
@@ -248,7 +252,7 @@ function showLab({ nodeId, mining, links, groups, groupsEndInSeconds, cluster }:
   const sides = groups?.map((group) => printable(group.join(', '))).join(' / ');
   const whole = isAlone ? `${printable(nodeId)} is connected to all nodes` : 'No link is cut or slow';
   const cut = isAlone ? `${printable(nodeId)} is connected only to the nodes of its group` : 'The network is cut';
-  // A node of an earlier version does not report `share`.
+  // `share` is missing if the node runs an earlier version of minichain.
   const share = mining.share == null ? '' : `, ${mining.share} % of the hash rate`;
   const lines = [
     ...(sides === undefined ? [] : [`${cut}: ${sides}, for ${duration((groupsEndInSeconds ?? 0) * 1000)}`]),

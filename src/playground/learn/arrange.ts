@@ -18,7 +18,8 @@ export async function arrange(calls: readonly LabCall[]): Promise<void> {
   try {
     await perform(calls.map(withMaxDuration));
   } finally {
-    // A setting that these calls left alone keeps its expected value, even if somebody else has changed it.
+    // For a setting that these calls did not change, keep the previously expected value. A change that somebody else
+    // made earlier is then still detected.
     const kept = (name: string, value: string): string =>
       before.get(name) === value ? (expected.get(name) ?? value) : value;
     expected = new Map([...settings(beganMs)].map(([name, value]) => [name, kept(name, value)]));
@@ -36,8 +37,8 @@ export function wasChanged(): boolean {
 }
 
 /**
- * Gives a cut or a delay the maximum duration, so that it does not expire while the teacher talks. The page's lease
- * still ends it when the page is closed.
+ * If the call cuts or slows a link, gives that fault the maximum duration, so that it does not expire while the teacher
+ * talks. The page's lease still ends the fault when the page is closed.
  */
 function withMaxDuration(call: LabCall): LabCall {
   const isFault = call.body !== undefined && /\/lab\/(partition|links)/.test(call.url);

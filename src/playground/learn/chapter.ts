@@ -8,7 +8,7 @@ export interface Guess {
   readonly right: number;
 }
 
-/** One step of a chapter: an action, and the real event that completes it. */
+/** One step of a chapter. It consists of an action and of the event in the network that completes the step. */
 export interface Step {
   text(): string;
   readonly guess?: Guess;
@@ -50,7 +50,10 @@ export type Mining = 'off' | { readonly mode: 'entries' | 'always'; readonly sec
 export interface Chapter {
   readonly title: string;
   readonly intro: string;
-  /** Undefined if the chapter does not need the lab and leaves the network unchanged. */
+  /**
+   * How the nodes mine when the chapter begins. Undefined if the chapter does not need the lab and leaves the network
+   * unchanged.
+   */
   readonly mining?: Mining;
   readonly story: Story;
   play(): Play;

@@ -10,7 +10,10 @@ import { setUp, tidyUp } from './set-up.js';
 
 /** Interval at which the page checks whether a step is complete. */
 const POLL_MS = 250;
-/** Time after which the reader is told about any problem with the network. Steps themselves have no time limit. */
+/**
+ * If a step has been waiting this long, the reader is told about any problem with the network. Steps themselves have no
+ * time limit.
+ */
 const LATE_MS = 30_000;
 
 /** A chapter that is being played. */
@@ -29,7 +32,10 @@ export interface Lesson {
   readonly guesses: ReadonlyMap<number, number>;
 }
 
-/** Placeholder during set-up. The real `Play` is created once the nodes are up, because its texts name them. */
+/**
+ * Placeholder for use while the network is being set up. The real `Play` is created once the nodes are running, because
+ * its texts contain the nodes' names.
+ */
 const NOTHING: Play = { steps: [], explain: () => [] };
 
 export const lesson = signal<Lesson | undefined>(undefined);

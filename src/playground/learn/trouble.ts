@@ -5,8 +5,8 @@ import { wasChanged } from './arrange.js';
 import type { Chapter } from './chapter.js';
 
 /**
- * Describes what is wrong with a chapter's network, or returns undefined. Elapsed time alone is not evidence of a
- * problem, because a step may be waiting for the reader, a slow search or a random event.
+ * Describes what is wrong with a chapter's network, or returns undefined. A slow step does not count as a problem,
+ * because it may be waiting for the reader, a long nonce search or a random event.
  */
 export function troubleOf({ mining }: Chapter): string | undefined {
   const usesNetwork = mining !== undefined;

@@ -13,7 +13,10 @@ export function WithBadges({ text }: { readonly text: string }): JSX.Element {
   return <>{parts.map((part, i) => (i % 2 === 0 ? part : <Named key={i} id={part} />))}</>;
 }
 
-/** The style sheet draws the letter, so that a copied sentence does not contain it. */
+/**
+ * Shows a node id after a badge with the node's letter. The letter is drawn by CSS, so that it is left out when the
+ * reader copies the sentence.
+ */
 function Named({ id }: { readonly id: string }): JSX.Element {
   return (
     <span class="whole">

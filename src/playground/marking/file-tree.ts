@@ -39,8 +39,8 @@ export function isClutter({ name }: Item): boolean {
 }
 
 /**
- * @param followsLinks whether to follow a symbolic link at this path and links to folders directly inside it. It is set
- * only for the path that the lecturer named.
+ * @param followsLinks whether to follow `path` if it is a symbolic link. If true, links directly inside that folder are
+ * followed too, provided that they point to folders. It is true only for the path that the lecturer named.
  */
 export function itemOnDisk(path: Buffer, name: string, followsLinks = false): Item {
   try {
@@ -71,8 +71,8 @@ function itemsIn(folder: Buffer, followsLinks: boolean): Item[] {
 }
 
 /**
- * Decodes a file name as UTF-8, or else as Latin-1 or code page 437. Latin-1 has no letters from 0x80 to 0x9f, so a
- * name with such bytes must come from a zip file in code page 437.
+ * Decodes a file name as UTF-8 if it is valid UTF-8, and otherwise as Latin-1 or code page 437. Latin-1 has no letters
+ * from 0x80 to 0x9f, so a name with such bytes is taken to come from a zip file in code page 437.
  */
 function decodeName(name: Buffer): string {
   if (isUtf8(name)) return name.toString();

@@ -20,7 +20,7 @@ with zipfile.ZipFile(sys.argv[1], "w", zipfile.ZIP_DEFLATED) as z:
         if data.startswith("2d3e"): info.external_attr = 0o120777 << 16
         z.writestr(info, bytes.fromhex(data))`;
 
-/** Builds a zip file. Content that begins with -> becomes a symbolic link. */
+/** Builds a zip file. A file whose content begins with `->` becomes a symbolic link. */
 function zip(files: Files): Buffer {
   const path = join(temporaryDirectory(), 'made.zip');
   const entries = Object.entries(files).map(([name, content]) => [name, Buffer.from(content).toString('hex')]);
@@ -43,7 +43,7 @@ function homeWith(files: Files): string {
   return home;
 }
 
-/** Marks with a run that gives 10 points if the file begins with "right". */
+/** Marks the class with a fake runner, which gives 10 points if the content of `file` begins with "right". */
 async function mark(home: string, options: Partial<Marking> = {}, file = 'mine.py') {
   let [out, said] = ['', ''];
   const terminal = {

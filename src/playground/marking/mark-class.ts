@@ -74,7 +74,10 @@ export async function markClass(marking: Marking): Promise<void> {
     );
 }
 
-/** Finds and compares all programs before the first one runs. Only one submission is in memory at a time. */
+/**
+ * Finds each submission's program and detects identical programs, before any program is run. Only one submission is in
+ * memory at a time.
+ */
 async function inspect(
   submissions: readonly Submission[],
   wanted: Wanted,
@@ -117,7 +120,10 @@ async function outcomeOf(submission: Submission, log: string | undefined, markin
   }
 }
 
-/** Returns the log's file name. The number distinguishes names that differ only in case or punctuation. */
+/**
+ * Returns the file name for a student's log. The leading number keeps the logs apart if two students' names differ only
+ * in case or punctuation.
+ */
 function logName(index: number, student: string): string {
   const name = Array.from(student.replace(/[^\p{L}\p{M}\p{N}_-]+/gu, '-')).slice(0, 50);
   return `${String(index + 1).padStart(3, '0')}-${name.join('')}.log`;

@@ -7,7 +7,7 @@ import { pointsOf, isPassed, type Row } from './row.js';
 
 const COLUMNS = ['folder', 'points', 'passed', 'reasons', 'status', 'identical', 'program', 'notes', 'log'];
 
-/** The table of marks, the copies of earlier tables and the folder of logs. */
+/** Manages the output of marking: the table of marks, backups of earlier tables, and the folder of logs. */
 export class MarksFile {
   /** The regular file to write, or undefined if the path is a pipe or a device. */
   private readonly target: string | undefined;
@@ -60,7 +60,10 @@ export class MarksFile {
     this.written = text;
   }
 
-  /** Writes the table to a pipe or device, which receives it only once, at the end. */
+  /**
+   * If the output is a pipe or a device, writes the table to it. Such an output cannot be rewritten, so it gets the
+   * table only once, at the end.
+   */
   finish(rows: readonly Row[]): void {
     if (this.target === undefined) writeOut(this.path, this.format(rows));
   }
@@ -95,7 +98,9 @@ export class MarksFile {
   }
 }
 
-/** Creates the first of the numbered paths that does not exist yet. */
+/**
+ * Calls `create` for the first of `pathOf(1)`, `pathOf(2)` and so on that does not exist yet, and returns that path.
+ */
 function createNumbered(pathOf: (number: number) => string, create: (path: string) => void): string {
   for (let number = 1; ; number++) {
     const path = pathOf(number);

@@ -8,8 +8,8 @@ const DOCUMENT = /(\.(pdf|docx?|odt|rtf|md|html?|png|jpe?g|csv|xlsx|ods)|(?<!CMa
 const NOT_OWN_WORK = /(^|\/)(\.[^/]*|node_modules|site-packages|venv)(\/|$)/;
 const RELATIVE_FILE = /^(?![-/~]|\.\.)[^$*=:]+\.[a-z]\w*$/i;
 /**
- * Launcher scripts are likely to be the same for the whole class, so the fingerprint of such a program also covers the
- * other source files.
+ * Matches launcher scripts. A launcher is likely to be the same for the whole class. If the program is one, the
+ * fingerprint that detects identical submissions therefore covers all source files too.
  */
 const LAUNCHER = /\.(sh|bat|cmd|ps1)$/i;
 const MAX_LISTED = 3;
@@ -98,7 +98,10 @@ export function findProgram({ files, problems }: Unpacked, wanted: Wanted): Prog
   };
 }
 
-/** Returns the files whose names match best. The untouched starter counts only if there is nothing else. */
+/**
+ * Returns the files whose names best match `name`. An unmodified copy of the starter code is returned only if there is
+ * no other candidate.
+ */
 function candidatesFor(
   name: string,
   files: readonly SubmittedFile[],
@@ -116,8 +119,10 @@ function candidatesFor(
 }
 
 /**
- * Chooses the program among the candidates. If their contents differ, a file is chosen only if it has the exact name
- * and the differing files are all in subfolders of its folder.
+ * Chooses the program among the candidates: the one in the shallowest folder. If another candidate has different
+ * content, the choice stands only if the chosen file has exactly the wanted name and the other candidate is in a
+ * subfolder below it.
+ * @throws NotMarkedError otherwise.
  */
 function choose(candidates: readonly SubmittedFile[], name: string): SubmittedFile {
   const isAbove = (file: SubmittedFile, other: SubmittedFile): boolean =>
@@ -156,8 +161,8 @@ function commonFolder(files: readonly SubmittedFile[]): string {
 }
 
 /**
- * Returns the folder in which the command starts. A command that names the folder, as in `cd src && make`, starts above
- * it.
+ * Returns the working directory for the command. This is normally `folder`. If the command itself names that folder, as
+ * in `cd src && make`, it starts above the folder instead.
  */
 function startFolder(folder: string, { words }: Wanted): string {
   const isNamed = (word: string, index: number): boolean =>

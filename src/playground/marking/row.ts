@@ -8,7 +8,9 @@ export type Outcome =
 export interface Row {
   readonly folder: string;
   readonly outcome: Outcome;
-  /** Names of the other submissions with the same program, or a note that it is the untouched starter. */
+  /**
+   * Names of the other submissions with the same program, or a note that the program is the unmodified starter code.
+   */
   readonly identical: readonly string[];
   readonly program?: string;
   readonly notes: readonly string[];

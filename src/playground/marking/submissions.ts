@@ -70,7 +70,10 @@ async function submissionsIn(all: readonly Item[], search: Search, depth: number
   return found;
 }
 
-/** Joins the files and folders of one student, under the names that the student gave them. */
+/**
+ * Combines the files and folders that a learning platform exported for one student into one submission. The files get
+ * back the names that the student gave them.
+ */
 function fromPlatform(group: readonly Item[]): Submission {
   const named = group.flatMap((item) => {
     const name = platformNameOf(item);
@@ -94,8 +97,8 @@ async function isClass(item: Item, isAlone: boolean, wanted: Wanted, depth: numb
   const items = visible(all);
   const names = items.flatMap((inside) => platformNameOf(inside) ?? []);
   if (names.some(({ platform }) => platform === 'moodle')) return true;
-  // Require Canvas names of several students, because a student's own file with a date in its name can look like one
-  // from Canvas.
+  // Treat this as a Canvas export only if the file names point to several students. One such name is not enough,
+  // because a student's own file with a date in its name can look like a name from Canvas.
   const students = new Set(names.map(({ student }) => student)).size;
   if (students > 1 && (isAlone || names.length === items.length)) return true;
   if (all.some(({ name }) => name === '.git')) return false;
@@ -112,7 +115,8 @@ async function isClass(item: Item, isAlone: boolean, wanted: Wanted, depth: numb
 }
 
 /**
- * Reports whether the submission's name comes from a platform. If not, the enclosing folder may be what identifies the
+ * Reports whether the submission's name is enough to identify the student. That is assumed if the name comes from a
+ * learning platform or the submission is a Git repository. Otherwise the enclosing folder may be what identifies the
  * student.
  */
 function hasOwnName({ name, items }: Submission): boolean {
@@ -120,8 +124,8 @@ function hasOwnName({ name, items }: Submission): boolean {
 }
 
 /**
- * Lists a folder or zip file. Returns an empty list for an item that cannot be opened; its row reports the reason
- * later.
+ * Lists a folder or zip file. Returns an empty list if the item cannot be opened. The reason is reported later, in the
+ * submission's row in the table of marks.
  */
 async function contentsOf(item: Item): Promise<Item[]> {
   if (item.kind === 'folder') return opened(item);

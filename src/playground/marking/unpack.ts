@@ -11,7 +11,7 @@ const MAX_ZIP_DEPTH = 3;
 const OTHER_ARCHIVE = /\.(rar|7z|tar|tgz|gz|bz2|xz|zst|zipx)$/i;
 
 export interface SubmittedFile {
-  /** Relative path with forward slashes. A zip file counts as a folder. */
+  /** Relative path with forward slashes. A zip file appears in the path as if it were a folder. */
   readonly path: string;
   readonly content: Buffer;
   readonly isExecutable: boolean;
@@ -62,7 +62,10 @@ export async function unpack(submitted: readonly Item[]): Promise<Unpacked> {
   return { files, problems };
 }
 
-/** Writes regular files only, and only below `folder`. */
+/**
+ * Writes the files into `folder`, all as regular files.
+ * @throws NotMarkedError if a path leads outside `folder`.
+ */
 export function writeFiles(files: readonly SubmittedFile[], folder: string): void {
   for (const { path, content, isExecutable } of files) {
     const target = join(folder, path);

@@ -1,7 +1,9 @@
 import type { ChainPage } from '../../client/answers.js';
 import { forkHeight } from '../../common/network-sentence.js';
 
-/** Size of the first page requested. Most polls find only a few new blocks. */
+/**
+ * Number of blocks in the first page that a poll requests. It is small, because most polls find only a few new blocks.
+ */
 const FIRST_BLOCKS = 20;
 const MAX_PAGE_BLOCKS = 1_000;
 
@@ -21,7 +23,10 @@ type FetchPage = (query: { readonly from?: number; readonly limit: number }) => 
 export class Chains {
   readonly #blocks = new Map<string, SeenBlock>();
   readonly #tips = new Map<string, SeenBlock>();
-  /** Number of blocks that each node disconnected in its last reorganisation. Each reorganisation is reported once. */
+  /**
+   * Number of blocks that each node disconnected in its last reorganisation. `acknowledge` removes a node's entry, so
+   * that each reorganisation is reported only once.
+   */
   readonly #undone = new Map<string, number>();
 
   /** Fetches the node's new blocks and returns its current tip. */
@@ -49,8 +54,8 @@ export class Chains {
   }
 
   /**
-   * Returns the height of the last common ancestor of two blocks, or undefined if they are on the same branch, which
-   * includes one being an ancestor of the other.
+   * Returns the height at which the branches of two blocks fork, which is the height of their last common ancestor.
+   * Returns undefined if the blocks are the same or one is an ancestor of the other.
    */
   forkOf(one: SeenBlock, other: SeenBlock): number | undefined {
     const fork = forkHeight([one, other], { parentOf: (hash) => this.#blocks.get(hash)?.parent });

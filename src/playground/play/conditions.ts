@@ -205,7 +205,8 @@ interface EntryPlace {
 function placesOfEntry(stage: Stage, text: string, on: readonly string[]): Promise<EntryPlace[]> {
   return Promise.all(
     on.map(async (nodeId) => {
-      // Read the mempool first, so that an entry that is mined in between is then found in the chain.
+      // Read the mempool before the chain. In the opposite order, an entry that is mined between the two reads would be
+      // found in neither.
       const { entries } = await stage.ask(nodeId, 'GET /mempool', PENDING);
       const [tip] = await stage.fetchTips([nodeId]);
       const blocks = [...stage.chains.back(tip!)].flatMap((block) =>

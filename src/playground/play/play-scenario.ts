@@ -20,8 +20,8 @@ const PROGRESS_EVERY_MS = 1_000;
 /** If the output is not a terminal, progress is reported only for waits longer than this. */
 const QUIET_LOG_MS = 15_000;
 /**
- * How long to wait after a failed request for the news that the node has exited. A request to a dying node fails before
- * its exit is noticed.
+ * After a failed request, how long to wait to see whether the node's process has exited. A request to a dying node
+ * fails before the exit is noticed.
  */
 const EXIT_NOTICE_MS = 1_000;
 
@@ -116,7 +116,8 @@ export async function begin({ nodeIds, first }: Pick<Scenario, 'nodeIds' | 'firs
 async function reasonOf({ signal }: Stage, error: unknown): Promise<CliError> {
   if (error instanceof NodeBusyError) await sleep(EXIT_NOTICE_MS, undefined, { signal }).catch(() => undefined);
   const cause: unknown = signal.aborted ? signal.reason : error;
-  // Drop the usual advice about an unresponsive node, which does not apply here.
+  // Report only the reason. The error's full message adds advice about unresponsive nodes, which does not apply in a
+  // scenario.
   if (cause instanceof NodeBusyError) return new CliError(cause.reason, EXIT.failed);
   if (cause instanceof CliError) return cause;
   if (signal.aborted) return new CliError('stopped before the end', EXIT.failed);

@@ -135,8 +135,8 @@ function readStep(
 }
 
 /**
- * Returns the nodes that run from the beginning. These are all nodes except the late joiners, which a step starts
- * before any step has killed them.
+ * Returns the nodes that run from the beginning, which are all nodes except the late joiners. A node is a late joiner
+ * if a `start` step names it before any `kill` step does.
  */
 function startedFirst(nodeIds: readonly string[], steps: readonly unknown[]): string[] {
   const later = new Set<string>();

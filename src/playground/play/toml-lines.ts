@@ -13,7 +13,7 @@ interface Token {
 /** The keys and array indices that lead to a value, such as `steps`, 3, `on`. */
 export type Path = readonly (string | number)[];
 
-/** Maps each value in a TOML document to its line number, because the TOML parser keeps no positions. */
+/** Maps each value in a TOML document to its line number. This is needed because the TOML parser keeps no positions. */
 export class TomlLines {
   readonly #lines = new Map<string, number>();
   readonly #tokens: readonly Token[];

@@ -29,7 +29,7 @@ interface KernelExports {
   scan(start: number, count: number): number;
 }
 
-/** The part of the WebAssembly API that this file uses. @types/node leaves it to the DOM types. */
+/** The part of the WebAssembly API that this file uses. Only the DOM types declare this API; @types/node does not. */
 declare const WebAssembly: {
   readonly Module: new (bytes: Uint8Array) => object;
   readonly Instance: new (module: object) => { readonly exports: unknown };

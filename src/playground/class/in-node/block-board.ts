@@ -4,7 +4,7 @@ import { guestNumber } from '../../../common/guest-label.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 
 const SHOWN = 8;
-/** Number of recent blocks that are scanned for the numbers of earlier guests. */
+/** How many recent blocks are scanned to find the guest numbers (the 7 in "guest 7") that are already in use. */
 const MAX_READ = 1_000;
 
 export interface BoardBlock {
@@ -21,8 +21,8 @@ export class BlockBoard {
   constructor(private readonly chain: ChainService) {}
 
   /**
-   * Loads the existing chain.
-   * @returns the highest guest number found, so that no number is assigned twice.
+   * Loads the recent blocks of the existing chain.
+   * @returns the highest guest number among their miners, so that the caller can avoid assigning a number twice.
    */
   read(): number {
     const { tip } = this.chain;

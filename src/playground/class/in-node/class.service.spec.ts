@@ -40,7 +40,7 @@ async function work(guest: Guest): Promise<void> {
 
 it('the node leaves mining to the guests and resumes its configured mining a minute after the last guest stops', async () => {
   const guest = room.join({ code: 'K7M2', name: 'Ada' });
-  // Joining is not enough, because the guest might never mine.
+  // The node keeps mining when a guest merely joins, because the guest might never mine.
   expect(node.miner.settings.autoMine).toBe(true);
   await work(guest);
   expect(node.miner.settings.autoMine).toBe(false);
@@ -94,7 +94,7 @@ it('a guest loses its slot after a long absence but keeps it during a brief disc
   await network.pass(20_000);
   room.join({ code: 'K7M2', name: 'Ben' });
   expect(() => room.connect(ada, NULL_STREAM)).toThrow('The room is full');
-  // Ben never connects.
+  // Ben never connects, so his slot becomes free again.
   await network.pass(16_000);
   room.connect(ada, NULL_STREAM);
 });

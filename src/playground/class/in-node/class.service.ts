@@ -51,7 +51,10 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
   #messages: Message[] = [];
   #isOpen = true;
   #approvesNames = false;
-  /** Timer that is set while guests mine. It fires when they are considered to have stopped. */
+  /**
+   * Set while the nodes leave the mining to the guests. It fires once no guest has mined for GUESTS_IDLE_MS, and the
+   * nodes then resume mining.
+   */
   #leaving: Timer | undefined;
 
   constructor(
@@ -83,7 +86,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
     });
   }
 
-  /** Closes the event streams first, because the servers would otherwise wait for them. */
+  /** Closes the event streams, because the HTTP servers would otherwise wait for them to end before shutting down. */
   beforeApplicationShutdown(): void {
     this.endStreams();
   }
@@ -200,7 +203,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
       isOpen: this.#isOpen,
       mode: this.desk.mode,
       approvesNames: this.#approvesNames,
-      // This field keeps the name `most` because it is part of the released API.
+      // The maximum number of guests. The field cannot be renamed, because `most` is part of the released API.
       most: this.#guests.max,
       guests: this.#guests.all.map(({ number, name, state, miner, shares, blocks, stream, seenMs }) => ({
         number,

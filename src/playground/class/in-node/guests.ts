@@ -8,13 +8,13 @@ import { nameOf } from './names.js';
 /** How long a guest keeps its slot after losing its connection. */
 const AWAY_MS = 60_000;
 /**
- * How long a new guest keeps its slot before it connects. A client that never connects is not a phone and must not lock
- * others out for long.
+ * How long a guest that has joined but not yet connected keeps its slot. Phones connect promptly, so the time is short.
+ * Other clients could otherwise lock guests out by joining without ever connecting.
  */
 const ARRIVAL_MS = 5_000;
 /**
- * The registry remembers this many times as many guests as the room has slots, because the blocks of guests who have
- * left are still shown with their names.
+ * The registry remembers up to this many guests per slot in the room. Guests who have left are remembered so that their
+ * blocks can still be shown with their names.
  */
 const REMEMBERED = 10;
 /** Request limit per guest. A phone finds a share every 3 s, or several per second until its speed is known. */
@@ -122,7 +122,7 @@ export class Guests {
 
   /**
    * Records that the guest has connected or reconnected.
-   * @throws HttpProblem if its slot has been taken.
+   * @throws HttpProblem if the guest has lost its slot and the room is now full.
    */
   markConnected(guest: Guest): void {
     if (!this.#isPresent(guest)) this.#checkCapacity();

@@ -84,7 +84,9 @@ export class RoomNotifier {
     return { guests: guests.present.length, blocks: board.latest.map((block) => this.#shown(block)) };
   }
 
-  /** Returns the block with the miner name that other guests may see. */
+  /**
+   * Returns a block's summary for the phones. It names the miner only in a form that other guests are allowed to see.
+   */
   #shown({ height, miner }: BoardBlock): { height: number; number: number | null; name: string } {
     const number = guestNumber(miner);
     const guest = number === undefined ? undefined : this.deps.guests.withNumber(number);

@@ -10,7 +10,9 @@ export const classError = signal('');
 
 const hasClass = computed(() => home.value?.status?.class === true);
 
-/** Fetches the class if the node hosts one, and fetches it again whenever the node reports a change. */
+/**
+ * If the node hosts a class, fetches the state of the class, and fetches it again whenever the node reports a change.
+ */
 export function watchClass(): void {
   effect(() => {
     void classChanges.value;

@@ -13,7 +13,10 @@ export class Refusal extends Error {
   }
 }
 
-/** Error codes that a pupil can encounter, which have translations. For other codes, the server's message is shown. */
+/**
+ * The error codes that have translations, because a pupil can encounter them. For other codes, the server's message is
+ * shown.
+ */
 const CODES = [
   'bad-name',
   'bad-text',

@@ -1,11 +1,13 @@
 /**
- * A video of a transparent canvas that keeps the screen on. Browsers offer no wake lock over plain HTTP, but they keep
- * the screen on while a video plays. Chrome and Firefox require the video to be visible, and Safari also requires an
- * audio track.
+ * A video that is played only to keep the screen on. It shows a transparent canvas. Browsers offer no wake lock over
+ * plain HTTP, but they keep the screen on while a video plays. Chrome and Firefox require the video to be visible, and
+ * Safari also requires an audio track.
  */
 let awakeVideo: HTMLVideoElement | undefined;
 
-/** Keeps the screen on. Call this from a user gesture, because browsers block playback until then. */
+/**
+ * Keeps the screen on by playing a video. Call this from a user gesture, because browsers block playback without one.
+ */
 export function keepAwake(): void {
   awakeVideo ??= createVideo();
   // If the browser blocks playback, the screen may turn off. Mining resumes when the page is visible again.
@@ -31,7 +33,8 @@ function createVideo(): HTMLVideoElement {
   const { audioSession } = navigator as { audioSession?: { type: string } };
   if (audioSession === undefined) video.muted = true;
   else {
-    // Only Safari has audioSession. The track is silent and does not interrupt another app's music.
+    // Only Safari has audioSession, and only Safari needs an audio track. The track is silent, and the type 'ambient'
+    // keeps it from interrupting another app's music.
     audioSession.type = 'ambient';
     const silence = new AudioContext().createMediaStreamDestination().stream;
     for (const track of silence.getAudioTracks()) stream.addTrack(track);

@@ -4,7 +4,7 @@ export interface Work {
   /** Height of the block being mined. */
   readonly height: number;
   readonly entries: number;
-  /** 80 bytes as hex digits. */
+  /** The block header: 80 bytes as hex digits. */
   readonly header: string;
   /** The target that a hash must meet to be submitted to the room server: 32 bytes as hex digits, little endian. */
   readonly shareTarget: string;

@@ -9,7 +9,7 @@ import { limitOf, oddsInWords, roughly } from './odds.js';
 import { link, notice, ownBlock, room, work, type Finder, type Me } from './room.js';
 
 /**
- * Number of leading hash digits shown. The remaining digits practically never decide whether a hash is below the limit.
+ * Number of leading hash digits shown. The remaining digits practically never decide whether a hash meets the target.
  */
 const SHOWN_DIGITS = 16;
 const ODDS_SECONDS = 60;
@@ -45,12 +45,17 @@ export function MinePage({ guest }: { readonly guest: Me }): JSX.Element {
   );
 }
 
-/** A guest's number in the same colour as on the projector. Blocks mined by nodes get a neutral badge. */
+/**
+ * Shows a guest's number in the same colour as on the projector. `number` is null for a block that a node mined, which
+ * gets a neutral badge.
+ */
 function Badge({ number }: { readonly number: number | null }): JSX.Element {
   return <span class={`badge node-${number === null ? 'stranger' : guestColour(number)}`}>{number ?? '·'}</span>;
 }
 
-/** Shows what the phone is doing now. There is no progress bar, because every hash has the same chance as the first. */
+/**
+ * Shows what the phone is doing now. There is no progress bar, because failed hashes do not bring a block any closer.
+ */
 function Stage({ mode }: { readonly mode: Me['mode'] }): JSX.Element {
   const job = work.value;
   if (link.value === 'lost') {

@@ -20,7 +20,7 @@ worker.addEventListener('message', ({ data }: MessageEvent<FromMiner>) => {
   else if (data.kind === 'try') lastTry.value = data.hash;
   else void submitNonce(data);
 });
-// The worker fails to load in older browsers, which do not support module workers, so tell the user.
+// Older browsers do not support module workers, so the worker fails to load there. Tell the user if that happens.
 worker.addEventListener('error', () => void textsLoaded.then(() => showNotice(t('phone.old'), LONG_NOTICE_MS)));
 
 /** Starts or stops mining. Call this from a user gesture. */

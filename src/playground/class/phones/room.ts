@@ -36,15 +36,15 @@ type SubmitResult =
   | { readonly kind: 'late' | 'duplicate' | 'too-weak' | 'refused'; readonly detail: string };
 
 /**
- * The server sends something at least this often. Longer silence means that the connection is dead, which browsers do
- * not detect.
+ * The server sends something at least this often. After a longer silence the page treats the connection as dead,
+ * because browsers do not detect that themselves.
  */
 const SILENCE_MS = 60_000;
 const RETRY_MS = 3_000;
 const NOTICE_MS = 12_000;
 /**
- * Display time for important notices. A user who was sent back to the join form may not look at the phone until much
- * later.
+ * Display time for important notices. It is long, because a user who was sent back to the join form may not look at the
+ * phone until much later.
  */
 export const LONG_NOTICE_MS = 600_000;
 
@@ -69,7 +69,10 @@ export const ownBlock = signal<number | undefined>(undefined);
 /** Status message about the phone's last submitted nonce or text. */
 export const notice = signal('');
 
-/** Loads the stored identity, so that the phone is still the same guest after a reload or a second scan. */
+/**
+ * Loads the stored identity, so that the phone is still the same guest after reloading the page or scanning the QR code
+ * again.
+ */
 function recallMe(): Me | undefined {
   const kept = recall(KEY);
   return kept === undefined ? undefined : (JSON.parse(kept) as Me);
@@ -173,7 +176,10 @@ function resetSilenceTimer(): void {
   silence = setTimeout(follow, SILENCE_MS);
 }
 
-/** Repeats the request with fetch to learn why it was rejected, which EventSource does not reveal. */
+/**
+ * Requests the event stream again with fetch to learn why the server rejected it, which EventSource does not reveal.
+ * Then reconnects.
+ */
 async function diagnoseAndReconnect(): Promise<void> {
   const end = new AbortController();
   try {
@@ -199,8 +205,8 @@ export async function submitNonce({ job, nonce, hash }: Found): Promise<void> {
   if (id === undefined) return;
   try {
     const result = await post<SubmitResult>('found', { id, work: job.work, nonce });
-    // Most nonces are only shares. Report a late nonce only if it would have been a block and this phone did not find
-    // that block itself.
+    // Most nonces are only shares, so it does not matter if they arrive late. Tell the user about a late nonce only if
+    // it was good enough for a block, and this phone did not find the block at that height itself.
     const isLoss = hash < limitOf(job.tries) && ownBlock.value !== job.height;
     if ('detail' in result && (result.kind !== 'late' || isLoss)) {
       showNotice(t(`phone.verdict.${result.kind}`, { height: String(job.height), detail: result.detail }));

@@ -37,8 +37,8 @@ export interface Hasher {
 }
 
 /**
- * Creates a hasher in plain JavaScript for browsers without WebAssembly, such as an iPhone's in Lockdown Mode. Its
- * `hashOf` also returns single hashes, as 64 hex digits.
+ * Creates a hasher in plain JavaScript for browsers without WebAssembly, such as Safari on an iPhone in Lockdown Mode.
+ * The extra method `hashOf` returns the hash for one nonce, as 64 hex digits.
  */
 export function createScriptHasher(): Hasher & { hashOf(nonce: number): string } {
   const midstate = new Int32Array(WORDS);

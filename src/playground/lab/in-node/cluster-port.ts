@@ -16,7 +16,7 @@ export interface ClusterChain extends LabRules {
   readonly isCurrent: boolean;
   /** Whether the nodes are switching to this chain. */
   readonly isStarting: boolean;
-  /** Whether this is the configured chain, which the cluster opens at its next start. */
+  /** Whether this is the chain from the nodes' configuration. The cluster always starts on that chain. */
   readonly isFirst: boolean;
 }
 
@@ -59,18 +59,22 @@ export type ClusterRequest =
   | ({ readonly kind: 'partition' } & Partition)
   | ({ readonly kind: 'shares' } & SharedHashRate)
   /**
-   * Sent when a node gives up its share because its mining settings were changed. The other running nodes keep their
-   * shares, but nodes that start later get none.
+   * Sent when a node gives up its hash rate share because its mining settings were changed. The other running nodes
+   * keep their shares, but nodes that start later get none.
    */
   | { readonly kind: 'end-shares'; readonly lease: string | undefined }
-  /** After 'end-lease', settings made with that lease no longer apply to nodes that start later. */
+  /**
+   * 'renew' extends a lease. After 'end-lease', settings made with that lease no longer apply to nodes that start
+   * later.
+   */
   | { readonly kind: 'renew' | 'end-lease'; readonly lease: string }
   | { readonly kind: 'heal' | 'reset' }
   | GuestMining
   /** Stops all nodes permanently. `chain` says whether their data is kept. */
   | { readonly kind: 'end-class'; readonly chain: 'keep' | 'delete' }
   /**
-   * `check`: only report whether the request would be rejected. `seconds`: time until a paused node resumes by itself.
+   * Applies `verb` to a node's process. If `check` is set, the parent only reports whether it would reject the request.
+   * `seconds` is the time until a paused node resumes by itself.
    */
   | {
       readonly kind: 'process';
@@ -80,8 +84,8 @@ export type ClusterRequest =
       readonly check?: true;
     }
   /**
-   * Prepares a switch to another chain. The switch happens at 'leave-chain', after the caller has received its
-   * response.
+   * Prepares a switch to another chain. The switch itself starts with 'leave-chain', which the node sends once it has
+   * responded to its HTTP client.
    */
   | { readonly kind: 'new-chain'; readonly rules: LabRules }
   | { readonly kind: 'chain'; readonly name: string }
@@ -94,7 +98,8 @@ export type ClusterOrder =
   | GuestMining
   | { readonly kind: 'renew'; readonly lease: string }
   /**
-   * 'dial' is sent after all nodes have applied 'heal' or 'reset', because peers would reject connections until then.
+   * 'dial' makes a node reconnect to its peers. It is sent only after all nodes have applied 'heal' or 'reset', because
+   * until then some peers would still reject the connection.
    */
   | { readonly kind: 'heal' | 'reset' | 'dial' }
   /** A notice about a chain switch. The node only announces the text and changes nothing. */
@@ -137,7 +142,7 @@ interface ParentChannel {
   readonly connected: boolean;
 }
 
-/** A node's end of the channel to its parent, which also runs the other nodes of the cluster. */
+/** A node's end of the channel to its parent process. The parent also runs the other nodes of the cluster. */
 export class ClusterPort {
   /** The cluster's nodes, or undefined until the parent has reported that it runs a cluster. */
   nodes: readonly ClusterNode[] | undefined;
@@ -172,7 +177,10 @@ export class ClusterPort {
     });
   }
 
-  /** Ignores unknown messages, because a parent that is not a cluster may send its own. */
+  /**
+   * Handles a message from the parent. Unknown messages are ignored, because the parent may be some other program that
+   * sends messages of its own.
+   */
   #receive(raw: Partial<ToNode> | undefined, listener: ClusterListener): void {
     const message = raw as ToNode | undefined;
     switch (message?.lab) {
@@ -196,7 +204,7 @@ export class ClusterPort {
   }
 
   #send(message: ToParent): void {
-    // If the parent has exited, this node is about to stop too.
+    // Drop the message if the parent has exited. This node is then about to stop too.
     if (this.channel.connected) this.channel.send?.(message);
   }
 }

@@ -5,7 +5,10 @@ import { DelayedChannel } from './delayed-channel.js';
 
 const MEBIBYTE = 1024 * 1024;
 
-/** Creates a delayed channel over a fake channel, with an ordered log of the output at both ends. */
+/**
+ * Wraps a fake channel in a DelayedChannel. Everything that comes out in either direction is recorded in one log, in
+ * order.
+ */
 function setUp(): {
   readonly clock: VirtualClock;
   readonly channel: DelayedChannel;

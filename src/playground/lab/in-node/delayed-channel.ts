@@ -87,14 +87,20 @@ export class DelayedChannel implements Channel {
   readonly #sending: DelayQueue;
   readonly #receiving: DelayQueue;
   #events: ChannelEvents | undefined;
-  /** Whether this channel's queue, rather than the inner channel, has told the sender to wait. */
+  /**
+   * Whether the sender has been told to wait because the send queue is full. `#isBlocked` tracks the same for the inner
+   * channel.
+   */
   #isFull = false;
   #isBlocked = false;
   #isPaused = false;
   /** Whether the receive queue is so full that the inner channel has been paused. */
   #isOverfull = false;
 
-  /** @param delayOf returns the delay in milliseconds for a node's next message. It is called for every message. */
+  /**
+   * @param delayOf returns the delay in milliseconds for the next message to or from the peer `nodeId`. It is called
+   * for every message.
+   */
   constructor(
     private readonly inner: Channel,
     clock: Clock,

@@ -60,7 +60,8 @@ export class LabMining {
     const mode = this.#mode.value;
     const { autoMine, mineEmptyBlocks } = this.configured;
     const usual: MineEmptyBlocks = mode === undefined || mineEmptyBlocks !== 'always' ? mineEmptyBlocks : 'on_tie';
-    // Apply the limit first, or the node would find a few blocks at full speed.
+    // When switching to continuous mining, apply the hash rate limit first, or the node would find a few blocks at full
+    // speed.
     if (mode === 'always') this.#limit();
     this.miner.setSettings({
       autoMine: mode === undefined ? autoMine && !this.#areGuestsMining : mode !== 'off',

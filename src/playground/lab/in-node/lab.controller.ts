@@ -68,8 +68,8 @@ export class LabController {
     return this.lab.view();
   }
 
-  // This method keeps the name `mend`, unlike LabService.restoreLink, because the released OpenAPI operation is named
-  // after it.
+  // This method is called `mend` although it calls LabService.restoreLink. Renaming it would change the name of a
+  // released OpenAPI operation.
   @Delete('links/:id')
   @Writes({ isGuarded: true })
   @ApiOperation({ summary: 'Remove the fault on this link; a partition is not affected' })
@@ -135,7 +135,8 @@ export class LabController {
     const isOwn = this.lab.isOwn(id);
     await this.lab.process(id, verb, seconds, isOwn);
     // If the target is this node, the call above only checked the request, and the action runs after the response has
-    // been sent. If the cluster rejects it at that point, nothing happens, which the caller can see in GET /lab.
+    // been sent. If the cluster rejects the action at that point, no error is reported. The caller can see in GET /lab
+    // that nothing happened.
     if (!isOwn) return this.lab.view();
     reply.raw.once('close', () => void this.lab.process(id, verb, seconds).catch(() => undefined));
     return this.lab.viewAfter(verb);

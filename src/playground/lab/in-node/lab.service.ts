@@ -40,15 +40,15 @@ import { shareOf } from './share-of.js';
 import { SlowLinks } from './slow-links.js';
 
 /**
- * Maximum number of disconnected peers to remember, more than any lab has nodes. A limit is needed because unknown
- * peers can connect under any name.
+ * Maximum number of disconnected peers to remember. It exceeds the number of nodes in any lab. A limit is needed
+ * because unknown peers can connect under any name.
  */
 const MAX_REMEMBERED = 100;
 
 /**
  * Number of timer ticks after which an unrenewed lease expires. Ticks are counted instead of elapsed time, so that a
- * long pause of the process costs only one tick. The renewals that were sent during the pause then still arrive in
- * time.
+ * long pause of the process counts as only one tick. Renewals that were sent during the pause are then read before the
+ * lease expires.
  */
 const LEASE_STEPS = 5;
 const LEASE_STEP_MS = 5_000;
@@ -63,7 +63,10 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
   readonly #log: Logger;
   readonly #faults: LinkFaults;
   readonly #mining: LabMining;
-  /** The hash rate shares, set while this node takes part in them. */
+  /**
+   * How the total hash rate is divided among the nodes. It has a value only while this node mines according to that
+   * division.
+   */
   readonly #shared = new LabSetting<SharedHashRate>();
   readonly #leaseSteps = new Map<string, number>();
   readonly #leaseTimer: Timer;
@@ -159,13 +162,15 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
   }
 
   /**
-   * Makes all nodes mine continuously, each with its share of the hash rate that yields one block every `seconds`.
+   * Makes all nodes mine continuously. The total hash rate is chosen to yield one block every `seconds`, and each node
+   * gets its share of that total.
    * @throws HttpProblem
    */
   async share({ shares, seconds, lease }: SharesRequest): Promise<void> {
     const named = Object.entries(shares);
     for (const [nodeId] of named) checkKnown(nodeId, this.#known);
-    // Compute one rate for all nodes here, because a node that starts later may not have the latest blocks yet.
+    // Compute the total hash rate here, once for all nodes. It depends on the current difficulty, and a node that
+    // starts later may not have the latest blocks yet.
     const tries = Number(workOf(nextBits(this.chain.tip, this.chain.params)));
     const hashRate = Math.min(MAX.hashRate, tries / seconds);
     await this.#everywhere({ kind: 'shares', shares: named, hashRate, lease });
@@ -176,7 +181,8 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
   }
 
   /**
-   * Reports whether `nodeId` is this node. If so, the response must be sent before its process is stopped or paused.
+   * Reports whether `nodeId` is this node. A request to stop or pause this node must be answered before it is carried
+   * out.
    */
   isOwn(nodeId: string): boolean {
     return nodeId === this.#config.node.nodeId;
@@ -221,9 +227,11 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
     await this.#request({ kind: 'chain', name });
   }
 
-  /** Starts the prepared switch. Called once the response has been sent. */
+  /**
+   * Starts the chain switch that `makeChain` or `chooseChain` prepared. Called once the HTTP response has been sent.
+   */
   leaveChain(): void {
-    // Ignore the result, because this process exits before it can arrive.
+    // Ignore the result, because the switch stops this process before the result can arrive.
     void this.#request({ kind: 'leave-chain' }).catch(() => undefined);
   }
 

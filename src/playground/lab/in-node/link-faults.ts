@@ -118,7 +118,7 @@ export class LinkFaults {
     return { fault, endsAtMs: clock.monotonicMs() + seconds * 1000, timer, lease };
   }
 
-  /** Refuses the links that should now be cut, and allows the links that no longer should be. */
+  /** Refuses connections with the peers that should now be cut off, and allows them again with all others. */
   #applyCuts(): void {
     const { peers } = this.#deps;
     const wanted = this.#cutOff();

@@ -5,7 +5,10 @@ import { run, shownCalls, type LabCall } from './lab.js';
 interface ActionProps {
   /** Accessible name and tooltip, for a button whose label is short. */
   readonly name?: string;
-  /** Returns the requests to send. It is called as late as possible, because the node that responds can change. */
+  /**
+   * Returns the requests to send. It is called as late as possible, because the requests name a node that is reachable,
+   * and that can change.
+   */
   readonly calls: () => readonly LabCall[];
   /** Text that is announced on success. */
   readonly done: string;
@@ -15,7 +18,7 @@ interface ActionProps {
   readonly children: ComponentChildren;
 }
 
-/** A lab button. Hovering over it or focusing it shows the requests that it sends as curl commands. */
+/** A lab button. While it is hovered or focused, the requests that it would send are shown as curl commands. */
 export function Action({ name, calls, done, isMain = false, isPressed, children }: ActionProps): JSX.Element {
   const [isBusy, setBusy] = useState(false);
   const show = (): void => void (shownCalls.value = calls());

@@ -26,8 +26,8 @@ import { NodeControls } from './node-controls.jsx';
 
 const STEADY_SECONDS = 5;
 /**
- * Block interval during a cut. It is short because each side has only part of the hash rate and should still find a
- * block soon.
+ * Block interval while the network is partitioned. It is short because each side has only part of the hash rate and
+ * should still find a block soon.
  */
 const CUT_SECONDS = 3;
 
@@ -103,8 +103,8 @@ function CutAndMine(): JSX.Element | null {
 }
 
 /**
- * Second step of the demonstration: heals the network to cause a reorganisation. It also stops steady mining, so that
- * new blocks do not push the reorganisation out of view.
+ * Second step of the fork demonstration: reconnects the nodes to cause a reorganisation. It also stops continuous
+ * mining, so that new blocks do not push the reorganisation out of view.
  */
 function HealAndStop(): JSX.Element | null {
   if (!isSteady.value) return null;

@@ -37,10 +37,13 @@ export const lab = signal<LabReading | undefined>(undefined);
 /** The last known lab state of each node, which includes its mining settings and slow links. */
 export const labs = signal<ReadonlyMap<string, LabReading>>(new Map());
 export const labError = signal('');
-/** The requests of the hovered or focused button. */
+/** The requests that the hovered or focused button would send. */
 export const shownCalls = signal<readonly LabCall[]>([]);
 
-/** The nodes of the cluster. Without a cluster, these are the nodes in `lab.nodes` whose ids are known. */
+/**
+ * The nodes of the cluster. Without a cluster, these are the nodes listed in the setting `lab.nodes`, as far as their
+ * ids are known.
+ */
 export const labNodes = computed<readonly LabNode[]>(() => {
   const { cluster } = lab.value ?? {};
   if (cluster) {
@@ -83,8 +86,8 @@ let isStale = false;
 let retry: ReturnType<typeof setTimeout> | undefined;
 
 /**
- * Reads the lab state, one read at a time. A call during a read causes another read, and the promise resolves only
- * after that one.
+ * Reads the lab state. If a read is already running, another read follows it, and the promise resolves only after that
+ * second read.
  */
 function readLab(): Promise<void> {
   isStale = true;
@@ -168,8 +171,8 @@ export function leased(calls: readonly LabCall[]): LabCall[] {
 }
 
 /**
- * Starts renewing this page's lease. Renewals go to every node, because a hidden page does not learn which nodes are
- * down.
+ * Starts renewing this page's lease. Each renewal goes to every node last seen running. One node would not be enough,
+ * because a page in a hidden tab does not learn when a node goes down.
  */
 export function startLease(): void {
   if (ticks !== undefined) return;
@@ -217,7 +220,7 @@ async function performAll(calls: readonly LabCall[]): Promise<void> {
 }
 
 /**
- * Like `performAll`, but with this page's lease. The chapters use this function.
+ * Like `performAll`, but with this page's lease. The tutorial chapters use this function.
  * @throws MinichainError
  */
 export const perform = (calls: readonly LabCall[]): Promise<void> => performAll(leased(calls));
@@ -262,7 +265,7 @@ export const chainBefore = computed(() => {
     : undefined;
 });
 
-/** Whether all nodes mine continuously, as they do after `steady`. */
+/** Whether all nodes mine continuously, which is the state that the function `steady` sets up. */
 export const isSteady = computed(() => {
   const modes = labNodes.value.flatMap(({ nodeId, state }) => {
     const mode = labs.value.get(nodeId)?.mining.mode;

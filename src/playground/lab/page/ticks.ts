@@ -1,6 +1,6 @@
 /**
- * Sends a tick to the page every 5 s, on which the page renews its lease. This runs in a worker, because browsers delay
- * a hidden page's own timers by up to a minute.
+ * Sends a tick to the page every 5 s. The page renews its lab lease on each tick. This runs in a worker, because
+ * browsers delay a hidden page's own timers by up to a minute.
  */
 function tick(): void {
   (self as unknown as Worker).postMessage('tick', []);

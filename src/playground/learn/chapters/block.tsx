@@ -18,8 +18,8 @@ export const block: Chapter = {
 };
 
 /**
- * Maximum number of polls to wait until every node has reported the entry. The limit is needed because the page may
- * have missed the events of a node that was briefly disconnected.
+ * The step waits for at most this many polls for every node to report the entry. A report may never come, because the
+ * page can miss the events of a node that was briefly disconnected.
  */
 const MAX_POLLS = 20;
 
@@ -60,7 +60,9 @@ function play(): Play {
   };
 }
 
-/** Reports whether the page knows, for every node, when it received the entry and which block contains it. */
+/**
+ * Reports whether the page knows, for every node, when that node received the entry and which block contains the entry.
+ */
 function isFullyReported(id: string): boolean {
   const { byNode } = journeyOf(id)!;
   return byNode.size >= liveNodes().length && [...byNode.values()].every(({ block: of }) => of !== undefined);

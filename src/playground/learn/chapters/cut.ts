@@ -19,7 +19,10 @@ export const cut: Chapter = {
   play,
 };
 
-/** One side of the cut and the entry that is posted there. The steps fill in the other fields as they run. */
+/**
+ * One side of the network partition, and the entry that is posted on that side. The chapter's steps fill in the fields
+ * after `text` as they run.
+ */
 interface Side {
   readonly node: LiveNode;
   readonly text: string;

@@ -77,7 +77,10 @@ function firstMs({ receivedMs }: KnownBlock): number {
   return Math.min(...receivedMs.values());
 }
 
-/** Finds two blocks of equal height above the given height, and returns them older first. */
+/**
+ * Finds two competing blocks at the same height, which must be greater than `above`. The block that was received first
+ * is returned first.
+ */
 function twins(above: number): readonly [KnownBlock, KnownBlock] | undefined {
   const byHeight = Map.groupBy(
     blocks.all().filter(({ height, run }) => height > above && run === undefined),

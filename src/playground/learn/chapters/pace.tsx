@@ -11,7 +11,10 @@ import { agree, heightOf, liveNodes } from '../world.js';
 /** Retarget interval in blocks. It is small enough for a class to see two adjustments in a minute. */
 const INTERVAL = 8;
 const SPACING = 2;
-/** Factor by which the work must grow to count as harder. Chance alone changes it by less. */
+/**
+ * The chapter considers mining to have become harder once the work per block has grown by this factor. Chance alone
+ * changes the work by less.
+ */
 const HARDER = 1.4;
 
 export const pace: Chapter = {

@@ -10,8 +10,8 @@ import { withHeader } from '../../../page/past/rewrite.js';
 import type { Chapter, Play } from '../chapter.js';
 
 /**
- * Leading zeros of the practice target, independent of the network's difficulty. A browser finds such a hash in a
- * second or two.
+ * Number of leading zeros that a hash needs in this chapter's practice block, regardless of the network's difficulty. A
+ * browser finds such a hash in a second or two.
  */
 const ZEROS = 4;
 const BY_HAND = 5;

@@ -90,12 +90,13 @@ function jobWordsSource() {
 // ---- What differs between the two builds -----------------------------------------------------------------------------
 
 /**
- * A dialect defines how one build writes a word's `type`, a `constant` in an expression, and a `job` word. `rolled`
- * selects loops for the generic rounds, in which case `constantsFrom` lays out the round constants consecutively.
+ * A dialect defines the code that differs between the SIMD and scalar builds. `type` is the type of a word. `constant`
+ * and `job` return the expression for a constant and for a precomputed job word. If `rolled` is true, the rounds
+ * without special cases are emitted as loops, and `constantsFrom` lays out their round constants consecutively.
  * `arrange` post-processes each line of the probe.
  */
 function simdDialect() {
-  /** Constants in memory, four times each, in the order of their first use. */
+  /** The constants that the probe loads from memory, in order of first use. Each is emitted once per SIMD lane. */
   const pool = [];
   const at = (index) => `v128.load(CONSTANTS, ${index * 16})`;
   return {
@@ -139,7 +140,7 @@ ${pool.map((value) => `  ${Array(4).fill(hex(value)).join(', ')},`).join('\n')}
   };
 }
 
-/** Follows each statement with a copy for four more nonces, whose variables have upper-case names. */
+/** Appends to each statement a copy that handles four more nonces. The copy uses upper-case variable names. */
 function twice(line) {
   if (/^(\/\/|for |\})/.test(line)) return line;
   const more = (statement) => statement.replace(/\b([a-h]|w\d+|t|ab|bc|n|top)\b/g, (name) => name.toUpperCase());
@@ -190,7 +191,7 @@ function probeBody({ type, rolled, constant, constantsFrom, job }) {
    * Returns the variables that act as a..h in a round. The names rotate, so that the eight values need not be moved.
    */
   const roles = (round) => Array.from('abcdefgh', (_, i) => 'abcdefgh'[(i + 8 - (round % 8)) % 8]);
-  /** The schedule keeps only its last 16 words. */
+  /** Returns the variable for a word of the message schedule. Only the last 16 words are kept, so names are reused. */
   const w = (index) => `w${index % 16}`;
   const s0 = (index) => `s0(${w(index)})`;
   const s1 = (index) => `s1(${w(index)})`;
@@ -205,7 +206,7 @@ function probeBody({ type, rolled, constant, constantsFrom, job }) {
         ` ${h} = ${sum('t', `maj(${b}, ab, bc)`, `S0(${a})`)}; bc = ab;`,
     );
   }
-  /** Returns a function that adds a known or computed K + W to h. */
+  /** Returns a function that builds the expression `h + addend`, where `addend` is a round's K + W. */
   const plus = (addend) => (h) => sum(h, addend);
   /** Emits the computation of a schedule word, followed by its round. */
   function scheduled(index, word) {
@@ -274,7 +275,8 @@ function probeBody({ type, rolled, constant, constantsFrom, job }) {
   }
 
   /**
-   * Emits SHA-256 of the first hash, up to the round that determines the last word of the result. W8..W15 are padding.
+   * Emits SHA-256 of the first hash. It stops at the round that determines the last word of the result. W8..W15 are
+   * padding.
    */
   function secondHash() {
     lines.push('// Hash 2, of the 8 words of hash 1.');

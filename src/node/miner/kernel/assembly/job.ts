@@ -27,7 +27,8 @@ export function setJob(): void {
   compress(MIDSTATE);
   for (let i: u32 = 0; i < 8; i++) put(word.MIDSTATE_0 + i, load<u32>(MIDSTATE + (i << 2)));
 
-  // The second block: words 0..2 are the end of the Merkle root, time and bits; word 3 is the nonce, the rest padding.
+  // The header's second SHA-256 block. Word 0 is the end of the Merkle root, word 1 the time, word 2 the bits and word
+  // 3 the nonce. The rest is padding.
   const w0 = loadBigEndian(HEADER + 64);
   const w1 = loadBigEndian(HEADER + 68);
   const w2 = loadBigEndian(HEADER + 72);
@@ -62,12 +63,13 @@ export function setJob(): void {
   put(word.STATE_E, e);
   put(word.STATE_F, f);
   put(word.STATE_G, g);
-  // h + K + W of rounds 4..6, whose h does not depend on the nonce yet (W4 is the padding, W5 and W6 are zero).
+  // Precompute h + K + W for rounds 4..6, in which h does not yet depend on the nonce. W4 is PADDING, and W5 and W6 are
+  // zero.
   put(word.ROUND4_H, g + roundConstant(4) + PADDING);
   put(word.ROUND5_H, f + roundConstant(5));
   put(word.ROUND6_H, e + roundConstant(6));
 
-  // Schedule words 16 and 17, and the parts of later words that do not depend on the nonce.
+  // Precompute words 16 and 17 of the message schedule, and the parts of later words that do not depend on the nonce.
   const w16 = smallSigma0(w1) + w0;
   const w17 = smallSigma1(HEADER_BITS) + smallSigma0(w2) + w1;
   put(word.W16, w16);

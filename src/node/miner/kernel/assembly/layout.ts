@@ -1,7 +1,7 @@
 // AssemblyScript (see README.md); tsc does not compile this folder.
 // Fixed addresses in the module's own memory, all below --memoryBase (4096), where the constants of the probe begin.
 
-/** 80 bytes as serialised; the nonce in bytes 76..79 is ignored. */
+/** The block header: 80 bytes as serialised. The nonce in bytes 76..79 is ignored. */
 export const HEADER: u32 = 0;
 /** 32 bytes, little-endian 256-bit number. */
 export const TARGET: u32 = 96;

@@ -9,8 +9,8 @@ export { setJob } from './job';
 const LANES: u32 = ASC_FEATURE_SIMD ? 8 : 1;
 
 /**
- * Bit i is set when nonce + i may meet the target: the top 32 bits of its hash are at most the target's. Exported so that
- * wasm-opt cannot inline it into scan() (README.md, point 8).
+ * Returns a bit mask of candidates. Bit i is set if the top 32 bits of the hash for nonce + i are at most those of the
+ * target. Exported so that wasm-opt cannot inline it into scan() (README.md, point 8).
  */
 export function probe(nonce: u32): i32 {
   return ASC_FEATURE_SIMD ? probeSimd(nonce) : probeScalar(nonce);

@@ -3,7 +3,8 @@
 import { SCHEDULE } from './layout';
 import { INITIAL_STATE, K } from './generated/sha256-constants';
 
-// Sums of three rotations, nested (README.md, point 2); names as in FIPS 180-4.
+// The sigma functions of FIPS 180-4. Their rotations are nested here instead of computed separately (README.md, point
+// 2).
 export function bigSigma1(x: u32): u32 {
   return rotr(rotr(rotr(x, 14) ^ x, 5) ^ x, 6);
 }

@@ -72,8 +72,8 @@ describe('a class of thirty miners whose speeds differ by 16:1', () => {
     { trick: 'does both', tricks: ['withholds shares', 'rejoins'] },
   ] as const)('gives the fastest miner little advantage if it $trick', ({ tricks }) => {
     const miners = play(tricks);
-    // A fair share is 24 blocks. The bound allows for chance, and for the fastest miner finding somewhat more even
-    // without cheating.
+    // A fair share is 24 blocks. The bound leaves room for chance. It also allows for the fastest miner finding
+    // somewhat more than its fair share, which happens even without cheating.
     expect(miners.at(-1)!.blocks).toBeLessThan(2.4 * (totalOf(miners) / MINERS));
   });
 

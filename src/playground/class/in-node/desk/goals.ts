@@ -1,4 +1,7 @@
-/** Target interval between a miner's shares, from which its speed is measured. */
+/**
+ * Each miner should find a share (a hash that meets an easier target than a block needs) about this often. The miner's
+ * speed is measured from its shares.
+ */
 const SHARE_SECONDS = 3;
 /** Time constant of the exponential decay that discounts older shares. */
 const MEMORY_SECONDS = 60;
@@ -7,19 +10,23 @@ const FIRST_SPEED = 1_000_000;
 /** A miner that has submitted no share for this long is considered inactive. */
 const SILENT_MS = 45_000;
 /**
- * After a miner joins or finds a block, it is assumed to be as fast as the fastest miner for this fraction of a round
- * (the period in which each miner should find one block). A larger value makes slow miners find too few blocks. A
- * smaller value rewards pretending to be slow, which gains a third more blocks at the current value.
+ * After a miner joins or finds a block, it is assumed to be as fast as the fastest miner for this fraction of a round.
+ * A round is the period in which each miner should find one block. A larger value makes slow miners find too few
+ * blocks. A smaller value increases the reward for pretending to be slow. At the current value, a miner that pretends
+ * finds a third more blocks.
  */
 const PROBATION_FRACTION = 0.7;
 
 /**
- * `all`: every miner finds the same number of blocks regardless of its speed. `fastest`: each hash counts the same, as
- * in Bitcoin.
+ * How blocks are distributed among miners. `all`: every miner finds the same number of blocks regardless of its speed.
+ * `fastest`: every hash has the same chance, as in Bitcoin.
  */
 export type DeskMode = 'all' | 'fastest';
 
-/** Expected number of hashes needed for a share, which proves that a miner is working, and for a block. */
+/**
+ * The expected numbers of hashes that a miner needs for a share and for a block. A share is a hash that meets an easier
+ * target, and proves that the miner is working.
+ */
 export interface Goals {
   readonly shareWork: number;
   readonly blockWork: number;
@@ -28,8 +35,8 @@ export interface Goals {
 /** Statistics of one miner. Times come from the monotonic clock. */
 interface MinerStats {
   /**
-   * `shares` counts the shares found, and `expected` the shares that one hash per second would have found in the same
-   * time. Their quotient is the miner's speed.
+   * `shares` counts the shares that the miner found. `expected` is the number that a miner doing one hash per second
+   * would have found in the same time. Their quotient is the miner's speed.
    */
   shares: number;
   expected: number;
@@ -39,8 +46,8 @@ interface MinerStats {
   sinceMs: number;
   lastShareMs: number;
   /**
-   * Whether the miner has found a share. Until then its claimed speed is used, and it does not affect the goals of
-   * proven miners.
+   * Whether the miner has found a share. Until it has, the speed that it claims is used, and the miner does not affect
+   * the goals of miners that have found one.
    */
   hasWorked: boolean;
 }
@@ -58,15 +65,16 @@ interface Totals {
  * Sets the block difficulty for each miner so that a block is found every `spacingSeconds` on average.
  *
  * In mode `all`, a miner's chance of finding the next block grows with the time since its last block, not with its
- * speed. Speed is measured from shares. A miner can withhold shares to look slow, or rejoin under another name.
- * PROBATION_FRACTION limits the gain.
+ * speed. Speed is measured from shares. A miner can cheat by withholding shares to look slow, or by rejoining under
+ * another name. PROBATION_FRACTION limits what it gains from that.
  */
 export class GoalBook<Miner extends object> {
   mode: DeskMode = 'all';
   readonly #stats = new Map<Miner, MinerStats>();
   /**
-   * Cached totals, keyed by `hasWorked`. Miners that have found a share are compared only with each other. A new miner
-   * is compared with all miners.
+   * Cached totals, keyed by `hasWorked`. The totals under `true` cover only miners that have found a share, and are
+   * used to set the goals of those miners. The totals under `false` cover all active miners, and are used for new
+   * miners.
    */
   readonly #totals = new Map<boolean, Totals>();
 

@@ -126,7 +126,7 @@ it('keeps a block that cannot be stored yet and stores it later', async () => {
     await network.pass(100);
     for (const nonce of hand.search(1000)) await network.clock.during('the verdict', hand.submit(nonce));
   }
-  // The same search may have found more nonces, which are late.
+  // Look only at refusals. The same search may have found further nonces, which get the verdict 'late'.
   const refusals = hand.verdicts.filter(({ kind }) => kind === 'refused');
   expect(refusals).toMatchObject([{ detail: expect.stringContaining('keeps yours') }]);
   expect(desk.latest).toBeUndefined();

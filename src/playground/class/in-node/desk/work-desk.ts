@@ -46,7 +46,7 @@ export interface Miner {
 export interface Found {
   readonly work: string;
   readonly nonce: number;
-  /** The other 4 bytes of the extra nonce. */
+  /** The last 4 bytes of the extra nonce, which follow `Miner.prefix`. */
   readonly suffix?: number;
   readonly time?: number;
   readonly version?: number;
@@ -78,7 +78,10 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
   readonly #goals: GoalBook<Miner>;
   /** The goals issued to each miner. They do not change while the work is valid. */
   readonly #issuedGoals = new WeakMap<Work, Map<Miner, Goals>>();
-  /** Hashes submitted for the current tip and for the previous tip. */
+  /**
+   * Hashes that have already been submitted, kept to detect duplicates. `#seen` is for the current tip, and `#seenLate`
+   * for the previous tip.
+   */
   #seen = new Set<Hash>();
   #seenLate = new Set<Hash>();
   readonly #finders = new WeakMap<SearchStarted, Miner>();
@@ -213,7 +216,7 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
     return { ...work.header, merkleRoot: rootOf(this.coinbaseOf(miner, work, suffix).id, work.branch) };
   }
 
-  /** Adds or removes a cause to pause, such as the initial sync. No work is issued while any cause remains. */
+  /** Adds or removes a cause for pausing, such as the initial sync. No work is issued while any cause remains. */
   setPaused(cause: string, isPaused: boolean): void {
     if (isPaused) this.#pauses.add(cause);
     else this.#pauses.delete(cause);
@@ -244,8 +247,8 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
     this.#seen.add(hash);
     this.#goals.foundShare(miner, this.clock.monotonicMs());
     this.#hashes += shareWork;
-    // Return only now, so that a late share has been counted above. Otherwise miners with a slow connection would seem
-    // to hash slowly and get easier blocks, which would make even more of their work late.
+    // A late share is rejected only here, after it has counted towards the miner's speed. Otherwise miners with a slow
+    // connection would seem to hash slowly and get easier blocks, which would make even more of their work late.
     if (isLate) return this.#late();
     if (hash > targetFor(blockWork) || !isHashBelowTarget(hash, work.header.bits)) return { kind: 'share' };
     return this.#accept(miner, work, createBlock(header, [this.coinbaseOf(miner, work, suffix), ...work.entries]));

@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../../../../node/common/clock.js';
 import type { TemplateSource } from '../../../../node/miner/block-template.js';
 import { workOfTemplate, type Work } from './work.js';
 
-/** Work is renewed at this interval because the goals and the header's timestamp depend on the time. */
+/** Work is renewed at this interval, because the miners' difficulties and the header's timestamp depend on the time. */
 const RENEW_MS = 4_000;
 const BUSY_MS = 5;
 /**
@@ -24,7 +24,7 @@ interface WorkSourceDeps {
 /** Creates work when it is needed and remembers the work that is still valid. */
 export class WorkSource {
   #works = new Map<string, Work>();
-  /** Work on the previous tip. Its shares still count towards a miner's measured speed. */
+  /** Work that builds on the previous tip. Shares found for it still count towards a miner's measured speed. */
   #late = new Map<string, Work>();
   #latest: Work | undefined;
   #next: { readonly dueMs: number; readonly timer: Timer } | undefined;

@@ -25,8 +25,8 @@ export function workOfTemplate(id: string, { parent, header, transactions }: Blo
 }
 
 /**
- * Returns the target that takes `tries` hashes on average to meet. It is formatted like a hash, so string comparison
- * gives numeric order.
+ * Returns the target that takes `tries` hashes on average to meet. The target has the same fixed-width hex format as a
+ * hash, so the two can be compared as strings.
  */
 export function targetFor(tries: number): Hash {
   const target = TWO_256 / BigInt(Math.ceil(tries)) - 1n;
