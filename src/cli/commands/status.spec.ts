@@ -51,6 +51,15 @@ it('status shows finality only in a network with members', async () => {
   expect((await run(['status', '--url', other])).out).not.toContain('final');
 });
 
+it('status shows the whole reason why a block is not final at 80 columns', async () => {
+  const members = 'block 1 is not final: acme does not vote: its vote record is new. It votes once bolt has responded';
+  const url = await serve({
+    'GET /status': () => ({ body: { ...STATUS, members, problems: [`members: ${members}`] } }),
+  });
+  const { out } = await run(['status', '--url', url], { width: 80 });
+  expect(out.replaceAll('\n', ' ')).toContain(`Final: ${members}`);
+});
+
 it('status shows the version of the member list, pending changes and notes as plain text', async () => {
   const memberList = { version: 2, fingerprint: 'ab12 cd34', pending: ['add \u001b[2Jdora'], notes: ['a stale file'] };
   const url = await serve({ 'GET /status': () => ({ body: { ...STATUS, memberList } }) });

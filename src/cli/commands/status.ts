@@ -57,6 +57,9 @@ function showStatus(status: Status, width: number): string {
   const problems = (status.problems ?? [])
     .filter((problem) => !isInFinalRow(problem))
     .map((problem) => `Problem: ${printable(problem, MAX_PROBLEM)}`);
+  // A narrow table cuts off the reason why a block is not final, so repeat the whole sentence below it.
+  if (status.members !== undefined && !table.includes(finalText(status)))
+    problems.unshift(`Final: ${finalText(status)}`);
   if (peers.problem) problems.push(`No peers. ${printable(peers.problem, MAX_PROBLEM)}`);
   const changes = describeChanges(memberList?.pending ?? [], memberList?.notes ?? []);
   problems.push(...changes.map((change) => printable(change, MAX_PROBLEM)));
