@@ -1,16 +1,14 @@
-import { randomBytes, randomInt } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { existsSync, rmSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { userFilesIn } from '../../cli/files/system-files.js';
 import { loadConfig } from '../../node/config/load-config.js';
 import { CliError, EXIT } from '../../cli/exit.js';
 import { makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
+import { newRoomCode } from './in-node/room-code.js';
 
 /** The presence of this file marks a directory as belonging to a class. */
 const FILE = 'class.toml';
-/** Alphabet of room codes. It omits letters and digits that look alike. */
-const CODE_LETTERS = '23456789ABCDEFGHJKMNPQRSTUVWXYZ';
-const CODE_LENGTH = 4;
 /** Directories that a cluster creates in addition to the data directories of its nodes. */
 const CLUSTER_DIRECTORIES = ['certs', 'chains'];
 
@@ -34,14 +32,14 @@ export class ClassData {
     const file = join(path, FILE);
     if (existsSync(file)) {
       const config = loadConfig({ path: file, env: { MINICHAIN_NODE_NODE_ID: 'class' } });
-      return new ClassData(path, config.network.name, config.class.code ?? newCode(), false);
+      return new ClassData(path, config.network.name, config.class.code ?? newRoomCode(randomBytes), false);
     }
     if (existsSync(path) && userFilesIn(path).length > 0) {
       const hint = 'choose an empty or new directory, or the directory of an earlier class';
       throw new CliError(`${path} contains something other than a class: ${hint}`, EXIT.usage);
     }
     makeOutDirectory(path);
-    const code = newCode();
+    const code = newRoomCode(randomBytes);
     const about = `# The network of a class. Its blocks are stored next to this file.\n# minichain cluster --class --data-dir DIRECTORY opens it again.\n`;
     writeOut(file, `${about}[network]\nname = "${name}"\n[class]\ncode = "${code}"\n`);
     return new ClassData(path, name, code, true);
@@ -75,8 +73,4 @@ export class ClassData {
       return !existsSync(this.directory) || userFilesIn(this.directory).length === 0;
     }
   }
-}
-
-function newCode(): string {
-  return Array.from({ length: CODE_LENGTH }, () => CODE_LETTERS[randomInt(CODE_LETTERS.length)]).join('');
 }

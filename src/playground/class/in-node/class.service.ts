@@ -17,11 +17,9 @@ import { BlockBoard } from './block-board.js';
 import type { ChainEnd, ClassSettings, ClassView, GuestChange } from './class-schemas.js';
 import { Guests, type Guest, type GuestStream } from './guests.js';
 import { charactersOf, plainLine } from './plain-line.js';
+import { newRoomCode } from './room-code.js';
 import { RoomNotifier } from './room-notifier.js';
 
-/** Alphabet of room codes. It omits letters and digits that look alike. */
-const CODE_LETTERS = '23456789ABCDEFGHJKMNPQRSTUVWXYZ';
-const CODE_LENGTH = 4;
 const MAX_TEXT_CHARACTERS = 200;
 const MAX_MESSAGES = 50;
 /** The nodes resume their configured mining once no guest has mined for this long. */
@@ -69,7 +67,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
   ) {
     this.#config = config.class;
     this.#port = config.class.port ?? 0;
-    this.code = (config.class.code ?? randomCode(random)).toUpperCase();
+    this.code = (config.class.code ?? newRoomCode((count) => random.bytes(count))).toUpperCase();
     this.#guests = new Guests(config.class.maxGuests, clock, random, ({ miner }) => {
       if (miner !== undefined) desk.leave(miner);
     });
@@ -301,8 +299,4 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
   #emit(change: ClassEvent['change'], number: number | null = null): void {
     this.feed.emit({ type: 'class', change, number });
   }
-}
-
-function randomCode(random: Random): string {
-  return Array.from(random.bytes(CODE_LENGTH), (byte) => CODE_LETTERS[byte % CODE_LETTERS.length]).join('');
 }
