@@ -8,6 +8,8 @@
 #   scripts/release.sh image NAME [...]    the image, with further options for `docker build`
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+# Prefer the Node.js that `npm ci` installed, because the system's may be too old.
+PATH=$PWD/node_modules/.bin:$PATH
 version=$(node -p 'require("./package.json").version')
 
 # The newest Node.js that also runs under Wine, which the tests use.

@@ -130,7 +130,7 @@ describe.skipIf(vectors.isMissing)(`Bitcoin Core's arithmetic${vectors.note}`, (
       // encodeBits handles only unsigned targets, whereas Core's GetCompact can set the sign.
       const sign = decoded.negative ? 0x800000 : 0;
       // The vector file has a wrong canonical form for 01123456. It was copied from the next line of Bitcoin Core's
-      // test (0x80 -> 02008000).
+      // own tests, which maps 0x80 to 02008000.
       const canonical = vector.compact === '01123456' ? '01120000' : vector.canonical;
       expect(formatBits(encodeBits(decoded.target) + sign)).toBe(canonical);
       const isValid = decoded.target > 0n && !vector.negative;

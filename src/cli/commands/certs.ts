@@ -40,7 +40,7 @@ export function certsCommand(terminal: Terminal): Command {
       }
       stderr.write(
         `${plural(written.length, 'certificate')} in ${out}, valid for ${days} days. Give each node ca.crt and its own two files.\n` +
-          'Keep ca.key secret: anyone who has it can add nodes. Add this to the configurations:\n\n',
+          'Keep ca.key secret: anyone who has it can add nodes. Each node needs a [network.tls] section with the paths of its files.\n\n',
       );
       for (const { nodeId, ca, cert, key } of written) {
         const lines = [`# ${nodeId}`, '[network.tls]', ...Object.entries({ ca, cert, key }).map(tomlLine)];

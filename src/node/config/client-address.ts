@@ -4,8 +4,8 @@ import { unmapAddress } from './address.js';
 /**
  * Returns the key under which a connection or request counts against per-client limits. For IPv6 this is the /64
  * prefix, because one host may own that whole range. Returns undefined, meaning the local machine, only for 127.0.0.1
- * and ::1. Ordinary local programs connect from these two addresses. Clients that arrive through a forwarded port do
- * not, so they count as remote.
+ * and ::1. Ordinary local programs connect from these two addresses. Clients that arrive through a container's published
+ * port have another address, so they count as remote.
  */
 export function clientOf(address: string): string | undefined {
   const host = unmapAddress(address);

@@ -124,7 +124,8 @@ function show(job: Job, { proven, bitcoin }: Stamped, tlog: string | undefined, 
   const what = options.out === undefined ? shellWord(path) : `${shellWord(tlog)} --data ${shellWord(path)}`;
   return (
     `${inBlock}${printable(tlog)}: final, and signed by the members. Keep it with the file\n` +
-    `Check it: minichain verify ${printable(what)} --members members.txt\n`
+    'To check it:\n  minichain member export --out auditor.txt\n' +
+    `  minichain verify ${printable(what)} --members auditor.txt\n`
   );
 }
 
