@@ -94,7 +94,10 @@ export function medianTimePast(node: BlockNode, span: number): number {
   return times[(times.length - 1) >> 1]!;
 }
 
-/** Returns the last common ancestor of two nodes. @throws Error if they are in different trees. */
+/**
+ * Returns the last common ancestor of two nodes.
+ * @throws Error if they are in different trees.
+ */
 export function findForkPoint(a: BlockNode, b: BlockNode): BlockNode {
   let left: BlockNode | undefined = a;
   let right: BlockNode | undefined = b;

@@ -35,7 +35,10 @@ export function createBlock(header: BlockHeader, transactions: readonly Transact
 export interface OpenedBlock extends Omit<Block, 'transactions'> {
   /** Number of transactions that the encoding declares. */
   readonly count: number;
-  /** Can be iterated once. @throws RuleError as decodeBlock. */
+  /**
+   * Can be iterated once.
+   * @throws RuleError as decodeBlock.
+   */
   readonly transactions: Iterable<Transaction>;
 }
 
@@ -48,7 +51,10 @@ export function decodeBlock(bytes: Uint8Array): Block {
   return { hash, header, transactions: [...transactions], bytes: own };
 }
 
-/** Like decodeBlock, but yields after each transaction. @param known see openBlock. */
+/**
+ * Like decodeBlock, but yields after each transaction.
+ * @param known see openBlock.
+ */
 export function* decodeInSteps(bytes: Uint8Array, known?: Hash): Steps<Block> {
   const { hash, header, transactions: rest, bytes: own } = openBlock(bytes, known);
   const transactions: Transaction[] = [];

@@ -87,7 +87,10 @@ export function earliestBlockTime(parent: BlockNode, params: TimeParams): number
   return params.fastBlocks ? median : median + 1;
 }
 
-/** Checks the header's time against `earliestBlockTime`. @throws RuleError `time-too-old`. */
+/**
+ * Checks the header's time against `earliestBlockTime`.
+ * @throws RuleError `time-too-old`.
+ */
 export function checkMedianTime({ time }: BlockHeader, parent: BlockNode, params: TimeParams): void {
   if (time >= earliestBlockTime(parent, params)) return;
   const median = medianTimePast(parent, params.medianTimeSpan);

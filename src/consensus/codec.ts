@@ -16,7 +16,10 @@ export function hashFromBytes(bytes: Uint8Array, start = 0): Hash {
   return reversed.toString('hex');
 }
 
-/** The 32 bytes of a Hash in internal order. @throws RangeError when `hash` is not 64 hex digits. */
+/**
+ * The 32 bytes of a Hash in internal order.
+ * @throws RangeError when `hash` is not 64 hex digits.
+ */
 export function hashToBytes(hash: Hash): Buffer {
   const bytes = Buffer.from(hash, 'hex');
   // Buffer.from silently stops at the first invalid digit, and a short hash would shift every later field.
@@ -33,7 +36,10 @@ export function varintLength(value: number): number {
   return value < 0xfd ? 1 : value <= 0xffff ? 3 : 5;
 }
 
-/** Encodes `value` (0..2^32-1) as Bitcoin's CompactSize. @throws RangeError outside that range. */
+/**
+ * Encodes `value` (0..2^32-1) as Bitcoin's CompactSize.
+ * @throws RangeError outside that range.
+ */
 export function encodeVarint(value: number): Buffer {
   const bytes = Buffer.alloc(varintLength(value));
   if (bytes.length === 1) bytes.writeUInt8(value);

@@ -19,7 +19,8 @@ export function computeMerkleRoot(ids: readonly Hash[]): MerkleResult {
 }
 
 /**
- * Like computeMerkleRoot. @param write must write id number `index` to `row` at offset `index` * 32, in digest order.
+ * Like computeMerkleRoot.
+ * @param write must write id number `index` to `row` at offset `index` * 32, in digest order.
  */
 export function rootOfRow(length: number, write: (row: Buffer<ArrayBuffer>, index: number) => void): MerkleResult {
   if (length === 0) return { root: ZERO_HASH, mutated: false };

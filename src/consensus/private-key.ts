@@ -119,7 +119,10 @@ function latin1(bytes: Uint8Array): string {
   return String.fromCharCode(...bytes);
 }
 
-/** Reads strings that each have a 4-byte length prefix. @throws RangeError if the input is truncated. */
+/**
+ * Reads strings that each have a 4-byte length prefix.
+ * @throws RangeError if the input is truncated.
+ */
 class Strings {
   #offset = 0;
 

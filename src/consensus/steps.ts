@@ -50,8 +50,8 @@ export class SteppedWork<T> {
   }
 
   /**
-   * Runs the remaining steps over as many event-loop iterations as needed. @param nextIteration resolves in a later
-   * iteration.
+   * Runs the remaining steps over as many event-loop iterations as needed.
+   * @param nextIteration resolves in a later iteration.
    */
   async finish(nextIteration: () => Promise<void>): Promise<T> {
     for (;;) {

@@ -17,11 +17,15 @@ export interface TransactionKind<T extends Encoded> {
    * @throws RuleError with a kind-specific code, or the reader's code if the input is truncated.
    */
   read(reader: ByteReader): Omit<T, keyof Encoded>;
-  /** Checks the context-free rules of this kind, except for the signature. @throws RuleError */
+  /**
+   * Checks the context-free rules of this kind, except for the signature.
+   * @throws RuleError
+   */
   check(transaction: T): void;
   /**
    * Verifies the signature for the network with this genesis, if the kind has one. This costs far more than all other
-   * rules, so it runs only once per id. @throws RuleError
+   * rules, so it runs only once per id.
+   * @throws RuleError
    */
   checkSignature?(transaction: T, genesis: Hash): void;
 }

@@ -72,7 +72,8 @@ export function hasSignature({ kind }: Transaction): boolean {
 
 /**
  * Checks the signature of a transaction that passed checkTransaction; does nothing for a kind that has none.
- * @param genesis hash of the network's genesis. @throws RuleError `bad-sig-key`, `bad-sig-encoding`, `bad-sig`.
+ * @param genesis hash of the network's genesis.
+ * @throws RuleError `bad-sig-key`, `bad-sig-encoding`, `bad-sig`.
  */
 export function checkSignature(transaction: Transaction, genesis: Hash): void {
   (TRANSACTION_KINDS[transaction.kind] as TransactionKind<Transaction>).checkSignature?.(transaction, genesis);

@@ -102,7 +102,10 @@ function readBitcoinTxid(reader: ByteReader): Hash {
   return hash256(Buffer.concat([version, body, lockTime]));
 }
 
-/** Checks a header of the main network as a node would: link, work, retarget, median time. @throws RuleError */
+/**
+ * Checks a header of the main network as a node would: link, work, retarget, median time.
+ * @throws RuleError
+ */
 export function acceptHeader(bytes: Buffer, tree: BlockIndex): BlockNode {
   const header = decodeHeader(bytes);
   const hash = hash256(bytes);

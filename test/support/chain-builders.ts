@@ -186,7 +186,10 @@ export function acceptBatch(chain: ChainService, blocks: readonly Block[]): Batc
   return broken === undefined || result.error !== undefined ? result : { ...result, error: broken };
 }
 
-/** A stored block. @throws BlockDamagedError */
+/**
+ * A stored block.
+ * @throws BlockDamagedError
+ */
 export function storedBlock(chain: ChainService, hash: Hash): Block {
   return decodeBlock(chain.getBlockBytes(hash)!);
 }

@@ -61,7 +61,10 @@ export class NodeClient {
     return this.#api.url;
   }
 
-  /** Calls `use` with the client library and converts its errors. @throws CliError */
+  /**
+   * Calls `use` with the client library and converts its errors.
+   * @throws CliError
+   */
   async call<T>(use: (api: MinichainClient) => Promise<T>): Promise<T> {
     try {
       return await use(this.#api);
@@ -70,7 +73,10 @@ export class NodeClient {
     }
   }
 
-  /** Calls any route that returns JSON, like `MinichainClient.ask`. @throws CliError */
+  /**
+   * Calls any route that returns JSON, like `MinichainClient.ask`.
+   * @throws CliError
+   */
   ask<R extends Route>(route: R, input: InputOf<R>, options?: RequestOptions): Promise<Answer<AnswerOf<R>>> {
     return this.call((api) => api.ask(route, input, options));
   }
@@ -126,7 +132,10 @@ function refusal({ status, code, retryAfterMs = 0, isTransient }: MinichainError
   return new CliError(isRedirect ? `${message}: check --url` : message, EXIT.failed);
 }
 
-/** Returns advice for an unreachable node. @param reason the result of `connectionReason`. */
+/**
+ * Returns advice for an unreachable node.
+ * @param reason the result of `connectionReason`.
+ */
 function reachHint(reason: string): string {
   return HINTS.find(([pattern]) => pattern.test(reason))?.[1] ?? START_HINT;
 }

@@ -47,7 +47,8 @@ export async function resolveHash(client: NodeClient, given: string, kind: keyof
 }
 
 /**
- * Parses an option that needs a full hash, because no node is available to complete a prefix. @throws CliError (usage)
+ * Parses an option that needs a full hash, because no node is available to complete a prefix.
+ * @throws CliError (usage)
  */
 export function fullHashOf(given: string, option: string): string {
   const part = readPastedHash(given);

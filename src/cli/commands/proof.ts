@@ -100,7 +100,8 @@ export function proofCommand(terminal: Terminal): Command {
 }
 
 /**
- * Formats the fingerprints for the node's `signers` parameter. @throws CliError (usage) if there are none or too many.
+ * Formats the fingerprints for the node's `signers` parameter.
+ * @throws CliError (usage) if there are none or too many.
  */
 function keysOf(path: string, lines: readonly SignerLine[]): string {
   const keys = [...new Set(lines.flatMap(({ fingerprint }) => fingerprint ?? []))];

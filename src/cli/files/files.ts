@@ -58,7 +58,7 @@ export async function readInput({ maxBytes, what, ...source }: Input): Promise<B
 
 /**
  * Hashes a file of any size for a proof.
- * @param keep the content is also returned if the file has at most this many bytes.
+ * @param keep size limit in bytes. For a file within this limit, the content is returned together with the hash.
  * @throws CliError (usage)
  */
 export async function readDataFile(

@@ -38,17 +38,26 @@ export type FileLine = KeyLine | { readonly kind: 'other'; readonly text: string
 
 type DateOption = 'valid-after' | 'valid-before';
 
-/** @param stdin lets `-` name standard input. @throws CliError (usage) */
+/**
+ * @param stdin lets `-` name standard input.
+ * @throws CliError (usage)
+ */
 export async function readMembersFile(path: string, stdin?: Readable): Promise<FileLine[]> {
   return parseMembersFile(path, await readMembersBytes(path, stdin));
 }
 
-/** @param stdin lets `-` name standard input. @throws CliError (usage) */
+/**
+ * @param stdin lets `-` name standard input.
+ * @throws CliError (usage)
+ */
 export function readMembersBytes(path: string, stdin?: Readable): Promise<Uint8Array> {
   return readInput({ path, ...(stdin && { stdin }), what: 'the member list', maxBytes: MAX_SIGNERS_BYTES });
 }
 
-/** @param path for error messages. @throws CliError (usage) */
+/**
+ * @param path for error messages.
+ * @throws CliError (usage)
+ */
 export function parseMembersFile(path: string, bytes: Uint8Array): FileLine[] {
   const text = decodeSignerText(bytes);
   checkText(path, text);
@@ -93,12 +102,18 @@ export function nameOf({ signer }: KeyLine): string {
   return signer.names[0] ?? '';
 }
 
-/** Adds `valid-after`, unless the line has it. @param now in seconds since the epoch. */
+/**
+ * Adds `valid-after`, unless the line has it.
+ * @param now in seconds since the epoch.
+ */
 export function asStarted(line: KeyLine, now: number): KeyLine {
   return line.signer.validAfter > 0 ? line : withDate(line, 'valid-after', now);
 }
 
-/** Adds `valid-before`, unless the line has it. @param now in seconds since the epoch. */
+/**
+ * Adds `valid-before`, unless the line has it.
+ * @param now in seconds since the epoch.
+ */
 export function asEnded(line: KeyLine, now: number): KeyLine {
   const { validAfter, validBefore } = line.signer;
   // ssh-keygen requires `valid-before` to be later than `valid-after`.

@@ -7,12 +7,18 @@ import { printable } from '../output/format.js';
 import { isFolder } from './files.js';
 import { userFilesIn } from './system-files.js';
 
-/** Checks that `writeNewFolder` is likely to succeed, without leaving anything behind. @throws CliError (usage) */
+/**
+ * Checks that `writeNewFolder` is likely to succeed, without leaving anything behind.
+ * @throws CliError (usage)
+ */
 export function checkNewFolder(folder: string): void {
   withStaging(folder, EXIT.usage, () => undefined);
 }
 
-/** @param folder must be absent or empty. @throws CliError (failed) */
+/**
+ * @param folder must be absent or empty.
+ * @throws CliError (failed)
+ */
 export function writeNewFolder(folder: string, files: ReadonlyMap<string, string>): void {
   withStaging(folder, EXIT.failed, (staging) => {
     for (const [name, text] of files) writeFileSync(join(staging, name), text, { flag: 'wx', flush: true });

@@ -82,7 +82,10 @@ export function checkOut(path: string): void {
   }
 }
 
-/** Resolves symbolic links for output that must be a regular file. @throws CliError for a pipe or a device. */
+/**
+ * Resolves symbolic links for output that must be a regular file.
+ * @throws CliError for a pipe or a device.
+ */
 export function regularTarget(path: string): string {
   try {
     const target = targetOf(path);
@@ -126,7 +129,10 @@ function targetOf(path: string): string {
   throw Object.assign(new Error('too many links'), { code: 'ELOOP' });
 }
 
-/** Creates an output directory and its parents. @throws CliError */
+/**
+ * Creates an output directory and its parents.
+ * @throws CliError
+ */
 export function makeOutDirectory(path: string): void {
   try {
     makeDirectory(path);
@@ -135,7 +141,10 @@ export function makeOutDirectory(path: string): void {
   }
 }
 
-/** Creates a temporary directory, which the caller must delete. @throws CliError */
+/**
+ * Creates a temporary directory, which the caller must delete.
+ * @throws CliError
+ */
 export function makeTemporaryDirectory(): string {
   try {
     return mkdtempSync(join(tmpdir(), 'minichain-'));

@@ -28,7 +28,10 @@ export class ChainFollower {
   /** Height at which to continue if no block is remembered. */
   #start: number;
 
-  /** @param shown blocks that were already shown. @param start the next height to show. */
+  /**
+   * @param shown blocks that were already shown.
+   * @param start the next height to show.
+   */
   constructor(
     private readonly client: NodeClient,
     private readonly listener: ChainListener,
@@ -38,7 +41,10 @@ export class ChainFollower {
     for (const block of shown) this.#push(block);
   }
 
-  /** Emits all changes since the last call. @throws CliError */
+  /**
+   * Emits all changes since the last call.
+   * @throws CliError
+   */
   async advance(): Promise<void> {
     await this.#rewind();
     for (;;) {

@@ -32,7 +32,10 @@ export function approvalText(proposal: Proposal, serial: number): string {
   return `${proposalText(proposal)}serial ${serial}\n`;
 }
 
-/** Parses the data of a signed entry. @returns undefined for any text that is not exactly an approval. */
+/**
+ * Parses the data of a signed entry.
+ * @returns undefined for any text that is not exactly an approval.
+ */
 export function readApproval(key: MemberKey, data: string): Approval | undefined {
   const [, text = '', serial] = APPROVAL.exec(data) ?? [];
   const proposal = readProposal(text);

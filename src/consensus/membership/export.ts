@@ -13,7 +13,10 @@ const VERSION_MARK = '#|';
 /** The last second of the year 9999. */
 const MAX_DATE_SECONDS = 253_402_300_799;
 
-/** Returns the export, which is byte-identical on all nodes. @param history must contain version 1. */
+/**
+ * Returns the export, which is byte-identical on all nodes.
+ * @param history must contain version 1.
+ */
 export function writeExport(history: History): string {
   const versions = history.slice(1).map(versionText).join('');
   const namespace = signatureNamespace(history[0].id);
@@ -118,8 +121,8 @@ export function fingerprintOfFile(file: readonly FileKey[], genesis: Hash): stri
 }
 
 /**
- * Normalises a fingerprint, ignoring case, spaces, colons and hyphens. @returns undefined unless the text is a whole
- * fingerprint.
+ * Normalises a fingerprint, ignoring case, spaces, colons and hyphens.
+ * @returns undefined unless the text is a whole fingerprint.
  */
 export function readFingerprint(text: string): string | undefined {
   const digits = text.toLowerCase().replaceAll(/[\s:-]/g, '');

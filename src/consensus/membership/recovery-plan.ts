@@ -82,7 +82,10 @@ export function locateBlock(block: BlockNode): LocatedBlock {
   return { hash: block.hash, height: block.height, locator };
 }
 
-/** Returns the version that the plan installs. @throws RecoveryError if that version would be invalid. */
+/**
+ * Returns the version that the plan installs.
+ * @throws RecoveryError if that version would be invalid.
+ */
 export function recoveredVersion(plan: RecoveryPlan): Version {
   const { abandoned, add, file, history, otherLists, start, time, without } = plan;
   const now = inForce(history);

@@ -51,7 +51,8 @@ export interface Grading {
 }
 
 /**
- * Builds the roster of a plain members.txt. Its dates show which lists existed, but not which one applies to a proof.
+ * Builds a roster from a members.txt that is not an export. The validity dates in the file show how the member list
+ * changed over time, but not which version of the list applies to a given proof.
  */
 export function rosterOfFile(file: readonly FileKey[]): Roster {
   const stolen = file.flatMap(({ key, isStolen }) => (isStolen ? key : []));
@@ -169,8 +170,8 @@ function withinDates(dated: readonly DatedMember[], signatures: readonly Signatu
 }
 
 /**
- * Returns the time by which `needed` different members of the list had signed. @param sorted signatures in order of
- * time.
+ * Returns the time by which `needed` different members of the list had signed.
+ * @param sorted signatures in order of time.
  */
 export function timeOfQuorum(
   list: readonly ListedMember[],

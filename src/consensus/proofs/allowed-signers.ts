@@ -71,7 +71,10 @@ export function readSignerFile(file: Uint8Array | string): SignerFile {
   return { lines, stolen };
 }
 
-/** The lines that ssh-keygen sees, which excludes those marked as stolen. @throws ProofError as readSignerFile. */
+/**
+ * The lines that ssh-keygen sees, which excludes those marked as stolen.
+ * @throws ProofError as readSignerFile.
+ */
 export function readSigners(file: Uint8Array | string): SignerLine[] {
   return keyLinesOf(file).flatMap(({ line, isStolen }) => (isStolen ? [] : line));
 }

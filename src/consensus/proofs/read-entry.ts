@@ -51,7 +51,10 @@ export function withProofErrors<T>(read: () => T): T {
   }
 }
 
-/** @returns the fingerprint of the entry's signing key. @throws ProofError `signature`. */
+/**
+ * @returns the fingerprint of the entry's signing key.
+ * @throws ProofError `signature`.
+ */
 function checkAuthor(entry: Entry, genesis: Hash | undefined): string | undefined {
   if (entry.kind !== 'signed' || genesis === undefined) return undefined;
   try {

@@ -108,7 +108,10 @@ export class BlockValidator {
     return verified;
   }
 
-  /** Checks the contextual rules for a verified block as a child of the current tip. @throws RuleError */
+  /**
+   * Checks the contextual rules for a verified block as a child of the current tip.
+   * @throws RuleError
+   */
   onTip(block: VerifiedBlock): void {
     const { state } = this.#options;
     this.validating(block.hash, () => this.checkInBranch(block, state.tip, new Draft(state)));
@@ -126,7 +129,10 @@ export class BlockValidator {
     this.#checkEntries(block, parent, draft);
   }
 
-  /** Runs `check` for a block, and counts, logs and records any rule violation. @throws whatever `check` throws. */
+  /**
+   * Runs `check` for a block, and counts, logs and records any rule violation.
+   * @throws whatever `check` throws.
+   */
   validating<T>(hash: Hash, check: () => T): T {
     try {
       return check();

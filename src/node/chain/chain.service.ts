@@ -139,7 +139,10 @@ export class ChainService implements BeforeApplicationShutdown {
     if (first !== undefined && this.isFinal(first) !== true) this.leaveBranch(first, 'are from the future');
   }
 
-  /** Disconnects a block and its descendants, if the block is active. @param reason the explanation to log. */
+  /**
+   * Disconnects a block and its descendants, if the block is active.
+   * @param reason the explanation to log.
+   */
   leaveBranch(first: BlockNode, reason: string): void {
     if (this.isActive(first)) this.#writer.leave(first, this.#latest, reason);
   }
@@ -210,12 +213,18 @@ export class ChainService implements BeforeApplicationShutdown {
     return this.#reader.uncheckedBytes(node, offset, length);
   }
 
-  /** Headers of the active chain, 80 bytes each, from `fromHeight` up. @throws BlockDamagedError, as getBlockBytes. */
+  /**
+   * Headers of the active chain, 80 bytes each, from `fromHeight` up.
+   * @throws BlockDamagedError, as getBlockBytes.
+   */
   getHeaderBytes(fromHeight: number, limit: number): Buffer[] {
     return this.#reader.headers(this.#nodesFrom(fromHeight, limit));
   }
 
-  /** Headers of these stored blocks, 80 bytes each. @throws BlockDamagedError, as getBlockBytes. */
+  /**
+   * Headers of these stored blocks, 80 bytes each.
+   * @throws BlockDamagedError, as getBlockBytes.
+   */
   getHeadersOf(nodes: readonly BlockNode[]): Buffer[] {
     return this.#reader.headers(nodes);
   }

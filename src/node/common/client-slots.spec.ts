@@ -12,8 +12,8 @@ function rig() {
     (holder) => evicted.push(holder),
   );
   /**
-   * Requests slots for `client`, with holders named `client 0`, `client 1` and so on. @returns the number of slots
-   * granted.
+   * Requests slots for `client`, with holders named `client 0`, `client 1` and so on.
+   * @returns the number of slots granted.
    */
   const take = (client: string | undefined, count: number): number =>
     Array.from({ length: count }, (_, n) => slots.take(client, `${client} ${n}`)).filter(Boolean).length;

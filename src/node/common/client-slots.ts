@@ -67,7 +67,10 @@ export class Slots<Holder> {
     return this.#rivalsOf(client) === undefined;
   }
 
-  /** Acquires a slot, evicting another holder if necessary. @returns whether a slot was acquired. */
+  /**
+   * Acquires a slot, evicting another holder if necessary.
+   * @returns whether a slot was acquired.
+   */
   take(client: string | undefined, holder: Holder): boolean {
     const isRival = this.#rivalsOf(client);
     if (isRival !== undefined && !this.#evictOne(isRival)) {
@@ -79,7 +82,10 @@ export class Slots<Holder> {
     return true;
   }
 
-  /** Releases the holder's slot. @returns whether the holder had a slot. */
+  /**
+   * Releases the holder's slot.
+   * @returns whether the holder had a slot.
+   */
   leave(holder: Holder): boolean {
     if (!this.#clients.has(holder)) return false;
     const client = this.#clients.get(holder);

@@ -26,7 +26,10 @@ export class TokenBucket {
     this.#atMs = nowMs;
   }
 
-  /** Takes up to `wanted` tokens. @returns the number taken. The remainder counts as refused. */
+  /**
+   * Takes up to `wanted` tokens.
+   * @returns the number taken. The remainder counts as refused.
+   */
   take(wanted: number, nowMs: number): number {
     this.#refill(nowMs);
     const taken = Math.min(wanted, Math.floor(this.#tokens));
@@ -35,7 +38,10 @@ export class TokenBucket {
     return taken;
   }
 
-  /** Takes either all `wanted` tokens or none. @returns whether they were taken. */
+  /**
+   * Takes either all `wanted` tokens or none.
+   * @returns whether they were taken.
+   */
   takeWhole(wanted: number, nowMs: number): boolean {
     this.#refill(nowMs);
     const isTaken = this.#tokens >= wanted;
@@ -82,8 +88,8 @@ export class RateLimiter {
   }
 
   /**
-   * Takes tokens from the client's bucket. @returns 0 on success, otherwise the milliseconds until enough are
-   * available.
+   * Takes tokens from the client's bucket.
+   * @returns 0 on success, otherwise the milliseconds until enough are available.
    */
   take(client: string, nowMs: number, tokens = 1): number {
     const rate = { perSecond: this.perSecond, burst: this.burst };

@@ -73,7 +73,10 @@ export function parseJson(body: Uint8Array): unknown {
 /** Matches an object key in JSON text. It cannot match inside a string value, because every quote there is escaped. */
 const KEY = /"(\w+)"\s*:/g;
 
-/** Rejects duplicate keys, of which JSON.parse would silently keep the last. @throws HttpProblem 400 `duplicate-key` */
+/**
+ * Rejects duplicate keys, of which JSON.parse would silently keep the last.
+ * @throws HttpProblem 400 `duplicate-key`
+ */
 function checkKeys(text: string, parsed: unknown): void {
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) return;
   // Skip the check if the body has nested objects. The scan below ignores nesting, and two different objects may

@@ -23,8 +23,8 @@ const certificate = z.object({ round, hash: hex(64), votes: z.array(voteSchema) 
 const schema = z.object({
   /**
    * The id of the list version that the votes belong to. The field is named `genesis` because minichain 0.2 compares it
-   * with the genesis hash. Only version 0 has that hash as its id, so minichain 0.2 rejects records of all later
-   * versions.
+   * with the genesis hash. Only the first member list (list version 0) has that hash as its id, so that release rejects
+   * votes cast under any later list.
    */
   genesis: hex(64),
   /** The genesis hash. Records of minichain 0.2 lack this field and the other optional fields. */

@@ -63,7 +63,10 @@ export class GroupedCommit {
     for (const id of this.#acknowledged) this.pool.acknowledge(id);
   }
 
-  /** Updates the metrics. @param seconds the duration of the commit. */
+  /**
+   * Updates the metrics.
+   * @param seconds the duration of the commit.
+   */
   report(metrics: MempoolMetrics, seconds: number): void {
     if (this.#added.size > 0) {
       metrics.commitSize.observe(this.#added.size);

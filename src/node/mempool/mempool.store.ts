@@ -60,7 +60,10 @@ export class MempoolStore {
     }));
   }
 
-  /** Writes an entry after all others. @returns the PoolEntry to add to the pool after the commit. */
+  /**
+   * Writes an entry after all others.
+   * @returns the PoolEntry to add to the pool after the commit.
+   */
   append(transaction: Entry, isAcknowledged: boolean): PoolEntry {
     return this.#insert(++this.#last, transaction, isAcknowledged);
   }

@@ -169,7 +169,10 @@ export class Reconciler {
     return entries;
   }
 
-  /** Marks the next `count` entries as reconciled. @returns the blocks that are now finished. */
+  /**
+   * Marks the next `count` entries as reconciled.
+   * @returns the blocks that are now finished.
+   */
   #finish(count: number): BlockNode[] {
     let rest = count;
     for (const work of this.#ahead) {
@@ -182,7 +185,10 @@ export class Reconciler {
     return this.#ahead.splice(0, firstOpen < 0 ? this.#ahead.length : firstOpen).map(({ node }) => node);
   }
 
-  /** Decodes all or part of the highest block not decoded yet. @returns the number of transactions decoded. */
+  /**
+   * Decodes all or part of the highest block not decoded yet.
+   * @returns the number of transactions decoded.
+   */
   #decodeNext(): number {
     for (;;) {
       const reading = (this.#reading ??= this.#nextReading());

@@ -83,7 +83,10 @@ export class FoundBlocks {
     return end;
   }
 
-  /** Tries again to store the kept block. @throws as `submit` */
+  /**
+   * Tries again to store the kept block.
+   * @throws as `submit`
+   */
   retry(): void {
     if (this.#kept === undefined) return;
     const { search } = this.#kept;

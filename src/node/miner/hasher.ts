@@ -35,7 +35,10 @@ export interface Hasher {
   stop(): Promise<void>;
 }
 
-/** Encodes the target of `bits` as 32 bytes, little endian. @throws RangeError if the bits are invalid. */
+/**
+ * Encodes the target of `bits` as 32 bytes, little endian.
+ * @throws RangeError if the bits are invalid.
+ */
 export function encodeTarget(bits: number): Buffer {
   const target = targetOf(bits);
   if (target === undefined) throw new RangeError(`bits ${formatBits(bits)} do not encode a valid target`);

@@ -36,7 +36,10 @@ function startWatch({ rank = 0, miningMs = 0, hasBacklog = false }: WatchOptions
   return watch;
 }
 
-/** Calls `step` every 50 ms. @returns the virtual time until a failure; Infinity if a minute passes without one. */
+/**
+ * Calls `step` every 50 ms.
+ * @returns the virtual time until a failure; Infinity if a minute passes without one.
+ */
 async function timeToFailure(step: (atMs: number) => void = () => {}): Promise<number> {
   for (let atMs = 50; atMs <= 60_000; atMs += 50) {
     await clock.advance(50);

@@ -175,7 +175,10 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     };
   }
 
-  /** Limits the hash rate until the process exits (0 = no limit, 0.5 = one hash every 2 s). @throws RangeError */
+  /**
+   * Limits the hash rate until the process exits (0 = no limit, 0.5 = one hash every 2 s).
+   * @throws RangeError
+   */
   limitHashRate(hashesPerSecond: number): void {
     if (!Number.isFinite(hashesPerSecond) || hashesPerSecond < 0) {
       throw new RangeError(`hashesPerSecond must be a number from 0, got ${hashesPerSecond}`);

@@ -18,7 +18,10 @@ export class RetryBackoff {
     return this.#wait !== undefined;
   }
 
-  /** Records a failure and starts a wait of at most `maxMs`. @returns the length of the wait in milliseconds. */
+  /**
+   * Records a failure and starts a wait of at most `maxMs`.
+   * @returns the length of the wait in milliseconds.
+   */
   fail(maxMs = MAX_WAIT_MS): number {
     this.skip();
     const waitMs = Math.min(MIN_WAIT_MS * 2 ** this.#failures, maxMs);

@@ -124,7 +124,10 @@ export function openToRead(database: string, begin = ''): Connection {
   }
 }
 
-/** Returns undefined if the path does not exist. @throws BackupError if that cannot be determined. */
+/**
+ * Returns undefined if the path does not exist.
+ * @throws BackupError if that cannot be determined.
+ */
 function statOf(path: string): Stats | undefined {
   try {
     return statSync(path, { throwIfNoEntry: false });

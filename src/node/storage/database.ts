@@ -186,7 +186,10 @@ function checkDamage(database: Database, file: string): void {
   if (statSync(file).size <= WHOLE_CHECK_MAX_BYTES) checkPages(database, file);
 }
 
-/** Checks the whole file for pages and rows that SQLite cannot read. @throws DatabaseDamagedError */
+/**
+ * Checks the whole file for pages and rows that SQLite cannot read.
+ * @throws DatabaseDamagedError
+ */
 export function checkPages(database: Database, file: string): void {
   // The check reads each page only once, so caching is useless.
   database.pragma('cache_size = 10');

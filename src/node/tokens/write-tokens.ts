@@ -41,7 +41,10 @@ export class WriteTokens {
     return this.#writers.get(digestOf(token));
   }
 
-  /** Reloads the file if it has changed. @returns whether it was reloaded. */
+  /**
+   * Reloads the file if it has changed.
+   * @returns whether it was reloaded.
+   */
   poll(): boolean {
     if (this.#watch?.hasChanged() !== true) return false;
     this.#load();

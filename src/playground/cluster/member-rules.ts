@@ -19,7 +19,10 @@ interface MemberRules {
 /** The rules that are set on the command line. */
 export type RuleFlags = { readonly [Rule in keyof MemberRules]?: MemberRules[Rule] | undefined };
 
-/** Chooses the rules of a new network and stores them in `directory`. @throws CliError */
+/**
+ * Chooses the rules of a new network and stores them in `directory`.
+ * @throws CliError
+ */
 export function createRules(directory: string, node: PlannedNode, flags: RuleFlags): void {
   const { blockchain } = node.config;
   // If retargeting is configured, default to the configured values. Fast blocks cannot be combined with retargeting.

@@ -71,7 +71,10 @@ export function addKey(context: EditContext, added: KeyLine): Edit {
   };
 }
 
-/** Ends the vote of a member, or withdraws a key that is not in force yet. @throws CliError (usage) */
+/**
+ * Ends the vote of a member, or withdraws a key that is not in force yet.
+ * @throws CliError (usage)
+ */
 export function removeMember(context: EditContext, name: string): Edit {
   const { path, isStolen, now } = context;
   const own = linesOf(context, name);

@@ -85,7 +85,7 @@ async function post(path: string, options: StampOptions, terminal: Terminal): Pr
   if (anchor) await checkCalendars(client);
   const ots = out ?? (anchor ? `${path}.ots` : `${path}.${network}.ots`);
   const older = await readOlderOts(ots, file, force);
-  // With --out, the .tlog-proof next to the document is not overwritten, so it is no error if it proves something else.
+  // With --out, the existing .tlog-proof is not overwritten, so a proof of a different document is not an error.
   const signedEntry = await entryOfTlog(`${path}${TLOG_SUFFIX}`, file, genesis, force || out !== undefined);
   const entry = entryOfOts(older) ?? signedEntry ?? entryOf(path, file);
   // Check the output path before posting, because the document's name and hash cannot be withdrawn once they are

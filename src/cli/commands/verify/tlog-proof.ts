@@ -19,7 +19,10 @@ export function tlogOptionsOf({ list, need, network, fingerprint, tip, headers }
   throw new CliError('a .tlog-proof needs --members members.txt, and neither --tip nor --headers', EXIT.usage);
 }
 
-/** @param dataPath path of the document, if there is one. @throws ProofError, CliError (usage) */
+/**
+ * @param dataPath path of the document, if there is one.
+ * @throws ProofError, CliError (usage)
+ */
 export async function verifyTlogProof(
   file: Buffer,
   dataPath: string | undefined,

@@ -116,7 +116,10 @@ async function readOptions(given: GivenOptions, stdin: Readable): Promise<Verify
   return { ...given, tip, list: listPath === undefined ? undefined : await readListFile(listPath, stdin) };
 }
 
-/** @param path a proof, or a document with a .tlog-proof next to it. @throws ProofError, CliError (usage) */
+/**
+ * @param path a proof, or a document with a .tlog-proof next to it.
+ * @throws ProofError, CliError (usage)
+ */
 async function verifyOne(path: string, options: VerifyOptions, terminal: Terminal): Promise<void> {
   const read = (proofPath: string): Promise<Buffer> =>
     readInput({ path: proofPath, stdin: terminal.stdin, what: 'the proof', maxBytes: MAX_PROOF_BYTES });

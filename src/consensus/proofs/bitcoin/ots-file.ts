@@ -68,7 +68,10 @@ export function encodeOtsPaths(digest: Uint8Array, paths: readonly KnownPath[]):
   return Buffer.concat([OTS_MAGIC, encodeVaruint(VERSION), Buffer.from([0x08]), digest, encodeTimestamp(paths)]);
 }
 
-/** Encodes only the paths, as in a calendar's response. @param from the number of steps that are already encoded. */
+/**
+ * Encodes only the paths, as in a calendar's response.
+ * @param from the number of steps that are already encoded.
+ */
 export function encodeTimestamp(paths: readonly KnownPath[], from = 0): Buffer {
   const branches: Buffer[] = [];
   const pathsByStep = new Map<string, KnownPath[]>();
@@ -87,7 +90,10 @@ export function encodeTimestamp(paths: readonly KnownPath[], from = 0): Buffer {
   return Buffer.concat(branches.flatMap((branch, at) => (at < last ? [Buffer.from([FORK]), branch] : [branch])));
 }
 
-/** Decodes a calendar's response for a message of `length` bytes. @throws ProofError `format`. */
+/**
+ * Decodes a calendar's response for a message of `length` bytes.
+ * @throws ProofError `format`.
+ */
 export function decodeTimestamp(bytes: Uint8Array, length: number): OtsPath[] {
   const reader = new OtsReader(bytes);
   const paths: OtsPath[] = [];

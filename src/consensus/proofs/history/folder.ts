@@ -37,7 +37,8 @@ export function isPartOfHistory(name: string): boolean {
 }
 
 /**
- * Returns a file name that is safe on all systems. @param taken names that the result must differ from, ignoring case.
+ * Returns a file name that is safe on all systems.
+ * @param taken names that the result must differ from, ignoring case.
  */
 export function signatureFileName(member: string, taken: readonly string[]): string {
   const safe =

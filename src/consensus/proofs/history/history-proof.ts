@@ -37,7 +37,10 @@ export function checkHistoryProof(files: HistoryFiles, options: CosignatureOptio
   return { ...statement, ...signers, entries };
 }
 
-/** @returns the entries. @throws ProofError unless these are the bytes that the statement describes. */
+/**
+ * @returns the entries.
+ * @throws ProofError unless these are the bytes that the statement describes.
+ */
 export function checkHistory(file: Uint8Array, statement: HistoryStatement): HistoryEntry[] {
   const isStated = (bytes: Uint8Array): boolean => sha256(bytes).toString('hex') === statement.sha256;
   const text = restoredText(file);

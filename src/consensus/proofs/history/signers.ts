@@ -39,7 +39,10 @@ interface Decoded extends KeyAndSignature {
   readonly genesis: Hash;
 }
 
-/** @param text the signed bytes of the statement. @throws ProofError unless enough members have signed them. */
+/**
+ * @param text the signed bytes of the statement.
+ * @throws ProofError unless enough members have signed them.
+ */
 export function checkSigners(
   text: Uint8Array,
   statement: HistoryStatement,
@@ -129,7 +132,10 @@ function namedVersionOf({ versions }: MemberList, number: number): readonly List
   );
 }
 
-/** @returns the members with a valid signature, and why the others are ignored. @throws ProofError `signature` */
+/**
+ * @returns the members with a valid signature, and why the others are ignored.
+ * @throws ProofError `signature`
+ */
 function sortSignatures(
   signatures: readonly Decoded[],
   message: Uint8Array,

@@ -53,7 +53,10 @@ function normalised(file: Uint8Array): string {
   return lines.flatMap((line) => (line.trim() === '' ? [] : `${line.trim()}\n`)).join('');
 }
 
-/** Parses a proof and checks everything that does not need the member list. @throws ProofError */
+/**
+ * Parses a proof and checks everything that does not need the member list.
+ * @throws ProofError
+ */
 export function readTlogProof(file: Uint8Array | string): ReadProof {
   const text = file.length > MAX_TLOG_BYTES ? '' : normalised(Buffer.from(file));
   const [, head, extra = '', indexText, hashes = '', signed = '', signatures = ''] = FORM.exec(text) ?? [];

@@ -60,7 +60,10 @@ export class HeaderTree {
     return this.#nodes.get(hash);
   }
 
-  /** Adds a header whose parent is already in the tree. @throws ProofError as linkTo. */
+  /**
+   * Adds a header whose parent is already in the tree.
+   * @throws ProofError as linkTo.
+   */
   link(bytes: Uint8Array): BlockNode {
     const header = decode(bytes);
     const parent = this.#nodes.get(header.previousHash);

@@ -19,7 +19,10 @@ export function networkOf(params: ConsensusParams): ProofNetwork {
   };
 }
 
-/** The parameters of the network, with the genesis derived from them. @throws ProofError `rules`, `genesis`. */
+/**
+ * The parameters of the network, with the genesis derived from them.
+ * @throws ProofError `rules`, `genesis`.
+ */
 export function paramsOfNetwork(network: ProofNetwork): ConsensusParams {
   let params: ConsensusParams;
   try {

@@ -61,7 +61,10 @@ export interface Proven {
   readonly bitcoin?: BitcoinTime | undefined;
 }
 
-/** Verifies a JSON proof. @throws ProofError */
+/**
+ * Verifies a JSON proof.
+ * @throws ProofError
+ */
 export function verifyJsonProof(text: string, options: VerifyOptions = {}): Proven {
   return finishNow(stepsOfJsonProof(parseJsonProof(text), options));
 }
@@ -107,7 +110,10 @@ export function* stepsOfJsonProof(proof: JsonProof, options: VerifyOptions = {})
   return { id: proof.id, entry, author, fileSha256, ...position, network, signatures };
 }
 
-/** Checks an OpenTimestamps proof against headers. @throws ProofError */
+/**
+ * Checks an OpenTimestamps proof against headers.
+ * @throws ProofError
+ */
 export function verifyOtsProof(bytes: Uint8Array, headers: TrustedHeaders, options: VerifyOptions = {}): Proven {
   refuseSigners(options.signers);
   const proof = withProofErrors(() => readOtsProof(bytes));
@@ -133,7 +139,10 @@ export function verifyOtsProof(bytes: Uint8Array, headers: TrustedHeaders, optio
   return { id: proof.id, entry, author, fileSha256, ...trustedPosition(block.hash, headers, tip) };
 }
 
-/** Checks a merkleblock against headers. @throws ProofError */
+/**
+ * Checks a merkleblock against headers.
+ * @throws ProofError
+ */
 export function verifyMerkleBlock(bytes: Uint8Array, headers: TrustedHeaders, options: VerifyOptions = {}): Proven {
   refuseSigners(options.signers);
   const { header, matches } = decodeMerkleBlock(bytes);
@@ -238,7 +247,10 @@ function trustedPosition(
   return { ...position, network: { name, genesis }, anchor: undefined };
 }
 
-/** Returns the block's position relative to the tip. @throws ProofError `tip`, `undone`. */
+/**
+ * Returns the block's position relative to the tip.
+ * @throws ProofError `tip`, `undone`.
+ */
 function chainPositionOf(hash: Hash, tree: HeaderTree, tip: Hash | undefined, basis: Basis): ChainPosition {
   const end = tipOf(tree, tip);
   const block = tree.get(hash);

@@ -65,12 +65,18 @@ export class BlockReader {
     return this.#read(hash, (node) => this.store.loadBlockBytes(node));
   }
 
-  /** See ChainService.getUncheckedBytes. @throws BlockDamagedError */
+  /**
+   * See ChainService.getUncheckedBytes.
+   * @throws BlockDamagedError
+   */
   uncheckedBytes(node: BlockNode, offset: number, length: number): Buffer {
     return this.#guarded(node, () => this.store.loadUncheckedBytes(node, offset, length));
   }
 
-  /** Returns the 80-byte headers, even of blocks whose bodies are corrupt. @throws BlockDamagedError */
+  /**
+   * Returns the 80-byte headers, even of blocks whose bodies are corrupt.
+   * @throws BlockDamagedError
+   */
   headers(nodes: readonly BlockNode[]): Buffer[] {
     return this.#recordingCorruption(() => this.store.loadHeaderBytes(nodes));
   }

@@ -180,12 +180,18 @@ export class ChainStore {
     this.#index.expedite();
   }
 
-  /** Writes a bounded number of buffered index rows. @throws the same errors as transact(). */
+  /**
+   * Writes a bounded number of buffered index rows.
+   * @throws the same errors as transact().
+   */
   indexStep(): void {
     this.#index.writeStep((write) => this.transact(write, 'soon'));
   }
 
-  /** Writes buffered index rows until at most `maxWaiting` remain. @throws the same errors as transact(). */
+  /**
+   * Writes buffered index rows until at most `maxWaiting` remain.
+   * @throws the same errors as transact().
+   */
   finishIndex(maxWaiting = 0): void {
     while (this.#index.waiting > maxWaiting) this.indexStep();
   }
@@ -208,7 +214,10 @@ export class ChainStore {
     }
   }
 
-  /** Reads the transaction at `offset` in the block's body. @throws BlockDamagedError */
+  /**
+   * Reads the transaction at `offset` in the block's body.
+   * @throws BlockDamagedError
+   */
   loadTransaction(node: BlockNode, offset: number): Transaction {
     const body = this.#loadBody(node);
     return this.#translatingErrors(node, () =>
@@ -216,7 +225,10 @@ export class ChainStore {
     );
   }
 
-  /** Up to `length` bytes of a body, without any check of their integrity. @throws BlockDamagedError */
+  /**
+   * Up to `length` bytes of a body, without any check of their integrity.
+   * @throws BlockDamagedError
+   */
   loadUncheckedBytes(node: BlockNode, offset: number, length: number): Buffer {
     const cached = this.#bodies.get(node.id)?.subarray(offset, offset + length);
     const bytes =
@@ -238,7 +250,10 @@ export class ChainStore {
     return this.#bodies.bytesOf(id);
   }
 
-  /** Returns the header and body. @throws BlockDamagedError if they differ from what was stored. */
+  /**
+   * Returns the header and body.
+   * @throws BlockDamagedError if they differ from what was stored.
+   */
   loadBlockBytes(node: BlockNode): Buffer {
     const [bytes, bodyCrc] = this.#translatingErrors(node, () => this.#statements.block.get(node.id)) ?? [];
     this.#checkHeader(node, bytes?.subarray(0, HEADER_BYTES));
@@ -265,7 +280,10 @@ export class ChainStore {
     this.#checked.set(id >>> 5, this.#checked.get(id >>> 5) | (1 << (id & 31)));
   }
 
-  /** Decodes the block's transactions lazily. @throws BlockDamagedError */
+  /**
+   * Decodes the block's transactions lazily.
+   * @throws BlockDamagedError
+   */
   *loadTransactions(node: BlockNode): Generator<Transaction, undefined> {
     const block = this.#translatingErrors(node, () => openBlock(this.loadBlockBytes(node)));
     const rest = block.transactions[Symbol.iterator]();
@@ -293,7 +311,10 @@ export class ChainStore {
     return body;
   }
 
-  /** Returns the 80-byte headers. Blocks with consecutive ids are read in one query. @throws BlockDamagedError */
+  /**
+   * Returns the 80-byte headers. Blocks with consecutive ids are read in one query.
+   * @throws BlockDamagedError
+   */
   loadHeaderBytes(nodes: readonly BlockNode[]): Buffer[] {
     const headers: Buffer[] = [];
     for (let start = 0; start < nodes.length;) {

@@ -111,7 +111,10 @@ export class EntryIndex {
     this.#uncommitted = [];
   }
 
-  /** Writes the next part of the buffered rows, if any. @param transact runs the write and throws if it fails. */
+  /**
+   * Writes the next part of the buffered rows, if any.
+   * @param transact runs the write and throws if it fails.
+   */
   writeStep(transact: (write: () => void) => void): void {
     const flush = (this.#flush ??= this.#beginFlush());
     const { rows, written } = flush;

@@ -85,7 +85,10 @@ export class ChainQueries {
     return node && { ...this.#view(node), confirmations: this.confirmations(node), final: this.#chain.isFinal(node) };
   }
 
-  /** Returns the header and body as they are hashed and stored. @param id see block(). */
+  /**
+   * Returns the header and body as they are hashed and stored.
+   * @param id see block().
+   */
   blockBytes(id: number | Hash): Buffer | undefined {
     const node = this.#find(id);
     return node && this.#bytes(node);

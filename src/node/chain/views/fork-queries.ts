@@ -81,7 +81,10 @@ export class ForkQueries {
     return { tip: { height: tip.height, hash: tip.hash }, from, to, runs, blocks: this.#views(shown, orphans) };
   }
 
-  /** Returns the view of a stored block. @param block the decoded block, if the caller has it. */
+  /**
+   * Returns the view of a stored block.
+   * @param block the decoded block, if the caller has it.
+   */
   view(node: BlockNode, status: TreeBlock['status'], block?: Block): TreeBlock {
     return {
       height: node.height,

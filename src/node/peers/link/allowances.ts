@@ -37,7 +37,10 @@ export class Allowances {
     this.#addresses = new TokenBucket(ADDRESSES, clock.monotonicMs());
   }
 
-  /** Counts a rare message and decides how to treat it. @param weight 1, or more for a large message. */
+  /**
+   * Counts a rare message and decides how to treat it.
+   * @param weight 1, or more for a large message.
+   */
   countRare(weight = 1): RareDecision {
     const nowMs = this.clock.monotonicMs();
     if (this.#rare.takeWhole(weight, nowMs)) return 'pass';

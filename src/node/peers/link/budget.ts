@@ -90,7 +90,10 @@ class Debt {
 
 interface Request {
   readonly sinceMs: number;
-  /** Generates the response, or the fallback if `isInTime` is false. @returns the size of the response in bytes. */
+  /**
+   * Generates the response, or the fallback if `isInTime` is false.
+   * @returns the size of the response in bytes.
+   */
   answer(isInTime: boolean): number;
 }
 
@@ -159,7 +162,10 @@ export class PeerBudget {
     return promise;
   }
 
-  /** Reports whether the peer's debt is too high. @param share the fraction of the budget that the peer may use. */
+  /**
+   * Reports whether the peer's debt is too high.
+   * @param share the fraction of the budget that the peer may use.
+   */
   mustWait(share = 1): boolean {
     return this.own.isOver(share) || (this.own.owed > RESERVED_BYTES && this.shared.some((debt) => debt.isOver(share)));
   }
@@ -254,7 +260,10 @@ export class PeerBudgets {
     for (const [host, debt] of this.#hosts) if (debt.owed === 0 && !used.has(debt)) this.#hosts.delete(host);
   }
 
-  /** Answers the next request. @returns false if no request could be answered. */
+  /**
+   * Answers the next request.
+   * @returns false if no request could be answered.
+   */
   #answerNext(): boolean {
     const [next] = [...this.#budgets]
       .filter(({ mayBeAnswered }) => mayBeAnswered)

@@ -50,7 +50,10 @@ export class GrpcConnections {
     this.#sweep = every(this.clock, SWEEP_MS, () => this.open.closeIdle(IDLE_MS));
   }
 
-  /** Registers a newly accepted connection. @returns false if it was closed because of the limits. */
+  /**
+   * Registers a newly accepted connection.
+   * @returns false if it was closed because of the limits.
+   */
   admit(socket: Socket): boolean {
     this.open.add(socket);
     if (socket.destroyed) return false;

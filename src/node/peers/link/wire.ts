@@ -106,7 +106,10 @@ export function* readWireBlock(raw: Uint8Array, known?: Hash): Steps<Block> {
   return yield* decodeInSteps(raw, known);
 }
 
-/** Decodes and verifies a block. @throws the RuleErrors of readWireBlock and ChainService.verify. */
+/**
+ * Decodes and verifies a block.
+ * @throws the RuleErrors of readWireBlock and ChainService.verify.
+ */
 export function* verifyWireBlock(
   raw: Uint8Array,
   chain: Pick<ChainService, 'verifyInSteps'>,

@@ -37,7 +37,7 @@ export interface Filled {
   readonly isGuessed: boolean;
 }
 
-/** Rebuilds blocks received as NewCompactBlock from this node's pending entries. */
+/** Uses this node's pending entries to rebuild blocks that arrive as NewCompactBlock messages. */
 export class BlockRebuilder {
   readonly #deps: BlockRebuilderDeps;
 
