@@ -23,7 +23,7 @@ class Play {
   readonly #child: ChildProcess;
 
   constructor(...args: readonly string[]) {
-    // The port stands for the user's own node settings, which the scenario's nodes must ignore.
+    // The port represents the user's own node settings, which the scenario's nodes must ignore.
     const env = { PATH: process.env['PATH'], TMPDIR: this.directory, MINICHAIN_NODE_HTTP_PORT: '1' };
     this.#child = spawn(process.execPath, [LAUNCHER, 'play', ...args], { env, stdio: ['ignore', 'pipe', 'pipe'] });
     this.#child.stdout!.on('data', (chunk: Buffer) => (this.out += String(chunk)));

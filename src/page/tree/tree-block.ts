@@ -10,7 +10,7 @@ export interface TreeBlock {
   /** Whether the block's parent is unknown to every node that the page follows. */
   readonly isOrphan?: boolean;
   /**
-   * If set, this item stands for this many consecutive blocks whose details are unknown (a run). `hash` and `height`
+   * If set, this item represents this many consecutive blocks whose details are unknown (a run). `hash` and `height`
    * are those of the run's last block, and `parent` is the parent of its first block.
    */
   readonly run?: number;

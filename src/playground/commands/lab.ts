@@ -206,7 +206,7 @@ function show(terminal: Terminal, options: ClientOptions, { answer }: Pick<Reach
 
 /**
  * Returns the URLs of the nodes in `nodeIds`, or of all running nodes if it is empty. Outside a cluster, returns
- * `[undefined]`, which stands for the node that supplied the lab state.
+ * `[undefined]`, which means the node that supplied the lab state.
  */
 function urlsOf({ nodeId: own, cluster }: LabView, nodeIds: readonly string[]): (string | undefined)[] {
   if (cluster === null) {

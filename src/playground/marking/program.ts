@@ -120,7 +120,7 @@ function candidatesFor(
 
 /**
  * Chooses the program among the candidates: the one in the shallowest folder. If another candidate has different
- * content, the choice stands only if the chosen file has exactly the wanted name and the other candidate is in a
+ * content, the choice is kept only if the chosen file has exactly the wanted name and the other candidate is in a
  * subfolder below it.
  * @throws NotMarkedError otherwise.
  */

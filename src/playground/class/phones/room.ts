@@ -165,7 +165,7 @@ export function follow(): void {
   source.addEventListener('error', () => {
     work.value = undefined;
     link.value = 'lost';
-    // The browser reconnects by itself unless it has closed the stream for good, so only that case needs a retry.
+    // The browser reconnects by itself unless it has closed the stream permanently, so only that case needs a retry.
     if (source.readyState === EventSource.CLOSED) retry = setTimeout(() => void diagnoseAndReconnect(), RETRY_MS);
   });
   resetSilenceTimer();
