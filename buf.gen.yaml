@@ -2,7 +2,7 @@ version: v2
 clean: true
 plugins:
   - local: protoc-gen-ts_proto
-    out: src/node/peers/generated
+    out: src/node/core/peers/generated
     opt:
       - env=node
       - importSuffix=.js

@@ -8,7 +8,7 @@ type ProjectOptions = NonNullable<TestProjectInlineConfiguration['test']>;
 const MINUTE_MS = 60_000;
 
 /** Tests that run in the worker's own process. */
-const UNITS = ['src/**/*.spec.ts', 'test/{bench,compat,contract,fuzz,sim}/**/*.spec.ts', 'test/history/checks.spec.ts'];
+const UNITS = ['src/**/*.spec.ts', 'test/{bench,compat,contract,fuzz,sim}/**/*.spec.ts', 'test/finality/checks.spec.ts'];
 /** Unit tests that mock a module or change the PATH, and therefore need their own worker. */
 const ISOLATED_UNITS = globSync(UNITS).filter((path) => /\bvi\.mock\(|\bneedOf\w*\(/.test(readFileSync(path, 'utf8')));
 /** The process tests in `npm test`. They include clusters of three nodes, with and without members. */
@@ -18,7 +18,7 @@ const EXECUTED_MANUALS = ['test/contract/{commands,members-guide,readme}.spec.ts
 /** Tests that attack or kill processes, or put them under load. */
 const STRESS = [
   'test/attack/**/*.spec.ts',
-  'test/history/history.spec.ts',
+  'test/finality/finality.spec.ts',
   'test/integration/{audit-log,backup,blocked-log,clock-jumps,crash-*,events,lab-chains,lingering-*,play}.spec.ts',
 ];
 /** Tests that measure the speed of the page. No other test may run at the same time. */
@@ -82,7 +82,7 @@ export default defineConfig({
       project('slow-stress', 15, { ...SELF_CONTAINED, ...GROUPS.stress, include: STRESS }),
 
       // `npm run test:long` adds this project, which builds released versions from the git history.
-      project('releases', 15, { ...SELF_CONTAINED, ...GROUPS.alone, include: ['test/long/**/*.spec.ts'] }),
+      project('releases', 15, { ...SELF_CONTAINED, ...GROUPS.alone, include: ['test/upgrade/**/*.spec.ts'] }),
 
       // `npm run test:web` runs these two projects. Isolation is off, because reloading Playwright for each file would
       // take seconds.
@@ -97,8 +97,8 @@ export default defineConfig({
       // `npm run test:e2e` needs a Docker engine, `npm run test:package` needs npm's registry.
       project('containers', 10, {
         ...GROUPS.twoAtATime,
-        include: ['test/e2e/**/*.spec.ts'],
-        globalSetup: 'test/e2e/global-setup.ts',
+        include: ['test/containers/**/*.spec.ts'],
+        globalSetup: 'test/containers/global-setup.ts',
       }),
       // `npm run test:kubernetes` needs the cluster that KUBECONFIG names.
       project('kubernetes', 10, { ...GROUPS.alone, include: ['test/kubernetes/**/*.spec.ts'] }),

@@ -1,6 +1,6 @@
 /**
- * Builds the nonce kernel (src/node/miner/kernel/assembly): writes its generated sources, then compiles it with asc into
- * src/node/miner/kernel/generated/scan-simd.wasm and scan-scalar.wasm. Does nothing if both are newer than all their sources.
+ * Builds the nonce kernel (src/node/core/miner/kernel/assembly): writes its generated sources, then compiles it with asc into
+ * src/node/core/miner/kernel/generated/scan-simd.wasm and scan-scalar.wasm. Does nothing if both are newer than all their sources.
  */
 import { mkdirSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -29,15 +29,15 @@ const stamps = join(root, 'node_modules/.cache/minichain-build.json');
 const TARGETS = {
   protocol: {
     inputs: ['proto', 'buf.yaml', 'buf.gen.yaml', 'package-lock.json'],
-    outputs: ['src/node/peers/generated/descriptors.binpb'],
+    outputs: ['src/node/core/peers/generated/descriptors.binpb'],
     commands: [
       'buf generate',
-      'buf build --as-file-descriptor-set --exclude-source-info -o src/node/peers/generated/descriptors.binpb',
+      'buf build --as-file-descriptor-set --exclude-source-info -o src/node/core/peers/generated/descriptors.binpb',
     ],
   },
   kernel: {
-    inputs: ['src/node/miner/kernel/assembly', 'scripts/build-kernel.mjs', 'package-lock.json'],
-    outputs: ['src/node/miner/kernel/generated'],
+    inputs: ['src/node/core/miner/kernel/assembly', 'scripts/build-kernel.mjs', 'package-lock.json'],
+    outputs: ['src/node/core/miner/kernel/generated'],
     commands: ['node scripts/build-kernel.mjs'],
   },
   program: {
@@ -66,7 +66,7 @@ const TARGETS = {
       'src/page/styles',
       'src/page/language',
       'src/common',
-      'src/node/miner/kernel/assembly',
+      'src/node/core/miner/kernel/assembly',
       'package-lock.json',
     ],
     outputs: ['dist/phones'],

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
 import { Command } from 'commander';
-import { loadConfig } from '../node/config/load-config.js';
-import type { NodeConfig } from '../node/config/node-config.js';
+import { loadConfig } from '../node/base/config/load-config.js';
+import type { NodeConfig } from '../node/base/config/node-config.js';
 import { CliError, EXIT } from './exit.js';
 import { plural } from './output/format.js';
 import type { Terminal } from './output/terminal.js';

@@ -3,12 +3,12 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../test/support/temp-dir.js';
-import * as loadChain from '../node/chain/store/load-chain.js';
-import * as nodeKey from '../node/peers/link/node-key.js';
+import * as loadChain from '../node/core/chain/store/load-chain.js';
+import * as nodeKey from '../node/core/peers/link/node-key.js';
 import * as reindex from '../node/maintenance/reindex.js';
-import * as backupFile from '../node/storage/backup-file.js';
-import * as dataDir from '../node/storage/data-dir.js';
-import * as storageErrors from '../node/storage/storage-errors.js';
+import * as backupFile from '../node/base/storage/backup-file.js';
+import * as dataDir from '../node/base/storage/data-dir.js';
+import * as storageErrors from '../node/base/storage/storage-errors.js';
 import { CliError } from './exit.js';
 import { toCliError } from './plain-errors.js';
 

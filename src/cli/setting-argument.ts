@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from 'commander';
 import { readPastedNumber } from '../common/pasted.js';
-import type { Field } from '../node/config/field.js';
+import type { Field } from '../node/base/config/field.js';
 
 /** Returns a parser for a flag that corresponds to a numeric setting. The parser enforces that setting's range. */
 export function settingArgument({ schema }: Field<number>): (text: string) => number {

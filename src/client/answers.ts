@@ -10,9 +10,9 @@ export type {
   Pace,
   StoredBlock,
   TransactionView,
-} from '../node/chain/views/chain-schemas.js';
-export type { Forks, TreeBlock } from '../node/chain/views/fork-schemas.js';
-export type { EntryEvent, FeedEvent, PeerEvent, TipEvent } from '../node/events/event-schemas.js';
+} from '../node/core/chain/views/chain-schemas.js';
+export type { Forks, TreeBlock } from '../node/core/chain/views/fork-schemas.js';
+export type { EntryEvent, FeedEvent, PeerEvent, TipEvent } from '../node/api/events/event-schemas.js';
 export type { HistoryPage, HistoryRow } from '../node/history/history-schemas.js';
 export type {
   AuthorPage,
@@ -20,19 +20,19 @@ export type {
   Acknowledgement,
   ListAcknowledgement,
   TransactionStatus,
-} from '../node/mempool/mempool-schemas.js';
+} from '../node/core/mempool/mempool-schemas.js';
 export type {
   HistoryProof,
   HistoryProofInput,
   PendingHistoryProof,
-} from '../node/history-proofs/history-proof-schemas.js';
+} from '../node/members/history-proofs/history-proof-schemas.js';
 export type { Members } from '../node/members/members-schemas.js';
-export type { EntrySafety, MinedBlocks } from '../node/miner/miner-schemas.js';
-export type { Health, Status } from '../node/ops/status-schemas.js';
-export type { BanView, Bans, LiftedBans, PeerLink, Peers, SyncView } from '../node/peers/peers-schemas.js';
-export type { AnchorView, Anchors } from '../node/proofs/anchors/anchor-schemas.js';
-export type { ProofQuery } from '../node/proofs/proof-schemas.js';
-export type { Witnesses } from '../node/proofs/witness/witness-schemas.js';
+export type { EntrySafety, MinedBlocks } from '../node/core/miner/miner-schemas.js';
+export type { Health, Status } from '../node/api/ops/status-schemas.js';
+export type { BanView, Bans, LiftedBans, PeerLink, Peers, SyncView } from '../node/core/peers/peers-schemas.js';
+export type { AnchorView, Anchors } from '../node/work-proofs/anchors/anchor-schemas.js';
+export type { ProofQuery } from '../node/work-proofs/proof-schemas.js';
+export type { Witnesses } from '../node/work-proofs/witness/witness-schemas.js';
 export type { ClassEnd, ClassSettings, ClassView, GuestChange } from '../playground/class/in-node/class-schemas.js';
 export type {
   LabView,

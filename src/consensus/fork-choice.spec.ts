@@ -1,4 +1,4 @@
-import { BlockIndex } from '../node/chain/block-index.js';
+import { BlockIndex } from '../node/core/chain/block-index.js';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fakeHash, linkTimes } from '../../test/support/consensus.js';

@@ -1,4 +1,4 @@
-import { type BlockIndex } from '../node/chain/block-index.js';
+import { type BlockIndex } from '../node/core/chain/block-index.js';
 import { describe, expect, it } from 'vitest';
 import {
   HEADER_BITS,

@@ -3,11 +3,11 @@ import { Module, type DynamicModule, type Provider, type Type } from '@nestjs/co
 import type { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Registry } from 'prom-client';
 import { ADDITIONS, type Addition } from './addition.js';
-import { loadingLog, type LoadingReport } from './chain/store/load-incrementally.js';
-import { systemClock, type Clock } from './common/clock.js';
-import { Faults } from './common/faults.js';
-import { createLogger, type LogOutput, type Logger } from './common/logger.js';
-import { systemRandom, type Random } from './common/random.js';
+import { loadingLog, type LoadingReport } from './core/chain/store/load-incrementally.js';
+import { systemClock, type Clock } from './base/common/clock.js';
+import { Faults } from './base/common/faults.js';
+import { createLogger, type LogOutput, type Logger } from './base/common/logger.js';
+import { systemRandom, type Random } from './base/common/random.js';
 import {
   CLOCK,
   CONSENSUS_PARAMS,
@@ -18,14 +18,14 @@ import {
   NODE_CONFIG,
   RANDOM,
   REGISTRY,
-} from './common/tokens.js';
-import { Warnings } from './common/warnings.js';
-import { paramsOf } from './config/consensus-params.js';
-import type { NodeConfig } from './config/node-config.js';
-import { waitingRequestsOf } from './http/descriptors.js';
-import { HTTP_SERVER, createHttpServer } from './http/http.js';
-import type { Dialer } from './peers/link/channel.js';
-import { TRANSPORT_OPTIONS, type TransportOptions } from './peers/link/transport.js';
+} from './base/common/injection-keys.js';
+import { Warnings } from './base/common/warnings.js';
+import { paramsOf } from './base/config/consensus-params.js';
+import type { NodeConfig } from './base/config/node-config.js';
+import { waitingRequestsOf } from './api/http/descriptors.js';
+import { HTTP_SERVER, createHttpServer } from './api/http/http.js';
+import type { Dialer } from './core/peers/link/channel.js';
+import { TRANSPORT_OPTIONS, type TransportOptions } from './core/peers/link/transport.js';
 
 /** Dependencies that the caller, such as a simulation, may replace. */
 export interface NodeOverrides {

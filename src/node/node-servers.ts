@@ -1,14 +1,14 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { ADDITIONS, type AddedServer, type Addition } from './addition.js';
-import type { Logger } from './common/logger.js';
-import { LOGGER } from './common/tokens.js';
-import { RestServer } from './http/rest-server.js';
-import { HealthService } from './ops/health.service.js';
-import { OpsMetrics } from './ops/ops.metrics.js';
-import { PeerServer } from './peers/link/peer-server.js';
-import { RPC_SERVER } from './rpc/rpc.provider.js';
-import type { RpcServer } from './rpc/rpc-server.js';
+import type { Logger } from './base/common/logger.js';
+import { LOGGER } from './base/common/injection-keys.js';
+import { RestServer } from './api/http/rest-server.js';
+import { HealthService } from './api/ops/health.service.js';
+import { OpsMetrics } from './api/ops/ops.metrics.js';
+import { PeerServer } from './core/peers/link/peer-server.js';
+import { RPC_SERVER } from './api/rpc/rpc.provider.js';
+import type { RpcServer } from './api/rpc/rpc-server.js';
 
 /**
  * Opens and closes the node's servers in order. Nest cannot inject its own application object, so the methods take it

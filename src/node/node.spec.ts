@@ -3,10 +3,10 @@ import { silentLog } from '../../test/support/chain-builders.js';
 import { connectGrpcPeer } from '../../test/support/grpc-peer.js';
 import { freePort } from '../../test/support/node-process.js';
 import { waitFor } from '../../test/support/wait.js';
-import { paramsOf } from './config/consensus-params.js';
-import { parseConfig } from './config/load-config.js';
+import { paramsOf } from './base/config/consensus-params.js';
+import { parseConfig } from './base/config/load-config.js';
 import { createNode, type Node, type NodeOverrides } from './node.js';
-import { PeerServer } from './peers/link/peer-server.js';
+import { PeerServer } from './core/peers/link/peer-server.js';
 
 /** A channel that discards everything. */
 const silentChannel = {

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { parseConfig } from '../../src/node/config/load-config.js';
-import { paramsOf } from '../../src/node/config/consensus-params.js';
+import { parseConfig } from '../../src/node/base/config/load-config.js';
+import { paramsOf } from '../../src/node/base/config/consensus-params.js';
 import { genesisNode, mineChain } from '../support/chain-builders.js';
 import { entriesOf, type NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';

@@ -99,7 +99,7 @@ describe('REST clients', () => {
         LIMIT_MS,
       );
       // The node drops a client that reads nothing for 20 s. The short run skips this;
-      // src/node/http/long-answers.spec.ts covers it on a virtual clock.
+      // src/node/api/http/long-answers.spec.ts covers it on a virtual clock.
       if (!IS_LONG) return;
       const left = () => readMetric(victim, 'minichain_long_answers');
       await waitFor('no response is in progress', async () => (await left()) === 0, LIMIT_MS);

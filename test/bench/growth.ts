@@ -1,7 +1,7 @@
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { systemClock } from '../../src/node/common/clock.js';
+import { systemClock } from '../../src/node/base/common/clock.js';
 import { linkHeader } from '../../src/consensus/block-tree.js';
 import { createParams } from '../../src/consensus/params.js';
 import { mineChain, openChain } from '../support/chain-builders.js';

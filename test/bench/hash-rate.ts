@@ -2,9 +2,9 @@ import { createHash, hash, randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { pino } from 'pino';
 import { bitsOfDifficulty } from '../../src/consensus/target.js';
-import { HashPool } from '../../src/node/miner/hash-pool.js';
-import { encodeTarget } from '../../src/node/miner/hasher.js';
-import { createKernel, loadKernel, type KernelKind } from '../../src/node/miner/kernel/kernel.js';
+import { HashPool } from '../../src/node/core/miner/hash-pool.js';
+import { encodeTarget } from '../../src/node/core/miner/hasher.js';
+import { createKernel, loadKernel, type KernelKind } from '../../src/node/core/miner/kernel/kernel.js';
 import { percentile, type Report, type Row } from './report.js';
 
 const ROUNDS = 9;

@@ -1,6 +1,6 @@
 import { Agent, get } from 'node:http';
 import { availableParallelism } from 'node:os';
-import type { Status } from '../../src/node/ops/status-schemas.js';
+import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
 import { waitFor } from '../support/wait.js';
 import { median, percentile, type Report, type Row } from './report.js';

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { hash256 } from '../../src/consensus/hash.js';
 import { verifyTlogProof } from '../../src/client/client.js';
-import { parseConfig } from '../../src/node/config/load-config.js';
-import { LogQueries } from '../../src/node/log/log-queries.js';
-import { LogService } from '../../src/node/log/log.service.js';
+import { parseConfig } from '../../src/node/base/config/load-config.js';
+import { LogQueries } from '../../src/node/members/log/log-queries.js';
+import { LogService } from '../../src/node/members/log/log.service.js';
 import { createNode } from '../../src/node/node.js';
-import { DATABASE } from '../../src/node/storage/database-token.js';
-import type { Database } from '../../src/node/storage/database.js';
+import { DATABASE } from '../../src/node/base/storage/database-token.js';
+import type { Database } from '../../src/node/base/storage/database.js';
 import { acceptBatch, mineChain, silentLog } from '../support/chain-builders.js';
 import { memberFolder, writeMembers } from '../support/members.js';
 import { temporaryDirectory } from '../support/node-process.js';

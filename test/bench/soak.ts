@@ -1,4 +1,4 @@
-import type { Status } from '../../src/node/ops/status-schemas.js';
+import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
 import { waitFor } from '../support/wait.js';
 import { postRate } from './post-rate.js';

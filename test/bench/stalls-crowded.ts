@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import Sqlite from 'better-sqlite3';
 import { hashToBytes } from '../../src/consensus/codec.js';
 import { encodeDataTransaction, type DataTransaction } from '../../src/consensus/data-transaction.js';
-import { WAL_LIMIT_BYTES } from '../../src/node/storage/database.js';
+import { WAL_LIMIT_BYTES } from '../../src/node/base/storage/database.js';
 import { waitFor } from '../support/wait.js';
 import {
   announce,

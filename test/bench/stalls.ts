@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { parseConfig } from '../../src/node/config/load-config.js';
+import { parseConfig } from '../../src/node/base/config/load-config.js';
 import { createParams } from '../../src/consensus/params.js';
 import { decodeBlock } from '../../src/consensus/block.js';
 import { verifyBlock } from '../../src/consensus/verify-block.js';
 import { createNode } from '../../src/node/node.js';
-import { DATABASE_FILE } from '../../src/node/storage/data-files.js';
+import { DATABASE_FILE } from '../../src/node/base/storage/data-files.js';
 import { genesisNode, mineOn, silentLog } from '../support/chain-builders.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { median, type Report, type Row } from './report.js';

@@ -6,35 +6,35 @@ import {
   networkSchema,
   paceSchema,
   storedBlockSchema,
-} from '../../src/node/chain/views/chain-schemas.js';
-import { forksSchema } from '../../src/node/chain/views/fork-schemas.js';
-import { historyProofSchema, pendingHistoryProofSchema } from '../../src/node/history-proofs/history-proof-schemas.js';
+} from '../../src/node/core/chain/views/chain-schemas.js';
+import { forksSchema } from '../../src/node/core/chain/views/fork-schemas.js';
+import { historyProofSchema, pendingHistoryProofSchema } from '../../src/node/members/history-proofs/history-proof-schemas.js';
 import { historyPageSchema } from '../../src/node/history/history-schemas.js';
 import { classSchema } from '../../src/playground/class/in-node/class-schemas.js';
 import { MinichainClient, type AnswerOf, type Route } from '../../src/client/client.js';
 import type { BodyOf, QueryOf } from '../../src/client/routes.js';
-import { feedEventSchema } from '../../src/node/events/event-schemas.js';
+import { feedEventSchema } from '../../src/node/api/events/event-schemas.js';
 import { labSchema } from '../../src/playground/lab/in-node/lab-schemas.js';
 import {
   anyAcknowledgementSchema,
   authorPageSchema,
   mempoolPageSchema,
   transactionStatusSchema,
-} from '../../src/node/mempool/mempool-schemas.js';
+} from '../../src/node/core/mempool/mempool-schemas.js';
 import { membersSchema } from '../../src/node/members/members-schemas.js';
-import { entrySafetySchema, minedBlocksSchema } from '../../src/node/miner/miner-schemas.js';
-import { toOpenApiSchema } from '../../src/node/http/openapi.js';
-import { healthSchema, statusSchema } from '../../src/node/ops/status-schemas.js';
+import { entrySafetySchema, minedBlocksSchema } from '../../src/node/core/miner/miner-schemas.js';
+import { toOpenApiSchema } from '../../src/node/api/http/openapi.js';
+import { healthSchema, statusSchema } from '../../src/node/api/ops/status-schemas.js';
 import {
   bansSchema,
   liftedBansSchema,
   linkSchema,
   peersSchema,
   syncSchema,
-} from '../../src/node/peers/peers-schemas.js';
-import { anchorSchema, anchorsSchema } from '../../src/node/proofs/anchors/anchor-schemas.js';
-import { jsonProofSchema } from '../../src/node/proofs/proof-schemas.js';
-import { witnessesSchema } from '../../src/node/proofs/witness/witness-schemas.js';
+} from '../../src/node/core/peers/peers-schemas.js';
+import { anchorSchema, anchorsSchema } from '../../src/node/work-proofs/anchors/anchor-schemas.js';
+import { jsonProofSchema } from '../../src/node/work-proofs/proof-schemas.js';
+import { witnessesSchema } from '../../src/node/work-proofs/witness/witness-schemas.js';
 import { startRestApp, type Answer, type RestApp } from '../support/rest-app.js';
 
 /** The response schema of each client route. A type assertion below checks these against the client's types. */

@@ -13,7 +13,7 @@ import { makeKey } from '../support/ssh.js';
 /** A code block is skipped if one of its lines matches one of these patterns. Each pattern comes with the reason. */
 const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/^npm |^ *npm run/, 'installs, builds or runs whole suites: .ci/run does it on a clean checkout'],
-  [/\bdocker\b/, 'needs a Docker engine: test/e2e'],
+  [/\bdocker\b/, 'needs a Docker engine: test/containers'],
   [/\bkubectl\b|^deploy\/kubernetes\//, 'needs a cluster: test/kubernetes'],
   [/^(useradd|ufw|systemctl) /, 'changes the machine'],
   [/member recover|^# On every node/, 'needs stopped members: test/integration/member-recover.spec.ts runs these'],
@@ -22,7 +22,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/\.cookie/, 'needs a node with JSON-RPC: opentimestamps.spec.ts and rpc-server.spec.ts run these'],
   [/cluster --members|--wait final/, 'needs members: readme.spec.ts runs these'],
   [/--members (members|auditor)/, 'needs members: test/integration/tlog.spec.ts runs these'],
-  [/wait=proof/, 'needs members: src/node/waiting/waiting.spec.ts runs this'],
+  [/wait=proof/, 'needs members: src/node/api/entries/waiting.spec.ts runs this'],
   [/--prove /, 'needs members: the tests of examples/shipments run these'],
   [/minichain play/, 'starts its own nodes: play.spec.ts runs these'],
   [/completion (bash|zsh|fish)/, 'for an interactive shell: src/cli/completion runs these'],

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { MEMBER_DIFFICULTY } from '../../src/node/config/schema.js';
+import { MEMBER_DIFFICULTY } from '../../src/node/base/config/schema.js';
 
 interface Service {
   readonly image?: string;

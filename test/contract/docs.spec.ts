@@ -3,8 +3,8 @@ import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { runCli } from '../../src/run-cli.js';
-import { OTHER_VARIABLES } from '../../src/node/config/read-settings.js';
-import { SETTINGS } from '../../src/node/config/schema.js';
+import { OTHER_VARIABLES } from '../../src/node/base/config/read-settings.js';
+import { SETTINGS } from '../../src/node/base/config/schema.js';
 import { exportedSeries } from '../support/exported-series.js';
 
 const PAGES = globSync(['*.md', '{docs,proto,test}/*.md', '{examples,src/consensus}/**/*.md']).sort();

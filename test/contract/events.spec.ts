@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { feedEventSchema } from '../../src/node/events/event-schemas.js';
+import { feedEventSchema } from '../../src/node/api/events/event-schemas.js';
 import { fencesOf } from '../support/manual.js';
 
 const text = readFileSync('docs/events.md', 'utf8');

@@ -5,10 +5,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { writeCerts } from '../../src/cli/certs/write-certs.js';
 import { memberLine } from '../../src/cli/files/member-folder.js';
-import { parseAddress } from '../../src/node/config/address.js';
-import { parseConfig } from '../../src/node/config/load-config.js';
-import type { NodeConfig } from '../../src/node/config/node-config.js';
-import { MEMBER_DIFFICULTY } from '../../src/node/config/schema.js';
+import { parseAddress } from '../../src/node/base/config/address.js';
+import { parseConfig } from '../../src/node/base/config/load-config.js';
+import type { NodeConfig } from '../../src/node/base/config/node-config.js';
+import { MEMBER_DIFFICULTY } from '../../src/node/base/config/schema.js';
 import {
   admits,
   selects,

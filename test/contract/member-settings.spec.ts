@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { formatJoin } from '../../src/node/config/join-text.js';
-import { parseConfig } from '../../src/node/config/load-config.js';
-import { MEMBER_DIFFICULTY } from '../../src/node/config/schema.js';
+import { formatJoin } from '../../src/node/base/config/join-text.js';
+import { parseConfig } from '../../src/node/base/config/load-config.js';
+import { MEMBER_DIFFICULTY } from '../../src/node/base/config/schema.js';
 
 const page = (name: string): string => readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
 const SETTINGS = `difficulty = ${MEMBER_DIFFICULTY}\nfast_blocks = true`;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import type { Members } from '../../src/node/members/members-schemas.js';
-import type { Status } from '../../src/node/ops/status-schemas.js';
+import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { runCommand } from '../support/cluster-process.js';
 import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
 import { fencesOf } from '../support/manual.js';

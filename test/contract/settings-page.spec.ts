@@ -1,10 +1,10 @@
 // Generates docs/settings.md from the schema. `npm run docs` rewrites the page.
 import { expect, it } from 'vitest';
-import { SECTIONS, SETTINGS, type Setting } from '../../src/node/config/schema.js';
+import { SECTIONS, SETTINGS, type Setting } from '../../src/node/base/config/schema.js';
 
 const INTRODUCTION = `# Settings
 
-<!-- Generated from src/node/config/schema.ts by \`npm run docs\`. Do not edit. -->
+<!-- Generated from src/node/base/config/schema.ts by \`npm run docs\`. Do not edit. -->
 
 A node reads a TOML file (\`--config\`, or \`-\` for standard input) and environment variables, which take precedence. \`node.http_port\` is \`MINICHAIN_NODE_HTTP_PORT\`, and lists in variables are separated by commas. Unknown names are errors.
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { parseConfig } from '../../src/node/config/load-config.js';
+import { parseConfig } from '../../src/node/base/config/load-config.js';
 
 /** Returns [section, key, value] for each setting in a unit file. */
 function parseUnit(text: string): [string, string, string][] {

@@ -1,12 +1,12 @@
 import { cpSync, existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import Sqlite from 'better-sqlite3';
-import { BlockReader } from '../../src/node/chain/store/block-reader.js';
-import { loadChain } from '../../src/node/chain/store/load-chain.js';
+import { BlockReader } from '../../src/node/core/chain/store/block-reader.js';
+import { loadChain } from '../../src/node/core/chain/store/load-chain.js';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
 import { hashFromBytes } from '../../src/consensus/codec.js';
 import { createParams } from '../../src/consensus/params.js';
-import { DATABASE_FILE } from '../../src/node/storage/data-files.js';
+import { DATABASE_FILE } from '../../src/node/base/storage/data-files.js';
 import { NodeProcess, temporaryDirectory, type ChainBody } from '../support/node-process.js';
 import { SeededRandom } from '../support/seeded-random.js';
 import { waitFor } from '../support/wait.js';

@@ -10,9 +10,9 @@ const [root, dataDir, blocksFile, trigger] = process.argv.slice(2);
 const load = (path) => import(pathToFileURL(`${root}/dist/${path}`).href);
 const [{ createNode }, { parseConfig }, { decodeBlock }, { DATABASE }] = await Promise.all([
   load('node/node.js'),
-  load('node/config/load-config.js'),
+  load('node/base/config/load-config.js'),
   load('consensus/block.js'),
-  load('node/storage/database-token.js'),
+  load('node/base/storage/database-token.js'),
 ]);
 const env = {
   MINICHAIN_NODE_NODE_ID: 'dying',

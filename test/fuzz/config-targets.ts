@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
-import { parseConfig } from '../../src/node/config/load-config.js';
-import { ConfigError } from '../../src/node/config/node-config.js';
-import { SETTINGS } from '../../src/node/config/schema.js';
+import { parseConfig } from '../../src/node/base/config/load-config.js';
+import { ConfigError } from '../../src/node/base/config/node-config.js';
+import { SETTINGS } from '../../src/node/base/config/schema.js';
 import { corrupted } from '../support/arbitraries.js';
 import type { FuzzTarget, Outcome } from './fuzz.js';
 import { check } from './outcome.js';

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { parseConfig } from '../../src/node/config/load-config.js';
-import { ConfigError } from '../../src/node/config/node-config.js';
+import { parseConfig } from '../../src/node/base/config/load-config.js';
+import { ConfigError } from '../../src/node/base/config/node-config.js';
 import { encodeVarint } from '../../src/consensus/codec.js';
 import { encodeHeader } from '../../src/consensus/header.js';
-import { isDialableFrom } from '../../src/node/peers/link/address.js';
-import { decodeMessage, encodeMessage, type Body } from '../../src/node/peers/link/messages.js';
-import { LIMITS, readWireBlock } from '../../src/node/peers/link/wire.js';
+import { isDialableFrom } from '../../src/node/core/peers/link/address.js';
+import { decodeMessage, encodeMessage, type Body } from '../../src/node/core/peers/link/messages.js';
+import { LIMITS, readWireBlock } from '../../src/node/core/peers/link/wire.js';
 import { easyParams } from '../support/chain-builders.js';
 import { rawDataBytes } from '../support/consensus.js';
 import { runOne } from './fuzz.js';

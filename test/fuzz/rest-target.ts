@@ -1,7 +1,7 @@
 import { Agent, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import * as fc from 'fast-check';
-import { problemSchema } from '../../src/node/http/problem.js';
+import { problemSchema } from '../../src/node/api/http/problem.js';
 import { startRestApp, type RestApp } from '../support/rest-app.js';
 import { armourOf } from '../support/signing.js';
 import type { FuzzTarget, Outcome } from './fuzz.js';

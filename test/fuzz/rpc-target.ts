@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { RPC_CODES } from '../../src/node/rpc/rpc-error.js';
+import { RPC_CODES } from '../../src/node/api/rpc/rpc-error.js';
 import { startRestApp } from '../support/rest-app.js';
 import { RpcClient } from '../support/rpc-client.js';
 import type { FuzzTarget, Outcome } from './fuzz.js';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { ClassView } from '../../src/playground/class/in-node/class-schemas.js';
-import type { NetworkView } from '../../src/node/chain/views/chain-schemas.js';
+import type { NetworkView } from '../../src/node/core/chain/views/chain-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { Phone } from '../support/phone.js';

@@ -2,11 +2,11 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { loadChain } from '../../src/node/chain/store/load-chain.js';
-import { createLogger } from '../../src/node/common/logger.js';
-import { paramsOf } from '../../src/node/config/consensus-params.js';
-import { parseConfig } from '../../src/node/config/load-config.js';
-import { openDatabase } from '../../src/node/storage/database.js';
+import { loadChain } from '../../src/node/core/chain/store/load-chain.js';
+import { createLogger } from '../../src/node/base/common/logger.js';
+import { paramsOf } from '../../src/node/base/config/consensus-params.js';
+import { parseConfig } from '../../src/node/base/config/load-config.js';
+import { openDatabase } from '../../src/node/base/storage/database.js';
 import { LAUNCHER } from '../support/launcher.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 

@@ -1,8 +1,8 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { NetworkView } from '../../src/node/chain/views/chain-schemas.js';
-import type { Status } from '../../src/node/ops/status-schemas.js';
+import type { NetworkView } from '../../src/node/core/chain/views/chain-schemas.js';
+import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { temporaryDirectory } from '../support/node-process.js';
 import { waitFor } from '../support/wait.js';

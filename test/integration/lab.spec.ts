@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import type { Status } from '../../src/node/ops/status-schemas.js';
-import type { Peers } from '../../src/node/peers/peers-schemas.js';
+import type { Status } from '../../src/node/api/ops/status-schemas.js';
+import type { Peers } from '../../src/node/core/peers/peers-schemas.js';
 import { ClusterProcess, runCommand } from '../support/cluster-process.js';
 import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
 import { waitFor } from '../support/wait.js';

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { main as chaos } from '../e2e/chaos.js';
+import { main as chaos } from '../containers/chaos.js';
 import { main as sim } from '../sim/simulate.js';
 
 interface Ended {

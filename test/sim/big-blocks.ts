@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import { REGISTRY } from '../../src/node/common/tokens.js';
+import { REGISTRY } from '../../src/node/base/common/injection-keys.js';
 import type { Node } from '../../src/node/node.js';
 import { grow, type Scenario } from './scenario.js';
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { HealthService } from '../../src/node/ops/health.service.js';
+import { HealthService } from '../../src/node/api/ops/health.service.js';
 import { SimNetwork } from '../support/sim-network.js';
 
 const MINUTE_MS = 60_000;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { DATABASE } from '../../src/node/storage/database-token.js';
-import { PeerStore } from '../../src/node/peers/roster/peer.store.js';
+import { DATABASE } from '../../src/node/base/storage/database-token.js';
+import { PeerStore } from '../../src/node/core/peers/connections/peer.store.js';
 import {
   boundedMemory,
   checkInvariants,

@@ -5,8 +5,8 @@ import { afterEach, expect, it } from 'vitest';
 import { missingSigners, recoveredVersion, type RecoveryPlan } from '../../src/consensus/membership/recovery-plan.js';
 import { versionOf, versionZero, type ListedMember } from '../../src/consensus/membership/version.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
-import { parseConfig } from '../../src/node/config/load-config.js';
-import type { NodeConfig } from '../../src/node/config/node-config.js';
+import { parseConfig } from '../../src/node/base/config/load-config.js';
+import type { NodeConfig } from '../../src/node/base/config/node-config.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import { readPlan, writePlan } from '../../src/node/maintenance/recover/plan-file.js';
 import {

@@ -1,6 +1,6 @@
 // Members that violate the mining policy.
 import { MembersService } from '../../src/node/members/members.service.js';
-import type { MiningLead } from '../../src/node/members/mining-lead.js';
+import type { MiningLead } from '../../src/node/members/mining/mining-lead.js';
 import type { Node } from '../../src/node/node.js';
 
 export const leadOf = ({ app }: Node): MiningLead => app.get(MembersService).membership!.lead;

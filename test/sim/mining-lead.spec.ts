@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { REGISTRY } from '../../src/node/common/tokens.js';
+import { REGISTRY } from '../../src/node/base/common/injection-keys.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import { memberFolder, writeMembers } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';

@@ -9,7 +9,7 @@ const MAX_RUNS = 200;
 const CORE = 'src/consensus/finality.js';
 const MEMBERS = 'src/node/members';
 const LIST = 'src/consensus/membership';
-const GOSSIP = 'src/node/peers/relay/votes.js';
+const GOSSIP = 'src/node/members/gossip/vote-gossip.js';
 const ONLY_FINAL = [/this.#final,\s+this.#certified\s+\]/, 'this.#final]'];
 const QUORUM = /members > 3 && .* \? 2 : 1/;
 

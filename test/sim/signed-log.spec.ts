@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { verifyTlogProof, type TlogProven } from '../../src/client/client.js';
 import { readCheckpoint } from '../../src/consensus/proofs/log/checkpoint.js';
-import { LogQueries } from '../../src/node/log/log-queries.js';
-import type { SignedLog } from '../../src/node/log/signed-log.js';
+import { LogQueries } from '../../src/node/members/log/log-queries.js';
+import type { SignedLog } from '../../src/node/members/log/signed-log.js';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { DATABASE } from '../../src/node/storage/database-token.js';
-import type { Database } from '../../src/node/storage/database.js';
+import { DATABASE } from '../../src/node/base/storage/database-token.js';
+import type { Database } from '../../src/node/base/storage/database.js';
 import { memberFolder, writeMembers, signedLogOf } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
 

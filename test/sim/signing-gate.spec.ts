@@ -2,7 +2,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { HealthService } from '../../src/node/ops/health.service.js';
+import { HealthService } from '../../src/node/api/ops/health.service.js';
 import { memberFolder, partsOf, writeMembers } from '../support/members.js';
 import { DISK_FAULTS, type SimDisk } from '../support/sim-disk.js';
 import { SimNetwork } from '../support/sim-network.js';

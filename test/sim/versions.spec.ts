@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Registry } from 'prom-client';
-import { REGISTRY } from '../../src/node/common/tokens.js';
+import { REGISTRY } from '../../src/node/base/common/injection-keys.js';
 import type { Node } from '../../src/node/node.js';
 import { NewerDialect, OlderDialect } from '../support/dialects.js';
 import { SimNetwork } from '../support/sim-network.js';

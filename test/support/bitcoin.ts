@@ -1,4 +1,4 @@
-import { BlockIndex } from '../../src/node/chain/block-index.js';
+import { BlockIndex } from '../../src/node/core/chain/block-index.js';
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { linkHeader, type BlockNode } from '../../src/consensus/block-tree.js';

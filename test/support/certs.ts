@@ -2,7 +2,7 @@ import { createPrivateKey } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createAuthority, issueNodeCertificate, type Issued, type Validity } from '../../src/cli/certs/issue.js';
-import type { TlsSection } from '../../src/node/config/node-config.js';
+import type { TlsSection } from '../../src/node/base/config/node-config.js';
 
 const DAY_MS = 86_400_000;
 

@@ -3,11 +3,11 @@ import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { afterEach } from 'vitest';
-import type { StoredBlock } from '../../src/node/chain/views/chain-schemas.js';
+import type { StoredBlock } from '../../src/node/core/chain/views/chain-schemas.js';
 import { runCli } from '../../src/run-cli.js';
 import { encodeDataTransaction } from '../../src/consensus/data-transaction.js';
 import type { Terminal } from '../../src/cli/output/terminal.js';
-import type { Status } from '../../src/node/ops/status-schemas.js';
+import type { Status } from '../../src/node/api/ops/status-schemas.js';
 
 export const HASH = 'ab'.repeat(32);
 export const ID = 'cd'.repeat(32);

@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LabView } from '../../src/playground/lab/in-node/lab-schemas.js';
-import type { Status } from '../../src/node/ops/status-schemas.js';
+import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { LAUNCHER } from './launcher.js';
 import { freePort, temporaryDirectory } from './node-process.js';
 import { waitFor } from './wait.js';

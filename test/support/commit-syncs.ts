@@ -1,4 +1,4 @@
-import type { Database } from '../../src/node/storage/database.js';
+import type { Database } from '../../src/node/base/storage/database.js';
 
 /**
  * Records, for each row inserted into a table from now on, whether its commit is synced to disk.

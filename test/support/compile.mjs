@@ -3,7 +3,7 @@ import { cpSync, rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 const IGNORED = ['**/*.spec.ts', '**/kernel/assembly/**', '**/page/**', '**/playground/learn/**'];
-const KERNEL = 'src/node/miner/kernel/generated';
+const KERNEL = 'src/node/core/miner/kernel/generated';
 
 /**
  * Compiles src, test/support and `folder` (such as `test/bench`) for programs that run outside vitest.

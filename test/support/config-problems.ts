@@ -1,5 +1,5 @@
-import { parseConfig, type ConfigInput } from '../../src/node/config/load-config.js';
-import { ConfigError } from '../../src/node/config/node-config.js';
+import { parseConfig, type ConfigInput } from '../../src/node/base/config/load-config.js';
+import { ConfigError } from '../../src/node/base/config/node-config.js';
 
 /** Returns the problems in a configuration, or an empty list if it is valid. */
 export function problemsOf(input: ConfigInput): readonly string[] {

@@ -1,7 +1,7 @@
 import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { expect } from 'vitest';
-import { Connection } from '../../src/node/storage/database-file.js';
+import { Connection } from '../../src/node/base/storage/database-file.js';
 
 const PAGE_BYTES = 4_096;
 

@@ -1,11 +1,11 @@
 import { linkHeader, type BlockNode } from '../../src/consensus/block-tree.js';
 import type { Block } from '../../src/consensus/block.js';
-import { BlockDownload, type DownloadResult } from '../../src/node/peers/sync/block-download.js';
-import type { Body } from '../../src/node/peers/link/messages.js';
-import type { Peer } from '../../src/node/peers/link/peer.js';
-import { RequestPace } from '../../src/node/peers/sync/request-pace.js';
-import type { HandlerTable } from '../../src/node/peers/link/session.js';
-import { decodeHashes } from '../../src/node/peers/link/wire.js';
+import { BlockDownload, type DownloadResult } from '../../src/node/core/peers/sync/block-download.js';
+import type { Body } from '../../src/node/core/peers/link/messages.js';
+import type { Peer } from '../../src/node/core/peers/link/peer.js';
+import { RequestPace } from '../../src/node/core/peers/sync/request-pace.js';
+import type { HandlerTable } from '../../src/node/core/peers/link/session.js';
+import { decodeHashes } from '../../src/node/core/peers/link/wire.js';
 import { mineChain, openChain } from './chain-builders.js';
 import { MemoryNetwork } from './memory-network.js';
 import { linkTo, type PeerLink, type ScriptedPeer } from './scripted-peer.js';

@@ -1,5 +1,5 @@
 import { get, type IncomingMessage } from 'node:http';
-import type { FeedEvent } from '../../src/node/events/event-schemas.js';
+import type { FeedEvent } from '../../src/node/api/events/event-schemas.js';
 import { waitFor } from './wait.js';
 
 export interface ReceivedEvent {

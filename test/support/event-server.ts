@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { FeedEvent } from '../../src/node/events/event-schemas.js';
+import type { FeedEvent } from '../../src/node/api/events/event-schemas.js';
 import { waitFor } from './wait.js';
 
 /** A fake node that streams the events that a test sends, and returns canned responses for other paths. */

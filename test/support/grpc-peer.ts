@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
-import { systemClock } from '../../src/node/common/clock.js';
+import { systemClock } from '../../src/node/base/common/clock.js';
 import { linkHeader } from '../../src/consensus/block-tree.js';
-import type { TlsSection } from '../../src/node/config/node-config.js';
+import type { TlsSection } from '../../src/node/base/config/node-config.js';
 import type { ConsensusParams } from '../../src/consensus/params.js';
-import { GrpcDialer } from '../../src/node/peers/link/grpc-dialer.js';
-import type { BodyOf } from '../../src/node/peers/link/messages.js';
-import { Handshake } from '../../src/node/peers/link/handshake.js';
-import { Session, type HandlerTable } from '../../src/node/peers/link/session.js';
+import { GrpcDialer } from '../../src/node/core/peers/link/grpc-dialer.js';
+import type { BodyOf } from '../../src/node/core/peers/link/messages.js';
+import { Handshake } from '../../src/node/core/peers/link/handshake.js';
+import { Session, type HandlerTable } from '../../src/node/core/peers/link/session.js';
 import { identityOf } from './test-identity.js';
 import { waitFor } from './wait.js';
 

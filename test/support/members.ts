@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
-import { EMPTY_VOTES, MEMBER_VOTES } from '../../src/node/config/member-files.js';
-import type { SignedLog } from '../../src/node/log/signed-log.js';
-import { LogService } from '../../src/node/log/log.service.js';
+import { EMPTY_VOTES, MEMBER_VOTES } from '../../src/node/base/config/member-files.js';
+import type { SignedLog } from '../../src/node/members/log/signed-log.js';
+import { LogService } from '../../src/node/members/log/log.service.js';
 import type { MemberParts } from '../../src/node/members/assemble-members.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';

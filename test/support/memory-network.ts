@@ -1,4 +1,4 @@
-import type { Channel, ChannelEvents, Dialer } from '../../src/node/peers/link/channel.js';
+import type { Channel, ChannelEvents, Dialer } from '../../src/node/core/peers/link/channel.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { VirtualClock } from './virtual-clock.js';
 

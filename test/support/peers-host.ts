@@ -1,14 +1,14 @@
-import type { Logger } from '../../src/node/common/logger.js';
-import type { NodeConfig } from '../../src/node/config/node-config.js';
-import { PRIVATE_RANGES } from '../../src/node/config/schema.js';
+import type { Logger } from '../../src/node/base/common/logger.js';
+import type { NodeConfig } from '../../src/node/base/config/node-config.js';
+import { PRIVATE_RANGES } from '../../src/node/base/config/schema.js';
 import type { ConsensusParams } from '../../src/consensus/params.js';
-import { PeersMetrics } from '../../src/node/peers/peers.metrics.js';
+import { PeersMetrics } from '../../src/node/core/peers/peers.metrics.js';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { PeersService } from '../../src/node/peers/peers.service.js';
+import { PeersService } from '../../src/node/core/peers/peers.service.js';
 import { openChain, silentLog, type TestChain } from './chain-builders.js';
 import type { MemoryNetwork } from './memory-network.js';
 import { ScriptedPeer, serving } from './scripted-peer.js';
-import { LogService } from '../../src/node/log/log.service.js';
+import { LogService } from '../../src/node/members/log/log.service.js';
 
 export interface HostOptions {
   /** Bootstrap addresses, as "host:port". */

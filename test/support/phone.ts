@@ -1,5 +1,5 @@
 import { get, type IncomingMessage } from 'node:http';
-import { createKernel, loadKernel } from '../../src/node/miner/kernel/kernel.js';
+import { createKernel, loadKernel } from '../../src/node/core/miner/kernel/kernel.js';
 import { waitFor } from './wait.js';
 
 interface Work {

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import type { Random } from '../../src/node/common/random.js';
+import type { Random } from '../../src/node/base/common/random.js';
 import { scaled } from './scale.js';
 
 /** The seeds that the running test has drawn. If the test fails, name-seeds.ts adds them to the error messages. */

@@ -1,5 +1,5 @@
 import { ServerCredentials } from '@grpc/grpc-js';
-import type { TlsSection } from '../../src/node/config/node-config.js';
+import type { TlsSection } from '../../src/node/base/config/node-config.js';
 
 /** Credentials for a test's own gRPC server, which then accepts only clients certified by the network's authority. */
 export function serverCredentials({ ca, cert, key }: TlsSection): ServerCredentials {

@@ -2,10 +2,10 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import Sqlite from 'better-sqlite3';
-import { MEMBER_VOTES } from '../../src/node/config/member-files.js';
-import { DATABASE_FILE } from '../../src/node/storage/data-files.js';
-import { Connection, removeDatabaseFile } from '../../src/node/storage/database-file.js';
-import type { Database } from '../../src/node/storage/database.js';
+import { MEMBER_VOTES } from '../../src/node/base/config/member-files.js';
+import { DATABASE_FILE } from '../../src/node/base/storage/data-files.js';
+import { Connection, removeDatabaseFile } from '../../src/node/base/storage/database-file.js';
+import type { Database } from '../../src/node/base/storage/database.js';
 
 export const DISK_FAULTS = ['record: no space', 'record: sync fails', 'database: no space'] as const;
 export type DiskFault = (typeof DISK_FAULTS)[number];

@@ -1,11 +1,11 @@
 import type { Registry } from 'prom-client';
-import type { ChainService } from '../../src/node/chain/chain.service.js';
-import { ORPHAN_LIMITS } from '../../src/node/chain/orphan-pool.js';
-import { DATABASE } from '../../src/node/storage/database-token.js';
-import { REGISTRY } from '../../src/node/common/tokens.js';
+import type { ChainService } from '../../src/node/core/chain/chain.service.js';
+import { ORPHAN_LIMITS } from '../../src/node/core/chain/orphan-pool.js';
+import { DATABASE } from '../../src/node/base/storage/database-token.js';
+import { REGISTRY } from '../../src/node/base/common/injection-keys.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';
-import { PeerStore } from '../../src/node/peers/roster/peer.store.js';
+import { PeerStore } from '../../src/node/core/peers/connections/peer.store.js';
 import { activeBlocks } from './chain-builders.js';
 import type { SimNetwork } from './sim-network.js';
 

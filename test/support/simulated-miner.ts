@@ -1,7 +1,7 @@
 import { encodeHeader } from '../../src/consensus/header.js';
 import { targetBytes } from '../../src/playground/class/in-node/desk/work.js';
 import type { Miner, SubmitResult, WorkDesk } from '../../src/playground/class/in-node/desk/work-desk.js';
-import { createKernel, loadKernel } from '../../src/node/miner/kernel/kernel.js';
+import { createKernel, loadKernel } from '../../src/node/core/miner/kernel/kernel.js';
 
 const kernel = createKernel(loadKernel());
 

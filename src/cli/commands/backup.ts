@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { paramsOf } from '../../node/config/consensus-params.js';
-import type { BackupSummary } from '../../node/storage/backup-file.js';
+import { paramsOf } from '../../node/base/config/consensus-params.js';
+import type { BackupSummary } from '../../node/base/storage/backup-file.js';
 import { databaseCommand, locateDatabase, waitingEntries, type DatabaseOptions } from '../database-command.js';
 import { CliError, EXIT } from '../exit.js';
 import { bytes, count, percent } from '../output/format.js';
@@ -38,7 +38,7 @@ export function backupCommand(terminal: Terminal): Command {
     .action(async (file: string, options: Options) => {
       const { dataDir } = locateDatabase(options, terminal);
       const target = regularTarget(file);
-      const { backUp } = await import('../../node/storage/backup.js');
+      const { backUp } = await import('../../node/base/storage/backup.js');
       const line = new ProgressLine(terminal, QUIET_MS);
       const stopped = new AbortController();
       const stop = (): void => stopped.abort();
@@ -74,7 +74,7 @@ export function restoreCommand(terminal: Terminal): Command {
       const { config, dataDir } = locateDatabase(options, terminal);
       // "-" works if standard input is redirected from a file.
       const file = given === '-' ? '/dev/stdin' : given;
-      const { restore } = await import('../../node/storage/restore.js');
+      const { restore } = await import('../../node/base/storage/restore.js');
       const line = new ProgressLine(terminal, QUIET_MS);
       const onProgress = showBytes('restore', line);
       const params = paramsOf(config);

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from 'commander';
-import { isListenHost } from '../../node/config/address.js';
-import { isName } from '../../node/config/schema.js';
+import { isListenHost } from '../../node/base/config/address.js';
+import { isName } from '../../node/base/config/schema.js';
 import { directoryArgument, wholeNumberArgument } from '../ask/client-command.js';
 import { plural } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';

@@ -4,7 +4,7 @@ import { acceptBatch, mineChain, openChain } from '../../../test/support/chain-b
 import { run } from '../../../test/support/cli-rig.js';
 import { forgedBody } from '../../../test/support/damage.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
-import { DATABASE_FILE } from '../../node/storage/data-files.js';
+import { DATABASE_FILE } from '../../node/base/storage/data-files.js';
 
 it('`minichain check-data` lists each corrupt block and fails', async () => {
   const dataDir = temporaryDirectory();

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../../../test/support/cli-rig.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
-import { paramsOf } from '../../node/config/consensus-params.js';
-import { formatJoin } from '../../node/config/join-text.js';
+import { paramsOf } from '../../node/base/config/consensus-params.js';
+import { formatJoin } from '../../node/base/config/join-text.js';
 import { publicKeyLine } from '../../consensus/ssh-signature.js';
 import { testKey } from '../../../test/support/signing.js';
-import { loadConfig, parseConfig } from '../../node/config/load-config.js';
+import { loadConfig, parseConfig } from '../../node/base/config/load-config.js';
 
 let directory: string;
 let file: string;

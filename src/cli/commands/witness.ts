@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { whyOpenToOthers } from '../../common/private-file.js';
-import { DEFAULT_NETWORK } from '../../node/config/schema.js';
+import { DEFAULT_NETWORK } from '../../node/base/config/schema.js';
 import { isHash, type Hash } from '../../consensus/codec.js';
 import { hash256 } from '../../consensus/hash.js';
 import { readOwnKey, type OwnKey } from '../../consensus/private-key.js';

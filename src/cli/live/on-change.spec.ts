@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { changedHeader } from '../../../test/support/damage.js';
 import { startRestApp } from '../../../test/support/rest-app.js';
-import { DATABASE } from '../../node/storage/database-token.js';
-import type { Database } from '../../node/storage/database.js';
+import { DATABASE } from '../../node/base/storage/database-token.js';
+import type { Database } from '../../node/base/storage/database.js';
 import { NodeClient } from '../ask/node-client.js';
 import { onChange } from './on-change.js';
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { STATUS, serve } from '../../../test/support/cli-rig.js';
-import { loadConfig } from '../../node/config/load-config.js';
+import { loadConfig } from '../../node/base/config/load-config.js';
 import { checkPorts } from './check-ports.js';
 
 const checked = (env: Record<string, string>): Promise<void> =>

@@ -1,6 +1,6 @@
 import type { NetworkInterfaceInfo } from 'node:os';
 import { describe, expect, it } from 'vitest';
-import { parseConfig } from '../../node/config/load-config.js';
+import { parseConfig } from '../../node/base/config/load-config.js';
 import { invitation } from './invitation.js';
 import { ownHosts } from './own-hosts.js';
 

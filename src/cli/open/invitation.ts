@@ -1,6 +1,6 @@
-import { formatAddress, parseAddress } from '../../node/config/address.js';
-import { formatJoin } from '../../node/config/join-text.js';
-import type { NodeConfig } from '../../node/config/node-config.js';
+import { formatAddress, parseAddress } from '../../node/base/config/address.js';
+import { formatJoin } from '../../node/base/config/join-text.js';
+import type { NodeConfig } from '../../node/base/config/node-config.js';
 import { wrapped } from '../output/format.js';
 import { ownHosts } from './own-hosts.js';
 

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { whyOpenToOthers } from '../../common/private-file.js';
-import type { NodeConfig } from '../../node/config/node-config.js';
-import type { Environment } from '../../node/config/read-settings.js';
-import { SECTIONS } from '../../node/config/schema.js';
+import type { NodeConfig } from '../../node/base/config/node-config.js';
+import type { Environment } from '../../node/base/config/read-settings.js';
+import { SECTIONS } from '../../node/base/config/schema.js';
 
 /** Default name of the file that `minichain init` writes. */
 export const INIT_FILE = 'minichain.toml';

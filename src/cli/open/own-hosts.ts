@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
-import { isWildcardHost } from '../../node/config/address.js';
+import { isWildcardHost } from '../../node/base/config/address.js';
 
 /** An address of this machine that others may reach. */
 export interface OwnHost {

@@ -1,5 +1,5 @@
 import type { BlockNode } from '../../consensus/block-tree.js';
-import type { ChainService } from '../chain/chain.service.js';
+import type { ChainService } from '../core/chain/chain.service.js';
 
 /** Returns the block itself if it is in the active chain, and otherwise the fork point of its branch. */
 export function activeAncestor(chain: Pick<ChainService, 'isActive'>, block: BlockNode): BlockNode {

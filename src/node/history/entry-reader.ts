@@ -3,8 +3,8 @@ import { ByteReader } from '../../consensus/codec.js';
 import { MAX_DATA_BYTES } from '../../consensus/data-field.js';
 import { RuleError } from '../../consensus/rule-error.js';
 import { readTransaction, type Transaction } from '../../consensus/transaction.js';
-import type { ChainService } from '../chain/chain.service.js';
-import { prefixOf } from '../chain/store/entry-rows.js';
+import type { ChainService } from '../core/chain/chain.service.js';
+import { prefixOf } from '../core/chain/store/entry-rows.js';
 import type { IndexRow } from './history.store.js';
 
 /** Upper bound on the size of an entry: its text plus the other fields of any entry kind. */

@@ -20,10 +20,10 @@ import { comparePositions, type HistoryEntry } from '../../consensus/history/lin
 import type { HistoryQuery } from '../../consensus/history/query.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
 import { isEntry, type Transaction } from '../../consensus/transaction.js';
-import type { ChainService } from '../chain/chain.service.js';
-import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
-import type { Timer } from '../common/clock.js';
-import { DATABASE_FILE } from '../storage/data-files.js';
+import type { ChainService } from '../core/chain/chain.service.js';
+import { BlockDamagedError } from '../core/chain/store/block-damaged-error.js';
+import type { Timer } from '../base/common/clock.js';
+import { DATABASE_FILE } from '../base/storage/data-files.js';
 import { readCursor } from './cursor.js';
 import { HistoryIndex } from './history-index.js';
 import { HistoryPages } from './history-pages.js';

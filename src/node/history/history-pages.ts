@@ -1,12 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { Position } from '../../consensus/history/line.js';
 import type { HistoryQuery } from '../../consensus/history/query.js';
-import { ChainService } from '../chain/chain.service.js';
-import type { Clock } from '../common/clock.js';
-import { HttpProblem } from '../common/http-problem.js';
-import { CLOCK } from '../common/tokens.js';
-import { Slice } from '../common/turns.js';
-import { longAnswerTurns } from '../common/write-json.js';
+import { ChainService } from '../core/chain/chain.service.js';
+import type { Clock } from '../base/common/clock.js';
+import { HttpProblem } from '../base/common/http-problem.js';
+import { CLOCK } from '../base/common/injection-keys.js';
+import { Slice } from '../base/common/turns.js';
+import { longAnswerTurns } from '../base/common/write-json.js';
 import { activeAncestor } from './active-ancestor.js';
 import { cursorAfterBlock, writeCursor, type Cursor } from './cursor.js';
 import { HistoryIndex } from './history-index.js';

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { MAX_KEY_BYTES, isKey } from '../../consensus/history/keys.js';
 import { MAX_AUTHORS, problemOfQuery } from '../../consensus/history/query.js';
-import { isFinalSchema } from '../chain/views/chain-schemas.js';
-import { expected, integerText } from '../common/http-input.js';
-import { authorText } from '../mempool/signature-input.js';
+import { isFinalSchema } from '../core/chain/views/chain-schemas.js';
+import { expected, integerText } from '../base/common/http-input.js';
+import { authorText } from '../core/mempool/signature-input.js';
 import { readCursor } from './cursor.js';
 
 export const DEFAULT_LIMIT = 100;

@@ -3,7 +3,7 @@ import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { armourOf, testKey } from '../../../test/support/signing.js';
 import { queryText } from '../../client/routes.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
-import { ChainService } from '../chain/chain.service.js';
+import { ChainService } from '../core/chain/chain.service.js';
 import type { HistoryPage } from './history-schemas.js';
 
 async function start(): Promise<RestApp> {

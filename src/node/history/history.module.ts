@@ -1,11 +1,11 @@
 import { Module } from '@nestjs/common';
-import { ChainModule } from '../chain/chain.module.js';
-import { ChainService } from '../chain/chain.service.js';
-import type { Clock } from '../common/clock.js';
-import { Faults } from '../common/faults.js';
-import { CLOCK } from '../common/tokens.js';
-import { DATABASE } from '../storage/database-token.js';
-import type { Database } from '../storage/database.js';
+import { ChainModule } from '../core/chain/chain.module.js';
+import { ChainService } from '../core/chain/chain.service.js';
+import type { Clock } from '../base/common/clock.js';
+import { Faults } from '../base/common/faults.js';
+import { CLOCK } from '../base/common/injection-keys.js';
+import { DATABASE } from '../base/storage/database-token.js';
+import type { Database } from '../base/storage/database.js';
 import { HistoryIndex } from './history-index.js';
 import { HistoryPages } from './history-pages.js';
 import { HistoryQueries } from './history-queries.js';

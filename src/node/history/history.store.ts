@@ -1,9 +1,9 @@
 import type { BlockNode } from '../../consensus/block-tree.js';
 import { hashFromBytes, hashToBytes } from '../../consensus/codec.js';
 import type { Position } from '../../consensus/history/line.js';
-import type { Database } from '../storage/database.js';
-import { translatingCorruption } from '../storage/storage-errors.js';
-import { createTransact, type Transact } from '../storage/transact.js';
+import type { Database } from '../base/storage/database.js';
+import { translatingCorruption } from '../base/storage/storage-errors.js';
+import { createTransact, type Transact } from '../base/storage/transact.js';
 
 /** Maps one term (the hash of a key or an author) to one entry of one stored block. */
 export interface IndexRow extends Position {

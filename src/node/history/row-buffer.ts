@@ -1,5 +1,5 @@
 import type { BlockNode } from '../../consensus/block-tree.js';
-import { append } from '../chain/store/entry-rows.js';
+import { append } from '../core/chain/store/entry-rows.js';
 import type { HistoryStore, IndexRow } from './history.store.js';
 
 export interface BufferLimits {

@@ -5,10 +5,10 @@ import { acceptBatch, mineChain, openChain } from '../../../test/support/chain-b
 import { changedHeader, flippedBit, forgedBody, overwrittenPage, type Damage } from '../../../test/support/damage.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
-import { PAGE, type TreePage } from '../chain/block-index.js';
+import { PAGE, type TreePage } from '../core/chain/block-index.js';
 import { checkData, type DataCheck } from './check-data.js';
-import { DATABASE_FILE } from '../storage/data-files.js';
-import { Connection } from '../storage/database-file.js';
+import { DATABASE_FILE } from '../base/storage/data-files.js';
+import { Connection } from '../base/storage/database-file.js';
 
 const BLOCKS = PAGE + 20;
 

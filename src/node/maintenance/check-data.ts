@@ -4,15 +4,15 @@ import { linkHeader } from '../../consensus/block-tree.js';
 import { decodeBlock } from '../../consensus/block.js';
 import { isHashBelowTarget } from '../../consensus/target.js';
 import { isEntry } from '../../consensus/transaction.js';
-import { BlockIndex, PAGE } from '../chain/block-index.js';
-import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
-import { ChainStore, type BlockLink } from '../chain/store/chain.store.js';
-import { MempoolStore } from '../mempool/mempool.store.js';
-import { openToRead } from '../storage/backup.js';
-import { DATABASE_FILE } from '../storage/data-files.js';
-import { checkPages } from '../storage/database.js';
-import { DatabaseDamagedError, checkSchema } from '../storage/storage-errors.js';
-import { findTableProblem } from '../storage/table-schema.js';
+import { BlockIndex, PAGE } from '../core/chain/block-index.js';
+import { BlockDamagedError } from '../core/chain/store/block-damaged-error.js';
+import { ChainStore, type BlockLink } from '../core/chain/store/chain.store.js';
+import { MempoolStore } from '../core/mempool/mempool.store.js';
+import { openToRead } from '../base/storage/backup.js';
+import { DATABASE_FILE } from '../base/storage/data-files.js';
+import { checkPages } from '../base/storage/database.js';
+import { DatabaseDamagedError, checkSchema } from '../base/storage/storage-errors.js';
+import { findTableProblem } from '../base/storage/table-schema.js';
 
 const PROGRESS_BLOCKS = 256;
 

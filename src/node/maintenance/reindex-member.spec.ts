@@ -7,13 +7,13 @@ import { keyFileOf, testKey } from '../../../test/support/signing.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { TimeServers } from '../../../test/support/time-servers.js';
 import { waitFor } from '../../../test/support/wait.js';
-import { paramsOf } from '../config/consensus-params.js';
-import { WitnessService } from '../proofs/witness/witness.service.js';
+import { paramsOf } from '../base/config/consensus-params.js';
+import { WitnessService } from '../work-proofs/witness/witness.service.js';
 import { reindex } from './reindex.js';
-import { DATABASE_FILE } from '../storage/data-files.js';
-import { Connection } from '../storage/database-file.js';
-import { tableNames } from '../storage/table-schema.js';
-import { TABLES, maintenanceOfKey } from '../storage/tables.js';
+import { DATABASE_FILE } from '../base/storage/data-files.js';
+import { Connection } from '../base/storage/database-file.js';
+import { tableNames } from '../base/storage/table-schema.js';
+import { TABLES, maintenanceOfKey } from '../base/storage/tables.js';
 
 type Settings = Record<string, string>;
 

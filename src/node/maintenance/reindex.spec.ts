@@ -26,10 +26,10 @@ import {
 } from '../../../test/support/chain-builders.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { createParams, type ConsensusParams } from '../../consensus/params.js';
-import { AnchorStore, type Anchor } from '../proofs/anchors/anchors.store.js';
+import { AnchorStore, type Anchor } from '../work-proofs/anchors/anchors.store.js';
 import { reindex, type ReindexProgress, type ReindexSummary } from './reindex.js';
-import { DATABASE_FILE } from '../storage/data-files.js';
-import { DataDirInUseError, DatabaseDamagedError, DatabaseTooNewError } from '../storage/storage-errors.js';
+import { DATABASE_FILE } from '../base/storage/data-files.js';
+import { DataDirInUseError, DatabaseDamagedError, DatabaseTooNewError } from '../base/storage/storage-errors.js';
 
 const PAGE_BYTES = 4096;
 const ANCHOR: Anchor = {

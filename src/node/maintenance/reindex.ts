@@ -2,12 +2,12 @@ import { copyFileSync, existsSync, linkSync, renameSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Registry } from 'prom-client';
-import { ChainMetrics } from '../chain/chain.metrics.js';
-import { ChainService } from '../chain/chain.service.js';
-import { WrongNetworkError, loadChain } from '../chain/store/load-chain.js';
-import { systemClock } from '../common/clock.js';
-import { Faults } from '../common/faults.js';
-import { createLogger, type Logger } from '../common/logger.js';
+import { ChainMetrics } from '../core/chain/chain.metrics.js';
+import { ChainService } from '../core/chain/chain.service.js';
+import { WrongNetworkError, loadChain } from '../core/chain/store/load-chain.js';
+import { systemClock } from '../base/common/clock.js';
+import { Faults } from '../base/common/faults.js';
+import { createLogger, type Logger } from '../base/common/logger.js';
 import { renameDurably, syncFile } from '../../common/sync-file.js';
 import { decodeBlock, type Block } from '../../consensus/block.js';
 import { ZERO_HASH, type Hash } from '../../consensus/codec.js';
@@ -21,13 +21,13 @@ import {
   type Entry,
 } from '../../consensus/transaction.js';
 import type { VerifiedBlock } from '../../consensus/verify-block.js';
-import { MempoolStore } from '../mempool/mempool.store.js';
-import type { LostRows, UnknownData } from '../storage/copy-tables.js';
-import { hasDatabase, removeDatabaseFile } from '../storage/database-file.js';
-import { DATABASE_FILE } from '../storage/data-files.js';
-import { lockDirectory, openSpareDatabase, type Database } from '../storage/database.js';
-import { keepOwner } from '../storage/keep-owner.js';
-import { Salvage, type FoundBlock } from '../storage/salvage.js';
+import { MempoolStore } from '../core/mempool/mempool.store.js';
+import type { LostRows, UnknownData } from '../base/storage/copy-tables.js';
+import { hasDatabase, removeDatabaseFile } from '../base/storage/database-file.js';
+import { DATABASE_FILE } from '../base/storage/data-files.js';
+import { lockDirectory, openSpareDatabase, type Database } from '../base/storage/database.js';
+import { keepOwner } from '../base/storage/keep-owner.js';
+import { Salvage, type FoundBlock } from '../base/storage/salvage.js';
 
 /** Maximum number of blocks per database commit. */
 const BATCH_BLOCKS = 256;

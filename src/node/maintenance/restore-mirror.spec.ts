@@ -7,7 +7,7 @@ import { SimNetwork } from '../../../test/support/sim-network.js';
 import { ownKey } from '../../../test/support/tlog.js';
 import { verifyTlogProof } from '../../client/client.js';
 import { checkpointText, cosign, readCheckpoint } from '../../consensus/proofs/log/checkpoint.js';
-import { LogQueries } from '../log/log-queries.js';
+import { LogQueries } from '../members/log/log-queries.js';
 
 const MEMBERS = ['acme', 'bolt'];
 const ENV = { MINICHAIN_NETWORK_NAME: 'members', MINICHAIN_BLOCKCHAIN_DIFFICULTY: '0' };

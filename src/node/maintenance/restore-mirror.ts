@@ -6,13 +6,13 @@ import { readCheckpoint } from '../../consensus/proofs/log/checkpoint.js';
 import { checkCosignatures } from '../../consensus/proofs/log/cosignatures.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { RuleError } from '../../consensus/rule-error.js';
-import { createLogger } from '../common/logger.js';
-import { ChainLog } from '../log/chain-log.js';
-import { openLogStore } from '../log/log.store.js';
-import { readMirror } from '../log/read-mirror.js';
+import { createLogger } from '../base/common/logger.js';
+import { ChainLog } from '../members/log/chain-log.js';
+import { openLogStore } from '../members/log/log.store.js';
+import { readMirror } from '../members/log/read-mirror.js';
 import { offlineChain } from './reindex.js';
-import { BackupError } from '../storage/backup-file.js';
-import { openSpareDatabase } from '../storage/database.js';
+import { BackupError } from '../base/storage/backup-file.js';
+import { openSpareDatabase } from '../base/storage/database.js';
 
 interface MirrorOptions {
   /** Folder that contains a copy of the files that a node serves under /log/. */

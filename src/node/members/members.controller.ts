@@ -1,7 +1,7 @@
 import { Controller, Get, Header, HttpCode, Post, type StreamableFile } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
-import { Reads, Writes } from '../common/operation.js';
-import { answerText } from '../common/raw-format.js';
+import { Reads, Writes } from '../base/common/operation.js';
+import { answerText } from '../base/common/raw-format.js';
 import { membersSchema, type Members } from './members-schemas.js';
 import { MembersService } from './members.service.js';
 

@@ -1,7 +1,7 @@
 import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Version } from '../../consensus/membership/version.js';
 import type { MiningClaim, SignedVote } from '../../consensus/vote.js';
-import type { EventHub } from '../common/event-hub.js';
+import type { EventHub } from '../base/common/event-hub.js';
 
 export interface MembersEventMap {
   /** This node's member has cast these votes, and they are on disk. */

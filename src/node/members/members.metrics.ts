@@ -1,10 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Gauge, type Registry } from 'prom-client';
 import { quorumOf } from '../../consensus/finality.js';
-import { ChainService } from '../chain/chain.service.js';
-import type { Clock } from '../common/clock.js';
-import { mirrorGauge } from '../common/mirror-metrics.js';
-import { CLOCK, REGISTRY } from '../common/tokens.js';
+import { ChainService } from '../core/chain/chain.service.js';
+import type { Clock } from '../base/common/clock.js';
+import { mirrorGauge } from '../base/common/mirror-metrics.js';
+import { CLOCK, REGISTRY } from '../base/common/injection-keys.js';
 import { OBSTACLE_REASONS } from './members-schemas.js';
 import { MembersService } from './members.service.js';
 

@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
-import { ChainModule } from '../chain/chain.module.js';
-import { MempoolModule } from '../mempool/mempool.module.js';
+import { ChainModule } from '../core/chain/chain.module.js';
+import { MempoolModule } from '../core/mempool/mempool.module.js';
 import { MembersController } from './members.controller.js';
 import { MembersMetrics } from './members.metrics.js';
 import { MembersService } from './members.service.js';

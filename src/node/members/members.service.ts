@@ -1,23 +1,23 @@
 import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import { writeExport } from '../../consensus/membership/export.js';
-import { ChainService } from '../chain/chain.service.js';
-import { heightAndHashOf } from '../chain/views/block-view.js';
-import type { Clock } from '../common/clock.js';
-import { EventHub, type EventSource } from '../common/event-hub.js';
-import { Faults } from '../common/faults.js';
-import { HttpProblem } from '../common/http-problem.js';
-import type { Logger } from '../common/logger.js';
-import { CLOCK, LOGGER, NODE_CONFIG } from '../common/tokens.js';
-import type { NodeConfig } from '../config/node-config.js';
-import { MempoolService } from '../mempool/mempool.service.js';
-import { DATABASE } from '../storage/database-token.js';
-import type { Database } from '../storage/database.js';
-import { ListWatch } from './list-watch.js';
+import { ChainService } from '../core/chain/chain.service.js';
+import { heightAndHashOf } from '../core/chain/views/block-view.js';
+import type { Clock } from '../base/common/clock.js';
+import { EventHub, type EventSource } from '../base/common/event-hub.js';
+import { Faults } from '../base/common/faults.js';
+import { HttpProblem } from '../base/common/http-problem.js';
+import type { Logger } from '../base/common/logger.js';
+import { CLOCK, LOGGER, NODE_CONFIG } from '../base/common/injection-keys.js';
+import type { NodeConfig } from '../base/config/node-config.js';
+import { MempoolService } from '../core/mempool/mempool.service.js';
+import { DATABASE } from '../base/storage/database-token.js';
+import type { Database } from '../base/storage/database.js';
+import { ListWatch } from './list/list-watch.js';
 import type { ListSummary, MemberView, Members } from './members-schemas.js';
 import type { MembersEventMap } from './members.events.js';
 import type { Membership } from './membership.js';
-import type { Voters } from './voters.js';
+import type { Voters } from './voting/voters.js';
 
 /**
  * The interface of the members module for other modules. Without a member list nobody votes, and chain work alone

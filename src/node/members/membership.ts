@@ -8,16 +8,16 @@ import { intentOf, type MemberFileIntent } from '../../consensus/membership/inte
 import type { ListStatus, SignedVote } from '../../consensus/vote.js';
 import { Alarms } from './alarms.js';
 import { assembleMembers, type MemberDeps, type MemberParts } from './assemble-members.js';
-import { Endorsements } from './endorsements.js';
-import { HistoryKeeper, type KeptHistory } from './history-keeper.js';
-import type { ListFile } from './list-file.js';
-import { Migration } from './migration.js';
-import { MiningLead } from './mining-lead.js';
-import { openRecord } from './open-record.js';
-import type { RecordKeeper } from './record-keeper.js';
-import type { RecoveryState } from './recovery.js';
-import { differsByOneMember, isPinned, pinnedListOf, type PinnedList } from './version-zero.js';
-import { digestOf } from './voters.js';
+import { Endorsements } from './list/endorsements.js';
+import { HistoryKeeper, type KeptHistory } from './list/version-keeper.js';
+import type { ListFile } from './list/list-file.js';
+import { Migration } from './version-zero/migration.js';
+import { MiningLead } from './mining/mining-lead.js';
+import { openRecord } from './record/open-record.js';
+import type { RecordKeeper } from './record/record-keeper.js';
+import type { RecoveryState } from './record/record-rebuild.js';
+import { differsByOneMember, isPinned, pinnedListOf, type PinnedList } from './version-zero/pinned-list.js';
+import { digestOf } from './voting/voters.js';
 
 /** A member's signed response to this node's request for votes. */
 export interface MemberResponse extends ListStatus {

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, rmSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { userFilesIn } from '../../cli/files/system-files.js';
-import { loadConfig } from '../../node/config/load-config.js';
+import { loadConfig } from '../../node/base/config/load-config.js';
 import { CliError, EXIT } from '../../cli/exit.js';
 import { makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
 import { newRoomCode } from './in-node/room-code.js';

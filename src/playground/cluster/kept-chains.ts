@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { loadConfig } from '../../node/config/load-config.js';
-import type { NodeConfig } from '../../node/config/node-config.js';
+import { loadConfig } from '../../node/base/config/load-config.js';
+import type { NodeConfig } from '../../node/base/config/node-config.js';
 import type { LabRules } from '../lab/in-node/cluster-port.js';
-import { SETTINGS } from '../../node/config/schema.js';
+import { SETTINGS } from '../../node/base/config/schema.js';
 import { makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
 import { planNode, type PlannedNode } from './plan-cluster.js';
 

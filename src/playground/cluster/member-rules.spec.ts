@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { run } from '../../../test/support/cli-rig.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
-import { MEMBER_DIFFICULTY } from '../../node/config/schema.js';
+import { MEMBER_DIFFICULTY } from '../../node/base/config/schema.js';
 import { KeptChains } from './kept-chains.js';
 import type { RuleFlags } from './member-rules.js';
 import { planCluster, type PlannedNode } from './plan-cluster.js';

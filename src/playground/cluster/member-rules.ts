@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError, EXIT } from '../../cli/exit.js';
 import { writeOut } from '../../cli/files/out-file.js';
-import { loadConfig } from '../../node/config/load-config.js';
-import { MEMBER_DIFFICULTY } from '../../node/config/schema.js';
+import { loadConfig } from '../../node/base/config/load-config.js';
+import { MEMBER_DIFFICULTY } from '../../node/base/config/schema.js';
 import type { PlannedNode } from './plan-cluster.js';
 
 const FILE = 'rules.toml';

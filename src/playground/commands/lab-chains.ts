@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { settingArgument } from '../../cli/setting-argument.js';
-import { SECTIONS } from '../../node/config/schema.js';
+import { SECTIONS } from '../../node/base/config/schema.js';
 import type { LabView } from '../../client/answers.js';
 import { labCalls } from '../../client/lab-calls.js';
 import { clientCommand, print, type ClientOptions } from '../../cli/ask/client-command.js';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { list } from '../../common/words.js';
-import { shown } from '../../node/config/shown.js';
-import { closest } from '../../node/config/wording.js';
+import { shown } from '../../node/base/config/shown.js';
+import { closest } from '../../node/base/config/wording.js';
 import { prepareEntry } from '../../client/prepare-entry.js';
 import { MinichainError } from '../../client/minichain-error.js';
 import { sumOf } from '../lab/in-node/share-of.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ConfigError } from '../../node/config/node-config.js';
+import { ConfigError } from '../../node/base/config/node-config.js';
 import { readScenario } from './read-scenario.js';
 
 const read = (toml: string | Uint8Array): ReturnType<typeof readScenario> =>

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { MIN_RETARGET_SECONDS } from '../../consensus/params.js';
-import { ConfigError } from '../../node/config/node-config.js';
-import { parseDocument } from '../../node/config/read-settings.js';
-import { SECTIONS, isName } from '../../node/config/schema.js';
-import { isTable, shown } from '../../node/config/shown.js';
+import { ConfigError } from '../../node/base/config/node-config.js';
+import { parseDocument } from '../../node/base/config/read-settings.js';
+import { SECTIONS, isName } from '../../node/base/config/schema.js';
+import { isTable, shown } from '../../node/base/config/shown.js';
 import { plainText } from '../../consensus/proofs/plain-text.js';
 import type { Terminal } from '../../cli/output/terminal.js';
 import { readKeys, suggest, type Problem } from './kinds.js';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { MinichainError } from '../../client/minichain-error.js';
 import { list } from '../../common/words.js';
-import { isTable, shown } from '../../node/config/shown.js';
+import { isTable, shown } from '../../node/base/config/shown.js';
 import { MAX, MINING_MODES } from '../../client/lab-limits.js';
 import { CliError, EXIT } from '../../cli/exit.js';
 import { plural, printable } from '../../cli/output/format.js';

@@ -1,5 +1,5 @@
-import { paramsOf } from '../../../src/node/config/consensus-params.js';
-import { parseConfig } from '../../../src/node/config/load-config.js';
+import { paramsOf } from '../../../src/node/base/config/consensus-params.js';
+import { parseConfig } from '../../../src/node/base/config/load-config.js';
 import { genesisNode } from '../../support/chain-builders.js';
 
 /** Consensus parameters of the nodes that useHonestPair starts. */

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Status } from '../../../src/client/answers.js';
 import { MinichainClient } from '../../../src/client/client.js';
-import { MEMBER_DIFFICULTY } from '../../../src/node/config/schema.js';
+import { MEMBER_DIFFICULTY } from '../../../src/node/base/config/schema.js';
 import { memberFolder, writeMembers } from '../../support/members.js';
 import { NodeProcess } from '../../support/node-process.js';
 import { SlowLink } from '../../support/slow-link.js';

@@ -1,5 +1,5 @@
 import { Agent, get, type IncomingMessage } from 'node:http';
-import type { FeedEvent } from '../../../src/node/events/event-schemas.js';
+import type { FeedEvent } from '../../../src/node/api/events/event-schemas.js';
 import { ClusterProcess } from '../../support/cluster-process.js';
 import { postRate } from '../post-rate.js';
 import type { Contender, Delivery } from './contender.js';

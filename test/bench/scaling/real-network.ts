@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import { REGISTRY } from '../../../src/node/common/tokens.js';
+import { REGISTRY } from '../../../src/node/base/common/injection-keys.js';
 import type { Hash } from '../../../src/consensus/codec.js';
 import { GOOD_LINK } from '../../support/memory-network.js';
 import type { SeededRandom } from '../../support/seeded-random.js';

@@ -4,9 +4,9 @@ import { writeExport } from '../../../src/consensus/membership/export.js';
 import { everyoneIn, hasKey, stolenIn, type History } from '../../../src/consensus/membership/version.js';
 import { ProofError } from '../../../src/consensus/proofs/proof-error.js';
 import { readTlogProof } from '../../../src/consensus/proofs/log/tlog-proof.js';
-import { HttpProblem } from '../../../src/node/common/http-problem.js';
-import { Cosigners } from '../../../src/node/log/cosigners.js';
-import { LogQueries } from '../../../src/node/log/log-queries.js';
+import { HttpProblem } from '../../../src/node/base/common/http-problem.js';
+import { Cosigners } from '../../../src/node/members/log/cosigners.js';
+import { LogQueries } from '../../../src/node/members/log/log-queries.js';
 import type { Companies } from './companies.js';
 
 interface Served {

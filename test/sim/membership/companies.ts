@@ -2,7 +2,7 @@ import { utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileKeysOfHistory } from '../../../src/consensus/membership/export.js';
 import { hasKey, inForce, type History, type MemberKey } from '../../../src/consensus/membership/version.js';
-import type { NodeConfig } from '../../../src/node/config/node-config.js';
+import type { NodeConfig } from '../../../src/node/base/config/node-config.js';
 import { MembersService } from '../../../src/node/members/members.service.js';
 import type { Membership } from '../../../src/node/members/membership.js';
 import type { Dialect } from '../../support/dialects.js';

@@ -4,8 +4,8 @@ import { hasKey, inForce, isRetired, versionOf, versionText } from '../../../src
 import type { History, ListedMember } from '../../../src/consensus/membership/version.js';
 import { readOwnKey, type OwnKey } from '../../../src/consensus/private-key.js';
 import { signVote, type SignedVote } from '../../../src/consensus/vote.js';
-import { decodeMessage, encodeMessage, type BodyOf } from '../../../src/node/peers/link/messages.js';
-import { encodeSigned, encodeVersionId, encodeVote, hexOf } from '../../../src/node/peers/relay/vote-codec.js';
+import { decodeMessage, encodeMessage, type BodyOf } from '../../../src/node/core/peers/link/messages.js';
+import { encodeSigned, encodeVersionId, encodeVote, hexOf } from '../../../src/node/members/gossip/vote-codec.js';
 import type { Dialect } from '../../support/dialects.js';
 import { keyFileOf, testKey } from '../../support/signing.js';
 import type { Companies } from './companies.js';

@@ -6,7 +6,7 @@ import { recoveredVersion, type RecoveryPlan } from '../../../consensus/membersh
 import { isMemberName, type ListedMember } from '../../../consensus/membership/version.js';
 import { decodeSignerText, readSigners } from '../../../consensus/proofs/allowed-signers.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
-import type { NodeConfig } from '../../../node/config/node-config.js';
+import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { databaseCommand, locateDatabase, type DatabaseOptions } from '../../database-command.js';
 import { CliError, EXIT } from '../../exit.js';
 import { readInput } from '../../files/files.js';

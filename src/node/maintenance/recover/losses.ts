@@ -3,7 +3,7 @@ import { decodeBlock } from '../../../consensus/block.js';
 import type { Hash } from '../../../consensus/codec.js';
 import type { RecoveryStart } from '../../../consensus/membership/recovery-plan.js';
 import { isEntry } from '../../../consensus/transaction.js';
-import type { ChainService } from '../../chain/chain.service.js';
+import type { ChainService } from '../../core/chain/chain.service.js';
 
 /** The effect of a recovery on one node's final blocks. */
 export type Losses =

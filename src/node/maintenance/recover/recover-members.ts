@@ -18,8 +18,8 @@ import {
 } from '../../../consensus/membership/recovery-review.js';
 import { hasKey, inForce, lastRecoveryTime } from '../../../consensus/membership/version.js';
 import type { ListedMember, Version } from '../../../consensus/membership/version.js';
-import { nowSeconds, systemClock } from '../../common/clock.js';
-import type { NodeConfig } from '../../config/node-config.js';
+import { nowSeconds, systemClock } from '../../base/common/clock.js';
+import type { NodeConfig } from '../../base/config/node-config.js';
 import { lossesOf, type Losses } from './losses.js';
 import { ownKeyOf, withStoppedNode, type StoppedNode } from './stopped-node.js';
 

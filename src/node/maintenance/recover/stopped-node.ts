@@ -4,23 +4,23 @@ import { votersIn, type FileKey } from '../../../consensus/membership/member-fil
 import { RecoveryError } from '../../../consensus/membership/recovery-plan.js';
 import type { NodeKnowledge } from '../../../consensus/membership/recovery-review.js';
 import { inForce, versionZero, type History, type MemberKey } from '../../../consensus/membership/version.js';
-import type { ChainService } from '../../chain/chain.service.js';
-import { createLogger, type Logger } from '../../common/logger.js';
-import { paramsOf } from '../../config/consensus-params.js';
-import type { MembersSection, NodeConfig } from '../../config/node-config.js';
-import { HISTORY_FILE, HistoryKeeper } from '../../members/history-keeper.js';
-import { ListFile } from '../../members/list-file.js';
-import { voteFileOf } from '../../members/open-record.js';
-import { openPastVotes } from '../../members/past-votes.store.js';
-import { openSaveCounter } from '../../members/save-counter.store.js';
-import { UnfinishedInstall } from '../../members/unfinished-install.js';
-import { pinnedListOf } from '../../members/version-zero.js';
-import type { KeptVotes } from '../../members/vote-file.js';
+import type { ChainService } from '../../core/chain/chain.service.js';
+import { createLogger, type Logger } from '../../base/common/logger.js';
+import { paramsOf } from '../../base/config/consensus-params.js';
+import type { MembersSection, NodeConfig } from '../../base/config/node-config.js';
+import { HISTORY_FILE, HistoryKeeper } from '../../members/list/version-keeper.js';
+import { ListFile } from '../../members/list/list-file.js';
+import { voteFileOf } from '../../members/record/open-record.js';
+import { openPastVotes } from '../../members/voting/past-votes.store.js';
+import { openSaveCounter } from '../../members/record/save-counter.store.js';
+import { UnfinishedInstall } from '../../members/record/unfinished-install.js';
+import { pinnedListOf } from '../../members/version-zero/pinned-list.js';
+import type { KeptVotes } from '../../members/record/vote-file.js';
 import { offlineChain } from '../reindex.js';
-import { DATABASE_FILE } from '../../storage/data-files.js';
-import { hasDatabase } from '../../storage/database-file.js';
-import { openDatabase, type Database } from '../../storage/database.js';
-import { keepOwner } from '../../storage/keep-owner.js';
+import { DATABASE_FILE } from '../../base/storage/data-files.js';
+import { hasDatabase } from '../../base/storage/database-file.js';
+import { openDatabase, type Database } from '../../base/storage/database.js';
+import { keepOwner } from '../../base/storage/keep-owner.js';
 
 /** The chain, the member list and the vote record of a node whose data directory this process has locked. */
 export class StoppedNode implements NodeKnowledge {

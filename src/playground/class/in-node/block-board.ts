@@ -1,5 +1,5 @@
-import type { ChainService } from '../../../node/chain/chain.service.js';
-import type { TipChange } from '../../../node/chain/chain.events.js';
+import type { ChainService } from '../../../node/core/chain/chain.service.js';
+import type { TipChange } from '../../../node/core/chain/chain.events.js';
 import { guestNumber } from '../../../common/guest-label.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 

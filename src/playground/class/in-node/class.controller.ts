@@ -2,7 +2,7 @@ import { Body, Controller, Get, Header, HttpCode, Param, Post, Res } from '@nest
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 import { renderSVG } from 'uqr';
-import { Reads, Writes } from '../../../node/common/operation.js';
+import { Reads, Writes } from '../../../node/base/common/operation.js';
 import {
   classEndSchema,
   classSchema,

@@ -1,9 +1,9 @@
 import { Module } from '@nestjs/common';
-import { ChainModule } from '../../../node/chain/chain.module.js';
+import { ChainModule } from '../../../node/core/chain/chain.module.js';
 import { DeskModule } from './desk/desk.module.js';
-import { EventsModule } from '../../../node/events/events.module.js';
+import { EventsModule } from '../../../node/api/events/events.module.js';
 import { LabModule } from '../../lab/in-node/lab.module.js';
-import { MempoolModule } from '../../../node/mempool/mempool.module.js';
+import { MempoolModule } from '../../../node/core/mempool/mempool.module.js';
 import { ClassController } from './class.controller.js';
 import { ClassService } from './class.service.js';
 

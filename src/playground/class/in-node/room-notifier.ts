@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../../node/common/clock.js';
+import type { Clock, Timer } from '../../../node/base/common/clock.js';
 import { guestNumber } from '../../../common/guest-label.js';
 import { encodeHeader } from '../../../consensus/header.js';
 import type { WorkDesk } from './desk/work-desk.js';

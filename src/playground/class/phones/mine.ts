@@ -11,7 +11,7 @@ const SPEED_MS = 1_000;
 const SHOW_MS = 250;
 const MEASURE_MS = 200;
 
-/** The exports of src/node/miner/kernel/assembly/scan.ts. */
+/** The exports of src/node/core/miner/kernel/assembly/scan.ts. */
 interface Kernel {
   readonly memory: WebAssembly.Memory;
   readonly HEADER: WebAssembly.Global<'i32'>;
@@ -21,8 +21,8 @@ interface Kernel {
 }
 
 const KERNELS = [
-  new URL('../../../node/miner/kernel/generated/scan-simd.wasm', import.meta.url),
-  new URL('../../../node/miner/kernel/generated/scan-scalar.wasm', import.meta.url),
+  new URL('../../../node/core/miner/kernel/generated/scan-simd.wasm', import.meta.url),
+  new URL('../../../node/core/miner/kernel/generated/scan-scalar.wasm', import.meta.url),
 ];
 
 /** Creates the fastest hasher that this browser supports. */

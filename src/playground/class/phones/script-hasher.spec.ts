@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { hash256 } from '../../../consensus/hash.js';
-import { createKernel } from '../../../node/miner/kernel/kernel.js';
+import { createKernel } from '../../../node/core/miner/kernel/kernel.js';
 import { createScriptHasher } from './script-hasher.js';
 
 const header = Uint8Array.from({ length: 80 }, (_, i) => (i * 37 + 11) % 256);

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../node/common/clock.js';
+import type { Clock } from '../../../node/base/common/clock.js';
 import type { Shares } from './share-of.js';
 
 /** One node of a cluster, as reported by the parent process. */

@@ -1,5 +1,5 @@
-import type { BlockchainSection, MineEmptyBlocks } from '../../../node/config/node-config.js';
-import type { MinerService } from '../../../node/miner/miner.service.js';
+import type { BlockchainSection, MineEmptyBlocks } from '../../../node/base/config/node-config.js';
+import type { MinerService } from '../../../node/core/miner/miner.service.js';
 import type { LabView, MiningMode, MiningRequest } from './lab-schemas.js';
 import { LabSetting } from './lab-setting.js';
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { MAX, MINING_MODES } from '../../../client/lab-limits.js';
-import { bodyError, expected } from '../../../node/common/http-input.js';
-import { SECTIONS } from '../../../node/config/schema.js';
+import { bodyError, expected } from '../../../node/base/common/http-input.js';
+import { SECTIONS } from '../../../node/base/config/schema.js';
 import { PROCESS_VERBS } from './cluster-port.js';
 import { sumOf } from './share-of.js';
 

@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { startRestApp, type Answer, type RestApp } from '../../../../test/support/rest-app.js';
 import { waitFor } from '../../../../test/support/wait.js';
-import { systemClock } from '../../../node/common/clock.js';
+import { systemClock } from '../../../node/base/common/clock.js';
 import {
   ClusterPort,
   type ClusterChain,

@@ -2,7 +2,7 @@ import { Body, Controller, Delete, Get, HttpCode, Param, Post, Res } from '@nest
 import { ApiBody, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 import type { z } from 'zod';
-import { Reads, Writes } from '../../../node/common/operation.js';
+import { Reads, Writes } from '../../../node/base/common/operation.js';
 import type { ProcessVerb } from './cluster-port.js';
 import {
   chainNameSchema,

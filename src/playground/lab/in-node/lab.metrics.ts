@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Gauge, type Registry } from 'prom-client';
-import { REGISTRY } from '../../../node/common/tokens.js';
+import { REGISTRY } from '../../../node/base/common/injection-keys.js';
 
 @Injectable()
 export class LabMetrics {

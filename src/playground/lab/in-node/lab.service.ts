@@ -1,18 +1,18 @@
 import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
-import { ChainService } from '../../../node/chain/chain.service.js';
-import { every, type Clock, type Timer } from '../../../node/common/clock.js';
-import { HttpProblem } from '../../../node/common/http-problem.js';
-import type { Logger } from '../../../node/common/logger.js';
-import { CLOCK, LOGGER, NODE_CONFIG } from '../../../node/common/tokens.js';
-import type { NodeConfig } from '../../../node/config/node-config.js';
+import { ChainService } from '../../../node/core/chain/chain.service.js';
+import { every, type Clock, type Timer } from '../../../node/base/common/clock.js';
+import { HttpProblem } from '../../../node/base/common/http-problem.js';
+import type { Logger } from '../../../node/base/common/logger.js';
+import { CLOCK, LOGGER, NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
+import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { MAX } from '../../../client/lab-limits.js';
 import { MIN_RETARGET_SECONDS } from '../../../consensus/params.js';
 import { nextBits } from '../../../consensus/retarget.js';
 import { workOf } from '../../../consensus/target.js';
-import { EventFeed } from '../../../node/events/event-feed.js';
-import type { LabEvent } from '../../../node/events/event-schemas.js';
-import { MinerService } from '../../../node/miner/miner.service.js';
-import { PeersService } from '../../../node/peers/peers.service.js';
+import { EventFeed } from '../../../node/api/events/event-feed.js';
+import type { LabEvent } from '../../../node/api/events/event-schemas.js';
+import { MinerService } from '../../../node/core/miner/miner.service.js';
+import { PeersService } from '../../../node/core/peers/peers.service.js';
 import {
   ClusterPort,
   type ClusterChain,

@@ -1,5 +1,5 @@
-import type { Clock, Timer } from '../../../node/common/clock.js';
-import type { PeersService } from '../../../node/peers/peers.service.js';
+import type { Clock, Timer } from '../../../node/base/common/clock.js';
+import type { PeersService } from '../../../node/core/peers/peers.service.js';
 import type { Partition } from './cluster-port.js';
 import type { SlowLinks } from './slow-links.js';
 

@@ -1,4 +1,4 @@
-import { HttpProblem } from '../../../node/common/http-problem.js';
+import { HttpProblem } from '../../../node/base/common/http-problem.js';
 
 /** @throws HttpProblem 404 if the node id is unknown. */
 export function checkKnown(nodeId: string, known: ReadonlySet<string>): void {

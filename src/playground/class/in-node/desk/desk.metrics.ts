@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Counter, type Registry } from 'prom-client';
-import { mirrorCounter, mirrorGauge } from '../../../../node/common/mirror-metrics.js';
-import { REGISTRY } from '../../../../node/common/tokens.js';
-import { LOSS_REASONS } from '../../../../node/miner/miner.metrics.js';
+import { mirrorCounter, mirrorGauge } from '../../../../node/base/common/mirror-metrics.js';
+import { REGISTRY } from '../../../../node/base/common/injection-keys.js';
+import { LOSS_REASONS } from '../../../../node/core/miner/miner.metrics.js';
 
 /** Possible results of submitting a nonce. */
 export const SUBMIT_RESULTS = ['block', 'share', 'late', 'duplicate', 'too-weak', 'refused'] as const;

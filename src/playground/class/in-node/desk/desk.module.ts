@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
-import { ChainModule } from '../../../../node/chain/chain.module.js';
-import { MempoolModule } from '../../../../node/mempool/mempool.module.js';
-import { PeersModule } from '../../../../node/peers/peers.module.js';
+import { ChainModule } from '../../../../node/core/chain/chain.module.js';
+import { MempoolModule } from '../../../../node/core/mempool/mempool.module.js';
+import { PeersModule } from '../../../../node/core/peers/peers.module.js';
 import { DeskMetrics } from './desk.metrics.js';
 import { WorkDesk } from './work-desk.js';
 

@@ -1,5 +1,5 @@
-import type { Clock, Timer } from '../../../../node/common/clock.js';
-import type { TemplateSource } from '../../../../node/miner/block-template.js';
+import type { Clock, Timer } from '../../../../node/base/common/clock.js';
+import type { TemplateSource } from '../../../../node/core/miner/block-template.js';
 import { workOfTemplate, type Work } from './work.js';
 
 /** Work is renewed at this interval, because the miners' difficulties and the header's timestamp depend on the time. */

@@ -2,7 +2,7 @@ import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { hashToBytes, type Hash } from '../../../../consensus/codec.js';
 import type { BlockHeader } from '../../../../consensus/header.js';
 import { isEntry, type Entry } from '../../../../consensus/transaction.js';
-import type { BlockTemplate } from '../../../../node/miner/block-template.js';
+import type { BlockTemplate } from '../../../../node/core/miner/block-template.js';
 import { branchOf, type MerkleBranch } from '../../../../consensus/proofs/work/merkle-branch.js';
 import { MerkleTree } from '../../../../consensus/proofs/work/merkle-tree.js';
 

@@ -1,0 +1,233 @@
+import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+import type { Registry } from 'prom-client';
+import type { BlockNode } from '../../../consensus/block-tree.js';
+import type { Hash } from '../../../consensus/codec.js';
+import { ChainService } from '../../core/chain/chain.service.js';
+import type { Clock } from '../../base/common/clock.js';
+import { Faults } from '../../base/common/faults.js';
+import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
+import { mirrorCounter, mirrorGauge } from '../../base/common/mirror-metrics.js';
+import { CLOCK, MAX_WAITING_REQUESTS, REGISTRY } from '../../base/common/injection-keys.js';
+import { Slice } from '../../base/common/turns.js';
+import { longAnswerTurns } from '../../base/common/write-json.js';
+import { LogQueries } from '../../members/log/log-queries.js';
+import { LogService } from '../../members/log/log.service.js';
+import { MembersService } from '../../members/members.service.js';
+import type { Progress } from '../../core/mempool/mempool-schemas.js';
+import { MempoolService } from '../../core/mempool/mempool.service.js';
+import { EntryWatch } from './entry-watch.js';
+import { TimeToFinal } from './time-to-final.js';
+import type { Goal } from './wait-schemas.js';
+
+const RETRY_AFTER_SECONDS = 1;
+/** Members sign a block within this time after it becomes final, unless some of them are missing. */
+const SIGNING_MS = 1_000;
+
+export interface WaitRequest {
+  readonly goal: Goal;
+  readonly timeoutMs: number;
+  /** Aborted when the caller disconnects. */
+  readonly caller: AbortSignal;
+}
+
+export interface WaitOutcome {
+  readonly ids: readonly Hash[];
+  /** Whether the goal was reached. False after a timeout, or if the node is shutting down. */
+  readonly isReached: boolean;
+  /** The progress of the entry that is furthest from the goal. */
+  readonly progress: Progress;
+  /** One proof per id, if the goal was `proof` and was reached. */
+  readonly proofs: readonly string[] | undefined;
+}
+
+/** Holds requests until their entries are confirmed, final or signed. */
+@Injectable()
+export class WaitingService implements OnModuleDestroy {
+  readonly #watch: EntryWatch;
+  readonly #limit: number;
+  #requests = 0;
+  #proofRequests = 0;
+  #refused = 0;
+  #isStopped = false;
+
+  constructor(
+    @Inject(MAX_WAITING_REQUESTS) limit: number,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(REGISTRY) registry: Registry,
+    faults: Faults,
+    private readonly chain: ChainService,
+    private readonly mempool: MempoolService,
+    private readonly members: MembersService,
+    private readonly log: LogService,
+    private readonly logQueries: LogQueries,
+  ) {
+    this.#limit = limit;
+    const watch = new EntryWatch({
+      chain,
+      clock,
+      fault: faults.report,
+      blockOf: (id) => this.#blockOf(id),
+      hasReached: (block, goal) => this.#hasReached(block, goal),
+    });
+    this.#watch = watch;
+    chain.events.on('tip', (change) => watch.onTip(change));
+    members.events.on('final', () => {
+      if (this.#proofRequests > 0) log.signedLog?.schedule.hurry();
+      watch.wake();
+    });
+    members.events.on('alarm', () => {
+      if (this.#isSplit) watch.endAll(needsMembers);
+    });
+    if (log.signedLog !== undefined) log.signedLog.onQuorum = () => watch.wake();
+    if (members.membership !== undefined) {
+      const times = new TimeToFinal({ registry, clock, watch, isFinal: (block) => chain.isFinal(block) === true });
+      mempool.events.on('added', ({ transactions, origin, isReturned }) => {
+        if (origin === undefined && !isReturned && !this.#isStopped) times.measure(transactions).catch(faults.report);
+      });
+    }
+    const waiting = 'REST requests that wait for an entry to be confirmed, final or signed.';
+    mirrorGauge(registry, 'minichain_waiting_requests', waiting, () => this.#requests);
+    const refused = 'Requests that were refused because too many were waiting.';
+    mirrorCounter(registry, 'minichain_waiting_requests_refused_total', refused, () => this.#refused);
+  }
+
+  /**
+   * Waits until all entries have reached the goal, or the timeout expires.
+   * @param entries posts or finds the entries. It is not called if the request cannot wait, so a refused post stores
+   * nothing.
+   * @throws HttpProblem 409 `no-members`, `log-split`; 503 `too-many-waiting`; the abort reason of the AbortSignal
+   * `request.caller` if the caller disconnects; any error that `entries` throws.
+   */
+  async wait(request: WaitRequest, entries: () => Promise<readonly Hash[]> | readonly Hash[]): Promise<WaitOutcome> {
+    const { goal, timeoutMs, caller } = request;
+    const endMs = this.clock.monotonicMs() + timeoutMs;
+    this.#checkCanWait(goal);
+    this.#requests += 1;
+    if (goal === 'proof') this.#proofRequests += 1;
+    try {
+      if (goal === 'proof') this.log.signedLog?.schedule.hurry();
+      const ids = await entries();
+      for (;;) {
+        const blocks = await this.#blocksOf(ids, request, endMs);
+        if (needsMembers(goal) && this.#isSplit) throw logSplit(ids);
+        // Start again if a reorganisation undid one entry of the list while the request was waiting for another.
+        if (blocks.some((block) => block !== undefined && !this.chain.isActive(block))) continue;
+        const last = blocks.reduce((one, other) => one && other && (other.height > one.height ? other : one));
+        const isReached = last !== undefined && this.#hasReached(last, goal);
+        const progress = this.#progressOf(last);
+        const proofs = isReached && goal === 'proof' ? await this.#proofsOf(ids, caller) : undefined;
+        return { ids, isReached, progress, proofs };
+      }
+    } finally {
+      this.#requests -= 1;
+      if (goal === 'proof') this.#proofRequests -= 1;
+    }
+  }
+
+  /** Waits for the signatures of an entry that has just become final, so that a caller can fetch its proof right away. */
+  async untilSigned(id: Hash, block: BlockNode, caller: AbortSignal): Promise<void> {
+    const schedule = this.log.signedLog?.schedule;
+    if (schedule === undefined || this.#isStopped || schedule.msSinceFinal >= SIGNING_MS) return;
+    if (!this.#hasReached(block, 'final') || this.#hasReached(block, 'proof')) return;
+    schedule.hurry();
+    await this.#watch.until(id, 'proof', SIGNING_MS, caller);
+    this.members.checkNotSplit();
+  }
+
+  /**
+   * Ends all waits. This hook runs before the HTTP server closes, so every waiting caller still receives a response
+   * with the ids of its entries.
+   */
+  onModuleDestroy(): void {
+    this.#isStopped = true;
+    this.#watch.stop();
+  }
+
+  get #isSplit(): boolean {
+    return this.members.membership?.parts.voting.contradiction !== undefined;
+  }
+
+  #checkCanWait(goal: Goal): void {
+    if (needsMembers(goal)) {
+      if (this.chain.finalBlock === null) {
+        const detail =
+          'this node has no member list (members.list), so no entry becomes final; use wait=confirmed or a number of confirmations';
+        throw new HttpProblem(409, 'no-members', detail);
+      }
+      this.members.checkNotSplit();
+    }
+    if (this.#requests < this.#limit) return;
+    this.#refused += 1;
+    const reason = `${this.#limit} requests are waiting already (http.max_waiting_requests), so this one had no effect`;
+    throw tryAgainLater(503, 'too-many-waiting', reason, RETRY_AFTER_SECONDS);
+  }
+
+  /**
+   * Waits for the entries one at a time, starting with the last. The entries are mined in order, so once the last one
+   * has reached the goal, the earlier ones need only a lookup.
+   */
+  async #blocksOf(ids: readonly Hash[], request: WaitRequest, endMs: number): Promise<(BlockNode | undefined)[]> {
+    const { goal, caller } = request;
+    const blocks: (BlockNode | undefined)[] = [];
+    const slice = new Slice();
+    for (const id of ids.toReversed()) {
+      if (blocks.length > 0 && slice.isOver) {
+        await longAnswerTurns.next(caller);
+        slice.restart();
+      }
+      const isOver = this.#isStopped || (needsMembers(goal) && this.#isSplit);
+      const leftMs = isOver ? 0 : Math.ceil(endMs - this.clock.monotonicMs());
+      const block = await this.#watch.until(id, goal, leftMs, caller);
+      caller.throwIfAborted();
+      blocks.push(block);
+      if (block === undefined) break;
+    }
+    return blocks;
+  }
+
+  #blockOf(id: Hash): BlockNode | undefined {
+    // An entry in the mempool is in no block, except while the mempool is being reconciled after a reorganisation.
+    if (!this.mempool.isReconciling && this.mempool.has(id)) return undefined;
+    return this.chain.findTransaction(id)?.node;
+  }
+
+  #hasReached(block: BlockNode, goal: Goal): boolean {
+    if (!needsMembers(goal)) return this.chain.tip.height - block.height + 1 >= goal;
+    if (this.chain.isFinal(block) !== true) return false;
+    if (goal === 'final') return true;
+    const { signedLog } = this.log;
+    if (signedLog === undefined || signedLog.log.height < block.height) return false;
+    return signedLog.signedNote(signedLog.log.store.sizeAt(block.height)) !== undefined;
+  }
+
+  #progressOf(block: BlockNode | undefined): Progress {
+    const { chain } = this;
+    if (block === undefined)
+      return { status: 'pending', block: null, confirmations: 0, final: chain.finalBlock && false };
+    const { height, hash } = block;
+    const confirmations = chain.tip.height - height + 1;
+    return { status: 'confirmed', block: { index: height, hash }, confirmations, final: chain.isFinal(block) };
+  }
+
+  /** Builds the proofs. Each proof reads its whole block, so each gets its own event-loop iteration. */
+  async #proofsOf(ids: readonly Hash[], caller: AbortSignal): Promise<string[]> {
+    const proofs: string[] = [];
+    for (const id of ids) {
+      await longAnswerTurns.next(caller);
+      const found = this.chain.findTransaction(id);
+      if (found === undefined || this.#isSplit) throw logSplit(ids);
+      proofs.push(this.logQueries.proof(found));
+    }
+    return proofs;
+  }
+}
+
+function needsMembers(goal: Goal): goal is 'final' | 'proof' {
+  return typeof goal === 'string';
+}
+
+function logSplit(ids: readonly Hash[]): HttpProblem {
+  const detail =
+    'two final blocks contradict each other; this node keeps the entries, but cannot call them final until the members have decided';
+  return new HttpProblem(409, 'log-split', detail, {}, { ids });
+}

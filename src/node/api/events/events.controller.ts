@@ -1,0 +1,58 @@
+import { Controller, Get, Query, Req, Res } from '@nestjs/common';
+import { ApiHeader, ApiOkResponse, ApiOperation, ApiProduces, ApiTags } from '@nestjs/swagger';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { z } from 'zod';
+import { Reads } from '../../base/common/operation.js';
+import { clientOf } from '../../base/config/client-address.js';
+import { EventFeed, MAX_STREAMS, MAX_STREAMS_PER_HOST, RING_EVENTS } from './event-feed.js';
+import { feedEventSchema } from './event-schemas.js';
+
+const querySchema = z.object({
+  lastEventId: z.string().optional().meta({
+    description: 'Same as the Last-Event-ID header. Use it with a new EventSource, which cannot set headers.',
+  }),
+});
+
+const HEADERS = {
+  'Content-Type': 'text/event-stream',
+  'Cache-Control': 'no-cache, no-transform',
+  // Without this header, nginx buffers the events.
+  'X-Accel-Buffering': 'no',
+};
+
+@ApiTags('events')
+@Controller('events')
+export class EventsController {
+  constructor(private readonly feed: EventFeed) {}
+
+  @Get()
+  @Reads({ query: querySchema, isStream: true })
+  @ApiOperation({
+    summary: 'Activity of this node, as server-sent events',
+    description:
+      `Each message has the event's type as \`event\` and the event as JSON in \`data\`. Docs: docs/events.md. ` +
+      `The last ${RING_EVENTS} events can be replayed; a client that missed more gets one \`reset\`. The node serves at most ${MAX_STREAMS} streams, and ${MAX_STREAMS_PER_HOST} per host; beyond that it responds with 503 and Retry-After.`,
+  })
+  @ApiHeader({
+    name: 'Last-Event-ID',
+    required: false,
+    description: 'Id of the last event that the client received. Browsers send it when they reconnect.',
+    schema: { type: 'string' },
+  })
+  @ApiProduces('text/event-stream')
+  @ApiOkResponse({ description: 'Events, until one side ends the stream', standardSchema: feedEventSchema })
+  events(
+    @Query({ schema: querySchema }) query: z.infer<typeof querySchema>,
+    @Req() request: FastifyRequest,
+    @Res() reply: FastifyReply,
+  ): void {
+    const host = clientOf(request.ip);
+    this.feed.checkCapacity(host);
+    const { raw } = reply.hijack();
+    // Keep the headers that hooks have already set, such as those for CORS.
+    const existing = Object.entries(reply.getHeaders()).filter(([, value]) => value !== undefined);
+    raw.writeHead(200, { ...Object.fromEntries(existing), ...HEADERS });
+    if (request.method === 'HEAD') return void raw.end();
+    this.feed.open(raw, host, [request.headers['last-event-id']].flat()[0] ?? query.lastEventId);
+  }
+}

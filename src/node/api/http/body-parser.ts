@@ -1,0 +1,133 @@
+import type { FastifyAdapter } from '@nestjs/platform-fastify';
+import type { FastifyRequest } from 'fastify';
+import { HttpProblem } from '../../base/common/http-problem.js';
+import { isNdjson, parseNdjson } from './ndjson.js';
+import type { RequestQueue } from './request-queue.js';
+
+/** Strips a byte order mark, which some shells put in front of a body. */
+const utf8 = new TextDecoder('utf-8', { fatal: true });
+
+/**
+ * Parses every body as JSON regardless of its Content-Type, because a plain `curl -d` sends a form type and other
+ * clients send none or a malformed one. The only exception is NDJSON on a route that accepts it. An empty body becomes
+ * undefined and is left for the route to validate. A body waits in the request queue before it is parsed and handled.
+ */
+export function useJsonBodies(adapter: FastifyAdapter, bodyLimitBytes: number, queue: RequestQueue): void {
+  const instance = adapter.getInstance();
+  const ndjsonRequests = new WeakSet<FastifyRequest>();
+  instance.removeAllContentTypeParsers();
+  instance.addHook('onRequest', (request, _reply, done) => {
+    const encoding = request.headers['content-encoding'];
+    if (isNdjson(request)) ndjsonRequests.add(request);
+    // Remove the Content-Type header, so that Fastify does not validate it and uses the catch-all parser below.
+    delete request.raw.headers['content-type'];
+    if (encoding === undefined || encoding === 'identity') return done();
+    done(
+      new HttpProblem(415, 'unsupported-encoding', `Content-Encoding ${encoding} is not supported; send plain JSON`),
+    );
+  });
+  adapter.useBodyParser('*', false, { bodyLimit: bodyLimitBytes }, (request: FastifyRequest, body: Buffer, done) => {
+    // An unknown route is 404, whatever the body is.
+    if (request.is404) return done(null);
+    const parse = ndjsonRequests.has(request) ? parseNdjson : parseJson;
+    queue.begin(request, (left) => (left === undefined ? parseInto(done, () => parse(body)) : done(left)));
+  });
+}
+
+function parseInto(done: (error: Error | null, body?: unknown) => void, parse: () => unknown): void {
+  let parsed: unknown;
+  try {
+    parsed = parse();
+  } catch (error) {
+    return done(error as Error);
+  }
+  done(null, parsed);
+}
+
+/** Maximum total number of brackets, commas and colons in a body. This is ten times as many as any route accepts. */
+const MAX_STRUCTURE = 20_000;
+/**
+ * Maximum nesting of arrays and objects, the same as in Bitcoin Core. Very deep values can be parsed but not serialised
+ * again.
+ */
+const MAX_DEPTH = 512;
+const [QUOTE, BACKSLASH] = [0x22, 0x5c];
+const [OPENING, CLOSING] = [new Set(Buffer.from('[{')), new Set(Buffer.from(']}'))];
+const STRUCTURAL = new Set(Buffer.from('[{,:'));
+
+/** @throws HttpProblem 400 `invalid-utf8` or `invalid-json`, 413 `body-too-complex`. */
+export function parseJson(body: Uint8Array): unknown {
+  checkStructure(body);
+  const text = decode(body);
+  if (text === '') return undefined;
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(text);
+  } catch (error) {
+    throw new HttpProblem(400, 'invalid-json', `the body is not valid JSON: ${(error as Error).message}`);
+  }
+  checkKeys(text, parsed);
+  return parsed;
+}
+
+/** Matches an object key in JSON text. It cannot match inside a string value, because every quote there is escaped. */
+const KEY = /"(\w+)"\s*:/g;
+
+/**
+ * Rejects duplicate keys, of which JSON.parse would silently keep the last.
+ * @throws HttpProblem 400 `duplicate-key`
+ */
+function checkKeys(text: string, parsed: unknown): void {
+  if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) return;
+  // Skip the check if the body has nested objects. The scan below ignores nesting, and two different objects may
+  // legitimately use the same key.
+  if (Object.values(parsed).some((value) => typeof value === 'object' && value !== null && !isPlainList(value))) return;
+  const seen = new Set<string>();
+  for (const [, key] of text.matchAll(KEY)) {
+    if (seen.has(key!)) {
+      throw new HttpProblem(400, 'duplicate-key', `the body has "${key}" twice: send each key only once`);
+    }
+    seen.add(key!);
+  }
+}
+
+function isPlainList(value: object): boolean {
+  return Array.isArray(value) && value.every((item) => typeof item !== 'object');
+}
+
+/**
+ * Rejects overly complex bodies before parsing. A megabyte of text parses quickly, but a megabyte of brackets takes
+ * half a second.
+ */
+function checkStructure(body: Uint8Array): void {
+  if (body.length <= MAX_DEPTH) return;
+  let [structure, depth] = [0, 0];
+  let isInString = false;
+  for (let at = 0; at < body.length; at++) {
+    const byte = body[at]!;
+    if (byte === QUOTE) isInString = !isInString;
+    else if (isInString) {
+      if (byte === BACKSLASH) at++;
+    } else {
+      if (STRUCTURAL.has(byte) && ++structure > MAX_STRUCTURE) {
+        throw tooComplex(`more than ${MAX_STRUCTURE} lists, objects and items; no route accepts that many`);
+      }
+      if (OPENING.has(byte) && ++depth > MAX_DEPTH) {
+        throw tooComplex(`more than ${MAX_DEPTH} lists and objects nested in each other; no route accepts that many`);
+      }
+      if (CLOSING.has(byte)) depth--;
+    }
+  }
+}
+
+function tooComplex(what: string): HttpProblem {
+  return new HttpProblem(413, 'body-too-complex', `the body has ${what}`);
+}
+
+function decode(body: Uint8Array): string {
+  try {
+    return utf8.decode(body);
+  } catch {
+    throw new HttpProblem(400, 'invalid-utf8', 'the body is not valid UTF-8; JSON must be sent as UTF-8 (RFC 8259)');
+  }
+}

@@ -1,0 +1,49 @@
+import type { FastifyRequest } from 'fastify';
+import { LineSplitter, type Line } from '../../../common/line-splitter.js';
+import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
+import { HttpProblem } from '../../base/common/http-problem.js';
+import { operationOf } from '../../base/common/operation.js';
+import { MAX_POSTED_ENTRIES } from '../../core/mempool/entry-input.js';
+
+export const NDJSON_MEDIA_TYPE = 'application/x-ndjson';
+
+/** The request body for the OpenAPI document. */
+export const NDJSON_CONTENT = {
+  schema: {
+    type: 'string',
+    description: `Up to ${MAX_POSTED_ENTRIES} lines. Each line that is not empty is the text of one entry, unchanged. All are stored or none, and an error names its \`line\`.`,
+    example: '{"key":"shipment/4711","event":"packed"}\n{"key":"shipment/4711","event":"sent"}\n',
+  },
+};
+
+/** Whether the request declares NDJSON, and its route accepts that. */
+export function isNdjson(request: FastifyRequest): boolean {
+  const type = request.headers['content-type']?.split(';', 1)[0]?.trim().toLowerCase();
+  return type === NDJSON_MEDIA_TYPE && operationOf(request)?.acceptsNdjson === true;
+}
+
+/**
+ * Converts lines to the equivalent JSON body of POST /blocks.
+ * @throws HttpProblem for the first line that cannot be an entry.
+ */
+export function parseNdjson(body: Buffer): { readonly data: string[] } {
+  const data: string[] = [];
+  for (const line of linesOf(body)) {
+    const refusal = (status: number, code: string, reason: string): HttpProblem =>
+      new HttpProblem(status, code, `line ${line.number} ${reason}; nothing was stored`, {}, { line: line.number });
+    if (line.number > MAX_POSTED_ENTRIES) {
+      throw refusal(413, 'too-many-lines', `exceeds the limit of ${MAX_POSTED_ENTRIES} lines: send several requests`);
+    }
+    if (line.kind === 'too-long') throw refusal(413, 'bad-txn-data-length', `has more than ${MAX_DATA_BYTES} bytes`);
+    if (line.kind === 'invalid-utf8') throw refusal(400, 'invalid-utf8', 'is not valid UTF-8');
+    if (line.kind === 'text') data.push(line.text);
+  }
+  if (data.length === 0) throw new HttpProblem(400, 'invalid-request', 'the body is empty: send one entry per line');
+  return { data };
+}
+
+function* linesOf(body: Buffer): Generator<Line> {
+  const splitter = new LineSplitter(MAX_DATA_BYTES);
+  yield* splitter.push(body);
+  yield* splitter.end();
+}

@@ -1,0 +1,36 @@
+import type { FastifyAdapter } from '@nestjs/platform-fastify';
+import { isLoopback, withoutBrackets } from '../../base/config/address.js';
+import type { NodeConfig } from '../../base/config/node-config.js';
+import { LAST_EVENT_HEADER } from './last-event.js';
+
+/** Browsers treat these names as three origins, although they refer to the same machine. */
+const LOOPBACK_NAMES = ['127.0.0.1', 'localhost', '[::1]'];
+
+/** Returns the origins from which the nodes in the lab serve their web pages, or none if the lab is disabled. */
+export function labOrigins({ lab }: NodeConfig): readonly string[] {
+  if (!lab.enabled) return [];
+  return lab.nodes.flatMap((origin) => {
+    const url = new URL(origin);
+    if (!isLoopback(withoutBrackets(url.hostname))) return [origin];
+    return [...new Set([url.hostname, ...LOOPBACK_NAMES])].map((name) => {
+      url.hostname = name;
+      return url.origin;
+    });
+  });
+}
+
+/**
+ * Enables CORS, so that web pages from these origins can read responses and send the headers that write requests need.
+ */
+export function shareWithOrigins(adapter: FastifyAdapter, origins: readonly string[]): void {
+  if (origins.length === 0) return;
+  adapter.enableCors({
+    origin: origins.includes('*') ? '*' : [...origins],
+    methods: ['GET', 'HEAD', 'POST', 'DELETE'],
+    allowedHeaders: ['Content-Type', 'Authorization', 'Last-Event-ID'],
+    exposedHeaders: ['Retry-After', LAST_EVENT_HEADER],
+    maxAge: 600,
+    // Otherwise an OPTIONS that is not a preflight is answered with a 400 in plain text.
+    strictPreflight: false,
+  });
+}

@@ -1,0 +1,165 @@
+import { Catch, HttpException, type ArgumentsHost, type ExceptionFilter } from '@nestjs/common';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { callerLeft } from '../../base/common/caller-signal.js';
+import { TransientFault } from '../../base/common/faults.js';
+import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
+import { BlockDamagedError } from '../../core/chain/store/block-damaged-error.js';
+import type { LogLimiter } from '../../base/common/log-limiter.js';
+import { clientOf } from '../../base/config/client-address.js';
+import { RuleError, type RuleCode } from '../../../consensus/rule-error.js';
+import { MempoolFullError } from '../../core/mempool/mempool.events.js';
+import { MineQueueFullError } from '../../core/miner/mine-queue.js';
+import { MinerStoppedError } from '../../core/miner/miner.service.js';
+import { isStorageFull } from '../../base/storage/storage-errors.js';
+import { PROBLEM_MEDIA_TYPE, createProblem, type ProblemFacts } from './problem.js';
+
+/** Retry-After value for a full mining queue. It is a guess, because mining time depends entirely on the difficulty. */
+const MINE_RETRY_SECONDS = 5;
+
+/** HTTP statuses for malformed and oversized input. All other rule violations are 422. */
+const RULE_STATUS: Readonly<Partial<Record<RuleCode, number>>> = {
+  'bad-header-encoding': 400,
+  'bad-blk-encoding': 400,
+  'bad-txn-encoding': 400,
+  'bad-txn-data-empty': 400,
+  'bad-txn-data-encoding': 400,
+  'bad-blk-count': 413,
+  'bad-blk-length': 413,
+  'bad-txn-data-length': 413,
+};
+
+interface Refusal extends Omit<ProblemFacts, 'instance'> {
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+export interface ProblemFilterOptions {
+  readonly bodyLimitBytes: number;
+  readonly log: LogLimiter;
+  /** Returns the HTTP methods that a path supports, or none if the path is unknown. */
+  readonly methodsOf: (path: string) => readonly string[];
+  /** Receives every error that is not the caller's fault. */
+  readonly onFault: (error: unknown) => void;
+}
+
+/**
+ * Converts every error into a problem+json response. A rule violation is 400, 413 or 422, an HttpProblem keeps its own
+ * status, and a full disk is 507. A corrupt block or a transient fault is 503, and was already reported where it
+ * occurred. Any other fault is logged and becomes a 500 that reveals no internals.
+ */
+@Catch()
+export class ProblemFilter implements ExceptionFilter {
+  readonly #options: ProblemFilterOptions;
+
+  constructor(options: ProblemFilterOptions) {
+    this.#options = options;
+  }
+
+  catch(exception: unknown, host: ArgumentsHost): void {
+    if (host.getType() !== 'http') throw exception;
+    const http = host.switchToHttp();
+    const request = http.getRequest<FastifyRequest>();
+    const reply = http.getResponse<FastifyReply>();
+    const { headers, ...facts } = this.#refusalOf(exception, request);
+    const instance = request.url.split('?', 1)[0]!;
+    void reply
+      .status(facts.status)
+      .headers({ ...headers })
+      .type(PROBLEM_MEDIA_TYPE)
+      // Serialise the body here, because Fastify does so only for application/json.
+      .send(JSON.stringify(createProblem({ ...facts, instance })));
+  }
+
+  #refusalOf(exception: unknown, request: FastifyRequest): Refusal {
+    if (exception instanceof RuleError) {
+      const { code, message, data } = exception;
+      return { status: RULE_STATUS[code] ?? 422, code, detail: message, data };
+    }
+    if (exception instanceof MempoolFullError) {
+      return tryAgainLater(503, 'mempool-full', exception.message, exception.retryAfterSeconds);
+    }
+    if (exception instanceof MineQueueFullError) {
+      return tryAgainLater(503, 'mine-queue-full', exception.message, MINE_RETRY_SECONDS);
+    }
+    if (exception instanceof MinerStoppedError) {
+      return { status: 503, code: 'shutting-down', detail: exception.message };
+    }
+    if (exception instanceof BlockDamagedError) return refusalOfCorruptBlock(exception);
+    if (exception instanceof TransientFault) {
+      return tryAgainLater(
+        503,
+        exception.code,
+        `nothing was stored: ${exception.message}`,
+        exception.retryAfterSeconds,
+      );
+    }
+    if (exception instanceof HttpProblem) return exception;
+    if (exception instanceof HttpException && exception.getStatus() < 500) {
+      return this.#refusalOfFramework(exception, request);
+    }
+    if (isHangUp(exception)) return callerLeft();
+    const { method, url } = request;
+    const host = clientOf(request.ip);
+    this.#options.log.write(
+      { level: 'error', kind: 'failed requests', host },
+      { err: exception, method, url },
+      'request failed',
+    );
+    this.#options.onFault(exception);
+    if (isStorageFull(exception)) {
+      return { status: 507, code: 'disk-full', detail: 'the disk of this node is full, so nothing was stored' };
+    }
+    return {
+      status: 500,
+      code: 'internal-error',
+      detail: 'the node could not process the request; see its log for the cause',
+    };
+  }
+
+  #refusalOfFramework(exception: HttpException, request: FastifyRequest): Refusal {
+    const status = exception.getStatus();
+    switch (status) {
+      // A 403 arises only when a path under /docs escapes the directory of static files. Treat it as an unknown route.
+      case 403:
+      case 404:
+        return this.#refusalOfRoute(request);
+      case 413:
+        return {
+          status,
+          code: 'body-too-large',
+          detail: `the body is longer than the ${this.#options.bodyLimitBytes} bytes that this node accepts`,
+        };
+      default:
+        return { status, code: 'bad-request', detail: exception.message };
+    }
+  }
+
+  #refusalOfRoute({ method, url }: FastifyRequest): Refusal {
+    const path = url.split('?', 1)[0]!;
+    const allowed = this.#options.methodsOf(path);
+    if (allowed.length > 0 && !allowed.includes(method)) {
+      return {
+        status: 405,
+        code: 'method-not-allowed',
+        detail: `${path} does not support ${method}; it supports ${allowed.join(', ')}`,
+        headers: { Allow: allowed.join(', ') },
+      };
+    }
+    return { status: 404, code: 'not-found', detail: `there is no ${method} ${path}; /docs lists all routes` };
+  }
+}
+
+function refusalOfCorruptBlock({ node, isRepairable }: BlockDamagedError): Refusal {
+  const facts = { status: 503, code: 'block-damaged', data: { height: node.height } };
+  const what = `block ${node.height} is corrupt on this node's disk`;
+  if (!isRepairable) {
+    const detail = `${what} and cannot be repaired while the node runs: use another node, or stop this one and run \`minichain reindex\``;
+    return { ...facts, detail };
+  }
+  const detail = `${what}; it is being fetched from a peer: try again, or ask another node. If no peer has the block, stop the node and restore a backup`;
+  return { ...facts, detail, headers: { 'Retry-After': '5' } };
+}
+
+/** Reports whether the caller closed the connection before completing its request. That is not a fault of this node. */
+function isHangUp(exception: unknown): boolean {
+  return exception instanceof Error && 'code' in exception && exception.code === 'ECONNRESET';
+}

@@ -1,0 +1,116 @@
+import { Inject, Injectable } from '@nestjs/common';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import type { FastifyInstance } from 'fastify';
+import type { Clock } from '../../base/common/clock.js';
+import { LogLimiter } from '../../base/common/log-limiter.js';
+import type { Logger } from '../../base/common/logger.js';
+import { operationOf } from '../../base/common/operation.js';
+import { CLOCK, LOGGER, NODE_CONFIG } from '../../base/common/injection-keys.js';
+import type { NodeConfig } from '../../base/config/node-config.js';
+import { needsToken } from '../../base/config/token-file.js';
+import { EventFeed } from '../events/event-feed.js';
+import { OpsMetrics } from '../ops/ops.metrics.js';
+import { QuotasService } from '../tokens/quotas.service.js';
+import { WriteTokens } from '../tokens/write-tokens.js';
+import { useJsonBodies } from './body-parser.js';
+import { guardAgainstPages, limitRate, refuseForeignHosts, refuseOtherOrigins } from './guards.js';
+import type { HttpConnections } from './http-connections.js';
+import { HTTP_SERVER, type HttpServer } from './http.js';
+import { showLastEvent } from './last-event.js';
+import { logBrokenAnswers } from './long-answers.js';
+import { serveOpenApi } from './openapi.js';
+import { labOrigins, shareWithOrigins } from './origins.js';
+import { servePage } from './page.js';
+import { refuseUnknownParameters } from './validation.js';
+import { boundWork, isBoundedRead } from './work-limiter.js';
+import { chargeOtherWrites, requireWriteToken } from './write-access.js';
+
+/**
+ * Maximum number of connections waiting to be accepted. When this backlog is full, a new client gets no error; its
+ * system retries the connection after 1, 3 and 7 s. To avoid those delays, the backlog must be large enough for a
+ * burst. The operating system may impose a lower limit (4,096 on Linux).
+ */
+const LISTEN_BACKLOG = 4_096;
+
+/** Installs the guards, CORS, metrics and static routes of the REST server, and opens its port. */
+@Injectable()
+export class RestServer {
+  readonly #log: Logger;
+
+  constructor(
+    @Inject(NODE_CONFIG) private readonly config: NodeConfig,
+    @Inject(HTTP_SERVER) private readonly http: HttpServer,
+    @Inject(CLOCK) clock: Clock,
+    @Inject(LOGGER) logger: Logger,
+    tokens: WriteTokens,
+    quotas: QuotasService,
+    feed: EventFeed,
+    metrics: OpsMetrics,
+  ) {
+    this.#log = logger.child({ module: 'http' });
+    const instance = http.adapter.getInstance();
+    // Fastify runs hooks in the order in which they are added.
+    this.#addGuards(clock, tokens);
+    logBrokenAnswers(instance, new LogLimiter(this.#log, clock));
+    shareWithOrigins(http.adapter, [...config.http.corsOrigins, ...labOrigins(config)]);
+    if (needsToken(config.http)) chargeOtherWrites(instance, quotas);
+    showLastEvent(instance, feed);
+    measureRequests(instance, metrics);
+    metrics.watchLongAnswers(http.answers);
+    servePage(instance, labOrigins(config));
+  }
+
+  get connections(): HttpConnections {
+    return this.http.connections;
+  }
+
+  /** Serves the OpenAPI document and Swagger UI for the application's controllers. */
+  serveDocs(app: NestFastifyApplication): void {
+    serveOpenApi(app, this.http.routes, this.config.http);
+  }
+
+  /** Initialises the application and opens the port. */
+  async listen(app: NestFastifyApplication): Promise<void> {
+    const { httpPort: port, httpHost: host } = this.config.node;
+    await app.listen({ port, host, backlog: LISTEN_BACKLOG });
+    const { total } = this.connections.open.limits;
+    const { maxConnections } = this.config.http;
+    if (total >= maxConnections) return;
+    const text = `REST accepts at most ${total} connections instead of ${maxConnections}, because this process may not open more files (ulimit -n)`;
+    this.#log.warn({ total, maxConnections }, text);
+  }
+
+  /** The guards are Fastify hooks and not Nest guards, so that they reject a request before its body is read. */
+  #addGuards(clock: Clock, tokens: WriteTokens): void {
+    const { config } = this;
+    const { adapter, queue } = this.http;
+    const { bodyLimitBytes, rateLimitPerSecond, corsOrigins } = config.http;
+    const instance = adapter.getInstance();
+    // The checks that are cheap and reveal little come first, so that only authorised callers learn what else is wrong
+    // with their request.
+    if (rateLimitPerSecond > 0) limitRate(instance, rateLimitPerSecond, clock);
+    const labPageOrigins = labOrigins(config);
+    if (!corsOrigins.includes('*')) refuseOtherOrigins(instance, [...corsOrigins, ...labPageOrigins]);
+    guardAgainstPages(instance, labPageOrigins);
+    refuseForeignHosts(instance, config);
+    useJsonBodies(adapter, bodyLimitBytes, queue);
+    if (needsToken(config.http)) requireWriteToken(instance, tokens);
+    refuseUnknownParameters(instance);
+    boundWork(instance, queue, isBoundedRead);
+  }
+}
+
+function measureRequests(instance: FastifyInstance, metrics: OpsMetrics): void {
+  instance.addHook('onResponse', (request, reply, done) => {
+    const isStream = operationOf(request)?.isStream === true && reply.statusCode === 200;
+    if (!isStream) {
+      metrics.observeRequest(
+        request.method,
+        request.routeOptions.url ?? 'none',
+        reply.statusCode,
+        reply.elapsedTime / 1000,
+      );
+    }
+    done();
+  });
+}

@@ -1,0 +1,151 @@
+import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import type { Clock } from '../../base/common/clock.js';
+import { Faults, TransientFault } from '../../base/common/faults.js';
+import { CLOCK } from '../../base/common/injection-keys.js';
+import { BlockDamagedError } from '../../core/chain/store/block-damaged-error.js';
+import { ChainService } from '../../core/chain/chain.service.js';
+import { Warnings } from '../../base/common/warnings.js';
+import { PeersService } from '../../core/peers/peers.service.js';
+import { DatabaseBusyError } from '../../base/storage/storage-errors.js';
+import { StorageWatch } from '../../base/storage/storage-watch.js';
+import { HealthStore } from './health.store.js';
+
+const PROBE_PERIOD_MS = 5_000;
+/**
+ * Minimum time that the node stays unready after a storage fault, unless a block is stored successfully. A successful
+ * probe write to the database is not enough, because its few bytes may fit on a disk that has no space for a block.
+ */
+const FAULT_HOLD_MS = 30_000;
+/**
+ * The node is unready when it is more than this many blocks behind, because it is then syncing and its responses would
+ * mislead. Being a few blocks behind is normal during gossip.
+ */
+const MAX_BLOCKS_BEHIND = 24;
+
+/**
+ * Tracks whether the node is ready to serve requests. The node is ready unless one of these reasons is set:
+ * `listening`, `storage`, `locked`, `data_dir`, `blocks`, `sync`, `shutdown`, or a reason set by another module.
+ */
+@Injectable()
+export class HealthService implements OnApplicationBootstrap, BeforeApplicationShutdown {
+  readonly #objections = new Map<string, string>([['listening', 'the servers are not listening yet']]);
+  readonly #listeners = new Set<(ready: boolean) => void>();
+  #announced = false;
+  #probedMs = -Infinity;
+  #faultMs = -Infinity;
+
+  constructor(
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly chain: ChainService,
+    private readonly peers: PeersService,
+    private readonly faults: Faults,
+    private readonly store: HealthStore,
+    private readonly watch: StorageWatch,
+    private readonly moduleWarnings: Warnings,
+  ) {}
+
+  onApplicationBootstrap(): void {
+    this.watch.onChange((problem) => this.setReady('data_dir', problem === undefined, problem));
+    this.faults.on((error) => this.reportFault(error));
+    this.chain.events.on('block', () => {
+      this.#faultMs = -Infinity;
+      this.setReady('storage', true);
+    });
+    this.peers.events.on('catchingUp', () => this.#checkSync());
+    for (const name of ['damaged', 'repaired'] as const) this.chain.events.on(name, () => this.#checkBlocks());
+    this.#checkBlocks();
+  }
+
+  beforeApplicationShutdown(): void {
+    this.setReady('shutdown', false, 'the node is shutting down');
+  }
+
+  /**
+   * Sets or clears one reason for being unready: clears `reason` if `ok` is true, and sets it otherwise. `detail`
+   * describes what is wrong.
+   */
+  setReady(reason: string, ok: boolean, detail = 'not ready'): void {
+    if (ok) this.#objections.delete(reason);
+    else this.#objections.set(reason, detail);
+    const ready = this.#objections.size === 0;
+    if (ready === this.#announced) return;
+    this.#announced = ready;
+    for (const listener of this.#listeners) listener(ready);
+  }
+
+  /** Marks the node unready after a fault (a full disk, a broken invariant) until a later write succeeds. */
+  reportFault(error: Error): void {
+    // These faults do not imply that writes fail, so they do not set the `storage` reason. They have their own reasons
+    // for being unready.
+    if (error instanceof BlockDamagedError || error instanceof TransientFault) return;
+    this.#faultMs = this.clock.monotonicMs();
+    this.setReady('storage', false, `the last write failed: ${error.message}`);
+  }
+
+  /** Returns the reasons why the node is not ready, each as "reason: detail". Probes the database at most every 5 s. */
+  reasons(): string[] {
+    this.watch.check();
+    return this.#knownReasons();
+  }
+
+  #knownReasons(): string[] {
+    this.#checkSync();
+    this.#checkStorage();
+    return [...this.#objections].map(([reason, detail]) => `${reason}: ${detail}`);
+  }
+
+  /**
+   * Returns problems that need an operator's attention although the node still serves correctly, in the format of
+   * reasons().
+   */
+  warnings(): string[] {
+    const { refusedBranch } = this.chain;
+    const own = [this.peers.clockProblem, refusedBranch && `branch: ${refusedBranch}`];
+    return [...own.filter((warning) => warning !== undefined), ...this.moduleWarnings.current()];
+  }
+
+  /**
+   * Returns the results of reasons() and warnings(), except the `sync` reason, because sync progress is reported
+   * elsewhere. Reads no files: for the data directory, it uses the result of the last check by StorageWatch.
+   */
+  problems(): string[] {
+    return [...this.#knownReasons().filter((reason) => !reason.startsWith('sync:')), ...this.warnings()];
+  }
+
+  /** Calls `listener` with the current readiness and on every change. */
+  onChange(listener: (ready: boolean) => void): void {
+    this.#listeners.add(listener);
+    listener(this.#announced);
+  }
+
+  #checkSync(): void {
+    const { height, targetHeight } = this.peers.syncStatus();
+    // Count the node as behind only while it is catching up. Knowing higher headers is not enough, because they may
+    // belong to a branch whose blocks never arrive.
+    const behind = this.peers.isCatchingUp ? targetHeight - height : 0;
+    this.setReady('sync', behind <= MAX_BLOCKS_BEHIND, `${behind} blocks behind`);
+  }
+
+  #checkBlocks(): void {
+    const damaged = [...this.chain.damagedBlocks.values()];
+    const what = damaged.every(({ isRepairable }) => isRepairable)
+      ? 'no peer has sent a replacement yet'
+      : 'not all can be repaired while the node runs: stop it and run `minichain reindex`';
+    const heights = damaged.slice(0, 10).map(({ node }) => node.height);
+    this.setReady('blocks', damaged.length === 0, `stored blocks are corrupt (${heights.join(', ')}), and ${what}`);
+  }
+
+  #checkStorage(): void {
+    const nowMs = this.clock.monotonicMs();
+    if (nowMs - this.#probedMs < PROBE_PERIOD_MS) return;
+    this.#probedMs = nowMs;
+    try {
+      this.store.saveProbe(this.clock.nowMs());
+      this.setReady('locked', true);
+      if (nowMs - this.#faultMs >= FAULT_HOLD_MS) this.setReady('storage', true);
+    } catch (error) {
+      if (error instanceof DatabaseBusyError) this.setReady('locked', false, error.message);
+      else this.reportFault(error as Error);
+    }
+  }
+}

@@ -1,0 +1,69 @@
+import { Controller, Get, Inject, Res } from '@nestjs/common';
+import { ApiOkResponse, ApiOperation, ApiProduces, ApiTags } from '@nestjs/swagger';
+import type { FastifyReply } from 'fastify';
+import type { Registry } from 'prom-client';
+import { HttpProblem } from '../../base/common/http-problem.js';
+import { Reads } from '../../base/common/operation.js';
+import { REGISTRY } from '../../base/common/injection-keys.js';
+import { HealthService } from './health.service.js';
+import { StatusQuery } from './status-query.js';
+import { healthSchema, statusSchema, type Health, type Status } from './status-schemas.js';
+
+@ApiTags('operations')
+@Controller('status')
+export class StatusController {
+  constructor(private readonly query: StatusQuery) {}
+
+  @Get()
+  @Reads({ isUrgent: true })
+  @ApiOperation({ summary: 'The node at a glance' })
+  @ApiOkResponse({ description: 'The status of the node', standardSchema: statusSchema })
+  getStatus(): Status {
+    return this.query.status();
+  }
+}
+
+@ApiTags('operations')
+@Controller('health')
+export class HealthController {
+  constructor(private readonly health: HealthService) {}
+
+  @Get('live')
+  @Reads({ isRateLimited: false, isUrgent: true })
+  @ApiOperation({ summary: 'Check that the node responds' })
+  @ApiOkResponse({ description: 'The node responds', standardSchema: healthSchema })
+  live(): Health {
+    return { status: 'live' };
+  }
+
+  @Get('ready')
+  @Reads({ isRateLimited: false, isUrgent: true })
+  @ApiOperation({
+    summary: 'Check that the node is ready to serve requests',
+    description:
+      'A node is ready when it is listening, its database accepts writes, and it is not catching up. Otherwise the response is 503, with all `reasons`. `warnings` lists problems that do not prevent the node from serving requests, such as a wrong clock.',
+  })
+  @ApiOkResponse({ description: 'The node is ready', standardSchema: healthSchema })
+  ready(): Health {
+    const reasons = this.health.reasons();
+    const warnings = this.health.warnings();
+    if (reasons.length === 0) return { status: 'ready', ...(warnings.length > 0 && { warnings }) };
+    throw new HttpProblem(503, 'not-ready', reasons.join('; '), {}, { reasons });
+  }
+}
+
+@ApiTags('operations')
+@Controller('metrics')
+export class MetricsController {
+  constructor(@Inject(REGISTRY) private readonly registry: Registry) {}
+
+  @Get()
+  @Reads({ isRateLimited: false })
+  @ApiOperation({ summary: 'Metrics in the Prometheus text format' })
+  @ApiProduces('text/plain')
+  @ApiOkResponse({ description: 'The metrics', schema: { type: 'string' } })
+  async metrics(@Res({ passthrough: true }) reply: FastifyReply): Promise<string> {
+    void reply.header('Content-Type', this.registry.contentType);
+    return this.registry.metrics();
+  }
+}

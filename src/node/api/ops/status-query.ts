@@ -1,0 +1,67 @@
+import { heightAndHashOf, viewWork } from '../../core/chain/views/block-view.js';
+import type { ChainService } from '../../core/chain/chain.service.js';
+import type { Clock } from '../../base/common/clock.js';
+import { VERSION } from '../../../common/version.js';
+import type { NodeConfig } from '../../base/config/node-config.js';
+import { difficultyOf } from '../../../consensus/target.js';
+import type { MembersService } from '../../members/members.service.js';
+import type { MempoolService } from '../../core/mempool/mempool.service.js';
+import type { MinerService } from '../../core/miner/miner.service.js';
+import type { PeersService } from '../../core/peers/peers.service.js';
+import type { HealthService } from './health.service.js';
+import type { Status } from './status-schemas.js';
+
+export interface StatusDeps {
+  readonly config: {
+    readonly node: Pick<NodeConfig['node'], 'nodeId'>;
+    readonly network: { readonly name: string };
+    readonly class: Pick<NodeConfig['class'], 'port'>;
+  };
+  readonly clock: Clock;
+  readonly chain: Pick<ChainService, 'tip' | 'genesis' | 'finalBlock'>;
+  readonly health: Pick<HealthService, 'problems'>;
+  readonly members: Pick<MembersService, 'listSummary' | 'summary' | 'voters'>;
+  readonly mempool: Pick<MempoolService, 'size' | 'bytes'>;
+  readonly miner: Pick<MinerService, 'status'>;
+  readonly peers: Pick<PeersService, 'key' | 'summary' | 'syncStatus'>;
+}
+
+/** Builds the response of GET /status. Uptime is measured from the construction of this object. */
+export class StatusQuery {
+  readonly #deps: StatusDeps;
+  readonly #startedMs: number;
+
+  constructor(deps: StatusDeps) {
+    this.#deps = deps;
+    this.#startedMs = deps.clock.monotonicMs();
+  }
+
+  status(): Status {
+    const { config, clock, chain, health, members, mempool, miner, peers } = this.#deps;
+    const { tip, genesis, finalBlock } = chain;
+    const { listSummary, summary, voters } = members;
+    const { connected, known, problem } = peers.summary();
+    return {
+      nodeId: config.node.nodeId,
+      key: peers.key,
+      network: config.network.name,
+      genesis: genesis.hash,
+      height: tip.height,
+      length: tip.height + 1,
+      tip: tip.hash,
+      final: finalBlock && heightAndHashOf(finalBlock),
+      chainWork: viewWork(tip.chainWork),
+      difficulty: difficultyOf(tip.bits),
+      peers: { connected, known, problem },
+      mempool: { transactions: mempool.size, bytes: mempool.bytes },
+      mining: miner.status,
+      sync: peers.syncStatus(),
+      problems: health.problems(),
+      ...(summary === undefined ? {} : { members: summary, voters: [...voters!.names] }),
+      ...(listSummary && { memberList: listSummary }),
+      class: config.class.port !== undefined,
+      version: VERSION,
+      uptimeSeconds: Math.floor((clock.monotonicMs() - this.#startedMs) / 1000),
+    };
+  }
+}

@@ -1,0 +1,70 @@
+import { z } from 'zod';
+import { finalBlockSchema, hashSchema } from '../../core/chain/views/chain-schemas.js';
+import { listSummarySchema } from '../../members/members-schemas.js';
+import { syncSchema } from '../../core/peers/peers-schemas.js';
+
+/** GET /status */
+export const statusSchema = z
+  .object({
+    nodeId: z.string(),
+    key: z
+      .string()
+      .meta({ description: "The node's Ed25519 public key, 64 hex digits: its identity for other nodes." }),
+    network: z.string(),
+    genesis: hashSchema.meta({ description: 'Identifies the network. Nodes with another genesis are refused.' }),
+    height: z.int().meta({ description: 'Height of the tip.' }),
+    length: z.int().meta({ description: 'Number of blocks on the active chain, genesis included.' }),
+    tip: hashSchema,
+    final: finalBlockSchema,
+    chainWork: z.string().meta({ description: 'Expected number of hashes behind the chain, as 64 hex digits.' }),
+    difficulty: z.number().meta({ description: 'Number of leading zero hex digits required of the tip.' }),
+    peers: z.object({
+      connected: z.int(),
+      known: z.int(),
+      problem: z
+        .string()
+        .nullable()
+        .meta({ description: 'If the node has no peer: an address that it dialled, and why there is no session.' }),
+    }),
+    mempool: z.object({ transactions: z.int(), bytes: z.int() }),
+    mining: z.object({
+      auto: z.boolean().meta({ description: 'Whether the node mines entries automatically.' }),
+      active: z.boolean().meta({ description: 'Whether the node is hashing now.' }),
+      hashRate: z.number().meta({ description: 'Hashes per second over the last seconds of mining.' }),
+      maxHashRate: z.number().meta({ description: 'Limit on hashes per second; 0 = no limit.' }),
+      emptyBlocks: z
+        .enum(['on_tie', 'until_settled', 'never', 'always'])
+        .meta({ description: 'When the node mines blocks without entries: `blockchain.mine_empty_blocks`.' }),
+      settles: z.boolean().meta({
+        description:
+          'Whether the node mines empty blocks until the newest entry has 6 confirmations. With `until_settled`, it does so only while connected to most of its bootstrap nodes.',
+      }),
+    }),
+    sync: syncSchema,
+    problems: z.array(z.string()).optional().meta({
+      description: 'What is wrong with the node, as "reason: detail": a full disk, its clock, a refused branch.',
+    }),
+    members: z.string().optional().meta({
+      description: 'In a network with members: what is final, and who is missing. GET /members has the details.',
+    }),
+    voters: z.array(z.string()).optional().meta({ description: 'In a network with members: their names.' }),
+    memberList: listSummarySchema.optional().meta({ description: 'Absent in a network without members.' }),
+    class: z.boolean().optional().meta({ description: 'Whether a class is running, so that GET /class is available.' }),
+    version: z.string(),
+    uptimeSeconds: z.int(),
+  })
+  .meta({ id: 'Status' });
+
+/** GET /health/live, GET /health/ready */
+export const healthSchema = z
+  .object({
+    status: z.enum(['live', 'ready']),
+    warnings: z
+      .array(z.string())
+      .optional()
+      .meta({ description: 'Problems that do not prevent the node from serving requests, as "reason: detail".' }),
+  })
+  .meta({ id: 'Health' });
+
+export type Status = z.infer<typeof statusSchema>;
+export type Health = z.infer<typeof healthSchema>;

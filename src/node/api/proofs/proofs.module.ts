@@ -1,0 +1,30 @@
+import { Module } from '@nestjs/common';
+import { ChainModule } from '../../core/chain/chain.module.js';
+import { ChainService } from '../../core/chain/chain.service.js';
+import { longAnswerTurns } from '../../base/common/write-json.js';
+import { LogModule } from '../../members/log/log.module.js';
+import { MembersModule } from '../../members/members.module.js';
+import { MempoolModule } from '../../core/mempool/mempool.module.js';
+import { MempoolService } from '../../core/mempool/mempool.service.js';
+import { WaitingModule } from '../entries/entries.module.js';
+import { AnchorQueries } from '../../work-proofs/anchors/anchor-queries.js';
+import { AnchorsModule } from '../../work-proofs/anchors/anchors.module.js';
+import { ProofQueries } from '../../work-proofs/proof-queries.js';
+import { ProofsController } from './proofs.controller.js';
+import { WitnessModule } from '../../work-proofs/witness/witness.module.js';
+import { WitnessQueries } from '../../work-proofs/witness/witness-queries.js';
+
+const queries = {
+  provide: ProofQueries,
+  useFactory: (chain: ChainService, mempool: MempoolService, witnesses: WitnessQueries, anchors: AnchorQueries) =>
+    new ProofQueries({ chain, mempool, witnesses, anchors, turns: longAnswerTurns }),
+  inject: [ChainService, MempoolService, WitnessQueries, AnchorQueries],
+};
+
+/** Creates proofs of entries for third parties. Verification is in consensus/proofs and needs no node. */
+@Module({
+  imports: [ChainModule, LogModule, MembersModule, MempoolModule, WaitingModule, WitnessModule, AnchorsModule],
+  providers: [queries],
+  controllers: [ProofsController],
+})
+export class ProofsModule {}

@@ -1,0 +1,143 @@
+import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import { Counter, Gauge, type Registry } from 'prom-client';
+import { every, type Clock, type Timer } from '../../base/common/clock.js';
+import { Faults } from '../../base/common/faults.js';
+import { HttpProblem } from '../../base/common/http-problem.js';
+import type { Logger } from '../../base/common/logger.js';
+import { CLOCK, LOGGER, NODE_CONFIG, REGISTRY } from '../../base/common/injection-keys.js';
+import type { NodeConfig } from '../../base/config/node-config.js';
+import { needsToken } from '../../base/config/token-file.js';
+import { DATABASE } from '../../base/storage/database-token.js';
+import type { Database } from '../../base/storage/database.js';
+import { openTokenUsage, type DailyUsage, type TokenUsageStore } from './token-usage.store.js';
+import { WriteTokens, type Writer } from './write-tokens.js';
+
+const DAY_MS = 86_400_000;
+/**
+ * Poll interval for changes to the token file. The tokens' usage counts are saved at the same interval, so a crash
+ * loses at most one interval's usage.
+ */
+const POLL_MS = 1_000;
+
+/** Counts the bytes that each write token stores per day, enforces its quota, and reloads the token file. */
+@Injectable()
+export class QuotasService implements OnApplicationBootstrap, BeforeApplicationShutdown {
+  readonly #store: TokenUsageStore;
+  readonly #log: Logger;
+  readonly #refused: Counter<'token'>;
+  #usage: DailyUsage;
+  #isSaved = true;
+  #timer: Timer | undefined;
+
+  constructor(
+    @Inject(NODE_CONFIG) private readonly config: NodeConfig,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(LOGGER) logger: Logger,
+    @Inject(DATABASE) database: Database,
+    @Inject(REGISTRY) registry: Registry,
+    private readonly faults: Faults,
+    private readonly tokens: WriteTokens,
+  ) {
+    this.#log = logger.child({ module: 'http' });
+    this.#store = openTokenUsage(database);
+    this.#usage = this.#store.load() ?? { day: 0, bytes: new Map() };
+    const gauge = (name: string, help: string, read: (writer: Writer) => number | undefined): Gauge =>
+      new Gauge({
+        name,
+        help,
+        labelNames: ['token'],
+        registers: [registry],
+        collect() {
+          this.reset();
+          for (const writer of tokens.writers) {
+            const value = read(writer);
+            if (value !== undefined) this.set({ token: writer.name }, value);
+          }
+        },
+      });
+    const used = 'Bytes that a write token has stored through this node today (UTC).';
+    gauge('minichain_token_used_bytes', used, ({ name }) => this.#today.bytes.get(name) ?? 0);
+    gauge('minichain_token_quota_bytes', 'The daily quota of a write token.', ({ dailyBytes }) => dailyBytes);
+    this.#refused = new Counter({
+      name: 'minichain_token_refused_total',
+      help: 'Requests that were refused because of the quota of their write token.',
+      labelNames: ['token'],
+      registers: [registry],
+      collect() {
+        // Initialise each token's series to 0. If a series first appeared with a refusal, rate() would miss that
+        // refusal.
+        for (const { name } of tokens.writers) this.inc({ token: name }, 0);
+      },
+    });
+  }
+
+  /**
+   * Charges bytes to a token's daily quota.
+   * @returns a function that refunds the charge if the write fails.
+   * @throws HttpProblem 429 `quota-exceeded`
+   */
+  charge({ name, dailyBytes = Infinity }: Writer, bytes: number): () => void {
+    const usage = this.#today;
+    const add = (amount: number): void => {
+      usage.bytes.set(name, (usage.bytes.get(name) ?? 0) + amount);
+      this.#isSaved = false;
+    };
+    const usedBytes = usage.bytes.get(name) ?? 0;
+    if (bytes > 0 && usedBytes + bytes > dailyBytes) {
+      this.#refused.inc({ token: name });
+      const retryAfterSeconds = Math.ceil((DAY_MS - (this.clock.nowMs() % DAY_MS)) / 1_000);
+      const advice = bytes > dailyBytes ? 'send less at a time' : 'try again after 00:00 UTC';
+      const detail =
+        `the write token "${name}" has used ${usedBytes} of its ${dailyBytes} bytes for today, and this request needs ` +
+        `${bytes}; ${advice}, or raise the quota in the node's http.write_tokens_file`;
+      const data = { token: name, usedBytes, dailyBytes, retryAfterSeconds };
+      throw new HttpProblem(429, 'quota-exceeded', detail, { 'Retry-After': String(retryAfterSeconds) }, data);
+    }
+    add(bytes);
+    return () => add(-bytes);
+  }
+
+  onApplicationBootstrap(): void {
+    if (!needsToken(this.config.http)) return;
+    this.#timer = every(this.clock, POLL_MS, () => {
+      this.#reload();
+      this.#save();
+    });
+  }
+
+  beforeApplicationShutdown(): void {
+    this.#timer?.cancel();
+    this.#save();
+  }
+
+  get #today(): DailyUsage {
+    const day = Math.floor(this.clock.nowMs() / DAY_MS);
+    if (day !== this.#usage.day) this.#usage = { day, bytes: new Map() };
+    return this.#usage;
+  }
+
+  get fileWarning(): string | undefined {
+    const { problem } = this.tokens;
+    return problem && `${problem}; the earlier write tokens stay valid until the file is corrected`;
+  }
+
+  #reload(): void {
+    if (!this.tokens.poll()) return;
+    const warning = this.fileWarning;
+    const names = this.tokens.writers.map(({ name }) => name);
+    if (warning === undefined) this.#log.info(`Write tokens: ${names.join(', ') || 'none'}`);
+    else this.#log.warn(warning);
+  }
+
+  #save(): void {
+    if (this.#isSaved) return;
+    // Mark the usage as saved even if saving fails. Saving is then retried only when the usage next changes, so a full
+    // disk does not log an error every second.
+    this.#isSaved = true;
+    try {
+      this.#store.save(this.#usage);
+    } catch (error) {
+      this.faults.report(error as Error);
+    }
+  }
+}

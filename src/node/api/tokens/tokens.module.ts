@@ -1,0 +1,19 @@
+import { Module } from '@nestjs/common';
+import { NODE_CONFIG } from '../../base/common/injection-keys.js';
+import { Warnings } from '../../base/common/warnings.js';
+import type { NodeConfig } from '../../base/config/node-config.js';
+import { QuotasService } from './quotas.service.js';
+import { WriteTokens } from './write-tokens.js';
+
+const tokens = {
+  provide: WriteTokens,
+  useFactory: ({ http }: NodeConfig) => new WriteTokens(http),
+  inject: [NODE_CONFIG],
+};
+
+@Module({ providers: [tokens, QuotasService], exports: [WriteTokens, QuotasService] })
+export class TokensModule {
+  constructor(quotas: QuotasService, warnings: Warnings) {
+    warnings.register('tokens', () => quotas.fileWarning);
+  }
+}

@@ -1,0 +1,38 @@
+import { describe, expect, it } from 'vitest';
+import { SeededRandom, chooseSeed } from '../../../../test/support/seeded-random.js';
+import { BoundedMap } from './bounded-map.js';
+
+describe('BoundedMap', () => {
+  it('evicts the entry that was set longest ago', () => {
+    const map = new BoundedMap<string, number>(2);
+    map.set('a', 1);
+    map.set('b', 2);
+    map.set('a', 3);
+    map.set('c', 4);
+    expect([map.get('a'), map.has('b'), map.get('c'), map.size]).toEqual([3, false, 4, 2]);
+  });
+
+  const seed = chooseSeed();
+  it(`matches a plain list after the same operations (seed ${seed})`, () => {
+    const random = new SeededRandom(seed);
+    for (const capacity of [1, 2, 7, 50]) {
+      const map = new BoundedMap<number, number>(capacity);
+      const keys = Array.from({ length: capacity * 3 }, (_, other) => other);
+      let list: [key: number, value: number][] = [];
+      for (let step = 0; step < 5_000; step++) {
+        const key = random.below(capacity * 3);
+        list = list.filter(([other]) => other !== key);
+        if (random.next() < 0.3) map.delete(key);
+        else {
+          map.set(key, step);
+          list = [...list, [key, step] as [number, number]].slice(-capacity);
+        }
+        expect(map.size).toBe(list.length);
+        const expected = new Map(list);
+        const wrong = keys.filter((other) => map.get(other) !== expected.get(other));
+        // One assertion covers all keys, because a million assertions would take half a minute.
+        expect(wrong).toEqual([]);
+      }
+    }
+  });
+});

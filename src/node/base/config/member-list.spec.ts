@@ -1,0 +1,43 @@
+import { execFileSync } from 'node:child_process';
+import { truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { historyOf } from '../../../../test/support/member-history.js';
+import { linux } from '../../../../test/support/programs.js';
+import { temporaryDirectory } from '../../../../test/support/node-process.js';
+import { memberLine } from '../../../../test/support/tlog.js';
+import { writeExport } from '../../../consensus/membership/export.js';
+import { readMemberList } from './member-files.js';
+
+const directory = temporaryDirectory();
+const path = join(directory.path, 'members.txt');
+afterAll(() => directory.remove());
+
+it.each([
+  [memberLine('"a\tb"'), /control character in the name on line 2/],
+  [memberLine('bolt', 'namespaces="git, minichain/*"'), /space in the namespaces on line 2/],
+  [memberLine('bolt', '', 'acme'), /twice.*line 2/],
+  [memberLine('acme', '', 'new'), /two keys of acme.*line 2/],
+  [`# stolen ${memberLine('acme')}`, /no member that can vote/],
+  ['bolt\n', /line 2 of the list/],
+])('rejects a list whose second line is %j', (line, reason) => {
+  writeFileSync(path, memberLine('acme') + line);
+  expect(readMemberList(path)).toMatch(reason);
+});
+
+it('ignores the versions in an edited export', () => {
+  writeFileSync(path, writeExport(historyOf([['Acme Corp']])) + memberLine('bolt'));
+  expect(readMemberList(path)).toMatchObject({ lines: [{ names: ['Acme Corp'] }, { names: ['bolt'] }] });
+});
+
+it('does not read a huge file', () => {
+  writeFileSync(path, '');
+  truncateSync(path, 100_000_000);
+  expect(readMemberList(path)).toBe('is larger than 1 MiB');
+});
+
+it.skipIf(linux.isMissing)(`does not wait for a FIFO${linux.note}`, () => {
+  const fifo = join(directory.path, 'fifo');
+  execFileSync('mkfifo', [fifo]);
+  expect(readMemberList(fifo)).toContain('not a regular file');
+});

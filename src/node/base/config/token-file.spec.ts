@@ -1,0 +1,38 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
+import { readTokenFile } from './token-file.js';
+
+const [ONE, TWO] = ['a1'.repeat(16), 'b2'.repeat(16)];
+
+function read(content: string | Buffer) {
+  const path = join(temporaryDirectory(), 'tokens.txt');
+  writeFileSync(path, content);
+  return readTokenFile(path);
+}
+
+it.each([
+  ['UTF-8', (text: string) => text],
+  ['UTF-8 with a byte order mark', (text: string) => `\ufeff${text}`],
+  ['UTF-16', (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le')],
+])('reads names, tokens, quotas and comments in %s', (_, encode) => {
+  expect(read(encode(`# ours\r\n\r\nbilling\t${ONE}  1.5 MB # until May\r\nadmin ${TWO}`))).toEqual([
+    { name: 'billing', token: ONE, dailyBytes: 1_500_000 },
+    { name: 'admin', token: TWO, dailyBytes: undefined },
+  ]);
+});
+
+it.each([
+  [TWO, 'a name, a token'],
+  [`${TWO} admin`, 'the name comes first'],
+  ['admin short', '16 to 512'],
+  [`admin ${ONE}`, 'the same token'],
+  [`billing ${TWO} 5MB`, 'another quota'],
+  [`write_token ${TWO}`, 'reserved'],
+  ...['ten', '10.000', '1,5MB', '-1', '5 TB'].map((quota) => [`admin ${TWO} ${quota}`, 'a quota is']),
+])('reports the line of an error without showing any token: %s', (line, reason) => {
+  const problem = read(`billing ${ONE}\n${line}\n`);
+  expect(problem).toMatch(new RegExp(`line 2: .*${reason}`));
+  expect(problem).not.toMatch(/a1a1|b2b2/);
+});

@@ -1,0 +1,112 @@
+import { processUser } from '../../../common/process-user.js';
+import { SECTIONS, SETTINGS, TOP_SECTIONS, type Setting } from './schema.js';
+import { shownKey, codePointOf, firstInvisible } from './shown.js';
+
+/** Maximum edit distance at which a word is still considered a typo. */
+const MAX_TYPO_DISTANCE = 3;
+
+/** Returns the error message for an unknown top-level section or key of the TOML file. */
+export function unknownSection(section: string, isTable: boolean): string {
+  const near = didYouMean(section, TOP_SECTIONS);
+  if (isTable && near !== '') return `[${shownKey(section)}]: no such section${near}`;
+  const owner = SETTINGS.find((setting) => setting.key === section)?.section;
+  if (owner !== undefined) return `${section}: belongs under [${owner}]`;
+  const inner = Object.keys(SECTIONS).find((name) => name.endsWith(`.${section}`));
+  if (inner !== undefined) return `[${section}]: is written as [${inner}]`;
+  const hint = near || `; the sections are ${TOP_SECTIONS.join(', ')}`;
+  return `[${shownKey(section)}]: no such section${hint}`;
+}
+
+/** Returns the error message for a key that is not among the `settings` of its section. */
+export function unknownKey(key: string, settings: readonly Setting[]): string {
+  const owner = SETTINGS.find((setting) => setting.key === key)?.section;
+  if (owner !== undefined) return `belongs under [${owner}]`;
+  const names = settings.map((setting) => setting.key);
+  return `no such key${didYouMean(key, names) || `; the keys are ${names.join(', ')}`}`;
+}
+
+/** Returns the error message for an environment variable that matches no setting. */
+export function unknownVariable(variable: string): string {
+  const names = SETTINGS.map((setting) => setting.variable);
+  return `${shownKey(variable)}: no setting has this name${didYouMean(variable, names)}`;
+}
+
+/**
+ * Common mistakes of users who do not know TOML or who copy it from a web page. Each rule has a pattern for the text at
+ * the error position, and a hint. A rule with a `reason` applies only if the parser's message contains that text.
+ */
+const TOML_MISTAKES: readonly (readonly [rest: RegExp, hint: string, reason?: string])[] = [
+  [/^[“”„‘’‚«»]|^["'][^"']*[”’]/, 'write straight quotes'],
+  [/^```/, 'leave out the lines with ```'],
+  [/^/, 'close the text with a quote', 'control characters are not allowed in strings'],
+  [/^[,'’]\d/, 'write numbers without separators'],
+  [/^:/, 'write = after a key'],
+  [/^(;|\/\/)/, 'a comment begins with #'],
+  [/^/, 'before this, a comma or a closing bracket is missing', 'expected comma'],
+  [/^[[{]/, 'before this, a closing bracket is missing', 'illegal character in key'],
+  [/^\}/, 'write = and a value after a key', 'illegal character in key'],
+  [/^[\w-]+\s*=/, 'in a list, write it in braces: { key = value }', 'invalid value'],
+  [/^(yes|no|on|off|true|false)\b/i, 'write true or false'],
+  [/^$/, 'a value or a closing bracket is missing', 'invalid value'],
+  [/^/, 'write a path with backslashes between single quotes', 'escape'],
+  [/^[A-Za-z~/]/, 'write text between quotes', 'invalid value'],
+  // For an unquoted word such as `info`, the parser reads `inf` as a number and then expects the line to end.
+  [/^[\w.:/-]+\s*(#|$)/, 'write text between quotes', 'end-of-line'],
+];
+
+/**
+ * Returns a hint to append to a TOML syntax error, or ''.
+ * @param rest the rest of the line from the error position on.
+ */
+export function tomlHint(rest: string, reason: string): string {
+  // The parser points at the start of a bad value, so search the whole value for an invisible character.
+  const invisible = firstInvisible(/^[ \t]*[^ \t#"']*/.exec(rest)?.[0] ?? '');
+  if (invisible !== undefined) {
+    const name = `U+${codePointOf(invisible)}`;
+    return `; the invisible character ${name} is here, perhaps from a web page: delete it, or type an ordinary space`;
+  }
+  const hint = TOML_MISTAKES.find(([pattern, , only = '']) => pattern.test(rest) && reason.includes(only))?.[1];
+  return hint === undefined ? '' : `; ${hint}`;
+}
+
+/**
+ * Explains why a file could not be read. The text is worded so that an error message can put it after the file name.
+ */
+export function whyUnreadable(error: unknown): string {
+  const { code } = error as NodeJS.ErrnoException;
+  if (code === 'ERR_ENCODING_INVALID_ENCODED_DATA') return 'is not UTF-8 text';
+  if (code === 'ENOENT') return 'does not exist';
+  if (code === 'EACCES') return `is not readable for ${processUser()}: chown it to that user, or chmod it`;
+  return `cannot be read (${code === 'EISDIR' ? 'it is a directory' : code})`;
+}
+
+function didYouMean(word: string, candidates: readonly string[]): string {
+  const suggestion = closest(word, candidates);
+  return suggestion === undefined ? '' : `, did you mean ${suggestion}?`;
+}
+
+/** Returns the candidate that `word` is most likely a typo of, or undefined if none is close. */
+export function closest(word: string, candidates: Iterable<string>): string | undefined {
+  let best: string | undefined;
+  let bestDistance = Math.min(MAX_TYPO_DISTANCE, Math.ceil(word.length / 3)) + 1;
+  for (const candidate of candidates) {
+    if (Math.abs(candidate.length - word.length) >= bestDistance) continue;
+    const distance = editDistance(word.toLowerCase(), candidate.toLowerCase());
+    if (distance < bestDistance) [best, bestDistance] = [candidate, distance];
+  }
+  return best;
+}
+
+/** Returns the Levenshtein distance: the number of insertions, deletions and replacements that turn `a` into `b`. */
+function editDistance(a: string, b: string): number {
+  let previous = Array.from({ length: b.length + 1 }, (_, j) => j);
+  for (let i = 1; i <= a.length; i++) {
+    const row = [i];
+    for (let j = 1; j <= b.length; j++) {
+      const replaced = previous[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
+      row.push(Math.min(replaced, previous[j]! + 1, row[j - 1]! + 1));
+    }
+    previous = row;
+  }
+  return previous[b.length]!;
+}

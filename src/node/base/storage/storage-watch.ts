@@ -1,0 +1,80 @@
+import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import { every, type Clock, type Timer } from '../common/clock.js';
+import { Faults } from '../common/faults.js';
+import type { Logger } from '../common/logger.js';
+import { CLOCK, LOGGER } from '../common/injection-keys.js';
+import { WalCheckpointer } from './wal-checkpointer.js';
+import { checkFiles, type Database } from './database.js';
+import { DATABASE } from './database-token.js';
+import { DATA_DIR_LOST, DataDirLostError } from './storage-errors.js';
+
+const CHECK_FILES_EVERY_MS = 1_000;
+/** The WAL is polled often, because it grows by 100 MiB per second while the node downloads full blocks. */
+const POLL_WAL_EVERY_MS = 100;
+
+/** Checks every second that the database files are still in place, and schedules WAL checkpoints. */
+@Injectable()
+export class StorageWatch implements OnApplicationBootstrap, BeforeApplicationShutdown {
+  readonly #log: Logger;
+  readonly #walCheckpointer: WalCheckpointer;
+  readonly #listeners = new Set<(problem: string | undefined) => void>();
+  #problem: string | undefined;
+  #timers: readonly Timer[] = [];
+
+  constructor(
+    @Inject(DATABASE) private readonly database: Database,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(LOGGER) log: Logger,
+    private readonly faults: Faults,
+  ) {
+    this.#log = log.child({ module: 'storage' });
+    this.#walCheckpointer = new WalCheckpointer(database, clock, faults.report);
+  }
+
+  onApplicationBootstrap(): void {
+    if (this.database.memory) return;
+    this.#walCheckpointer.start();
+    this.#timers = [
+      every(this.clock, CHECK_FILES_EVERY_MS, () => this.check()),
+      every(this.clock, POLL_WAL_EVERY_MS, () => {
+        if (this.#problem === undefined) this.#walCheckpointer.poll();
+      }),
+    ];
+  }
+
+  async beforeApplicationShutdown(): Promise<void> {
+    for (const timer of this.#timers) timer.cancel();
+    await this.#walCheckpointer.stop();
+  }
+
+  /**
+   * Calls `listener` with a description of the problem when the open database files are no longer in the data
+   * directory. Calls it with undefined when they are back.
+   */
+  onChange(listener: (problem: string | undefined) => void): void {
+    this.#listeners.add(listener);
+  }
+
+  /** Checks the files now, and reports any change. */
+  check(): void {
+    const fault = this.#fault();
+    if (fault?.message === this.#problem) return;
+    const wasLost = this.#problem !== undefined;
+    this.#problem = fault?.message;
+    if (fault === undefined) {
+      this.faults.ended(DATA_DIR_LOST);
+      this.#log.info('The data directory is back in its place');
+    } else if (!wasLost) this.faults.report(fault);
+    for (const listener of this.#listeners) listener(this.#problem);
+  }
+
+  #fault(): DataDirLostError | undefined {
+    try {
+      checkFiles(this.database);
+      return undefined;
+    } catch (error) {
+      if (error instanceof DataDirLostError) return error;
+      throw error;
+    }
+  }
+}

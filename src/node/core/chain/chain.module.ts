@@ -1,0 +1,38 @@
+import { Module } from '@nestjs/common';
+import type { Clock } from '../../base/common/clock.js';
+import { CLOCK, CONSENSUS_PARAMS, LOADING_REPORT } from '../../base/common/injection-keys.js';
+import type { ConsensusParams } from '../../../consensus/params.js';
+import type { Database } from '../../base/storage/database.js';
+import { DATABASE } from '../../base/storage/database-token.js';
+import { ChainQueries } from './views/chain-queries.js';
+import { ChainController } from './chain.controller.js';
+import { ChainMetrics } from './chain.metrics.js';
+import { ChainService } from './chain.service.js';
+import { ForkQueries } from './views/fork-queries.js';
+import { STORED_CHAIN, loadChainIncrementally, type LoadingReport } from './store/load-incrementally.js';
+
+const queries = {
+  provide: ChainQueries,
+  useFactory: (chain: ChainService) => new ChainQueries(chain),
+  inject: [ChainService],
+};
+
+const forkQueries = {
+  provide: ForkQueries,
+  useFactory: (chain: ChainService) => new ForkQueries(chain),
+  inject: [ChainService],
+};
+
+const stored = {
+  provide: STORED_CHAIN,
+  useFactory: (database: Database, params: ConsensusParams, clock: Clock, report: LoadingReport) =>
+    loadChainIncrementally(database, params, clock.nowMs(), report),
+  inject: [DATABASE, CONSENSUS_PARAMS, CLOCK, LOADING_REPORT],
+};
+
+@Module({
+  providers: [ChainMetrics, stored, ChainService, queries, forkQueries],
+  controllers: [ChainController],
+  exports: [ChainService, ChainQueries, ForkQueries],
+})
+export class ChainModule {}

@@ -1,0 +1,26 @@
+import type { BlockNode } from '../../../../consensus/block-tree.js';
+
+/**
+ * A stored block is corrupt: its bytes changed on disk or cannot be read. The REST API reports this as `block-damaged`.
+ */
+export class BlockDamagedError extends Error {
+  override readonly name = 'BlockDamagedError';
+  /**
+   * False if the correct bytes cannot be written over the corrupt ones. In that case, only a reindex can repair the
+   * database.
+   */
+  readonly isRepairable: boolean;
+
+  constructor(
+    readonly node: BlockNode,
+    file: string,
+    what: string,
+    { isRepairable = true, ...options }: ErrorOptions & { isRepairable?: boolean } = {},
+  ) {
+    const remedy = isRepairable
+      ? ''
+      : '. It cannot be repaired while the node runs: stop the node and run `minichain reindex`';
+    super(`block ${node.height} (${node.hash}) in ${file} is corrupt: ${what}${remedy}`, options);
+    this.isRepairable = isRepairable;
+  }
+}

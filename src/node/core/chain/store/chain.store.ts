@@ -1,0 +1,390 @@
+import { crc32 } from 'node:zlib';
+import { decodeBlock, openBlock, type Block } from '../../../../consensus/block.js';
+import type { BlockNode } from '../../../../consensus/block-tree.js';
+import { checkBody } from '../../../../consensus/check-block.js';
+import { ByteReader, hashFromBytes, hashToBytes, type Hash } from '../../../../consensus/codec.js';
+import { hash256, sha256d } from '../../../../consensus/hash.js';
+import { HEADER_BYTES, type BlockHeader } from '../../../../consensus/header.js';
+import { RuleError, type RuleCode } from '../../../../consensus/rule-error.js';
+import { readTransaction, type Transaction } from '../../../../consensus/transaction.js';
+import type { Database } from '../../../base/storage/database.js';
+import { DatabaseDamagedError, translatingCorruption } from '../../../base/storage/storage-errors.js';
+import {
+  createReadTogether,
+  createTransact,
+  type Durability,
+  type ReadTogether,
+  type Transact,
+} from '../../../base/storage/transact.js';
+import { BlockDamagedError } from './block-damaged-error.js';
+import { BodyCache } from './body-cache.js';
+import { Column } from './columns.js';
+import { EntryIndex, type LookAhead } from './entry-index.js';
+import type { EntryLocation } from './entry-rows.js';
+import { TreePageStore } from './tree-pages.store.js';
+import { VerdictStore } from './verdicts.store.js';
+
+/** The fields of a stored header that determine its position in the tree. */
+export type BlockLink = { readonly id: number; readonly hash: Hash } & Pick<
+  BlockHeader,
+  'previousHash' | 'time' | 'bits'
+>;
+
+/** Number of headers read per query while the chain is loaded. */
+const LINKS_PER_READ = 4_096;
+
+/**
+ * Stores blocks, the tip and the entry index in SQLite. All calls are synchronous, and writes must run inside
+ * transact(). Blocks are identified by BlockNode.id, because only the in-memory tree knows their hashes.
+ */
+export class ChainStore {
+  readonly #database: Database;
+  readonly #statements: ReturnType<typeof prepareStatements>;
+  readonly #transact: Transact;
+  readonly readTogether: ReadTogether;
+  readonly #bodies = new BodyCache();
+  /** One bit per block id, set if the body has been checked against its Merkle root since the node started. */
+  readonly #checked = new Column();
+  readonly #index: EntryIndex;
+  readonly verdicts: VerdictStore;
+  readonly treePages: TreePageStore;
+  #lastId: number;
+
+  constructor(database: Database) {
+    this.#database = database;
+    this.#statements = prepareStatements(database);
+    this.#transact = createTransact(database);
+    this.readTogether = createReadTogether(database);
+    this.#index = new EntryIndex(database);
+    this.verdicts = new VerdictStore(database);
+    this.treePages = new TreePageStore(database);
+    this.#lastId = translatingCorruption(this.file, () => this.#statements.lastId.get()) ?? 0;
+  }
+
+  get isOpen(): boolean {
+    return this.#database.open;
+  }
+
+  /** The path of the database file, for use in error messages. */
+  get file(): string {
+    return this.#database.name;
+  }
+
+  /** See Transact. */
+  transact(work: () => void, durability?: Durability): void {
+    try {
+      this.#transact(work, durability);
+    } catch (error) {
+      this.#index.rolledBack();
+      throw error;
+    }
+    this.#index.committed();
+  }
+
+  /** Whether a transaction is open, in which case transact() must not be called. */
+  get isInTransaction(): boolean {
+    return this.#database.inTransaction;
+  }
+
+  /** Records the block as permanently invalid, within the open transaction if there is one. */
+  markInvalid(hash: Hash, code: RuleCode): void {
+    const save = (): void => this.verdicts.save(hash, code);
+    if (this.isInTransaction) save();
+    else this.transact(save, 'soon');
+  }
+
+  /** The highest block id assigned so far. */
+  get lastId(): number {
+    return this.#lastId;
+  }
+
+  /** Allocates the id of the next block to be stored. Ids increase in order of arrival and may have gaps. */
+  nextId(): number {
+    return ++this.#lastId;
+  }
+
+  /**
+   * Yields a BlockLink for each stored block from `fromId` on. The blocks come in order of arrival, so parents precede
+   * their children.
+   * @param batchSize the number of rows read per query.
+   */
+  *loadLinks(fromId = 0, batchSize = LINKS_PER_READ): Generator<BlockLink> {
+    for (let next = fromId; ;) {
+      const rows = translatingCorruption(this.file, () => this.#statements.links.all(next, batchSize));
+      for (const row of rows) {
+        const header = Buffer.from(row.slice(0, 2 * HEADER_BYTES), 'hex');
+        const id = Number(row.slice(2 * HEADER_BYTES));
+        next = id + 1;
+        yield {
+          id,
+          hash: hashFromBytes(sha256d(header)),
+          previousHash: hashFromBytes(header, 4),
+          time: header.readUInt32LE(68),
+          bits: header.readUInt32LE(72),
+        };
+      }
+      if (rows.length < batchSize) return;
+    }
+  }
+
+  /** Returns the tip of the active chain, or undefined if the database is empty. */
+  loadTip(): { readonly id: number; readonly hash: Hash } | undefined {
+    const row = translatingCorruption(this.file, () => this.#statements.tip.get());
+    return row && { id: row.block_id, hash: hashFromBytes(row.hash) };
+  }
+
+  saveTip({ id, hash }: BlockNode): void {
+    this.#statements.saveTip.run(id, hashToBytes(hash));
+  }
+
+  /** @param receivedMs the block's arrival time, in milliseconds since the epoch. */
+  saveBlock({ bytes, transactions }: Block, { id, height }: BlockNode, receivedMs: number): void {
+    const body = bytes.subarray(HEADER_BYTES);
+    this.#statements.insertBlock.run(id, height, receivedMs, crc32(body), bytes.subarray(0, HEADER_BYTES), body);
+    this.#index.add(id, transactions);
+    this.#setChecked(id);
+  }
+
+  /**
+   * Overwrites a corrupt block with the correct bytes.
+   * @throws DatabaseDamagedError if its row is missing or cannot be written because of corruption.
+   */
+  repairBlock({ hash, bytes, transactions }: Block, { id }: BlockNode): void {
+    const body = bytes.subarray(HEADER_BYTES);
+    this.#bodies.delete(id);
+    const { changes } = this.#statements.repairBlock.run(crc32(body), bytes.subarray(0, HEADER_BYTES), body, id);
+    if (changes === 0) throw new DatabaseDamagedError(this.file, `the row of block ${hash} is missing`);
+    this.#index.repaired(id, transactions);
+  }
+
+  /**
+   * Returns the candidate locations of these entries. Only 48 bits of each id are compared, so the caller must compare
+   * the full id.
+   */
+  findLocations(ids: readonly Hash[]): ReadonlyMap<Hash, readonly EntryLocation[]> {
+    return this.#index.find(ids);
+  }
+
+  /** Like findLocations(), but in steps, for the entries of a block that is about to be stored. */
+  lookAhead({ transactions }: Block): LookAhead {
+    return this.#index.lookAhead(transactions);
+  }
+
+  /** Whether enough entry index rows are buffered that the caller should write some with indexStep(). */
+  get isIndexBehind(): boolean {
+    return this.#index.isBehind;
+  }
+
+  /** Makes `isIndexBehind` true until the currently buffered rows are written, however few they are. */
+  expediteIndex(): void {
+    this.#index.expedite();
+  }
+
+  /**
+   * Writes a bounded number of buffered index rows.
+   * @throws the same errors as transact().
+   */
+  indexStep(): void {
+    this.#index.writeStep((write) => this.transact(write, 'soon'));
+  }
+
+  /**
+   * Writes buffered index rows until at most `maxWaiting` remain.
+   * @throws the same errors as transact().
+   */
+  finishIndex(maxWaiting = 0): void {
+    while (this.#index.waiting > maxWaiting) this.indexStep();
+  }
+
+  /** The block id up to which the on-disk entry index is complete. */
+  get indexedTo(): number {
+    return translatingCorruption(this.file, () => this.#index.loadIndexed());
+  }
+
+  /**
+   * Rebuilds the entry index rows that were still unwritten when the node last stopped. Reads one block per step.
+   * @param nodeById resolves block ids.
+   */
+  *restoreIndex(nodeById: (id: number) => BlockNode | undefined): Generator<{ done: number; total: number }> {
+    const indexed = this.indexedTo;
+    for (let id = indexed + 1; id <= this.#lastId; id++) {
+      const node = nodeById(id);
+      if (node !== undefined) this.#index.restore(id, this.#readable(node)?.transactions);
+      yield { done: id - indexed, total: this.#lastId - indexed };
+    }
+  }
+
+  /**
+   * Reads the transaction at `offset` in the block's body.
+   * @throws BlockDamagedError
+   */
+  loadTransaction(node: BlockNode, offset: number): Transaction {
+    const body = this.#loadBody(node);
+    return this.#translatingErrors(node, () =>
+      readTransaction(new ByteReader(body.subarray(offset), 'bad-txn-encoding')),
+    );
+  }
+
+  /**
+   * Up to `length` bytes of a body, without any check of their integrity.
+   * @throws BlockDamagedError
+   */
+  loadUncheckedBytes(node: BlockNode, offset: number, length: number): Buffer {
+    const cached = this.#bodies.get(node.id)?.subarray(offset, offset + length);
+    const bytes =
+      cached ?? this.#translatingErrors(node, () => this.#statements.bodyPart.get(offset + 1, length, node.id));
+    if (bytes === undefined) throw new BlockDamagedError(node, this.file, 'it is missing');
+    return bytes ?? Buffer.alloc(0);
+  }
+
+  /** Returns the block's arrival time, in milliseconds since the epoch. */
+  loadReceivedMs({ id }: BlockNode): number | undefined {
+    return this.#statements.receivedMs.get(id);
+  }
+
+  /**
+   * Returns the size of the block's body if it is cached, otherwise 0. loadTransaction() needs no disk read for a
+   * cached body.
+   */
+  cachedBytes({ id }: BlockNode): number {
+    return this.#bodies.bytesOf(id);
+  }
+
+  /**
+   * Returns the header and body.
+   * @throws BlockDamagedError if they differ from what was stored.
+   */
+  loadBlockBytes(node: BlockNode): Buffer {
+    const [bytes, bodyCrc] = this.#translatingErrors(node, () => this.#statements.block.get(node.id)) ?? [];
+    this.#checkHeader(node, bytes?.subarray(0, HEADER_BYTES));
+    if (crc32(bytes!.subarray(HEADER_BYTES)) !== bodyCrc) {
+      throw new BlockDamagedError(node, this.file, 'its body has the wrong CRC-32');
+    }
+    if (!this.isChecked(node)) {
+      this.#translatingErrors(node, () => checkBody(bytes!));
+      this.#setChecked(node.id);
+    }
+    return bytes!;
+  }
+
+  /**
+   * Reports whether the body has been checked against its Merkle root since the node started. If not, the next read is
+   * slower, because it hashes all entries to make that check. The stored CRC-32 alone is not enough, because it is
+   * easily forged.
+   */
+  isChecked({ id }: BlockNode): boolean {
+    return ((this.#checked.get(id >>> 5) >>> (id & 31)) & 1) === 1;
+  }
+
+  #setChecked(id: number): void {
+    this.#checked.set(id >>> 5, this.#checked.get(id >>> 5) | (1 << (id & 31)));
+  }
+
+  /**
+   * Decodes the block's transactions lazily.
+   * @throws BlockDamagedError
+   */
+  *loadTransactions(node: BlockNode): Generator<Transaction, undefined> {
+    const block = this.#translatingErrors(node, () => openBlock(this.loadBlockBytes(node)));
+    const rest = block.transactions[Symbol.iterator]();
+    for (;;) {
+      const next = this.#translatingErrors(node, () => rest.next());
+      if (next.done === true) return;
+      yield next.value;
+    }
+  }
+
+  #readable(node: BlockNode): Block | undefined {
+    try {
+      return this.#translatingErrors(node, () => decodeBlock(this.loadBlockBytes(node)));
+    } catch (error) {
+      if (error instanceof BlockDamagedError) return undefined;
+      throw error;
+    }
+  }
+
+  #loadBody(node: BlockNode): Buffer {
+    const known = this.#bodies.get(node.id);
+    if (known !== undefined) return known;
+    const body = this.loadBlockBytes(node).subarray(HEADER_BYTES);
+    this.#bodies.add(node.id, body);
+    return body;
+  }
+
+  /**
+   * Returns the 80-byte headers. Blocks with consecutive ids are read in one query.
+   * @throws BlockDamagedError
+   */
+  loadHeaderBytes(nodes: readonly BlockNode[]): Buffer[] {
+    const headers: Buffer[] = [];
+    for (let start = 0; start < nodes.length;) {
+      let end = start + 1;
+      while (end < nodes.length && nodes[end]!.id === nodes[end - 1]!.id + 1) end++;
+      headers.push(...this.#loadHeaderRun(nodes.slice(start, end)));
+      start = end;
+    }
+    return headers;
+  }
+
+  #loadHeaderRun(nodes: readonly BlockNode[]): Buffer[] {
+    const first = nodes[0]!;
+    try {
+      const headers = this.#translatingErrors(first, () => this.#statements.headers.all(first.id, nodes.at(-1)!.id));
+      for (const [index, node] of nodes.entries()) this.#checkHeader(node, headers[index]);
+      return headers;
+    } catch (error) {
+      if (nodes.length === 1 || !(error instanceof BlockDamagedError)) throw error;
+      // Bisect the range to find out which block is corrupt.
+      const half = nodes.length >> 1;
+      return [nodes.slice(0, half), nodes.slice(half)].flatMap((part) => this.#loadHeaderRun(part));
+    }
+  }
+
+  #checkHeader(node: BlockNode, header: Buffer | undefined): void {
+    if (header === undefined) throw new BlockDamagedError(node, this.file, 'it is missing');
+    if (hash256(header) !== node.hash) throw new BlockDamagedError(node, this.file, 'its header has the wrong hash');
+  }
+
+  /**
+   * Converts SQLite corruption errors and decoding errors to BlockDamagedError. The block was valid when it was stored,
+   * so a decoding error means local corruption and not that a peer sent an invalid block.
+   */
+  #translatingErrors<T>(node: BlockNode, read: () => T): T {
+    try {
+      return translatingCorruption(this.file, read);
+    } catch (cause) {
+      if (cause instanceof RuleError) throw new BlockDamagedError(node, this.file, cause.message, { cause });
+      if (cause instanceof DatabaseDamagedError) throw new BlockDamagedError(node, this.file, cause.what, { cause });
+      throw cause;
+    }
+  }
+}
+
+function prepareStatements(database: Database) {
+  return {
+    // Each row is one string: the header in hex, then the id in decimal. Creating Buffers here is slow, and this query
+    // dominates start-up time.
+    links: database
+      .prepare<[number, number], string>('SELECT hex(header) || id FROM blocks WHERE id >= ? ORDER BY id LIMIT ?')
+      .pluck(),
+    lastId: database.prepare<[], number | null>('SELECT max(id) FROM blocks').pluck(),
+    tip: database.prepare<[], { block_id: number; hash: Buffer }>('SELECT block_id, hash FROM chain_tip'),
+    saveTip: database.prepare<[number, Buffer]>('REPLACE INTO chain_tip (one, block_id, hash) VALUES (1, ?, ?)'),
+    insertBlock: database.prepare<[number, number, number, number, Buffer, Buffer]>(
+      'INSERT INTO blocks (id, height, received_ms, body_crc, header, body) VALUES (?, ?, ?, ?, ?, ?)',
+    ),
+    repairBlock: database.prepare<[number, Buffer, Buffer, number]>(
+      'UPDATE blocks SET body_crc = ?, header = ?, body = ? WHERE id = ?',
+    ),
+    receivedMs: database.prepare<[number], number>('SELECT received_ms FROM blocks WHERE id = ?').pluck(),
+    block: database
+      .prepare<[number], [Buffer, number]>('SELECT CAST(header || body AS BLOB), body_crc FROM blocks WHERE id = ?')
+      .raw(),
+    bodyPart: database
+      .prepare<[number, number, number], Buffer | null>('SELECT substr(body, ?, ?) FROM blocks WHERE id = ?')
+      .pluck(),
+    headers: database
+      .prepare<[number, number], Buffer>('SELECT header FROM blocks WHERE id BETWEEN ? AND ? ORDER BY id')
+      .pluck(),
+  };
+}

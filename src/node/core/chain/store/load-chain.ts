@@ -1,0 +1,180 @@
+import { BlockIndex } from '../block-index.js';
+import { linkHeader } from '../../../../consensus/block-tree.js';
+import type { Hash } from '../../../../consensus/codec.js';
+import { RULE_SET, ruleSetOf, type ConsensusParams, differsOnlyInFastBlocks } from '../../../../consensus/params.js';
+import { RULES, RULE_CODES } from '../../../../consensus/rule-error.js';
+import { difficultyOf, isHashBelowTarget } from '../../../../consensus/target.js';
+import { VERSION } from '../../../../common/version.js';
+import type { Database } from '../../../base/storage/database.js';
+import { DatabaseDamagedError } from '../../../base/storage/storage-errors.js';
+import { ChainState } from '../chain-state.js';
+import { ChainStore } from './chain.store.js';
+
+/**
+ * The stored chain's genesis block differs from that of the configured network. The message gives the cause if it can
+ * be determined.
+ */
+export class WrongNetworkError extends Error {
+  override readonly name = 'WrongNetworkError';
+
+  constructor(file: string, params: ConsensusParams, found: { readonly hash: Hash; readonly bits: number }) {
+    super(
+      `this data directory belongs to another network: ${file} has genesis ${found.hash}, ` +
+        `but this configuration has ${params.genesis.hash}. ${differenceOf(params, found)}. To start a new chain, set ` +
+        'node.data_dir (MINICHAIN_NODE_DATA_DIR) to an empty directory, or move this one away',
+    );
+  }
+}
+
+/**
+ * The stored active chain conflicts with a block that was pinned after the chain was stored. The CLI recognises this
+ * error by its name.
+ */
+export class PinnedBlockConflictError extends Error {
+  override readonly name = 'PinnedBlockConflictError';
+
+  constructor(file: string, height: number, found: Hash, expected: Hash) {
+    super(
+      `the active chain in ${file} has block ${found} at height ${height}, the checkpoint there is ${expected}. ` +
+        'Correct the checkpoint, or move the file away to fetch the chain again',
+    );
+  }
+}
+
+/** The store of a chain and its in-memory state. */
+export interface StoredChain {
+  readonly store: ChainStore;
+  readonly state: ChainState;
+}
+
+/** The progress of loading a chain. */
+export interface LoadProgress {
+  /** The current phase: first the headers of all blocks, then the entries of the blocks that are not yet indexed. */
+  readonly part: 'headers' | 'entries';
+  /** Number of blocks processed in this phase. */
+  readonly done: number;
+  readonly total: number;
+}
+
+/**
+ * Loads the block tree and the stored tip, or writes the genesis block if the database is empty. The stored tip is used
+ * without running fork choice again. Among tips with equal work, the one seen first therefore still wins after a
+ * restart.
+ * @param nowMs the arrival time to record for the genesis block, in milliseconds since the epoch.
+ * @throws WrongNetworkError, PinnedBlockConflictError, DatabaseDamagedError
+ */
+export function loadChain(database: Database, params: ConsensusParams, nowMs: number): StoredChain {
+  const loading = chainLoading(database, params, nowMs);
+  for (;;) {
+    const { done, value } = loading.next();
+    if (done === true) return value;
+  }
+}
+
+/** Like loadChain(), but as a generator that yields its progress. */
+export function* chainLoading(
+  database: Database,
+  params: ConsensusParams,
+  nowMs: number,
+): Generator<LoadProgress, StoredChain> {
+  const store = new ChainStore(database);
+  const state = yield* loadState(store, params, nowMs);
+  return { store, state };
+}
+
+function* loadState(store: ChainStore, params: ConsensusParams, nowMs: number): Generator<LoadProgress, ChainState> {
+  const stored = store.loadTip();
+  if (stored === undefined) return startChain(store, params, nowMs);
+  const [first] = store.loadLinks(0, 1);
+  if (first === undefined) throw new DatabaseDamagedError(store.file, 'there is a tip, but no block');
+  if (first.hash !== params.genesis.hash) throw new WrongNetworkError(store.file, params, first);
+  const tree = new BlockIndex(linkHeader(first.hash, first, undefined, first.id), store.lastId);
+  for (const link of store.loadLinks(Math.max(first.id + 1, store.treePages.loadInto(tree)))) {
+    const parent = tree.get(link.previousHash);
+    if (parent === undefined) {
+      throw new DatabaseDamagedError(store.file, `the parent of block ${link.hash} is missing`);
+    }
+    tree.add(linkHeader(link.hash, link, parent, link.id));
+    yield { part: 'headers', done: link.id, total: store.lastId };
+  }
+  const tip = tree.get(stored.hash);
+  if (tip?.id !== stored.id) throw new DatabaseDamagedError(store.file, `the tip ${stored.hash} is missing`);
+  checkLeaves(tree, store);
+  dropVerdicts(store);
+  const state = new ChainState(tree, tip);
+  for (const progress of store.restoreIndex((id) => state.nodeById(id))) yield { part: 'entries', ...progress };
+  for (const [height, expected] of params.checkpoints) {
+    const found = state.nodeAt(height)?.hash ?? expected;
+    if (found !== expected) throw new PinnedBlockConflictError(store.file, height, found, expected);
+  }
+  return state;
+}
+
+function startChain(store: ChainStore, params: ConsensusParams, nowMs: number): ChainState {
+  for (const { hash } of store.loadLinks()) {
+    throw new DatabaseDamagedError(store.file, `there are blocks (the first is ${hash}), but no tip`);
+  }
+  const { genesis } = params;
+  const node = linkHeader(genesis.hash, genesis.header, undefined, store.nextId());
+  store.transact(() => {
+    store.saveBlock(genesis, node, nowMs);
+    store.saveTip(node);
+  });
+  dropVerdicts(store);
+  return new ChainState(new BlockIndex(node), node);
+}
+
+/**
+ * Checks the proof of work of each branch tip, to detect a corrupt header. Elsewhere in the tree, corruption is noticed
+ * because the changed hash breaks the link from the child, but a tip has no child.
+ */
+function checkLeaves(tree: BlockIndex, store: ChainStore): void {
+  for (const leaf of tree.tips) {
+    if (leaf === tree.genesis || isHashBelowTarget(leaf.hash, leaf.bits)) continue;
+    throw new DatabaseDamagedError(store.file, `the header of block ${leaf.hash} has no proof of work`);
+  }
+}
+
+/**
+ * Forgets that a block is invalid if that verdict may no longer hold. The pinned blocks or the program version may have
+ * changed since the verdict was recorded.
+ */
+function dropVerdicts(store: ChainStore): void {
+  const codes = RULE_CODES.filter((code) => RULES[code] === 'until-restart');
+  store.transact(() => store.verdicts.drop(codes, `minichain ${VERSION}, rule set ${RULE_SET}`));
+}
+
+/** Explains why the stored genesis block differs from the configured one, and how to keep the stored chain. */
+function differenceOf(params: ConsensusParams, found: { readonly hash: Hash; readonly bits: number }): string {
+  const ruleSet = ruleSetOf(found.hash, params);
+  return ruleSet === undefined
+    ? `${settingsOf(params, found)}. To keep this chain, restore the settings or the --join text that it was started with`
+    : `It was written under rule set ${ruleSet}, this is minichain ${VERSION} with rule set ${RULE_SET}. ` +
+        'To keep this chain, start the minichain that wrote it';
+}
+
+/**
+ * Lists the settings that may have changed since the stored chain was created. The old difficulty can be read from the
+ * stored genesis block. The other settings affect only that block's hash, so their old values cannot be read back.
+ */
+function settingsOf(params: ConsensusParams, genesis: { readonly hash: Hash; readonly bits: number }): string {
+  const [found, configured] = [difficultyOf(genesis.bits), difficultyOf(params.limitBits)];
+  const difficultyChange = `blockchain.difficulty was ${found} and is now ${configured}`;
+  if (differsOnlyInFastBlocks(genesis.hash, { ...params, limitBits: genesis.bits })) {
+    const fastChange = `blockchain.fast_blocks was ${!params.fastBlocks} and is now ${params.fastBlocks}`;
+    return found === configured ? fastChange : `${difficultyChange}; ${fastChange}`;
+  }
+  const settings = {
+    'network.name': `"${params.network}"`,
+    'blockchain.retarget_interval': params.retargetInterval,
+    'blockchain.target_spacing_seconds': params.targetSpacingSeconds,
+    'blockchain.max_block_bytes': params.maxBlockBytes,
+    ...(params.fastBlocks && { 'blockchain.fast_blocks': true }),
+  };
+  const others = Object.entries(settings)
+    .map(([name, value]) => `${name} = ${value}`)
+    .join(', ');
+  return found === configured
+    ? `One or more of these settings differ: ${others}`
+    : `${difficultyChange}; these settings also matter: ${others}`;
+}

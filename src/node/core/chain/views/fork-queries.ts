@@ -1,0 +1,189 @@
+import { openBlock, type Block } from '../../../../consensus/block.js';
+import type { BlockNode } from '../../../../consensus/block-tree.js';
+import type { Transaction } from '../../../../consensus/transaction.js';
+import { viewWork } from './block-view.js';
+import { BlockDamagedError } from '../store/block-damaged-error.js';
+import type { ChainService } from '../chain.service.js';
+import type { Forks, TreeBlock } from './fork-schemas.js';
+import type { Orphan } from '../orphan-pool.js';
+
+/** Maximum number of heights in one response. */
+export const MAX_HEIGHTS = 10_000;
+export const DEFAULT_HEIGHTS = 100;
+
+/** Consecutive heights without forks are summarised as one range (a run) if there are at least this many. */
+const MIN_RUN = 6;
+/** Number of the newest active blocks that are never summarised, because readers look at them most. */
+const SHOWN_BELOW_TIP = 20;
+/**
+ * Maximum number of blocks whose miner and entry count are cached. Without the cache, getting these two values requires
+ * reading the whole block.
+ */
+const MAX_HEADS = 5_000;
+
+const NO_HASH = '0'.repeat(64);
+
+type Chain = Pick<
+  ChainService,
+  'tip' | 'topHeight' | 'nodesAt' | 'isActive' | 'getBlockBytes' | 'receivedMs' | 'orphans'
+>;
+
+type Head = Pick<TreeBlock, 'miner' | 'entries' | 'receivedMs'>;
+
+/**
+ * The range of heights to show. `to` defaults to the highest block. If `from` is omitted, the newest heights are shown.
+ */
+export interface ForksRequest {
+  readonly from?: number | undefined;
+  readonly to?: number | undefined;
+}
+
+/** A Forks response whose blocks are read lazily, as the caller iterates. */
+export interface LazyForks extends Omit<Forks, 'blocks'> {
+  readonly blocks: Iterable<TreeBlock>;
+}
+
+/** Builds the API view of the block tree, including side blocks and orphans. */
+export class ForkQueries {
+  readonly #chain: Chain;
+  /** Cached block summaries by BlockNode.id, oldest first. */
+  readonly #heads = new Map<number, Head>();
+
+  constructor(chain: Chain) {
+    this.#chain = chain;
+  }
+
+  /** Fills in the defaults of a request. Both ends of the range are inclusive. */
+  range({ from, to }: ForksRequest): { readonly from: number; readonly to: number } {
+    const top = this.#chain.topHeight;
+    if (from === undefined) return { from: Math.max(0, (to ?? top) - DEFAULT_HEIGHTS + 1), to: to ?? top };
+    return { from, to: to ?? Math.max(from, Math.min(top, from + MAX_HEIGHTS - 1)) };
+  }
+
+  /**
+   * Returns the blocks at these heights. The blocks are selected now, but each one's miner and entry count are read as
+   * the caller iterates. For a corrupt block, the miner and entry count are null.
+   */
+  forks(from: number, to: number): LazyForks {
+    const { tip } = this.#chain;
+    const orphans = this.#orphansBetween(from, to >= this.#chain.topHeight ? Infinity : to);
+    const runs = this.#runs(from, to, new Set(orphans.map(({ height }) => height)));
+    const shown: { readonly node: BlockNode; readonly status: TreeBlock['status'] }[] = [];
+    let next = 0;
+    for (let height = from; height <= Math.min(to, this.#chain.topHeight); height++) {
+      if (height === runs[next]?.from) height = runs[next++]!.to;
+      else {
+        for (const node of this.#chain.nodesAt(height)) {
+          shown.push({ node, status: this.#chain.isActive(node) ? 'active' : 'side' });
+        }
+      }
+    }
+    return { tip: { height: tip.height, hash: tip.hash }, from, to, runs, blocks: this.#views(shown, orphans) };
+  }
+
+  /**
+   * Returns the view of a stored block.
+   * @param block the decoded block, if the caller has it.
+   */
+  view(node: BlockNode, status: TreeBlock['status'], block?: Block): TreeBlock {
+    return {
+      height: node.height,
+      hash: node.hash,
+      previousHash: node.parent?.hash ?? NO_HASH,
+      status,
+      ...this.#headOf(node, block),
+      chainWork: viewWork(node.chainWork),
+    };
+  }
+
+  *#views(
+    nodes: readonly { readonly node: BlockNode; readonly status: TreeBlock['status'] }[],
+    orphans: readonly TreeBlock[],
+  ): Generator<TreeBlock> {
+    let next = 0;
+    for (const { node, status } of nodes) {
+      while (next < orphans.length && orphans[next]!.height < node.height) yield orphans[next++]!;
+      yield this.view(node, status);
+    }
+    yield* orphans.slice(next);
+  }
+
+  /**
+   * Finds long ranges of heights without forks, which the response summarises as runs. A height qualifies only if it
+   * and the heights directly above and below it each have a single block. This keeps the block where a fork begins out
+   * of the runs, so that it is listed individually.
+   */
+  #runs(from: number, to: number, orphanHeights: ReadonlySet<number>): Forks['runs'] {
+    const isSingle = (height: number): boolean =>
+      this.#chain.nodesAt(height).length === 1 && !orphanHeights.has(height);
+    const end = Math.min(to, this.#chain.tip.height - SHOWN_BELOW_TIP);
+    const runs: Forks['runs'] = [];
+    let first: number | undefined;
+    const close = (last: number): void => {
+      const count = last - (first ?? last + 1) + 1;
+      if (count >= MIN_RUN) runs.push({ from: first!, to: last, count });
+      first = undefined;
+    };
+    let [isBelowSingle, isHereSingle] = [isSingle(from - 1), isSingle(from)];
+    for (let height = from; height <= end; height++) {
+      const isAboveSingle = isSingle(height + 1);
+      if (isBelowSingle && isHereSingle && isAboveSingle) first ??= height;
+      else close(height - 1);
+      [isBelowSingle, isHereSingle] = [isHereSingle, isAboveSingle];
+    }
+    close(end);
+    return runs;
+  }
+
+  #orphansBetween(from: number, to: number): TreeBlock[] {
+    return [...this.#chain.orphans]
+      .map(viewOrphan)
+      .filter(({ height }) => height >= from && height <= to)
+      .sort((one, other) => one.height - other.height);
+  }
+
+  #headOf(node: BlockNode, block: Block | undefined): Head {
+    const known = this.#heads.get(node.id);
+    if (known !== undefined) return known;
+    const receivedMs = this.#chain.receivedMs(node) ?? 0;
+    try {
+      const head = { ...(block === undefined ? this.#read(node) : headOf(block.transactions)), receivedMs };
+      if (this.#heads.size >= MAX_HEADS) this.#heads.delete(this.#heads.keys().next().value!);
+      this.#heads.set(node.id, head);
+      return head;
+    } catch (error) {
+      // BlockReader has already reported the corrupt block, and the block is being fetched again.
+      if (error instanceof BlockDamagedError) return { miner: null, entries: null, receivedMs };
+      throw error;
+    }
+  }
+
+  /** @throws BlockDamagedError */
+  #read({ hash }: BlockNode): Omit<Head, 'receivedMs'> {
+    const { count, transactions } = openBlock(this.#chain.getBlockBytes(hash)!);
+    const [first] = transactions;
+    return { miner: minerOf(first), entries: count - 1 };
+  }
+}
+
+/** Returns the view of a block whose parent is unknown. */
+export function viewOrphan({ block, receivedMs }: Pick<Orphan, 'block' | 'receivedMs'>): TreeBlock {
+  const [coinbase] = block.transactions;
+  return {
+    height: coinbase?.kind === 'coinbase' ? coinbase.height : 0,
+    hash: block.hash,
+    previousHash: block.header.previousHash,
+    status: 'orphan',
+    ...headOf(block.transactions),
+    receivedMs,
+    chainWork: null,
+  };
+}
+
+function headOf(transactions: readonly Transaction[]): Omit<Head, 'receivedMs'> {
+  return { miner: minerOf(transactions[0]), entries: transactions.length - 1 };
+}
+
+function minerOf(transaction: Transaction | undefined): string {
+  return transaction?.kind === 'coinbase' ? transaction.miner : '';
+}

@@ -1,0 +1,160 @@
+import type { ChainService } from '../chain/chain.service.js';
+import type { Clock, Timer } from '../../base/common/clock.js';
+import type { Entry } from '../../../consensus/transaction.js';
+import { DatabaseBusyError } from '../../base/storage/storage-errors.js';
+import { GroupedCommit, type Admission, type Submission } from './grouped-commit.js';
+import type { MempoolMetrics } from './mempool.metrics.js';
+import type { MempoolStore } from './mempool.store.js';
+import type { MempoolLimits } from './policy.js';
+import type { Pool } from './pool.js';
+
+/**
+ * Size limits of one commit. A commit of this size takes tens of milliseconds. A commit always includes at least one
+ * submission, however large.
+ */
+const COMMIT_ENTRIES = 1_000;
+const COMMIT_BYTES = 2 * 1024 * 1024;
+/** A commit is postponed as long as each event-loop iteration brings more submissions, but for at most this long. */
+const GATHER_MS = 5;
+/** Retry interval and timeout for a commit while another program has the database locked. */
+const BUSY_RETRY_MS = 50;
+const BUSY_TIMEOUT_MS = 1_000;
+
+export interface CommitQueueOptions {
+  readonly pool: Pool;
+  readonly limits: MempoolLimits;
+  readonly chain: Pick<ChainService, 'hasTransactions'>;
+  readonly store: MempoolStore;
+  readonly clock: Clock;
+  readonly metrics: MempoolMetrics;
+  /** Called once per fault, however many submissions it affects. */
+  readonly fault: (error: Error) => void;
+  /**
+   * Called after each commit, once for each source of the added transactions. `origin` is the id of the peer that sent
+   * them, or undefined if they were posted to this node.
+   */
+  readonly added: (transactions: readonly Entry[], origin: string | undefined) => void;
+}
+
+/** A submission whose caller is waiting for the commit. */
+interface Request extends Submission {
+  readonly bytes: number;
+  readonly resolve: (admissions: readonly Admission[]) => void;
+  readonly reject: (fault: unknown) => void;
+}
+
+/** Queues submissions for the next commit, so that a burst of them shares one fsync. */
+export class CommitQueue {
+  readonly #options: CommitQueueOptions;
+  #waiting: Request[] = [];
+  #timer: Timer | undefined;
+  /** Monotonic time at which the database was first found locked. */
+  #busySinceMs: number | undefined;
+  #isClosing = false;
+
+  constructor(options: CommitQueueOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Resolves after the commit with the result for each transaction. Rejects only on an internal fault, in which case
+   * none of the transactions is kept.
+   */
+  submit(submission: Submission): Promise<readonly Admission[]> {
+    return new Promise((resolve, reject) => {
+      const bytes = submission.transactions.reduce((sum, transaction) => sum + transaction.bytes.length, 0);
+      this.#waiting.push({ ...submission, bytes, resolve, reject });
+      this.#schedule(0);
+    });
+  }
+
+  /** Commits all queued submissions now, without retrying if the database is locked. */
+  close(): void {
+    this.#isClosing = true;
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    while (this.#waiting.length > 0) this.#commit(this.#take());
+  }
+
+  #schedule(delayMs: number): void {
+    this.#timer ??= this.#options.clock.after(delayMs, () => this.#gather(0, this.#options.clock.monotonicMs()));
+  }
+
+  /**
+   * Commits once the queue stops growing or GATHER_MS has passed.
+   * @param seen the queue length in the previous event-loop iteration.
+   */
+  #gather(seen: number, sinceMs: number): void {
+    const { clock } = this.#options;
+    const { length } = this.#waiting;
+    if (length > seen && clock.monotonicMs() - sinceMs < GATHER_MS) {
+      this.#timer = clock.after(0, () => this.#gather(length, sinceMs));
+      return;
+    }
+    this.#timer = undefined;
+    const requests = this.#take();
+    if (this.#waiting.length > 0) this.#schedule(0);
+    this.#commit(requests);
+  }
+
+  #take(): Request[] {
+    let entries = 0;
+    let bytes = 0;
+    const end = this.#waiting.findIndex((request, index) => {
+      entries += request.transactions.length;
+      bytes += request.bytes;
+      return index > 0 && (entries > COMMIT_ENTRIES || bytes > COMMIT_BYTES);
+    });
+    return this.#waiting.splice(0, end < 0 ? this.#waiting.length : end);
+  }
+
+  #commit(requests: readonly Request[]): void {
+    const { pool, limits, chain, store, metrics, added } = this.#options;
+    const commit = new GroupedCommit(pool, limits, store);
+    const admissions: Admission[][] = [];
+    // The node promises durability only for entries posted to it, which have no `origin`. Peers keep their own copy of
+    // what they send.
+    const mustBeDurable = requests.some(({ origin }) => origin === undefined);
+    const startedMs = performance.now();
+    try {
+      store.transact(
+        () => {
+          const mined = chain.hasTransactions(requests.flatMap(({ transactions }) => transactions.map(({ id }) => id)));
+          for (const request of requests) admissions.push(commit.admit(request, mined));
+        },
+        mustBeDurable ? 'now' : 'soon',
+      );
+      this.#busySinceMs = undefined;
+      store.checkFiles();
+    } catch (error) {
+      this.#failed(requests, error);
+      return;
+    }
+    const seconds = (performance.now() - startedMs) / 1000;
+    commit.apply();
+    commit.report(metrics, seconds);
+    for (const [index, { resolve }] of requests.entries()) resolve(admissions[index]!);
+    for (const [origin, transactions] of commit.addedByOrigin) added(transactions, origin);
+  }
+
+  #failed(requests: readonly Request[], error: unknown): void {
+    if (error instanceof DatabaseBusyError && !this.#isClosing) {
+      const nowMs = this.#options.clock.monotonicMs();
+      this.#busySinceMs ??= nowMs;
+      // Other programs usually hold their locks only briefly, so retry.
+      if (nowMs - this.#busySinceMs < BUSY_TIMEOUT_MS) {
+        this.#tryAgain(requests);
+        return;
+      }
+    }
+    this.#options.fault(error as Error);
+    for (const { reject } of requests) reject(error);
+  }
+
+  #tryAgain(requests: readonly Request[]): void {
+    this.#waiting = [...requests, ...this.#waiting];
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#schedule(BUSY_RETRY_MS);
+  }
+}

@@ -1,0 +1,52 @@
+import type { ChainService } from '../chain/chain.service.js';
+import type { Turns } from '../../base/common/turns.js';
+import type { BlockNode } from '../../../consensus/block-tree.js';
+import type { Hash } from '../../../consensus/codec.js';
+import type { Entry } from '../../../consensus/transaction.js';
+import type { Pool } from './pool.js';
+import type { Reconciler } from './reconciler.js';
+
+/** Entries for a block on `parent`, in mining order. */
+export interface Selection {
+  readonly parent: BlockNode;
+  readonly entries: Entry[];
+}
+
+export interface EntrySelectionDeps {
+  readonly chain: Pick<ChainService, 'tip' | 'lookUpIncrementally'>;
+  readonly pool: Pick<Pool, 'select'>;
+  readonly reconciler: Pick<Reconciler, 'isOpen'>;
+  readonly turns: Turns;
+}
+
+/**
+ * Selects the entries for a new block. During reconciliation after a reorganisation, the mempool may contain entries
+ * that are already in the chain. Those are looked up and left out, over as many event-loop iterations as needed.
+ */
+export class EntrySelection {
+  readonly #deps: EntrySelectionDeps;
+
+  constructor(deps: EntrySelectionDeps) {
+    this.#deps = deps;
+  }
+
+  async select(maxBytes: number, maxEntries: number): Promise<Selection> {
+    const { chain, pool, reconciler, turns } = this.#deps;
+    let parent = chain.tip;
+    const free = new Set<Hash>();
+    const inChain = new Set<Hash>();
+    for (;;) {
+      const entries = pool.select(maxBytes, maxEntries, ({ id }) => !inChain.has(id));
+      const unknown = reconciler.isOpen ? entries.map(({ id }) => id).filter((id) => !free.has(id)) : [];
+      if (unknown.length === 0) return { parent: chain.tip, entries };
+      const found = await chain.lookUpIncrementally(unknown, turns);
+      for (const id of unknown) (found.has(id) ? inChain : free).add(id);
+      await turns.next();
+      // The lookup results are valid for only one tip, so discard them if the tip has moved.
+      if (parent === chain.tip) continue;
+      parent = chain.tip;
+      free.clear();
+      inChain.clear();
+    }
+  }
+}

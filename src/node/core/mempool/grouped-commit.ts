@@ -1,0 +1,111 @@
+import type { Hash } from '../../../consensus/codec.js';
+import type { Entry } from '../../../consensus/transaction.js';
+import type { MempoolMetrics, RefusalReason } from './mempool.metrics.js';
+import type { MempoolStore } from './mempool.store.js';
+import { hasCapacity, limitsForGossip, type MempoolLimits } from './policy.js';
+import type { Pool, PoolEntry } from './pool.js';
+
+export type Admission = 'accepted' | 'duplicate' | 'full';
+
+/**
+ * Valid transactions from one source. `origin` is the id of the peer that sent them, or undefined if they were posted
+ * to this node.
+ */
+export interface Submission {
+  readonly transactions: readonly Entry[];
+  readonly origin: string | undefined;
+  /** If true, the transactions are accepted only if all of them fit into the mempool. */
+  readonly isAtomic?: boolean;
+}
+
+/** The additions to the mempool in one SQLite transaction. They are applied in memory after the commit. */
+export class GroupedCommit {
+  readonly #added = new Map<Hash, PoolEntry>();
+  readonly #acknowledged: Hash[] = [];
+  readonly #refusals: RefusalReason[] = [];
+  readonly addedByOrigin = new Map<string | undefined, Entry[]>();
+  #addedBytes = 0;
+  readonly #gossipLimits: MempoolLimits;
+
+  constructor(
+    private readonly pool: Pool,
+    private readonly limits: MempoolLimits,
+    private readonly store: MempoolStore,
+  ) {
+    this.#gossipLimits = limitsForGossip(limits);
+  }
+
+  /**
+   * Accepts or refuses each transaction of one submission, in order, and writes the accepted ones.
+   * @param mined contains the ids of the submitted transactions that are already on the active chain. It may contain
+   * other ids too.
+   */
+  admit({ transactions, origin, isAtomic = false }: Submission, mined: ReadonlySet<Hash>): Admission[] {
+    const limits = origin === undefined ? this.limits : this.#gossipLimits;
+    const isKnown = (id: Hash): boolean => mined.has(id) || this.#added.has(id) || this.pool.has(id);
+    const known = new Set(transactions.map(({ id }) => id).filter(isKnown));
+    const fresh = new Map(transactions.filter(({ id }) => !known.has(id)).map((item) => [item.id, item]));
+    const hasCapacityForAll = !isAtomic || this.#hasCapacity([...fresh.values()], limits);
+    return transactions.map((transaction) => {
+      if (known.has(transaction.id)) return this.#acceptDuplicate(transaction.id, origin);
+      // The transaction appears twice in this submission.
+      if (this.#added.has(transaction.id)) return 'duplicate';
+      if (hasCapacityForAll && (isAtomic || this.#hasCapacity([transaction], limits)))
+        return this.#accept(transaction, origin);
+      this.#refusals.push(origin === undefined ? 'full' : 'full-for-gossip');
+      return 'full';
+    });
+  }
+
+  /** Updates the in-memory pool. Call this after the commit. */
+  apply(): void {
+    for (const entry of this.#added.values()) this.pool.append(entry);
+    for (const id of this.#acknowledged) this.pool.acknowledge(id);
+  }
+
+  /**
+   * Updates the metrics.
+   * @param seconds the duration of the commit.
+   */
+  report(metrics: MempoolMetrics, seconds: number): void {
+    if (this.#added.size > 0) {
+      metrics.commitSize.observe(this.#added.size);
+      metrics.commitSeconds.observe(seconds);
+    }
+    for (const [origin, transactions] of this.addedByOrigin) {
+      metrics.added.inc({ source: origin === undefined ? 'post' : 'peer' }, transactions.length);
+    }
+    for (const reason of this.#refusals) metrics.refused.inc({ reason });
+  }
+
+  #hasCapacity(more: readonly Entry[], limits: MempoolLimits): boolean {
+    const usage = {
+      transactions: this.pool.size + this.#added.size,
+      bytes: this.pool.bytes + this.#addedBytes,
+    };
+    const bytes = more.reduce((sum, transaction) => sum + transaction.bytes.length, 0);
+    return hasCapacity(usage, { transactions: more.length, bytes }, limits);
+  }
+
+  #accept(transaction: Entry, origin: string | undefined): Admission {
+    this.#added.set(transaction.id, this.store.append(transaction, origin === undefined));
+    this.#addedBytes += transaction.bytes.length;
+    const sameOrigin = this.addedByOrigin.get(origin);
+    if (sameOrigin === undefined) this.addedByOrigin.set(origin, [transaction]);
+    else sameOrigin.push(transaction);
+    return 'accepted';
+  }
+
+  /**
+   * Handles a duplicate. If the duplicate was posted to this node, the poster is promised that the entry will be kept,
+   * so the existing entry is marked as acknowledged.
+   */
+  #acceptDuplicate(id: Hash, origin: string | undefined): Admission {
+    this.#refusals.push('duplicate');
+    if (origin !== undefined) return 'duplicate';
+    const added = this.#added.get(id);
+    this.store.acknowledge(added === undefined ? this.pool.sequencesOf([id]) : [added.sequence]);
+    this.#acknowledged.push(id);
+    return 'duplicate';
+  }
+}

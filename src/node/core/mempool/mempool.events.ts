@@ -1,0 +1,37 @@
+import type { Hash } from '../../../consensus/codec.js';
+import type { RuleCode } from '../../../consensus/rule-error.js';
+import type { Entry } from '../../../consensus/transaction.js';
+
+/** The mempool has no capacity for another entry. Existing entries are never evicted. */
+export class MempoolFullError extends Error {
+  override readonly name = 'MempoolFullError';
+
+  constructor(
+    message: string,
+    readonly retryAfterSeconds: number,
+  ) {
+    super(message);
+  }
+}
+
+export interface MempoolEventMap {
+  /**
+   * Entries were added and committed. `isReturned` is true if they came back to the mempool because a reorganisation
+   * disconnected their block. `origin` is the id of the peer that sent them, if any.
+   */
+  readonly added: {
+    readonly transactions: readonly Entry[];
+    readonly origin: string | undefined;
+    readonly isReturned: boolean;
+  };
+  /** Entries left the mempool because a block from any miner contains them. Emitted after the commit. */
+  readonly removed: readonly Hash[];
+  /** The mempool matches the active chain again after a reorganisation. See MempoolService.isReconciling. */
+  readonly reconciled: undefined;
+}
+
+/** The result for one transaction that a peer sent. */
+export interface PeerTransactionResult {
+  readonly id: Hash;
+  readonly result: 'accepted' | 'duplicate' | 'full' | RuleCode;
+}

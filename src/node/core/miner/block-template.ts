@@ -1,0 +1,112 @@
+import { MAX_BLOCK_TRANSACTIONS, createBlock, type Block } from '../../../consensus/block.js';
+import type { BlockNode } from '../../../consensus/block-tree.js';
+import { earliestBlockTime } from '../../../consensus/check-header.js';
+import { varintLength } from '../../../consensus/codec.js';
+import { HEADER_BYTES, type BlockHeader } from '../../../consensus/header.js';
+import { computeMerkleRoot } from '../../../consensus/merkle.js';
+import { BLOCK_VERSION, type ConsensusParams } from '../../../consensus/params.js';
+import { nextBits } from '../../../consensus/retarget.js';
+import { createCoinbase } from '../../../consensus/coinbase.js';
+import type { Entry, Transaction } from '../../../consensus/transaction.js';
+import type { ChainService } from '../chain/chain.service.js';
+import type { Clock } from '../../base/common/clock.js';
+import type { Random } from '../../base/common/random.js';
+import type { Selection } from '../mempool/entry-selection.js';
+import type { MempoolService } from '../mempool/mempool.service.js';
+
+/** A block that lacks only its proof of work. */
+export interface BlockTemplate {
+  readonly parent: BlockNode;
+  /** The header, with nonce 0. */
+  readonly header: BlockHeader;
+  /** The transactions, starting with the coinbase. */
+  readonly transactions: readonly Transaction[];
+  /** Remaining capacity for transactions, in bytes. */
+  readonly freeBytes: number;
+}
+
+export interface TemplateOptions {
+  readonly parent: BlockNode;
+  /** The pending entries, in order of arrival. */
+  readonly transactions: readonly Entry[];
+  readonly params: ConsensusParams;
+  /** Node id, at most 64 bytes of UTF-8. */
+  readonly miner: string;
+  /** A u64 that distinguishes this template from all others on the same parent. */
+  readonly extraNonce: bigint;
+  /** The current time, in milliseconds since the Unix epoch. */
+  readonly nowMs: number;
+}
+
+/**
+ * Builds the block to mine on `parent`: a coinbase, followed by every transaction that still fits into maxBlockBytes. A
+ * transaction that does not fit is left for a later block, and does not delay the smaller ones after it.
+ */
+export function buildTemplate(options: TemplateOptions): BlockTemplate {
+  const { parent, params } = options;
+  const coinbase = createCoinbase(parent.height + 1, options.extraNonce, options.miner);
+  const chosen: Transaction[] = [coinbase];
+  const countBytes = varintLength(options.transactions.length + 1);
+  let freeBytes = params.maxBlockBytes - HEADER_BYTES - countBytes - coinbase.bytes.length;
+  for (const transaction of options.transactions) {
+    if (transaction.bytes.length > freeBytes) continue;
+    chosen.push(transaction);
+    freeBytes -= transaction.bytes.length;
+  }
+  const header: BlockHeader = {
+    version: BLOCK_VERSION,
+    previousHash: parent.hash,
+    merkleRoot: computeMerkleRoot(chosen.map((transaction) => transaction.id)).root,
+    time: Math.max(Math.floor(options.nowMs / 1000), earliestBlockTime(parent, params)),
+    bits: nextBits(parent, params),
+    nonce: 0,
+  };
+  return { parent, header, transactions: chosen, freeBytes };
+}
+
+/** Combines a template with the nonce that was found. */
+export function sealTemplate(template: BlockTemplate, nonce: number): Block {
+  return createBlock({ ...template.header, nonce }, template.transactions);
+}
+
+interface TemplateSourceOptions {
+  readonly chain: ChainService;
+  readonly mempool: MempoolService;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** The node id to put in each coinbase. */
+  readonly miner: string;
+}
+
+/** Builds templates on the tip from the entries in the mempool. */
+export class TemplateSource {
+  readonly #options: TemplateSourceOptions;
+  #extraNonce: bigint;
+
+  constructor(options: TemplateSourceOptions) {
+    this.#options = options;
+    // Start at a random extra nonce, so that no two nodes search the same header, even if they have the same id.
+    this.#extraNonce = Buffer.from(options.random.bytes(8)).readBigUInt64LE();
+  }
+
+  /**
+   * Builds the next template. Each has a new extra nonce, so no header is searched twice, even after its nonces are
+   * exhausted.
+   */
+  async next(): Promise<BlockTemplate> {
+    const { chain, mempool, clock, miner } = this.#options;
+    const { params } = chain;
+    let selected: Selection;
+    do selected = await mempool.select(params.maxBlockBytes, MAX_BLOCK_TRANSACTIONS - 1);
+    while (selected.parent !== chain.tip);
+    this.#extraNonce = BigInt.asUintN(64, this.#extraNonce + 1n);
+    return buildTemplate({
+      parent: selected.parent,
+      transactions: selected.entries,
+      params,
+      miner,
+      extraNonce: this.#extraNonce,
+      nowMs: clock.nowMs(),
+    });
+  }
+}

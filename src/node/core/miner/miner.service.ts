@@ -1,0 +1,330 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import type { TipChange } from '../chain/chain.events.js';
+import { ChainService } from '../chain/chain.service.js';
+import type { Clock } from '../../base/common/clock.js';
+import { EventHub, type EventSource } from '../../base/common/event-hub.js';
+import { Faults } from '../../base/common/faults.js';
+import type { Logger } from '../../base/common/logger.js';
+import type { Random } from '../../base/common/random.js';
+import { CLOCK, LOGGER, NODE_CONFIG, RANDOM } from '../../base/common/injection-keys.js';
+import type { MineEmptyBlocks, NodeConfig } from '../../base/config/node-config.js';
+import type { BlockNode } from '../../../consensus/block-tree.js';
+import { MembersService } from '../../members/members.service.js';
+import { MempoolService } from '../mempool/mempool.service.js';
+import { BlockSearch } from './block-search.js';
+import { sealTemplate } from './block-template.js';
+import { FoundBlocks } from './found-blocks.js';
+import { HASHER, type Hasher } from './hasher.js';
+import { MemberMining } from '../../members/mining/member-mining.js';
+import { MineQueue } from './mine-queue.js';
+import type { MinerEventMap, SearchEnd, SearchStarted } from './miner.events.js';
+import { MinerMetrics } from './miner.metrics.js';
+import { handleFailure } from './handle-failure.js';
+import { MiningPolicy, type MiningReason, type MiningSettings } from './mining-policy.js';
+import { RetryBackoff } from './retry-backoff.js';
+import { TemplateSource } from './block-template.js';
+import { UnsettledEntries } from './unsettled-entries.js';
+
+interface MinerStatus {
+  /** Whether the node mines mempool entries automatically. */
+  readonly auto: boolean;
+  /** Whether a nonce search is running. */
+  readonly active: boolean;
+  /**
+   * Hashes per second over the last 10 s of searching. Time spent waiting because of the rate limit counts as
+   * searching.
+   */
+  readonly hashRate: number;
+  /** Maximum hashes per second; 0 = no limit. */
+  readonly maxHashRate: number;
+  readonly emptyBlocks: MineEmptyBlocks;
+  /** Whether the node mines empty blocks until the newest entry has 6 confirmations. */
+  readonly settles: boolean;
+}
+
+/** Mining was requested while the node is shutting down. */
+export class MinerStoppedError extends Error {
+  override readonly name = 'MinerStoppedError';
+
+  constructor() {
+    super('the node is shutting down and does not mine any more');
+  }
+}
+
+/**
+ * The miner. While the policy gives a reason to mine, it searches for a block on the tip, one search at a time. A new
+ * tip cancels the search.
+ */
+@Injectable()
+export class MinerService implements OnApplicationBootstrap, BeforeApplicationShutdown {
+  readonly #events: EventHub<MinerEventMap>;
+  #maxHashRate: number;
+  readonly #log: Logger;
+  readonly #policy: MiningPolicy;
+  /** Undefined in a network without members. */
+  readonly #memberMining: MemberMining | undefined;
+  readonly #templates: TemplateSource;
+  readonly #search: BlockSearch;
+  readonly #backoff: RetryBackoff;
+  readonly #requests = new MineQueue();
+  readonly #found: FoundBlocks;
+  #isStopped = false;
+  #isLooping = false;
+  /** Whether a found block is being validated and stored. */
+  #isSubmitting = false;
+  readonly #subscriptions: (() => void)[] = [];
+
+  constructor(
+    @Inject(NODE_CONFIG) { blockchain, node }: NodeConfig,
+    @Inject(CLOCK) clock: Clock,
+    @Inject(RANDOM) random: Random,
+    @Inject(LOGGER) log: Logger,
+    @Inject(HASHER) private readonly hasher: Hasher,
+    private readonly chain: ChainService,
+    private readonly mempool: MempoolService,
+    faults: Faults,
+    metrics: MinerMetrics,
+    private readonly members: MembersService,
+  ) {
+    this.#events = new EventHub(faults.report);
+    this.#maxHashRate = blockchain.maxHashRate;
+    this.#log = log.child({ module: 'miner' });
+    const { membership } = members;
+    this.#memberMining =
+      membership &&
+      new MemberMining({
+        membership,
+        chain,
+        mempool,
+        clock,
+        log: this.#log,
+        hashRates: () => ({ measured: this.#search.hashesPerSecond, limit: this.#maxHashRate }),
+        onDue: this.#wake,
+      });
+    this.#policy = new MiningPolicy({
+      members: this.#memberMining,
+      settings: blockchain,
+      requests: this.#requests,
+      mempool,
+      chain,
+      unsettled: new UnsettledEntries(chain),
+      targetSpacingMs: blockchain.targetSpacingSeconds * 1000,
+      clock,
+      random,
+      onDue: this.#wake,
+    });
+    this.#templates = new TemplateSource({ chain, mempool, clock, random, miner: node.nodeId });
+    this.#search = new BlockSearch(hasher, clock, metrics);
+    this.#backoff = new RetryBackoff(clock, this.#wake);
+    this.#found = new FoundBlocks({
+      chain,
+      clock,
+      metrics,
+      sealed: (block) => this.#events.emit('sealed', block),
+      stored: this.#onStored,
+      dropped: (search, end) => this.#events.emit('cancelled', { ...search, end }),
+    });
+    metrics.watch(() => ({ ...this.status, hashesDone: hasher.hashesDone }));
+  }
+
+  get events(): EventSource<MinerEventMap> {
+    return this.#events;
+  }
+
+  onApplicationBootstrap(): void {
+    this.#subscriptions.push(
+      this.chain.events.on('tip', this.#onTip),
+      this.chain.events.on('block', this.#wake),
+      this.mempool.events.on('added', ({ transactions }) => {
+        this.#search.onAdded(transactions);
+        this.#wake();
+      }),
+      this.mempool.events.on('reconciled', this.#wake),
+      this.members.events.on('final', () => {
+        this.#memberMining?.onFinal();
+        this.#wake();
+      }),
+      this.members.events.on('version', this.#wake),
+      this.members.events.on('miner', (member) => {
+        this.#memberMining?.onNewLead(member);
+        this.#wake();
+      }),
+    );
+    this.#wake();
+  }
+
+  async beforeApplicationShutdown(): Promise<void> {
+    this.#isStopped = true;
+    this.#found.stop();
+    for (const unsubscribe of this.#subscriptions) unsubscribe();
+    this.#backoff.skip();
+    this.setPaused('shutdown', true);
+    this.#requests.rejectAll(new MinerStoppedError());
+    await this.hasher.stop();
+  }
+
+  get status(): MinerStatus {
+    return {
+      auto: this.#policy.settings.autoMine,
+      active: this.#search.isRunning,
+      hashRate: Math.round(this.#search.hashesPerSecond),
+      maxHashRate: this.#maxHashRate,
+      emptyBlocks: this.#policy.settings.mineEmptyBlocks,
+      settles: this.#policy.settles,
+    };
+  }
+
+  /**
+   * Limits the hash rate until the process exits (0 = no limit, 0.5 = one hash every 2 s).
+   * @throws RangeError
+   */
+  limitHashRate(hashesPerSecond: number): void {
+    if (!Number.isFinite(hashesPerSecond) || hashesPerSecond < 0) {
+      throw new RangeError(`hashesPerSecond must be a number from 0, got ${hashesPerSecond}`);
+    }
+    this.#maxHashRate = hashesPerSecond;
+    this.hasher.limit(hashesPerSecond);
+    this.#log.info({ hashesPerSecond }, `Hash rate ${hashesPerSecond === 0 ? 'not limited' : 'limited'}`);
+  }
+
+  /**
+   * Mines exactly `blocks` blocks, including empty ones, whether or not automatic mining is on. Concurrent calls are
+   * served round-robin, block by block. They wait while mining is paused.
+   * @param signal aborts the call, which then resolves with the blocks found so far.
+   * @param found blocks from an earlier call. They count towards `blocks`, and new blocks are appended.
+   * @throws (by rejecting) MineQueueFullError, MinerStoppedError, or the error that kept a found block out of the
+   * chain.
+   */
+  mine(blocks: number, signal?: AbortSignal, found: BlockNode[] = []): Promise<BlockNode[]> {
+    if (!Number.isInteger(blocks) || blocks < 1) {
+      return Promise.reject(new RangeError(`blocks must be a whole number from 1, got ${blocks}`));
+    }
+    if (this.#isStopped) return Promise.reject(new MinerStoppedError());
+    const mined = this.#requests.push(blocks, signal, this.#onAbort, found);
+    // An explicit request skips the delay after an earlier failure.
+    this.#backoff.skip();
+    this.#wake();
+    return mined;
+  }
+
+  /** The settings for automatic mining. */
+  get settings(): MiningSettings {
+    return this.#policy.settings;
+  }
+
+  /** Changes the settings for automatic mining until the process exits. They do not affect `mine`. */
+  setSettings({ autoMine, mineEmptyBlocks }: MiningSettings): void {
+    this.#policy.settings = { autoMine, mineEmptyBlocks };
+    this.#wake();
+  }
+
+  /** Adds or removes a cause for pausing, such as the initial sync. Nothing is mined while any cause remains. */
+  setPaused(cause: string, isPaused: boolean): void {
+    this.#policy.setPaused(cause, isPaused);
+    this.#wake();
+  }
+
+  /**
+   * Sets whether this node is connected to most other nodes. If `mineEmptyBlocks` is `until_settled`, the node mines
+   * empty blocks to confirm entries only while this is true.
+   */
+  setInMajority(isInMajority: boolean): void {
+    this.#policy.isInMajority = isInMajority;
+    this.#wake();
+  }
+
+  /** Starts mining if there is a reason to, and stops it if there is none. Call it after any change. */
+  readonly #wake = (): void => {
+    this.#policy.update();
+    if (this.#reason === undefined) this.#search.cancel('halted');
+    if (this.#hasWork && !this.#isLooping) void this.#loop();
+  };
+
+  readonly #onAbort = (): void => {
+    this.#wake();
+    this.#resolveAborted();
+  };
+
+  /**
+   * Resolves aborted requests, unless a search is just ending. That search may have found a block for one of the
+   * requests, even if the search was cancelled.
+   */
+  #resolveAborted(): void {
+    const isEnding = this.#isSubmitting || (this.#search.isRunning && this.#reason === undefined);
+    if (!isEnding) this.#requests.resolveAborted();
+  }
+
+  readonly #onTip = (change: TipChange): void => {
+    this.#memberMining?.onTip(change);
+    this.#policy.onTip();
+    this.#search.cancel('stale');
+    this.#wake();
+  };
+
+  get #reason(): MiningReason | undefined {
+    return this.#backoff.isWaiting || this.#found.hasKeptBlock ? undefined : this.#policy.reason;
+  }
+
+  /**
+   * Whether the mining loop has work. Trying again to store a found block counts as work, even while mining is paused.
+   */
+  get #hasWork(): boolean {
+    return this.#reason !== undefined || (this.#found.hasKeptBlock && !this.#backoff.isWaiting);
+  }
+
+  async #loop(): Promise<void> {
+    this.#isLooping = true;
+    while (this.#hasWork) {
+      try {
+        this.#found.retry();
+        await this.hasher.start();
+        const reason = this.#reason;
+        if (reason !== undefined) await this.#mineBlock();
+        // Yield to the event loop. Easy blocks can be found without ever yielding, which would starve other work such
+        // as noticing a disconnected caller.
+        if (reason === 'request' || this.#policy.settings.mineEmptyBlocks === 'always') await nextTurn();
+      } catch (error) {
+        this.#onFailure(error);
+      }
+    }
+    this.#isLooping = false;
+  }
+
+  /** Runs one search and handles its result. Throws if no search is possible or the found block is not accepted. */
+  async #mineBlock(): Promise<void> {
+    const template = await this.#templates.next();
+    const reason = this.#reason;
+    if (reason === undefined) return;
+    if (reason === 'own-entries' || reason === 'others-entries') this.#memberMining?.onMiningEntries();
+    const started = { parent: template.parent, entries: template.transactions.length - 1, reason };
+    const searching = this.#search.run(template);
+    this.#events.emit('started', started);
+    let end: SearchEnd = 'failed';
+    try {
+      const outcome = await searching;
+      this.#isSubmitting = outcome.kind === 'found';
+      end =
+        outcome.kind === 'found'
+          ? await this.#found.submit(sealTemplate(template, outcome.nonce), started)
+          : outcome.kind;
+    } finally {
+      this.#isSubmitting = false;
+      this.#resolveAborted();
+      if (end !== 'found' && !this.#found.hasKeptBlock) this.#events.emit('cancelled', { ...started, end });
+    }
+  }
+
+  readonly #onStored = (node: BlockNode, { entries }: SearchStarted): void => {
+    this.#backoff.succeed();
+    this.#log.info({ height: node.height, hash: node.hash, entries }, `Mined block ${node.height}`);
+    this.#requests.onMined(node);
+    this.#events.emit('found', { node, entries });
+  };
+
+  /** Handles a failed attempt: starts the retry delay, and rejects the request that would have received the block. */
+  #onFailure(error: unknown): void {
+    handleFailure(error, this.#backoff, this.#log);
+    this.#requests.rejectNext(error);
+  }
+}

@@ -1,0 +1,231 @@
+import type { Database } from 'better-sqlite3';
+import type { ChainService } from '../chain/chain.service.js';
+import { nowSeconds, type Clock } from '../../base/common/clock.js';
+import type { EventHub } from '../../base/common/event-hub.js';
+import type { Faults } from '../../base/common/faults.js';
+import { LogLimiter } from '../../base/common/log-limiter.js';
+import type { Logger } from '../../base/common/logger.js';
+import type { Random } from '../../base/common/random.js';
+import { Turns } from '../../base/common/turns.js';
+import { VERSION } from '../../../common/version.js';
+import type { NodeConfig } from '../../base/config/node-config.js';
+import { RuleError } from '../../../consensus/rule-error.js';
+import type { MempoolService } from '../mempool/mempool.service.js';
+import { advertise } from './link/address.js';
+import { AloneReport } from './connections/alone-report.js';
+import { BlockAnnouncer } from './relay/block-announcer.js';
+import { BlockReceiver } from './relay/block-receiver.js';
+import { BlockRebuilder } from './relay/block-rebuild.js';
+import { BlockRepair } from './sync/block-repair.js';
+import type { ChannelWrapper, Dialer } from './link/channel.js';
+import { ClockWatch } from './connections/clock-watch.js';
+import { CompactBlocks } from './relay/compact-blocks.js';
+import { Connections } from './connections/connections.js';
+import { Discovery } from './connections/discovery.js';
+import { Majority } from './connections/majority.js';
+import { EntryGossip } from './relay/entry-gossip.js';
+import { FirstExchange } from './relay/first-exchange.js';
+import { HostRanges } from './connections/host-ranges.js';
+import { messageHandlers } from './message-handlers.js';
+import type { WireError } from './link/messages.js';
+import { openNodeKey, type NodeKey } from './link/node-key.js';
+import type { Peer } from './link/peer.js';
+import { PeerBook } from './connections/peer-book.js';
+import { PeerViews } from './connections/peer-view.js';
+import { PeerStore } from './connections/peer.store.js';
+import type { PeersEventMap } from './peers.events.js';
+import type { PeersMetrics } from './peers.metrics.js';
+import { Scoring } from './connections/scoring.js';
+import { Seeds } from './connections/seeds.js';
+import { Sync } from './sync/sync.js';
+import { VoteGossip } from '../../members/gossip/vote-gossip.js';
+import { WakeWatch } from './connections/wake-watch.js';
+import type { MembersService } from '../../members/members.service.js';
+import { FEATURE_NAMES, MEMBER_FEATURE_NAMES } from './link/features.js';
+import type { LogService } from '../../members/log/log.service.js';
+
+export interface PeersAssemblyInit {
+  readonly config: NodeConfig;
+  readonly database: Database;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+  readonly dialer: Dialer;
+  readonly wrapChannel: ChannelWrapper | undefined;
+  readonly chain: ChainService;
+  readonly mempool: MempoolService;
+  readonly members: MembersService;
+  readonly logService: LogService;
+  readonly faults: Faults;
+  readonly metrics: PeersMetrics;
+  readonly events: EventHub<PeersEventMap>;
+}
+
+/** The components that PeersService runs and queries. */
+export interface PeersParts {
+  readonly key: NodeKey;
+  readonly store: PeerStore;
+  readonly book: PeerBook;
+  readonly scoring: Scoring;
+  readonly sync: Sync;
+  readonly entries: EntryGossip;
+  readonly announcer: BlockAnnouncer;
+  readonly repair: BlockRepair;
+  /** Undefined in a network without members. */
+  readonly votes: VoteGossip | undefined;
+  readonly connections: Connections;
+  readonly clockWatch: ClockWatch;
+  readonly wakeWatch: WakeWatch;
+  readonly aloneReport: AloneReport;
+  readonly majority: Majority;
+  readonly views: PeerViews;
+}
+
+/** Creates and connects the components of the peers module. Nothing is dialled or announced until they are started. */
+export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
+  const {
+    config,
+    database,
+    clock,
+    random,
+    log,
+    dialer,
+    chain,
+    mempool,
+    faults,
+    metrics,
+    events,
+    wrapChannel,
+    members,
+    logService,
+  } = deps;
+  const { bootstrapNodes, banSeconds, heartbeatSeconds, maxPeers, tls, trustedRanges } = config.network;
+  const key = openNodeKey(config.node.dataDir, random, log);
+  const store = new PeerStore(database, faults.report);
+  const peers = (): readonly Peer[] => connections.peers.all;
+
+  const clockWatch = new ClockWatch(log, new LogLimiter(log, clock), peers);
+  const tooNew = (peer: Peer, { data }: RuleError): void => {
+    const time = Number(data['time']);
+    clockWatch.tooNew(peer, time - nowSeconds(clock));
+    members.membership?.parts.obstacles.noteFutureBlock(time);
+  };
+  const blame = (peer: Peer, error: RuleError | WireError): void => {
+    if (error instanceof RuleError && error.code === 'time-too-new') tooNew(peer, error);
+    else connections.blame(peer, error);
+  };
+
+  const ranges = new HostRanges(trustedRanges);
+  const book = new PeerBook({ store, clock, random, ranges, bootstrap: bootstrapNodes });
+  const advertisedAddress = config.node.advertisedAddress ?? advertise(config.node.p2pHost, config.node.p2pPort);
+  book.noteOwn(advertisedAddress);
+  const scoring = new Scoring(store, clock, banSeconds);
+  const discovery = new Discovery(book, random, log, peers);
+
+  const sync = new Sync(chain, clock, log, {
+    peers,
+    blame,
+    tooNew,
+    isWanted: (peer) => members.lacksBlocks && peer.supports('finality'),
+    stateChanged: (state) => {
+      events.emit('sync', state);
+      if (state === 'idle') announcer.announceTip();
+    },
+    catchingUpChanged: (isCatchingUp) => {
+      events.emit('catchingUp', isCatchingUp);
+      if (!isCatchingUp) announcer.announceTip();
+    },
+  });
+
+  const turns = new Turns((task) => void clock.after(0, task));
+  const entries = new EntryGossip({ chain, mempool, clock, turns, peers });
+  const compactBlocks = new CompactBlocks(mempool);
+  const receiver = new BlockReceiver({
+    ...{ chain, clock, log, turns },
+    rebuilder: new BlockRebuilder({ entries, turns }),
+    ports: {
+      blame,
+      mayRepeat: (peer, bytes) => connections.mayRepeat(peer, bytes),
+      clockAgreed: (peer) => clockWatch.agreed(peer),
+      considerSync: (peer) => sync.consider(peer),
+      rebuilt: (from) => metrics.rebuilt(from),
+    },
+  });
+  const announcer: BlockAnnouncer = new BlockAnnouncer({
+    ...{ chain, clock, log, compactBlocks },
+    ports: {
+      peers,
+      clockAgreed: (peer) => clockWatch.agreed(peer),
+      refusedAsTooNew: (peer) => clockWatch.refusedAsTooNew(peer),
+      delivered: (tookMs) => metrics.delivered(tookMs),
+      broadcastTip: () => connections.broadcastTip(),
+      isCatchingUp: () => sync.isCatchingUp,
+    },
+  });
+  const votes =
+    members.membership &&
+    logService.signedLog &&
+    new VoteGossip({
+      clock,
+      membership: members.membership,
+      events: members.events,
+      signedLog: logService.signedLog,
+      peers,
+      random,
+      genesis: chain.genesis.hash,
+      considerSync: (peer) => sync.consider(peer),
+    });
+  const repair = new BlockRepair({ chain, clock, log, turns, peers, blame });
+  const firstExchange = new FirstExchange({ discovery, entries, clock, log, blame });
+
+  const seeds = new Seeds({ bootstrap: bootstrapNodes, book, dialer, clock, random, log });
+  const connections: Connections = new Connections({
+    ...{ maxPeers, chain, dialer, wrapChannel, book, ranges, scoring, clock, random, log },
+    self: {
+      nodeId: config.node.nodeId,
+      key,
+      instanceNonce: Buffer.from(random.bytes(8)).readBigUInt64LE(),
+      advertisedAddress,
+      userAgent: `minichain/${VERSION}`,
+      features: members.voters === undefined ? FEATURE_NAMES : [...FEATURE_NAMES, ...MEMBER_FEATURE_NAMES],
+    },
+    heartbeatMs: heartbeatSeconds * 1000,
+    areCertificatesRequired: tls !== undefined,
+    seeds,
+    meter: metrics,
+    events: {
+      handlersFor: (peer) => messageHandlers(peer, { chain, discovery, receiver, entries, compactBlocks, votes }),
+      alternatives: () => discovery.alternatives(),
+      redirected: ({ remoteHost }, message) => discovery.receiveAlternatives(message, remoteHost),
+      connected: (peer) => {
+        const { nodeId, direction, displayAddress: address } = peer;
+        peer.tipChanged = () => events.emit('tip', { nodeId, tip: peer.tip });
+        events.emit('connected', { nodeId, direction, address, tip: peer.tip });
+        sync.consider(peer);
+        votes?.connected(peer);
+        firstExchange.begin(peer);
+        repair.connected();
+      },
+      disconnected: ({ nodeId }, reason) => events.emit('disconnected', { nodeId, reason }),
+      sawTip: (peer) => sync.consider(peer),
+    },
+  });
+  const woke = (): void => {
+    connections.recheck();
+    sync.restart();
+  };
+  const wakeWatch = new WakeWatch({ clock, log, woke });
+  const views = new PeerViews({ chain, peers: connections.peers, book, scoring, refusals: connections.refusals });
+  const hasPeers = (): boolean => connections.peers.size > 0;
+  const aloneReport = new AloneReport({ bootstrap: bootstrapNodes, book, clock, log, hasPeers });
+  const majority = new Majority({ bootstrap: bootstrapNodes, book, seeds, peers: connections.peers });
+  metrics.observe({
+    peers,
+    knownAddresses: () => book.size,
+    bannedSubjects: () => scoring.bans.length,
+    syncStatus: () => sync.status,
+    failedSyncs: () => sync.failedRuns,
+  });
+  const parts = { key, store, book, scoring, sync, entries, announcer, repair, votes, connections };
+  return { ...parts, clockWatch, wakeWatch, aloneReport, majority, views };
+}

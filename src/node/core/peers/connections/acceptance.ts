@@ -1,0 +1,188 @@
+import type { ConsensusParams } from '../../../../consensus/params.js';
+import { certificateMismatch, readHello, type HelloRefusal, type SelfIdentity } from '../link/hello.js';
+import type { Heartbeat } from './heartbeat.js';
+import type { LinkRefusals } from './link-refusals.js';
+import type { BodyOf } from '../link/messages.js';
+import type { Direction, Peer, PeerIdentity, Rival } from '../link/peer.js';
+import type { PeerTable } from './peer-table.js';
+import type { Scoring } from './scoring.js';
+import type { Session } from '../link/session.js';
+import type { SlotPolicy } from './slot-policy.js';
+import type { PeerTip } from '../link/wire.js';
+
+export const DUPLICATE_SESSION = 'duplicate session';
+/**
+ * Goodbye reason for a session with ourselves. A node that listens on all interfaces learns its own address from peers
+ * and dials it once.
+ */
+export const SAME_NODE = 'this is the same node';
+/** Goodbye reason for a process whose key is in use by another running process. */
+export const KEY_IN_USE = 'another process uses the same node key or certificate; was a data directory copied?';
+
+/**
+ * Why a peer with a valid Hello gets no session. `reason` is sent to the peer in a Goodbye. 'self' means that the node
+ * dialled itself. 'key-in-use' means that another live process has the same key; `other` is that process's session, or
+ * undefined if it is this process.
+ */
+export interface Rejection {
+  readonly kind: 'banned' | 'link-refused' | 'no-slot' | 'duplicate' | 'restarted' | 'self' | 'key-in-use';
+  readonly reason: string;
+  readonly other?: Peer | undefined;
+}
+
+/** A valid Hello, which may be followed by a Proof. */
+export interface ValidHello {
+  readonly kind: 'good';
+  readonly identity: PeerIdentity;
+  readonly tip: PeerTip;
+}
+
+/**
+ * 'unacceptable' means that the Hello is invalid. 'turned-away' means that it is valid, but its sender gets no session.
+ */
+export type HelloDecision =
+  | ValidHello
+  | { readonly kind: 'unacceptable'; readonly refusal: HelloRefusal }
+  | { readonly kind: 'turned-away'; readonly rejection: Rejection };
+
+export interface AcceptanceDeps {
+  readonly self: SelfIdentity;
+  readonly params: ConsensusParams;
+  /**
+   * Whether mTLS is used. If so, the Hello must name the same node as the certificate, and each certificate gets one
+   * session.
+   */
+  readonly areCertificatesRequired: boolean;
+  readonly peers: PeerTable;
+  readonly slots: SlotPolicy;
+  readonly scoring: Scoring;
+  readonly refusals: LinkRefusals;
+  readonly heartbeat: Heartbeat;
+}
+
+/**
+ * Decides which sessions to keep. A peer must send a valid Hello, prove its key, be neither banned nor refused, and get
+ * a slot. This class also chooses between two sessions with the same node. A peer that has not proved its key yet can
+ * never cause another session to be closed.
+ */
+export class Acceptance {
+  readonly #deps: AcceptanceDeps;
+
+  constructor(deps: AcceptanceDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Validates a Hello, without side effects. An inbound peer that would be rejected anyway is not asked for its proof.
+   * An outbound peer is always asked, because its proof tells us which node is at the dialled address.
+   * @param host the peer's host, used if its Hello contains only a port.
+   * @throws WireError `malformed-message` if a field has the wrong size.
+   */
+  validateHello(hello: BodyOf<'hello'>, session: Session, direction: Direction, host: string): HelloDecision {
+    const { params, areCertificatesRequired, peers, self, slots } = this.#deps;
+    const outcome = readHello(hello, params, host);
+    if (outcome.kind !== 'accepted') return { kind: 'unacceptable', refusal: outcome };
+    const { identity, tip } = outcome;
+    const mismatch = areCertificatesRequired ? certificateMismatch(identity.nodeId, session.provenNodeId) : undefined;
+    if (mismatch !== undefined) return { kind: 'unacceptable', refusal: mismatch };
+    const good: ValidHello = { kind: 'good', identity, tip };
+    if (direction === 'outbound') return good;
+    const isKnown = peers.has(identity.key) || identity.key === self.key.id;
+    const slotRefusal = isKnown ? undefined : slots.refusal(newcomerOf(identity, session, undefined));
+    const rejection =
+      this.#banOrRefusal(identity, session) ?? (slotRefusal === undefined ? undefined : noSlot(slotRefusal));
+    return rejection === undefined ? good : { kind: 'turned-away', rejection };
+  }
+
+  /**
+   * Decides whether to accept a peer that has proved its key. Accepting it may close another session: an older one with
+   * the same node, or one that is evicted from its slot.
+   * @param dialled the address that we dialled, or undefined for an inbound session.
+   * @returns undefined if the peer is accepted.
+   */
+  acceptProven(identity: PeerIdentity, session: Session, dialled: string | undefined): Rejection | undefined {
+    const { self, slots } = this.#deps;
+    if (identity.key === self.key.id) {
+      if (identity.instanceNonce === self.instanceNonce) return { kind: 'self', reason: SAME_NODE };
+      return { kind: 'key-in-use', reason: KEY_IN_USE };
+    }
+    const blocked = this.#banOrRefusal(identity, session);
+    if (blocked !== undefined) return blocked;
+    const existing = this.#existingSession(identity);
+    if (existing !== undefined)
+      return this.#resolveDuplicate(existing, identity, dialled === undefined ? 'inbound' : 'outbound');
+    const refusal = slots.acceptNewcomer(newcomerOf(identity, session, dialled));
+    return refusal === undefined ? undefined : noSlot(refusal);
+  }
+
+  #banOrRefusal({ key, nodeId }: PeerIdentity, session: Session): Rejection | undefined {
+    const { scoring, refusals } = this.#deps;
+    if (scoring.isBanned(key, session.remoteHost)) return { kind: 'banned', reason: 'banned' };
+    return refusals.has(nodeId, key) ? { kind: 'link-refused', reason: linkRefusal(nodeId) } : undefined;
+  }
+
+  /**
+   * Finds an existing session with the same key. With mTLS, a session with the same node id also matches, because the
+   * owner of one certificate could otherwise fill all slots by generating keys.
+   */
+  #existingSession({ key, nodeId }: PeerIdentity): Peer | undefined {
+    const { areCertificatesRequired, peers } = this.#deps;
+    return peers.get(key) ?? (areCertificatesRequired ? peers.all.find((peer) => peer.nodeId === nodeId) : undefined);
+  }
+
+  /**
+   * Chooses between the existing and the new session with the same node, and closes the existing one if the new one
+   * wins.
+   */
+  #resolveDuplicate(existing: Peer, identity: PeerIdentity, direction: Direction): Rejection | undefined {
+    const { heartbeat, self } = this.#deps;
+    const isSameProcess = existing.key === identity.key && existing.identity.instanceNonce === identity.instanceNonce;
+    if (!isSameProcess) return this.#resolveRivals(existing, identity);
+    // Two nodes that dial each other simultaneously must both keep the same session: the one that the node with the
+    // lower key dialled. This case arises only if both dials were in flight together, because a dialler that is already
+    // connected never sends its proof.
+    if (direction === 'inbound' && existing.direction === 'outbound' && identity.key < self.key.id) {
+      existing.session.close(DUPLICATE_SESSION);
+      return undefined;
+    }
+    // If the peer dials us again, it has lost the existing session, so our end may be dead too. Probe it. If we were
+    // the dialler, there is no sign that the session is dead, and a probe could do harm: on a slow link the pong could
+    // be queued behind blocks, and the timeout would end a healthy session.
+    if (direction === 'inbound') heartbeat.probe(existing, 'replaced by a new session');
+    return { kind: 'duplicate', reason: DUPLICATE_SESSION };
+  }
+
+  /**
+   * Rejects a second process that has the same key as a connected peer, and probes that peer. If the node has merely
+   * restarted, the probe closes the dead session and a later retry succeeds. If the peer responds, the retry is
+   * rejected as 'key-in-use'.
+   */
+  #resolveRivals(existing: Peer, { instanceNonce }: PeerIdentity): Rejection {
+    if (existing.rival?.instanceNonce === instanceNonce && existing.rival.isPeerAlive) {
+      return { kind: 'key-in-use', reason: KEY_IN_USE, other: existing };
+    }
+    const rival: Rival = { instanceNonce, isPeerAlive: false };
+    existing.rival = rival;
+    this.#deps.heartbeat.probe(existing, 'replaced by a new session', () => {
+      rival.isPeerAlive = true;
+    });
+    return { kind: 'restarted', reason: 'an earlier session with this node is open; try again in a few seconds' };
+  }
+}
+
+/** Returns the Goodbye reason for a node whose link is refused. */
+export function linkRefusal(nodeId: string): string {
+  return `this node refuses links with ${nodeId}`;
+}
+
+function noSlot(reason: string): Rejection {
+  return { kind: 'no-slot', reason };
+}
+
+function newcomerOf(
+  { key }: PeerIdentity,
+  { remoteHost }: Session,
+  dialled: string | undefined,
+): Parameters<SlotPolicy['refusal']>[0] {
+  return { key, host: remoteHost, dialled };
+}

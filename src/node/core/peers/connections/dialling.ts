@@ -1,0 +1,165 @@
+import { every, type Clock, type Timer } from '../../../base/common/clock.js';
+import type { Random } from '../../../base/common/random.js';
+import { hostOf } from '../link/address.js';
+import type { Channel, Dialer } from '../link/channel.js';
+import type { HostRanges } from './host-ranges.js';
+import type { LinkRefusals } from './link-refusals.js';
+import type { KnownAddress } from './book-entry.js';
+import type { PeerBook } from './peer-book.js';
+import type { PeerTable } from './peer-table.js';
+import type { Scoring } from './scoring.js';
+import type { Seeds } from './seeds.js';
+import type { SlotPolicy } from './slot-policy.js';
+
+const DIAL_CHECK_MS = 250;
+/**
+ * Maximum number of concurrent dials, so that a book full of dead addresses does not cause a flood of connection
+ * attempts.
+ */
+const MAX_DIALLING = 8;
+/**
+ * Additional concurrent dials for bootstrap nodes and protected peers, so that these dials do not have to wait while
+ * unresponsive addresses use up MAX_DIALLING.
+ */
+const MAX_DIALLING_RESERVED = 4;
+/**
+ * Maximum number of concurrent DNS lookups. libuv runs no more than this, and each takes 10 s or longer if no DNS
+ * server responds.
+ */
+const MAX_LOOKUPS = 2;
+/**
+ * Maximum number of concurrent DNS lookups for names learnt from peers. It is below MAX_LOOKUPS, which leaves capacity
+ * for the names of bootstrap nodes.
+ */
+const MAX_LEARNT_LOOKUPS = 1;
+/**
+ * While all outbound slots are in use, the node tries at this interval to replace one outbound peer with a new one. If
+ * a group of nodes have filled all their slots with each other, the interval also bounds how long they stay cut off
+ * from the rest of the network. Bitcoin Core uses 5 minutes.
+ */
+const ROTATE_MS = 2 * 60_000;
+
+export interface DiallingDeps {
+  readonly book: PeerBook;
+  readonly seeds: Seeds;
+  readonly dialer: Dialer;
+  readonly scoring: Scoring;
+  readonly refusals: LinkRefusals;
+  readonly peers: PeerTable;
+  readonly slots: SlotPolicy;
+  readonly ranges: HostRanges;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Takes ownership of a dialled channel. The callee must later call `ended` for the address. */
+  readonly open: (channel: Channel, address: string) => void;
+}
+
+/** Dials the addresses that are due, as long as there are outbound slots. */
+export class Dialling {
+  /** Addresses being dialled, until their session opens or fails. */
+  readonly #addresses = new Set<string>();
+  /** Names being resolved before they are dialled. */
+  readonly #lookedUp = new Set<string>();
+  readonly #deps: DiallingDeps;
+  #timers: readonly Timer[] = [];
+  /** The address being dialled to replace the newest outbound peer. */
+  #rotating: string | undefined;
+  #stopped = false;
+
+  constructor(deps: DiallingDeps) {
+    this.#deps = deps;
+  }
+
+  start(): void {
+    const { clock } = this.#deps;
+    this.dialDue();
+    this.#timers = [every(clock, DIAL_CHECK_MS, () => this.dialDue()), every(clock, ROTATE_MS, () => this.#rotate())];
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#deps.seeds.stop();
+    for (const timer of this.#timers) timer.cancel();
+  }
+
+  /** Records that the dial of this address has succeeded or failed. */
+  ended(address: string): void {
+    this.#addresses.delete(address);
+    if (this.#rotating === address) this.#rotating = undefined;
+  }
+
+  isRotation(address: string): boolean {
+    return this.#rotating === address;
+  }
+
+  dialDue(): void {
+    if (this.#stopped) return;
+    const { book, seeds, scoring } = this.#deps;
+    const [limit, reservedLimit] = [this.#dialLimit(false), this.#dialLimit(true)];
+    for (const { address, key } of book.due((entry) => this.#isUnwanted(entry))) {
+      if (this.#addresses.size >= (book.isReserved(address) ? reservedLimit : limit)) return;
+      if (scoring.isBanned(key, hostOf(address)) || this.#isRangeFull(address)) continue;
+      if (!seeds.mustLookUp(address)) {
+        book.dialling(address);
+        this.#dial(address);
+      } else if (this.#lookedUp.size < (seeds.has(address) ? MAX_LOOKUPS : MAX_LEARNT_LOOKUPS))
+        void this.#dialName(address);
+    }
+  }
+
+  #dialLimit(isReserved: boolean): number {
+    const max = isReserved ? MAX_DIALLING + MAX_DIALLING_RESERVED : MAX_DIALLING;
+    // Allow one dial of a bootstrap node or protected peer even if no slot is free. If the dial succeeds, another peer
+    // is evicted to make room.
+    return Math.min(max, Math.max(this.#deps.slots.freeSlots('outbound', isReserved), isReserved ? 1 : 0));
+  }
+
+  #isUnwanted({ address, key, nodeId }: KnownAddress): boolean {
+    const { peers, refusals } = this.#deps;
+    if (this.#addresses.has(address) || this.#lookedUp.has(address)) return true;
+    return (key !== undefined && peers.has(key)) || refusals.has(nodeId, key);
+  }
+
+  #isRangeFull(address: string): boolean {
+    const { book, slots } = this.#deps;
+    return !book.isReserved(address) && slots.isOutboundFull(hostOf(address), [...this.#addresses].map(hostOf));
+  }
+
+  /**
+   * Keeps an attacker from holding all outbound slots permanently. Dials a learnt address in a range with which we have
+   * no session. If a node responds, it replaces the newest outbound peer.
+   */
+  #rotate(): void {
+    const { book, random, ranges, scoring, slots } = this.#deps;
+    if (this.#rotating !== undefined || slots.freeSlots('outbound', false) > 0) return;
+    const present = slots.outboundOwners();
+    const candidates = book.due((entry) => {
+      const host = hostOf(entry.address);
+      if (book.isReserved(entry.address) || this.#isUnwanted(entry) || scoring.isBanned(entry.key, host)) return true;
+      const owner = ranges.ownerOf(host);
+      return owner !== undefined && present.has(owner);
+    });
+    const chosen = candidates[Math.floor(random.next() * candidates.length)];
+    if (chosen === undefined) return;
+    this.#rotating = chosen.address;
+    book.dialling(chosen.address);
+    this.#dial(chosen.address);
+  }
+
+  #dial(address: string): void {
+    this.#addresses.add(address);
+    this.#deps.open(this.#deps.dialer.dial(address), address);
+  }
+
+  /**
+   * Resolves a name, then dials it. The lookup occupies no slot, so unresolvable names cannot block working addresses.
+   */
+  async #dialName(address: string): Promise<void> {
+    const { book, seeds } = this.#deps;
+    this.#lookedUp.add(address);
+    book.dialling(address);
+    const isToBeDialled = await seeds.lookUp(address);
+    this.#lookedUp.delete(address);
+    if (isToBeDialled && !this.#stopped) this.#dial(address);
+  }
+}

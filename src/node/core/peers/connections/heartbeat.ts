@@ -1,0 +1,90 @@
+import type { ChainService } from '../../chain/chain.service.js';
+import { every, type Clock } from '../../../base/common/clock.js';
+import { WireError, type Body, type BodyOf } from '../link/messages.js';
+import type { Peer } from '../link/peer.js';
+import { decodeTip, encodeTip } from '../link/wire.js';
+
+/** Minimum timeout of a probe. A peer with high measured latency gets longer, up to MAX_PROBE_MS. */
+const MIN_PROBE_MS = 2_000;
+const MAX_PROBE_MS = 30_000;
+/**
+ * Minimum interval between probes, so that a process that keeps dialling with a peer's key cannot make us flood that
+ * peer with pings.
+ */
+const PROBE_INTERVAL_MS = 1_000;
+const MISSED_HEARTBEATS = 3;
+
+/** Callbacks from the heartbeat. */
+export interface HeartbeatEvents {
+  /** Called when a message from the peer contained its tip. */
+  sawTip(peer: Peer): void;
+  /** Called when the peer's response broke a rule. */
+  blame(peer: Peer, error: WireError): void;
+}
+
+/** Pings peers to check that they are alive, and to learn their latency and tip. */
+export class Heartbeat {
+  constructor(
+    private readonly periodMs: number,
+    private readonly chain: ChainService,
+    private readonly clock: Clock,
+    private readonly events: HeartbeatEvents,
+  ) {}
+
+  /** Pings the peer for as long as its session lasts, and closes the session if the peer stops responding. */
+  monitor(peer: Peer): void {
+    let missed = 0;
+    const timer = every(this.clock, this.periodMs, () => {
+      if (peer.session.isClosed) return timer.cancel();
+      this.#ping(peer, this.periodMs).then(
+        () => (missed = 0),
+        (error: unknown) => {
+          if (error instanceof WireError) return this.events.blame(peer, error);
+          missed += 1;
+          if (missed >= MISSED_HEARTBEATS) peer.session.close(`${missed} heartbeats missed`);
+        },
+      );
+    });
+  }
+
+  /**
+   * Pings a peer whose session may be dead, and closes the session if there is no response. Does nothing if the peer
+   * was just probed.
+   * @param reason the reason given when closing the session.
+   * @param onResponse called if the peer responds.
+   */
+  probe(peer: Peer, reason: string, onResponse: () => void = () => {}): void {
+    const nowMs = this.clock.monotonicMs();
+    if (nowMs - (peer.probedAtMs ?? -Infinity) < PROBE_INTERVAL_MS) return;
+    peer.probedAtMs = nowMs;
+    const timeoutMs = Math.min(MAX_PROBE_MS, Math.max(MIN_PROBE_MS, 3 * (peer.latencyMs ?? 0)));
+    this.#ping(peer, timeoutMs).then(onResponse, () => peer.session.close(reason));
+  }
+
+  /** Sends our tip to the peer. A missing response is left for the regular heartbeat to detect. */
+  sendTip(peer: Peer): void {
+    this.#ping(peer, this.periodMs).catch((error: unknown) => {
+      if (error instanceof WireError) this.events.blame(peer, error);
+    });
+  }
+
+  /** Responds to a ping from the peer. */
+  respond(peer: Peer, { tip }: BodyOf<'ping'>): Body {
+    this.#recordTip(peer, tip);
+    return { $case: 'pong', value: { tip: encodeTip(this.chain.tip) } };
+  }
+
+  async #ping(peer: Peer, timeoutMs: number): Promise<void> {
+    const sentAtMs = this.clock.monotonicMs();
+    const ping = { tip: encodeTip(this.chain.tip) };
+    const pong = await peer.session.request({ $case: 'ping', value: ping }, 'pong', timeoutMs);
+    peer.latencyMs = this.clock.monotonicMs() - sentAtMs;
+    this.#recordTip(peer, pong.tip);
+  }
+
+  #recordTip(peer: Peer, tip: BodyOf<'pong'>['tip']): void {
+    peer.lastSeenMs = this.clock.nowMs();
+    peer.sawTip(decodeTip(tip));
+    this.events.sawTip(peer);
+  }
+}

@@ -1,0 +1,141 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
+import type { MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import { greet, type PeersHost } from '../../../../../test/support/peers-host.js';
+import { ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
+import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+
+const BOTH: readonly ['a', 'b'] = ['a', 'b'];
+
+describe('Links', () => {
+  let clock: VirtualClock;
+  let net: MemoryNetwork;
+  let open: HostNetwork['open'];
+  onHostNetwork((network) => ({ clock, net, open } = network));
+
+  let a: PeersHost;
+  let b: PeersHost;
+  let received: string[];
+  beforeEach(async () => {
+    [a, b] = [open('a', { bootstrap: ['b:9000'] }), open('b', { bootstrap: ['a:9000'] })];
+    received = [];
+    for (const { name, peers } of [a, b]) {
+      peers.events.on('connected', ({ nodeId }) => void received.push(`${name} has ${nodeId}`));
+      peers.events.on('disconnected', ({ nodeId, reason }) => void received.push(`${name} lost ${nodeId}: ${reason}`));
+    }
+    await connected();
+    await clock.advance(15_000);
+    received.length = 0;
+  });
+  const connected = (limitMs?: number): Promise<void> =>
+    clock.until('a and b are connected', () => a.connected().length === 1 && b.connected().length === 1, limitMs);
+  const refusedAt = (host: PeersHost): (string | null)[] =>
+    host.peers.list().flatMap(({ id, refused }) => (refused ? id : []));
+
+  it('can be cut and restored twice a second for a minute without penalties', async () => {
+    for (let cut = 0; cut < 120; cut++) {
+      a.peers.refuse('b');
+      await clock.advance(250);
+      a.peers.allow('b');
+      await connected(250);
+      await clock.advance(200);
+    }
+    expect(BOTH.map((name) => (name === 'a' ? a : b).peers.list().map(({ score }) => score))).toEqual([[0], [0]]);
+  });
+
+  it.each(BOTH)('refused by %s stay down until they are allowed, whichever side dials', async (name) => {
+    const [host, other] = name === 'a' ? [a, b] : [b, a];
+    host.peers.refuse(other.name);
+    await clock.advance(10 * 60_000);
+    expect([a.connected(), b.connected()]).toEqual([[], []]);
+    expect(received).toHaveLength(2);
+    expect([refusedAt(host), refusedAt(other)]).toEqual([[other.name], []]);
+    expect(host.peers.linkOf(other.name)).toEqual({ connected: false, refused: true });
+    expect(host.peers.list().filter(({ id }) => id === other.name)).toHaveLength(1);
+    host.peers.allow(other.name);
+    // The nodes reconnect immediately, without waiting for their back-off, which is ten seconds by now.
+    await connected(100);
+    expect([refusedAt(host), refusedAt(other)]).toEqual([[], []]);
+    expect(other.peers.list().map(({ score }) => score)).toEqual([0]);
+  });
+
+  it('are not dialled while they are refused', async () => {
+    b.close();
+    const dials: string[] = [];
+    a.peers.refuse('b');
+    net.listen('b:9000', () => void dials.push('b'));
+    await clock.advance(60_000);
+    expect(dials).toEqual([]);
+    a.peers.allow('b');
+    await clock.advance(10);
+    expect(dials).toEqual(['b']);
+  });
+
+  it.each([
+    ['operator', 'lab'],
+    ['lab', 'operator'],
+  ] as const)('refused by the %s stay refused when the %s allows them', async (one, other) => {
+    a.peers.refuse('b', one);
+    a.peers.refuse('b', other);
+    a.peers.allow('b', other);
+    a.peers.redial();
+    await clock.advance(60_000);
+    expect([refusedAt(a), a.connected()]).toEqual([['b'], []]);
+    a.peers.allow('b', one);
+    await connected(100);
+    expect(refusedAt(a)).toEqual([]);
+  });
+
+  it('can be refused for a node without a known address, which is listed and receives the reason', async () => {
+    const hidden = await greet(net, a, 'hidden');
+    hidden.sayHello(a.chain.genesis, a.chain.genesis, { advertisedAddress: '' });
+    a.peers.refuse('hidden');
+    await clock.advance(100);
+    expect(hidden.closedBecause).toBe('this node refuses links with hidden');
+    const again = new ScriptedPeer(net, 'hidden');
+    again.dial(a.address);
+    again.sayHello(a.chain.genesis);
+    await clock.advance(100);
+    expect(again.closedBecause).toBe('this node refuses links with hidden');
+    expect(again.count('hello')).toBe(0);
+    expect(refusedAt(a)).toEqual(['hidden']);
+    a.peers.allow('hidden');
+    await greet(net, a, 'hidden');
+    expect(a.connected()).toContain('hidden');
+    expect(a.peers.bans()).toEqual([]);
+  });
+
+  it('can be refused in advance for a node that has never been seen', async () => {
+    expect(a.peers.linkOf('stranger')).toBeUndefined();
+    a.peers.refuse('stranger');
+    expect(a.peers.list().find(({ id }) => id === 'stranger')).toMatchObject({ address: '', refused: true });
+    const unknownPeer = new ScriptedPeer(net, 'stranger');
+    unknownPeer.dial(a.address);
+    unknownPeer.sayHello(a.chain.genesis);
+    await clock.advance(100);
+    expect(unknownPeer.closedBecause).toContain('refuses links');
+  });
+
+  it('to a learnt address are refused once the node there has identified itself', async () => {
+    const c = open('c');
+    a.peers.refuse('c');
+    let dials = 0;
+    net.listen('c:9000', (channel) => {
+      dials += 1;
+      c.peers.acceptInbound(channel);
+    });
+    // Node `a` learns the address of `c` from `b`.
+    const d = open('d', { bootstrap: ['b:9000', 'c:9000'] });
+    await clock.until('a knows c', () => a.peers.list().some(({ address }) => address === 'c:9000'), 60_000);
+    await clock.advance(120_000);
+    expect(a.connected()).toEqual(['b', 'd']);
+    expect(d.connected()).toEqual(['a', 'b', 'c']);
+    // Node `a` dials the address of `c` at most once; `b` and `d` dial it once each.
+    expect(dials).toBeLessThanOrEqual(3);
+  });
+
+  it('each emit a disconnected event when the node stops', () => {
+    a.close();
+    expect(received).toEqual(['a lost b: shutting down']);
+  });
+});

@@ -1,0 +1,77 @@
+import { BoundedMap } from '../../../base/common/bounded-map.js';
+import type { Clock } from '../../../base/common/clock.js';
+import type { LimitedLine, LogLimiter } from '../../../base/common/log-limiter.js';
+import type { Logger } from '../../../base/common/logger.js';
+import { DUPLICATE_SESSION, KEY_IN_USE, SAME_NODE } from './acceptance.js';
+import type { Peer, PeerIdentity } from '../link/peer.js';
+import { cutText } from '../link/peer-text.js';
+import type { Session } from '../link/session.js';
+
+/** A reason sent by a peer is truncated to this length before it is logged or kept. */
+export const MAX_REASON_CHARS = 200;
+export const SHUTTING_DOWN = 'shutting down';
+/** Reasons for closing a session that need no attention from the operator. */
+export const BENIGN_REASONS: ReadonlySet<string> = new Set([DUPLICATE_SESSION, SAME_NODE, SHUTTING_DOWN]);
+
+/**
+ * Minimum interval before the same message is logged again. It is needed because a refused node redials every few
+ * seconds for as long as the cause persists.
+ */
+const REMIND_MS = 60 * 60_000;
+const MAX_REMEMBERED = 1_000;
+
+/**
+ * Logs why sessions were refused. Each combination of address and reason is logged once an hour. Repeats within the
+ * hour appear only at debug level.
+ */
+export class OpeningReports {
+  /** When each message was last logged. */
+  readonly #loggedAtMs = new BoundedMap<string, number>(MAX_REMEMBERED);
+
+  constructor(
+    private readonly log: Logger,
+    private readonly logLimiter: LogLimiter,
+    private readonly clock: Clock,
+  ) {}
+
+  /** Logs that we rejected the peer's Hello, or that the connection failed before it. */
+  notAccepted({ remoteHost }: Session, dialled: string | undefined, text: string): void {
+    const address = dialled ?? remoteHost;
+    const reason = cutText(text, MAX_REASON_CHARS);
+    const line = { level: 'warn', kind: 'Hellos that were not accepted', host: remoteHost } as const;
+    this.#write(line, { address, reason }, `Peer at ${address} not accepted: ${reason}`);
+  }
+
+  /** Logs that the peer refused us, with its reason. */
+  refusedBy({ remoteHost }: Session, dialled: string | undefined, text: string): void {
+    const address = dialled ?? remoteHost;
+    const reason = cutText(text, MAX_REASON_CHARS);
+    const level = text === KEY_IN_USE ? 'warn' : 'info';
+    const facts = { address, reason };
+    const message = `Peer at ${address} refused us: ${reason}`;
+    if (BENIGN_REASONS.has(text)) this.log.debug(facts, message);
+    else this.#write({ level, kind: 'refusals of this node', host: remoteHost }, facts, message);
+  }
+
+  /**
+   * Logs that two processes use the same key.
+   * @param other the connected peer that has the key, or undefined if it is this node's key.
+   */
+  keyInUse({ remoteHost }: Session, { key, nodeId, address }: PeerIdentity, other: Peer | undefined): void {
+    const location = address ?? remoteHost;
+    const advice = 'Was a data directory copied? Stop one of the two, delete its node.key and start it again';
+    const message =
+      other === undefined
+        ? `Another process uses the key of this node, as ${nodeId} at ${location}. ${advice}`
+        : `Two processes use the key of ${other.nodeId}: at ${other.displayAddress} and at ${location}. ${advice}`;
+    const line = { level: 'warn', kind: 'node keys that are used twice', host: remoteHost } as const;
+    this.#write(line, { key, address: location, other: other?.displayAddress }, message);
+  }
+
+  #write(line: LimitedLine, facts: object, message: string): void {
+    const nowMs = this.clock.monotonicMs();
+    if (nowMs - (this.#loggedAtMs.get(message) ?? -Infinity) < REMIND_MS) return this.log.debug(facts, message);
+    this.#loggedAtMs.set(message, nowMs);
+    this.logLimiter.write(line, facts, message);
+  }
+}

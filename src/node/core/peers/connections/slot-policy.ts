@@ -1,0 +1,149 @@
+import type { Clock } from '../../../base/common/clock.js';
+import type { HostRanges } from './host-ranges.js';
+import type { KeyId } from '../link/node-key.js';
+import type { Direction, Peer } from '../link/peer.js';
+import type { PeerBook } from './peer-book.js';
+import type { PeerTable } from './peer-table.js';
+import {
+  OUTBOUND_RANGE_CAP,
+  directionCap,
+  inboundHostCap,
+  inboundRangeCap,
+  reservedSlots,
+  planEviction,
+} from './slots.js';
+
+/** Goodbye reason that a node sends to a newcomer when all its peer slots are taken. */
+export const NO_FREE_SLOT = 'no free slot';
+const EVICTED = 'evicted: another peer needs the slot';
+const ROTATED = 'rotated: another address takes its turn';
+
+/** A node that wants a session. */
+export interface Newcomer {
+  readonly key: KeyId;
+  readonly host: string;
+  /** The address that we dialled; undefined for an inbound session. */
+  readonly dialled: string | undefined;
+}
+
+export interface SlotPolicyDeps {
+  readonly maxPeers: number;
+  readonly peers: PeerTable;
+  readonly book: PeerBook;
+  readonly ranges: HostRanges;
+  readonly clock: Clock;
+  /** Reports whether the address is being dialled to replace another outbound peer. */
+  readonly isRotation: (address: string) => boolean;
+  /** An inbound peer lost its slot to a newcomer. */
+  readonly evicted: () => void;
+}
+
+/**
+ * Decides which nodes get one of the limited peer slots. Sessions are limited per direction, per host and per IP range.
+ * Bootstrap nodes and protected peers are exempt from these three limits.
+ */
+export class SlotPolicy {
+  readonly #deps: SlotPolicyDeps;
+
+  constructor(deps: SlotPolicyDeps) {
+    this.#deps = deps;
+  }
+
+  /** @param isReserved whether the slot is for a bootstrap node or a protected peer. */
+  freeSlots(direction: Direction, isReserved: boolean): number {
+    const { maxPeers, peers } = this.#deps;
+    if (isReserved) return maxPeers - peers.size;
+    const withheld = this.#withheld();
+    const taken = peers.all.filter((peer) => peer.direction === direction).length;
+    const cap = directionCap(maxPeers) - (direction === 'outbound' ? withheld : 0);
+    return Math.min(maxPeers - peers.size - withheld, cap - taken);
+  }
+
+  /**
+   * Reports whether the host's range has reached its limit of outbound sessions.
+   * @param more hosts that are being dialled, which count as sessions.
+   */
+  isOutboundFull(host: string, more: readonly string[] = []): boolean {
+    const owner = this.#deps.ranges.ownerOf(host);
+    if (owner === undefined) return false;
+    const hosts = [...this.#hosts('outbound'), ...more];
+    return hosts.filter((other) => this.#deps.ranges.ownerOf(other) === owner).length >= OUTBOUND_RANGE_CAP;
+  }
+
+  /** Returns why the newcomer would get no slot, or undefined if it would get one. Has no side effects. */
+  refusal(newcomer: Newcomer): string | undefined {
+    const plan = this.#plan(newcomer);
+    return typeof plan === 'string' ? plan : undefined;
+  }
+
+  /** Like `refusal`, but also evicts the peer whose slot the newcomer gets, if any. */
+  acceptNewcomer(newcomer: Newcomer): string | undefined {
+    const plan = this.#plan(newcomer);
+    if (typeof plan === 'string') return plan;
+    if (plan === undefined) return undefined;
+    const isInbound = plan.direction === 'inbound';
+    plan.session.close(isInbound ? EVICTED : ROTATED);
+    if (isInbound) this.#deps.evicted();
+    return undefined;
+  }
+
+  /** Returns the owners (see `HostRanges.ownerOf`) of the hosts with which we have outbound sessions. */
+  outboundOwners(): ReadonlySet<string> {
+    return new Set(this.#hosts('outbound').map((host) => this.#deps.ranges.ownerOf(host) ?? host));
+  }
+
+  /**
+   * Returns the reason if the newcomer gets no slot, the peer to evict if one must go, or undefined if a slot is free.
+   */
+  #plan({ key, host, dialled }: Newcomer): string | Peer | undefined {
+    const { book, clock, isRotation, peers } = this.#deps;
+    const direction: Direction = dialled === undefined ? 'inbound' : 'outbound';
+    const isReserved = book.isReservedKey(key) || (dialled !== undefined && book.isReserved(dialled));
+    if (!isReserved) {
+      const refusal = direction === 'inbound' ? this.#inboundRefusal(host) : undefined;
+      if (refusal !== undefined) return refusal;
+      if (direction === 'outbound' && this.isOutboundFull(host)) return `enough sessions with ${this.#nameOf(host)}`;
+    }
+    if (this.freeSlots(direction, isReserved) > 0) return undefined;
+    if (direction === 'inbound') return planEviction(peers.all, clock.monotonicMs()) ?? NO_FREE_SLOT;
+    return (isReserved || isRotation(dialled!) ? this.#youngestOutbound() : undefined) ?? NO_FREE_SLOT;
+  }
+
+  #inboundRefusal(host: string): string | undefined {
+    const { maxPeers, ranges } = this.#deps;
+    const owner = ranges.ownerOf(host);
+    if (owner === undefined) return undefined;
+    const hosts = this.#hosts('inbound');
+    if (hosts.filter((other) => other === host).length >= inboundHostCap(maxPeers)) {
+      return `enough sessions with ${host}`;
+    }
+    const ofOwner = hosts.filter((other) => ranges.ownerOf(other) === owner).length;
+    return ofOwner >= inboundRangeCap(maxPeers) ? `enough sessions with ${this.#nameOf(host)}` : undefined;
+  }
+
+  #nameOf(host: string): string {
+    return this.#deps.ranges.rangeOf(host) ?? host;
+  }
+
+  #hosts(direction: Direction): string[] {
+    return this.#deps.peers.all.filter((peer) => peer.direction === direction).map(({ session }) => session.remoteHost);
+  }
+
+  #withheld(): number {
+    const { book, maxPeers, peers } = this.#deps;
+    return Math.min(
+      reservedSlots(maxPeers),
+      book.countAbsentReserved((key) => peers.has(key)),
+    );
+  }
+
+  #youngestOutbound(): Peer | undefined {
+    const { book, peers } = this.#deps;
+    return peers.all
+      .filter(
+        ({ direction, dialled, key }) =>
+          direction === 'outbound' && !book.isReserved(dialled!) && !book.isReservedKey(key),
+      )
+      .toSorted((a, b) => b.connectedAtMs - a.connectedAtMs)[0];
+  }
+}

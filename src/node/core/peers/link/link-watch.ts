@@ -1,0 +1,78 @@
+import type { Clock } from '../../../base/common/clock.js';
+import type { Channel } from './channel.js';
+
+/** A link that carries less than this (64 kbit/s) counts as silent. */
+const MOVING_BYTES_PER_SECOND = 8 * 1024;
+/**
+ * Messages smaller than this (pings, announcements, entries) do not count as progress, because a peer may keep sending
+ * them while it withholds a response.
+ */
+const LARGE_BYTES = 32 * 1024;
+
+/** Counts the bytes received on a channel, including those of a message that is still arriving. */
+export class Incoming {
+  #largeBytes = 0;
+  /** The value of `bytes` when the most recent message finished arriving. */
+  #beforeNext: number;
+
+  constructor(private readonly channel: Channel) {
+    this.#beforeNext = this.bytes;
+  }
+
+  /** All bytes received on the connection. Any increase shows that the peer is alive. */
+  get bytes(): number {
+    return this.channel.receivedBytes ?? 0;
+  }
+
+  /** Bytes of large messages, including a message that is still arriving. */
+  get largeBytes(): number {
+    return this.#largeBytes + Math.max(0, this.bytes - this.#beforeNext);
+  }
+
+  messageReceived(bytes: number): void {
+    if (bytes >= LARGE_BYTES) this.#largeBytes += bytes;
+    this.#beforeNext = this.bytes;
+  }
+}
+
+/**
+ * Distinguishes a slow link from a silent peer by measuring the throughput since this object was created. A timeout
+ * alone cannot, because at 1 Mbit/s a 1 MiB block takes 8 s even though the peer is sending at full speed. If the
+ * transport reports no byte counts, every peer that has not responded counts as silent.
+ */
+export class LinkWatch {
+  readonly #startMs: number;
+  readonly #startBytes: number;
+  #lapMs: number;
+  #lapBytes: number;
+
+  constructor(
+    private readonly incoming: Incoming,
+    private readonly clock: Clock,
+  ) {
+    this.#startMs = this.#lapMs = clock.monotonicMs();
+    this.#startBytes = this.#lapBytes = incoming.largeBytes;
+  }
+
+  /** The average throughput of large messages since the watch started. */
+  get bytesPerSecond(): number {
+    return rate(this.incoming.largeBytes - this.#startBytes, this.clock.monotonicMs() - this.#startMs);
+  }
+
+  /** Whether large messages have been arriving at the minimum rate since the watch started. */
+  get isMoving(): boolean {
+    return this.bytesPerSecond >= MOVING_BYTES_PER_SECOND;
+  }
+
+  /** Like `isMoving`, but measured since the previous call. */
+  lap(): boolean {
+    const [nowMs, bytes] = [this.clock.monotonicMs(), this.incoming.largeBytes];
+    const isMoving = rate(bytes - this.#lapBytes, nowMs - this.#lapMs) >= MOVING_BYTES_PER_SECOND;
+    [this.#lapMs, this.#lapBytes] = [nowMs, bytes];
+    return isMoving;
+  }
+}
+
+function rate(bytes: number, ms: number): number {
+  return ms <= 0 ? 0 : (bytes / ms) * 1_000;
+}

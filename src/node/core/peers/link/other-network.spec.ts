@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { createParams } from '../../../../consensus/params.js';
+import { MAX_REASON_CHARS } from '../connections/opening-reports.js';
+import { explainRefusal, otherNetworkReason } from './other-network.js';
+
+const plain = createParams({ network: 'test', difficulty: 1 });
+const fast = createParams({ network: 'test', difficulty: 1, fastBlocks: true });
+const unrelated = createParams({ network: 'other', difficulty: 5 });
+
+/** Builds the refusal reason as it was worded by releases that predate the `blockchain.fast_blocks` setting. */
+const releasedReason = (found: string, expected: string): string =>
+  `other network: genesis ${found}, expected ${expected} (same network name and rules?)`;
+
+it.each([
+  ['a plain node refuses a fast one', plain, fast],
+  ['a fast node refuses a plain one', fast, plain],
+  ['a fast node refuses one that also differs in other settings', fast, unrelated],
+])('names the setting, within the length limit for reasons, when %s', (_, own, peer) => {
+  const reason = otherNetworkReason(peer.genesis.hash, own);
+  expect(reason).toContain('blockchain.fast_blocks');
+  expect(reason.length).toBeLessThanOrEqual(MAX_REASON_CHARS);
+});
+
+it('keeps the released text between networks without fast blocks', () => {
+  const reason = otherNetworkReason(unrelated.genesis.hash, plain);
+  expect(reason).toBe(releasedReason(unrelated.genesis.hash, plain.genesis.hash));
+  expect(explainRefusal(reason, unrelated)).toBe(reason);
+});
+
+it('names the setting when a released node refuses a fast one', () => {
+  const reason = releasedReason(fast.genesis.hash, plain.genesis.hash);
+  expect(explainRefusal(reason, fast)).toContain('blockchain.fast_blocks');
+});

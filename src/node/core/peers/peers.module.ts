@@ -1,0 +1,20 @@
+import { Module } from '@nestjs/common';
+import { ChainModule } from '../chain/chain.module.js';
+import { LogModule } from '../../members/log/log.module.js';
+import { MembersModule } from '../../members/members.module.js';
+import { MempoolModule } from '../mempool/mempool.module.js';
+import { GrpcServerController } from './link/grpc-server.controller.js';
+import { PeerServer } from './link/peer-server.js';
+import { dialerProvider, peerTlsProvider, privateApisProvider } from './link/transport.js';
+import { PeersController } from './peers.controller.js';
+import { PeersMetrics } from './peers.metrics.js';
+import { PeersService } from './peers.service.js';
+
+/** Sessions with other nodes, gossip, sync and discovery. */
+@Module({
+  imports: [ChainModule, MembersModule, LogModule, MempoolModule],
+  controllers: [GrpcServerController, PeersController],
+  providers: [PeersService, PeersMetrics, PeerServer, peerTlsProvider, privateApisProvider, dialerProvider],
+  exports: [PeersService, PeerServer],
+})
+export class PeersModule {}

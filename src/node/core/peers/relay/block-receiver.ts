@@ -1,0 +1,266 @@
+import type { AcceptOutcome } from '../../chain/chain.events.js';
+import type { ChainService } from '../../chain/chain.service.js';
+import { nowSeconds, type Clock } from '../../../base/common/clock.js';
+import { LogLimiter } from '../../../base/common/log-limiter.js';
+import type { Logger } from '../../../base/common/logger.js';
+import type { Turns } from '../../../base/common/turns.js';
+import type { Hash } from '../../../../consensus/codec.js';
+import { HEADER_BYTES, decodeHeader, hashHeader, type BlockHeader } from '../../../../consensus/header.js';
+import { DEFAULT_MAX_BLOCK_BYTES } from '../../../../consensus/params.js';
+import { RuleError } from '../../../../consensus/rule-error.js';
+import { SteppedWork, IterationBudget } from '../../../../consensus/steps.js';
+import type { VerifiedBlock } from '../../../../consensus/verify-block.js';
+import { Verdict_Result } from '../generated/minichain/v1/peer.js';
+import { costOf } from '../link/budget.js';
+import { WireError, type BodyOf } from '../link/messages.js';
+import type { Peer } from '../link/peer.js';
+import { decodeTip, verifyWireBlock } from '../link/wire.js';
+import { BlockDraft } from './block-draft.js';
+import { BlockOrder } from './block-order.js';
+import type { BlockRebuilder, Rebuild } from './block-rebuild.js';
+
+/**
+ * A branch is far behind if it trails our chain by more than the work of this many blocks. Bitcoin Core uses the same
+ * value; in Bitcoin, 144 blocks are one day. Forks between connected honest nodes are far shorter.
+ */
+const FAR_BEHIND_BLOCKS = 144n;
+const FAR_BEHIND = {
+  code: 'too-little-chainwork',
+  detail: 'the block is on a branch with much less work than our chain',
+};
+/** If one node accepts another's block within this time of the block's timestamp, their clocks are taken to agree. */
+const FRESH_SECONDS = 600;
+/** Maximum number of log lines about received blocks, per host and minute. */
+const MAX_BLOCK_LOG_LINES = 600;
+
+const [ACCEPTED, DUPLICATE, ORPHAN, REJECTED] = [
+  Verdict_Result.RESULT_ACCEPTED,
+  Verdict_Result.RESULT_DUPLICATE,
+  Verdict_Result.RESULT_ORPHAN,
+  Verdict_Result.RESULT_REJECTED,
+].map((result) => ({ result, code: '', detail: '' })) as [Verdict, Verdict, Verdict, Verdict];
+
+type Verdict = BodyOf<'verdict'>;
+
+/** A block as announced by a peer: complete, or without the entries that this node should already have. */
+interface Announcement {
+  readonly tip: BodyOf<'newBlock'>['tip'];
+  readonly header: Uint8Array;
+  readonly body: { readonly raw: Uint8Array } | { readonly compact: BodyOf<'newCompactBlock'> };
+}
+
+/** An announced block whose header is valid. */
+interface NewBlock {
+  readonly peer: Peer;
+  readonly hash: Hash;
+  readonly header: BlockHeader;
+}
+
+/** 'busy' means that the block was not processed. A sync fetches it later if the peer has more work. */
+type Received = AcceptOutcome | { readonly kind: 'busy' };
+
+const BUSY: Received = { kind: 'busy' };
+
+/** Callbacks from the receiver into the rest of the module. */
+export interface BlockReceiverPorts {
+  /** Penalises the peer for breaking a rule. */
+  blame(peer: Peer, error: RuleError | WireError): void;
+  /**
+   * Called when the peer announces the same block again. Returns false if the peer repeats itself too often, in which
+   * case the block is ignored.
+   */
+  mayRepeat(peer: Peer, bytes: number): boolean;
+  /** Called when we accept a recently mined block from the peer. */
+  clockAgreed(peer: Peer): void;
+  /** Called when the peer has blocks that we lack. */
+  considerSync(peer: Peer): void;
+  /** Called with the outcome of rebuilding a compact block. */
+  rebuilt(from: Rebuild): void;
+}
+
+export interface BlockReceiverDeps {
+  readonly chain: ChainService;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly turns: Turns;
+  readonly rebuilder: BlockRebuilder;
+  readonly ports: BlockReceiverPorts;
+}
+
+/**
+ * Processes a block that a peer announces: validates the header, verifies the body, stores the block and returns a
+ * verdict to the peer. BlockAnnouncer then relays the block to the other peers.
+ */
+export class BlockReceiver {
+  readonly #deps: BlockReceiverDeps;
+  readonly #order = new BlockOrder();
+  readonly #logLimiter: LogLimiter;
+
+  constructor(deps: BlockReceiverDeps) {
+    this.#deps = deps;
+    this.#logLimiter = new LogLimiter(deps.log, deps.clock);
+  }
+
+  /**
+   * Handles a NewBlock message.
+   * @throws WireError, or an internal error.
+   */
+  async receive(peer: Peer, { block, tip }: BodyOf<'newBlock'>): Promise<Verdict> {
+    if (block === undefined) throw new WireError('malformed-message', 'a NewBlock without a block');
+    return this.#receive(peer, { tip, header: block.raw.subarray(0, HEADER_BYTES), body: block });
+  }
+
+  /** Like `receive`, but for a compact block, most of whose entries are already in the mempool. */
+  async receiveCompact(peer: Peer, message: BodyOf<'newCompactBlock'>): Promise<Verdict> {
+    if (!peer.supports('compact-blocks')) {
+      throw new WireError('unexpected-message', 'a NewCompactBlock from a peer that does not advertise the feature');
+    }
+    if (message.header === undefined) throw new WireError('malformed-message', 'a NewCompactBlock without a header');
+    return this.#receive(peer, { tip: message.tip, header: message.header.raw, body: { compact: message } });
+  }
+
+  async #receive(peer: Peer, { tip: theirTip, header: rawHeader, body }: Announcement): Promise<Verdict> {
+    const tip = decodeTip(theirTip);
+    try {
+      const header = decodeHeader(rawHeader);
+      const hash = hashHeader(header);
+      peer.known.add(hash);
+      peer.sawTip(tip);
+      if (this.#isFarBehind(hash, header)) return { ...REJECTED, ...FAR_BEHIND };
+      const bytes = 'raw' in body ? body.raw.length : DEFAULT_MAX_BLOCK_BYTES;
+      if (!peer.announced.add(hash) && !this.#deps.ports.mayRepeat(peer, bytes)) return DUPLICATE;
+      const block = { peer, hash, header };
+      const outcome =
+        this.#deps.chain.validateHeader(hash, header) ??
+        (await ('raw' in body ? this.#acceptFull(block, body.raw) : this.#acceptCompact(block, body.compact)));
+      return this.#verdictFor(block, outcome);
+    } catch (error) {
+      if (!(error instanceof RuleError)) throw error;
+      // Penalise only after the verdict has been sent, because a ban ends the session.
+      this.#deps.clock.after(0, () => this.#deps.ports.blame(peer, error));
+      return { ...REJECTED, code: error.code, detail: error.message };
+    }
+  }
+
+  /**
+   * Reports whether the block is on a branch with much less work than our chain. An attacker could fill the disk with
+   * such blocks, because they are cheap to mine on top of an old block with low difficulty. Rejecting them loses
+   * nothing: if the branch ever overtakes our chain, a header sync will find it.
+   */
+  #isFarBehind(hash: Hash, header: BlockHeader): boolean {
+    const { chain } = this.#deps;
+    const { tip } = chain;
+    const parent = chain.node(header.previousHash);
+    if (parent === undefined || tip.parent === undefined || chain.node(hash) !== undefined) return false;
+    return parent.chainWork + FAR_BEHIND_BLOCKS * (tip.chainWork - tip.parent.chainWork) < tip.chainWork;
+  }
+
+  /**
+   * Verifies and stores a block: a small one immediately, a large one over several event-loop iterations.
+   * @throws RuleError
+   */
+  async #acceptFull(block: NewBlock, raw: Uint8Array): Promise<Received> {
+    const { peer } = block;
+    const verification = new SteppedWork(verifyWireBlock(raw, this.#deps.chain));
+    if (this.#order.isFree(peer, raw.length)) {
+      const verified = verification.advance(new IterationBudget());
+      if (verified !== undefined) return this.#store(peer, verified);
+    }
+    if (this.#order.isFull(peer, raw.length)) return BUSY;
+    return this.#order.afterEarlier(peer, raw.length, () => this.#acceptInSteps(block, verification));
+  }
+
+  /**
+   * Rebuilds a compact block from the mempool and stores it.
+   * @throws RuleError, WireError
+   */
+  async #acceptCompact(block: NewBlock, message: BodyOf<'newCompactBlock'>): Promise<Received> {
+    const { peer, hash, header } = block;
+    const { chain, ports, rebuilder } = this.#deps;
+    // Validate the message before queueing it, so that nothing larger than a block is queued.
+    const draft = new BlockDraft(message);
+    if (this.#order.isFull(peer, DEFAULT_MAX_BLOCK_BYTES)) return BUSY;
+    const acceptDraft = async (from: Rebuild): Promise<Received> => {
+      const raw = draft.encode();
+      // Charge the peer as if it had sent the full block.
+      peer.budget.charge(raw.length);
+      const outcome = await this.#acceptInSteps(block, new SteppedWork(verifyWireBlock(raw, chain)));
+      ports.rebuilt(from);
+      return outcome;
+    };
+    return this.#order.afterEarlier(peer, DEFAULT_MAX_BLOCK_BYTES, async () => {
+      const known = this.#recheckHeader(block);
+      if (known !== undefined) return known;
+      const filled = await rebuilder.fill(peer, hash, draft);
+      if (filled !== undefined) {
+        try {
+          return await acceptDraft(filled.from);
+        } catch (error) {
+          // If entries were matched by short id, the error may come from a collision, which is not the peer's fault.
+          if (!(error instanceof RuleError) || !filled.isGuessed) throw error;
+        }
+        // Verification failed. If the cause was the block itself and not a collision, its header is now marked invalid,
+        // so this check ends the attempt before any entries are fetched again.
+        const outcome = chain.validateHeader(hash, header);
+        if (outcome !== undefined) return outcome;
+        if (await rebuilder.fetchAll(peer, hash, draft)) return acceptDraft('all');
+      }
+      ports.rebuilt('failed');
+      return BUSY;
+    });
+  }
+
+  /** @throws RuleError */
+  async #acceptInSteps(block: NewBlock, verification: SteppedWork<VerifiedBlock>): Promise<Received> {
+    const { hash, header, peer } = block;
+    return this.#order.once(hash, header.previousHash, async () => {
+      const known = this.#recheckHeader(block);
+      if (known !== undefined) return known;
+      return this.#store(peer, await verification.finish(() => this.#deps.turns.next()));
+    });
+  }
+
+  /**
+   * Checks the header again after a wait, during which another peer may have delivered the block or its parent.
+   * @throws RuleError
+   */
+  #recheckHeader({ hash, header }: NewBlock): Received | undefined {
+    const { chain } = this.#deps;
+    // Do not verify a block whose parent is unknown. If the peer has more work, a header sync will reach the block.
+    return chain.validateHeader(hash, header) ?? (chain.node(header.previousHash) === undefined ? BUSY : undefined);
+  }
+
+  #store(peer: Peer, block: VerifiedBlock): AcceptOutcome {
+    peer.budget.charge(costOf(0, block.transactions.length));
+    const outcome = this.#deps.chain.accept(block, { durability: 'soon' });
+    const isNew = outcome.kind !== 'orphan' && outcome.kind !== 'duplicate';
+    if (isNew) peer.budget.refund(costOf(block.bytes.length, block.transactions.length));
+    return outcome;
+  }
+
+  #verdictFor({ peer, hash, header }: NewBlock, outcome: Received): Verdict {
+    const { clock, ports } = this.#deps;
+    if (outcome.kind === 'busy' || outcome.kind === 'orphan') {
+      ports.considerSync(peer);
+      return ORPHAN;
+    }
+    if (outcome.kind === 'duplicate') return DUPLICATE;
+    peer.usefulAtMs = clock.monotonicMs();
+    if (isFresh(header, clock)) ports.clockAgreed(peer);
+    const { height } = outcome.node;
+    const line = {
+      level: 'info',
+      kind: 'blocks',
+      host: peer.session.remoteHost,
+      perHost: MAX_BLOCK_LOG_LINES,
+    } as const;
+    const facts = { block: hash, height, outcome: outcome.kind, peer: peer.nodeId };
+    this.#logLimiter.write(line, facts, `Block ${height} from ${peer.nodeId}`);
+    return ACCEPTED;
+  }
+}
+
+/** Reports whether the block was mined recently, according to our clock. */
+export function isFresh({ time }: Pick<BlockHeader, 'time'>, clock: Clock): boolean {
+  return Math.abs(nowSeconds(clock) - time) <= FRESH_SECONDS;
+}

@@ -1,0 +1,70 @@
+import { describe, expect, it } from 'vitest';
+import { entry, genesisNode, mineOn } from '../../../../../test/support/chain-builders.js';
+import { brokenRule } from '../../../../../test/support/rule-code.js';
+import { MAX_BLOCK_TRANSACTIONS, type Block } from '../../../../consensus/block.js';
+import { hashToBytes } from '../../../../consensus/codec.js';
+import { HEADER_BYTES } from '../../../../consensus/header.js';
+import { BlockDraft } from './block-draft.js';
+import { CompactBlocks } from './compact-blocks.js';
+import { encodePositions } from './entry-positions.js';
+import { encodeMessage } from '../link/messages.js';
+import { SHORT_ID_BYTES } from './short-ids.js';
+import { encodeTip } from '../link/wire.js';
+
+const MIB = 1024 * 1024;
+const tip = encodeTip(genesisNode());
+const peer = { supports: () => true, has: () => true };
+const newPeer = { supports: () => true, has: () => false };
+
+const blockOf = (count: number, bytes: number): Block =>
+  mineOn(
+    genesisNode(),
+    Array.from({ length: count }, () => entry('x'.repeat(bytes))),
+  );
+
+it('BlockDraft refuses to encode entries that exceed the block size limit', () => {
+  const block = blockOf(100, 16_000);
+  const [coinbase, ...entries] = block.transactions;
+  const draft = new BlockDraft({
+    header: { raw: block.bytes.subarray(0, HEADER_BYTES) },
+    coinbase: { raw: coinbase!.bytes },
+    shortIds: Buffer.alloc(100 * SHORT_ID_BYTES),
+    included: Buffer.alloc(0),
+    entries: [],
+    tip,
+  });
+  for (const [position, { bytes }] of entries.entries()) draft.put(position, bytes);
+  expect(brokenRule(() => draft.encode())).toBe('bad-blk-length');
+});
+
+describe('CompactBlocks', () => {
+  it('encodes a 1 MiB block in less than a twentieth of its size, even with the smallest entries', () => {
+    const full = blockOf(MAX_BLOCK_TRANSACTIONS - 1, 77);
+    expect([full.bytes.length > 0.98 * MIB, full.bytes.length <= MIB]).toEqual([true, true]);
+    const value = { ...new CompactBlocks({ size: 0 }).announcementFor(peer, full)!, tip };
+    const message = encodeMessage({ id: 1, inReplyTo: 0, body: { $case: 'newCompactBlock', value } });
+    expect(message.length).toBeLessThan(full.bytes.length / 20);
+  });
+
+  it('includes no entries if the mempool is too large to track which entries the peer has', () => {
+    const block = blockOf(50, 500);
+    expect(new CompactBlocks({ size: 100 }).announcementFor(newPeer, block)).toBeUndefined();
+    const compact = new CompactBlocks({ size: 30_000 }).announcementFor(newPeer, block)!;
+    expect([compact.included.length, compact.entries.length]).toEqual([0, 0]);
+  });
+
+  it('serves entries of the most recently announced blocks', () => {
+    const blocks = new CompactBlocks({ size: 0 });
+    const sent = Array.from({ length: 9 }, () => blockOf(40, 500));
+    for (const block of sent) blocks.announcementFor(peer, block);
+    const ask = (block: Block, ...positions: number[]): Buffer[] =>
+      blocks
+        .serveEntries({ hash: hashToBytes(block.hash), wanted: encodePositions(positions) })
+        .entries.map(({ raw }) => raw);
+    for (const block of sent.slice(1)) {
+      expect(ask(block, 0, 17, 39)).toEqual([1, 18, 40].map((index) => block.transactions[index]!.bytes));
+    }
+    expect(ask(sent[0]!, 0)).toEqual([]);
+    expect(() => ask(sent[8]!, 40)).toThrow('a position beyond the last of 40 entries');
+  });
+});

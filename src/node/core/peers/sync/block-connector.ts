@@ -1,0 +1,160 @@
+import type { ChainService } from '../../chain/chain.service.js';
+import type { Clock } from '../../../base/common/clock.js';
+import type { BlockNode } from '../../../../consensus/block-tree.js';
+import { RuleError } from '../../../../consensus/rule-error.js';
+import { SteppedWork, IterationBudget } from '../../../../consensus/steps.js';
+import type { VerifiedBlock } from '../../../../consensus/verify-block.js';
+import type { Peer } from '../link/peer.js';
+import { verifyWireBlock } from '../link/wire.js';
+import type { BlockWindow } from './block-window.js';
+
+/**
+ * Limits on how much one event-loop iteration verifies or commits. A batch at these limits takes some tens of
+ * milliseconds. At least one block is always processed.
+ */
+const MAX_BATCH_BLOCKS = 256;
+const MAX_BATCH_BYTES = 2 * 1024 * 1024;
+const MAX_BATCH_TRANSACTIONS = 2_000;
+
+/** Callbacks that report the progress and outcome of connecting blocks. */
+export interface BlockConnectorPorts {
+  /** Called just before the verified blocks from `first` to `last` are connected. */
+  connecting(first: BlockNode, last: BlockNode): void;
+  /** Called after `count` more blocks have been connected. */
+  progress(count: number): void;
+  /** Called when `sender` has sent a block that breaks a rule. */
+  refused(sender: Peer, error: RuleError): void;
+  /** Called when the window may have advanced, so that more blocks can be requested. */
+  moved(): void;
+  /**
+   * Called when connecting has ended. 'invalid' means that a block of the branch is itself invalid, so fetching its
+   * body from another peer would not help.
+   */
+  ended(result: 'complete' | 'invalid'): void;
+  /** Called on an internal error. */
+  failed(error: unknown): void;
+}
+
+export interface BlockConnectorDeps {
+  readonly window: BlockWindow;
+  readonly chain: ChainService;
+  readonly clock: Clock;
+  readonly ports: BlockConnectorPorts;
+}
+
+/** Verifies downloaded blocks in order and connects them in batched commits, yielding to the event loop in between. */
+export class BlockConnector {
+  readonly #deps: BlockConnectorDeps;
+  /** Verified blocks that follow the last connected one. */
+  #verified: VerifiedBlock[] = [];
+  /** The verification in progress, of the block that follows the last verified one. */
+  #verification: SteppedWork<VerifiedBlock> | undefined;
+  #isQueued = false;
+  #isEnded = false;
+
+  constructor(deps: BlockConnectorDeps) {
+    this.#deps = deps;
+  }
+
+  get isBusy(): boolean {
+    return this.#isQueued;
+  }
+
+  stop(): void {
+    this.#isEnded = true;
+  }
+
+  /**
+   * Schedules processing after a block has arrived. Each batch runs in its own event-loop iteration, so that pings and
+   * HTTP requests are served in between.
+   */
+  wake(): void {
+    if (this.#isQueued) return;
+    this.#isQueued = true;
+    this.#deps.clock.after(0, () => {
+      this.#isQueued = false;
+      if (this.#isEnded) return;
+      const { ports, window } = this.#deps;
+      try {
+        if (!this.#verify()) this.#connect();
+        if (this.#verified.length > 0 || window.ahead(this.#verified.length)?.raw !== undefined) this.wake();
+        ports.moved();
+      } catch (error) {
+        ports.failed(error);
+      }
+    });
+  }
+
+  /**
+   * Verifies the next blocks, until this event-loop iteration's budget is used up or there are enough blocks for one
+   * commit. Returns false if it did no work, because the next block has not arrived or the commit is already full.
+   */
+  #verify(): boolean {
+    const { chain, window } = this.#deps;
+    const turn = new IterationBudget();
+    let bytes = 0;
+    while (!isFull(this.#verified) && bytes < MAX_BATCH_BYTES && !turn.isOver) {
+      const next = window.ahead(this.#verified.length);
+      if (next?.raw === undefined) break;
+      try {
+        this.#verification ??= new SteppedWork(verifyWireBlock(next.raw, chain, next.node.hash));
+        bytes += next.raw.length;
+        const block = this.#verification.advance(turn);
+        if (block === undefined) break;
+        this.#verification = undefined;
+        this.#verified.push(block);
+      } catch (error) {
+        if (!(error instanceof RuleError)) throw error;
+        this.#refused(this.#verified.length, error);
+        break;
+      }
+    }
+    return bytes > 0;
+  }
+
+  #connect(): void {
+    if (this.#verified.length === 0) return;
+    const { chain, clock, ports, window } = this.#deps;
+    const batch = this.#verified.splice(0, countForCommit(this.#verified));
+    ports.connecting(window.ahead(0)!.node, window.ahead(batch.length - 1)!.node);
+    const { outcomes, error } = chain.acceptBatch(batch, { durability: 'soon' });
+    for (let offset = 0; offset < outcomes.length; offset++) {
+      window.ahead(offset)!.sender!.usefulAtMs = clock.monotonicMs();
+    }
+    window.connected(outcomes.length);
+    ports.progress(outcomes.length);
+    if (error !== undefined) {
+      this.#verified = [];
+      this.#refused(0, error);
+    } else if (window.isComplete) ports.ended('complete');
+  }
+
+  /** Handles a rule violation by the block at `offset` in the window. */
+  #refused(offset: number, error: RuleError): void {
+    const { ports, window } = this.#deps;
+    const sender = window.ahead(offset)!.sender!;
+    this.#verification = undefined;
+    ports.refused(sender, error);
+    // If only the body is invalid, another peer may have the right body. Discard this block and all later ones from the
+    // same sender, so that they are requested again.
+    if (error.verdict === 'body') return window.distrust(sender, offset);
+    while (this.#verified.length > 0) this.#connect();
+    ports.ended('invalid');
+  }
+}
+
+/** Reports whether these blocks fill a commit. */
+function isFull(blocks: readonly VerifiedBlock[]): boolean {
+  const transactions = blocks.reduce((sum, block) => sum + block.transactions.length, 0);
+  return blocks.length >= MAX_BATCH_BLOCKS || transactions >= MAX_BATCH_TRANSACTIONS;
+}
+
+/** Returns how many of these blocks to commit in one event-loop iteration, at least one. */
+function countForCommit(blocks: readonly VerifiedBlock[]): number {
+  let transactions = 0;
+  for (const [count, block] of blocks.entries()) {
+    transactions += block.transactions.length;
+    if (count > 0 && transactions > MAX_BATCH_TRANSACTIONS) return count;
+  }
+  return blocks.length;
+}

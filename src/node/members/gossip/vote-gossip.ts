@@ -1,0 +1,331 @@
+import { Buffer } from 'node:buffer';
+import { isDeepStrictEqual } from 'node:util';
+import { isSignedBy } from '../../../consensus/ed25519.js';
+import { readCheckpoint } from '../../../consensus/proofs/log/checkpoint.js';
+import { ProofError } from '../../../consensus/proofs/proof-error.js';
+import { versionText } from '../../../consensus/membership/version.js';
+import {
+  responseBytes,
+  decodeListStatus,
+  encodeListStatus,
+  isGenuine,
+  type SignedVote,
+} from '../../../consensus/vote.js';
+import { BoundedMap } from '../../base/common/bounded-map.js';
+import type { Clock } from '../../base/common/clock.js';
+import type { EventSource } from '../../base/common/event-hub.js';
+import type { Random } from '../../base/common/random.js';
+import type { SignedLog } from '../log/signed-log.js';
+import type { MembersEventMap } from '../members.events.js';
+import type { Membership } from '../membership.js';
+import type { MemberAnswer, Vote } from '../../core/peers/generated/minichain/v1/peer.js';
+import { costOf } from '../../core/peers/link/budget.js';
+import { WireError, type BodyOf } from '../../core/peers/link/messages.js';
+import type { Peer } from '../../core/peers/link/peer.js';
+import { checkCount } from '../../core/peers/link/wire.js';
+import { encodeClaim, acceptClaim } from './mining-claims.js';
+import {
+  decodeSigned,
+  decodeVersionId,
+  decodeVote,
+  encodeSigned,
+  encodeVersionId,
+  encodeVote,
+  hexOf,
+} from './vote-codec.js';
+import { VoteOutbox, type Signatures } from './vote-outbox.js';
+
+type Message = BodyOf<'votes'>;
+
+/**
+ * For each member, a node keeps up to four votes: the last prepare, the last commit, and the member's votes in two
+ * certificates.
+ */
+const VOTES_PER_MEMBER = 4;
+/** Budget cost of checking and relaying one vote, or of one response: the same as for 16 entries. */
+const COST = costOf(0, 16);
+/** Number of recent requests whose responses are still accepted. */
+const MAX_OPEN_REQUESTS = 8;
+/** Maximum number of cosignatures or endorsements in one message. All are checked in one event-loop iteration. */
+const MAX_SIGNATURES = 200;
+/**
+ * Size of the cache of verified votes. The cache avoids verifying a vote twice when a relayed copy arrives late, after
+ * the same member's next vote has replaced the original.
+ */
+const MAX_CHECKED_VOTES = 1_000;
+const MAX_NOTE_CHARS = 32_768;
+/**
+ * Limit on the combined text of all member-list versions in one message: about 2,000 versions with five members each.
+ */
+const MAX_HISTORY_CHARS = 1_500_000;
+
+export interface VoteGossipDeps {
+  readonly clock: Clock;
+  readonly membership: Membership;
+  readonly events: EventSource<MembersEventMap>;
+  readonly signedLog: SignedLog;
+  readonly genesis: string;
+  readonly random: Random;
+  readonly peers: () => Iterable<Peer>;
+  /** Called when the members vote for a block that this node lacks and the peer may have. */
+  readonly considerSync: (peer: Peer) => void;
+}
+
+/** Exchanges the members' votes, their signatures of the log, and versions of the member list with other nodes. */
+export class VoteGossip {
+  readonly #deps: VoteGossipDeps;
+  readonly #nonces: bigint[] = [];
+  /** For each peer, the id of the unknown member-list version about which we have already sent that peer a request. */
+  readonly #requestedFor = new WeakMap<Peer, string>();
+  /** Verified votes, keyed by version id and signature. */
+  readonly #checked = new BoundedMap<string, SignedVote>(MAX_CHECKED_VOTES);
+  readonly #outbox: VoteOutbox;
+  #unsubscribe: (() => void)[] = [];
+
+  constructor(deps: VoteGossipDeps) {
+    this.#deps = deps;
+    this.#outbox = new VoteOutbox({
+      clock: deps.clock,
+      maxCount: () => Math.min(this.#maxVotes / 2, MAX_SIGNATURES),
+      send: (peer, { versionId, votes, checkpoints }) =>
+        this.#send(peer, { ...this.#messageOf(versionId, votes), checkpoints: [...checkpoints] }),
+    });
+  }
+
+  start(): void {
+    const { events, membership, peers, signedLog } = this.#deps;
+    signedLog.onSigned = (note) =>
+      this.#broadcast({ versionId: membership.version.id, votes: [], checkpoints: [note] });
+    membership.migration.oldPeers = () => [...peers()].filter(isOld).map(({ nodeId }) => nodeId);
+    this.#unsubscribe = [
+      events.on('votes', (votes) => this.#broadcast({ versionId: membership.version.id, votes, checkpoints: [] })),
+      events.on('claim', (claim) => this.#relayClaim(encodeClaim(claim))),
+      events.on('overdue', () => this.#request(peers())),
+      events.on('version', ({ after }) => {
+        const commits = membership.commitsThatEnded(after);
+        this.#outbox.flushAll();
+        if (commits.length > 0) this.#broadcast({ versionId: after, votes: commits, checkpoints: [] });
+        this.#request(peers());
+      }),
+    ];
+  }
+
+  stop(): void {
+    for (const unsubscribe of this.#unsubscribe) unsubscribe();
+    this.#outbox.flushAll();
+  }
+
+  /** Both sides of a new session send the votes that they know, and request the other side's. */
+  connected(peer: Peer): void {
+    if (isOld(peer)) this.#deps.membership.migration.poll();
+    this.#request([peer]);
+  }
+
+  /** @throws WireError if the message contains something that an honest node never sends. */
+  receive(peer: Peer, message: Message): void {
+    const { considerSync, genesis, membership } = this.#deps;
+    if (!this.#isPartner(peer)) return;
+    const versionId = decodeVersionId(message.version, genesis);
+    this.#acceptOffer(peer, versionId, message);
+    const unseen = versionId === membership.version.id ? this.#acceptVotes(peer, message.votes) : [];
+    const notes = this.#acceptSignatures(peer, message.checkpoints);
+    if (unseen.length + notes.length > 0) this.#relay({ versionId, votes: unseen, checkpoints: notes }, peer);
+    const { claim } = message;
+    if (claim && acceptClaim(membership.lead, claim, () => peer.budget.charge(COST))) this.#relayClaim(claim, peer);
+    if (message.answer !== undefined) this.#acceptResponse(message.answer, versionId, message.votes);
+    if (membership.parts.voting.missingBlock !== undefined) considerSync(peer);
+    if (message.asks !== 0n) this.#respond(peer, versionId, message.asks);
+    // A peer that uses a member-list version unknown to us may be ahead of us, so send it a request, once per version.
+    // If it is ahead, its response contains the commit votes that ended our current version.
+    const isUnknown = !membership.history.some(({ id }) => id === versionId);
+    if (!isUnknown || this.#requestedFor.get(peer) === versionId) return;
+    this.#requestedFor.set(peer, versionId);
+    peer.budget.charge(COST);
+    this.#request([peer]);
+  }
+
+  #acceptOffer(peer: Peer, versionId: string, { endorsements, history }: Message): void {
+    if (endorsements.length === 0) return;
+    checkCount(endorsements.length, MAX_SIGNATURES, 'endorsements');
+    checkCount(charsOf(history), MAX_HISTORY_CHARS, 'characters of the member list');
+    peer.budget.charge(COST * history.length);
+    this.#deps.membership.acceptOffer(versionId, history, endorsements.map(decodeSigned), () =>
+      peer.budget.charge(COST),
+    );
+  }
+
+  /**
+   * Returns the votes that are new to this node.
+   * @throws WireError
+   */
+  #acceptVotes(peer: Peer, votes: readonly Vote[]): readonly SignedVote[] {
+    const { membership } = this.#deps;
+    if (membership.needsConfirmation) return [];
+    // While we are on version 0 of the member list, an honest peer may have a longer list and hence more votes than we
+    // allow. Ignore such a message instead of penalising the peer.
+    const isExcess = membership.version.number === 0 && !isOld(peer) && votes.length > this.#maxVotes;
+    if (isExcess) return [];
+    checkCount(votes.length, this.#maxVotes, 'votes');
+    const { voting } = membership.parts;
+    const unseen = voting.accept(votes.flatMap((vote) => this.#check(peer, vote) ?? []));
+    // Refund only votes up to one round past the last certified round. A member can sign any number of votes for later
+    // rounds, so refunding those would let it flood us for free.
+    peer.budget.refund(COST * unseen.filter(({ round }) => round <= voting.certifiedRound + 1).length);
+    return unseen;
+  }
+
+  /**
+   * Verifies a vote. Returns undefined if its key is unknown.
+   * @throws WireError
+   */
+  #check(peer: Peer, encoded: Vote): SignedVote | undefined {
+    const { parts, version } = this.#deps.membership;
+    const decoded = decodeVote(encoded);
+    const member = parts.voters.nameOf(decoded.key);
+    if (member === undefined) return undefined;
+    const vote = { member, ...decoded };
+    const id = version.id + vote.signature;
+    if (parts.voting.isKnown(vote) || isDeepStrictEqual(this.#checked.get(id), vote)) return vote;
+    peer.budget.charge(COST);
+    if (!isGenuine(vote, version.id)) throw new WireError('wrong-proof', `a vote that ${member} has not signed`);
+    this.#checked.set(id, vote);
+    return vote;
+  }
+
+  /**
+   * Returns the checkpoints that contain new cosignatures.
+   * @throws WireError
+   */
+  #acceptSignatures(peer: Peer, notes: readonly string[]): string[] {
+    checkCount(notes.length, MAX_SIGNATURES, 'checkpoints');
+    let count = 0;
+    return notes.flatMap((note) => {
+      try {
+        const checkpoint = readCheckpoint(note.slice(0, MAX_NOTE_CHARS));
+        checkCount((count += checkpoint.signatures.length), MAX_SIGNATURES, 'signatures');
+        peer.budget.charge(costOf(0, 1 + checkpoint.signatures.length));
+        return this.#deps.signedLog.accept(checkpoint, () => peer.budget.charge(COST)) ?? [];
+      } catch (error) {
+        throw error instanceof ProofError ? new WireError('malformed-message', 'a malformed checkpoint') : error;
+      }
+    });
+  }
+
+  /** @param votes the votes in the same message as the response. */
+  #acceptResponse(answer: MemberAnswer, versionId: string, votes: readonly Vote[]): void {
+    const { genesis, membership } = this.#deps;
+    const { asked, key, list, signature } = answer;
+    const status = decodeListStatus(list);
+    if (!this.#nonces.includes(asked) || status === undefined || key.length !== 32 || signature.length !== 64) return;
+    if (membership.parts.voters.voterOf(hexOf(key)) === undefined) return;
+    if (!isSignedBy(responseBytes(genesis, asked, list, signaturesOf(votes)), key, signature)) return;
+    membership.acceptResponse({
+      ...status,
+      key: hexOf(key),
+      versionId,
+      fileFingerprint: answer.fileFingerprint || undefined,
+    });
+  }
+
+  #request(peers: Iterable<Peer>): void {
+    const asks = Buffer.from(this.#deps.random.bytes(8)).readBigUInt64LE() | 1n;
+    this.#nonces.push(asks);
+    if (this.#nonces.length > MAX_OPEN_REQUESTS) this.#nonces.shift();
+    const message = { ...this.#messageOf(this.#deps.membership.version.id, this.#view), asks };
+    for (const peer of peers) this.#send(peer, message);
+  }
+
+  #respond(peer: Peer, peerVersionId: string, asked: bigint): void {
+    const { genesis, membership, signedLog } = this.#deps;
+    const { gate, rollCall } = membership.parts;
+    const own = this.#messageOf(membership.version.id, this.#view);
+    const list = encodeListStatus(rollCall.ownStatus);
+    const signed = gate.signResponse(asked, list, signaturesOf(own.votes));
+    const response: Message = {
+      ...own,
+      checkpoints: signedLog.view,
+      history: peerVersionId === membership.version.id ? [] : membership.history.slice(1).map(versionText),
+      endorsements: membership.endorsements.map(encodeSigned),
+      claim: membership.lead.claim && encodeClaim(membership.lead.claim),
+      answer: signed && {
+        asked,
+        list,
+        key: Buffer.from(signed.publicKey),
+        signature: Buffer.from(signed.signature),
+        fileFingerprint: membership.file.fingerprint,
+      },
+    };
+    peer.budget.charge(COST * (1 + response.checkpoints.length) + costOf(charsOf(response.history)));
+    const commits = membership.commitsThatEnded(peerVersionId);
+    const handover = commits.length === 0 ? [] : [this.#messageOf(peerVersionId, commits)];
+    // A peer on version 0 of the member list may be a new node, which should adopt the current list rather than start
+    // from the founders' list. It therefore gets the response, which contains the current list, before the commits that
+    // ended version 0.
+    const messages = peerVersionId === genesis ? [response, ...handover] : [...handover, response];
+    for (const message of messages) this.#send(peer, message);
+  }
+
+  #broadcast(signatures: Signatures): void {
+    for (const peer of this.#deps.peers()) this.#outbox.sendNow(peer, signatures);
+  }
+
+  #relay(signatures: Signatures, from: Peer): void {
+    const { membership, peers } = this.#deps;
+    // Only a member holds back relayed votes, because other nodes send no votes of their own to combine them with.
+    const mayWait = membership.parts.gate.member !== undefined && signatures.versionId === membership.version.id;
+    for (const peer of peers()) {
+      if (peer === from) continue;
+      if (mayWait) this.#outbox.sendLater(peer, signatures);
+      else this.#outbox.sendNow(peer, signatures);
+    }
+  }
+
+  #relayClaim(claim: Message['claim'], from?: Peer): void {
+    const message = { ...this.#messageOf(this.#deps.membership.version.id, []), claim };
+    for (const peer of this.#deps.peers()) if (peer !== from) this.#send(peer, message);
+  }
+
+  #send(peer: Peer, value: Message): void {
+    if (this.#isPartner(peer)) peer.session.notify({ $case: 'votes', value });
+  }
+
+  /**
+   * Reports whether votes can be exchanged with the peer. A peer that runs minichain 0.2 qualifies only while the
+   * member list is at version 0, because it would treat votes under later versions as forgeries.
+   */
+  #isPartner(peer: Peer): boolean {
+    return peer.supports('finality') && (this.#deps.membership.version.number === 0 || !isOld(peer));
+  }
+
+  #messageOf(versionId: string, votes: readonly SignedVote[]): Message {
+    const version = encodeVersionId(versionId, this.#deps.genesis);
+    return {
+      version,
+      votes: votes.map(encodeVote),
+      checkpoints: [],
+      asks: 0n,
+      answer: undefined,
+      claim: undefined,
+      history: [],
+      endorsements: [],
+    };
+  }
+
+  /**
+   * Limit on votes per message. The `+ 1` allows for one extra member, because a peer may already know of a new member
+   * while version 0 of the member list is being edited. The limit also leaves room for the votes that a peer adds as
+   * evidence of a contradiction.
+   */
+  get #maxVotes(): number {
+    return VOTES_PER_MEMBER * (this.#deps.membership.version.members.length + 1) * 2;
+  }
+
+  get #view(): SignedVote[] {
+    const distinct = new Map(this.#deps.membership.parts.voting.view.map((vote) => [vote.signature, vote]));
+    return [...distinct.values()].slice(0, this.#maxVotes);
+  }
+}
+
+const isOld = (peer: Peer): boolean => peer.supports('finality') && !peer.supports('member-versions');
+const signaturesOf = (votes: readonly Vote[]): Uint8Array[] => votes.map(({ signature }) => signature);
+const charsOf = (texts: readonly string[]): number => texts.reduce((sum, { length }) => sum + length, 0);

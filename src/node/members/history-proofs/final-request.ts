@@ -1,0 +1,44 @@
+import type { Hash } from '../../../consensus/codec.js';
+import type { Position } from '../../../consensus/history/line.js';
+import type { HistoryQuery } from '../../../consensus/history/query.js';
+import type { HistoryStatement } from '../../../consensus/history/statement.js';
+import { stolenIn, type History, type ListedMember, type Version } from '../../../consensus/membership/version.js';
+import type { ChainService } from '../../core/chain/chain.service.js';
+import { nowSeconds, type Clock } from '../../base/common/clock.js';
+import type { HistoryDigest } from './history-reader.js';
+import { MAX_REQUEST_AGE_SECONDS } from './limits.js';
+
+/** A member's request in a final block. */
+export interface FinalRequest {
+  readonly id: Hash;
+  readonly query: HistoryQuery;
+  readonly position: Position;
+  readonly time: number;
+  /** The version of the member list that was in force at the request's position. */
+  readonly version: Version;
+}
+
+/**
+ * Returns the version of the member list whose members made the block at this height final. The block at which a new
+ * version takes effect still belongs to the old version.
+ * @returns undefined for version 0, which can differ between nodes.
+ */
+export function versionAt(height: number, history: History, chain: Pick<ChainService, 'node'>): Version | undefined {
+  return history.slice(1).findLast(({ block }) => (chain.node(block)?.height ?? Infinity) < height);
+}
+
+/** The members of a version, except those whose keys any version declares stolen. */
+export function trustedMembers({ members }: Version, history: History): ListedMember[] {
+  const stolen = stolenIn(history);
+  return members.filter(({ key }) => !stolen.includes(key));
+}
+
+/** Returns the oldest block time that a request may have for members to still answer it. */
+export function oldestAnsweredTime(clock: Clock): number {
+  return Math.max(0, nowSeconds(clock) - MAX_REQUEST_AGE_SECONDS);
+}
+
+export function statementFor(request: FinalRequest, digest: HistoryDigest): HistoryStatement {
+  const { id, query, position, time, version } = request;
+  return { requestId: id, query, before: position, time, listVersion: version.number, ...digest };
+}

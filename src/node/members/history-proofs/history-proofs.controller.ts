@@ -1,0 +1,69 @@
+import { Body, Controller, Get, HttpCode, Param, Post, Query, Res } from '@nestjs/common';
+import { ApiAcceptedResponse, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
+import type { FastifyReply } from 'fastify';
+import type { z } from 'zod';
+import { Caller } from '../../base/common/caller-signal.js';
+import { hashText } from '../../base/common/http-input.js';
+import { Reads, Writes } from '../../base/common/operation.js';
+import { DEFAULT_WAIT_MS } from '../../api/entries/wait-schemas.js';
+import {
+  historyProofInputSchema,
+  historyProofSchema,
+  pendingHistoryProofSchema,
+  proofWaitSchema,
+} from './history-proof-schemas.js';
+import { HistoryProofsService, type ProofOutcome } from './history-proofs.service.js';
+
+const PROVEN = { description: 'A quorum has signed the history', standardSchema: historyProofSchema };
+const PENDING = { description: 'The wait ended without a quorum', standardSchema: pendingHistoryProofSchema };
+const REFUSALS =
+  "409 `no-members`, `not-migrated`, `not-a-member`, `log-split`; 409 `history-disputed` if this node's history differs from the quorum's; 422 `query-too-broad`; 503 `history-indexing`. Docs: src/consensus/history/README.md.";
+
+@ApiTags('transactions')
+@Controller('history/proofs')
+export class HistoryProofsController {
+  constructor(private readonly proofs: HistoryProofsService) {}
+
+  @Post()
+  @HttpCode(200)
+  @Writes({ query: proofWaitSchema })
+  @ApiOperation({
+    summary: 'Ask the members to sign that a history is complete',
+    description: `The query becomes a permanent, public entry. 429 \`rate-limited\`; 503 \`not-signing\`; ${REFUSALS}`,
+  })
+  @ApiOkResponse(PROVEN)
+  @ApiAcceptedResponse(PENDING)
+  async requestHistoryProof(
+    @Body({ schema: historyProofInputSchema }) query: z.infer<typeof historyProofInputSchema>,
+    @Query({ schema: proofWaitSchema }) { timeoutMs = DEFAULT_WAIT_MS }: z.infer<typeof proofWaitSchema>,
+    @Caller() caller: AbortSignal,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<ProofOutcome> {
+    return withStatus(reply, await this.proofs.request(query, { timeoutMs, caller }));
+  }
+
+  @Get(':id')
+  @Reads({ query: proofWaitSchema })
+  @ApiOperation({
+    summary: 'The completeness proof for an earlier request',
+    description: `Followers serve it too. 404 \`request-not-found\`; ${REFUSALS}`,
+  })
+  @ApiOkResponse(PROVEN)
+  @ApiAcceptedResponse(PENDING)
+  async getHistoryProof(
+    @Param('id', { schema: hashText('a request id') }) id: string,
+    @Query({ schema: proofWaitSchema }) { timeoutMs = DEFAULT_WAIT_MS }: z.infer<typeof proofWaitSchema>,
+    @Caller() caller: AbortSignal,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<ProofOutcome> {
+    // Release this request's slot in the HTTP work limiter before waiting, so that the wait does not keep other reads
+    // from starting.
+    reply.request.endWork?.();
+    return withStatus(reply, await this.proofs.find(id, { timeoutMs, caller }));
+  }
+}
+
+function withStatus(reply: FastifyReply, outcome: ProofOutcome): ProofOutcome {
+  if ('detail' in outcome) void reply.status(202);
+  return outcome;
+}

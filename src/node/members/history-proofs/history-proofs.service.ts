@@ -1,0 +1,131 @@
+import { Inject, Injectable } from '@nestjs/common';
+import type { Hash } from '../../../consensus/codec.js';
+import type { HistoryQuery } from '../../../consensus/history/query.js';
+import type { Clock } from '../../base/common/clock.js';
+import { tryAgainLater } from '../../base/common/http-problem.js';
+import { CLOCK, MAX_WAITING_REQUESTS } from '../../base/common/injection-keys.js';
+import { HistoryQueries } from '../../history/history-queries.js';
+import { MembersService } from '../members.service.js';
+import type { FinalRequest } from './final-request.js';
+import type { HistoryProof, PendingHistoryProof } from './history-proof-schemas.js';
+import { HistoryReader } from './history-reader.js';
+import { ProofCollector, type Statements } from './proof-collector.js';
+import { RETRY_AFTER_SECONDS, provingMembership, stillIndexing } from './refusals.js';
+import { Requester } from './requester.js';
+
+/** Once a quorum has signed, how long to wait for the statements of the remaining members. */
+const GRACE_MS = 400;
+/**
+ * How long to wait for the history index to catch up. Under load it is only briefly behind the chain; a longer lag
+ * means that it is still being built.
+ */
+const INDEX_WAIT_MS = 2_000;
+
+export interface ProofWait {
+  readonly timeoutMs: number;
+  readonly caller: AbortSignal;
+}
+
+export type ProofOutcome = HistoryProof | PendingHistoryProof;
+
+/** Lets callers wait for completeness proofs. */
+@Injectable()
+export class HistoryProofsService {
+  readonly #sleepers = new Set<() => void>();
+  /** Counts the events that can advance a proof, so that a waiting request notices any that occur while it reads. */
+  #changes = 0;
+  #waiting = 0;
+
+  constructor(
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(MAX_WAITING_REQUESTS) private readonly maxWaiting: number,
+    private readonly members: MembersService,
+    private readonly queries: HistoryQueries,
+    private readonly reader: HistoryReader,
+    private readonly requester: Requester,
+    private readonly collector: ProofCollector,
+  ) {
+    const onChange = (): void => {
+      this.#changes += 1;
+      for (const wake of this.#sleepers) wake();
+    };
+    for (const event of ['final', 'version', 'alarm'] as const) members.events.on(event, onChange);
+    queries.events.on('indexed', onChange);
+    reader.stopped.addEventListener('abort', onChange);
+  }
+
+  request(query: HistoryQuery, wait: ProofWait): Promise<ProofOutcome> {
+    return this.#admit(wait.caller, async () => this.#waitFor(await this.requester.post(query, wait.caller), wait));
+  }
+
+  find(id: Hash, wait: ProofWait): Promise<ProofOutcome> {
+    return this.#admit(wait.caller, () => this.#waitFor(id, wait));
+  }
+
+  async #admit(caller: AbortSignal, work: () => Promise<ProofOutcome>): Promise<ProofOutcome> {
+    if (this.#waiting >= this.maxWaiting) {
+      const reason = `${this.maxWaiting} requests are waiting for history proofs already (http.max_waiting_requests), so this one had no effect`;
+      throw tryAgainLater(503, 'too-many-waiting', reason, RETRY_AFTER_SECONDS);
+    }
+    this.#waiting += 1;
+    try {
+      await this.#untilIndexed(caller);
+      return await work();
+    } finally {
+      this.#waiting -= 1;
+    }
+  }
+
+  async #untilIndexed(caller: AbortSignal): Promise<void> {
+    const { height } = provingMembership(this.members).parts.voting.finalBlock;
+    const endMs = this.clock.monotonicMs() + INDEX_WAIT_MS;
+    while (this.queries.indexedHeight < height) {
+      const leftMs = Math.ceil(endMs - this.clock.monotonicMs());
+      if (leftMs <= 0) throw stillIndexing(this.queries.indexedHeight, height);
+      await this.#sleep(leftMs, caller);
+      await this.reader.pause(caller);
+    }
+  }
+
+  async #waitFor(id: Hash, { timeoutMs, caller }: ProofWait): Promise<ProofOutcome> {
+    let endMs = this.clock.monotonicMs() + timeoutMs;
+    let request: FinalRequest | undefined;
+    const statements: Statements = new Map();
+    for (;;) {
+      await this.reader.pause(caller);
+      const changes = this.#changes;
+      const { history } = provingMembership(this.members);
+      request ??= this.collector.finalRequest(id, history);
+      const tally = request && (await this.collector.collect(request, history, statements, caller));
+      const nowMs = this.clock.monotonicMs();
+      if (request === undefined || tally === undefined) {
+        if (nowMs >= endMs) return { id, detail: `the request is not final yet. ${this.members.summary ?? ''}`.trim() };
+      } else if (tally.agreed === undefined) {
+        if (nowMs >= endMs) return { id, detail: await this.collector.explain(request, tally, history, caller) };
+      } else {
+        endMs = Math.min(endMs, nowMs + GRACE_MS);
+        if (nowMs >= endMs || tally.missing.length === 0) {
+          const proof = await this.collector.assemble(request, tally, statements, caller);
+          this.members.checkNotSplit();
+          return proof;
+        }
+      }
+      if (changes === this.#changes) await this.#sleep(Math.ceil(endMs - nowMs), caller);
+    }
+  }
+
+  /** Sleeps for `durationMs`. Wakes early if an event occurs that can advance a proof, or if the caller disconnects. */
+  #sleep(durationMs: number, caller: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        timer.cancel();
+        caller.removeEventListener('abort', wake);
+        this.#sleepers.delete(wake);
+        resolve();
+      };
+      const timer = this.clock.after(durationMs, wake);
+      caller.addEventListener('abort', wake);
+      this.#sleepers.add(wake);
+    });
+  }
+}

@@ -1,0 +1,89 @@
+import { createHash } from 'node:crypto';
+import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+import { MAX_BLOCK_TRANSACTIONS } from '../../../consensus/block.js';
+import { historyLine, type HistoryEntry, type Position } from '../../../consensus/history/line.js';
+import type { HistoryQuery } from '../../../consensus/history/query.js';
+import type { Clock } from '../../base/common/clock.js';
+import { HttpProblem } from '../../base/common/http-problem.js';
+import { CLOCK } from '../../base/common/injection-keys.js';
+import { Turns } from '../../base/common/turns.js';
+import { HistoryQueries, type HistoryRange } from '../../history/history-queries.js';
+import { MAX_HISTORY_ENTRIES, MAX_HISTORY_MIB } from './limits.js';
+
+/** Maximum number of entries read in one event-loop iteration. The index may request a pause earlier. */
+const STEP_ENTRIES = 64;
+
+export interface HistoryDigest {
+  readonly count: number;
+  readonly sha256: string;
+}
+
+interface DigestOptions {
+  /** The end of the range. It must be in a final block, so that no reorganisation interrupts the search. */
+  readonly before: Position;
+  readonly onLine?: (line: string) => void;
+  readonly caller?: AbortSignal;
+}
+
+/**
+ * Returns a position after every entry in the block at `height`, for use as an exclusive bound. The position is still
+ * within that block, so it does not depend on a later one.
+ */
+export function endOfBlock(height: number): Position {
+  return { height, index: MAX_BLOCK_TRANSACTIONS + 1 };
+}
+
+/** Reads the history index in short steps, and stops reading when the node shuts down. */
+@Injectable()
+export class HistoryReader implements OnModuleDestroy {
+  readonly #turns: Turns;
+  readonly #stop = new AbortController();
+
+  constructor(
+    @Inject(CLOCK) clock: Clock,
+    private readonly queries: HistoryQueries,
+  ) {
+    this.#turns = new Turns((task) => clock.after(0, task));
+  }
+
+  get stopped(): AbortSignal {
+    return this.#stop.signal;
+  }
+
+  /**
+   * Resolves in a later event-loop iteration.
+   * @throws HttpProblem if the node is stopping or the caller has disconnected.
+   */
+  async pause(caller?: AbortSignal): Promise<void> {
+    await this.#turns.next(caller);
+    this.stopped.throwIfAborted();
+  }
+
+  async *entries(query: HistoryQuery, range: HistoryRange, caller?: AbortSignal): AsyncGenerator<HistoryEntry> {
+    let read = 0;
+    for (const entry of this.queries.entries(query, range)) {
+      if (entry !== undefined) yield entry;
+      if (entry === undefined || ++read % STEP_ENTRIES === 0) await this.pause(caller);
+    }
+  }
+
+  /** Counts and hashes the lines of a history. Returns undefined if the history is too large for a proof. */
+  async digest(query: HistoryQuery, { before, onLine, caller }: DigestOptions): Promise<HistoryDigest | undefined> {
+    const hash = createHash('sha256');
+    let count = 0;
+    let bytes = 0;
+    for await (const entry of this.entries(query, { before }, caller)) {
+      const line = historyLine(entry);
+      count += 1;
+      bytes += Buffer.byteLength(line);
+      if (count > MAX_HISTORY_ENTRIES || bytes > MAX_HISTORY_MIB * 2 ** 20) return undefined;
+      hash.update(line);
+      onLine?.(line);
+    }
+    return { count, sha256: hash.digest('hex') };
+  }
+
+  onModuleDestroy(): void {
+    this.#stop.abort(new HttpProblem(503, 'shutting-down', 'this node is shutting down; ask again when it is back'));
+  }
+}

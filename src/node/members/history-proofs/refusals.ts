@@ -1,0 +1,38 @@
+import { count } from '../../../common/words.js';
+import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
+import type { MembersService } from '../members.service.js';
+import type { Membership } from '../membership.js';
+import { MAX_HISTORY_ENTRIES, MAX_HISTORY_MIB } from './limits.js';
+
+export const RETRY_AFTER_SECONDS = 5;
+
+/** @throws HttpProblem 409 `no-members`, `log-split`, `not-migrated` */
+export function provingMembership(members: MembersService): Membership {
+  const { membership } = members;
+  if (membership === undefined) {
+    const detail = 'this node has no member list (members.list), so nobody can sign that a history is complete';
+    throw new HttpProblem(409, 'no-members', detail);
+  }
+  members.checkNotSplit();
+  if (membership.version.number === 0) {
+    const detail =
+      'history proofs need the member list in the log, and it is not there yet (`minichain status` says why)';
+    throw new HttpProblem(409, 'not-migrated', detail);
+  }
+  return membership;
+}
+
+export function stillIndexing(indexedHeight: number, height: number): HttpProblem {
+  const reason = `this node is building its history index, and has reached block ${count(indexedHeight)} of ${count(height)}`;
+  return tryAgainLater(503, 'history-indexing', reason, RETRY_AFTER_SECONDS);
+}
+
+export function queryTooBroad(advice: string): HttpProblem {
+  const detail = `a proof covers at most ${count(MAX_HISTORY_ENTRIES)} entries and ${MAX_HISTORY_MIB} MiB; ${advice}`;
+  const limits = { maxEntries: MAX_HISTORY_ENTRIES, maxBytes: MAX_HISTORY_MIB * 2 ** 20 };
+  return new HttpProblem(422, 'query-too-broad', detail, {}, limits);
+}
+
+export function historyTooLarge(): HttpProblem {
+  return queryTooBroad('this history is larger, so split it into time ranges with since and until');
+}

@@ -1,0 +1,105 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { renameDurably } from '../../../common/sync-file.js';
+import type { Hash } from '../../../consensus/codec.js';
+import {
+  lastRecoveryTime,
+  readHistory,
+  versionText,
+  versionZero,
+  type History,
+} from '../../../consensus/membership/version.js';
+import type { SignedVote } from '../../../consensus/vote.js';
+import { ConfigError } from '../../base/config/node-config.js';
+import { whyUnreadable } from '../../base/config/wording.js';
+import type { Database } from '../../base/storage/database.js';
+import { openStoredText, type StoredText } from '../../base/storage/stored-text.js';
+import { voteSchema } from '../record/vote-file.js';
+
+export const HISTORY_FILE = 'versions.json';
+
+const schema = z.object({
+  /** The texts of version 1 and its successors. */
+  versions: z.array(z.string()),
+  commits: z.record(z.string(), z.array(voteSchema)),
+});
+
+export interface KeptHistory {
+  readonly history: History;
+  /**
+   * Maps a version's id to the commit votes that ended that version by making its handover block final. Peers that are
+   * still in that version need these votes.
+   */
+  readonly commits: Readonly<Record<string, readonly SignedVote[]>>;
+}
+
+/**
+ * Stores the versions of the member list in the database and, on a member's node, also in a file next to the key. If
+ * the database is restored from a backup or the key's folder is replaced, the other copy keeps the node from returning
+ * to an earlier version.
+ */
+export class HistoryKeeper {
+  readonly #stored: StoredText;
+  readonly #path: string | undefined;
+
+  /** @param votesPath the path of the vote record of this node's member. */
+  constructor(
+    database: Database,
+    private readonly genesis: Hash,
+    votesPath: string | undefined,
+  ) {
+    this.#stored = openStoredText(database, 'member_history');
+    this.#path = votesPath && join(dirname(votesPath), HISTORY_FILE);
+  }
+
+  /**
+   * Returns the newer of the two copies, or undefined in version 0.
+   * @throws ConfigError if either copy is corrupt.
+   */
+  load(): KeptHistory | undefined {
+    const inDatabase = this.#parse(this.#stored.load(), 'the member list in the database', 'restore a backup');
+    const inFile = this.#parse(
+      this.#readFile(),
+      this.#path,
+      'give each network a folder of its own, or move this file away',
+    );
+    if (inFile === undefined || inDatabase === undefined) return inFile ?? inDatabase;
+    // Prefer the copy with the later recovery. Length only breaks a tie, because the history that a recovery installs
+    // can be shorter than the one that it abandons.
+    const lead =
+      lastRecoveryTime(inFile.history) - lastRecoveryTime(inDatabase.history) ||
+      inFile.history.length - inDatabase.history.length;
+    return lead > 0 ? inFile : inDatabase;
+  }
+
+  /** Returns once both copies are on disk. */
+  save({ history, commits }: KeptHistory): void {
+    const text = JSON.stringify({ versions: history.slice(1).map(versionText), commits });
+    this.#stored.save(text, 'now');
+    if (this.#path === undefined) return;
+    writeFileSync(`${this.#path}.new`, text, { mode: 0o600 });
+    renameDurably(`${this.#path}.new`, this.#path);
+  }
+
+  #readFile(): string | undefined {
+    try {
+      return this.#path && readFileSync(this.#path, 'utf8');
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+      throw new ConfigError([`${this.#path} ${whyUnreadable(error)}`]);
+    }
+  }
+
+  #parse(text: string | undefined, name: string | undefined, advice: string): KeptHistory | undefined {
+    if (text === undefined) return undefined;
+    try {
+      const { versions, commits } = schema.parse(JSON.parse(text));
+      const history = readHistory(versionZero(this.genesis, []), versions);
+      if (history !== undefined) return { history, commits };
+    } catch {
+      // Reported below.
+    }
+    throw new ConfigError([`${name} is corrupt, or belongs to another network: ${advice}`]);
+  }
+}

@@ -1,0 +1,44 @@
+import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import { ChainService } from '../../core/chain/chain.service.js';
+import type { Clock } from '../../base/common/clock.js';
+import { Faults } from '../../base/common/faults.js';
+import { CLOCK } from '../../base/common/injection-keys.js';
+import { MembersService } from '../members.service.js';
+import { DATABASE } from '../../base/storage/database-token.js';
+import type { Database } from '../../base/storage/database.js';
+import { ChainLog } from './chain-log.js';
+import { openLogStore } from './log.store.js';
+import { SignedLog } from './signed-log.js';
+
+/** Starts and stops the signed log. */
+@Injectable()
+export class LogService implements OnApplicationBootstrap, BeforeApplicationShutdown {
+  /** The signed log, or undefined in a network without members. */
+  readonly signedLog: SignedLog | undefined;
+
+  constructor(
+    @Inject(DATABASE) database: Database,
+    @Inject(CLOCK) clock: Clock,
+    faults: Faults,
+    chain: ChainService,
+    private readonly members: MembersService,
+  ) {
+    const { membership } = members;
+    this.signedLog =
+      membership && new SignedLog(new ChainLog(chain, openLogStore(database)), clock, faults, chain, membership);
+  }
+
+  onApplicationBootstrap(): void {
+    const { signedLog } = this;
+    if (signedLog === undefined) return;
+    this.members.events.on('final', () => signedLog.schedule.noteFinal());
+    for (const event of ['final', 'overdue', 'recovered'] as const)
+      this.members.events.on(event, () => signedLog.wake());
+    this.members.events.on('version', () => signedLog.onVersion());
+    signedLog.onVersion();
+  }
+
+  beforeApplicationShutdown(): void {
+    this.signedLog?.stop();
+  }
+}

@@ -1,0 +1,92 @@
+import type { ChainService } from '../../core/chain/chain.service.js';
+import type { Logger } from '../../base/common/logger.js';
+import type { SaveCounter } from './save-counter.store.js';
+import type { KeptVotes, VoteFile } from './vote-file.js';
+
+export interface RecordKeeperDeps {
+  readonly chain: Pick<ChainService, 'tip'>;
+  readonly counter: SaveCounter;
+  /** Undefined on a follower without a data directory. */
+  readonly file: VoteFile | undefined;
+  readonly log: Logger;
+}
+
+/** Makes the vote record durable, together with the blocks that it refers to. */
+export class RecordKeeper {
+  readonly #deps: RecordKeeperDeps;
+  #record: KeptVotes | undefined;
+  #saves: number;
+  /** Blocks up to this id are known to be on disk. Block ids increase in order of arrival. */
+  #syncedBlockId = -1;
+  #failure: string | undefined;
+  #isLastSaveComplete: boolean;
+
+  constructor(deps: RecordKeeperDeps, loaded: KeptVotes | undefined) {
+    this.#deps = deps;
+    this.#record = loaded;
+    const recordSaves = loaded?.saves ?? 0;
+    const databaseSaves = deps.counter.load();
+    // Continue from the higher count, because either the record or the database may have been restored from a backup.
+    this.#saves = Math.max(recordSaves, databaseSaves);
+    // The last process may have ended between writing the record and syncing it. Sync it now, because its votes are
+    // about to be relayed.
+    if (recordSaves > databaseSaves) deps.file?.sync();
+    this.#isLastSaveComplete = loaded === undefined || (loaded.saves !== undefined && recordSaves <= databaseSaves);
+  }
+
+  /** The last record that is known to be on disk. */
+  get record(): KeptVotes | undefined {
+    return this.#record;
+  }
+
+  /** Why the last save failed; undefined if it succeeded. */
+  get failure(): string | undefined {
+    return this.#failure;
+  }
+
+  get isLastSaveComplete(): boolean {
+    return this.#isLastSaveComplete;
+  }
+
+  /** Saves the record, and reports whether the record and its blocks are on disk. */
+  save(record: Omit<KeptVotes, 'saves'>): boolean {
+    const { counter, file } = this.#deps;
+    const saves = ++this.#saves;
+    // The database's save counter is written last. If a crash left it higher than the count in the record, the record
+    // would look like an old copy.
+    const isSaved =
+      this.#attempt('the database', () => this.#syncBlocks()) &&
+      this.#attempt(file?.path, () => file?.save({ ...record, saves })) &&
+      this.#attempt('the database', () => counter.save(saves));
+    this.#isLastSaveComplete = isSaved;
+    if (isSaved) this.#record = { ...record, saves };
+    if (isSaved && this.#failure !== undefined) {
+      this.#failure = undefined;
+      this.#deps.log.info('The vote record can be written again');
+    }
+    return isSaved;
+  }
+
+  /**
+   * Syncs the database if the tip was stored after the last sync. Checking the tip is enough: members vote only for
+   * blocks of the active chain, and none of those arrived later than the tip.
+   */
+  #syncBlocks(): void {
+    const { chain, counter } = this.#deps;
+    if (chain.tip.id <= this.#syncedBlockId) return;
+    counter.syncDatabase();
+    this.#syncedBlockId = chain.tip.id;
+  }
+
+  #attempt(target: string | undefined, write: () => void): boolean {
+    try {
+      write();
+      return true;
+    } catch (error) {
+      const failure = `${target} cannot be written (${(error as Error).message})`;
+      if (this.#failure === undefined) this.#deps.log.error({ err: error }, `Votes are not saved: ${failure}`);
+      this.#failure = failure;
+      return false;
+    }
+  }
+}

@@ -1,0 +1,37 @@
+// Version 0 is the member list that applies until a list is stored in the log. A node saves ("pins") version 0 in its
+// vote record, so that editing members.txt does not replace it.
+import { votersIn, type FileKey } from '../../../consensus/membership/member-file.js';
+import { hasKey, type ListedMember } from '../../../consensus/membership/version.js';
+import type { KeptVotes } from '../record/vote-file.js';
+
+export type PinnedList = NonNullable<KeptVotes['zero']>;
+
+/**
+ * Reports whether the record pins a list. Records of minichain 0.2, which have no save counter, always count as pinned.
+ */
+export function isPinned(record: KeptVotes | undefined): record is KeptVotes {
+  return record !== undefined && (record.zero !== undefined || record.saves === undefined);
+}
+
+/** Returns the list with which the node last cast or counted votes. */
+export function pinnedListOf(record: KeptVotes | undefined, file: readonly FileKey[]): PinnedList | undefined {
+  if (!isPinned(record)) return undefined;
+  if (record.zero !== undefined) return record.zero;
+  // A record of minichain 0.2 has only the members' names. For each name, use its voting key from members.txt. If the
+  // name has no voting key, use its last key in the file.
+  const voters = votersIn(file);
+  const members = (record.lists[0] ?? []).flatMap((name): ListedMember[] => {
+    const line = voters.find((voter) => voter.name === name) ?? file.findLast((other) => other.name === name);
+    return line === undefined ? [] : [{ name, key: line.key }];
+  });
+  return { members: members.length > 0 ? members : voters, isReleased: true };
+}
+
+/**
+ * Reports whether two lists differ in exactly one member. Only such a change is safe without a handover, and minichain
+ * 0.2 supports no other.
+ */
+export function differsByOneMember(one: readonly ListedMember[], other: readonly ListedMember[]): boolean {
+  const changed = [...one, ...other].filter(({ key }) => !hasKey(one, key) || !hasKey(other, key));
+  return new Set(changed.map(({ name }) => name)).size === 1;
+}

@@ -1,0 +1,69 @@
+import type { BlockNode } from '../../../consensus/block-tree.js';
+import type { Finality, VotedChain } from '../../../consensus/finality.js';
+import type { ForkRule } from '../../../consensus/fork-choice.js';
+import type { History } from '../../../consensus/membership/version.js';
+import type { SignedVote } from '../../../consensus/vote.js';
+import type { ChainService } from '../../core/chain/chain.service.js';
+import type { ApprovalScan } from '../list/approval-scan.js';
+import type { PastVotes } from './past-votes.store.js';
+
+/** Returns the stored blocks that a recovery has barred. Nodes must not follow a branch that contains one of them. */
+export function barredBlocks(chain: ChainService, history: History): BlockNode[] {
+  const hashes = history.flatMap(({ recovery }) => recovery?.droppedChild ?? []);
+  return hashes.flatMap((hash) => chain.node(hash) ?? []);
+}
+
+/**
+ * Returns the last final block of an earlier list version. A node that was offline can learn of a new version before it
+ * has that version's first block. Until then, it uses this block as its final block.
+ */
+export function earlierFinalBlock(chain: ChainService, history: History, pastVotes: PastVotes): BlockNode {
+  // Ignore the versions before the last recovery, because the recovery may have abandoned their final blocks.
+  const lastRecovery = history.findLastIndex(({ recovery }) => recovery !== undefined);
+  const hash = pastVotes.lastFinalIn(history.slice(Math.max(0, lastRecovery)).map(({ id }) => id));
+  return chain.node(hash ?? chain.genesis.hash) ?? chain.genesis;
+}
+
+/**
+ * Returns the fork choice rule for a network with members. A branch that a recovery has barred always loses. Between
+ * other branches the votes decide, and if they do not, chain work does.
+ */
+export function forkRuleOf(
+  chain: ChainService,
+  history: History,
+  finality: Finality<SignedVote>,
+  final: () => BlockNode,
+): ForkRule {
+  const isBarred = (tip: BlockNode): boolean =>
+    barredBlocks(chain, history).some((block) => chain.contains(tip, block));
+  const isBetter = (candidate: BlockNode, tip: BlockNode): boolean => {
+    // While the node lacks the first block of its version, the votes cannot decide. Prefer the branch that contains the
+    // last final block that the node has.
+    if (chain.node(finality.final.hash) === undefined) {
+      const keepsFinal = chain.contains(candidate, final());
+      if (keepsFinal !== chain.contains(tip, final())) return keepsFinal;
+    }
+    return finality.isBetter(candidate, tip);
+  };
+  return {
+    isBetter: (candidate, tip) => !isBarred(candidate) && (isBarred(tip) || isBetter(candidate, tip)),
+    isDecided: (candidate, tip) => finality.decides(candidate, tip) === 'one',
+    final,
+  };
+}
+
+/**
+ * Returns the part of the chain that a member may vote for, which excludes blocks past the handover block and blocks
+ * dated in the future.
+ */
+export function votablePartOf(chain: ChainService, scan: ApprovalScan): VotedChain {
+  return {
+    get tip() {
+      const timely = chain.fromFuture?.parent ?? chain.tip;
+      const read = scan.position ?? chain.genesis;
+      return read.height < timely.height ? read : timely;
+    },
+    node: (hash) => chain.node(hash),
+    contains: (block, ancestor) => chain.contains(block, ancestor),
+  };
+}

@@ -1,0 +1,98 @@
+import type { Hash } from '../../../consensus/codec.js';
+import type { Certificate } from '../../../consensus/finality.js';
+import type { SignedVote } from '../../../consensus/vote.js';
+import type { Database } from '../../base/storage/database.js';
+import { createTransact } from '../../base/storage/transact.js';
+
+/** Number of rounds whose certificates are kept, which takes about 15 MB with three members. */
+const KEPT_ROUNDS = 10_000;
+
+/** The stored format: each round has two consecutive ids, the first for its prepares and the second for its commits. */
+const IDS_PER_ROUND = 2;
+const ID_OFFSETS: Readonly<Record<SignedVote['kind'], number>> = { prepare: 0, commit: 1 };
+
+/**
+ * Stores the certificates of earlier rounds, as evidence of equivocation. If a member has split the network by
+ * equivocating, one side may since have advanced several rounds, so the conflicting vote is only in an earlier
+ * certificate.
+ */
+export interface PastVotes {
+  keep(certificate: Certificate<SignedVote>): void;
+  /** Returns the votes of the first two certificates at or after this round. */
+  from(round: number): SignedVote[];
+  /** The commits of the last final block. */
+  lastFinal(): SignedVote[];
+  /** The hash of the last final block, if it became final in one of these versions. */
+  lastFinalIn(versionIds: readonly string[]): Hash | undefined;
+}
+
+/**
+ * Opens the store for one list version. Round numbers restart with each version, so the table contains the certificates
+ * of only one version.
+ */
+export function openPastVotes(database: Database, versionId: string, genesis: Hash): PastVotes {
+  const statements = prepareStatements(database);
+  const transact = createTransact(database);
+  const seen = new WeakSet<Certificate<SignedVote>>();
+  const isOfThisVersion = (): boolean => (statements.version.get() ?? genesis) === versionId;
+  return {
+    keep(certificate) {
+      const { round, votes } = certificate;
+      const [vote] = votes;
+      if (seen.has(certificate) || round === 0 || vote === undefined) return;
+      // Mark the certificate before writing it, so that a failed write is not retried and an unwritable database does
+      // not stop the voting.
+      seen.add(certificate);
+      transact(() => {
+        if (!isOfThisVersion()) {
+          statements.dropAll.run();
+          statements.saveVersion.run(versionId);
+        }
+        statements.save.run(certificateId(round, vote.kind), JSON.stringify(votes));
+        statements.dropBefore.run(firstIdOf(round - KEPT_ROUNDS));
+      }, 'soon');
+    },
+    lastFinal() {
+      const json = isOfThisVersion() ? statements.lastCommits.get() : undefined;
+      return json === undefined ? [] : parseVotes(json);
+    },
+    lastFinalIn(versionIds) {
+      const json = versionIds.includes(statements.version.get() ?? genesis) ? statements.lastCommits.get() : undefined;
+      return json === undefined ? undefined : parseVotes(json)[0]?.hash;
+    },
+    from: (round) => (isOfThisVersion() ? statements.firstTwoFrom.all(firstIdOf(round)).flatMap(parseVotes) : []),
+  };
+}
+
+function firstIdOf(round: number): number {
+  return round * IDS_PER_ROUND;
+}
+
+function certificateId(round: number, kind: SignedVote['kind']): number {
+  return firstIdOf(round) + ID_OFFSETS[kind];
+}
+
+/** The SQL condition that selects the certificates of one kind. */
+function whereKindIs(kind: SignedVote['kind']): string {
+  return `id % ${IDS_PER_ROUND} = ${ID_OFFSETS[kind]}`;
+}
+
+function parseVotes(json: string): SignedVote[] {
+  return JSON.parse(json) as SignedVote[];
+}
+
+function prepareStatements(database: Database) {
+  return {
+    save: database.prepare<[id: number, votes: string]>('REPLACE INTO past_votes (id, votes) VALUES (?, ?)'),
+    version: database.prepare<[], string>("SELECT value FROM meta WHERE key = 'member_votes_of'").pluck(),
+    saveVersion: database.prepare<[id: string]>("REPLACE INTO meta (key, value) VALUES ('member_votes_of', ?)"),
+    dropAll: database.prepare('DELETE FROM past_votes'),
+    dropBefore: database.prepare<[id: number]>('DELETE FROM past_votes WHERE id < ?'),
+    firstTwoFrom: database
+      .prepare<[id: number], string>('SELECT votes FROM past_votes WHERE id >= ? ORDER BY id LIMIT 2')
+      .pluck(),
+    lastCommits: database
+      .prepare<[], string>(`SELECT votes FROM past_votes WHERE ${whereKindIs('commit')} ORDER BY id DESC LIMIT 1`)
+      .pluck(),
+  };
+}

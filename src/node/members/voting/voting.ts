@@ -1,0 +1,353 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { BlockNode } from '../../../consensus/block-tree.js';
+import type { Hash } from '../../../consensus/codec.js';
+import { Finality, quorumOf, type Vote } from '../../../consensus/finality.js';
+import type { History } from '../../../consensus/membership/version.js';
+import type { SignedVote } from '../../../consensus/vote.js';
+import type { ChainService } from '../../core/chain/chain.service.js';
+import type { Clock, Timer } from '../../base/common/clock.js';
+import type { Faults } from '../../base/common/faults.js';
+import type { Logger } from '../../base/common/logger.js';
+import type { Alarms } from '../alarms.js';
+import type { ApprovalScan } from '../list/approval-scan.js';
+import { barredBlocks, earlierFinalBlock, forkRuleOf, votablePartOf } from './fork-rule.js';
+import type { MembersEvents } from '../members.events.js';
+import type { PastVotes } from './past-votes.store.js';
+import type { Recovery } from '../record/record-rebuild.js';
+import { RoundTimer } from './round-timer.js';
+import type { SigningGate, VotingState } from '../record/signing-gate.js';
+import type { KeptVotes } from '../record/vote-file.js';
+import type { Voters } from './voters.js';
+
+export interface VotingDeps {
+  readonly alarms: Alarms;
+  readonly chain: ChainService;
+  readonly clock: Clock;
+  readonly events: MembersEvents;
+  readonly faults: Pick<Faults, 'report'>;
+  readonly gate: SigningGate;
+  readonly history: History;
+  readonly log: Logger;
+  /** Called when all changes are processed. */
+  readonly onIdle: () => void;
+  readonly pastVotes: PastVotes;
+  readonly recovery: Recovery;
+  readonly scan: ApprovalScan;
+  readonly voters: Voters;
+}
+
+/** Runs `Finality` for one version of the member list: passes it blocks, votes and timeouts, and emits the resulting votes and final blocks. */
+export class Voting {
+  readonly #deps: VotingDeps;
+  readonly #finality: Finality<SignedVote>;
+  readonly #timer: RoundTimer;
+  /**
+   * The member lists whose quorums count. In version 0 there are two while a change of one member is not final yet.
+   * `Finality` shares this array and sees changes to it.
+   */
+  readonly #lists: (readonly string[])[];
+  /**
+   * The round of the final block at start-up. That block became final before the current list was read, so it does not
+   * count as final under that list.
+   */
+  readonly #firstRound: number;
+  /**
+   * The final block according to the vote record on disk. While saves fail, `Finality` may already have a later final
+   * block.
+   */
+  #savedFinal: BlockNode;
+  #isContradictionSaved: boolean;
+  #isOverdue = false;
+  #update: 'idle' | 'running' | 'run again' = 'idle';
+  #isStopped = false;
+  #scanTimer: Timer | undefined;
+  #unsubscribe: (() => void)[] = [];
+
+  constructor(deps: VotingDeps, record: KeptVotes | undefined) {
+    this.#deps = deps;
+    const { chain, gate, history, pastVotes, scan, voters } = deps;
+    this.#lists = listsOf(voters.names, record);
+    const finality = new Finality<SignedVote>({
+      lists: this.#lists,
+      self: gate.member,
+      chain: votablePartOf(chain, scan),
+      genesis: voters.version.block,
+      record,
+    });
+    this.#finality = finality;
+    // If the record is lost or old, the database still has the last final block's commits.
+    finality.addVotes(pastVotes.lastFinal().filter(({ round }) => round > finality.final.round));
+    this.#savedFinal = this.#latestFinal;
+    this.#isContradictionSaved = finality.contradiction !== undefined;
+    this.#firstRound = finality.final.round;
+    this.#timer = new RoundTimer(deps.clock, () => this.#onTimeout());
+    chain.forkRule = forkRuleOf(chain, history, finality, () => this.finalBlock);
+  }
+
+  get finalBlock(): BlockNode {
+    return this.#savedFinal;
+  }
+
+  get certifiedRound(): number {
+    return this.#finality.certified.round;
+  }
+
+  /** The commits that made the highest block final. */
+  get finalCommits(): readonly SignedVote[] {
+    return this.#finality.final.votes;
+  }
+
+  /** A block that a quorum has voted for, although it conflicts with this node's final block. */
+  get contradiction(): Hash | undefined {
+    return this.#finality.contradiction?.hash;
+  }
+
+  /** Whether a round has timed out since the last block became final. */
+  get isOverdue(): boolean {
+    return this.#isOverdue && (!this.isTipFinal || this.missingBlock !== undefined);
+  }
+
+  get isTipFinal(): boolean {
+    return this.#deps.chain.tip.hash === this.#savedFinal.hash;
+  }
+
+  /**
+   * The hash of a block that the members follow and that this node lacks. The node must fetch it even if its branch has
+   * less work.
+   */
+  get missingBlock(): string | undefined {
+    return this.#finality.missing?.hash;
+  }
+
+  /** Whether a list change is pending, which lasts until a block becomes final under the new list. */
+  get isChangingList(): boolean {
+    return this.#lists.length > 1;
+  }
+
+  get state(): VotingState {
+    return { ...this.#finality.record, lists: this.#lists.map((list) => [...list]) };
+  }
+
+  /** The votes that bring a peer up to date with this node. */
+  get view(): readonly SignedVote[] {
+    const { contradiction, view, final, evidence } = this.#finality;
+    if (contradiction === undefined) return view;
+    const past = this.#deps.pastVotes.from(final.round);
+    return [...view, ...past, ...[...evidence.values()].flat(), ...contradiction.votes];
+  }
+
+  hasVotedSinceFinal(member: string): boolean {
+    return this.#finality.votesOf(member).some(({ round }) => round > this.#finality.final.round);
+  }
+
+  /** Returns two votes that prove that the member equivocated, if any. */
+  evidenceAgainst(member: string): readonly SignedVote[] | undefined {
+    return this.#finality.evidence.get(member);
+  }
+
+  /** Reports whether exactly this vote is already known, in which case its signature has been verified. */
+  isKnown(vote: SignedVote): boolean {
+    return this.#finality
+      .votesOf(vote.member)
+      .some((known) => known.signature === vote.signature && isDeepStrictEqual(known, vote));
+  }
+
+  start(): void {
+    const { chain, recovery } = this.#deps;
+    this.#unsubscribe = [
+      chain.events.on('tip', () => this.#run()),
+      chain.events.on('block', () => {
+        if (this.missingBlock !== undefined) this.#run();
+      }),
+    ];
+    // While the vote record is incomplete, the node may not know all final blocks. It therefore stays on its branch,
+    // instead of switching to one with more work and possibly leaving a final block.
+    if (!recovery.hasGap || !chain.isActive(this.finalBlock)) chain.follow();
+    this.#tryToRecover();
+    this.#run();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#scanTimer?.cancel();
+    for (const unsubscribe of this.#unsubscribe) unsubscribe();
+    this.#timer.stop();
+  }
+
+  /** Accepts votes whose signatures have been verified. Returns the unseen votes, which should be relayed. */
+  accept(votes: readonly SignedVote[]): readonly SignedVote[] {
+    if (votes.length === 0) return [];
+    const { chain, gate, pastVotes } = this.#deps;
+    const unseen = this.#finality.addVotes(votes);
+    if (this.#finality.contradiction !== undefined) {
+      for (const vote of votes) this.#finality.compare(vote, [...votes, ...pastVotes.from(vote.round)]);
+    }
+    const own = unseen.filter(({ member }) => member === gate.member);
+    if (own.some(({ key }) => key === gate.key)) this.#onUnknownOwnVote();
+    // Any remaining votes in `own` were signed with this member's previous key. Skip the rounds in which that key may
+    // have voted.
+    else if (own.length > 0) this.#finality.recover();
+    chain.follow();
+    this.#run();
+    return unseen;
+  }
+
+  /** Records that another member has sent all the votes that it knows. */
+  noteResponse(member: string): void {
+    this.#deps.recovery.noteResponse(member);
+    this.#tryToRecover();
+  }
+
+  get #latestFinal(): BlockNode {
+    const { chain, history, pastVotes } = this.#deps;
+    return chain.node(this.#finality.final.hash) ?? earlierFinalBlock(chain, history, pastVotes);
+  }
+
+  #onUnknownOwnVote(): void {
+    const { alarms, gate, recovery } = this.#deps;
+    if (recovery.isComplete) {
+      alarms.raise(`another node votes with the key of ${gate.member}, or its vote record here is an old copy`);
+    }
+    recovery.noteUnknownVote();
+    this.#tryToRecover();
+  }
+
+  #tryToRecover(): void {
+    const { chain, events, gate, log, recovery } = this.#deps;
+    const left = recovery.tryToComplete(this.missingBlock !== undefined);
+    if (left === undefined || this.#isStopped) return;
+    if (left.name === 'recovering') this.#finality.recover();
+    if (gate.member !== undefined) log.info(`${gate.member} votes: its vote record is complete`);
+    events.emit('recovered', undefined);
+    // The other members' votes may have made a block on another branch final.
+    chain.follow();
+    this.#run();
+  }
+
+  #onTimeout(): void {
+    const { alarms, chain, events } = this.#deps;
+    if (this.missingBlock !== undefined && chain.pinnedBlockConflict !== undefined) {
+      alarms.raise(
+        `a pinned block of this node (blockchain.checkpoints) contradicts the members: ${chain.pinnedBlockConflict}`,
+      );
+    }
+    this.#isOverdue = !this.isTipFinal || this.missingBlock !== undefined;
+    events.emit('overdue', undefined);
+    this.#run(true);
+  }
+
+  /**
+   * Repeats `#step` until nothing changes. A step can move the tip, and the resulting event calls this method again.
+   * Such a nested call only requests one more step.
+   */
+  #run(isOverdue = false): void {
+    const { clock, faults, gate, onIdle, recovery, scan } = this.#deps;
+    if (this.#isStopped) return;
+    const isNested = this.#update !== 'idle';
+    this.#update = 'run again';
+    if (isNested) return;
+    try {
+      while (this.#update === 'run again') {
+        this.#update = 'running';
+        this.#step(isOverdue);
+      }
+      this.#scanTimer?.cancel();
+      if (scan.isBehind) this.#scanTimer = clock.after(0, () => this.#run());
+    } catch (error) {
+      faults.report(error as Error);
+    } finally {
+      this.#update = 'idle';
+    }
+    // Reset the timeout, so that a failed save is retried soon.
+    if (gate.diskFailure !== undefined) this.#timer.resetTimeout();
+    const isDone = this.isTipFinal && this.missingBlock === undefined;
+    this.#timer.watch(isDone && recovery.isComplete && gate.diskFailure === undefined);
+    onIdle();
+  }
+
+  #step(isOverdue: boolean): void {
+    const { chain, events, gate, history, scan } = this.#deps;
+    for (const block of barredBlocks(chain, history))
+      chain.leaveBranch(block, 'were dropped by `minichain member recover`');
+    if (this.missingBlock !== undefined) {
+      this.#finality.onBlocks();
+      chain.follow();
+      this.#tryToRecover();
+    }
+    this.#raiseAlarms();
+    scan.step();
+    const votes = this.#vote(isOverdue);
+    if (votes.length > 0) events.emit('votes', votes);
+    const isListFinal = this.isChangingList && this.#isFinalByNewList();
+    if (isListFinal) this.#lists.length = 1;
+    const isSaved = !isListFinal && (votes.length > 0 || !this.#hasUnsavedState());
+    // Save before announcing. After a crash, the node must not abandon a block that it reported as final, or forget a
+    // contradiction.
+    if (!isSaved && !gate.save(this.state)) return;
+    this.#isContradictionSaved = this.contradiction !== undefined;
+    this.#announceFinal();
+    this.#keepCertificates();
+    scan.noteFinal(this.finalBlock);
+  }
+
+  #vote(isOverdue: boolean): readonly SignedVote[] {
+    return this.#deps.gate.vote({
+      state: () => this.state,
+      cast: (sign) => {
+        const undo = this.#finality.savepoint();
+        return { undo, votes: this.#finality.next(sign, { isOverdue }) };
+      },
+    });
+  }
+
+  #hasUnsavedState(): boolean {
+    return (
+      this.#latestFinal.height > this.#savedFinal.height ||
+      (this.contradiction !== undefined && !this.#isContradictionSaved) ||
+      !this.#deps.gate.isRecordUpToDate
+    );
+  }
+
+  #announceFinal(): void {
+    const final = this.#latestFinal;
+    if (final.height <= this.#savedFinal.height) return;
+    this.#savedFinal = final;
+    this.#isOverdue = false;
+    this.#timer.resetTimeout();
+    this.#deps.events.emit('final', final);
+  }
+
+  #keepCertificates(): void {
+    const { chain, pastVotes } = this.#deps;
+    for (const certificate of [this.#finality.certified, this.#finality.final]) {
+      // After a restore from a backup, the record may name blocks that the database lacks. Skip their certificates.
+      if (chain.node(certificate.hash) !== undefined) pastVotes.keep(certificate);
+    }
+  }
+
+  /**
+   * Reports whether a quorum of the new list has committed the final block. During a list change, a quorum of either
+   * list can make a block final, so a quorum of the smaller list may have done so alone.
+   */
+  #isFinalByNewList(): boolean {
+    const { final } = this.#finality;
+    const { names } = this.#deps.voters;
+    if (final.round === this.#firstRound) return false;
+    const isCommit = (vote: Vote): boolean =>
+      vote.kind === 'commit' && vote.round === final.round && vote.hash === final.hash;
+    return names.filter((name) => this.#finality.votesOf(name).some(isCommit)).length >= quorumOf(names.length);
+  }
+
+  #raiseAlarms(): void {
+    const { contradiction, evidence } = this.#finality;
+    for (const member of evidence.keys()) this.#deps.alarms.raiseEquivocation(member);
+    if (contradiction !== undefined) this.#deps.alarms.raiseContradiction(contradiction.hash);
+  }
+}
+
+/** Returns the current list, followed by the previous list if the change has not become final yet. */
+function listsOf(names: readonly string[], record: KeptVotes | undefined): (readonly string[])[] {
+  const before = record?.lists[0];
+  if (record === undefined || before === undefined) return [names];
+  return isDeepStrictEqual(before.toSorted(), names.toSorted()) ? [...record.lists] : [names, before];
+}

@@ -1,0 +1,60 @@
+import { Module } from '@nestjs/common';
+import { ChainModule } from '../../core/chain/chain.module.js';
+import { ChainService } from '../../core/chain/chain.service.js';
+import type { Clock } from '../../base/common/clock.js';
+import { Faults } from '../../base/common/faults.js';
+import type { Logger } from '../../base/common/logger.js';
+import { CLOCK, LOGGER, NODE_CONFIG } from '../../base/common/injection-keys.js';
+import { longAnswerTurns } from '../../base/common/write-json.js';
+import type { NodeConfig } from '../../base/config/node-config.js';
+import { DATABASE } from '../../base/storage/database-token.js';
+import type { Database } from '../../base/storage/database.js';
+import { AnchorQueries } from './anchor-queries.js';
+import { AnchorService } from './anchor.service.js';
+import { AnchorsController } from './anchors.controller.js';
+import { AnchorStore } from './anchors.store.js';
+import { BlockHashTree } from './block-hash-tree.js';
+import { Calendar } from './calendar.js';
+
+const queries = {
+  provide: AnchorQueries,
+  useFactory: (chain: ChainService, store: AnchorStore, tree: BlockHashTree, { anchor }: NodeConfig) =>
+    new AnchorQueries({ chain, store, tree, calendars: anchor.calendars }),
+  inject: [ChainService, AnchorStore, BlockHashTree, NODE_CONFIG],
+};
+
+const service = {
+  provide: AnchorService,
+  useFactory: (
+    chain: ChainService,
+    store: AnchorStore,
+    tree: BlockHashTree,
+    { anchor }: NodeConfig,
+    clock: Clock,
+    logger: Logger,
+    faults: Faults,
+  ) => {
+    const calendars = anchor.calendars.map((url) => new Calendar(url));
+    const log = logger.child({ module: 'anchors' });
+    return new AnchorService({ chain, store, tree, calendars, clock, turns: longAnswerTurns, log, faults });
+  },
+  inject: [ChainService, AnchorStore, BlockHashTree, NODE_CONFIG, CLOCK, LOGGER, Faults],
+};
+
+/** Timestamps the hashes of all blocks in Bitcoin through OpenTimestamps calendars. */
+@Module({
+  imports: [ChainModule],
+  controllers: [AnchorsController],
+  providers: [
+    { provide: AnchorStore, useFactory: (database: Database) => new AnchorStore(database), inject: [DATABASE] },
+    {
+      provide: BlockHashTree,
+      useFactory: (chain: ChainService) => new BlockHashTree(chain, longAnswerTurns),
+      inject: [ChainService],
+    },
+    queries,
+    service,
+  ],
+  exports: [AnchorQueries],
+})
+export class AnchorsModule {}

@@ -1,0 +1,140 @@
+import type { ChainService } from '../../core/chain/chain.service.js';
+import { howOften, undoChance } from '../../../common/undo-chance.js';
+import { count, plural } from '../../../common/words.js';
+import type { BlockNode } from '../../../consensus/block-tree.js';
+import type { Hash } from '../../../consensus/codec.js';
+import type { MempoolService } from '../../core/mempool/mempool.service.js';
+import type { EntrySafety } from '../../core/miner/miner-schemas.js';
+
+/**
+ * The chance that an attacker undoes an entry is reported for each of these attacker strengths, given in percent of the
+ * total hash rate.
+ */
+const POWERS = [10, 30, 50] as const;
+
+const FINAL =
+  "This entry is final: enough members of the network have voted for its block. No node that knows the members will undo it, however much work an attacker does. Keep its .tlog-proof, which has the members' signatures.";
+const NOT_FINAL = ' It is not final yet: it becomes final when enough members have voted for its block.';
+
+interface SafetyDeps {
+  readonly chain: Pick<
+    ChainService,
+    'tip' | 'isActive' | 'finalBlock' | 'isFinal' | 'findTransaction' | 'findStoredTransaction'
+  >;
+  readonly mempool: Pick<MempoolService, 'find'>;
+  /** Reports whether this node mines continuously. */
+  readonly minesAlways: () => boolean;
+  /** Returns the hash rate of this machine with all cores in use. */
+  readonly hashesPerSecond: () => number;
+}
+
+/** Reports how safe an entry is: the work that protects it, and what it would take to undo it. */
+export class SafetyQueries {
+  readonly #deps: SafetyDeps;
+
+  constructor(deps: SafetyDeps) {
+    this.#deps = deps;
+  }
+
+  /** Returns undefined if the entry is neither in a stored block nor in the mempool. */
+  safety(id: Hash): EntrySafety | undefined {
+    const { chain, mempool } = this.#deps;
+    const node = chain.findTransaction(id)?.node;
+    if (node !== undefined) return this.#confirmed(id, node);
+    const side = chain.findStoredTransaction(id, (other) => !chain.isActive(other))?.node;
+    const isWaiting = mempool.find(id) !== undefined;
+    if (side === undefined && !isWaiting) return undefined;
+    return this.#unprotected(
+      id,
+      isWaiting ? 'pending' : 'undone',
+      isWaiting ? describePending(side) : describeUndone(side!),
+    );
+  }
+
+  #confirmed(id: Hash, node: BlockNode): EntrySafety {
+    const { tip } = this.#deps.chain;
+    const confirmations = tip.height - node.height + 1;
+    const hashes = Number(tip.chainWork - node.parent!.chainWork);
+    const minesAlways = this.#deps.minesAlways();
+    const hashesPerSecond = this.#deps.hashesPerSecond();
+    const secondsToRedo = hashes / hashesPerSecond;
+    const chances = POWERS.map((powerPercent) => ({
+      powerPercent,
+      chance: undoChance(powerPercent / 100, confirmations),
+    }));
+    const final = this.#deps.chain.isFinal(node);
+    const protects = `${plural(confirmations, 'block')} ${confirmations === 1 ? 'protects' : 'protect'} this entry`;
+    const doubt = minesAlways ? describeChances(chances) : describeWork(hashes, secondsToRedo);
+    const sentence = final === true ? FINAL : protects + doubt + (final === false ? NOT_FINAL : '');
+    const block = { index: node.height, hash: node.hash };
+    const facts = { confirmations, final, hashes, hashesPerSecond, secondsToRedo, minesAlways, chances };
+    return { id, status: 'confirmed', block, ...facts, sentence };
+  }
+
+  #unprotected(id: Hash, status: EntrySafety['status'], state: string): EntrySafety {
+    const final = this.#deps.chain.finalBlock === null ? null : false;
+    const sentence = final === false && status === 'pending' ? state + NOT_FINAL : state;
+    const minesAlways = this.#deps.minesAlways();
+    const hashesPerSecond = this.#deps.hashesPerSecond();
+    const chances = POWERS.map((powerPercent) => ({ powerPercent, chance: 1 }));
+    const facts = { confirmations: 0, final, hashes: 0, hashesPerSecond, secondsToRedo: 0, minesAlways, chances };
+    return { id, status, block: null, ...facts, sentence };
+  }
+}
+
+function describePending(side: BlockNode | undefined): string {
+  if (side === undefined) {
+    return 'No block contains this entry yet, so no work protects it. It is waiting in the mempool for the next block.';
+  }
+  return `Block ${count(side.height)} contained this entry, but that block is no longer on the chain. The entry is waiting in the mempool for the next block. Until then, no work protects it.`;
+}
+
+function describeUndone({ height }: BlockNode): string {
+  return `This entry is only in a side block at height ${count(height)}, so it does not count. It is not in the mempool either: post it again if you need it.`;
+}
+
+function describeChances(chances: EntrySafety['chances']): string {
+  const [few, some] = chances.map(({ chance }) => howOften(chance));
+  return (
+    '. To undo it, an attacker has to secretly overtake all other miners while they keep mining. ' +
+    `With ${POWERS[0]} % of the computing power that takes luck: it works ${few}, with ${POWERS[1]} % ${some}. ` +
+    'With half or more, it always succeeds eventually.'
+  );
+}
+
+/**
+ * Describes the work that an attacker would have to redo. This is used if the node does not mine continuously. An
+ * attacker's chance of winning a race is meaningless when no one mines against them.
+ */
+function describeWork(hashes: number, seconds: number): string {
+  return (
+    `, with the work of about ${formatLargeCount(hashes)} tries. While the network is idle, no more work is added, so anyone who repeats ` +
+    `this work can undo the entry. A computer like this one needs ${formatDuration(seconds)} to do that.`
+  );
+}
+
+const LARGE = [
+  [1e12, 'trillion'],
+  [1e9, 'billion'],
+  [1e6, 'million'],
+] as const;
+
+/** Formats a count such as "393,216" or "17 million". */
+function formatLargeCount(value: number): string {
+  const [size, name] = LARGE.find(([min]) => value >= min) ?? [1, ''];
+  return `${count(Math.round(value / size))} ${name}`.trimEnd();
+}
+
+const SPANS = [
+  [365 * 86_400, 'year'],
+  [86_400, 'day'],
+  [3_600, 'hour'],
+  [60, 'minute'],
+] as const;
+
+/** Formats a duration such as "less than a second" or "about 3 minutes". */
+function formatDuration(seconds: number): string {
+  if (seconds < 1) return 'less than a second';
+  const [size, name] = SPANS.find(([span]) => seconds >= 1.5 * span) ?? [1, 'second'];
+  return `about ${plural(Math.round(seconds / size), name)}`;
+}

@@ -1,0 +1,103 @@
+import { Module } from '@nestjs/common';
+import type { Registry } from 'prom-client';
+import { ChainModule } from '../../core/chain/chain.module.js';
+import { ChainService } from '../../core/chain/chain.service.js';
+import type { Clock } from '../../base/common/clock.js';
+import { Faults } from '../../base/common/faults.js';
+import type { Logger } from '../../base/common/logger.js';
+import { mirrorGauge } from '../../base/common/mirror-metrics.js';
+import { CLOCK, LOGGER, NODE_CONFIG, REGISTRY } from '../../base/common/injection-keys.js';
+import { Turns } from '../../base/common/turns.js';
+import { Warnings } from '../../base/common/warnings.js';
+import type { NodeConfig } from '../../base/config/node-config.js';
+import { fingerprintOf } from '../../../consensus/ssh-signature.js';
+import { EventFeed } from '../../api/events/event-feed.js';
+import { EventsModule } from '../../api/events/events.module.js';
+import { MempoolModule } from '../../core/mempool/mempool.module.js';
+import { MempoolService } from '../../core/mempool/mempool.service.js';
+import { PeersModule } from '../../core/peers/peers.module.js';
+import { PeersService } from '../../core/peers/peers.service.js';
+import { DATABASE } from '../../base/storage/database-token.js';
+import type { Database } from '../../base/storage/database.js';
+import { OwnChain } from './own-chain.js';
+import { StatementIndex } from './statement-index.js';
+import { StatementStore } from './statement.store.js';
+import { witnessMemory } from './witness-memory.store.js';
+import { WitnessQueries } from './witness-queries.js';
+import { WitnessService } from './witness.service.js';
+import { WitnessesController } from './witnesses.controller.js';
+
+const turnsOf = (clock: Clock): Turns => new Turns((task) => void clock.after(0, task));
+
+const index = {
+  provide: StatementIndex,
+  useFactory: (chain: ChainService, store: StatementStore, clock: Clock) =>
+    new StatementIndex(chain, store, turnsOf(clock)),
+  inject: [ChainService, StatementStore, CLOCK],
+};
+
+const queries = {
+  provide: WitnessQueries,
+  useFactory: (chain: ChainService, statements: StatementIndex, store: StatementStore) =>
+    new WitnessQueries(chain, statements, store),
+  inject: [ChainService, StatementIndex, StatementStore],
+};
+
+const signer = {
+  provide: 'WITNESS_SIGNER',
+  useFactory: (
+    { witness: { key } }: NodeConfig,
+    database: Database,
+    chain: ChainService,
+    mempool: MempoolService,
+    witnesses: WitnessQueries,
+    clock: Clock,
+  ) =>
+    key && {
+      key,
+      memory: witnessMemory(database, fingerprintOf(key.publicKey)),
+      chain: new OwnChain(chain, mempool, witnesses, turnsOf(clock)),
+    },
+  inject: [NODE_CONFIG, DATABASE, ChainService, MempoolService, WitnessQueries, CLOCK],
+};
+
+const service = {
+  provide: WitnessService,
+  useFactory: (
+    own: ReturnType<typeof signer.useFactory>,
+    chain: ChainService,
+    statements: StatementIndex,
+    feed: EventFeed,
+    clock: Clock,
+    logger: Logger,
+    faults: Faults,
+    registry: Registry,
+  ) => {
+    const log = logger.child({ module: 'witness' });
+    const witness = new WitnessService({ signer: own, chain, index: statements, feed, clock, log, faults });
+    const help = '1 while the chain lacks a block that the witness of this node has signed.';
+    mirrorGauge(registry, 'minichain_witness_alarm', help, () => Number(witness.isAlarmed));
+    return witness;
+  },
+  inject: ['WITNESS_SIGNER', ChainService, StatementIndex, EventFeed, CLOCK, LOGGER, Faults, REGISTRY],
+};
+
+/** Indexes the witnesses' signatures of settled blocks, and signs blocks if this node is a witness. */
+@Module({
+  imports: [ChainModule, MempoolModule, EventsModule, PeersModule],
+  controllers: [WitnessesController],
+  providers: [
+    { provide: StatementStore, useFactory: (database: Database) => new StatementStore(database), inject: [DATABASE] },
+    index,
+    queries,
+    signer,
+    service,
+  ],
+  exports: [WitnessQueries],
+})
+export class WitnessModule {
+  constructor(witness: WitnessService, peers: PeersService, warnings: Warnings) {
+    peers.events.on('majority', (isInMajority) => witness.setInMajority(isInMajority));
+    warnings.register('witness', () => witness.problem);
+  }
+}
