@@ -8,7 +8,11 @@ type ProjectOptions = NonNullable<TestProjectInlineConfiguration['test']>;
 const MINUTE_MS = 60_000;
 
 /** Tests that run in the worker's own process. */
-const UNITS = ['src/**/*.spec.ts', 'test/{bench,compat,contract,fuzz,sim}/**/*.spec.ts', 'test/finality/checks.spec.ts'];
+const UNITS = [
+  'src/**/*.spec.ts',
+  'test/{bench,compat,contract,fuzz,sim}/**/*.spec.ts',
+  'test/finality/checks.spec.ts',
+];
 /** Unit tests that mock a module or change the PATH, and therefore need their own worker. */
 const ISOLATED_UNITS = globSync(UNITS).filter((path) => /\bvi\.mock\(|\bneedOf\w*\(/.test(readFileSync(path, 'utf8')));
 /** The process tests in `npm test`. They include clusters of three nodes, with and without members. */

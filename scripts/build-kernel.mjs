@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const assembly = join('src', 'node', 'miner', 'kernel', 'assembly');
-const output = join('src', 'node', 'miner', 'kernel', 'generated');
+const assembly = join('src', 'node', 'core', 'miner', 'kernel', 'assembly');
+const output = join('src', 'node', 'core', 'miner', 'kernel', 'generated');
 const builds = [
   { file: 'scan-simd.wasm', flags: ['--enable', 'simd'] },
   { file: 'scan-scalar.wasm', flags: [] },

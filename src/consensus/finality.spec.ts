@@ -254,7 +254,7 @@ describe('a member', () => {
     alone.next(sign);
     alone.addVotes([vote('bob', 'prepare', 4_000_000_000, 1)]);
     expect(alone.next(sign, OVERDUE)).toEqual([]);
-    alone.recover();
+    alone.assumeLostVotes();
     expect(alone.record.forgotten).toBe(2);
   });
 
@@ -316,7 +316,7 @@ describe('a member', () => {
   it('skips the rounds in which it may have voted, when it has lost its record', () => {
     const core = ann(linearChain(2));
     core.addVotes([vote('bob', 'prepare', 5, 1), vote('cyd', 'prepare', 5, 1)]);
-    core.recover();
+    core.assumeLostVotes();
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 7, 2, 5)]);
   });
 
@@ -324,13 +324,13 @@ describe('a member', () => {
     const chain = linearChain(1);
     const core = ann(chain);
     core.addVotes([vote('ann', 'commit', 5, 1)]);
-    core.recover();
+    core.assumeLostVotes();
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 7, 1, 5)]);
     expect(core.evidence.size).toBe(0);
     chain.add(11, 0);
     const elsewhere = ann(chain);
     elsewhere.addVotes([vote('ann', 'commit', 5, 1)]);
-    elsewhere.recover();
+    elsewhere.assumeLostVotes();
     expect(elsewhere.next(sign)).toEqual([]);
   });
 

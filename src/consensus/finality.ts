@@ -33,7 +33,7 @@ export interface VoteRecord<V extends Vote> {
   /** The certificate with the highest round. */
   readonly certified: Certificate<V>;
   readonly final: Certificate<V>;
-  /** The highest round in which this member may have cast a vote that it has since lost (see recover). */
+  /** The highest round in which this member may have cast a vote that it has since lost (see assumeLostVotes). */
   readonly forgotten: number;
   /** A certificate that conflicts with the final block. */
   readonly contradiction?: Certificate<V> | undefined;
@@ -194,7 +194,7 @@ export class Finality<V extends Vote> {
    * have each sent their `view`. At least one of them knows the last certificate that this member committed to. Also,
    * this member cannot have voted more than one round beyond the highest round in those views.
    */
-  recover(): void {
+  assumeLostVotes(): void {
     const rounds = [...this.#last.values()].map(({ round }) => round);
     this.#forgotten = Math.max(0, ...rounds.filter((round) => this.#isPlausibleRound(round))) + 1;
   }

@@ -5,7 +5,7 @@ import { parseConfig } from '../../src/node/base/config/load-config.js';
 import { LogQueries } from '../../src/node/members/log/log-queries.js';
 import { LogService } from '../../src/node/members/log/log.service.js';
 import { createNode } from '../../src/node/node.js';
-import { DATABASE } from '../../src/node/base/storage/database-token.js';
+import { DATABASE } from '../../src/node/base/common/injection-keys.js';
 import type { Database } from '../../src/node/base/storage/database.js';
 import { acceptBatch, mineChain, silentLog } from '../support/chain-builders.js';
 import { memberFolder, writeMembers } from '../support/members.js';

@@ -8,7 +8,10 @@ import {
   storedBlockSchema,
 } from '../../src/node/core/chain/views/chain-schemas.js';
 import { forksSchema } from '../../src/node/core/chain/views/fork-schemas.js';
-import { historyProofSchema, pendingHistoryProofSchema } from '../../src/node/members/history-proofs/history-proof-schemas.js';
+import {
+  historyProofSchema,
+  pendingHistoryProofSchema,
+} from '../../src/node/members/history-proofs/history-proof-schemas.js';
 import { historyPageSchema } from '../../src/node/history/history-schemas.js';
 import { classSchema } from '../../src/playground/class/in-node/class-schemas.js';
 import { MinichainClient, type AnswerOf, type Route } from '../../src/client/client.js';

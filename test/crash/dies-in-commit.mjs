@@ -12,7 +12,7 @@ const [{ createNode }, { parseConfig }, { decodeBlock }, { DATABASE }] = await P
   load('node/node.js'),
   load('node/base/config/load-config.js'),
   load('consensus/block.js'),
-  load('node/base/storage/database-token.js'),
+  load('node/base/common/injection-keys.js'),
 ]);
 const env = {
   MINICHAIN_NODE_NODE_ID: 'dying',

@@ -3,11 +3,11 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MinichainClient, describeHistoryProof, verifyHistoryProof } from '../../src/client/client.js';
-import { fingerprintOfHistory, writeExport } from '../../src/consensus/membership/export.js';
+import { fingerprintOfVersions, writeExport } from '../../src/consensus/membership/export.js';
 import { run } from '../support/cli-rig.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { TAMPERINGS, signedHistory, writeHistoryFolder } from '../support/history-proof.js';
-import { historyOf, member, successorOf, withVersion } from '../support/member-history.js';
+import { versionsOf, member, successorOf, withVersion } from '../support/member-versions.js';
 import { temporaryDirectory as sharedDirectory } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
 import { runShipments, tamperedCopy, type Handover } from '../support/shipments.js';
@@ -63,15 +63,15 @@ describe.skipIf(ssh.isMissing)(`the shipments example${ssh.note}`, () => {
 });
 
 describe.skipIf(ssh.isMissing)(`check.sh${ssh.note}`, () => {
-  const first = historyOf([['acme', 'bolt', 'corp']]);
-  const history = withVersion(
+  const first = versionsOf([['acme', 'bolt', 'corp']]);
+  const versions = withVersion(
     first,
     successorOf(first, ['acme', 'bolt', 'dora', 'emil', 'finn'], { stolen: [member('corp').key] }),
     2_000,
   );
 
   it.each([
-    ['accepts a quorum of the named version', ['acme', 'bolt'], {}, 0, fingerprintOfHistory(history)],
+    ['accepts a quorum of the named version', ['acme', 'bolt'], {}, 0, fingerprintOfVersions(versions)],
     ['counts a member once', ['acme', 'acme'], {}, 1, 'signed: 1'],
     ['ignores stolen keys', ['acme', 'corp'], {}, 1, 'signed: 1'],
     ['ignores members of other versions', ['acme', 'dora'], {}, 1, 'signed: 1'],
@@ -80,7 +80,7 @@ describe.skipIf(ssh.isMissing)(`check.sh${ssh.note}`, () => {
     ['rejects another network', ['acme', 'bolt'], { genesis: 'ef'.repeat(32) }, 1, 'signed: 0'],
   ])('%s', (_, signers, choices, code, text) => {
     const folder = writeHistoryFolder(temporaryDirectory(), signedHistory(signers, choices));
-    writeFileSync(join(folder, 'members.txt'), writeExport(history));
+    writeFileSync(join(folder, 'members.txt'), writeExport(versions));
     expect(checkScript(folder, join(folder, 'members.txt'))).toEqual({ code, text: expect.stringContaining(text) });
   });
 });

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { DATABASE } from '../../src/node/base/storage/database-token.js';
+import { DATABASE } from '../../src/node/base/common/injection-keys.js';
 import { PeerStore } from '../../src/node/core/peers/connections/peer.store.js';
 import {
   boundedMemory,

@@ -250,18 +250,21 @@ it('two nodes with one key and different files do not fill the chain with approv
 it.each([
   ['outnumber the members', ['acme'], lines('acme'), ['bolt', 'corp', 'dora']],
   ['replace all keys', THREE, THREE.map(ended).join(''), ['acme-2', 'bolt-2', 'corp-2']],
-])('new keys that %s do not start a second history among themselves', async (_, founders, oldLines, added) => {
-  await found(founders);
-  const file = oldLines + lines(...added);
-  for (const node of added) await add(node, file, [...founders, ...added]);
-  await net.post('acme', 'an entry');
-  await net.pass(70_000);
-  const known = members('acme').membership!.history.map(({ id }) => id);
-  for (const node of added) expect(known).toContain(members(node).membership!.version.id);
+])(
+  'new keys that %s do not start a second series of versions among themselves',
+  async (_, founders, oldLines, added) => {
+    await found(founders);
+    const file = oldLines + lines(...added);
+    for (const node of added) await add(node, file, [...founders, ...added]);
+    await net.post('acme', 'an entry');
+    await net.pass(70_000);
+    const known = members('acme').membership!.versions.map(({ id }) => id);
+    for (const node of added) expect(known).toContain(members(node).membership!.version.id);
 
-  // Given the current list, the new nodes adopt its history, and then the change takes effect.
-  give(members('acme').export(), ...added);
-  await net.inVersion(1, undefined, 120_000);
-  give(file, ...founders, ...added);
-  await net.inVersion(2);
-});
+    // Given the current list, the new nodes adopt its versions, and then the change takes effect.
+    give(members('acme').export(), ...added);
+    await net.inVersion(1, undefined, 120_000);
+    give(file, ...founders, ...added);
+    await net.inVersion(2);
+  },
+);

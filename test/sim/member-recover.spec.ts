@@ -217,8 +217,8 @@ it('refuses a running node, a missing signature, a changed plan and another netw
   const changes: Partial<RecoveryPlan>[] = [{ without: [] }, { add: [listed('dora')] }, { time: plan.time + 1 }];
   for (const change of changes) expect(() => signRecovery(bolt, { ...plan, ...change })).toThrow('was changed');
   expect(() => readPlan(writePlan(plan).replace('"add"', '"past": [], "add"'))).toThrow('is not a plan');
-  const history = [versionZero('ab'.repeat(32), [listed('bolt')])] as const;
-  expect(() => signRecovery(bolt, { ...plan, history, signatures: [] })).toThrow('another network');
+  const versions = [versionZero('ab'.repeat(32), [listed('bolt')])] as const;
+  expect(() => signRecovery(bolt, { ...plan, versions, signatures: [] })).toThrow('another network');
 });
 
 it('the command signs only after confirmation, and warns about lists that the node never had', async () => {

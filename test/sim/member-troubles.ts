@@ -26,8 +26,8 @@ export async function restoreRecord(net: Stage['net'], name: string, path: strin
   if (!net.dead.includes(name)) await net.kill(name);
   const isOlder = readFileSync(path, 'utf8') !== record;
   writeFileSync(path, record);
-  const { recovery } = partsOf(await net.restart(name));
-  if (isOlder && !recovery.hasGap) net.violations.push(`${name} trusts a record that is older than its database`);
+  const { rebuild } = partsOf(await net.restart(name));
+  if (isOlder && !rebuild.hasGap) net.violations.push(`${name} trusts a record that is older than its database`);
 }
 
 /** Partitions the first member from its twin, and gives each side an entry to vote for. */

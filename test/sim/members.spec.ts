@@ -83,7 +83,7 @@ it('votes are on disk before they are sent, and a member that lost them first qu
   await net.restart('alice');
   await net.post('bob', 'more');
   await net.pass(60_000);
-  expect([!partsOf(net.node('alice')).recovery.isComplete, finalHeight('bob')]).toEqual([true, 1]);
+  expect([!partsOf(net.node('alice')).rebuild.isComplete, finalHeight('bob')]).toEqual([true, 1]);
   net.heal();
   await final(...MEMBERS);
   expect(finalHeight('bob')).toBe(2);
@@ -116,7 +116,7 @@ it("two nodes with one key can split three members, who then name the key's owne
   await final(...MEMBERS, 'twin');
   // A node that sees unknown votes by its own key stops voting until the other members have responded.
   await net.pass(1_000);
-  await net.until('both vote', () => ['alice', 'twin'].every((name) => partsOf(net.node(name)).recovery.isComplete));
+  await net.until('both vote', () => ['alice', 'twin'].every((name) => partsOf(net.node(name)).rebuild.isComplete));
   const sides = [
     ['alice', 'bob'],
     ['twin', 'carol'],

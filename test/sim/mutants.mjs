@@ -33,54 +33,54 @@ const MUTANTS = [
   { fault: 'each member votes for its own tip', changes: [['return choice.hash', 'return chain.tip.hash']] },
   {
     fault: 'sends votes before saving them',
-    file: `${MEMBERS}/signing-gate.js`,
+    file: `${MEMBERS}/record/signing-gate.js`,
     changes: [['votes.length === 0 || this.save(source.state())', 'true']],
   },
   {
     fault: 'gate 1: votes for a block that is not synced',
-    file: `${MEMBERS}/record-keeper.js`,
+    file: `${MEMBERS}/record/record-keeper.js`,
     trouble: 'bad disk',
     changes: [['counter.syncDatabase();', '']],
   },
   {
     fault: 'gate 2: keeps votes that it could not save',
-    file: `${MEMBERS}/signing-gate.js`,
+    file: `${MEMBERS}/record/signing-gate.js`,
     trouble: 'bad disk',
     changes: [['undo();', '']],
   },
   {
     fault: 'gate 2: cosigns although it could not save',
-    file: `${MEMBERS}/signing-gate.js`,
+    file: `${MEMBERS}/record/signing-gate.js`,
     trouble: 'bad disk',
     changes: [['!this.#save(state, checkpoint)', 'false']],
   },
   {
     fault: 'gate 2: does not sync the record',
-    file: `${MEMBERS}/vote-file.js`,
+    file: `${MEMBERS}/record/vote-file.js`,
     trouble: 'bad disk',
     changes: [['fdatasyncSync(handle);', '']],
   },
   {
     fault: 'gate 3: trusts a record that is older than the database',
-    file: `${MEMBERS}/open-record.js`,
+    file: `${MEMBERS}/record/open-record.js`,
     trouble: 'old record',
     changes: [['const lastFinal =', 'return true; const lastFinal =']],
   },
   {
     fault: 'gate 4: votes after a contradiction',
-    file: `${MEMBERS}/signing-gate.js`,
+    file: `${MEMBERS}/record/signing-gate.js`,
     trouble: 'twin',
     changes: [[' && contradiction === undefined', '']],
   },
   {
     fault: 'votes immediately without its record',
-    file: `${MEMBERS}/recovery.js`,
+    file: `${MEMBERS}/record/record-rebuild.js`,
     trouble: 'lost votes',
     changes: [['this.#state = state;', "this.#state = { name: 'complete' };"]],
   },
   {
     fault: 'no handover: votes past the handover block',
-    file: `${MEMBERS}/fork-rule.js`,
+    file: `${MEMBERS}/voting/fork-rule.js`,
     variant: 'none',
     changes: [
       ['scan.position ?? chain.genesis', 'chain.tip'],
@@ -99,7 +99,7 @@ const MUTANTS = [
   },
   {
     fault: 'no domain: votes sign the genesis in every version',
-    file: `${MEMBERS}/signing-gate.js`,
+    file: `${MEMBERS}/record/signing-gate.js`,
     variant: 'retired keys',
     changes: [
       ['signVote(vote, key, this.#options.versionId)', 'signVote(vote, key, this.#options.network)'],
@@ -113,8 +113,8 @@ const MUTANTS = [
     changes: [['lacking !== undefined', 'false']],
   },
   {
-    fault: 'trusts the founders: a newcomer accepts a history that they endorse',
-    file: `${MEMBERS}/endorsements.js`,
+    fault: 'trusts the founders: a newcomer accepts versions that they endorse',
+    file: `${MEMBERS}/list/endorsements.js`,
     variant: 'retired keys',
     changes: [
       [

@@ -5,7 +5,7 @@ import { readCheckpoint } from '../../src/consensus/proofs/log/checkpoint.js';
 import { LogQueries } from '../../src/node/members/log/log-queries.js';
 import type { SignedLog } from '../../src/node/members/log/signed-log.js';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { DATABASE } from '../../src/node/base/storage/database-token.js';
+import { DATABASE } from '../../src/node/base/common/injection-keys.js';
 import type { Database } from '../../src/node/base/storage/database.js';
 import { memberFolder, writeMembers, signedLogOf } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';

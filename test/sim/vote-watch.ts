@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
 import { provesEquivocation, type Vote } from '../../src/consensus/finality.js';
 import type { Version } from '../../src/consensus/membership/version.js';
-import { HistoryKeeper } from '../../src/node/members/list/version-keeper.js';
+import { VersionKeeper } from '../../src/node/members/list/version-keeper.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import { voteFileOf } from '../../src/node/members/record/open-record.js';
 import type { KeptVotes } from '../../src/node/members/record/vote-file.js';
 import type { Node } from '../../src/node/node.js';
-import { DATABASE } from '../../src/node/base/storage/database-token.js';
+import { DATABASE } from '../../src/node/base/common/injection-keys.js';
 import { partsOf } from '../support/members.js';
 import type { SimNetwork } from '../support/sim-network.js';
 
@@ -86,7 +86,7 @@ function isPastHandover(node: Node, { hash }: Vote): boolean {
 }
 
 function storedVersionOf({ app, chain, config }: Node): Version | undefined {
-  return new HistoryKeeper(app.get(DATABASE), chain.genesis.hash, config.members.votesPath).load()?.history.at(-1);
+  return new VersionKeeper(app.get(DATABASE), chain.genesis.hash, config.members.votesPath).load()?.versions.at(-1);
 }
 
 function* faultsOf(node: Node, { member, round, hash }: Vote): Generator<string, undefined> {

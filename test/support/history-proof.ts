@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { sha256 } from '../../src/consensus/hash.js';
 import { historyLine } from '../../src/consensus/history/line.js';
 import { statementText, type HistoryStatement } from '../../src/consensus/history/statement.js';
-import { GENESIS } from './member-history.js';
+import { GENESIS } from './member-versions.js';
 import { armourOf, testKey } from './signing.js';
 
 export interface SignedHistory {

@@ -1,8 +1,7 @@
 import type { Registry } from 'prom-client';
 import type { ChainService } from '../../src/node/core/chain/chain.service.js';
 import { ORPHAN_LIMITS } from '../../src/node/core/chain/orphan-pool.js';
-import { DATABASE } from '../../src/node/base/storage/database-token.js';
-import { REGISTRY } from '../../src/node/base/common/injection-keys.js';
+import { DATABASE, REGISTRY } from '../../src/node/base/common/injection-keys.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';
 import { PeerStore } from '../../src/node/core/peers/connections/peer.store.js';

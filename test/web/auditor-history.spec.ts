@@ -3,10 +3,10 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { fingerprintOfHistory, writeExport } from '../../src/consensus/membership/export.js';
+import { fingerprintOfVersions, writeExport } from '../../src/consensus/membership/export.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { TAMPERINGS, signedHistory, writeHistoryFolder } from '../support/history-proof.js';
-import { historyOf } from '../support/member-history.js';
+import { versionsOf } from '../support/member-versions.js';
 import { needOf } from '../support/programs.js';
 import { runShipments, tamperedCopy } from '../support/shipments.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
@@ -52,11 +52,11 @@ it.skipIf(ssh.isMissing)(
 );
 
 it('verify.html asks for missing files, shows a key as text, and saves the report', async () => {
-  const history = historyOf([['acme', 'bolt', 'corp']]);
+  const versions = versionsOf([['acme', 'bolt', 'corp']]);
   const key = `<b>4711</b>\u202e${'x'.repeat(230)}`;
   const shown = key.replace('\u202e', '\\u{202e}');
   const folder = writeHistoryFolder(temporaryDirectory(), signedHistory(['acme', 'bolt'], { query: { key } }));
-  writeFileSync(join(folder, 'members.txt'), writeExport(history));
+  writeFileSync(join(folder, 'members.txt'), writeExport(versions));
   const page = await open();
   await page.setViewportSize({ width: 360, height: 700 });
   const add = (names: string[]): Promise<void> =>
@@ -64,7 +64,7 @@ it('verify.html asks for missing files, shows a key as text, and saves the repor
   await add(['members.txt', 'statement.json']);
   await page.getByText('Now add history.jsonl.').waitFor();
   await add(readdirSync(folder));
-  await page.getByLabel('Fingerprint').fill(fingerprintOfHistory(history));
+  await page.getByLabel('Fingerprint').fill(fingerprintOfVersions(versions));
   await page.getByText('It has the fingerprint that you entered').waitFor();
   expect(await page.locator('section.weak').innerText()).toContain(shown);
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);

@@ -3,10 +3,10 @@ import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { fingerprintOfHistory, writeExport } from '../../src/consensus/membership/export.js';
+import { fingerprintOfVersions, writeExport } from '../../src/consensus/membership/export.js';
 import { readSigners } from '../../src/consensus/proofs/allowed-signers.js';
 import { ClusterProcess } from '../support/cluster-process.js';
-import { historyOf } from '../support/member-history.js';
+import { versionsOf } from '../support/member-versions.js';
 import { temporaryDirectory } from '../support/node-process.js';
 import { memberLine, proofSignedAt } from '../support/tlog.js';
 import { seriousFaults } from './axe.js';
@@ -76,14 +76,14 @@ it('accepts files that are chosen together, and announces the result to screen r
 it('shows a weak proof in amber, and recognises an export under any file name', async () => {
   const page = await open();
   await drop(page, 'paid.tlog-proof', proofSignedAt({ acme: 1_000 }));
-  await drop(page, 'auditor.txt', writeExport(historyOf([['acme'], ['acme', 'bolt', 'corp']])));
+  await drop(page, 'auditor.txt', writeExport(versionsOf([['acme'], ['acme', 'bolt', 'corp']])));
   await page
     .locator('section.weak')
     .getByRole('heading', { name: /Weak proof: fewer than two/ })
     .waitFor();
 });
 
-const HISTORY = historyOf([['acme', 'bolt', 'corp']]);
+const VERSIONS = versionsOf([['acme', 'bolt', 'corp']]);
 const SIGNED = { acme: 3_000, bolt: 3_000 };
 
 async function choose(page: Page, files: Readonly<Record<string, string>>): Promise<void> {
@@ -97,14 +97,14 @@ function invoices(count: number): Record<string, string> {
     [name, name],
     [`${name}.tlog-proof`, proofSignedAt(SIGNED, name)],
   ]);
-  return { ...Object.fromEntries(files), 'auditor.txt': writeExport(HISTORY) };
+  return { ...Object.fromEntries(files), 'auditor.txt': writeExport(VERSIONS) };
 }
 
 it('shows green only if the fingerprint is confirmed', async () => {
   const page = await open();
   await choose(page, invoices(1));
   expect(await page.locator('section.open').innerText()).toMatch(/^This is valid only if the members confirm[^✓]*$/);
-  await page.getByLabel('Fingerprint').fill(fingerprintOfHistory(HISTORY));
+  await page.getByLabel('Fingerprint').fill(fingerprintOfVersions(VERSIONS));
   await page.locator('section.good').getByText('✓').waitFor();
   // This list has the same keys, but one company has added an expiry date.
   const dated = memberLine('acme') + memberLine('bolt') + memberLine('corp', 'valid-before="20220202Z"');
@@ -120,7 +120,7 @@ it('checks a folder of fifty documents, puts the problems first, and saves the r
     writeFileSync(join(folder, name), text);
   }
   const page = await open({ bypassCSP: true });
-  await page.getByLabel('Fingerprint').fill(fingerprintOfHistory(HISTORY));
+  await page.getByLabel('Fingerprint').fill(fingerprintOfVersions(VERSIONS));
   // A real drag, because a script cannot put a folder into a DataTransfer.
   const session = await page.context().newCDPSession(page);
   for (const type of ['dragEnter', 'dragOver', 'drop'] as const) {

@@ -5,7 +5,7 @@ import { MinichainClient } from '../../src/client/client.js';
 import { writeExport } from '../../src/consensus/membership/export.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { signedHistory } from '../support/history-proof.js';
-import { historyOf } from '../support/member-history.js';
+import { versionsOf } from '../support/member-versions.js';
 import { proofSignedAt } from '../support/tlog.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
@@ -64,7 +64,7 @@ it("the page offers the .tlog-proof first, and checks it against its node's memb
 it('the page shows a weak proof in amber, and gives advice if the node has no export', async () => {
   const { page } = await visit(browser, node, { path: '#/proof/file' });
   const proof = proofSignedAt({ acme: 1_000 });
-  const body = writeExport(historyOf([['acme'], ['acme', 'bolt', 'corp']]));
+  const body = writeExport(versionsOf([['acme'], ['acme', 'bolt', 'corp']]));
   await page.route('**/members/export', (route) => route.fulfill({ body }));
   await choose(page, proof);
   await page.locator('.verdict-card.weak').getByText('Weak proof: fewer than two').waitFor();

@@ -6,7 +6,7 @@ import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { MinichainClient } from '../../client/minichain-client.js';
 import { prepareEntry } from '../../client/prepare-entry.js';
 import { signEntry } from '../../client/sign-entry.js';
-import { DATABASE } from '../../node/base/storage/database-token.js';
+import { DATABASE } from '../../node/base/common/injection-keys.js';
 import type { Database } from '../../node/base/storage/database.js';
 
 const DIGEST = createHash('sha256').update('a contract').digest();

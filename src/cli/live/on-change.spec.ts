@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { changedHeader } from '../../../test/support/damage.js';
 import { startRestApp } from '../../../test/support/rest-app.js';
-import { DATABASE } from '../../node/base/storage/database-token.js';
+import { DATABASE } from '../../node/base/common/injection-keys.js';
 import type { Database } from '../../node/base/storage/database.js';
 import { NodeClient } from '../ask/node-client.js';
 import { onChange } from './on-change.js';

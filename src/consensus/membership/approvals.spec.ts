@@ -1,20 +1,20 @@
 import { expect, it } from 'vitest';
-import { GENESIS, historyOf, member, successorOf } from '../../../test/support/member-history.js';
+import { GENESIS, versionsOf, member, successorOf } from '../../../test/support/member-versions.js';
 import { acceptedBy, approvalText, pendingChanges, readApproval, approvalsAfter, type Approval } from './approvals.js';
-import { proposalText, versionZero, type History, type Proposal } from './version.js';
+import { proposalText, versionZero, type ListVersions, type Proposal } from './version.js';
 
 const OLD = ['acme', 'bolt', 'corp'];
-const HISTORY = historyOf([[...OLD, 'gone'], OLD]);
-const ADD = successorOf(HISTORY, [...OLD, 'dora']);
-const KEEP = successorOf(HISTORY, OLD);
+const VERSIONS = versionsOf([[...OLD, 'gone'], OLD]);
+const ADD = successorOf(VERSIONS, [...OLD, 'dora']);
+const KEEP = successorOf(VERSIONS, OLD);
 
 function by(labels: readonly string[], proposal: Proposal, serial = 1): Approval[] {
   return labels.map((label) => ({ key: member(label).key, proposal, text: proposalText(proposal), serial }));
 }
 
-function isAccepted(blocks: readonly Approval[][], history = HISTORY): boolean {
-  const current = blocks.reduce<readonly Approval[]>((before, added) => approvalsAfter(history, before, added), []);
-  return acceptedBy(history, current) !== undefined;
+function isAccepted(blocks: readonly Approval[][], versions = VERSIONS): boolean {
+  const current = blocks.reduce<readonly Approval[]>((before, added) => approvalsAfter(versions, before, added), []);
+  return acceptedBy(versions, current) !== undefined;
 }
 
 it('reads only exact approvals', () => {
@@ -28,20 +28,20 @@ it('reads only exact approvals', () => {
 it('needs a quorum of both lists and every new key', () => {
   expect(isAccepted([by(['dora', 'acme', 'bolt'], ADD)])).toBe(true);
   expect(isAccepted([by(OLD, ADD)])).toBe(false);
-  expect(isAccepted([by(['acme'], successorOf(HISTORY, ['acme']))])).toBe(false);
-  const shrink = successorOf(HISTORY, ['acme', 'bolt']);
+  expect(isAccepted([by(['acme'], successorOf(VERSIONS, ['acme']))])).toBe(false);
+  const shrink = successorOf(VERSIONS, ['acme', 'bolt']);
   expect(isAccepted([by(['acme', 'corp'], shrink)])).toBe(false);
   expect(isAccepted([by(['acme', 'bolt'], shrink)])).toBe(true);
 });
 
 it('needs every member for version 1', () => {
-  const zero: History = [versionZero(GENESIS, OLD.map(member))];
+  const zero: ListVersions = [versionZero(GENESIS, OLD.map(member))];
   expect(isAccepted([by(['acme', 'bolt'], successorOf(zero, OLD))], zero)).toBe(false);
   expect(isAccepted([by(OLD, successorOf(zero, OLD))], zero)).toBe(true);
 });
 
 it('reports whose approval is missing', () => {
-  expect(pendingChanges(HISTORY, by(['acme', 'bolt'], ADD))).toMatchObject([
+  expect(pendingChanges(VERSIONS, by(['acme', 'bolt'], ADD))).toMatchObject([
     { notApproved: [member('corp'), member('dora')], required: [member('dora')], isAccepted: false },
   ]);
 });
@@ -56,8 +56,8 @@ it.each([
   ['the list in force', KEEP],
   ['a successor of another version', { ...ADD, after: GENESIS }],
   ['a skipped number', { ...ADD, number: 9 }],
-  ['a retired key', successorOf(HISTORY, [...OLD, 'gone'])],
-  ['a renamed key', successorOf(HISTORY, ['acme', 'bolt', 'dora:corp'])],
+  ['a retired key', successorOf(VERSIONS, [...OLD, 'gone'])],
+  ['a renamed key', successorOf(VERSIONS, ['acme', 'bolt', 'dora:corp'])],
   ['a stolen key that votes', { ...ADD, stolen: [member('acme').key] }],
   ['a past list', { ...ADD, past: [[member('dora')]] }],
   ['a recovery', { ...ADD, recovery: { block: GENESIS, droppedChild: undefined } }],
@@ -72,6 +72,6 @@ it('discards a flood of approvals from unknown keys, even if they name themselve
     return { key, proposal, text: proposalText(proposal), serial: 1 };
   });
   const current = by(['acme', 'dora'], ADD);
-  expect(approvalsAfter(HISTORY, current, flood)).toEqual(current);
-  expect(approvalsAfter(HISTORY, current, by(['acme'], KEEP, 2))).toHaveLength(1);
+  expect(approvalsAfter(VERSIONS, current, flood)).toEqual(current);
+  expect(approvalsAfter(VERSIONS, current, by(['acme'], KEEP, 2))).toHaveLength(1);
 });

@@ -1,7 +1,7 @@
 // Counts the approvals in the chain to determine when the member list changes.
 import { quorumOf } from '../finality.js';
 import { hasKey, hasSameMembers, inForce, isRetired, isWellFormed, proposalText, readProposal } from './version.js';
-import type { History, ListedMember, MemberKey, Proposal } from './version.js';
+import type { ListVersions, ListedMember, MemberKey, Proposal } from './version.js';
 
 /** A signed entry in which the owner of a key approves a proposal for the next member list. */
 export interface Approval {
@@ -49,12 +49,12 @@ export function readApproval(key: MemberKey, data: string): Approval | undefined
  * @param added the approvals in the block, in order.
  */
 export function approvalsAfter(
-  history: History,
+  versions: ListVersions,
   current: readonly Approval[],
   added: readonly Approval[],
 ): readonly Approval[] {
   if (added.length === 0) return current;
-  const { id, number, members } = inForce(history);
+  const { id, number, members } = inForce(versions);
   const byKey = new Map(current.map((approval) => [approval.key, approval]));
   const isNamed = (key: MemberKey): boolean =>
     members.some((member) => hasKey(byKey.get(member.key)?.proposal.members ?? [], key));
@@ -69,14 +69,14 @@ export function approvalsAfter(
 }
 
 /** Returns the valid proposals for the next member list that have approvals, most approvals first. */
-export function pendingChanges(history: History, current: readonly Approval[]): PendingChange[] {
+export function pendingChanges(versions: ListVersions, current: readonly Approval[]): PendingChange[] {
   const byText = new Map<string, { proposal: Proposal; keys: MemberKey[] }>();
   for (const { text, proposal, key } of current) {
     byText.set(text, { proposal, keys: [...(byText.get(text)?.keys ?? []), key] });
   }
   return [...byText.values()]
-    .filter(({ proposal }) => isSuccessor(history, proposal))
-    .map(({ proposal, keys }) => changeOf(history, proposal, keys))
+    .filter(({ proposal }) => isSuccessor(versions, proposal))
+    .map(({ proposal, keys }) => changeOf(versions, proposal, keys))
     .sort((one, other) => other.approved.length - one.approved.length);
 }
 
@@ -84,16 +84,16 @@ export function pendingChanges(history: History, current: readonly Approval[]): 
  * Returns the proposal that has enough approvals to take effect, if any. There is at most one, because any two quorums
  * of the old list overlap, and only one approval per key counts.
  */
-export function acceptedBy(history: History, current: readonly Approval[]): Proposal | undefined {
-  return pendingChanges(history, current).find(({ isAccepted }) => isAccepted)?.proposal;
+export function acceptedBy(versions: ListVersions, current: readonly Approval[]): Proposal | undefined {
+  return pendingChanges(versions, current).find(({ isAccepted }) => isAccepted)?.proposal;
 }
 
 /**
  * Evaluates a proposal that `keys` have approved. To be accepted, it needs approval from a quorum of the old list, a
  * quorum of the new list, and every new key. In a proposal for version 1, all keys count as new.
  */
-export function changeOf(history: History, proposal: Proposal, keys: readonly MemberKey[]): PendingChange {
-  const now = inForce(history);
+export function changeOf(versions: ListVersions, proposal: Proposal, keys: readonly MemberKey[]): PendingChange {
+  const now = inForce(versions);
   const hasApproved = ({ key }: ListedMember): boolean => keys.includes(key);
   const hasQuorum = (list: readonly ListedMember[]): boolean =>
     list.filter(hasApproved).length >= quorumOf(list.length);
@@ -109,10 +109,10 @@ export function changeOf(history: History, proposal: Proposal, keys: readonly Me
   };
 }
 
-function isSuccessor(history: History, { number, members, stolen, dated, past, recovery }: Proposal): boolean {
-  const now = inForce(history);
+function isSuccessor(versions: ListVersions, { number, members, stolen, dated, past, recovery }: Proposal): boolean {
+  const now = inForce(versions);
   if (recovery !== undefined || !isWellFormed(members)) return false;
-  if (members.some(({ key }) => isRetired(history, key) || stolen.includes(key))) return false;
+  if (members.some(({ key }) => isRetired(versions, key) || stolen.includes(key))) return false;
   if (members.some(({ name, key }) => now.members.some((old) => old.key === key && old.name !== name))) return false;
   if (number === 1) return true;
   // A proposal that only repeats the list in force is not a successor. Approving it merely withdraws the key's earlier

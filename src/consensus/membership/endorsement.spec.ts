@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fileOf, GENESIS, historyOf, member } from '../../../test/support/member-history.js';
+import { fileOf, GENESIS, versionsOf, member } from '../../../test/support/member-versions.js';
 import { memberLine, ownKey } from '../../../test/support/tlog.js';
 import { endorsementBytes, isEndorsementOf, isVouchedFor } from './endorsement.js';
 import { inForce } from './version.js';
@@ -8,7 +8,7 @@ const FILE = fileOf(...['acme', 'bolt', 'corp', 'dora'].map((name) => memberLine
 
 function isVouched(members: readonly string[], endorsers: readonly string[], file = FILE): boolean {
   const keys = endorsers.map((label) => member(label).key);
-  return isVouchedFor(inForce(historyOf([members])), keys, file, member('dora').key);
+  return isVouchedFor(inForce(versionsOf([members])), keys, file, member('dora').key);
 }
 
 it('binds an endorsement to its version and key', () => {

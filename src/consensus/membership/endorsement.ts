@@ -1,4 +1,4 @@
-// Lets a node that does not yet have the member list's history decide which of the histories it is offered to trust.
+// Lets a node that does not yet have the member list's versions decide which offer of versions to trust.
 import { hashToBytes } from '../codec.js';
 import { isSignedBy } from '../ed25519.js';
 import { quorumOf } from '../finality.js';
@@ -36,7 +36,7 @@ export function confirmersOf(
 
 /**
  * Reports whether enough keys in members.txt endorse the version. A new node trusts the keys in its current members.txt
- * rather than those of the network's founders, because the founders' retired keys could forge a history.
+ * rather than those of the network's founders, because the founders' retired keys could forge versions.
  * @param endorsers keys whose endorsements of the version were verified.
  */
 export function isVouchedFor(

@@ -1,19 +1,26 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { fileOf, GENESIS, historyOf, member, successorOf, withVersion } from '../../../test/support/member-history.js';
+import {
+  fileOf,
+  GENESIS,
+  versionsOf,
+  member,
+  successorOf,
+  withVersion,
+} from '../../../test/support/member-versions.js';
 import { memberLine } from '../../../test/support/tlog.js';
 import { quorumOf } from '../finality.js';
 import { fingerprintOfFile, readExport, writeExport } from './export.js';
 import { votersIn } from './member-file.js';
-import { gradeSignatures, rosterOfHistory } from './roster.js';
-import { hasSameMembers, inForce, stolenIn, versionZero, type History } from './version.js';
+import { gradeSignatures, rosterOfVersions } from './roster.js';
+import { hasSameMembers, inForce, stolenIn, versionZero, type ListVersions } from './version.js';
 
-const HISTORY = historyOf([
+const VERSIONS = versionsOf([
   ['Acme Corp', '#bolt', 'Müller'],
   ['Acme Corp', '#bolt:new', 'dora'],
   ['Acme Corp', '#bolt:new'],
 ]);
-const TEXT = writeExport(HISTORY);
+const TEXT = writeExport(VERSIONS);
 
 it.each([
   ['as written', TEXT],
@@ -21,7 +28,7 @@ it.each([
   ['as UTF-16 with CRLF', Buffer.from(`\ufeff${TEXT.replaceAll('\n', '\r\n')}`, 'utf16le')],
   ['with trailing blanks', `${TEXT.replaceAll('\n', ' \t\n')}\n\n`],
 ])('reads an export %s', (_, file) => {
-  expect(readExport(file, GENESIS)?.map(({ id }) => id)).toEqual(HISTORY.map(({ id }) => id));
+  expect(readExport(file, GENESIS)?.map(({ id }) => id)).toEqual(VERSIONS.map(({ id }) => id));
 });
 
 it('rejects an export with any line missing, or with a line added', () => {
@@ -61,9 +68,9 @@ const changes = fc.record({
 it('verifies every proof with every later export, unless the proof needs a stolen key', () => {
   fc.assert(
     fc.property(fc.array(changes, { minLength: 1, maxLength: 5 }), fc.nat(4), fc.nat(10), (steps, offset, signedAt) => {
-      let history: History = [versionZero(GENESIS, [])];
+      let versions: ListVersions = [versionZero(GENESIS, [])];
       for (const [at, { names, rekeyed, isTheft, time }] of steps.entries()) {
-        const old = inForce(history).members;
+        const old = inForce(versions).members;
         const members = names.map(
           (name) => old.find((one) => one.name === name && !rekeyed.includes(name)) ?? member(`${name}:${name}${at}`),
         );
@@ -73,14 +80,14 @@ it('verifies every proof with every later export, unless the proof needs a stole
               .slice(0, 1)
               .map(({ key }) => key)
           : [];
-        history = withVersion(history, successorOf(history, [], { members, stolen }), time);
-        const text = writeExport(history);
+        versions = withVersion(versions, successorOf(versions, [], { members, stolen }), time);
+        const text = writeExport(versions);
         expect(hasSameMembers(votersIn(fileOf(text)), members)).toBe(true);
-        const roster = rosterOfHistory(readExport(text, GENESIS)!);
-        for (const { members: list } of history.slice(1)) {
+        const roster = rosterOfVersions(readExport(text, GENESIS)!);
+        for (const { members: list } of versions.slice(1)) {
           const start = offset % list.length;
           const signers = [...list, ...list].slice(start, start + quorumOf(list.length));
-          if (signers.some(({ key }) => stolenIn(history).includes(key))) continue;
+          if (signers.some(({ key }) => stolenIn(versions).includes(key))) continue;
           expect(
             gradeSignatures(
               roster,

@@ -5,9 +5,9 @@ import { decodeSignerText } from '../proofs/allowed-signers.js';
 import { ProofError } from '../proofs/proof-error.js';
 import { signatureNamespace } from '../ssh-signature.js';
 import type { FileKey } from './member-file.js';
-import { rosterOfHistory } from './roster.js';
-import { everyoneIn, keyText, readHistory, readVersion, stolenIn, versionText, versionZero } from './version.js';
-import type { History } from './version.js';
+import { rosterOfVersions } from './roster.js';
+import { everyoneIn, keyText, readVersions, readVersion, stolenIn, versionText, versionZero } from './version.js';
+import type { ListVersions } from './version.js';
 
 const VERSION_MARK = '#|';
 /** The last second of the year 9999. */
@@ -15,26 +15,26 @@ const MAX_DATE_SECONDS = 253_402_300_799;
 
 /**
  * Returns the export, which is byte-identical on all nodes.
- * @param history must contain version 1.
+ * @param versions must contain version 1.
  */
-export function writeExport(history: History): string {
-  const versions = history.slice(1).map(versionText).join('');
-  const namespace = signatureNamespace(history[0].id);
-  const lines = fileKeysOfHistory(history).map(({ name, key, validAfter, validBefore, isStolen }) => {
+export function writeExport(versions: ListVersions): string {
+  const texts = versions.slice(1).map(versionText).join('');
+  const namespace = signatureNamespace(versions[0].id);
+  const lines = fileKeysOfVersions(versions).map(({ name, key, validAfter, validBefore, isStolen }) => {
     const options = `namespaces="${namespace}"${dateOption('valid-after', validAfter)}${dateOption('valid-before', validBefore)}`;
     const principal = /^#|\s/.test(name) ? `"${name}"` : name;
     return `${isStolen ? '# stolen ' : ''}${principal} ${options} ssh-ed25519 ${keyText(key)}\n`;
   });
-  return versions.replaceAll(/^(?=.)/gm, `${VERSION_MARK} `) + lines.sort().join('');
+  return texts.replaceAll(/^(?=.)/gm, `${VERSION_MARK} `) + lines.sort().join('');
 }
 
 /**
  * Parses an export. Only its encoding, line endings and trailing blanks may have changed since it was written.
- * @returns the history, in which version 0 has no members. Returns undefined if the file has no `#|` lines, which means
+ * @returns the versions, of which version 0 has no members. Returns undefined if the file has no `#|` lines, which means
  * that it is a plain members.txt.
  * @throws ProofError `network` if it is the export of another network, `signers` if it was changed.
  */
-export function readExport(file: Uint8Array | string, genesis: Hash): History | undefined {
+export function readExport(file: Uint8Array | string, genesis: Hash): ListVersions | undefined {
   const lines = decodeSignerText(file)
     .trimEnd()
     .split('\n')
@@ -42,8 +42,8 @@ export function readExport(file: Uint8Array | string, genesis: Hash): History | 
   if (!lines.some((line) => line.trimStart().startsWith(VERSION_MARK))) return undefined;
   const texts = versionTextsIn(lines);
   const ownGenesis = readVersion(texts[0] ?? '')?.after;
-  const history = ownGenesis === undefined ? undefined : readHistory(versionZero(ownGenesis, []), texts);
-  if (history === undefined || writeExport(history) !== lines.join('')) {
+  const versions = ownGenesis === undefined ? undefined : readVersions(versionZero(ownGenesis, []), texts);
+  if (versions === undefined || writeExport(versions) !== lines.join('')) {
     throw new ProofError(
       'signers',
       'the member list was changed after it was exported: ask a member for a new one from `minichain member export`',
@@ -55,7 +55,7 @@ export function readExport(file: Uint8Array | string, genesis: Hash): History | 
       `the proof is from the network ${genesis}, but the list was exported from ${ownGenesis}: ask for the export of the proof's network`,
     );
   }
-  return history;
+  return versions;
 }
 
 function versionTextsIn(lines: readonly string[]): string[] {
@@ -72,14 +72,14 @@ function versionTextsIn(lines: readonly string[]): string[] {
 }
 
 /**
- * Returns one line for each key in the history. The lines' validity dates are only for ssh-keygen and minichain 0.2.
+ * Returns one line for each key in the versions. The lines' validity dates are only for ssh-keygen and minichain 0.2.
  * They are not used to grade a proof's signatures.
  */
-export function fileKeysOfHistory(history: History): FileKey[] {
-  const { dated, retiredAt } = rosterOfHistory(history);
-  const stolen = stolenIn(history);
+export function fileKeysOfVersions(versions: ListVersions): FileKey[] {
+  const { dated, retiredAt } = rosterOfVersions(versions);
+  const stolen = stolenIn(versions);
   const keys = new Map<string, FileKey>();
-  for (const version of history.slice(1)) {
+  for (const version of versions.slice(1)) {
     for (const { name, key } of everyoneIn([version])) {
       if (keys.has(key)) continue;
       const hasJoinedHere = version.number > 1 && version.recovery === undefined;
@@ -104,9 +104,9 @@ function writableDates(
   return { validAfter: validAfter > 0 ? validAfter : undefined, validBefore };
 }
 
-/** Returns the fingerprint of the export that ends with the last version of this history. */
-export function fingerprintOfHistory(history: History): string {
-  return fingerprintOfText(writeExport(history));
+/** Returns the fingerprint of the export that ends with the last of these versions. */
+export function fingerprintOfVersions(versions: ListVersions): string {
+  return fingerprintOfText(writeExport(versions));
 }
 
 /**

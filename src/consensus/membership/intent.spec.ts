@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { fileOf, GENESIS, historyOf, member } from '../../../test/support/member-history.js';
+import { fileOf, GENESIS, versionsOf, member } from '../../../test/support/member-versions.js';
 import { memberLine } from '../../../test/support/tlog.js';
 import { versionZero } from './version.js';
 import { intentOf } from './intent.js';
 
 const UNTIL = 'valid-before="20270101Z"';
 const [ACME, BOLT, CORP] = [memberLine('acme'), memberLine('bolt'), memberLine('corp')];
-const HISTORY = historyOf([
+const VERSIONS = versionsOf([
   ['acme', 'bolt', 'gone'],
   ['acme', 'bolt'],
 ]);
@@ -22,7 +22,7 @@ it.each([
   ['stale', 'two voting keys of one member', [ACME, BOLT, memberLine('bolt', 'namespaces="*"', 'new')]],
   ['stale', 'no voter', [memberLine('acme', UNTIL), memberLine('bolt', UNTIL)]],
 ])('returns "%s" for a file with %s', (kind, _, lines) => {
-  expect(intentOf(HISTORY, fileOf(...lines)).kind).toBe(kind);
+  expect(intentOf(VERSIONS, fileOf(...lines)).kind).toBe(kind);
 });
 
 it('records version 0 and all dated lines in version 1, including stolen ones', () => {

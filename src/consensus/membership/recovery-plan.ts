@@ -7,7 +7,7 @@ import { sha256 } from '../hash.js';
 import type { FileKey } from './member-file.js';
 import { everyoneIn, hasKey, hasSameMembers, inForce, isRetired, isWellFormed } from './version.js';
 import { readVersion, stolenIn, versionText } from './version.js';
-import type { History, ListedMember, MemberKey, Version } from './version.js';
+import type { ListVersions, ListedMember, MemberKey, Version } from './version.js';
 import { listsBeforeTheLog } from './intent.js';
 
 /** A plan that is invalid, or does not apply to this node. The message says what to do. */
@@ -58,11 +58,11 @@ export interface RecoveryPlan {
   /** New keys. Each replaces the key of the same name, if there is one. */
   readonly add: readonly ListedMember[];
   /** The versions before the recovery. The members of version 0 are included only if there is no later version. */
-  readonly history: History;
-  /** The keys of members.txt, if the history ends with version 0. */
+  readonly versions: ListVersions;
+  /** The keys of members.txt, if version 0 is the last version. */
   readonly file: readonly FileKey[];
   /**
-   * If the history ends with version 0: the lists that signers had as their version 0, where these differ from the
+   * If version 0 is the last version: the lists that signers had as their version 0, where these differ from the
    * plan's version 0.
    */
   readonly otherLists: readonly (readonly ListedMember[])[];
@@ -87,11 +87,11 @@ export function locateBlock(block: BlockNode): LocatedBlock {
  * @throws RecoveryError if that version would be invalid.
  */
 export function recoveredVersion(plan: RecoveryPlan): Version {
-  const { abandoned, add, file, history, otherLists, start, time, without } = plan;
-  const now = inForce(history);
+  const { abandoned, add, file, versions, otherLists, start, time, without } = plan;
+  const now = inForce(versions);
   const declared = [...stolenIn(abandoned), ...file.flatMap(({ key, isStolen }) => (isStolen ? key : []))];
-  const stolen = declared.filter((key) => !stolenIn(history).includes(key));
-  const used = add.find(({ key }) => hasKey(now.members, key) || isRetired(history, key) || stolen.includes(key));
+  const stolen = declared.filter((key) => !stolenIn(versions).includes(key));
+  const used = add.find(({ key }) => hasKey(now.members, key) || isRetired(versions, key) || stolen.includes(key));
   if (used !== undefined) {
     throw new RecoveryError(`the key to add for ${used.name} was used before: make one with \`minichain member key\``);
   }
@@ -154,12 +154,12 @@ export function missingSigners(plan: RecoveryPlan): ListedMember[] {
 }
 
 /**
- * Returns the plan's keys that the node does not know. A key is known if the node's history or members.txt lists it
+ * Returns the plan's keys that the node does not know. A key is known if the node's versions or members.txt list it
  * under the same name.
  */
-export function unknownKeys(plan: RecoveryPlan, history: History, file: readonly FileKey[]): ListedMember[] {
-  const known = [...everyoneIn(history), ...file];
-  const named = everyoneIn([...plan.history.slice(1), recoveredVersion(plan)]);
+export function unknownKeys(plan: RecoveryPlan, versions: ListVersions, file: readonly FileKey[]): ListedMember[] {
+  const known = [...everyoneIn(versions), ...file];
+  const named = everyoneIn([...plan.versions.slice(1), recoveredVersion(plan)]);
   const unknown = named.filter(({ name, key }) => !known.some((other) => other.key === key && other.name === name));
   return [...new Map(unknown.map(({ name, key }) => [`${name} ${key}`, { name, key }])).values()];
 }

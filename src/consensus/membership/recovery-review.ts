@@ -3,12 +3,12 @@ import { locatorHeights, type BlockNode } from '../block-tree.js';
 import type { Hash } from '../codec.js';
 import type { VotedChain } from '../finality.js';
 import { RecoveryError, locateBlock, type RecoveryPlan } from './recovery-plan.js';
-import { hasSameMembers, inForce, type History, type Version } from './version.js';
+import { hasSameMembers, inForce, type ListVersions, type Version } from './version.js';
 
 /** The state of a stopped node. */
 export interface NodeKnowledge {
   readonly chain: Pick<VotedChain, 'node' | 'contains'>;
-  readonly history: History;
+  readonly versions: ListVersions;
   /** The node's highest final block. It may be missing from the chain if the node was restored from a backup. */
   readonly final: Hash;
   readonly hasContradiction: boolean;
@@ -24,19 +24,19 @@ export interface Amended {
   readonly amendments: readonly Amendment[];
 }
 
-/** Returns the versions in this node's history that the plan lists neither in its own history nor as abandoned. */
-export function versionsMissingFrom(plan: RecoveryPlan, history: History): Version[] {
-  const known = new Set([...plan.history, ...plan.abandoned].map(({ id }) => id));
-  return history.filter(({ id }) => !known.has(id));
+/** Returns this node's versions that the plan lists neither as kept nor as abandoned. */
+export function versionsMissingFrom(plan: RecoveryPlan, versions: ListVersions): Version[] {
+  const known = new Set([...plan.versions, ...plan.abandoned].map(({ id }) => id));
+  return versions.filter(({ id }) => !known.has(id));
 }
 
 /** @throws RecoveryError if the plan is for another network, is outdated, or contradicts this node's blocks. */
-export function checkApplies(plan: RecoveryPlan, { chain, history }: NodeKnowledge): void {
-  const [planned, own] = [plan.history[0].id, history[0].id];
+export function checkApplies(plan: RecoveryPlan, { chain, versions }: NodeKnowledge): void {
+  const [planned, own] = [plan.versions[0].id, versions[0].id];
   if (planned !== own) {
     throw new RecoveryError(`the plan is for another network: its genesis is ${planned}, and this node's is ${own}`);
   }
-  const later = versionsMissingFrom(plan, history).find(({ recovery, time }) => recovery && time >= plan.time);
+  const later = versionsMissingFrom(plan, versions).find(({ recovery, time }) => recovery && time >= plan.time);
   if (later !== undefined) {
     throw new RecoveryError(`the plan is older than the recovery that this node installed as version ${later.number}`);
   }
@@ -46,7 +46,7 @@ export function checkApplies(plan: RecoveryPlan, { chain, history }: NodeKnowled
   if ((block && block.height !== start.block.height) || (child && child.parent?.hash !== start.block.hash)) {
     throw new RecoveryError("the plan's first block does not match this node's chain: make a new plan");
   }
-  const barred = plan.history.flatMap(({ recovery }) => chain.node(recovery?.droppedChild ?? '') ?? []);
+  const barred = plan.versions.flatMap(({ recovery }) => chain.node(recovery?.droppedChild ?? '') ?? []);
   if (block !== undefined && barred.some((first) => chain.contains(block, first))) {
     throw new RecoveryError(`block ${block.height} is on a branch that an earlier recovery barred: choose another`);
   }
@@ -61,14 +61,14 @@ export function amend(original: RecoveryPlan, node: NodeKnowledge): Amended {
     amendments.push(amendment);
     plan = { ...plan, ...fields, signatures: [] };
   };
-  const missing = versionsMissingFrom(plan, node.history);
+  const missing = versionsMissingFrom(plan, node.versions);
   if (missing[0] !== undefined) {
     if (isContinuedBy(plan, missing[0], node)) {
-      change('later-versions', { history: node.history, file: [], otherLists: [] });
+      change('later-versions', { versions: node.versions, file: [], otherLists: [] });
     } else change('abandoned-versions', { abandoned: [...plan.abandoned, ...missing] });
   }
   if (hasOtherVersionZero(plan, node)) {
-    change('other-list', { otherLists: [...plan.otherLists, node.history[0].members] });
+    change('other-list', { otherLists: [...plan.otherLists, node.versions[0].members] });
   }
   const higher = plan.start.kind === 'highest-final' ? higherFinalBlock(plan, node) : undefined;
   if (higher !== undefined) {
@@ -81,17 +81,17 @@ export function amend(original: RecoveryPlan, node: NodeKnowledge): Amended {
  * Reports whether the plan should adopt `next`, a version that only this node has. A change of members stays in force
  * unless it happened on a different branch than the one the operators chose.
  */
-function isContinuedBy({ history, start }: RecoveryPlan, next: Version, { chain }: NodeKnowledge): boolean {
-  if (next.after !== inForce(history).id || next.recovery !== undefined) return false;
+function isContinuedBy({ versions, start }: RecoveryPlan, next: Version, { chain }: NodeKnowledge): boolean {
+  if (next.after !== inForce(versions).id || next.recovery !== undefined) return false;
   const handover = chain.node(next.block);
   if (start.kind !== 'at' || handover === undefined) return true;
   const chosen = chain.node(start.block.hash);
   return chosen !== undefined && (chain.contains(chosen, handover) || chain.contains(handover, chosen));
 }
 
-function hasOtherVersionZero(plan: RecoveryPlan, { history, isPinned }: NodeKnowledge): boolean {
-  if (plan.history.length > 1 || history.length > 1 || !isPinned) return false;
-  return ![plan.history[0].members, ...plan.otherLists].some((list) => hasSameMembers(list, history[0].members));
+function hasOtherVersionZero(plan: RecoveryPlan, { versions, isPinned }: NodeKnowledge): boolean {
+  if (plan.versions.length > 1 || versions.length > 1 || !isPinned) return false;
+  return ![plan.versions[0].members, ...plan.otherLists].some((list) => hasSameMembers(list, versions[0].members));
 }
 
 /** @throws RecoveryError if starting at the highest final block would lose a final block. */

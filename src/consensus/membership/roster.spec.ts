@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { fileOf, historyOf, member, successorOf, withVersion } from '../../../test/support/member-history.js';
+import { fileOf, versionsOf, member, successorOf, withVersion } from '../../../test/support/member-versions.js';
 import { memberLine } from '../../../test/support/tlog.js';
-import { gradeSignatures, rosterOfFile, rosterOfHistory, type Grading, type Roster } from './roster.js';
+import { gradeSignatures, rosterOfFile, rosterOfVersions, type Grading, type Roster } from './roster.js';
 
 const FOUNDERS = ['acme', 'bolt', 'corp'];
 const DATE = Date.UTC(2027, 0, 1) / 1000;
@@ -9,7 +9,7 @@ const [SINCE, UNTIL] = ['valid-after="20270101Z"', 'valid-before="20270101Z"'];
 const [ACME, BOLT, CORP] = [memberLine('acme'), memberLine('bolt'), memberLine('corp')];
 
 /** All versions take effect at the time 2,000. */
-const versions = (...lists: string[][]): Roster => rosterOfHistory(historyOf(lists));
+const versions = (...lists: string[][]): Roster => rosterOfVersions(versionsOf(lists));
 
 function graded(roster: Roster, times: Readonly<Record<string, number>>): Grading | undefined {
   return gradeSignatures(
@@ -49,9 +49,9 @@ it('does not credit an old key to a name that has left and returned', () => {
 });
 
 it('ignores a stolen key without lowering the quorum of its versions', () => {
-  const before = historyOf([['acme', 'bolt']]);
+  const before = versionsOf([['acme', 'bolt']]);
   const theft = successorOf(before, ['acme', 'corp'], { stolen: [member('bolt').key] });
-  expect(graded(rosterOfHistory(withVersion(before, theft, 3_000)), { acme: 1, bolt: 1 })).toBeUndefined();
+  expect(graded(rosterOfVersions(withVersion(before, theft, 3_000)), { acme: 1, bolt: 1 })).toBeUndefined();
 });
 
 it('keeps a stolen line without dates in the older lists of a file, but not in force', () => {

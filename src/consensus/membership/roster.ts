@@ -2,7 +2,7 @@
 import { quorumOf } from '../finality.js';
 import { votersIn, type FileKey } from './member-file.js';
 import { hasKey, stolenIn } from './version.js';
-import type { DatedMember, History, ListedMember, MemberKey } from './version.js';
+import type { DatedMember, ListVersions, ListedMember, MemberKey } from './version.js';
 
 export interface Roster {
   /** The member lists, oldest first. The last one is in force. */
@@ -64,22 +64,22 @@ export function rosterOfFile(file: readonly FileKey[]): Roster {
   return { lists, stolen, dated: file, retiredAt: retirementsByDates(file) };
 }
 
-/** @param history must contain version 1. Version 0 is not part of the log. */
-export function rosterOfHistory(history: History): Roster {
-  const versions = history.slice(1);
-  const dated = versions.flatMap((version) => version.dated);
+/** @param versions must contain version 1. Version 0 is not part of the log. */
+export function rosterOfVersions(versions: ListVersions): Roster {
+  const logged = versions.slice(1);
+  const dated = logged.flatMap((version) => version.dated);
   const retiredAt = retirementsByDates(dated);
   // The keys of version 0 voted until version 1 took effect, even if their lines in members.txt gave an earlier end
   // date.
-  for (const { key } of versions[0]?.past.flat() ?? []) retiredAt.delete(key);
+  for (const { key } of logged[0]?.past.flat() ?? []) retiredAt.delete(key);
   const seen = new Set(dated.map(({ key }) => key));
-  for (const { members, past, time } of versions) {
+  for (const { members, past, time } of logged) {
     for (const { key } of [...past.flat(), ...members]) seen.add(key);
     for (const key of seen) if (!retiredAt.has(key)) retiredAt.set(key, time);
     for (const { key } of members) retiredAt.delete(key);
   }
-  const lists = [...listsByDates(dated), ...versions.flatMap(({ past, members }) => [...past, members])];
-  return { lists, stolen: stolenIn(versions), dated, retiredAt };
+  const lists = [...listsByDates(dated), ...logged.flatMap(({ past, members }) => [...past, members])];
+  return { lists, stolen: stolenIn(logged), dated, retiredAt };
 }
 
 /** @returns undefined if no list has a quorum. */

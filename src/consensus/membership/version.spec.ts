@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { GENESIS, historyOf, member, successorOf } from '../../../test/support/member-history.js';
-import { isMemberName, isRetired, keyText, proposalText, readHistory, readProposal, readVersion } from './version.js';
+import { GENESIS, versionsOf, member, successorOf } from '../../../test/support/member-versions.js';
+import { isMemberName, isRetired, keyText, proposalText, readVersions, readProposal, readVersion } from './version.js';
 import { versionOf, versionText, versionZero, type Proposal } from './version.js';
 
 const hash = fc.uint8Array({ minLength: 32, maxLength: 32 }).map((bytes) => Buffer.from(bytes).toString('hex'));
@@ -19,11 +19,11 @@ const proposals: fc.Arbitrary<Proposal> = fc.record({
     nil: undefined,
   }),
 });
-const HISTORY = historyOf([
+const VERSIONS = versionsOf([
   ['acme', 'bolt'],
   ['acme', 'corp'],
 ]);
-const TEXT = proposalText(successorOf(HISTORY, ['bolt', 'Acme Corp']));
+const TEXT = proposalText(successorOf(VERSIONS, ['bolt', 'Acme Corp']));
 
 it('reads every version that it writes', () => {
   fc.assert(
@@ -61,15 +61,15 @@ it.each([
   expect(readProposal(text)).toBeUndefined();
 });
 
-it('reads a history only if each version follows the one before it', () => {
-  const texts = HISTORY.slice(1).map(versionText);
-  expect(readHistory(HISTORY[0], texts)?.at(-1)?.id).toBe(HISTORY.at(-1)?.id);
-  expect(readHistory(HISTORY[0], texts.slice(1))).toBeUndefined();
-  expect(readHistory(versionZero('ef'.repeat(32), []), texts)).toBeUndefined();
-  const twice = historyOf([['acme', 'acme:new']]);
-  expect(readHistory(versionZero(GENESIS, []), twice.slice(1).map(versionText))).toBeUndefined();
+it('reads versions only if each follows the one before it', () => {
+  const texts = VERSIONS.slice(1).map(versionText);
+  expect(readVersions(VERSIONS[0], texts)?.at(-1)?.id).toBe(VERSIONS.at(-1)?.id);
+  expect(readVersions(VERSIONS[0], texts.slice(1))).toBeUndefined();
+  expect(readVersions(versionZero('ef'.repeat(32), []), texts)).toBeUndefined();
+  const twice = versionsOf([['acme', 'acme:new']]);
+  expect(readVersions(versionZero(GENESIS, []), twice.slice(1).map(versionText))).toBeUndefined();
 });
 
 it('retires only keys that have left', () => {
-  expect(['acme', 'bolt', 'dora'].map((label) => isRetired(HISTORY, member(label).key))).toEqual([false, true, false]);
+  expect(['acme', 'bolt', 'dora'].map((label) => isRetired(VERSIONS, member(label).key))).toEqual([false, true, false]);
 });

@@ -55,7 +55,7 @@ export interface Version extends Proposal {
 }
 
 /** Version 0 and all its successors. The last one is in force. */
-export type History = readonly [Version, ...Version[]];
+export type ListVersions = readonly [Version, ...Version[]];
 
 export const PROPOSAL_PREFIX = 'minichain members: version ';
 const HEAD = /^minichain members: version ([1-9]\d{0,8}) after ([\da-f]{64})$/;
@@ -63,8 +63,8 @@ const FROM = /^([^]*\n)from ([\da-f]{64}) (0|[1-9]\d{0,9})\n$/;
 const HASH = /^[\da-f]{64}$/;
 const TIME = /^(0|[1-9]\d{0,11})$/;
 
-export function inForce(history: History): Version {
-  return history.at(-1) ?? history[0];
+export function inForce(versions: ListVersions): Version {
+  return versions.at(-1) ?? versions[0];
 }
 
 export function hasKey(list: readonly ListedMember[], key: MemberKey): boolean {
@@ -87,18 +87,18 @@ export function stolenIn(versions: readonly Proposal[]): MemberKey[] {
 }
 
 /** When the last recovery was planned, in seconds since the epoch; 0 if there was none. */
-export function lastRecoveryTime(history: History): number {
-  return history.findLast(({ recovery }) => recovery !== undefined)?.time ?? 0;
+export function lastRecoveryTime(versions: ListVersions): number {
+  return versions.findLast(({ recovery }) => recovery !== undefined)?.time ?? 0;
 }
 
 /**
  * Reports whether the key has left the member list; such a key can never return. Keys that were only in version 0 do
  * not count as retired, because version 0 can differ between nodes.
  */
-export function isRetired(history: History, key: MemberKey): boolean {
+export function isRetired(versions: ListVersions, key: MemberKey): boolean {
   return (
-    !hasKey(inForce(history).members, key) &&
-    (hasKey(everyoneIn(history.slice(1)), key) || stolenIn(history).includes(key))
+    !hasKey(inForce(versions).members, key) &&
+    (hasKey(everyoneIn(versions.slice(1)), key) || stolenIn(versions).includes(key))
   );
 }
 
@@ -166,15 +166,15 @@ export function readVersion(text: string): Version | undefined {
  * @param texts the texts of version 1 and its successors.
  * @returns undefined unless each version follows the previous one.
  */
-export function readHistory(zero: Version, texts: readonly string[]): History | undefined {
-  const history: [Version, ...Version[]] = [zero];
+export function readVersions(zero: Version, texts: readonly string[]): ListVersions | undefined {
+  const versions: [Version, ...Version[]] = [zero];
   for (const text of texts) {
     const version = readVersion(text);
-    if (version?.after !== inForce(history).id || version.number !== history.length) return undefined;
+    if (version?.after !== inForce(versions).id || version.number !== versions.length) return undefined;
     if (!isWellFormed(version.members)) return undefined;
-    history.push(version);
+    versions.push(version);
   }
-  return history;
+  return versions;
 }
 
 /** Reports whether the list has at least one member and no duplicate name or key. */

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { GENESIS, historyOf, successorOf, withVersion } from '../../../test/support/member-history.js';
+import { GENESIS, versionsOf, successorOf, withVersion } from '../../../test/support/member-versions.js';
 import { needOf } from '../../../test/support/programs.js';
 import { makeKey, ssh } from '../../../test/support/ssh.js';
 import { temporaryDirectory } from '../../../test/support/node-process.js';
@@ -100,7 +100,7 @@ describe.skipIf(openssh.isMissing)(`members.txt and ssh-keygen${openssh.note}`, 
 
   it('both read an export', () => {
     const publicKey = Buffer.from(key.split(' ')[1]!, 'base64').subarray(-32).toString('hex');
-    const before = historyOf([['bolt'], ['Acme Corp'], ['bolt:new']]);
+    const before = versionsOf([['bolt'], ['Acme Corp'], ['bolt:new']]);
     const members = [{ name: 'Acme Corp', key: publicKey }];
     const text = writeExport(withVersion(before, successorOf(before, [], { members }), 3_000));
     const { code, err } = verify(text, 'Acme Corp');

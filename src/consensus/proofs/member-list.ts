@@ -1,14 +1,14 @@
 // The member list that an auditor checks proofs against: an export, or a plain members.txt.
 import type { Hash } from '../codec.js';
 import {
-  fileKeysOfHistory,
+  fileKeysOfVersions,
   fingerprintOfFile,
-  fingerprintOfHistory,
+  fingerprintOfVersions,
   readExport,
   readFingerprint,
 } from '../membership/export.js';
 import { fileKeysOf, type FileKey } from '../membership/member-file.js';
-import { rosterOfFile, rosterOfHistory, type Roster } from '../membership/roster.js';
+import { rosterOfFile, rosterOfVersions, type Roster } from '../membership/roster.js';
 import type { Version } from '../membership/version.js';
 import { membersOf, readSignerFile, type SignerLine } from './allowed-signers.js';
 import { ProofError } from './proof-error.js';
@@ -28,15 +28,15 @@ export function readMemberList(members: Uint8Array | string, genesis: Hash): Mem
   const file = readSignerFile(members);
   const withKeys = [...file.lines, ...file.stolen].filter(({ fingerprint }) => fingerprint !== undefined);
   const lines = membersOf(withKeys, genesis).flatMap(({ keys }) => keys);
-  const history = readExport(members, genesis);
-  if (history !== undefined) {
-    const fingerprint = fingerprintOfHistory(history);
+  const versions = readExport(members, genesis);
+  if (versions !== undefined) {
+    const fingerprint = fingerprintOfVersions(versions);
     return {
-      keys: fileKeysOfHistory(history),
-      roster: rosterOfHistory(history),
+      keys: fileKeysOfVersions(versions),
+      roster: rosterOfVersions(versions),
       fingerprint,
       lines,
-      versions: history.slice(1),
+      versions: versions.slice(1),
     };
   }
   const keys = fileKeysOf(file, genesis);

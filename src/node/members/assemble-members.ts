@@ -1,5 +1,5 @@
 import type { FileKey } from '../../consensus/membership/member-file.js';
-import { inForce, type History } from '../../consensus/membership/version.js';
+import { inForce, type ListVersions } from '../../consensus/membership/version.js';
 import type { ChainService } from '../core/chain/chain.service.js';
 import type { Clock } from '../base/common/clock.js';
 import type { Faults } from '../base/common/faults.js';
@@ -13,7 +13,7 @@ import type { MembersEvents } from './members.events.js';
 import { Obstacles } from './voting/obstacles.js';
 import { openPastVotes } from './voting/past-votes.store.js';
 import type { RecordKeeper } from './record/record-keeper.js';
-import { Recovery, type RecoveryState } from './record/record-rebuild.js';
+import { RecordRebuild, type RebuildState } from './record/record-rebuild.js';
 import { RollCall } from './voting/roll-call.js';
 import { SigningGate } from './record/signing-gate.js';
 import type { PinnedList } from './version-zero/pinned-list.js';
@@ -34,7 +34,7 @@ export interface MemberDeps {
 export interface MemberParts {
   readonly gate: SigningGate;
   readonly obstacles: Obstacles;
-  readonly recovery: Recovery;
+  readonly rebuild: RecordRebuild;
   readonly rollCall: RollCall;
   readonly scan: ApprovalScan;
   readonly voters: Voters;
@@ -44,30 +44,30 @@ export interface MemberParts {
 export interface VersionContext {
   readonly alarms: Alarms;
   readonly file: readonly FileKey[];
-  readonly history: History;
+  readonly versions: ListVersions;
   readonly keeper: RecordKeeper;
   /** Called when voting has processed all changes. */
   readonly onIdle: () => void;
-  readonly recoveryState: RecoveryState;
+  readonly rebuildState: RebuildState;
   /** The members of version 0, which the next save pins in the vote record. Undefined from version 1 on. */
   readonly zero: PinnedList | undefined;
 }
 
 export function assembleMembers(deps: MemberDeps, context: VersionContext): MemberParts {
   const { chain, clock, config, database } = deps;
-  const { alarms, file, history, keeper, onIdle, recoveryState, zero } = context;
+  const { alarms, file, versions, keeper, onIdle, rebuildState, zero } = context;
   const network = chain.genesis.hash;
-  const version = inForce(history);
+  const version = inForce(versions);
   const voters = new Voters(version, file);
   const { key } = config.members;
   const member = key && voters.voterOf(Buffer.from(key.publicKey).toString('hex'));
-  const recovery = new Recovery(voters, member, recoveryState);
-  const gate = new SigningGate({ key, member, network, versionId: version.id, zero, keeper, recovery });
+  const rebuild = new RecordRebuild(voters, member, rebuildState);
+  const gate = new SigningGate({ key, member, network, versionId: version.id, zero, keeper, rebuild });
   const pastVotes = openPastVotes(database, version.id, network);
-  const scan = new ApprovalScan(chain, history, voters.digest, openStoredText(database, 'member_approvals'));
+  const scan = new ApprovalScan(chain, versions, voters.digest, openStoredText(database, 'member_approvals'));
   const record = keeper.record?.genesis === version.id ? keeper.record : undefined;
-  const voting = new Voting({ ...deps, alarms, gate, history, onIdle, pastVotes, recovery, scan, voters }, record);
-  const rollCall = new RollCall(voters, member, clock, () => !voting.isChangingList && !recovery.hasGap);
-  const obstacles = new Obstacles({ chain, clock, gate, recovery, rollCall, voting });
-  return { gate, obstacles, recovery, rollCall, scan, voters, voting };
+  const voting = new Voting({ ...deps, alarms, gate, versions, onIdle, pastVotes, rebuild, scan, voters }, record);
+  const rollCall = new RollCall(voters, member, clock, () => !voting.isChangingList && !rebuild.hasGap);
+  const obstacles = new Obstacles({ chain, clock, gate, rebuild, rollCall, voting });
+  return { gate, obstacles, rebuild, rollCall, scan, voters, voting };
 }

@@ -11,7 +11,7 @@ export interface MembersEventMap {
   /** This block and all its ancestors are now final. */
   readonly final: BlockNode;
   /** This node's member may vote and sign again. */
-  readonly recovered: undefined;
+  readonly recordComplete: undefined;
   /**
    * The given version of the member list has taken effect. Also emitted without a change of version, to make the node
    * request its peers' votes again.

@@ -8,10 +8,9 @@ import { EventHub, type EventSource } from '../base/common/event-hub.js';
 import { Faults } from '../base/common/faults.js';
 import { HttpProblem } from '../base/common/http-problem.js';
 import type { Logger } from '../base/common/logger.js';
-import { CLOCK, LOGGER, NODE_CONFIG } from '../base/common/injection-keys.js';
+import { CLOCK, DATABASE, LOGGER, NODE_CONFIG } from '../base/common/injection-keys.js';
 import type { NodeConfig } from '../base/config/node-config.js';
 import { MempoolService } from '../core/mempool/mempool.service.js';
-import { DATABASE } from '../base/storage/database-token.js';
 import type { Database } from '../base/storage/database.js';
 import { ListWatch } from './list/list-watch.js';
 import type { ListSummary, MemberView, Members } from './members-schemas.js';
@@ -125,8 +124,8 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
    * @throws HttpProblem 409 `no-members`, `not-migrated`
    */
   export(): string {
-    const { history } = this.#required;
-    if (history.length > 1) return writeExport(history);
+    const { versions } = this.#required;
+    if (versions.length > 1) return writeExport(versions);
     const detail = 'the member list is not in the log yet (`minichain status` says why); until then, use members.txt';
     throw new HttpProblem(409, 'not-migrated', detail);
   }

@@ -1,21 +1,21 @@
 import { confirmersOf, type Endorsement } from '../../consensus/membership/endorsement.js';
 import { votersIn } from '../../consensus/membership/member-file.js';
-import { rosterOfFile, rosterOfHistory, type Roster } from '../../consensus/membership/roster.js';
-import { hasKey, inForce, lastRecoveryTime, readHistory } from '../../consensus/membership/version.js';
+import { rosterOfFile, rosterOfVersions, type Roster } from '../../consensus/membership/roster.js';
+import { hasKey, inForce, lastRecoveryTime, readVersions } from '../../consensus/membership/version.js';
 import { versionOf, versionZero } from '../../consensus/membership/version.js';
-import type { History, MemberKey, Version } from '../../consensus/membership/version.js';
+import type { ListVersions, MemberKey, Version } from '../../consensus/membership/version.js';
 import { intentOf, type MemberFileIntent } from '../../consensus/membership/intent.js';
 import type { ListStatus, SignedVote } from '../../consensus/vote.js';
 import { Alarms } from './alarms.js';
 import { assembleMembers, type MemberDeps, type MemberParts } from './assemble-members.js';
 import { Endorsements } from './list/endorsements.js';
-import { HistoryKeeper, type KeptHistory } from './list/version-keeper.js';
+import { VersionKeeper, type KeptVersions } from './list/version-keeper.js';
 import type { ListFile } from './list/list-file.js';
 import { Migration } from './version-zero/migration.js';
 import { MiningLead } from './mining/mining-lead.js';
 import { openRecord } from './record/open-record.js';
 import type { RecordKeeper } from './record/record-keeper.js';
-import type { RecoveryState } from './record/record-rebuild.js';
+import type { RebuildState } from './record/record-rebuild.js';
 import { differsByOneMember, isPinned, pinnedListOf, type PinnedList } from './version-zero/pinned-list.js';
 import { digestOf } from './voting/voters.js';
 
@@ -37,16 +37,16 @@ export class Membership {
   readonly migration: Migration;
   readonly lead: MiningLead;
   readonly #deps: MemberDeps;
-  readonly #histories: HistoryKeeper;
+  readonly #versionKeeper: VersionKeeper;
   readonly #keeper: RecordKeeper;
   readonly #endorsements = new Endorsements();
   /** The keys of members whose nodes have reported the same member list as this node has. Used only in version 0. */
   readonly #confirmers = new Set<MemberKey>();
-  #kept: KeptHistory;
+  #kept: KeptVersions;
   #isReleased = false;
   /**
    * Whether a key in members.txt has endorsed a later version of the member list than this node has. If so, the network
-   * already has a history of the list, and nodes with new keys must not start a second one among themselves.
+   * already has versions of the list, and nodes with new keys must not start a second series among themselves.
    */
   #hasSeenLaterVersion = false;
   #parts: MemberParts;
@@ -63,14 +63,14 @@ export class Membership {
     this.alarms = new Alarms(log, events);
     this.migration = new Migration(clock);
     this.lead = new MiningLead({ clock, events, network: chain.genesis.hash, parts: () => this.#parts });
-    this.#histories = new HistoryKeeper(database, chain.genesis.hash, config.members.votesPath);
-    const stored = this.#histories.load();
-    const { keeper, state } = openRecord(deps, stored?.history);
+    this.#versionKeeper = new VersionKeeper(database, chain.genesis.hash, config.members.votesPath);
+    const stored = this.#versionKeeper.load();
+    const { keeper, state } = openRecord(deps, stored?.versions);
     this.#keeper = keeper;
     const pinned = pinnedListOf(keeper.record, file.keys);
     this.#isReleased = pinned?.isReleased ?? false;
     this.#kept = stored ?? this.#versionZero(pinned?.members ?? votersIn(file.keys));
-    this.#wish = intentOf(this.history, file.keys);
+    this.#wish = intentOf(this.versions, file.keys);
     this.#parts = this.#assemble(state);
     events.on('overdue', () => this.#parts.rollCall.noteRequest());
   }
@@ -79,12 +79,12 @@ export class Membership {
     return this.#parts;
   }
 
-  get history(): History {
-    return this.#kept.history;
+  get versions(): ListVersions {
+    return this.#kept.versions;
   }
 
   get version(): Version {
-    return inForce(this.history);
+    return inForce(this.versions);
   }
 
   /** The list that members.txt asks for, and how it relates to the list in force. */
@@ -94,7 +94,7 @@ export class Membership {
 
   /** All member lists whose checkpoint signatures count. */
   get roster(): Roster {
-    if (this.version.number > 0) return rosterOfHistory(this.history);
+    if (this.version.number > 0) return rosterOfVersions(this.versions);
     const dated = rosterOfFile(this.file.keys);
     return { ...dated, lists: [...dated.lists.slice(0, -1), this.version.members] };
   }
@@ -116,7 +116,7 @@ export class Membership {
    * list.
    */
   get isNewcomer(): boolean {
-    return this.isProvisional && !this.#parts.recovery.isComplete;
+    return this.isProvisional && !this.#parts.rebuild.isComplete;
   }
 
   /**
@@ -161,7 +161,7 @@ export class Membership {
     if (this.version.number === 0) this.migration.poll();
     if (this.file.poll()) {
       this.#deps.log.info(`${this.file.path} has changed`);
-      this.#wish = intentOf(this.history, this.file.keys);
+      this.#wish = intentOf(this.versions, this.file.keys);
       if (this.isProvisional) this.#enter(this.#versionZero(votersIn(this.file.keys)));
       // Request votes again. The responses show whether members on minichain 0.2 have already changed their list.
       else if (this.version.number === 0) this.#deps.events.emit('version', this.version);
@@ -186,7 +186,7 @@ export class Membership {
   }
 
   /**
-   * Stores a peer's endorsements, and adopts the peer's history if enough trusted keys have endorsed it.
+   * Stores a peer's endorsements, and adopts the peer's versions if enough trusted keys have endorsed them.
    * @param texts the texts of the peer's versions, or an empty list if the peer is in the same version.
    * @param onCheck called before each signature check.
    */
@@ -198,23 +198,23 @@ export class Membership {
   ): void {
     const fileKeys = this.isProvisional ? this.file.keys : votersIn(this.file.keys);
     const isTrusted = ({ key }: Endorsement): boolean => hasKey(this.version.members, key) || hasKey(fileKeys, key);
-    const isPast = this.history.slice(0, -1).some(({ id }) => id === versionId);
+    const isPast = this.versions.slice(0, -1).some(({ id }) => id === versionId);
     if (!isPast) this.#endorsements.accept(versionId, endorsements.filter(isTrusted), onCheck);
     if (isPast || texts.length === 0 || this.#endorsements.of(versionId).length === 0) return;
-    const offered = readHistory(this.history[0], texts);
+    const offered = readVersions(this.versions[0], texts);
     if (offered === undefined || inForce(offered).id !== versionId) return;
-    this.#hasSeenLaterVersion ||= offered.length > this.history.length;
+    this.#hasSeenLaterVersion ||= offered.length > this.versions.length;
     // Look for a recovery that this node has not installed. Version numbers alone are not enough, so times are compared
     // too: if the recovery abandoned this node's branch, this node may have the higher version number.
-    const installedAt = lastRecoveryTime(this.history);
+    const installedAt = lastRecoveryTime(this.versions);
     const recovery = offered.find(
       (version) =>
         version.recovery !== undefined && (version.number > this.version.number || version.time > installedAt),
     );
     // A recovery may undo final blocks, so only the operator can install it.
     if (recovery !== undefined && !this.isProvisional) this.#uninstalledRecovery = recovery.number;
-    else if (this.#endorsements.vouchFor(offered, this.history, this.file.keys, this.#parts.gate.key)) {
-      this.#saveAndEnter({ history: offered, commits: this.#kept.commits });
+    else if (this.#endorsements.vouchFor(offered, this.versions, this.file.keys, this.#parts.gate.key)) {
+      this.#saveAndEnter({ versions: offered, commits: this.#kept.commits });
     }
   }
 
@@ -235,14 +235,14 @@ export class Membership {
     const { handover } = scan;
     if (handover?.block.hash !== voting.finalBlock.hash || voting.contradiction !== undefined) return;
     this.#saveAndEnter({
-      history: [...this.history, versionOf(handover.proposal, handover.block.hash, handover.block.time)],
+      versions: [...this.versions, versionOf(handover.proposal, handover.block.hash, handover.block.time)],
       commits: { ...this.#kept.commits, [this.version.id]: voting.finalCommits },
     });
   }
 
-  #saveAndEnter(kept: KeptHistory): void {
+  #saveAndEnter(kept: KeptVersions): void {
     try {
-      this.#histories.save(kept);
+      this.#versionKeeper.save(kept);
     } catch (error) {
       this.#deps.faults.report(error as Error);
       return;
@@ -250,15 +250,15 @@ export class Membership {
     this.#enter(kept);
   }
 
-  #enter(kept: KeptHistory): void {
+  #enter(kept: KeptVersions): void {
     const { chain, events, log } = this.#deps;
-    const { recovery, voting } = this.#parts;
+    const { rebuild, voting } = this.#parts;
     voting.stop();
     this.#kept = kept;
     this.#confirmers.clear();
     this.#uninstalledRecovery = undefined;
-    this.#wish = intentOf(this.history, this.file.keys);
-    this.#parts = this.#assemble(recovery.state);
+    this.#wish = intentOf(this.versions, this.file.keys);
+    this.#parts = this.#assemble(rebuild.state);
     const { voters, voting: next } = this.#parts;
     log.info(`Version ${this.version.number} of the member list is in force: ${voters.names.join(', ')}`);
     // A node that has just learnt of the version may have the version's first block only on a side branch.
@@ -268,22 +268,22 @@ export class Membership {
     next.start();
   }
 
-  #assemble(recoveryState: RecoveryState): MemberParts {
+  #assemble(rebuildState: RebuildState): MemberParts {
     const { members, number } = this.version;
     const zero: PinnedList | undefined =
       number === 0 ? { members: [...members], isReleased: this.#isReleased } : undefined;
     return assembleMembers(this.#deps, {
       alarms: this.alarms,
       file: this.file.keys,
-      history: this.history,
+      versions: this.versions,
       keeper: this.#keeper,
       onIdle: () => this.#handOver(),
-      recoveryState,
+      rebuildState,
       zero,
     });
   }
 
-  #versionZero(members: Version['members']): KeptHistory {
-    return { history: [versionZero(this.#deps.chain.genesis.hash, members)], commits: {} };
+  #versionZero(members: Version['members']): KeptVersions {
+    return { versions: [versionZero(this.#deps.chain.genesis.hash, members)], commits: {} };
   }
 }

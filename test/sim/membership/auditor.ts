@@ -1,7 +1,7 @@
 import { verifyTlogProof } from '../../../src/client/verify.js';
 import { quorumOf } from '../../../src/consensus/finality.js';
 import { writeExport } from '../../../src/consensus/membership/export.js';
-import { everyoneIn, hasKey, stolenIn, type History } from '../../../src/consensus/membership/version.js';
+import { everyoneIn, hasKey, stolenIn, type ListVersions } from '../../../src/consensus/membership/version.js';
 import { ProofError } from '../../../src/consensus/proofs/proof-error.js';
 import { readTlogProof } from '../../../src/consensus/proofs/log/tlog-proof.js';
 import { HttpProblem } from '../../../src/node/base/common/http-problem.js';
@@ -58,35 +58,35 @@ export class Auditor {
   }
 
   /**
-   * Verifies the collected proofs against the export of each history.
-   * @param last the history at the end of the run. Its export must also verify the proofs of abandoned versions.
+   * Verifies the collected proofs against the export of each series of versions.
+   * @param last the versions at the end of the run. Its export must also verify the proofs of abandoned versions.
    */
-  verifyAll(histories: Iterable<History>, last: History): void {
+  verifyAll(series: Iterable<ListVersions>, last: ListVersions): void {
     const { net } = this.companies;
     net.count('proofs', this.#served.size);
-    for (const history of histories) {
-      const file = writeExport(history);
-      const isLast = history.at(-1)!.id === last.at(-1)!.id;
+    for (const versions of series) {
+      const file = writeExport(versions);
+      const isLast = versions.at(-1)!.id === last.at(-1)!.id;
       for (const { proof, node, versionId } of this.#served.values()) {
-        if (!isLast && !history.some(({ id }) => id === versionId)) continue;
+        if (!isLast && !versions.some(({ id }) => id === versionId)) continue;
         try {
           net.count(`proof checks: ${verifyTlogProof(proof, file).grade}`);
         } catch (error) {
           if (!(error instanceof ProofError)) throw error;
-          if (needsStolenKey(proof, history)) net.count('proof checks: void by a stolen key');
-          else net.violations.push(`a proof of ${node} fails with export ${history.length - 1}: ${error.message}`);
+          if (needsStolenKey(proof, versions)) net.count('proof checks: void by a stolen key');
+          else net.violations.push(`a proof of ${node} fails with export ${versions.length - 1}: ${error.message}`);
         }
       }
     }
   }
 }
 
-function needsStolenKey(proof: string, history: History): boolean {
+function needsStolenKey(proof: string, versions: ListVersions): boolean {
   const { signatures, text } = readTlogProof(proof).checkpoint;
-  const cosigners = new Cosigners(everyoneIn(history));
+  const cosigners = new Cosigners(everyoneIn(versions));
   const signers = signatures.flatMap((signature) => cosigners.check(signature, text) ?? []);
-  const others = signers.filter(({ key }) => !stolenIn(history).includes(key));
-  const lists = history.slice(1).flatMap(({ members, past }) => [members, ...past]);
+  const others = signers.filter(({ key }) => !stolenIn(versions).includes(key));
+  const lists = versions.slice(1).flatMap(({ members, past }) => [members, ...past]);
   const hasQuorum = lists.some((list) => list.filter(({ key }) => hasKey(others, key)).length >= quorumOf(list.length));
   return others.length < signers.length && !hasQuorum;
 }

@@ -1,7 +1,7 @@
 import { utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileKeysOfHistory } from '../../../src/consensus/membership/export.js';
-import { hasKey, inForce, type History, type MemberKey } from '../../../src/consensus/membership/version.js';
+import { fileKeysOfVersions } from '../../../src/consensus/membership/export.js';
+import { hasKey, inForce, type ListVersions, type MemberKey } from '../../../src/consensus/membership/version.js';
 import type { NodeConfig } from '../../../src/node/base/config/node-config.js';
 import { MembersService } from '../../../src/node/members/members.service.js';
 import type { Membership } from '../../../src/node/members/membership.js';
@@ -54,10 +54,10 @@ export class Companies {
     return this.names.filter((name) => !this.net.dead.includes(name));
   }
 
-  /** The longest version history among the honest nodes. */
-  get newest(): History {
-    const histories = this.honest.map((name) => this.membershipOf(name).history);
-    return histories.reduce((one, other) => (other.length > one.length ? other : one));
+  /** The longest series of versions among the honest nodes. */
+  get newest(): ListVersions {
+    const series = this.honest.map((name) => this.membershipOf(name).versions);
+    return series.reduce((one, other) => (other.length > one.length ? other : one));
   }
 
   /** The nodes whose keys are in the newest version. */
@@ -68,7 +68,7 @@ export class Companies {
 
   /** The file that `member export` would currently produce. */
   get currentFile(): ListFile {
-    return fileKeysOfHistory(this.newest);
+    return fileKeysOfVersions(this.newest);
   }
 
   get nowSeconds(): number {

@@ -1,11 +1,11 @@
-import { hasKey, isRetired, type History } from '../../../src/consensus/membership/version.js';
+import { hasKey, isRetired, type ListVersions } from '../../../src/consensus/membership/version.js';
 import { MembersService } from '../../../src/node/members/members.service.js';
 import type { Companies } from './companies.js';
 
 /** Checks every version that an honest node enters, and every alarm that it raises. */
 export class ListWatch {
-  /** Every history that an honest node has had, by the id of its last version. */
-  readonly histories = new Map<string, History>();
+  /** Every series of versions that an honest node has had, by the id of its last version. */
+  readonly series = new Map<string, ListVersions>();
   /**
    * Nodes whose vote record was restored from an old copy. They may receive votes of their own that the record lacks.
    */
@@ -20,8 +20,8 @@ export class ListWatch {
       const name = config.node.nodeId;
       if (faulty.has(name)) return;
       const { events, membership } = app.get(MembersService);
-      this.#check(name, membership!.history);
-      events.on('version', () => this.#check(name, membership!.history));
+      this.#check(name, membership!.versions);
+      events.on('version', () => this.#check(name, membership!.versions));
       events.on('alarm', (text) => {
         if (faulty.has(name) || this.#hasCause(name, text)) return;
         net.violations.push(`${name} raised an alarm without cause: ${text}`);
@@ -34,20 +34,20 @@ export class ListWatch {
     this.#idByNumber.clear();
   }
 
-  #check(name: string, history: History): void {
+  #check(name: string, versions: ListVersions): void {
     const { ended, net } = this.companies;
-    const [before, version] = [history.at(-2), history.at(-1)!];
+    const [before, version] = [versions.at(-2), versions.at(-1)!];
     if (before === undefined) return;
     const report = (what: string): void => void net.violations.push(`version ${version.number} at ${name} ${what}`);
-    for (const { id, number } of history.slice(1)) {
+    for (const { id, number } of versions.slice(1)) {
       if ((this.#idByNumber.get(number) ?? id) === id) this.#idByNumber.set(number, id);
       else if (!this.maySplit) report(`has a different version ${number} than other nodes`);
     }
-    if (this.histories.has(version.id)) return;
-    this.histories.set(version.id, history);
+    if (this.series.has(version.id)) return;
+    this.series.set(version.id, versions);
     const dropped = before.members.filter(({ key }) => !hasKey(version.members, key) && !ended.has(key));
     for (const member of dropped) report(`drops ${member.name}, whom nobody removed: a stale file undid a change`);
-    const earlier: History = [history[0], ...history.slice(1, -1)];
+    const earlier: ListVersions = [versions[0], ...versions.slice(1, -1)];
     if (version.members.some(({ key }) => isRetired(earlier, key))) report('brings back a retired key');
   }
 

@@ -81,7 +81,7 @@ export class Operators {
     return withNew(edit === 'swap' || voters.length >= this.maxMembers ? companies.end(file, key) : file, `m${number}`);
   }
 
-  /** Reports whether a node with a new key can start with this file. Only the keys in force endorse a history. */
+  /** Reports whether a node with a new key can start with this file. Only the keys in force endorse versions. */
   #canBeVouchedFor(file: ListFile): boolean {
     const voters = votersIn(file);
     const { members } = inForce(this.companies.newest);
@@ -93,7 +93,7 @@ export class Operators {
     return dice.below(dice.next() < 0.15 ? 10_000 : 1_000);
   }
 
-  /** Delivers a file after a delay. A node that has no history yet keeps its initial file until it has one. */
+  /** Delivers a file after a delay. A node that has no versions yet keeps its initial file until it has some. */
   #send(name: string, file: ListFile, delayMs: number): void {
     const { companies } = this;
     companies.net.clock.after(delayMs, () => {
@@ -107,7 +107,7 @@ export class Operators {
   async shutDownRetired(): Promise<void> {
     const { companies } = this;
     const { dice, honest, newest } = companies;
-    if (honest.some((name) => companies.membershipOf(name).history.length < newest.length)) return;
+    if (honest.some((name) => companies.membershipOf(name).versions.length < newest.length)) return;
     for (const name of honest) {
       const key = keyOf(name);
       const hasRetired = hasKey(everyoneIn(newest), key) && isRetired(newest, key);

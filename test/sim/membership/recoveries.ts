@@ -128,8 +128,8 @@ function furthest(companies: Companies): string {
 async function recover({ auditor, companies, watch }: Run, author: string, request: RecoveryRequest): Promise<void> {
   const { names, net } = companies;
   for (const name of companies.alive) await net.stop(name);
-  auditor.keepOnly(new Set(names.flatMap((name) => companies.membershipOf(name).history.map(({ id }) => id))));
-  const { members } = inForce(companies.membershipOf(author).history);
+  auditor.keepOnly(new Set(names.flatMap((name) => companies.membershipOf(name).versions.map(({ id }) => id))));
+  const { members } = inForce(companies.membershipOf(author).versions);
   const gone = members.filter(({ key }) => !names.some((name) => keyOf(name) === key));
   for (const { key } of gone) companies.ended.add(key);
   const without = gone.map(({ name }) => name);

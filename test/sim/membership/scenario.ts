@@ -125,7 +125,7 @@ async function audit({ auditor, companies, watch }: Run): Promise<void> {
   auditor.collect();
   const exports = new Set(net.nodes.map(({ app }) => app.get(MembersService).export()));
   if (exports.size !== 1) net.violations.push(`the nodes have ${exports.size} different exports`);
-  auditor.verifyAll(watch.histories.values(), companies.newest);
+  auditor.verifyAll(watch.series.values(), companies.newest);
   net.count('handovers', companies.newest.slice(1).filter(({ recovery }) => recovery === undefined).length);
   if (net.violations.length + net.contradictions.length > 0) throw new Error('an invariant was violated');
 }

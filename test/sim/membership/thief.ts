@@ -1,7 +1,7 @@
 import { endorsementBytes } from '../../../src/consensus/membership/endorsement.js';
 import { votersIn } from '../../../src/consensus/membership/member-file.js';
 import { hasKey, inForce, isRetired, versionOf, versionText } from '../../../src/consensus/membership/version.js';
-import type { History, ListedMember } from '../../../src/consensus/membership/version.js';
+import type { ListVersions, ListedMember } from '../../../src/consensus/membership/version.js';
 import { readOwnKey, type OwnKey } from '../../../src/consensus/private-key.js';
 import { signVote, type SignedVote } from '../../../src/consensus/vote.js';
 import { decodeMessage, encodeMessage, type BodyOf } from '../../../src/node/core/peers/link/messages.js';
@@ -18,7 +18,7 @@ type StolenKey = ListedMember & { readonly secret: OwnKey };
 
 /**
  * A malicious follower that obtains each retired key once no honest node trusts that key any more. Before each response
- * it sends forged commits, and forged histories with endorsements.
+ * it sends forged commits, and forged versions with endorsements.
  */
 export class Thief implements Dialect {
   readonly #stolenKeys = new Map<string, StolenKey>();
@@ -50,8 +50,8 @@ export class Thief implements Dialect {
     const forkAt = dice.below(newest.length);
     this.#forgeries = [
       ...[newest[0], dice.pick(newest), inForce(newest)].map(({ id }) => this.#commits(id, block)),
-      this.#history([newest[0], ...newest.slice(1, forkAt + 1)], block),
-      this.#history([newest[0], ...newest.slice(1, 2)], block),
+      this.#forge([newest[0], ...newest.slice(1, forkAt + 1)], block),
+      this.#forge([newest[0], ...newest.slice(1, 2)], block),
     ];
   }
 
@@ -72,8 +72,8 @@ export class Thief implements Dialect {
     for (const node of this.#seen) {
       const key = keyOf(node);
       const isRetiredAt = (name: string): boolean => {
-        const [{ history, file }, onDisk] = [companies.membershipOf(name), companies.fileOf(name)];
-        if (history.length > 1) return isRetired(history, key);
+        const [{ versions, file }, onDisk] = [companies.membershipOf(name), companies.fileOf(name)];
+        if (versions.length > 1) return isRetired(versions, key);
         return [file.keys, onDisk].every((keys) => hasKey(keys, key) && !hasKey(votersIn(keys), key));
       };
       if (this.#stolenKeys.has(key) || !companies.honest.every(isRetiredAt)) continue;
@@ -87,17 +87,22 @@ export class Thief implements Dialect {
     return this.#message(versionId, { votes: [...this.#stolenKeys.values()].map(sign).map(encodeVote) });
   }
 
-  /** Continues a genuine history with versions of the retired keys, until it is longer than any other. */
-  #history(start: History, block: string): Uint8Array {
+  /** Continues genuine versions with versions of the retired keys, until no other series is as long. */
+  #forge(start: ListVersions, block: string): Uint8Array {
     const stolenKeys = [...this.#stolenKeys.values()];
-    let history = start;
-    while (history.length <= this.companies.newest.length) {
-      const proposal = { number: history.length, after: inForce(history).id, members: stolenKeys, recovery: undefined };
-      history = [...history, versionOf({ ...proposal, stolen: [], dated: [], past: [] }, block, 1)];
+    let versions = start;
+    while (versions.length <= this.companies.newest.length) {
+      const proposal = {
+        number: versions.length,
+        after: inForce(versions).id,
+        members: stolenKeys,
+        recovery: undefined,
+      };
+      versions = [...versions, versionOf({ ...proposal, stolen: [], dated: [], past: [] }, block, 1)];
     }
-    const { id } = inForce(history);
+    const { id } = inForce(versions);
     return this.#message(id, {
-      history: history.slice(1).map(versionText),
+      history: versions.slice(1).map(versionText),
       endorsements: stolenKeys.map(({ key, secret }) =>
         encodeSigned({ key, signature: hexOf(secret.sign(endorsementBytes(id))) }),
       ),

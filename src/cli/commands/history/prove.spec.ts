@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ID, run, serve, type Reply } from '../../../../test/support/cli-rig.js';
 import { signedHistory, type SignedHistory } from '../../../../test/support/history-proof.js';
-import { historyOf } from '../../../../test/support/member-history.js';
+import { versionsOf } from '../../../../test/support/member-versions.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { writeExport } from '../../../consensus/membership/export.js';
 
@@ -24,7 +24,7 @@ async function prove(
   let posts = 0;
   const url = await serve({
     'GET /members': () => ({ body: { members: [] } }),
-    'GET /members/export': () => ({ body: writeExport(historyOf([[...SIGNERS, 'corp']])) }),
+    'GET /members/export': () => ({ body: writeExport(versionsOf([[...SIGNERS, 'corp']])) }),
     'POST /history/proofs': () => {
       posts++;
       return PENDING;

@@ -106,9 +106,9 @@ function startSection(start: RecoveryStart): Section {
 
 function listSections(plan: RecoveryPlan): Section[] {
   const { dated, members, number, past, stolen, time } = recoveredVersion(plan);
-  const before = inForce(plan.history).members;
+  const before = inForce(plan.versions).members;
   const leaving = before.filter(({ key }) => !hasKey(members, key));
-  const named = [...everyoneIn([...plan.history, ...plan.abandoned]), ...plan.file];
+  const named = [...everyoneIn([...plan.versions, ...plan.abandoned]), ...plan.file];
   const sections: Section[] = [
     [
       `Version ${number} of the member list, dated ${dateOf(time)}, has a quorum of ${quorumOf(members.length)} among:`,
@@ -151,7 +151,7 @@ function versionLines({ dated, members, past, recovery, stolen }: Version): stri
 
 function describeProofs(plan: RecoveryPlan): string {
   const { members, stolen } = recoveredVersion(plan);
-  const hasLeavers = inForce(plan.history).members.some(({ key }) => !hasKey(members, key));
+  const hasLeavers = inForce(plan.versions).members.some(({ key }) => !hasKey(members, key));
   const sentences = [
     `older proofs, also those of dropped blocks, verify with the new export${stolen.length > 0 ? ', unless they need a stolen key' : ''}.`,
     ...(hasLeavers ? ['those that fewer than two remaining members signed are graded weak.'] : []),

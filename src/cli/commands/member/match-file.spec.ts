@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import { fileOf, historyOf, member, successorOf, withVersion } from '../../../../test/support/member-history.js';
+import { fileOf, versionsOf, member, successorOf, withVersion } from '../../../../test/support/member-versions.js';
 import { memberLine } from '../../../../test/support/tlog.js';
 import type { Members } from '../../../client/answers.js';
-import { fingerprintOfFile, fingerprintOfHistory, writeExport } from '../../../consensus/membership/export.js';
-import type { History } from '../../../consensus/membership/version.js';
+import { fingerprintOfFile, fingerprintOfVersions, writeExport } from '../../../consensus/membership/export.js';
+import type { ListVersions } from '../../../consensus/membership/version.js';
 import { matchFile, type FileMatch } from './match-file.js';
 
-const FIRST = historyOf([['acme', 'bolt']]);
+const FIRST = versionsOf([['acme', 'bolt']]);
 const SECOND = withVersion(FIRST, successorOf(FIRST, ['acme', 'bolt', 'corp']), 3_000);
 const THIRD = withVersion(SECOND, successorOf(SECOND, ['acme', 'corp'], { stolen: [member('bolt').key] }), 4_000);
 const GENESIS = FIRST[0].id;
 const PLAIN = memberLine('acme') + memberLine('bolt');
 const DATED = PLAIN + memberLine('corp', 'valid-after="20260101Z"');
 
-function viewOf(histories: readonly History[], state: 'same' | 'stale' = 'same'): Members {
-  const versions = histories.map((history) => {
-    const { number, id, block, members, stolen } = history.at(-1)!;
-    const fingerprint = fingerprintOfHistory(history);
+function viewOf(stages: readonly ListVersions[], state: 'same' | 'stale' = 'same'): Members {
+  const versions = stages.map((stage) => {
+    const { number, id, block, members, stolen } = stage.at(-1)!;
+    const fingerprint = fingerprintOfVersions(stage);
     const fileFingerprint = fingerprintOfFile(fileOf(...members.map(({ name }) => memberLine(name))), GENESIS);
     const rest = { since: null, members: [], isRecovery: false };
     return { number, id, block, fingerprint, fileFingerprint, stolen: stolen.map(() => 'SHA256:bolt'), ...rest };

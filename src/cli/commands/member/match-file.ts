@@ -3,7 +3,7 @@
 import type { Members } from '../../../client/answers.js';
 import { list } from '../../../common/words.js';
 import type { Hash } from '../../../consensus/codec.js';
-import { fingerprintOfFile, fingerprintOfHistory, readExport } from '../../../consensus/membership/export.js';
+import { fingerprintOfFile, fingerprintOfVersions, readExport } from '../../../consensus/membership/export.js';
 import { fileKeysOf } from '../../../consensus/membership/member-file.js';
 import { readSignerFile } from '../../../consensus/proofs/allowed-signers.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
@@ -29,8 +29,8 @@ export interface FileMatch {
 export function matchFile(file: Uint8Array, view: Members, genesis: Hash): FileMatch {
   const { versions = [] } = view;
   try {
-    const history = readExport(file, genesis);
-    if (history !== undefined) return matchExport(fingerprintOfHistory(history), versions);
+    const exported = readExport(file, genesis);
+    if (exported !== undefined) return matchExport(fingerprintOfVersions(exported), versions);
     const keys = fileKeysOf(readSignerFile(file), genesis);
     if (keys.length === 0) return noMatch('The file has no member key for this network');
     return matchPlainList(fingerprintOfFile(keys, genesis), view);

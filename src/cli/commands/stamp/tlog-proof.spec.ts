@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { run } from '../../../../test/support/cli-rig.js';
-import { GENESIS, historyOf } from '../../../../test/support/member-history.js';
+import { GENESIS, versionsOf } from '../../../../test/support/member-versions.js';
 import { memberFolder, writeMembers } from '../../../../test/support/members.js';
 import { startRestApp } from '../../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
@@ -35,7 +35,7 @@ it('waits for the signature of a connected member that signs after the quorum', 
   const api = {
     status: () => Promise.resolve({ final: {} }),
     members: () => Promise.resolve({ members: ['acme', 'bolt', 'corp'].map((name) => ({ name, missingSince: null })) }),
-    memberExport: () => Promise.resolve(writeExport(historyOf([['acme', 'bolt', 'corp']]))),
+    memberExport: () => Promise.resolve(writeExport(versionsOf([['acme', 'bolt', 'corp']]))),
     tlogProof: () => Promise.resolve(answers.shift()),
   } as unknown as MinichainClient;
   const path = join(temporaryDirectory(), 'a.tlog-proof');

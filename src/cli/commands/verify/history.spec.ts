@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { run } from '../../../../test/support/cli-rig.js';
 import { signedHistory, writeHistoryFolder } from '../../../../test/support/history-proof.js';
-import { historyOf } from '../../../../test/support/member-history.js';
+import { versionsOf } from '../../../../test/support/member-versions.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { proofSignedAt } from '../../../../test/support/tlog.js';
 import { writeExport } from '../../../consensus/membership/export.js';
@@ -11,7 +11,7 @@ import { writeExport } from '../../../consensus/membership/export.js';
 function prepare(signers = ['acme', 'bolt']): { folder: string; members: string[] } {
   const directory = temporaryDirectory();
   const list = join(directory, 'auditor.txt');
-  writeFileSync(list, writeExport(historyOf([['acme', 'bolt', 'corp']])));
+  writeFileSync(list, writeExport(versionsOf([['acme', 'bolt', 'corp']])));
   return { folder: writeHistoryFolder(join(directory, 'proof'), signedHistory(signers)), members: ['--members', list] };
 }
 

@@ -2,18 +2,18 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { run } from '../../../../test/support/cli-rig.js';
-import { historyOf } from '../../../../test/support/member-history.js';
+import { versionsOf } from '../../../../test/support/member-versions.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { proofSignedAt } from '../../../../test/support/tlog.js';
-import { fingerprintOfHistory, writeExport } from '../../../consensus/membership/export.js';
+import { fingerprintOfVersions, writeExport } from '../../../consensus/membership/export.js';
 
-const HISTORY = historyOf([['acme'], ['acme', 'bolt', 'corp']]);
+const VERSIONS = versionsOf([['acme'], ['acme', 'bolt', 'corp']]);
 
 function verify(times: Readonly<Record<string, number>>, ...options: string[]): ReturnType<typeof run> {
   const directory = temporaryDirectory();
   const [proof, list] = [join(directory, 'paid.tlog-proof'), join(directory, 'auditor.txt')];
   writeFileSync(proof, proofSignedAt(times));
-  writeFileSync(list, writeExport(HISTORY));
+  writeFileSync(list, writeExport(VERSIONS));
   return run(['verify', proof, '--members', list, ...options]);
 }
 
@@ -21,7 +21,7 @@ it('accepts a weak proof, and prints the condition and the reason first', async 
   const { code, out } = await verify({ acme: 1_000 });
   expect(code).toBe(0);
   expect(out).toMatch(/^This is valid only if the members confirm[^]*\nWeak proof: [^]*existed by/);
-  expect(out).toContain(fingerprintOfHistory(HISTORY));
+  expect(out).toContain(fingerprintOfVersions(VERSIONS));
 });
 
 it('rejects only weak proofs with --strict', async () => {
@@ -30,7 +30,7 @@ it('rejects only weak proofs with --strict', async () => {
   const full = await verify({ acme: 3_000, bolt: 3_000 }, '--strict', '--json');
   expect([full.code, JSON.parse(full.out)]).toMatchObject([
     0,
-    { grade: 'full', fingerprint: fingerprintOfHistory(HISTORY) },
+    { grade: 'full', fingerprint: fingerprintOfVersions(VERSIONS) },
   ]);
 });
 
@@ -44,7 +44,7 @@ const SIGNED = { acme: 3_000, bolt: 3_000 };
  */
 function folderOf(files: Readonly<Record<string, string>>): [string, string, string] {
   const directory = temporaryDirectory();
-  for (const [name, content] of Object.entries({ ...files, 'auditor.txt': writeExport(HISTORY) })) {
+  for (const [name, content] of Object.entries({ ...files, 'auditor.txt': writeExport(VERSIONS) })) {
     mkdirSync(dirname(join(directory, name)), { recursive: true });
     writeFileSync(join(directory, name), content);
   }
@@ -57,7 +57,7 @@ const stamped = (name: string, content = name): Record<string, string> => ({
 });
 
 it('pins the fingerprint', async () => {
-  const pinned = await verify(SIGNED, '--fingerprint', fingerprintOfHistory(HISTORY));
+  const pinned = await verify(SIGNED, '--fingerprint', fingerprintOfVersions(VERSIONS));
   expect([pinned.code, pinned.out]).toEqual([0, expect.stringMatching(/^The text "paid" existed by/)]);
   const other = await verify(SIGNED, '--fingerprint', '0'.repeat(40), '--json');
   expect([other.code, JSON.parse(other.out)]).toMatchObject([1, { check: 'fingerprint' }]);

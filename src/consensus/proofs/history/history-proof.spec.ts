@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { TAMPERINGS, signedHistory, type SignedHistory } from '../../../../test/support/history-proof.js';
-import { GENESIS, historyOf, member, successorOf, withVersion } from '../../../../test/support/member-history.js';
+import { GENESIS, versionsOf, member, successorOf, withVersion } from '../../../../test/support/member-versions.js';
 import { memberLine } from '../../../../test/support/tlog.js';
-import { fingerprintOfHistory, writeExport } from '../../membership/export.js';
+import { fingerprintOfVersions, writeExport } from '../../membership/export.js';
 import type { CosignatureOptions } from '../log/cosignatures.js';
 import { textOf } from '../log/sentence.js';
 import { signatureFileName } from './folder.js';
@@ -11,7 +11,7 @@ import { historySentencesOf } from './verdict.js';
 
 const THREE = ['acme', 'bolt', 'corp'];
 const TWO = ['acme', 'bolt'];
-const EXPORT = writeExport(historyOf([THREE]));
+const EXPORT = writeExport(versionsOf([THREE]));
 const PLAIN = THREE.map((name) => memberLine(name)).join('');
 const PROOF = signedHistory(TWO);
 const OTHER_NETWORK = 'ef'.repeat(32);
@@ -27,7 +27,7 @@ function check(
 }
 
 const words = (proof: SignedHistory): string => historySentencesOf(check(proof), 5_000).map(textOf).join('\n');
-const exportOf = (...lists: string[][]): { members: string } => ({ members: writeExport(historyOf(lists)) });
+const exportOf = (...lists: string[][]): { members: string } => ({ members: writeExport(versionsOf(lists)) });
 
 describe.each([
   ['an export', EXPORT],
@@ -115,7 +115,7 @@ describe('the member list', () => {
   });
 
   it('voids the signatures of stolen keys', () => {
-    const first = historyOf([THREE]);
+    const first = versionsOf([THREE]);
     const members = writeExport(
       withVersion(first, successorOf(first, ['acme:new', 'bolt', 'corp'], { stolen: [member('acme').key] }), 2_000),
     );
@@ -133,7 +133,7 @@ describe('the member list', () => {
     expect(() => check({ ...PROOF, signatures: [...PROOF.signatures, ...foreign.signatures] })).toThrow(
       'different networks',
     );
-    expect(check(PROOF, { fingerprint: fingerprintOfHistory(historyOf([THREE])) }).isPinned).toBe(true);
+    expect(check(PROOF, { fingerprint: fingerprintOfVersions(versionsOf([THREE])) }).isPinned).toBe(true);
   });
 });
 

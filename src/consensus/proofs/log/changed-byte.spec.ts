@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { historyOf } from '../../../../test/support/member-history.js';
+import { versionsOf } from '../../../../test/support/member-versions.js';
 import { memberLine, proofSignedAt } from '../../../../test/support/tlog.js';
 import { sha256 } from '../../hash.js';
 import { writeExport } from '../../membership/export.js';
@@ -14,7 +14,7 @@ const SINCE = 'valid-after="19700102Z"';
 // and would then prove an earlier time.
 const PROOF = proofSignedAt({ acme: 100, bolt: 200, corp: 300 }, DOCUMENT);
 const LISTS = {
-  export: writeExport(historyOf([['acme'], ['acme', 'bolt', 'corp'], ['acme', 'bolt', 'corp', 'dora']])),
+  export: writeExport(versionsOf([['acme'], ['acme', 'bolt', 'corp'], ['acme', 'bolt', 'corp', 'dora']])),
   'plain list': `# ours\n${memberLine('acme')}${memberLine('bolt')}${memberLine('corp')}${memberLine('dora', SINCE)}`,
 };
 

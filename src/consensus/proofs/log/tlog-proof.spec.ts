@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { memberLine, proofSignedAt } from '../../../../test/support/tlog.js';
-import { historyOf, member } from '../../../../test/support/member-history.js';
-import { fingerprintOfHistory, writeExport } from '../../membership/export.js';
+import { versionsOf, member } from '../../../../test/support/member-versions.js';
+import { fingerprintOfVersions, writeExport } from '../../membership/export.js';
 import { ProofError } from '../proof-error.js';
 import { textOf } from './sentence.js';
 import { checkTlogProof } from './tlog-proof.js';
@@ -104,18 +104,18 @@ it('rejects a proof from a different network than the requested one', () => {
 });
 
 it('takes the quorum from an export, and names retired keys', () => {
-  const history = historyOf(
+  const versions = versionsOf(
     [
       ['acme', 'bolt', 'corp'],
       ['acme', 'bolt:new', 'corp', 'dora'],
     ],
     AT + 100,
   );
-  const members = writeExport(history);
+  const members = writeExport(versions);
   expect(checkTlogProof(OF_TWO, { members })).toMatchObject({
     grade: 'earlier',
     needed: 2,
-    fingerprint: fingerprintOfHistory(history),
+    fingerprint: fingerprintOfVersions(versions),
   });
   expect(outcome(OF_TWO, members)).toContain('Acme and Bolt (retired key) signed this.');
   expect(outcome(OF_TWO, members.replace(/^dora .*\n/m, ''))).toMatch(/^refused, signers: .*member export/);
@@ -142,7 +142,7 @@ it('accepts a required number of members that differs from the quorum', () => {
 });
 
 it('reports a name that contains a space exactly as it is listed', () => {
-  const members = writeExport(historyOf([['Acme Corp']]));
+  const members = writeExport(versionsOf([['Acme Corp']]));
   const { signed } = checkTlogProof(proofSignedAt({ 'Acme Corp': AT }), { members });
   expect(signed).toMatchObject([{ name: member('Acme Corp').name, isRetired: false }]);
 });

@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { Statement } from 'better-sqlite3';
 import type { Database } from '../../base/storage/database.js';
 import type { MetaKey } from '../../base/storage/tables.js';
-import { DATABASE } from '../../base/storage/database-token.js';
+import { DATABASE } from '../../base/common/injection-keys.js';
 import { createTransact, type Transact } from '../../base/storage/transact.js';
 
 const PROBE_KEY: MetaKey = 'health_probe_ms';

@@ -1,4 +1,4 @@
-/** Injection tokens for the values that a node receives from outside (see environment.ts). Services are injected by class. */
+/** Keys of the injected values, most of which come from environment.ts. Services are injected by class. */
 export const CLOCK = Symbol('Clock');
 export const RANDOM = Symbol('Random');
 export const LOGGER = Symbol('Logger');
@@ -6,6 +6,7 @@ export const LOG_OUTPUT = Symbol('LogOutput');
 export const REGISTRY = Symbol('Registry');
 export const NODE_CONFIG = Symbol('NodeConfig');
 export const CONSENSUS_PARAMS = Symbol('ConsensusParams');
+export const DATABASE = Symbol('Database');
 export const LOADING_REPORT = Symbol('LoadingReport');
 /** The value of `http.max_waiting_requests`, reduced if the node has few connections available. */
 export const MAX_WAITING_REQUESTS = Symbol('MAX_WAITING_REQUESTS');

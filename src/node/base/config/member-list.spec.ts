@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { historyOf } from '../../../../test/support/member-history.js';
+import { versionsOf } from '../../../../test/support/member-versions.js';
 import { linux } from '../../../../test/support/programs.js';
 import { temporaryDirectory } from '../../../../test/support/node-process.js';
 import { memberLine } from '../../../../test/support/tlog.js';
@@ -26,7 +26,7 @@ it.each([
 });
 
 it('ignores the versions in an edited export', () => {
-  writeFileSync(path, writeExport(historyOf([['Acme Corp']])) + memberLine('bolt'));
+  writeFileSync(path, writeExport(versionsOf([['Acme Corp']])) + memberLine('bolt'));
   expect(readMemberList(path)).toMatchObject({ lines: [{ names: ['Acme Corp'] }, { names: ['bolt'] }] });
 });
 

@@ -2,10 +2,9 @@ import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationB
 import { every, type Clock, type Timer } from '../common/clock.js';
 import { Faults } from '../common/faults.js';
 import type { Logger } from '../common/logger.js';
-import { CLOCK, LOGGER } from '../common/injection-keys.js';
+import { CLOCK, DATABASE, LOGGER } from '../common/injection-keys.js';
 import { WalCheckpointer } from './wal-checkpointer.js';
 import { checkFiles, type Database } from './database.js';
-import { DATABASE } from './database-token.js';
 import { DATA_DIR_LOST, DataDirLostError } from './storage-errors.js';
 
 const CHECK_FILES_EVERY_MS = 1_000;

@@ -1,8 +1,7 @@
 import { Global, Inject, Module, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from '../common/logger.js';
-import { LOGGER, NODE_CONFIG } from '../common/injection-keys.js';
+import { DATABASE, LOGGER, NODE_CONFIG } from '../common/injection-keys.js';
 import type { NodeConfig } from '../config/node-config.js';
-import { DATABASE } from './database-token.js';
 import { openDatabase, type Database } from './database.js';
 
 import { StorageWatch } from './storage-watch.js';

@@ -10,7 +10,7 @@ import { computeMerkleRoot } from '../../../consensus/merkle.js';
 import { isHashBelowTarget } from '../../../consensus/target.js';
 import { createCoinbase } from '../../../consensus/coinbase.js';
 import type { Database } from '../../base/storage/database.js';
-import { DATABASE } from '../../base/storage/database-token.js';
+import { DATABASE } from '../../base/common/injection-keys.js';
 
 /** Enough blocks for a response of more than one chunk. */
 const MINED = 200;

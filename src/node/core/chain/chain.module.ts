@@ -1,9 +1,8 @@
 import { Module } from '@nestjs/common';
 import type { Clock } from '../../base/common/clock.js';
-import { CLOCK, CONSENSUS_PARAMS, LOADING_REPORT } from '../../base/common/injection-keys.js';
+import { CLOCK, CONSENSUS_PARAMS, DATABASE, LOADING_REPORT } from '../../base/common/injection-keys.js';
 import type { ConsensusParams } from '../../../consensus/params.js';
 import type { Database } from '../../base/storage/database.js';
-import { DATABASE } from '../../base/storage/database-token.js';
 import { ChainQueries } from './views/chain-queries.js';
 import { ChainController } from './chain.controller.js';
 import { ChainMetrics } from './chain.metrics.js';

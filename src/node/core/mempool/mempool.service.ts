@@ -7,7 +7,7 @@ import { EventHub, type EventSource } from '../../base/common/event-hub.js';
 import { Faults } from '../../base/common/faults.js';
 import type { Logger } from '../../base/common/logger.js';
 import type { Random } from '../../base/common/random.js';
-import { CLOCK, LOGGER, NODE_CONFIG, RANDOM } from '../../base/common/injection-keys.js';
+import { CLOCK, DATABASE, LOGGER, NODE_CONFIG, RANDOM } from '../../base/common/injection-keys.js';
 import { Turns } from '../../base/common/turns.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import type { Hash } from '../../../consensus/codec.js';
@@ -21,7 +21,6 @@ import { encodeSignedTransaction, type SignedTransaction } from '../../../consen
 import type { KeyAndSignature } from '../../../consensus/ssh-signature.js';
 import type { Entry, Transaction } from '../../../consensus/transaction.js';
 import type { Database } from '../../base/storage/database.js';
-import { DATABASE } from '../../base/storage/database-token.js';
 import { CommitQueue } from './commit-queue.js';
 import { EntryChecks, sliceEnd } from './entry-checks.js';
 import { EntrySelection, type Selection } from './entry-selection.js';

@@ -1,6 +1,6 @@
 import { formatBits, targetOf } from '../../../consensus/target.js';
 
-/** Injection token of the node's Hasher. */
+/** Injection key of the node's Hasher. */
 export const HASHER = Symbol('Hasher');
 
 export type SearchResult =

@@ -8,7 +8,15 @@ import { ChainService } from '../chain/chain.service.js';
 import { systemClock } from '../../base/common/clock.js';
 import { Faults } from '../../base/common/faults.js';
 import { systemRandom } from '../../base/common/random.js';
-import { CLOCK, CONSENSUS_PARAMS, LOADING_REPORT, LOGGER, NODE_CONFIG, RANDOM, REGISTRY } from '../../base/common/injection-keys.js';
+import {
+  CLOCK,
+  CONSENSUS_PARAMS,
+  LOADING_REPORT,
+  LOGGER,
+  NODE_CONFIG,
+  RANDOM,
+  REGISTRY,
+} from '../../base/common/injection-keys.js';
 import { paramsOf } from '../../base/config/consensus-params.js';
 import { parseConfig } from '../../base/config/load-config.js';
 import type { NodeConfig } from '../../base/config/node-config.js';

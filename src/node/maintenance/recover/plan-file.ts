@@ -1,7 +1,7 @@
 // The file format in which a network's members exchange a recovery plan (src/consensus/membership/README.md).
 import { z } from 'zod';
 import { RecoveryError, type RecoveryPlan } from '../../../consensus/membership/recovery-plan.js';
-import { isMemberName, readHistory, readVersion, versionText } from '../../../consensus/membership/version.js';
+import { isMemberName, readVersions, readVersion, versionText } from '../../../consensus/membership/version.js';
 import { versionZero, type Version } from '../../../consensus/membership/version.js';
 
 const FORMAT = 'minichain recovery 1';
@@ -42,8 +42,8 @@ const schema = z.strictObject({
 });
 
 export function writePlan(plan: RecoveryPlan): string {
-  const { abandoned, add, file, history, otherLists, signatures, start, time, without } = plan;
-  const [zero, ...versions] = history;
+  const { abandoned, add, file, versions, otherLists, signatures, start, time, without } = plan;
+  const [zero, ...later] = versions;
   const content = {
     format: FORMAT,
     network: zero.id,
@@ -51,8 +51,8 @@ export function writePlan(plan: RecoveryPlan): string {
     start,
     without,
     add,
-    versions: versions.map(versionText),
-    zero: versions.length === 0 ? { members: zero.members, file, otherLists } : undefined,
+    versions: later.map(versionText),
+    zero: later.length === 0 ? { members: zero.members, file, otherLists } : undefined,
     abandoned: abandoned.map(versionText),
     signatures,
   };
@@ -66,14 +66,14 @@ export function writePlan(plan: RecoveryPlan): string {
 export function readPlan(text: string): RecoveryPlan {
   const parsed = schema.safeParse(parseJson(text));
   if (!parsed.success) throw malformed(`check its field "${parsed.error.issues[0]?.path.join('.') || 'format'}"`);
-  const { add, network, signatures, start, time, versions, without, zero } = parsed.data;
-  const history = readHistory(versionZero(network, zero?.members ?? []), versions);
-  if (history === undefined || (zero === undefined) === (versions.length === 0)) {
+  const { add, network, signatures, start, time, versions: texts, without, zero } = parsed.data;
+  const versions = readVersions(versionZero(network, zero?.members ?? []), texts);
+  if (versions === undefined || (zero === undefined) === (texts.length === 0)) {
     throw malformed('its versions do not follow each other');
   }
   const abandoned: Version[] = [];
   for (const version of parsed.data.abandoned.map(readVersion)) {
-    if (version === undefined || ![...history, ...abandoned].some(({ id }) => id === version.after)) {
+    if (version === undefined || ![...versions, ...abandoned].some(({ id }) => id === version.after)) {
       throw malformed('an abandoned version does not follow any other');
     }
     abandoned.push(version);
@@ -83,7 +83,7 @@ export function readPlan(text: string): RecoveryPlan {
     validAfter: line.validAfter,
     validBefore: line.validBefore,
   }));
-  return { abandoned, add, file, history, otherLists: zero?.otherLists ?? [], signatures, start, time, without };
+  return { abandoned, add, file, versions, otherLists: zero?.otherLists ?? [], signatures, start, time, without };
 }
 
 function parseJson(text: string): unknown {

@@ -64,18 +64,18 @@ export function planRecovery(
 ): RecoveryPlan {
   return withStoppedNode(config, false, (node) => {
     const { without = [], add = [] } = request;
-    const { members, number } = inForce(node.history);
+    const { members, number } = inForce(node.versions);
     const names = members.map(({ name }) => name);
     const unknown = without.find((name) => !names.includes(name));
     if (unknown !== undefined) throw new RecoveryError(`${unknown} is not a member: the list has ${list(names)}`);
     const plan: RecoveryPlan = {
       // Recoveries are ordered by time, so this plan's time must be later than the previous recovery's even if a clock
       // was wrong.
-      time: Math.max(time, lastRecoveryTime(node.history) + 1),
+      time: Math.max(time, lastRecoveryTime(node.versions) + 1),
       start: startOf(node, request),
       without: [...new Set(without)],
       add,
-      history: node.history,
+      versions: node.versions,
       file: number === 0 ? node.file : [],
       otherLists: [],
       abandoned: [],
@@ -128,7 +128,7 @@ export function installRecovery(config: NodeConfig, plan: RecoveryPlan): Install
       checkIsCurrent(config, node, plan);
     }
     const losses = lossesOf(node.chain, node.final, plan.start);
-    node.install([...plan.history, version]);
+    node.install([...plan.versions, version]);
     return { kind: 'installed', losses };
   });
 }
@@ -138,13 +138,13 @@ function review(config: NodeConfig, node: StoppedNode, original: RecoveryPlan): 
   if (isInstalled(node, recoveredVersion(original)))
     throw new RecoveryError('this node has already installed the plan');
   const { plan, amendments } = amend(original, node);
-  const isUnknown = ({ id }: Version): boolean => !node.history.some((version) => version.id === id);
+  const isUnknown = ({ id }: Version): boolean => !node.versions.some((version) => version.id === id);
   return {
     plan,
     amendments,
     losses: lossesOf(node.chain, node.final, plan.start),
-    unknownVersions: [...plan.history, ...plan.abandoned].filter(isUnknown),
-    unknownKeys: unknownKeys(plan, node.history, node.file).filter(({ key }) => key !== ownKeyOf(config)),
+    unknownVersions: [...plan.versions, ...plan.abandoned].filter(isUnknown),
+    unknownKeys: unknownKeys(plan, node.versions, node.file).filter(({ key }) => key !== ownKeyOf(config)),
     signer: recoveredVersion(plan).members.find(({ key }) => key === ownKeyOf(config))?.name,
   };
 }
@@ -152,7 +152,7 @@ function review(config: NodeConfig, node: StoppedNode, original: RecoveryPlan): 
 /** @throws RecoveryError if the node's member list or final block has changed since the plan was signed. */
 function checkIsCurrent(config: NodeConfig, node: StoppedNode, plan: RecoveryPlan): void {
   checkApplies(plan, node);
-  const missing = versionsMissingFrom(plan, node.history).at(-1);
+  const missing = versionsMissingFrom(plan, node.versions).at(-1);
   if (missing !== undefined) {
     throw new RecoveryError(
       `the plan is older than this node's version ${missing.number} of the member list: amend it with --sign here`,
@@ -164,8 +164,8 @@ function checkIsCurrent(config: NodeConfig, node: StoppedNode, plan: RecoveryPla
   }
 }
 
-function isInstalled({ history }: StoppedNode, version: Version): boolean {
-  return history[version.number]?.id === version.id;
+function isInstalled({ versions }: StoppedNode, version: Version): boolean {
+  return versions[version.number]?.id === version.id;
 }
 
 /**
@@ -177,8 +177,8 @@ function isAdded(config: NodeConfig, { add }: RecoveryPlan): boolean {
 
 function startOf(node: StoppedNode, { at, before }: RecoveryRequest): RecoveryStart {
   if (at !== undefined) {
-    const { chain, history } = node;
-    const [block, handover] = [findBlock(node, at), chain.node(inForce(history).block)];
+    const { chain, versions } = node;
+    const [block, handover] = [findBlock(node, at), chain.node(inForce(versions).block)];
     if (handover !== undefined && !chain.contains(block, handover) && !chain.contains(handover, block)) {
       throw new RecoveryError("this node's member list is from another branch: make the plan on the chosen branch");
     }

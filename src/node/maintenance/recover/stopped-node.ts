@@ -3,12 +3,12 @@ import type { Hash } from '../../../consensus/codec.js';
 import { votersIn, type FileKey } from '../../../consensus/membership/member-file.js';
 import { RecoveryError } from '../../../consensus/membership/recovery-plan.js';
 import type { NodeKnowledge } from '../../../consensus/membership/recovery-review.js';
-import { inForce, versionZero, type History, type MemberKey } from '../../../consensus/membership/version.js';
+import { inForce, versionZero, type ListVersions, type MemberKey } from '../../../consensus/membership/version.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import { createLogger, type Logger } from '../../base/common/logger.js';
 import { paramsOf } from '../../base/config/consensus-params.js';
 import type { MembersSection, NodeConfig } from '../../base/config/node-config.js';
-import { HISTORY_FILE, HistoryKeeper } from '../../members/list/version-keeper.js';
+import { VERSIONS_FILE, VersionKeeper } from '../../members/list/version-keeper.js';
 import { ListFile } from '../../members/list/list-file.js';
 import { voteFileOf } from '../../members/record/open-record.js';
 import { openPastVotes } from '../../members/voting/past-votes.store.js';
@@ -26,11 +26,11 @@ import { keepOwner } from '../../base/storage/keep-owner.js';
 export class StoppedNode implements NodeKnowledge {
   readonly chain: ChainService;
   readonly file: readonly FileKey[];
-  readonly history: History;
+  readonly versions: ListVersions;
   readonly isPinned: boolean;
   readonly final: Hash;
   readonly hasContradiction: boolean;
-  readonly #histories: HistoryKeeper;
+  readonly #versionKeeper: VersionKeeper;
   readonly #record: KeptVotes | undefined;
 
   constructor(
@@ -46,9 +46,11 @@ export class StoppedNode implements NodeKnowledge {
     this.#record = loaded === 'new' ? undefined : loaded;
     const pinned = pinnedListOf(this.#record, this.file);
     this.isPinned = pinned !== undefined;
-    this.#histories = new HistoryKeeper(database, network, config.members.votesPath);
-    this.history = this.#histories.load()?.history ?? [versionZero(network, pinned?.members ?? votersIn(this.file))];
-    const version = inForce(this.history);
+    this.#versionKeeper = new VersionKeeper(database, network, config.members.votesPath);
+    this.versions = this.#versionKeeper.load()?.versions ?? [
+      versionZero(network, pinned?.members ?? votersIn(this.file)),
+    ];
+    const version = inForce(this.versions);
     const record = this.#record?.genesis === version.id ? this.#record : undefined;
     // Either the vote record or the database may be an old copy, so use whichever has the later final block.
     const [commit] = openPastVotes(database, version.id, network).lastFinal();
@@ -63,23 +65,23 @@ export class StoppedNode implements NodeKnowledge {
   }
 
   /**
-   * Activates the last member list version in `history`. If this method is interrupted, the node refuses to start until
+   * Activates the last of `versions`. If this method is interrupted, the node refuses to start until
    * the installation is repeated.
    */
-  install(history: History): void {
-    const { id, block, members } = inForce(history);
+  install(versions: ListVersions): void {
+    const { id, block, members } = inForce(versions);
     const marker = new UnfinishedInstall(this.database);
     marker.begin(id);
-    this.#histories.save({ history, commits: this.#histories.load()?.commits ?? {} });
+    this.#versionKeeper.save({ versions, commits: this.#versionKeeper.load()?.commits ?? {} });
     // If the node already has a vote record for this member list version, keep it. The node may have lost only its
-    // version history, in which case the record may contain votes.
+    // versions, in which case the record may contain votes.
     if (this.#record?.genesis !== id) {
       const counter = openSaveCounter(this.database);
       const saves = Math.max(counter.load(), this.#record?.saves ?? 0) + 1;
       const start = { round: 0, hash: block, votes: [] };
       voteFileOf(this.config)?.save({
         genesis: id,
-        network: history[0].id,
+        network: versions[0].id,
         isRecovering: false,
         lists: [members.map(({ name }) => name)],
         own: [],
@@ -113,7 +115,7 @@ export function withStoppedNode<T>(config: NodeConfig, mayBeNew: boolean, work: 
     throw new RecoveryError(`there is no database in ${dataDir}: check --data-dir, or start and stop the node once`);
   }
   const recordPath = voteFileOf(config)?.path ?? join(dataDir, DATABASE_FILE);
-  const handOvers = [keepOwner(dataDir), keepOwner(dirname(recordPath), [basename(recordPath), HISTORY_FILE])];
+  const handOvers = [keepOwner(dataDir), keepOwner(dirname(recordPath), [basename(recordPath), VERSIONS_FILE])];
   const { logger: log } = createLogger({ logLevel: 'silent', logFormat: 'json' });
   let database: Database | undefined;
   try {

@@ -57,7 +57,7 @@ const MAX_NOTE_CHARS = 32_768;
 /**
  * Limit on the combined text of all member-list versions in one message: about 2,000 versions with five members each.
  */
-const MAX_HISTORY_CHARS = 1_500_000;
+const MAX_VERSIONS_CHARS = 1_500_000;
 
 export interface VoteGossipDeps {
   readonly clock: Clock;
@@ -137,7 +137,7 @@ export class VoteGossip {
     if (message.asks !== 0n) this.#respond(peer, versionId, message.asks);
     // A peer that uses a member-list version unknown to us may be ahead of us, so send it a request, once per version.
     // If it is ahead, its response contains the commit votes that ended our current version.
-    const isUnknown = !membership.history.some(({ id }) => id === versionId);
+    const isUnknown = !membership.versions.some(({ id }) => id === versionId);
     if (!isUnknown || this.#requestedFor.get(peer) === versionId) return;
     this.#requestedFor.set(peer, versionId);
     peer.budget.charge(COST);
@@ -147,7 +147,7 @@ export class VoteGossip {
   #acceptOffer(peer: Peer, versionId: string, { endorsements, history }: Message): void {
     if (endorsements.length === 0) return;
     checkCount(endorsements.length, MAX_SIGNATURES, 'endorsements');
-    checkCount(charsOf(history), MAX_HISTORY_CHARS, 'characters of the member list');
+    checkCount(charsOf(history), MAX_VERSIONS_CHARS, 'characters of the member list');
     peer.budget.charge(COST * history.length);
     this.#deps.membership.acceptOffer(versionId, history, endorsements.map(decodeSigned), () =>
       peer.budget.charge(COST),
@@ -244,7 +244,7 @@ export class VoteGossip {
     const response: Message = {
       ...own,
       checkpoints: signedLog.view,
-      history: peerVersionId === membership.version.id ? [] : membership.history.slice(1).map(versionText),
+      history: peerVersionId === membership.version.id ? [] : membership.versions.slice(1).map(versionText),
       endorsements: membership.endorsements.map(encodeSigned),
       claim: membership.lead.claim && encodeClaim(membership.lead.claim),
       answer: signed && {

@@ -1,7 +1,12 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { statementText } from '../../../consensus/history/statement.js';
-import { fingerprintOfKey, stolenIn, type History, type MemberKey } from '../../../consensus/membership/version.js';
+import {
+  fingerprintOfKey,
+  stolenIn,
+  type ListVersions,
+  type MemberKey,
+} from '../../../consensus/membership/version.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock, Timer } from '../../base/common/clock.js';
 import { Faults } from '../../base/common/faults.js';
@@ -61,7 +66,7 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
     const { membership, events } = this.members;
     if (membership === undefined) return;
     const wake = (): void => void this.#run(membership);
-    for (const event of ['final', 'recovered', 'version'] as const) events.on(event, wake);
+    for (const event of ['final', 'recordComplete', 'version'] as const) events.on(event, wake);
     this.queries.events.on('indexed', wake);
     wake();
   }
@@ -109,24 +114,24 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
    * Reads the members' new final entries. The search selects by author only, so entries that non-members post under the
    * reserved keys are never read.
    */
-  async #readFinalEntries({ history, parts }: Membership): Promise<void> {
+  async #readFinalEntries({ versions, parts }: Membership): Promise<void> {
     const since = oldestAnsweredTime(this.clock);
     this.#open.dropOlderThan(since);
     this.#due = this.#due.filter(({ request }) => request.time >= since);
     const before = endOfBlock(this.#readableHeight(parts.voting.finalBlock));
     if (this.#cursor.height > before.height) return;
-    const authors = this.#keysInForceSince(since, history).map(fingerprintOfKey);
+    const authors = this.#keysInForceSince(since, versions).map(fingerprintOfKey);
     for await (const entry of this.reader.entries({ authors, since }, { after: this.#cursor, before })) {
-      const request = this.#open.accept(entry, history);
+      const request = this.#open.accept(entry, versions);
       if (request !== undefined) this.#due.push({ request, author: entry.author });
       this.#cursor = { height: entry.height, index: entry.index };
     }
     this.#cursor = { height: before.height + 1, index: 0 };
   }
 
-  #keysInForceSince(time: number, history: History): MemberKey[] {
-    const recent = history.filter(({ number }) => number > 0 && (history[number + 1]?.time ?? Infinity) >= time);
-    return [...new Set(recent.flatMap((version) => trustedMembers(version, history).map(({ key }) => key)))];
+  #keysInForceSince(time: number, versions: ListVersions): MemberKey[] {
+    const recent = versions.filter(({ number }) => number > 0 && (versions[number + 1]?.time ?? Infinity) >= time);
+    return [...new Set(recent.flatMap((version) => trustedMembers(version, versions).map(({ key }) => key)))];
   }
 
   async #answerDue(membership: Membership): Promise<void> {
@@ -137,9 +142,9 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
     }
   }
 
-  #owesStatement({ request, author }: DueRequest, { history, parts }: Membership): boolean {
-    const own = trustedMembers(request.version, history).find(({ key }) => key === parts.gate.key);
-    if (own === undefined || stolenIn(history).some((key) => fingerprintOfKey(key) === author)) return false;
+  #owesStatement({ request, author }: DueRequest, { versions, parts }: Membership): boolean {
+    const own = trustedMembers(request.version, versions).find(({ key }) => key === parts.gate.key);
+    if (own === undefined || stolenIn(versions).some((key) => fingerprintOfKey(key) === author)) return false;
     return this.#open.lacksStatementBy(own.name, request.id);
   }
 

@@ -2,7 +2,7 @@ import type { Hash } from '../../../consensus/codec.js';
 import type { Position } from '../../../consensus/history/line.js';
 import type { HistoryQuery } from '../../../consensus/history/query.js';
 import type { HistoryStatement } from '../../../consensus/history/statement.js';
-import { stolenIn, type History, type ListedMember, type Version } from '../../../consensus/membership/version.js';
+import { stolenIn, type ListVersions, type ListedMember, type Version } from '../../../consensus/membership/version.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import { nowSeconds, type Clock } from '../../base/common/clock.js';
 import type { HistoryDigest } from './history-reader.js';
@@ -23,13 +23,17 @@ export interface FinalRequest {
  * version takes effect still belongs to the old version.
  * @returns undefined for version 0, which can differ between nodes.
  */
-export function versionAt(height: number, history: History, chain: Pick<ChainService, 'node'>): Version | undefined {
-  return history.slice(1).findLast(({ block }) => (chain.node(block)?.height ?? Infinity) < height);
+export function versionAt(
+  height: number,
+  versions: ListVersions,
+  chain: Pick<ChainService, 'node'>,
+): Version | undefined {
+  return versions.slice(1).findLast(({ block }) => (chain.node(block)?.height ?? Infinity) < height);
 }
 
 /** The members of a version, except those whose keys any version declares stolen. */
-export function trustedMembers({ members }: Version, history: History): ListedMember[] {
-  const stolen = stolenIn(history);
+export function trustedMembers({ members }: Version, versions: ListVersions): ListedMember[] {
+  const stolen = stolenIn(versions);
   return members.filter(({ key }) => !stolen.includes(key));
 }
 

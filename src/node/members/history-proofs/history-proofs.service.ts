@@ -94,14 +94,14 @@ export class HistoryProofsService {
     for (;;) {
       await this.reader.pause(caller);
       const changes = this.#changes;
-      const { history } = provingMembership(this.members);
-      request ??= this.collector.finalRequest(id, history);
-      const tally = request && (await this.collector.collect(request, history, statements, caller));
+      const { versions } = provingMembership(this.members);
+      request ??= this.collector.finalRequest(id, versions);
+      const tally = request && (await this.collector.collect(request, versions, statements, caller));
       const nowMs = this.clock.monotonicMs();
       if (request === undefined || tally === undefined) {
         if (nowMs >= endMs) return { id, detail: `the request is not final yet. ${this.members.summary ?? ''}`.trim() };
       } else if (tally.agreed === undefined) {
-        if (nowMs >= endMs) return { id, detail: await this.collector.explain(request, tally, history, caller) };
+        if (nowMs >= endMs) return { id, detail: await this.collector.explain(request, tally, versions, caller) };
       } else {
         endMs = Math.min(endMs, nowMs + GRACE_MS);
         if (nowMs >= endMs || tally.missing.length === 0) {

@@ -2,7 +2,7 @@ import type { Hash } from '../../../consensus/codec.js';
 import type { HistoryEntry } from '../../../consensus/history/line.js';
 import { keysOf } from '../../../consensus/history/keys.js';
 import { readRequest, statementKeyOf } from '../../../consensus/history/statement.js';
-import { fingerprintOfKey, type History, type Version } from '../../../consensus/membership/version.js';
+import { fingerprintOfKey, type ListVersions, type Version } from '../../../consensus/membership/version.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Logger } from '../../base/common/logger.js';
 import { TokenBucket } from '../../base/common/token-bucket.js';
@@ -39,15 +39,15 @@ export class OpenRequests {
   ) {}
 
   /** Processes a member's final entry. Returns a request if the entry is one that members should answer. */
-  accept(entry: HistoryEntry, history: History): FinalRequest | undefined {
+  accept(entry: HistoryEntry, versions: ListVersions): FinalRequest | undefined {
     const query = readRequest(entry.data)?.query;
     if (query === undefined) {
-      for (const key of keysOf(entry.data)) this.#acceptStatement(key, entry, history);
+      for (const key of keysOf(entry.data)) this.#acceptStatement(key, entry, versions);
       return undefined;
     }
     const { id, height, index, time } = entry;
-    const version = versionAt(height, history, this.chain);
-    const member = version && authorIn(version, entry, history);
+    const version = versionAt(height, versions, this.chain);
+    const member = version && authorIn(version, entry, versions);
     if (version === undefined || member === undefined || !this.#isWithinRate(member, time)) return undefined;
     const request = { id, query, position: { height, index }, time, version };
     this.#open.set(statementKeyOf(id), { request, texts: new Map(), named: new Set() });
@@ -66,11 +66,11 @@ export class OpenRequests {
     }
   }
 
-  #acceptStatement(key: string, entry: HistoryEntry, history: History): void {
+  #acceptStatement(key: string, entry: HistoryEntry, versions: ListVersions): void {
     const open = this.#open.get(key);
     if (open === undefined) return;
     const { request, texts, named } = open;
-    const member = authorIn(request.version, entry, history);
+    const member = authorIn(request.version, entry, versions);
     if (member === undefined || texts.has(member)) return;
     texts.set(member, entry.data);
     const { agreed, dissenters } = tallyOf(request.version.members, texts);
@@ -102,6 +102,6 @@ export class OpenRequests {
   }
 }
 
-function authorIn(version: Version, { author }: HistoryEntry, history: History): string | undefined {
-  return trustedMembers(version, history).find(({ key }) => fingerprintOfKey(key) === author)?.name;
+function authorIn(version: Version, { author }: HistoryEntry, versions: ListVersions): string | undefined {
+  return trustedMembers(version, versions).find(({ key }) => fingerprintOfKey(key) === author)?.name;
 }

@@ -3,7 +3,7 @@ import { list } from '../../../common/words.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { readRequest, statementKeyOf, statementText } from '../../../consensus/history/statement.js';
-import { fingerprintOfKey, hasKey, type History } from '../../../consensus/membership/version.js';
+import { fingerprintOfKey, hasKey, type ListVersions } from '../../../consensus/membership/version.js';
 import { encodeArmour, signatureNamespace } from '../../../consensus/ssh-signature.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock } from '../../base/common/clock.js';
@@ -46,7 +46,7 @@ export class ProofCollector {
    * Looks up a request by id. Returns undefined while the request is not final.
    * @throws HttpProblem 404 `request-not-found`, 409 `not-a-member`
    */
-  finalRequest(id: Hash, history: History): FinalRequest | undefined {
+  finalRequest(id: Hash, versions: ListVersions): FinalRequest | undefined {
     const found = this.chain.findTransaction(id);
     const entry = found?.transaction ?? this.mempool.find(id);
     const request = entry?.kind === 'signed' ? readRequest(entry.data) : undefined;
@@ -56,7 +56,7 @@ export class ProofCollector {
     }
     if (found === undefined || this.chain.isFinal(found.node) !== true) return undefined;
     const { height } = found.node;
-    const version = versionAt(height, history, this.chain);
+    const version = versionAt(height, versions, this.chain);
     if (version === undefined || !hasKey(version.members, entry.publicKey.toString('hex'))) {
       const detail = `the key that signed request ${id} was not a member's at block ${height}; request a new proof from a member`;
       throw new HttpProblem(409, 'not-a-member', detail);
@@ -69,8 +69,13 @@ export class ProofCollector {
    * Adds the statements that have reached the chain to `statements`, and tallies them. Statements need not be final,
    * because their signatures are the evidence.
    */
-  async collect(request: FinalRequest, history: History, statements: Statements, caller: AbortSignal): Promise<Tally> {
-    const trusted = trustedMembers(request.version, history);
+  async collect(
+    request: FinalRequest,
+    versions: ListVersions,
+    statements: Statements,
+    caller: AbortSignal,
+  ): Promise<Tally> {
+    const trusted = trustedMembers(request.version, versions);
     for (const { name, key } of trusted) {
       if (statements.has(name)) continue;
       const statement = await this.#firstStatement(request, fingerprintOfKey(key), caller);
@@ -94,13 +99,13 @@ export class ProofCollector {
    * Explains why a request has no quorum.
    * @throws HttpProblem 422 if the history outgrew the limit before the request was mined.
    */
-  async explain(request: FinalRequest, tally: Tally, history: History, caller: AbortSignal): Promise<string> {
+  async explain(request: FinalRequest, tally: Tally, versions: ListVersions, caller: AbortSignal): Promise<string> {
     if (tally.signers.length === 0) {
       const digest = await this.reader.digest(request.query, { before: request.position, caller });
       if (digest === undefined) throw historyTooLarge();
     }
     const shortfall = describeShortfall(tally);
-    if (request.version.number < history.length - 1) {
+    if (request.version.number < versions.length - 1) {
       return `${shortfall}; the member list has changed since this request, so request a new proof`;
     }
     if (request.time >= oldestAnsweredTime(this.clock)) return shortfall;

@@ -7,7 +7,7 @@ import {
   approvalsAfter,
   type Approval,
 } from '../../../consensus/membership/approvals.js';
-import { PROPOSAL_PREFIX, inForce, type History, type Proposal } from '../../../consensus/membership/version.js';
+import { PROPOSAL_PREFIX, inForce, type ListVersions, type Proposal } from '../../../consensus/membership/version.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { StoredText } from '../../base/storage/stored-text.js';
 
@@ -55,7 +55,7 @@ export class ApprovalScan {
    */
   constructor(
     private readonly chain: ChainService,
-    private readonly history: History,
+    private readonly versions: ListVersions,
     private readonly list: string,
     private readonly saved: StoredText,
   ) {}
@@ -115,7 +115,7 @@ export class ApprovalScan {
   }
 
   #begin(): void {
-    const start = this.chain.node(inForce(this.history).block);
+    const start = this.chain.node(inForce(this.versions).block);
     if (start === undefined || !this.chain.isActive(start)) return;
     const first = this.#savedMark() ?? { block: start, counted: [] };
     this.#marks = [first];
@@ -136,11 +136,11 @@ export class ApprovalScan {
     const added = bytes.includes(PROPOSAL_PREFIX) ? approvalsIn(bytes) : [];
     this.#position = block;
     if (added.length === 0) return bytes.length;
-    const counted = approvalsAfter(this.history, this.counted, added);
+    const counted = approvalsAfter(this.versions, this.counted, added);
     const isUnchanged = counted.length === this.counted.length && counted.every((one) => this.counted.includes(one));
     if (isUnchanged) return bytes.length;
     this.#marks.push({ block, counted });
-    const proposal = acceptedBy(this.history, counted);
+    const proposal = acceptedBy(this.versions, counted);
     this.#handover = proposal && { block, proposal };
     return bytes.length;
   }

@@ -78,9 +78,9 @@ export class Approver {
 
   #due(key: MemberKey, own: Approval | undefined): Proposal | undefined {
     const { membership } = this.#deps;
-    const { history, wish } = membership;
+    const { versions, wish } = membership;
     if (wish.kind === 'stale') return undefined;
-    const { members, number } = inForce(history);
+    const { members, number } = inForce(versions);
     if (!hasKey(members, key) || membership.isNewcomer) return this.#invitation(key, wish.proposal);
     const isMigration = number === 0 && !membership.isMigrationWaiting;
     // If this key has already approved a proposal, post a new approval even if members.txt matches the list in force.
@@ -94,10 +94,10 @@ export class Approver {
    * record.
    */
   #invitation(key: MemberKey, wished: Proposal): Proposal | undefined {
-    const { file, history, parts } = this.#deps.membership;
+    const { file, versions, parts } = this.#deps.membership;
     if (!hasKey(wished.members, key)) return undefined;
     const byOthers = parts.scan.counted.filter((approval) => approval.key !== key);
-    return pendingChanges(history, byOthers)
+    return pendingChanges(versions, byOthers)
       .filter(({ approved }) => approved.some((member) => hasKey(file.keys, member.key)))
       .find(({ proposal }) => hasSameMembers(proposal.members, votersIn(file.keys)))?.proposal;
   }

@@ -1,7 +1,7 @@
 import { quorumOf } from '../../../consensus/finality.js';
 import { isEndorsementOf, isVouchedFor, type Endorsement } from '../../../consensus/membership/endorsement.js';
 import type { FileKey } from '../../../consensus/membership/member-file.js';
-import { hasKey, inForce, type History, type MemberKey } from '../../../consensus/membership/version.js';
+import { hasKey, inForce, type ListVersions, type MemberKey } from '../../../consensus/membership/version.js';
 
 /** Keeps the latest endorsement by each relevant key, regardless of which list version it endorses. */
 export class Endorsements {
@@ -24,10 +24,10 @@ export class Endorsements {
   }
 
   /**
-   * Reports whether a node whose history is `own` may adopt the history `offered`. It may if enough keys that it trusts
+   * Reports whether a node that has the versions `own` may adopt the versions `offered`. It may if enough keys that it trusts
    * have endorsed the last version of `offered`.
    */
-  vouchFor(offered: History, own: History, file: readonly FileKey[], ownKey: MemberKey | undefined): boolean {
+  vouchFor(offered: ListVersions, own: ListVersions, file: readonly FileKey[], ownKey: MemberKey | undefined): boolean {
     const endorsers = this.of(inForce(offered).id).map(({ key }) => key);
     const { id, members, number } = inForce(own);
     if (offered.length <= own.length || offered[number]?.id !== id) return false;

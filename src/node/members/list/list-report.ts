@@ -1,7 +1,7 @@
 import { list } from '../../../common/words.js';
 import { changeOf, pendingChanges, type PendingChange } from '../../../consensus/membership/approvals.js';
 import { confirmersOf } from '../../../consensus/membership/endorsement.js';
-import { fingerprintOfFile, fingerprintOfHistory } from '../../../consensus/membership/export.js';
+import { fingerprintOfFile, fingerprintOfVersions } from '../../../consensus/membership/export.js';
 import { votersIn, type FileKey } from '../../../consensus/membership/member-file.js';
 import {
   hasKey,
@@ -36,12 +36,12 @@ export class ListReport {
 
   /** The known versions. Version 0 is listed only while it is in force, because it is not part of the log. */
   get versions(): VersionView[] {
-    const { history } = this.membership;
-    return (history.length === 1 ? history : history.slice(1)).map((version) => ({
+    const { versions } = this.membership;
+    return (versions.length === 1 ? versions : versions.slice(1)).map((version) => ({
       number: version.number,
       id: version.id,
       fingerprint: this.fingerprintOf(version),
-      fileFingerprint: fingerprintOfFile(version.members.map(undated), history[0].id),
+      fileFingerprint: fingerprintOfFile(version.members.map(undated), versions[0].id),
       block: version.block,
       since: version.number === 0 ? null : new Date(version.time * 1000).toISOString(),
       members: version.members.map(viewOf),
@@ -51,11 +51,11 @@ export class ListReport {
   }
 
   get pending(): ChangeView[] {
-    const { history, parts, wish } = this.membership;
-    const changes = pendingChanges(history, parts.scan.counted);
+    const { versions, parts, wish } = this.membership;
+    const changes = pendingChanges(versions, parts.scan.counted);
     const wished = wish.kind === 'stale' ? undefined : proposalText(wish.proposal);
     const isOwn = ({ proposal }: PendingChange): boolean => proposalText(proposal) === wished;
-    if (wish.kind === 'change' && !changes.some(isOwn)) changes.push(changeOf(history, wish.proposal, []));
+    if (wish.kind === 'change' && !changes.some(isOwn)) changes.push(changeOf(versions, wish.proposal, []));
     return changes.map((change) => this.#viewOfChange(change, isOwn(change)));
   }
 
@@ -92,10 +92,10 @@ export class ListReport {
   }
 
   fingerprintOf({ id, number }: Version): string {
-    const { file, history } = this.membership;
+    const { file, versions } = this.membership;
     if (number === 0) return file.fingerprint;
-    const [zero, ...later] = history;
-    const fingerprint = this.#fingerprints.get(id) ?? fingerprintOfHistory([zero, ...later.slice(0, number)]);
+    const [zero, ...later] = versions;
+    const fingerprint = this.#fingerprints.get(id) ?? fingerprintOfVersions([zero, ...later.slice(0, number)]);
     this.#fingerprints.set(id, fingerprint);
     return fingerprint;
   }

@@ -34,7 +34,7 @@ export class ListWatch {
     const { problem } = this.membership.parts.obstacles;
     if (problem !== undefined) log.warn(problem);
     this.#unsubscribe = [
-      events.on('recovered', () => this.#approver.update()),
+      events.on('recordComplete', () => this.#approver.update()),
       chain.events.on('block', () => this.#approver.update()),
     ];
     this.#timer = every(clock, POLL_MS, () => {

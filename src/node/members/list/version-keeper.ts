@@ -5,10 +5,10 @@ import { renameDurably } from '../../../common/sync-file.js';
 import type { Hash } from '../../../consensus/codec.js';
 import {
   lastRecoveryTime,
-  readHistory,
+  readVersions,
   versionText,
   versionZero,
-  type History,
+  type ListVersions,
 } from '../../../consensus/membership/version.js';
 import type { SignedVote } from '../../../consensus/vote.js';
 import { ConfigError } from '../../base/config/node-config.js';
@@ -17,7 +17,7 @@ import type { Database } from '../../base/storage/database.js';
 import { openStoredText, type StoredText } from '../../base/storage/stored-text.js';
 import { voteSchema } from '../record/vote-file.js';
 
-export const HISTORY_FILE = 'versions.json';
+export const VERSIONS_FILE = 'versions.json';
 
 const schema = z.object({
   /** The texts of version 1 and its successors. */
@@ -25,8 +25,8 @@ const schema = z.object({
   commits: z.record(z.string(), z.array(voteSchema)),
 });
 
-export interface KeptHistory {
-  readonly history: History;
+export interface KeptVersions {
+  readonly versions: ListVersions;
   /**
    * Maps a version's id to the commit votes that ended that version by making its handover block final. Peers that are
    * still in that version need these votes.
@@ -39,7 +39,7 @@ export interface KeptHistory {
  * the database is restored from a backup or the key's folder is replaced, the other copy keeps the node from returning
  * to an earlier version.
  */
-export class HistoryKeeper {
+export class VersionKeeper {
   readonly #stored: StoredText;
   readonly #path: string | undefined;
 
@@ -50,14 +50,14 @@ export class HistoryKeeper {
     votesPath: string | undefined,
   ) {
     this.#stored = openStoredText(database, 'member_history');
-    this.#path = votesPath && join(dirname(votesPath), HISTORY_FILE);
+    this.#path = votesPath && join(dirname(votesPath), VERSIONS_FILE);
   }
 
   /**
    * Returns the newer of the two copies, or undefined in version 0.
    * @throws ConfigError if either copy is corrupt.
    */
-  load(): KeptHistory | undefined {
+  load(): KeptVersions | undefined {
     const inDatabase = this.#parse(this.#stored.load(), 'the member list in the database', 'restore a backup');
     const inFile = this.#parse(
       this.#readFile(),
@@ -65,17 +65,17 @@ export class HistoryKeeper {
       'give each network a folder of its own, or move this file away',
     );
     if (inFile === undefined || inDatabase === undefined) return inFile ?? inDatabase;
-    // Prefer the copy with the later recovery. Length only breaks a tie, because the history that a recovery installs
-    // can be shorter than the one that it abandons.
+    // Prefer the copy with the later recovery. Length only breaks a tie, because a recovery can install fewer
+    // versions than it abandons.
     const lead =
-      lastRecoveryTime(inFile.history) - lastRecoveryTime(inDatabase.history) ||
-      inFile.history.length - inDatabase.history.length;
+      lastRecoveryTime(inFile.versions) - lastRecoveryTime(inDatabase.versions) ||
+      inFile.versions.length - inDatabase.versions.length;
     return lead > 0 ? inFile : inDatabase;
   }
 
   /** Returns once both copies are on disk. */
-  save({ history, commits }: KeptHistory): void {
-    const text = JSON.stringify({ versions: history.slice(1).map(versionText), commits });
+  save({ versions, commits }: KeptVersions): void {
+    const text = JSON.stringify({ versions: versions.slice(1).map(versionText), commits });
     this.#stored.save(text, 'now');
     if (this.#path === undefined) return;
     writeFileSync(`${this.#path}.new`, text, { mode: 0o600 });
@@ -91,12 +91,12 @@ export class HistoryKeeper {
     }
   }
 
-  #parse(text: string | undefined, name: string | undefined, advice: string): KeptHistory | undefined {
+  #parse(text: string | undefined, name: string | undefined, advice: string): KeptVersions | undefined {
     if (text === undefined) return undefined;
     try {
-      const { versions, commits } = schema.parse(JSON.parse(text));
-      const history = readHistory(versionZero(this.genesis, []), versions);
-      if (history !== undefined) return { history, commits };
+      const { versions: texts, commits } = schema.parse(JSON.parse(text));
+      const versions = readVersions(versionZero(this.genesis, []), texts);
+      if (versions !== undefined) return { versions, commits };
     } catch {
       // Reported below.
     }

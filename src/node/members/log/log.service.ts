@@ -2,9 +2,8 @@ import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationB
 import { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock } from '../../base/common/clock.js';
 import { Faults } from '../../base/common/faults.js';
-import { CLOCK } from '../../base/common/injection-keys.js';
+import { CLOCK, DATABASE } from '../../base/common/injection-keys.js';
 import { MembersService } from '../members.service.js';
-import { DATABASE } from '../../base/storage/database-token.js';
 import type { Database } from '../../base/storage/database.js';
 import { ChainLog } from './chain-log.js';
 import { openLogStore } from './log.store.js';
@@ -32,7 +31,7 @@ export class LogService implements OnApplicationBootstrap, BeforeApplicationShut
     const { signedLog } = this;
     if (signedLog === undefined) return;
     this.members.events.on('final', () => signedLog.schedule.noteFinal());
-    for (const event of ['final', 'overdue', 'recovered'] as const)
+    for (const event of ['final', 'overdue', 'recordComplete'] as const)
       this.members.events.on(event, () => signedLog.wake());
     this.members.events.on('version', () => signedLog.onVersion());
     signedLog.onVersion();

@@ -138,7 +138,7 @@ export class SignedLog {
     const { store } = this.log;
     if (from !== undefined) {
       yield* store.signedFrom(from);
-      for (const { block } of this.membership.history.slice(1)) {
+      for (const { block } of this.membership.versions.slice(1)) {
         const size = store.sizeAt(this.chain.node(block)?.height ?? -1);
         if (size > from) yield* store.signedFrom(size);
       }

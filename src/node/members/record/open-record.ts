@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import type { History } from '../../../consensus/membership/version.js';
+import type { ListVersions } from '../../../consensus/membership/version.js';
 import { ConfigError, type NodeConfig } from '../../base/config/node-config.js';
 import type { MemberDeps } from '../assemble-members.js';
 import { openPastVotes } from '../voting/past-votes.store.js';
 import { RecordKeeper } from './record-keeper.js';
-import type { RecoveryState } from './record-rebuild.js';
+import type { RebuildState } from './record-rebuild.js';
 import { openSaveCounter } from './save-counter.store.js';
 import { UnfinishedInstall } from './unfinished-install.js';
 import { VoteFile, type KeptVotes } from './vote-file.js';
@@ -20,13 +20,13 @@ export function voteFileOf({ members: { votesPath }, node: { dataDir } }: NodeCo
 
 /**
  * Loads the vote record, and decides whether the member can rely on it.
- * @param history undefined in version 0.
+ * @param versions undefined in version 0.
  * @throws ConfigError if the record is corrupt, or a recovery is only partly installed.
  */
 export function openRecord(
   deps: MemberDeps,
-  history: History | undefined,
-): { keeper: RecordKeeper; state: RecoveryState } {
+  versions: ListVersions | undefined,
+): { keeper: RecordKeeper; state: RebuildState } {
   const { chain, config, database, log } = deps;
   if (new UnfinishedInstall(database).versionId !== undefined) {
     throw new ConfigError(['`minichain member recover --install` was interrupted: run it again with the same file']);
@@ -36,7 +36,7 @@ export function openRecord(
   const kept = file?.load(network);
   const counter = openSaveCounter(database);
   const isCurrent = (record: KeptVotes): boolean => {
-    const isOfKnownVersion = record.genesis === network || history?.some(({ id }) => id === record.genesis) === true;
+    const isOfKnownVersion = record.genesis === network || versions?.some(({ id }) => id === record.genesis) === true;
     if (!isOfKnownVersion || (record.isRecovering ?? record.own.length === 0)) return false;
     // Records of minichain 0.2 have no save counter, so an old copy needs another test: the record is old if the
     // database has a later final block than the record does.
@@ -47,12 +47,12 @@ export function openRecord(
     const isLoneAndReleased = record.saves === undefined && record.lists.flat().length === 1;
     return isLoneAndReleased || (record.saves ?? 0) >= counter.load();
   };
-  const stateOf = (): RecoveryState => {
+  const stateOf = (): RebuildState => {
     if (config.members.key === undefined) return { name: 'complete' };
-    if (kept === 'new') return { name: 'recovering', gap: 'new' };
+    if (kept === 'new') return { name: 'rebuilding', gap: 'new' };
     return kept !== undefined && isCurrent(kept)
       ? { name: 'confirming' }
-      : { name: 'recovering', gap: 'missing or old' };
+      : { name: 'rebuilding', gap: 'missing or old' };
   };
   return {
     keeper: new RecordKeeper({ chain, counter, file, log }, kept === 'new' ? undefined : kept),

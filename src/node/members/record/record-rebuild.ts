@@ -7,7 +7,7 @@ import type { Voters } from '../voting/voters.js';
  */
 export type RecordGap = 'new' | 'missing or old';
 
-export type RecoveryState =
+export type RebuildState =
   /** The record is complete, or this node has no member. */
   | { readonly name: 'complete' }
   /**
@@ -16,11 +16,11 @@ export type RecoveryState =
    */
   | { readonly name: 'confirming' }
   /** The member may have cast votes that the record lacks. Other members have to supply them. */
-  | { readonly name: 'recovering'; readonly gap: RecordGap };
+  | { readonly name: 'rebuilding'; readonly gap: RecordGap };
 
 /** Decides when a member knows all its earlier votes. Until then a new vote could contradict one of them. */
-export class Recovery {
-  #state: RecoveryState;
+export class RecordRebuild {
+  #state: RebuildState;
   /** Members that have sent their votes of this version since this node started. */
   readonly #responded = new Set<string>();
 
@@ -28,12 +28,12 @@ export class Recovery {
   constructor(
     private readonly voters: Voters,
     private readonly member: string | undefined,
-    state: RecoveryState,
+    state: RebuildState,
   ) {
     this.#state = state;
   }
 
-  get state(): RecoveryState {
+  get state(): RebuildState {
     return this.#state;
   }
 
@@ -43,12 +43,12 @@ export class Recovery {
 
   /** Whether the record is known or assumed to lack votes. */
   get hasGap(): boolean {
-    return this.#state.name === 'recovering';
+    return this.#state.name === 'rebuilding';
   }
 
   /** Why the member does not vote, and what it waits for. */
   get problem(): string | undefined {
-    if (this.#state.name !== 'recovering' || this.member === undefined) return undefined;
+    if (this.#state.name !== 'rebuilding' || this.member === undefined) return undefined;
     const what = `${this.member} does not vote: its vote record is ${this.#state.gap}`;
     const others = this.voters.names.length - 1;
     if (others === 0) return `${what}, and no other member knows them: run \`minichain member recover\``;
@@ -57,7 +57,7 @@ export class Recovery {
 
   /** Records that a peer sent a vote by this member that the record lacks. */
   noteUnknownVote(): void {
-    this.#state = { name: 'recovering', gap: 'missing or old' };
+    this.#state = { name: 'rebuilding', gap: 'missing or old' };
   }
 
   noteResponse(member: string): void {
@@ -70,7 +70,7 @@ export class Recovery {
    * member would ignore its own earlier commits.
    * @returns the previous state, or undefined if the state did not change.
    */
-  tryToComplete(lacksBlocks: boolean): RecoveryState | undefined {
+  tryToComplete(lacksBlocks: boolean): RebuildState | undefined {
     if (this.isComplete || this.#responded.size < this.#responsesNeeded) return undefined;
     if (this.hasGap && lacksBlocks) return undefined;
     const left = this.#state;
@@ -79,13 +79,13 @@ export class Recovery {
   }
 
   /**
-   * The number of responses required before this member may vote. During recovery, every possible quorum must include
+   * The number of responses required before this member may vote. While the record has a gap, every possible quorum must include
    * at least one responder, so that some responder knows this member's last commit.
    */
   get #responsesNeeded(): number {
     const members = this.voters.names.length;
     const isAlone = members === 1 && this.member !== undefined;
-    const mayHaveVoted = this.#state.name === 'recovering' && this.#state.gap === 'missing or old';
+    const mayHaveVoted = this.#state.name === 'rebuilding' && this.#state.gap === 'missing or old';
     if (isAlone && !mayHaveVoted) return 0;
     return this.hasGap ? members - quorumOf(members) + 1 : 1;
   }

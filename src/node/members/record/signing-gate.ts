@@ -13,7 +13,7 @@ import { cosign } from '../../../consensus/proofs/log/checkpoint.js';
 import { bytesToSign, signatureNamespace, type KeyAndSignature } from '../../../consensus/ssh-signature.js';
 import { responseBytes, claimBytes, signVote, type SignedVote } from '../../../consensus/vote.js';
 import type { RecordKeeper } from './record-keeper.js';
-import type { Recovery } from './record-rebuild.js';
+import type { RecordRebuild } from './record-rebuild.js';
 import { isPinned, type PinnedList } from '../version-zero/pinned-list.js';
 import type { KeptVotes } from './vote-file.js';
 
@@ -37,7 +37,7 @@ export interface SigningGateOptions {
   readonly versionId: string;
   readonly zero: PinnedList | undefined;
   readonly keeper: RecordKeeper;
-  readonly recovery: Recovery;
+  readonly rebuild: RecordRebuild;
 }
 
 /**
@@ -133,7 +133,7 @@ export class SigningGate {
 
   /**
    * Signs a response to a request for votes. The conditions in the class comment are not checked, because two
-   * recovering members would otherwise wait for each other.
+   * members that rebuild their records would otherwise wait for each other.
    */
   signResponse(nonce: bigint, list: Uint8Array, votes: readonly Uint8Array[]): KeyAndSignature | undefined {
     return this.member === undefined ? undefined : this.#sign(responseBytes(this.#options.network, nonce, list, votes));
@@ -167,23 +167,23 @@ export class SigningGate {
    * (conditions 3 and 4 of the class comment).
    */
   #usableKey({ contradiction }: VotingState): OwnKey | undefined {
-    const { key, recovery } = this.#options;
-    return recovery.isComplete && contradiction === undefined ? key : undefined;
+    const { key, rebuild } = this.#options;
+    return rebuild.isComplete && contradiction === undefined ? key : undefined;
   }
 
   /** Saves the record, which establishes conditions 1 and 2 of the class comment. */
   #save(state: VotingState, signed: SignedCheckpoint | undefined): boolean {
-    const { keeper, network, recovery, versionId, zero } = this.#options;
+    const { keeper, network, rebuild, versionId, zero } = this.#options;
     return keeper.save({
       ...state,
       genesis: versionId,
       network,
       signed,
-      isRecovering: recovery.hasGap,
-      // Omit the member's own votes during a recovery. Minichain 0.2 does not read `isRecovering`, and takes an empty
-      // `own` as the sign that the recovery must continue.
-      own: recovery.hasGap ? [] : state.own,
-      zero: recovery.isComplete || isPinned(keeper.record) ? zero : undefined,
+      isRecovering: rebuild.hasGap,
+      // Omit the member's own votes during a rebuild. Minichain 0.2 does not read `isRecovering`, and takes an empty
+      // `own` as the sign that the rebuild must continue.
+      own: rebuild.hasGap ? [] : state.own,
+      zero: rebuild.isComplete || isPinned(keeper.record) ? zero : undefined,
     });
   }
 

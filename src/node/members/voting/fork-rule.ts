@@ -1,15 +1,15 @@
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Finality, VotedChain } from '../../../consensus/finality.js';
 import type { ForkRule } from '../../../consensus/fork-choice.js';
-import type { History } from '../../../consensus/membership/version.js';
+import type { ListVersions } from '../../../consensus/membership/version.js';
 import type { SignedVote } from '../../../consensus/vote.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { ApprovalScan } from '../list/approval-scan.js';
 import type { PastVotes } from './past-votes.store.js';
 
 /** Returns the stored blocks that a recovery has barred. Nodes must not follow a branch that contains one of them. */
-export function barredBlocks(chain: ChainService, history: History): BlockNode[] {
-  const hashes = history.flatMap(({ recovery }) => recovery?.droppedChild ?? []);
+export function barredBlocks(chain: ChainService, versions: ListVersions): BlockNode[] {
+  const hashes = versions.flatMap(({ recovery }) => recovery?.droppedChild ?? []);
   return hashes.flatMap((hash) => chain.node(hash) ?? []);
 }
 
@@ -17,10 +17,10 @@ export function barredBlocks(chain: ChainService, history: History): BlockNode[]
  * Returns the last final block of an earlier list version. A node that was offline can learn of a new version before it
  * has that version's first block. Until then, it uses this block as its final block.
  */
-export function earlierFinalBlock(chain: ChainService, history: History, pastVotes: PastVotes): BlockNode {
+export function earlierFinalBlock(chain: ChainService, versions: ListVersions, pastVotes: PastVotes): BlockNode {
   // Ignore the versions before the last recovery, because the recovery may have abandoned their final blocks.
-  const lastRecovery = history.findLastIndex(({ recovery }) => recovery !== undefined);
-  const hash = pastVotes.lastFinalIn(history.slice(Math.max(0, lastRecovery)).map(({ id }) => id));
+  const lastRecovery = versions.findLastIndex(({ recovery }) => recovery !== undefined);
+  const hash = pastVotes.lastFinalIn(versions.slice(Math.max(0, lastRecovery)).map(({ id }) => id));
   return chain.node(hash ?? chain.genesis.hash) ?? chain.genesis;
 }
 
@@ -30,12 +30,12 @@ export function earlierFinalBlock(chain: ChainService, history: History, pastVot
  */
 export function forkRuleOf(
   chain: ChainService,
-  history: History,
+  versions: ListVersions,
   finality: Finality<SignedVote>,
   final: () => BlockNode,
 ): ForkRule {
   const isBarred = (tip: BlockNode): boolean =>
-    barredBlocks(chain, history).some((block) => chain.contains(tip, block));
+    barredBlocks(chain, versions).some((block) => chain.contains(tip, block));
   const isBetter = (candidate: BlockNode, tip: BlockNode): boolean => {
     // While the node lacks the first block of its version, the votes cannot decide. Prefer the branch that contains the
     // last final block that the node has.

@@ -2,7 +2,7 @@ import { count, list } from '../../../common/words.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import { nowSeconds, type Clock } from '../../base/common/clock.js';
 import type { Obstacle } from '../members-schemas.js';
-import type { Recovery } from '../record/record-rebuild.js';
+import type { RecordRebuild } from '../record/record-rebuild.js';
 import type { RollCall } from './roll-call.js';
 import type { SigningGate } from '../record/signing-gate.js';
 import type { Voting } from './voting.js';
@@ -11,7 +11,7 @@ export interface ObstaclesDeps {
   readonly chain: ChainService;
   readonly clock: Clock;
   readonly gate: SigningGate;
-  readonly recovery: Recovery;
+  readonly rebuild: RecordRebuild;
   readonly rollCall: RollCall;
   readonly voting: Voting;
 }
@@ -57,7 +57,7 @@ export class Obstacles {
   }
 
   #ownObstacles(): Obstacle[] {
-    const { gate, recovery, voting } = this.#deps;
+    const { gate, rebuild, voting } = this.#deps;
     const { member, diskFailure } = gate;
     const obstacles: Obstacle[] = [];
     if (voting.contradiction !== undefined) {
@@ -68,7 +68,7 @@ export class Obstacles {
       const effect = member === undefined ? 'this node cannot record final blocks' : `${member} does not vote`;
       obstacles.push({ reason: 'disk', text: `${effect}: ${diskFailure}. It resumes when the disk works again` });
     }
-    const gap = recovery.problem;
+    const gap = rebuild.problem;
     if (gap !== undefined) obstacles.push({ reason: 'record', text: gap });
     return obstacles;
   }
@@ -106,11 +106,11 @@ export class Obstacles {
 
   /** @param isExplained whether an obstacle on this node already explains the delay. */
   #whyOverdue(isExplained: boolean): Obstacle[] {
-    const { gate, recovery, rollCall, voting } = this.#deps;
+    const { gate, rebuild, rollCall, voting } = this.#deps;
     const missing = this.#missingBlock();
     const obstacles = [...missing, ...rollCall.obstacles()];
     if (isExplained || missing.length > 0) return obstacles;
-    if (!recovery.isComplete && gate.member !== undefined) {
+    if (!rebuild.isComplete && gate.member !== undefined) {
       return [{ reason: 'record', text: `${gate.member} votes once another member has responded` }, ...obstacles];
     }
     const silent = rollCall

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { Finality, quorumOf, type Vote } from '../../../consensus/finality.js';
-import type { History } from '../../../consensus/membership/version.js';
+import type { ListVersions } from '../../../consensus/membership/version.js';
 import type { SignedVote } from '../../../consensus/vote.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock, Timer } from '../../base/common/clock.js';
@@ -13,7 +13,7 @@ import type { ApprovalScan } from '../list/approval-scan.js';
 import { barredBlocks, earlierFinalBlock, forkRuleOf, votablePartOf } from './fork-rule.js';
 import type { MembersEvents } from '../members.events.js';
 import type { PastVotes } from './past-votes.store.js';
-import type { Recovery } from '../record/record-rebuild.js';
+import type { RecordRebuild } from '../record/record-rebuild.js';
 import { RoundTimer } from './round-timer.js';
 import type { SigningGate, VotingState } from '../record/signing-gate.js';
 import type { KeptVotes } from '../record/vote-file.js';
@@ -26,12 +26,12 @@ export interface VotingDeps {
   readonly events: MembersEvents;
   readonly faults: Pick<Faults, 'report'>;
   readonly gate: SigningGate;
-  readonly history: History;
+  readonly versions: ListVersions;
   readonly log: Logger;
   /** Called when all changes are processed. */
   readonly onIdle: () => void;
   readonly pastVotes: PastVotes;
-  readonly recovery: Recovery;
+  readonly rebuild: RecordRebuild;
   readonly scan: ApprovalScan;
   readonly voters: Voters;
 }
@@ -65,7 +65,7 @@ export class Voting {
 
   constructor(deps: VotingDeps, record: KeptVotes | undefined) {
     this.#deps = deps;
-    const { chain, gate, history, pastVotes, scan, voters } = deps;
+    const { chain, gate, versions, pastVotes, scan, voters } = deps;
     this.#lists = listsOf(voters.names, record);
     const finality = new Finality<SignedVote>({
       lists: this.#lists,
@@ -81,7 +81,7 @@ export class Voting {
     this.#isContradictionSaved = finality.contradiction !== undefined;
     this.#firstRound = finality.final.round;
     this.#timer = new RoundTimer(deps.clock, () => this.#onTimeout());
-    chain.forkRule = forkRuleOf(chain, history, finality, () => this.finalBlock);
+    chain.forkRule = forkRuleOf(chain, versions, finality, () => this.finalBlock);
   }
 
   get finalBlock(): BlockNode {
@@ -153,7 +153,7 @@ export class Voting {
   }
 
   start(): void {
-    const { chain, recovery } = this.#deps;
+    const { chain, rebuild } = this.#deps;
     this.#unsubscribe = [
       chain.events.on('tip', () => this.#run()),
       chain.events.on('block', () => {
@@ -162,8 +162,8 @@ export class Voting {
     ];
     // While the vote record is incomplete, the node may not know all final blocks. It therefore stays on its branch,
     // instead of switching to one with more work and possibly leaving a final block.
-    if (!recovery.hasGap || !chain.isActive(this.finalBlock)) chain.follow();
-    this.#tryToRecover();
+    if (!rebuild.hasGap || !chain.isActive(this.finalBlock)) chain.follow();
+    this.#tryToCompleteRecord();
     this.#run();
   }
 
@@ -186,7 +186,7 @@ export class Voting {
     if (own.some(({ key }) => key === gate.key)) this.#onUnknownOwnVote();
     // Any remaining votes in `own` were signed with this member's previous key. Skip the rounds in which that key may
     // have voted.
-    else if (own.length > 0) this.#finality.recover();
+    else if (own.length > 0) this.#finality.assumeLostVotes();
     chain.follow();
     this.#run();
     return unseen;
@@ -194,31 +194,31 @@ export class Voting {
 
   /** Records that another member has sent all the votes that it knows. */
   noteResponse(member: string): void {
-    this.#deps.recovery.noteResponse(member);
-    this.#tryToRecover();
+    this.#deps.rebuild.noteResponse(member);
+    this.#tryToCompleteRecord();
   }
 
   get #latestFinal(): BlockNode {
-    const { chain, history, pastVotes } = this.#deps;
-    return chain.node(this.#finality.final.hash) ?? earlierFinalBlock(chain, history, pastVotes);
+    const { chain, versions, pastVotes } = this.#deps;
+    return chain.node(this.#finality.final.hash) ?? earlierFinalBlock(chain, versions, pastVotes);
   }
 
   #onUnknownOwnVote(): void {
-    const { alarms, gate, recovery } = this.#deps;
-    if (recovery.isComplete) {
+    const { alarms, gate, rebuild } = this.#deps;
+    if (rebuild.isComplete) {
       alarms.raise(`another node votes with the key of ${gate.member}, or its vote record here is an old copy`);
     }
-    recovery.noteUnknownVote();
-    this.#tryToRecover();
+    rebuild.noteUnknownVote();
+    this.#tryToCompleteRecord();
   }
 
-  #tryToRecover(): void {
-    const { chain, events, gate, log, recovery } = this.#deps;
-    const left = recovery.tryToComplete(this.missingBlock !== undefined);
+  #tryToCompleteRecord(): void {
+    const { chain, events, gate, log, rebuild } = this.#deps;
+    const left = rebuild.tryToComplete(this.missingBlock !== undefined);
     if (left === undefined || this.#isStopped) return;
-    if (left.name === 'recovering') this.#finality.recover();
+    if (left.name === 'rebuilding') this.#finality.assumeLostVotes();
     if (gate.member !== undefined) log.info(`${gate.member} votes: its vote record is complete`);
-    events.emit('recovered', undefined);
+    events.emit('recordComplete', undefined);
     // The other members' votes may have made a block on another branch final.
     chain.follow();
     this.#run();
@@ -241,7 +241,7 @@ export class Voting {
    * Such a nested call only requests one more step.
    */
   #run(isOverdue = false): void {
-    const { clock, faults, gate, onIdle, recovery, scan } = this.#deps;
+    const { clock, faults, gate, onIdle, rebuild, scan } = this.#deps;
     if (this.#isStopped) return;
     const isNested = this.#update !== 'idle';
     this.#update = 'run again';
@@ -261,18 +261,18 @@ export class Voting {
     // Reset the timeout, so that a failed save is retried soon.
     if (gate.diskFailure !== undefined) this.#timer.resetTimeout();
     const isDone = this.isTipFinal && this.missingBlock === undefined;
-    this.#timer.watch(isDone && recovery.isComplete && gate.diskFailure === undefined);
+    this.#timer.watch(isDone && rebuild.isComplete && gate.diskFailure === undefined);
     onIdle();
   }
 
   #step(isOverdue: boolean): void {
-    const { chain, events, gate, history, scan } = this.#deps;
-    for (const block of barredBlocks(chain, history))
+    const { chain, events, gate, versions, scan } = this.#deps;
+    for (const block of barredBlocks(chain, versions))
       chain.leaveBranch(block, 'were dropped by `minichain member recover`');
     if (this.missingBlock !== undefined) {
       this.#finality.onBlocks();
       chain.follow();
-      this.#tryToRecover();
+      this.#tryToCompleteRecord();
     }
     this.#raiseAlarms();
     scan.step();

@@ -5,7 +5,7 @@ import type { ConsensusParams } from '../../../../consensus/params.js';
 import type { Database } from '../../../base/storage/database.js';
 import { chainLoading, type LoadProgress, type StoredChain } from './load-chain.js';
 
-/** Injection token for the loaded StoredChain. */
+/** Injection key for the loaded StoredChain. */
 export const STORED_CHAIN = Symbol('StoredChain');
 
 /**

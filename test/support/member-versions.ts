@@ -1,6 +1,6 @@
 import { fileKeysOf, type FileKey } from '../../src/consensus/membership/member-file.js';
 import { inForce, versionOf, versionZero } from '../../src/consensus/membership/version.js';
-import type { History, ListedMember, Proposal } from '../../src/consensus/membership/version.js';
+import type { ListVersions, ListedMember, Proposal } from '../../src/consensus/membership/version.js';
 import { readSignerFile } from '../../src/consensus/proofs/allowed-signers.js';
 import { testKey } from './signing.js';
 
@@ -17,24 +17,24 @@ export function member(label: string): ListedMember {
   return { name, key };
 }
 
-export function successorOf(history: History, labels: readonly string[], more: Partial<Proposal> = {}): Proposal {
-  const { number, id } = inForce(history);
+export function successorOf(versions: ListVersions, labels: readonly string[], more: Partial<Proposal> = {}): Proposal {
+  const { number, id } = inForce(versions);
   const empty = { stolen: [], dated: [], past: [], recovery: undefined };
   return { ...empty, number: number + 1, after: id, members: labels.map(member), ...more };
 }
 
-export function withVersion(history: History, proposal: Proposal, time: number): History {
-  return [...history, versionOf(proposal, 'cd'.repeat(32), time)];
+export function withVersion(versions: ListVersions, proposal: Proposal, time: number): ListVersions {
+  return [...versions, versionOf(proposal, 'cd'.repeat(32), time)];
 }
 
 /**
  * @param lists the member labels of versions 1, 2 and so on.
  * @param time the time at which every version takes effect.
  */
-export function historyOf(lists: readonly (readonly string[])[], time = 2_000): History {
-  let history: History = [versionZero(GENESIS, (lists[0] ?? []).map(member))];
-  for (const labels of lists) history = withVersion(history, successorOf(history, labels), time);
-  return history;
+export function versionsOf(lists: readonly (readonly string[])[], time = 2_000): ListVersions {
+  let versions: ListVersions = [versionZero(GENESIS, (lists[0] ?? []).map(member))];
+  for (const labels of lists) versions = withVersion(versions, successorOf(versions, labels), time);
+  return versions;
 }
 
 export function fileOf(...lines: string[]): FileKey[] {

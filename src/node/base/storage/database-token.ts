@@ -1,2 +1,0 @@
-/** Injection token of the node's Database. */
-export const DATABASE = Symbol('Database');
