@@ -113,7 +113,7 @@ describe('finalising a block', () => {
     const core = ann(linearChain(1), { lists });
     core.addVotes([vote('bob', 'commit', 1, 1), vote('cyd', 'commit', 1, 1)]);
     expect(core.final.hash).toBe(fakeHash(1));
-    lists.pop();
+    core.dropPreviousList();
     core.addVotes([vote('bob', 'commit', 2, 1), vote('cyd', 'commit', 2, 1)]);
     expect(core.final.round).toBe(1);
   });

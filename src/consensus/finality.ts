@@ -87,6 +87,7 @@ const MAX_ROUNDS_AHEAD = 1_000;
 
 export class Finality<V extends Vote> {
   readonly #options: FinalityOptions<V>;
+  #lists: FinalityOptions<V>['lists'];
   /** The last vote of each member and kind. No other votes are kept, except in certificates. */
   #last = new Map<string, V>();
   #certified: Certificate<V>;
@@ -101,6 +102,7 @@ export class Finality<V extends Vote> {
 
   constructor(options: FinalityOptions<V>) {
     this.#options = options;
+    this.#lists = options.lists;
     const { genesis, record } = options;
     const start = { round: 0, hash: genesis, votes: [] };
     this.#certified = record?.certified ?? start;
@@ -117,6 +119,16 @@ export class Finality<V extends Vote> {
     const own = [this.#own('prepare'), this.#own('commit')].filter((vote) => vote !== undefined);
     const { certified, final, contradiction } = this;
     return { own, certified, final, forgotten: this.#forgotten, contradiction };
+  }
+
+  /** The member lists whose quorums count, starting with the current one. */
+  get lists(): FinalityOptions<V>['lists'] {
+    return this.#lists;
+  }
+
+  /** Call this once a block is final under the current list. */
+  dropPreviousList(): void {
+    this.#lists = this.#lists.slice(0, 1);
   }
 
   get final(): Certificate<V> {
@@ -169,7 +181,7 @@ export class Finality<V extends Vote> {
    * @returns the votes that were new and should be relayed.
    */
   addVotes(votes: readonly V[]): V[] {
-    const members = new Set(this.#options.lists.flat());
+    const members = new Set(this.#lists.flat());
     const known = votes.filter(({ member }) => members.has(member));
     const unseen = known.filter((vote) => this.#recordVote(vote));
     for (const vote of known) this.#count(vote, [...known, ...this.#last.values()]);
@@ -278,7 +290,7 @@ export class Finality<V extends Vote> {
    * cannot form a quorum.
    */
   #firstOpen(): number {
-    const { length } = this.#options.lists[0]!;
+    const { length } = this.#lists[0]!;
     const round = this.#preparedRounds()[length - quorumOf(length)] ?? 0;
     return this.#isPlausibleRound(round) ? round : 0;
   }
@@ -319,7 +331,7 @@ export class Finality<V extends Vote> {
 
   #isQuorum(votes: readonly Vote[]): boolean {
     const there = new Set(votes.map(({ member }) => member));
-    return this.#options.lists.some((list) => list.filter((name) => there.has(name)).length >= quorumOf(list.length));
+    return this.#lists.some((list) => list.filter((name) => there.has(name)).length >= quorumOf(list.length));
   }
 
   #prepared(isWanted: (round: number) => boolean): V[] {
@@ -331,8 +343,8 @@ export class Finality<V extends Vote> {
   }
 
   #vote(kind: Vote['kind'], round: number, hash: Hash): Vote | undefined {
-    const { lists, self } = this.#options;
-    if (self === undefined || !lists[0]!.includes(self)) return undefined;
+    const { self } = this.#options;
+    if (self === undefined || !this.#lists[0]!.includes(self)) return undefined;
     return {
       member: self,
       kind,

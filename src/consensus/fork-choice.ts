@@ -16,15 +16,15 @@ export function isBetterTip(candidate: BlockNode, tip: BlockNode): boolean {
 export interface ForkRule {
   isBetter(candidate: BlockNode, tip: BlockNode): boolean;
   /**
-   * Reports whether the members agreed on a block that is on the branch of `candidate` but not on the branch of `tip`.
+   * Reports whether the network has agreed on a block that is on the branch of `candidate` but not on the branch of `tip`.
    * If so, `candidate` may become the tip even if its timestamp is too far in the future.
    */
   isDecided(candidate: BlockNode, tip: BlockNode): boolean;
-  /** The highest block that the members made final; undefined in a network without members. */
+  /** The highest block that can never be undone, if this rule has such blocks. */
   final(): BlockNode | undefined;
 }
 
-/** The rule for a network without members: only work counts. */
+/** Bitcoin's rule. */
 export const WORK_DECIDES: ForkRule = { isBetter: isBetterTip, isDecided: () => false, final: () => undefined };
 
 /** Computes the reorganisation from the tip `from` to the tip `to` without applying it. */

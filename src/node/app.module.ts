@@ -1,50 +1,75 @@
-import { Module } from '@nestjs/common';
-import { ChainModule } from './core/chain/chain.module.js';
+import { Module, type DynamicModule, type Type } from '@nestjs/common';
+import type { Addition } from './addition.js';
+import { EntriesModule } from './api/entries/entries.module.js';
+import { WaitingService } from './api/entries/waiting.service.js';
+import { EventFeed } from './api/events/event-feed.js';
 import { EventsModule } from './api/events/events.module.js';
-import { HistoryProofsModule } from './members/history-proofs/history-proofs.module.js';
-import { HistoryModule } from './history/history.module.js';
+import { Reporters } from './api/events/reporters.js';
 import { restEnhancers } from './api/http/rest-enhancers.js';
 import { RestServer } from './api/http/rest-server.js';
-import { LogModule } from './members/log/log.module.js';
-import { MembersModule } from './members/members.module.js';
-import { MempoolModule } from './core/mempool/mempool.module.js';
-import { MinerPeersBridge } from './core/miner-peers-bridge.js';
-import { MinerModule } from './core/miner/miner.module.js';
-import { NodeServers } from './node-servers.js';
+import { HealthService } from './api/ops/health.service.js';
 import { OpsModule } from './api/ops/ops.module.js';
-import { PeersModule } from './core/peers/peers.module.js';
 import { ProofsModule } from './api/proofs/proofs.module.js';
 import { rpcServerProvider } from './api/rpc/rpc.provider.js';
-import { SafetyModule } from './work-proofs/safety/safety.module.js';
-import { StorageModule } from './base/storage/storage.module.js';
+import { QuotasService } from './api/tokens/quotas.service.js';
 import { TokensModule } from './api/tokens/tokens.module.js';
-import { WaitingModule } from './api/entries/entries.module.js';
+import { Lifecycle, type Service } from './base/common/lifecycle.js';
+import { StorageWatch } from './base/storage/storage-watch.js';
+import { ChainService } from './core/chain/chain.service.js';
+import { CoreModule } from './core/core.module.js';
+import { MempoolService } from './core/mempool/mempool.service.js';
+import { MinerPeersBridge } from './core/miner-peers-bridge.js';
+import { MinerService } from './core/miner/miner.service.js';
+import { PeersService } from './core/peers/peers.service.js';
+import { HistoryIndex } from './history/history-index.js';
+import { HistoryModule } from './history/history.module.js';
+import { MEMBER_SERVICES, MembersModule } from './members/members.module.js';
+import { NodeServers } from './node-servers.js';
+import { AnchorService } from './work-proofs/anchors/anchor.service.js';
+import { SafetyModule } from './work-proofs/safety/safety.module.js';
+import { WitnessService } from './work-proofs/witness/witness.service.js';
 
-const modules = [
-  StorageModule,
-  ChainModule,
-  MempoolModule,
-  HistoryModule,
-  MembersModule,
-  LogModule,
-  WaitingModule,
-  HistoryProofsModule,
-  MinerModule,
-  SafetyModule,
-  PeersModule,
-  ProofsModule,
-  EventsModule,
-  OpsModule,
-  TokensModule,
+/** The services start from top to bottom, before any port opens. They stop from bottom to top. */
+const SERVICES: readonly Type<Service>[] = [
+  StorageWatch,
+  ChainService,
+  MempoolService,
+  HistoryIndex,
+  // The members extend the core before it mines or dials.
+  ...MEMBER_SERVICES,
+  MinerPeersBridge,
+  MinerService,
+  PeersService,
+  WitnessService,
+  AnchorService,
+  QuotasService,
+  EventFeed,
+  Reporters,
+  WaitingService,
+  // A node reports that it is not ready before anything else stops.
+  HealthService,
 ];
 
-/**
- * The providers that connect several modules are in the root module. Nest orders lifecycle hooks by each module's depth
- * in the import graph, so moving these providers into a separate module would change the order of start-up and
- * shutdown.
- */
 @Module({
-  imports: modules,
-  providers: [MinerPeersBridge, RestServer, ...restEnhancers, rpcServerProvider, NodeServers],
+  imports: [
+    CoreModule,
+    HistoryModule,
+    MembersModule,
+    EntriesModule,
+    SafetyModule,
+    ProofsModule,
+    EventsModule,
+    OpsModule,
+    TokensModule,
+  ],
+  providers: [RestServer, ...restEnhancers, rpcServerProvider, NodeServers],
 })
-export class AppModule {}
+export class AppModule {
+  static with(environment: DynamicModule, additions: readonly Addition[]): DynamicModule {
+    return {
+      module: AppModule,
+      imports: [environment, ...additions.map(({ module }) => module)],
+      providers: [Lifecycle.of([...SERVICES, ...additions.flatMap(({ services = [] }) => services)])],
+    };
+  }
+}

@@ -1,5 +1,5 @@
 import { createServer } from 'node:net';
-import { Module, type DynamicModule, type Provider, type Type } from '@nestjs/common';
+import { Module, type DynamicModule, type Provider } from '@nestjs/common';
 import type { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Registry } from 'prom-client';
 import { ADDITIONS, type Addition } from './addition.js';
@@ -52,11 +52,9 @@ interface Environment {
   readonly config: NodeConfig;
   readonly logger: Logger;
   readonly adapter: FastifyAdapter;
-  /**
-   * The global module that provides the environment, followed by the modules of the extensions in
-   * `NodeOverrides.additions`.
-   */
-  readonly imports: (Type | DynamicModule)[];
+  /** Provides the environment to all other modules. */
+  readonly module: DynamicModule;
+  readonly additions: readonly Addition[];
 }
 
 @Module({})
@@ -88,8 +86,8 @@ export async function createEnvironment(settings: NodeConfig, overrides: NodeOve
     Faults,
     Warnings,
   ];
-  const environment = { module: EnvironmentModule, global: true, providers, exports: providers };
-  return { config, logger, adapter: http.adapter, imports: [environment, ...additions.map(({ module }) => module)] };
+  const module = { module: EnvironmentModule, global: true, providers, exports: providers };
+  return { config, logger, adapter: http.adapter, module, additions };
 }
 
 /**

@@ -49,7 +49,9 @@ export class NodeServers {
     });
   }
 
+  /** Starts the services, and then opens the ports. */
   async listen(app: NestFastifyApplication): Promise<void> {
+    await app.init();
     await this.peers.listen(app, this.health);
     await this.rest.listen(app);
     if (this.rpc) this.logger.child({ module: 'rpc' }).info(`JSON-RPC listens on ${await this.rpc.listen()}`);

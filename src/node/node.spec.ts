@@ -1,3 +1,4 @@
+import { connect } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { silentLog } from '../../test/support/chain-builders.js';
 import { connectGrpcPeer } from '../../test/support/grpc-peer.js';
@@ -60,6 +61,27 @@ describe('createNode', () => {
     expect(open.isBusy).toBe(false);
     await greet(node);
     expect([open.size, open.isBusy]).toEqual([1, true]);
+  });
+
+  it('opens the peer port only after the last service has started', async () => {
+    const isOpen = (port: number) =>
+      new Promise<boolean>((resolve) => {
+        const socket = connect(port, '127.0.0.1', () => socket.end(() => resolve(true)));
+        socket.once('error', () => resolve(false));
+      });
+    let wasOpen: boolean | undefined;
+    const node = await listen({
+      dialer: { dial: () => silentChannel },
+      additions: async (config) => {
+        class Probe {
+          async start() {
+            wasOpen = await isOpen(config.node.p2pPort);
+          }
+        }
+        return [{ module: { module: class ProbeModule {}, providers: [Probe] }, services: [Probe] }];
+      },
+    });
+    expect([wasOpen, await isOpen(node.config.node.p2pPort)]).toEqual([false, true]);
   });
 
   it('closes the gRPC port with the node', async () => {

@@ -80,7 +80,7 @@ async function indexRows(dataDir: string, size: number): Promise<Row[]> {
   });
   const startMs = performance.now();
   watch.start();
-  index.onApplicationBootstrap();
+  index.start();
   await built.promise;
   const building = watch.stop();
   const seconds = (performance.now() - startMs) / 1000;
@@ -93,7 +93,7 @@ async function indexRows(dataDir: string, size: number): Promise<Row[]> {
   }
   const querying = watch.stop();
 
-  index.beforeApplicationShutdown();
+  index.stop();
   const bytes = database
     .prepare<[], number>(`SELECT sum(pgsize) FROM dbstat WHERE name GLOB 'history_*'`)
     .pluck()

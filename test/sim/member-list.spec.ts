@@ -65,7 +65,7 @@ it.each([[['acme']], [['acme', 'bolt']], [THREE]])(
     await net.inVersion(2);
     await postUntilFinal('dora', ...keys);
     await net.signed();
-    expect(members('acme').voters!.names).toEqual([...keys, 'dora']);
+    expect(members('acme').memberNames).toEqual([...keys, 'dora']);
     expect(new Set([...keys, 'dora'].map((node) => members(node).export())).size).toBe(1);
     expect(members('dora').view()).toMatchObject({ pending: [], notes: [], file: { state: 'same' } });
   },
@@ -126,7 +126,7 @@ it('members that are gone, or never started, are removed together', async () => 
   });
   give(lines(...five) + ended('fink') + ended('gale'), ...five);
   await net.inVersion(1);
-  expect(members('acme').voters!.names).toEqual(five);
+  expect(members('acme').memberNames).toEqual(five);
 });
 
 it('a stale file reverts nothing, and a malformed file leaves the list unchanged', async () => {

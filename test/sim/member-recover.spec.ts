@@ -91,7 +91,7 @@ it('recovers from version 0, and a follower installs the plan too', async () => 
   const plan = signed({ without: ['corp', 'dora', 'erin'] }, 'acme', 'bolt');
   expect(recoveredVersion(plan).past.map(namesOf)).toEqual([five]);
   await resume(plan, 'acme', 'bolt', 'watcher');
-  expect(members('watcher').voters!.names).toEqual(['acme', 'bolt']);
+  expect(members('watcher').memberNames).toEqual(['acme', 'bolt']);
   expect(net.violations).toEqual([]);
 });
 

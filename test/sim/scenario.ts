@@ -84,7 +84,7 @@ async function awaitConvergence(net: SimNetwork): Promise<void> {
   const members = (): MembersService[] => net.nodes.map(({ app }) => app.get(MembersService));
   try {
     await net.converged(undefined, CONVERGENCE_MS);
-    if (members().some(({ voters }) => voters === undefined)) return;
+    if (members().some(({ membership }) => membership === undefined)) return;
     await net.final(undefined, CONVERGENCE_MS);
     await net.signed(CONVERGENCE_MS);
   } catch (error) {

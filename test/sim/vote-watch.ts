@@ -131,5 +131,6 @@ function agreed(members: MembersService): Vote[] {
 /** Returns the certified block, or undefined while the node is still fetching it. */
 function certifiedOf({ app, chain }: Node): BlockNode | undefined {
   const members = app.get(MembersService);
-  return members.lacksBlocks ? undefined : chain.node(agreed(members)[0]?.hash ?? members.membership!.version.block);
+  const { parts, version } = members.membership!;
+  return parts.voting.missingBlock === undefined ? chain.node(agreed(members)[0]?.hash ?? version.block) : undefined;
 }

@@ -151,7 +151,7 @@ export function openChain(options: TestChainOptions = {}): TestChain {
     const metrics = new MempoolMetrics(registry);
     const mempool = new MempoolService(database, config, clock, random, silentLog, chain, faults, metrics);
     const close = (): void => {
-      chain.beforeApplicationShutdown();
+      chain.stop();
       database.close();
     };
     return { database, chain, mempool, faults, registry, close };

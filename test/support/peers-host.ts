@@ -3,12 +3,10 @@ import type { NodeConfig } from '../../src/node/base/config/node-config.js';
 import { PRIVATE_RANGES } from '../../src/node/base/config/schema.js';
 import type { ConsensusParams } from '../../src/consensus/params.js';
 import { PeersMetrics } from '../../src/node/core/peers/peers.metrics.js';
-import { MembersService } from '../../src/node/members/members.service.js';
 import { PeersService } from '../../src/node/core/peers/peers.service.js';
 import { openChain, silentLog, type TestChain } from './chain-builders.js';
 import type { MemoryNetwork } from './memory-network.js';
 import { ScriptedPeer, serving } from './scripted-peer.js';
-import { LogService } from '../../src/node/members/log/log.service.js';
 
 export interface HostOptions {
   /** Bootstrap addresses, as "host:port". */
@@ -62,12 +60,10 @@ export function openHost(net: MemoryNetwork, name: string, options: HostOptions 
       trustedRanges,
       ...(options.isCertified === true ? { tls: {} } : {}),
     },
-    members: {},
   } as NodeConfig;
   const { database, chain, mempool } = test;
   const metrics = new PeersMetrics(test.registry);
   const dialer = net.dialerOf(name);
-  const members = new MembersService(config, net.clock, log, test.faults, chain, database, mempool);
   const peers = new PeersService(
     config,
     database,
@@ -77,13 +73,11 @@ export function openHost(net: MemoryNetwork, name: string, options: HostOptions 
     dialer,
     chain,
     mempool,
-    members,
-    new LogService(database, net.clock, test.faults, chain, members),
     test.faults,
     metrics,
   );
   const unlisten = net.listen(address, (channel) => peers.acceptInbound(channel));
-  peers.onApplicationBootstrap();
+  peers.start();
   return {
     ...test,
     name,
@@ -96,7 +90,7 @@ export function openHost(net: MemoryNetwork, name: string, options: HostOptions 
         .sort(),
     close: () => {
       unlisten();
-      peers.beforeApplicationShutdown();
+      peers.stop();
       test.close();
     },
   };

@@ -76,7 +76,7 @@ function* honestMembers({ nodes, equivocators: liars, contradictions }: SimNetwo
         yield `${nameOf(node)} has evidence against the honest member ${name}: ${JSON.stringify(evidence)}`;
     }
   }
-  const canBeSplit = nodes[0]?.app.get(MembersService).voters?.names.length === 3;
+  const canBeSplit = nodes[0]?.app.get(MembersService).memberNames.length === 3;
   if (provenEquivocators.size === 0 || !canBeSplit) yield* contradictions;
 }
 

@@ -71,7 +71,7 @@ class Rig {
     this.index = new HistoryIndex({ chain, database, clock: this.clock, fault, ...(limits && { limits }) });
     this.queries = new HistoryQueries(chain, this.index);
     this.pages = new HistoryPages(chain, this.index, this.queries, this.clock);
-    this.index.onApplicationBootstrap();
+    this.index.start();
     onTestFinished(() => this.crash());
   }
 
@@ -90,7 +90,7 @@ class Rig {
   }
 
   stop(): void {
-    this.index.beforeApplicationShutdown();
+    this.index.stop();
     this.stored.close();
   }
 
@@ -255,7 +255,7 @@ describe('the history index', () => {
     const directory = temporaryDirectory();
     const rig = new Rig(directory);
     extend(rig.chain, [keyed('a')]);
-    rig.index.beforeApplicationShutdown();
+    rig.index.stop();
     rig.stored.database.exec('UPDATE history_progress SET block_id = 7; UPDATE history_rows SET block_id = 7');
     rig.stored.close();
     const next = new Rig(directory);
@@ -266,7 +266,7 @@ describe('the history index', () => {
   it('drops an entry whose term collides, and survives a row with a wrong offset', () => {
     const rig = new Rig();
     extend(rig.chain, [keyed('a'), keyed('b')]);
-    rig.index.beforeApplicationShutdown();
+    rig.index.stop();
     rig.stored.database.prepare('UPDATE history_rows SET term = ?').run(termOfKey('a'));
     expect(rig.find({ key: 'a' })).toEqual(scan(rig.chain, { key: 'a' }));
     rig.stored.database.exec('UPDATE history_rows SET body_offset = body_offset + 1');

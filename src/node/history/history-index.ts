@@ -1,4 +1,3 @@
-import type { BeforeApplicationShutdown, OnApplicationBootstrap } from '@nestjs/common';
 import type { Block } from '../../consensus/block.js';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import { varintLength } from '../../consensus/codec.js';
@@ -8,6 +7,7 @@ import type { ChainService } from '../core/chain/chain.service.js';
 import { BlockDamagedError } from '../core/chain/store/block-damaged-error.js';
 import { prefixOf } from '../core/chain/store/entry-rows.js';
 import type { Clock } from '../base/common/clock.js';
+import type { Service } from '../base/common/lifecycle.js';
 import { EventHub, type EventSource } from '../base/common/event-hub.js';
 import { SteppedJob } from '../base/common/stepped-job.js';
 import type { Database } from '../base/storage/database.js';
@@ -45,7 +45,7 @@ export interface HistoryIndexDeps {
 }
 
 /** Follows the active chain in bounded steps, and indexes each entry by its keys and its author. */
-export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class HistoryIndex implements Service {
   readonly #chain: ChainService;
   readonly #store: HistoryStore;
   readonly #buffer: RowBuffer;
@@ -104,12 +104,12 @@ export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationSh
     return new TermReader(term, this.#store, this.#buffer.rowsOf(term));
   }
 
-  onApplicationBootstrap(): void {
+  start(): void {
     this.#isRunning = true;
     this.#reading.soon();
   }
 
-  beforeApplicationShutdown(): void {
+  stop(): void {
     this.#isRunning = false;
     this.#reading.cancel();
     this.#writing.cancel();

@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { ChainModule } from '../core/chain/chain.module.js';
+import { CoreModule } from '../core/core.module.js';
 import { ChainService } from '../core/chain/chain.service.js';
 import type { Clock } from '../base/common/clock.js';
 import { Faults } from '../base/common/faults.js';
@@ -19,7 +19,7 @@ const index = {
 
 /** Finds entries by key, author and time. */
 @Module({
-  imports: [ChainModule],
+  imports: [CoreModule],
   controllers: [HistoryController],
   providers: [index, HistoryQueries, HistoryPages],
   exports: [HistoryQueries],

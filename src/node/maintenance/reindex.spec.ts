@@ -80,10 +80,10 @@ async function buildNode(): Promise<Built> {
   acceptBatch(chain, trunk.blocks.slice(90));
   acceptBatch(chain, mineChain(trunk.nodes[99]!, 20).blocks);
   const keepAlive = setInterval(() => undefined, 1_000);
-  mempool.beforeApplicationShutdown();
+  mempool.stop();
   const posted = Promise.all(Array.from({ length: 30 }, (_, index) => mempool.submit(`waits ${index}`)));
   const received = mempool.acceptFromPeer([entry('from a peer')], 'peer');
-  mempool.beforeApplicationShutdown();
+  mempool.stop();
   await Promise.all([posted, received]);
   clearInterval(keepAlive);
   database.prepare(`INSERT INTO bans VALUES ('node:evil', 1, 'high-hash')`).run();

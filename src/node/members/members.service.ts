@@ -1,9 +1,10 @@
-import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import { writeExport } from '../../consensus/membership/export.js';
 import { ChainService } from '../core/chain/chain.service.js';
 import { heightAndHashOf } from '../core/chain/views/block-view.js';
 import type { Clock } from '../base/common/clock.js';
+import type { Service } from '../base/common/lifecycle.js';
 import { EventHub, type EventSource } from '../base/common/event-hub.js';
 import { Faults } from '../base/common/faults.js';
 import { HttpProblem } from '../base/common/http-problem.js';
@@ -15,15 +16,12 @@ import type { Database } from '../base/storage/database.js';
 import { ListWatch } from './list/list-watch.js';
 import type { ListSummary, MemberView, Members } from './members-schemas.js';
 import type { MembersEventMap } from './members.events.js';
+import type { MemberStatus } from './member-status.js';
 import type { Membership } from './membership.js';
-import type { Voters } from './voting/voters.js';
 
-/**
- * The interface of the members module for other modules. Without a member list nobody votes, and chain work alone
- * selects the chain.
- */
+/** Runs the members' part of a node. Without a member list nobody votes, and chain work alone selects the chain. */
 @Injectable()
-export class MembersService implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class MembersService implements MemberStatus, Service {
   readonly events: EventSource<MembersEventMap>;
   readonly #watch: ListWatch | undefined;
 
@@ -43,16 +41,15 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     this.#watch = list && new ListWatch(list, { chain, clock, config, database, events, faults, log }, mempool);
   }
 
-  /** Undefined in a network without members. The getters below are also undefined in such a network. */
+  /** Undefined in a network without members. */
   get membership(): Membership | undefined {
     return this.#watch?.membership;
   }
 
-  get voters(): Voters | undefined {
-    return this.membership?.parts.voters;
+  get memberNames(): readonly string[] {
+    return this.membership?.parts.voters.names ?? [];
   }
 
-  /** The highest final block. */
   get finalBlock(): BlockNode | undefined {
     return this.membership?.parts.voting.finalBlock;
   }
@@ -62,7 +59,6 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     return this.membership?.parts.obstacles.problem;
   }
 
-  /** One sentence that says whether the tip is final, and which members are missing. */
   get summary(): string | undefined {
     return this.membership?.parts.obstacles.summary;
   }
@@ -78,16 +74,14 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     };
   }
 
-  /** Whether the members follow a block that this node has yet to fetch. */
-  get lacksBlocks(): boolean {
-    return this.membership?.parts.voting.missingBlock !== undefined;
+  get isSplit(): boolean {
+    return this.membership?.parts.voting.contradiction !== undefined;
   }
 
   get alarms(): readonly string[] {
     return this.membership?.alarms.all ?? [];
   }
 
-  /** All alarms, obstacles and problems with the list, for health checks. */
   get warnings(): string[] {
     const obstacles = this.membership?.parts.obstacles.all.map(({ text }) => text) ?? [];
     return [...this.alarms, ...obstacles, ...(this.#watch?.report.warnings ?? [])].map((text) => `members: ${text}`);
@@ -109,7 +103,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     return {
       summary,
       final: finalBlock === undefined ? null : heightAndHashOf(finalBlock),
-      list: this.voters?.digest ?? null,
+      list: this.membership?.parts.voters.digest ?? null,
       members: this.members(),
       miner: this.membership?.lead.member ?? null,
       ...(report && { versions: report.versions, pending: report.pending, file: report.file, notes: report.notes }),
@@ -139,22 +133,18 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     this.#watch?.update();
   }
 
-  /**
-   * @throws HttpProblem 409 `log-split` if two final blocks contradict each other, because this node may be on the
-   * losing branch.
-   */
   checkNotSplit(): void {
-    if (this.membership?.parts.voting.contradiction === undefined) return;
+    if (!this.isSplit) return;
     const detail =
       'two final blocks contradict each other, so this node serves no proofs until the members have decided';
     throw new HttpProblem(409, 'log-split', detail);
   }
 
-  onApplicationBootstrap(): void {
+  start(): void {
     this.#watch?.start();
   }
 
-  beforeApplicationShutdown(): void {
+  stop(): void {
     this.#watch?.stop();
   }
 

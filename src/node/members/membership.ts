@@ -149,6 +149,7 @@ export class Membership {
   }
 
   start(): void {
+    this.#deps.chain.useForkRule(this.#parts.voting.forkRule);
     this.#parts.voting.start();
   }
 
@@ -261,6 +262,7 @@ export class Membership {
     this.#parts = this.#assemble(rebuild.state);
     const { voters, voting: next } = this.#parts;
     log.info(`Version ${this.version.number} of the member list is in force: ${voters.names.join(', ')}`);
+    chain.useForkRule(next.forkRule);
     // A node that has just learnt of the version may have the version's first block only on a side branch.
     if (!chain.isActive(next.finalBlock)) chain.follow();
     events.emit('version', this.version);

@@ -4,7 +4,7 @@ import type { FastifyReply } from 'fastify';
 import type { z } from 'zod';
 import type { Hash } from '../../../consensus/codec.js';
 import { Caller, callerSignal } from '../../base/common/caller-signal.js';
-import { hashText } from '../../base/common/http-input.js';
+import { hashText, DEFAULT_WAIT_MS } from '../../base/common/http-input.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import { Reads, Writes } from '../../base/common/operation.js';
 import { answerBytes, answerText, rawContent } from '../../base/common/raw-format.js';
@@ -20,7 +20,7 @@ import {
 import { transactionNotFound } from '../../core/mempool/transaction-not-found.js';
 import { TransactionQueries } from '../../core/mempool/transaction-queries.js';
 import { EntryPoster } from './entry-poster.js';
-import { DEFAULT_WAIT_MS, waitQuerySchema, type WaitQuery } from './wait-schemas.js';
+import { waitQuerySchema, type WaitQuery } from './wait-schemas.js';
 import { WaitingService } from './waiting.service.js';
 
 const transactionQuerySchema = waitQuerySchema

@@ -1,10 +1,5 @@
 import { z } from 'zod';
-import { expected, integerText } from '../../base/common/http-input.js';
-
-/** The default stays below the 30 s after which the strictest common proxies close an idle connection. */
-export const DEFAULT_WAIT_MS = 25_000;
-/** The maximum stays below the 60 s idle timeout of nginx and most load balancers. */
-const MAX_WAIT_MS = 55_000;
+import { expected, timeoutText } from '../../base/common/http-input.js';
 
 /** What a request waits for: a number of confirmations, a final block, or the members' signatures. */
 export type Goal = number | 'final' | 'proof';
@@ -16,11 +11,6 @@ function readGoal(text: string): Goal {
   if (text === 'final' || text === 'proof') return text;
   return text === 'confirmed' ? 1 : Number(text);
 }
-
-export const timeoutText = integerText(
-  { min: 0, max: MAX_WAIT_MS },
-  { description: 'Longest wait. After it the response is 202 with the present state.', default: DEFAULT_WAIT_MS },
-);
 
 /** The query of POST /blocks, and part of the query of GET /transactions/:id. */
 export const waitQuerySchema = z

@@ -1,9 +1,10 @@
-import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import type { Registry } from 'prom-client';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock } from '../../base/common/clock.js';
+import type { Service } from '../../base/common/lifecycle.js';
 import { Faults } from '../../base/common/faults.js';
 import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
 import { mirrorCounter, mirrorGauge } from '../../base/common/mirror-metrics.js';
@@ -12,7 +13,7 @@ import { Slice } from '../../base/common/turns.js';
 import { longAnswerTurns } from '../../base/common/write-json.js';
 import { LogQueries } from '../../members/log/log-queries.js';
 import { LogService } from '../../members/log/log.service.js';
-import { MembersService } from '../../members/members.service.js';
+import { MemberStatus } from '../../members/member-status.js';
 import type { Progress } from '../../core/mempool/mempool-schemas.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
 import { EntryWatch } from './entry-watch.js';
@@ -42,7 +43,7 @@ export interface WaitOutcome {
 
 /** Holds requests until their entries are confirmed, final or signed. */
 @Injectable()
-export class WaitingService implements OnModuleDestroy {
+export class WaitingService implements Service {
   readonly #watch: EntryWatch;
   readonly #limit: number;
   #requests = 0;
@@ -57,7 +58,7 @@ export class WaitingService implements OnModuleDestroy {
     faults: Faults,
     private readonly chain: ChainService,
     private readonly mempool: MempoolService,
-    private readonly members: MembersService,
+    private readonly members: MemberStatus,
     private readonly log: LogService,
     private readonly logQueries: LogQueries,
   ) {
@@ -76,10 +77,10 @@ export class WaitingService implements OnModuleDestroy {
       watch.wake();
     });
     members.events.on('alarm', () => {
-      if (this.#isSplit) watch.endAll(needsMembers);
+      if (this.members.isSplit) watch.endAll(needsMembers);
     });
     if (log.signedLog !== undefined) log.signedLog.onQuorum = () => watch.wake();
-    if (members.membership !== undefined) {
+    if (members.finalBlock !== undefined) {
       const times = new TimeToFinal({ registry, clock, watch, isFinal: (block) => chain.isFinal(block) === true });
       mempool.events.on('added', ({ transactions, origin, isReturned }) => {
         if (origin === undefined && !isReturned && !this.#isStopped) times.measure(transactions).catch(faults.report);
@@ -109,7 +110,7 @@ export class WaitingService implements OnModuleDestroy {
       const ids = await entries();
       for (;;) {
         const blocks = await this.#blocksOf(ids, request, endMs);
-        if (needsMembers(goal) && this.#isSplit) throw logSplit(ids);
+        if (needsMembers(goal) && this.members.isSplit) throw logSplit(ids);
         // Start again if a reorganisation undid one entry of the list while the request was waiting for another.
         if (blocks.some((block) => block !== undefined && !this.chain.isActive(block))) continue;
         const last = blocks.reduce((one, other) => one && other && (other.height > one.height ? other : one));
@@ -135,16 +136,12 @@ export class WaitingService implements OnModuleDestroy {
   }
 
   /**
-   * Ends all waits. This hook runs before the HTTP server closes, so every waiting caller still receives a response
+   * Ends all waits. This runs before the HTTP server closes, so every waiting caller still receives a response
    * with the ids of its entries.
    */
-  onModuleDestroy(): void {
+  stop(): void {
     this.#isStopped = true;
     this.#watch.stop();
-  }
-
-  get #isSplit(): boolean {
-    return this.members.membership?.parts.voting.contradiction !== undefined;
   }
 
   #checkCanWait(goal: Goal): void {
@@ -175,7 +172,7 @@ export class WaitingService implements OnModuleDestroy {
         await longAnswerTurns.next(caller);
         slice.restart();
       }
-      const isOver = this.#isStopped || (needsMembers(goal) && this.#isSplit);
+      const isOver = this.#isStopped || (needsMembers(goal) && this.members.isSplit);
       const leftMs = isOver ? 0 : Math.ceil(endMs - this.clock.monotonicMs());
       const block = await this.#watch.until(id, goal, leftMs, caller);
       caller.throwIfAborted();
@@ -215,7 +212,7 @@ export class WaitingService implements OnModuleDestroy {
     for (const id of ids) {
       await longAnswerTurns.next(caller);
       const found = this.chain.findTransaction(id);
-      if (found === undefined || this.#isSplit) throw logSplit(ids);
+      if (found === undefined || this.members.isSplit) throw logSplit(ids);
       proofs.push(this.logQueries.proof(found));
     }
     return proofs;

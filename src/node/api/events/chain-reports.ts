@@ -4,7 +4,7 @@ import { heightAndHashOf, viewWork } from '../../core/chain/views/block-view.js'
 import { viewOrphan, type ForkQueries } from '../../core/chain/views/fork-queries.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
-import type { MembersService } from '../../members/members.service.js';
+import type { MemberStatus } from '../../members/member-status.js';
 import type { MempoolService } from '../../core/mempool/mempool.service.js';
 import type { EmittedEvent } from './event-feed.js';
 import { MAX_NAMED_IDS, type EntryEvent } from './event-schemas.js';
@@ -26,7 +26,7 @@ type Entries = Pick<EntryEvent, 'count' | 'ids'>;
 export interface ChainReportsDeps {
   readonly chain: Pick<ChainService, 'events' | 'tip' | 'isActive'>;
   readonly forks: Pick<ForkQueries, 'view'>;
-  readonly members: Pick<MembersService, 'events'>;
+  readonly members: Pick<MemberStatus, 'events'>;
   readonly mempool: Pick<MempoolService, 'events' | 'isReconciling'>;
   /**
    * Whether a long sync is running. Blocks that arrive during the sync get no events; `syncEnded` reports only the

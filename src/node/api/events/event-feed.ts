@@ -1,6 +1,7 @@
 import type { Writable } from 'node:stream';
-import { Inject, Injectable, type BeforeApplicationShutdown } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import type { Clock } from '../../base/common/clock.js';
+import type { Service } from '../../base/common/lifecycle.js';
 import { tryAgainLater } from '../../base/common/http-problem.js';
 import { Slots } from '../../base/common/client-slots.js';
 import type { Random } from '../../base/common/random.js';
@@ -27,7 +28,7 @@ export type EmittedEvent = Untimed<Exclude<FeedEvent, { type: 'reset' }>>;
 
 /** Publishes this node's activity as numbered events to the clients of GET /events. */
 @Injectable()
-export class EventFeed implements BeforeApplicationShutdown {
+export class EventFeed implements Service {
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #ring = new EventRing(RING_EVENTS, () => this.#bootId);
@@ -43,7 +44,7 @@ export class EventFeed implements BeforeApplicationShutdown {
     metrics.watch(() => this.#streams.size);
   }
 
-  beforeApplicationShutdown(): void {
+  stop(): void {
     this.#isEnded = true;
     this.#streams.end();
   }

@@ -1,9 +1,7 @@
 import { Module } from '@nestjs/common';
-import { ChainModule } from '../../core/chain/chain.module.js';
+import { CoreModule } from '../../core/core.module.js';
 import { MembersModule } from '../../members/members.module.js';
-import { MempoolModule } from '../../core/mempool/mempool.module.js';
-import { MinerModule } from '../../core/miner/miner.module.js';
-import { PeersModule } from '../../core/peers/peers.module.js';
+import { WitnessModule } from '../../work-proofs/witness/witness.module.js';
 import { EventFeed } from './event-feed.js';
 import { EventsController } from './events.controller.js';
 import { EventsMetrics } from './events.metrics.js';
@@ -11,7 +9,7 @@ import { Reporters } from './reporters.js';
 
 /** The typed event feed behind GET /events. */
 @Module({
-  imports: [ChainModule, MembersModule, MempoolModule, MinerModule, PeersModule],
+  imports: [CoreModule, MembersModule, WitnessModule],
   controllers: [EventsController],
   providers: [EventFeed, EventsMetrics, Reporters],
   exports: [EventFeed],

@@ -1,12 +1,14 @@
-import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { ChainService } from '../../core/chain/chain.service.js';
 import { ForkQueries } from '../../core/chain/views/fork-queries.js';
 import type { Clock } from '../../base/common/clock.js';
+import type { Service } from '../../base/common/lifecycle.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
-import { MembersService } from '../../members/members.service.js';
+import { MemberStatus } from '../../members/member-status.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
 import { MinerService } from '../../core/miner/miner.service.js';
 import { PeersService } from '../../core/peers/peers.service.js';
+import { WitnessService } from '../../work-proofs/witness/witness.service.js';
 import { ChainReports } from './chain-reports.js';
 import { EventFeed, type EmittedEvent } from './event-feed.js';
 import { MiningReports } from './mining-reports.js';
@@ -14,33 +16,36 @@ import { PeerReports } from './peer-reports.js';
 
 /** Forwards events from the lower-level modules to the feed for the lifetime of the application. */
 @Injectable()
-export class Reporters implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class Reporters implements Service {
   #reports: readonly { stop(): void }[] = [];
 
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly chain: ChainService,
     private readonly forks: ForkQueries,
-    private readonly members: MembersService,
+    private readonly members: MemberStatus,
     private readonly mempool: MempoolService,
     private readonly miner: MinerService,
     private readonly peers: PeersService,
+    private readonly witness: WitnessService,
     private readonly feed: EventFeed,
   ) {}
 
-  onApplicationBootstrap(): void {
+  start(): void {
     const { chain, clock, feed, forks, members, mempool, miner, peers } = this;
     const emit = (event: EmittedEvent): void => feed.emit(event);
     const isCatchingUp = (): boolean => peers.isCatchingUp;
     const chainReports = new ChainReports({ chain, forks, members, mempool, isCatchingUp, emit });
+    const stop = this.witness.events.on('witnessed', (event) => emit({ type: 'witness', ...event }));
     this.#reports = [
+      { stop },
       chainReports,
       new MiningReports(miner, clock, emit),
       new PeerReports(peers, clock, emit, () => chainReports.syncEnded()),
     ];
   }
 
-  beforeApplicationShutdown(): void {
+  stop(): void {
     for (const report of this.#reports) report.stop();
   }
 }

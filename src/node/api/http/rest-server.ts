@@ -69,7 +69,6 @@ export class RestServer {
     serveOpenApi(app, this.http.routes, this.config.http);
   }
 
-  /** Initialises the application and opens the port. */
   async listen(app: NestFastifyApplication): Promise<void> {
     const { httpPort: port, httpHost: host } = this.config.node;
     await app.listen({ port, host, backlog: LISTEN_BACKLOG });

@@ -45,7 +45,7 @@ beforeEach(() => {
   } as unknown as PeersService;
   const watch = new StorageWatch(database, clock, pino({ level: 'silent' }), faults);
   health = new HealthService(clock, chain, peers, faults, new HealthStore(database), watch, warnings);
-  health.onApplicationBootstrap();
+  health.start();
 });
 
 afterEach(() => database.close());
@@ -60,7 +60,7 @@ describe('HealthService', () => {
     expect(health.reasons()).toEqual(['listening: the servers are not listening yet']);
     health.setReady('listening', true);
     expect(health.reasons()).toEqual([]);
-    health.beforeApplicationShutdown();
+    health.stop();
     expect(health.reasons()).toEqual(['shutdown: the node is shutting down']);
   });
 

@@ -1,5 +1,6 @@
-import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import type { Clock } from '../../base/common/clock.js';
+import type { Service } from '../../base/common/lifecycle.js';
 import { Faults, TransientFault } from '../../base/common/faults.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
 import { BlockDamagedError } from '../../core/chain/store/block-damaged-error.js';
@@ -27,7 +28,7 @@ const MAX_BLOCKS_BEHIND = 24;
  * `listening`, `storage`, `locked`, `data_dir`, `blocks`, `sync`, `shutdown`, or a reason set by another module.
  */
 @Injectable()
-export class HealthService implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class HealthService implements Service {
   readonly #objections = new Map<string, string>([['listening', 'the servers are not listening yet']]);
   readonly #listeners = new Set<(ready: boolean) => void>();
   #announced = false;
@@ -44,7 +45,7 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
     private readonly moduleWarnings: Warnings,
   ) {}
 
-  onApplicationBootstrap(): void {
+  start(): void {
     this.watch.onChange((problem) => this.setReady('data_dir', problem === undefined, problem));
     this.faults.on((error) => this.reportFault(error));
     this.chain.events.on('block', () => {
@@ -56,7 +57,7 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
     this.#checkBlocks();
   }
 
-  beforeApplicationShutdown(): void {
+  stop(): void {
     this.setReady('shutdown', false, 'the node is shutting down');
   }
 

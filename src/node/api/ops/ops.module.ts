@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { ChainModule } from '../../core/chain/chain.module.js';
+import { CoreModule } from '../../core/core.module.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock } from '../../base/common/clock.js';
 import { CLOCK, NODE_CONFIG } from '../../base/common/injection-keys.js';
@@ -7,12 +7,9 @@ import { Warnings } from '../../base/common/warnings.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { EventsModule } from '../events/events.module.js';
 import { MembersModule } from '../../members/members.module.js';
-import { MembersService } from '../../members/members.service.js';
-import { MempoolModule } from '../../core/mempool/mempool.module.js';
+import { MemberStatus } from '../../members/member-status.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
-import { MinerModule } from '../../core/miner/miner.module.js';
 import { MinerService } from '../../core/miner/miner.service.js';
-import { PeersModule } from '../../core/peers/peers.module.js';
 import { PeersService } from '../../core/peers/peers.service.js';
 import { HealthService } from './health.service.js';
 import { HealthStore } from './health.store.js';
@@ -24,7 +21,7 @@ type StatusDepList = [
   NodeConfig,
   Clock,
   ChainService,
-  MembersService,
+  MemberStatus,
   MempoolService,
   MinerService,
   PeersService,
@@ -35,17 +32,17 @@ const statusQuery = {
   provide: StatusQuery,
   useFactory: (...[config, clock, chain, members, mempool, miner, peers, health]: StatusDepList) =>
     new StatusQuery({ config, clock, chain, members, mempool, miner, peers, health }),
-  inject: [NODE_CONFIG, CLOCK, ChainService, MembersService, MempoolService, MinerService, PeersService, HealthService],
+  inject: [NODE_CONFIG, CLOCK, ChainService, MemberStatus, MempoolService, MinerService, PeersService, HealthService],
 };
 
 @Module({
-  imports: [ChainModule, MembersModule, MempoolModule, MinerModule, PeersModule, EventsModule],
+  imports: [CoreModule, MembersModule, EventsModule],
   controllers: [HealthController, MetricsController, StatusController],
   providers: [HealthService, HealthStore, OpsMetrics, statusQuery],
   exports: [HealthService, OpsMetrics, StatusQuery],
 })
 export class OpsModule {
-  constructor(members: MembersService, warnings: Warnings) {
+  constructor(members: MemberStatus, warnings: Warnings) {
     warnings.register('members', () => members.warnings);
   }
 }

@@ -4,7 +4,7 @@ import type { Clock } from '../../base/common/clock.js';
 import { VERSION } from '../../../common/version.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { difficultyOf } from '../../../consensus/target.js';
-import type { MembersService } from '../../members/members.service.js';
+import type { MemberStatus } from '../../members/member-status.js';
 import type { MempoolService } from '../../core/mempool/mempool.service.js';
 import type { MinerService } from '../../core/miner/miner.service.js';
 import type { PeersService } from '../../core/peers/peers.service.js';
@@ -20,7 +20,7 @@ export interface StatusDeps {
   readonly clock: Clock;
   readonly chain: Pick<ChainService, 'tip' | 'genesis' | 'finalBlock'>;
   readonly health: Pick<HealthService, 'problems'>;
-  readonly members: Pick<MembersService, 'listSummary' | 'summary' | 'voters'>;
+  readonly members: Pick<MemberStatus, 'listSummary' | 'summary' | 'memberNames'>;
   readonly mempool: Pick<MempoolService, 'size' | 'bytes'>;
   readonly miner: Pick<MinerService, 'status'>;
   readonly peers: Pick<PeersService, 'key' | 'summary' | 'syncStatus'>;
@@ -39,7 +39,7 @@ export class StatusQuery {
   status(): Status {
     const { config, clock, chain, health, members, mempool, miner, peers } = this.#deps;
     const { tip, genesis, finalBlock } = chain;
-    const { listSummary, summary, voters } = members;
+    const { listSummary, summary, memberNames } = members;
     const { connected, known, problem } = peers.summary();
     return {
       nodeId: config.node.nodeId,
@@ -57,7 +57,7 @@ export class StatusQuery {
       mining: miner.status,
       sync: peers.syncStatus(),
       problems: health.problems(),
-      ...(summary === undefined ? {} : { members: summary, voters: [...voters!.names] }),
+      ...(summary === undefined ? {} : { members: summary, voters: [...memberNames] }),
       ...(listSummary && { memberList: listSummary }),
       class: config.class.port !== undefined,
       version: VERSION,

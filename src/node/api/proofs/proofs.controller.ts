@@ -6,7 +6,7 @@ import { hashText } from '../../base/common/http-input.js';
 import { Reads } from '../../base/common/operation.js';
 import { answerJson, textWithList, textsOf } from '../../base/common/write-json.js';
 import { LogQueries } from '../../members/log/log-queries.js';
-import { MembersService } from '../../members/members.service.js';
+import { MemberStatus } from '../../members/member-status.js';
 import { WaitingService } from '../entries/waiting.service.js';
 import { ProofQueries } from '../../work-proofs/proof-queries.js';
 import { jsonProofSchema, proofQuerySchema, type ProofQuery } from '../../work-proofs/proof-schemas.js';
@@ -17,7 +17,7 @@ export class ProofsController {
   constructor(
     private readonly queries: ProofQueries,
     private readonly log: LogQueries,
-    private readonly members: MembersService,
+    private readonly members: MemberStatus,
     private readonly waiting: WaitingService,
   ) {}
 

@@ -1,12 +1,10 @@
 import { Module } from '@nestjs/common';
-import { ChainModule } from '../../core/chain/chain.module.js';
+import { CoreModule } from '../../core/core.module.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import { longAnswerTurns } from '../../base/common/write-json.js';
-import { LogModule } from '../../members/log/log.module.js';
 import { MembersModule } from '../../members/members.module.js';
-import { MempoolModule } from '../../core/mempool/mempool.module.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
-import { WaitingModule } from '../entries/entries.module.js';
+import { EntriesModule } from '../entries/entries.module.js';
 import { AnchorQueries } from '../../work-proofs/anchors/anchor-queries.js';
 import { AnchorsModule } from '../../work-proofs/anchors/anchors.module.js';
 import { ProofQueries } from '../../work-proofs/proof-queries.js';
@@ -23,7 +21,7 @@ const queries = {
 
 /** Creates proofs of entries for third parties. Verification is in consensus/proofs and needs no node. */
 @Module({
-  imports: [ChainModule, LogModule, MembersModule, MempoolModule, WaitingModule, WitnessModule, AnchorsModule],
+  imports: [CoreModule, MembersModule, EntriesModule, WitnessModule, AnchorsModule],
   providers: [queries],
   controllers: [ProofsController],
 })

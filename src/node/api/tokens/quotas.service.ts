@@ -1,6 +1,7 @@
-import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { every, type Clock, type Timer } from '../../base/common/clock.js';
+import type { Service } from '../../base/common/lifecycle.js';
 import { Faults } from '../../base/common/faults.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import type { Logger } from '../../base/common/logger.js';
@@ -20,7 +21,7 @@ const POLL_MS = 1_000;
 
 /** Counts the bytes that each write token stores per day, enforces its quota, and reloads the token file. */
 @Injectable()
-export class QuotasService implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class QuotasService implements Service {
   readonly #store: TokenUsageStore;
   readonly #log: Logger;
   readonly #refused: Counter<'token'>;
@@ -96,7 +97,7 @@ export class QuotasService implements OnApplicationBootstrap, BeforeApplicationS
     return () => add(-bytes);
   }
 
-  onApplicationBootstrap(): void {
+  start(): void {
     if (!needsToken(this.config.http)) return;
     this.#timer = every(this.clock, POLL_MS, () => {
       this.#reload();
@@ -104,7 +105,7 @@ export class QuotasService implements OnApplicationBootstrap, BeforeApplicationS
     });
   }
 
-  beforeApplicationShutdown(): void {
+  stop(): void {
     this.#timer?.cancel();
     this.#save();
   }

@@ -81,3 +81,13 @@ export function hashText(what: string) {
       },
     });
 }
+
+/** The default stays below the 30 s after which the strictest common proxies close an idle connection. */
+export const DEFAULT_WAIT_MS = 25_000;
+/** The maximum stays below the 60 s idle timeout of nginx and most load balancers. */
+const MAX_WAIT_MS = 55_000;
+
+export const timeoutText = integerText(
+  { min: 0, max: MAX_WAIT_MS },
+  { description: 'Longest wait. After it the response is 202 with the present state.', default: DEFAULT_WAIT_MS },
+);

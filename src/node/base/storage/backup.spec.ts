@@ -59,7 +59,7 @@ describe('backup and restore', () => {
         const posted = node.mempool.submit('waits');
         // Force the mempool to commit the entry now. Its commit timer would never fire, because the virtual clock does
         // not advance.
-        node.mempool.beforeApplicationShutdown();
+        node.mempool.stop();
         acknowledged.push((await posted).id);
       }
       return await then(node);

@@ -29,10 +29,10 @@ beforeEach(() => {
   database = openDatabase(dataDir, log);
   watch = new StorageWatch(database, clock, log, new Faults(log, new Registry()));
   watch.onChange((problem) => void problems.push(problem));
-  watch.onApplicationBootstrap();
+  watch.start();
 });
 afterEach(async () => {
-  await watch.beforeApplicationShutdown();
+  await watch.stop();
   database.close();
 });
 

@@ -1,5 +1,6 @@
-import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { every, type Clock, type Timer } from '../common/clock.js';
+import type { Service } from '../common/lifecycle.js';
 import { Faults } from '../common/faults.js';
 import type { Logger } from '../common/logger.js';
 import { CLOCK, DATABASE, LOGGER } from '../common/injection-keys.js';
@@ -13,7 +14,7 @@ const POLL_WAL_EVERY_MS = 100;
 
 /** Checks every second that the database files are still in place, and schedules WAL checkpoints. */
 @Injectable()
-export class StorageWatch implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class StorageWatch implements Service {
   readonly #log: Logger;
   readonly #walCheckpointer: WalCheckpointer;
   readonly #listeners = new Set<(problem: string | undefined) => void>();
@@ -30,7 +31,7 @@ export class StorageWatch implements OnApplicationBootstrap, BeforeApplicationSh
     this.#walCheckpointer = new WalCheckpointer(database, clock, faults.report);
   }
 
-  onApplicationBootstrap(): void {
+  start(): void {
     if (this.database.memory) return;
     this.#walCheckpointer.start();
     this.#timers = [
@@ -41,7 +42,7 @@ export class StorageWatch implements OnApplicationBootstrap, BeforeApplicationSh
     ];
   }
 
-  async beforeApplicationShutdown(): Promise<void> {
+  async stop(): Promise<void> {
     for (const timer of this.#timers) timer.cancel();
     await this.#walCheckpointer.stop();
   }

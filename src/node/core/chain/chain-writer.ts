@@ -181,8 +181,8 @@ export class ChainWriter {
 
   #isPreferred(node: BlockNode, tip: BlockNode): boolean {
     if (!this.forkRule.isBetter(node, tip)) return false;
-    // In a network with members, a reorganisation already cannot disconnect a final block. Applying max_reorg_depth as
-    // well could prevent the members from ever agreeing on one branch.
+    // A fork rule with final blocks already limits reorganisations. Applying max_reorg_depth as
+    // well could prevent the nodes from ever agreeing on one branch.
     return this.forkRule.final() !== undefined || this.#options.guard.admit(node, tip);
   }
 

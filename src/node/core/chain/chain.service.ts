@@ -1,5 +1,6 @@
-import { Inject, Injectable, type BeforeApplicationShutdown } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { nowSeconds, type Clock } from '../../base/common/clock.js';
+import type { Service } from '../../base/common/lifecycle.js';
 import type { EventSource } from '../../base/common/event-hub.js';
 import { Faults } from '../../base/common/faults.js';
 import type { Logger } from '../../base/common/logger.js';
@@ -31,7 +32,7 @@ import { SignatureMemory } from './signature-memory.js';
 
 /** The node's chain. Other modules read and change the chain only through this service. */
 @Injectable()
-export class ChainService implements BeforeApplicationShutdown {
+export class ChainService implements Service {
   readonly #events: ChainEvents;
   readonly #store: ChainStore;
   readonly #state: ChainState;
@@ -368,16 +369,16 @@ export class ChainService implements BeforeApplicationShutdown {
   }
 
   /** Replaces the fork rule. The default rule compares only chain work. */
-  set forkRule(rule: ForkRule) {
+  useForkRule(rule: ForkRule): void {
     this.#writer.forkRule = rule;
   }
 
-  /** The highest block that the members made final; null in a network without members. */
+  /** The highest block that can never be undone; null if the fork rule makes no block final. */
   get finalBlock(): BlockNode | null {
     return this.#writer.forkRule.final() ?? null;
   }
 
-  /** Reports whether the block is final. Returns null in a network without members. */
+  /** Returns null if the fork rule makes no block final. */
   isFinal(node: BlockNode): boolean | null {
     return this.finalBlock && this.contains(this.finalBlock, node);
   }
@@ -408,7 +409,7 @@ export class ChainService implements BeforeApplicationShutdown {
   }
 
   /** Flushes the entry index, so that the next start does not have to read the latest blocks again. */
-  beforeApplicationShutdown(): void {
+  stop(): void {
     try {
       this.finishIndex();
     } catch {

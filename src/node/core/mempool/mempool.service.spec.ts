@@ -144,7 +144,7 @@ describe('submit', () => {
   it('commits queued submissions when the node shuts down', async () => {
     const { mempool } = open();
     const promise = mempool.submit('a');
-    mempool.beforeApplicationShutdown();
+    mempool.stop();
     await promise;
     expect(mempool.size).toBe(1);
   });

@@ -1,8 +1,9 @@
-import { Inject, Injectable, type BeforeApplicationShutdown } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { ChainService } from '../chain/chain.service.js';
 import { SIGNATURES_PER_ITERATION } from '../chain/signature-memory.js';
 import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
 import type { Clock } from '../../base/common/clock.js';
+import type { Service } from '../../base/common/lifecycle.js';
 import { EventHub, type EventSource } from '../../base/common/event-hub.js';
 import { Faults } from '../../base/common/faults.js';
 import type { Logger } from '../../base/common/logger.js';
@@ -58,7 +59,7 @@ export type Charge = (bytes: number) => () => void;
  * only when a block contains it, and returns if that block leaves the active chain.
  */
 @Injectable()
-export class MempoolService implements BeforeApplicationShutdown {
+export class MempoolService implements Service {
   readonly #events: EventHub<MempoolEventMap>;
   readonly #pool = new Pool();
   readonly #store: MempoolStore;
@@ -256,7 +257,7 @@ export class MempoolService implements BeforeApplicationShutdown {
     return results;
   }
 
-  beforeApplicationShutdown(): void {
+  stop(): void {
     this.#queue.close();
     this.#follower.stop();
   }

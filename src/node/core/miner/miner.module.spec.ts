@@ -7,6 +7,7 @@ import { silentLog } from '../../../../test/support/chain-builders.js';
 import { ChainService } from '../chain/chain.service.js';
 import { systemClock } from '../../base/common/clock.js';
 import { Faults } from '../../base/common/faults.js';
+import { Lifecycle } from '../../base/common/lifecycle.js';
 import { systemRandom } from '../../base/common/random.js';
 import {
   CLOCK,
@@ -50,7 +51,11 @@ function startApp(config: NodeConfig): Promise<INestApplicationContext> {
   ];
   const environment = { module: EnvironmentModule, global: true, providers, exports: providers };
   return NestFactory.createApplicationContext(
-    { module: class TestModule {}, imports: [environment, StorageModule, MinerModule] },
+    {
+      module: class TestModule {},
+      imports: [environment, StorageModule, MinerModule],
+      providers: [Lifecycle.of([MinerService])],
+    },
     { logger: false, abortOnError: false },
   );
 }

@@ -4,7 +4,6 @@ import type { Clock } from '../../base/common/clock.js';
 import type { Logger } from '../../base/common/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../../base/common/injection-keys.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
-import { MembersModule } from '../../members/members.module.js';
 import { MempoolModule } from '../mempool/mempool.module.js';
 import { HashPool } from './hash-pool.js';
 import { HASHER, type Hasher } from './hasher.js';
@@ -21,7 +20,7 @@ function createHasher({ blockchain: { threads, maxHashRate } }: NodeConfig, log:
 }
 
 @Module({
-  imports: [ChainModule, MembersModule, MempoolModule],
+  imports: [ChainModule, MempoolModule],
   controllers: [MinerController],
   providers: [
     MinerService,

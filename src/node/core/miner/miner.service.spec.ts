@@ -13,7 +13,6 @@ import {
 } from '../../../../test/support/chain-builders.js';
 import { watchSyncs } from '../../../../test/support/commit-syncs.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
-import { EventHub } from '../../base/common/event-hub.js';
 import type { Random } from '../../base/common/random.js';
 import type { MineEmptyBlocks, NodeConfig } from '../../base/config/node-config.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
@@ -21,7 +20,6 @@ import { decodeHeader, type BlockHeader } from '../../../consensus/header.js';
 import { createParams, type ConsensusParams } from '../../../consensus/params.js';
 import { RuleError } from '../../../consensus/rule-error.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';
-import type { MembersService } from '../../members/members.service.js';
 import { DatabaseBusyError } from '../../base/storage/storage-errors.js';
 import type { Hasher, SearchResult } from './hasher.js';
 import { InlineHasher } from './inline-hasher.js';
@@ -111,11 +109,10 @@ function startMiner<H extends Hasher>(hasher: H, options: RigOptions = {}): Rig<
   const log = pino({ level: 'info' }, { write: (line) => void logged.push(JSON.parse(line)) });
   const { chain, mempool, faults, registry } = node;
   const metrics = new MinerMetrics(registry);
-  const noMembers = { events: new EventHub(faults.report) } as unknown as MembersService;
-  const miner = new MinerService(config, clock, random, log, hasher, chain, mempool, faults, metrics, noMembers);
-  miner.onApplicationBootstrap();
+  const miner = new MinerService(config, clock, random, log, hasher, chain, mempool, faults, metrics);
+  miner.start();
   closers.push(async () => {
-    await miner.beforeApplicationShutdown();
+    await miner.stop();
     node.close();
   });
   return {
@@ -625,7 +622,7 @@ describe('faults', () => {
     expect([rig.chain.tip.height, ends]).toEqual([1, ['stale']]);
     expect(await rig.metric('blocks_lost_total', '{reason="stale"}')).toBe('1');
     await lose();
-    await rig.miner.beforeApplicationShutdown();
+    await rig.miner.stop();
     expect([rig.chain.tip.height, ends]).toEqual([1, ['stale', 'halted']]);
   });
 
@@ -683,7 +680,7 @@ describe('shutdown', () => {
       expect(mined).rejects.toThrow(MinerStoppedError),
     );
     await rig.pass(0);
-    await rig.miner.beforeApplicationShutdown();
+    await rig.miner.stop();
     await Promise.all(waiting);
     expect(rig.hasher.isStopped).toBe(true);
     expect(rig.hasher.isSearching).toBe(false);
@@ -693,7 +690,7 @@ describe('shutdown', () => {
   it('mines nothing afterwards', async () => {
     const rig = startMiner(new InlineHasher());
     makeTie(rig);
-    await rig.miner.beforeApplicationShutdown();
+    await rig.miner.stop();
     await rig.post('a');
     await rig.pass(60_000);
     expect(rig.chain.tip.height).toBe(1);

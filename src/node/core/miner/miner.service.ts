@@ -1,8 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import type { TipChange } from '../chain/chain.events.js';
 import { ChainService } from '../chain/chain.service.js';
 import type { Clock } from '../../base/common/clock.js';
+import type { Service } from '../../base/common/lifecycle.js';
 import { EventHub, type EventSource } from '../../base/common/event-hub.js';
 import { Faults } from '../../base/common/faults.js';
 import type { Logger } from '../../base/common/logger.js';
@@ -10,20 +11,18 @@ import type { Random } from '../../base/common/random.js';
 import { CLOCK, LOGGER, NODE_CONFIG, RANDOM } from '../../base/common/injection-keys.js';
 import type { MineEmptyBlocks, NodeConfig } from '../../base/config/node-config.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
-import { MembersService } from '../../members/members.service.js';
 import { MempoolService } from '../mempool/mempool.service.js';
 import { BlockSearch } from './block-search.js';
-import { sealTemplate } from './block-template.js';
+import { sealTemplate, TemplateSource } from './block-template.js';
 import { FoundBlocks } from './found-blocks.js';
 import { HASHER, type Hasher } from './hasher.js';
-import { MemberMining } from '../../members/mining/member-mining.js';
 import { MineQueue } from './mine-queue.js';
 import type { MinerEventMap, SearchEnd, SearchStarted } from './miner.events.js';
 import { MinerMetrics } from './miner.metrics.js';
 import { handleFailure } from './handle-failure.js';
+import type { MiningPermission } from './mining-permission.js';
 import { MiningPolicy, type MiningReason, type MiningSettings } from './mining-policy.js';
 import { RetryBackoff } from './retry-backoff.js';
-import { TemplateSource } from './block-template.js';
 import { UnsettledEntries } from './unsettled-entries.js';
 
 interface MinerStatus {
@@ -57,13 +56,11 @@ export class MinerStoppedError extends Error {
  * tip cancels the search.
  */
 @Injectable()
-export class MinerService implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class MinerService implements Service {
   readonly #events: EventHub<MinerEventMap>;
   #maxHashRate: number;
   readonly #log: Logger;
   readonly #policy: MiningPolicy;
-  /** Undefined in a network without members. */
-  readonly #memberMining: MemberMining | undefined;
   readonly #templates: TemplateSource;
   readonly #search: BlockSearch;
   readonly #backoff: RetryBackoff;
@@ -85,25 +82,11 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     private readonly mempool: MempoolService,
     faults: Faults,
     metrics: MinerMetrics,
-    private readonly members: MembersService,
   ) {
     this.#events = new EventHub(faults.report);
     this.#maxHashRate = blockchain.maxHashRate;
     this.#log = log.child({ module: 'miner' });
-    const { membership } = members;
-    this.#memberMining =
-      membership &&
-      new MemberMining({
-        membership,
-        chain,
-        mempool,
-        clock,
-        log: this.#log,
-        hashRates: () => ({ measured: this.#search.hashesPerSecond, limit: this.#maxHashRate }),
-        onDue: this.#wake,
-      });
     this.#policy = new MiningPolicy({
-      members: this.#memberMining,
       settings: blockchain,
       requests: this.#requests,
       mempool,
@@ -112,11 +95,11 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
       targetSpacingMs: blockchain.targetSpacingSeconds * 1000,
       clock,
       random,
-      onDue: this.#wake,
+      onDue: this.wake,
     });
     this.#templates = new TemplateSource({ chain, mempool, clock, random, miner: node.nodeId });
     this.#search = new BlockSearch(hasher, clock, metrics);
-    this.#backoff = new RetryBackoff(clock, this.#wake);
+    this.#backoff = new RetryBackoff(clock, this.wake);
     this.#found = new FoundBlocks({
       chain,
       clock,
@@ -132,29 +115,20 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     return this.#events;
   }
 
-  onApplicationBootstrap(): void {
+  start(): void {
     this.#subscriptions.push(
       this.chain.events.on('tip', this.#onTip),
-      this.chain.events.on('block', this.#wake),
+      this.chain.events.on('block', this.wake),
       this.mempool.events.on('added', ({ transactions }) => {
         this.#search.onAdded(transactions);
-        this.#wake();
+        this.wake();
       }),
-      this.mempool.events.on('reconciled', this.#wake),
-      this.members.events.on('final', () => {
-        this.#memberMining?.onFinal();
-        this.#wake();
-      }),
-      this.members.events.on('version', this.#wake),
-      this.members.events.on('miner', (member) => {
-        this.#memberMining?.onNewLead(member);
-        this.#wake();
-      }),
+      this.mempool.events.on('reconciled', this.wake),
     );
-    this.#wake();
+    this.wake();
   }
 
-  async beforeApplicationShutdown(): Promise<void> {
+  async stop(): Promise<void> {
     this.#isStopped = true;
     this.#found.stop();
     for (const unsubscribe of this.#subscriptions) unsubscribe();
@@ -204,7 +178,7 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     const mined = this.#requests.push(blocks, signal, this.#onAbort, found);
     // An explicit request skips the delay after an earlier failure.
     this.#backoff.skip();
-    this.#wake();
+    this.wake();
     return mined;
   }
 
@@ -216,13 +190,13 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
   /** Changes the settings for automatic mining until the process exits. They do not affect `mine`. */
   setSettings({ autoMine, mineEmptyBlocks }: MiningSettings): void {
     this.#policy.settings = { autoMine, mineEmptyBlocks };
-    this.#wake();
+    this.wake();
   }
 
   /** Adds or removes a cause for pausing, such as the initial sync. Nothing is mined while any cause remains. */
   setPaused(cause: string, isPaused: boolean): void {
     this.#policy.setPaused(cause, isPaused);
-    this.#wake();
+    this.wake();
   }
 
   /**
@@ -231,18 +205,23 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
    */
   setInMajority(isInMajority: boolean): void {
     this.#policy.isInMajority = isInMajority;
-    this.#wake();
+    this.wake();
+  }
+
+  /** Call this before the miner starts. */
+  usePermission(permission: MiningPermission): void {
+    this.#policy.permission = permission;
   }
 
   /** Starts mining if there is a reason to, and stops it if there is none. Call it after any change. */
-  readonly #wake = (): void => {
+  readonly wake = (): void => {
     this.#policy.update();
     if (this.#reason === undefined) this.#search.cancel('halted');
     if (this.#hasWork && !this.#isLooping) void this.#loop();
   };
 
   readonly #onAbort = (): void => {
-    this.#wake();
+    this.wake();
     this.#resolveAborted();
   };
 
@@ -256,10 +235,10 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
   }
 
   readonly #onTip = (change: TipChange): void => {
-    this.#memberMining?.onTip(change);
+    this.#policy.permission.onTip(change);
     this.#policy.onTip();
     this.#search.cancel('stale');
-    this.#wake();
+    this.wake();
   };
 
   get #reason(): MiningReason | undefined {
@@ -296,7 +275,7 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     const template = await this.#templates.next();
     const reason = this.#reason;
     if (reason === undefined) return;
-    if (reason === 'own-entries' || reason === 'others-entries') this.#memberMining?.onMiningEntries();
+    if (reason === 'own-entries' || reason === 'others-entries') this.#policy.permission.onMiningEntries();
     const started = { parent: template.parent, entries: template.transactions.length - 1, reason };
     const searching = this.#search.run(template);
     this.#events.emit('started', started);

@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '../../base/common/clock.js';
 import { between, type Random } from '../../base/common/random.js';
 import type { BlockchainSection } from '../../base/config/node-config.js';
+import { ANYBODY_MINES, type MiningPermission } from './mining-permission.js';
 
 /**
  * Delay before the node mines an empty block to end a tie. Without that block, the tie would last until the next entry
@@ -18,7 +19,7 @@ const OTHERS_ENTRIES_DELAY_MS: DelayMs = [300, 900];
  * The reason why a node is mining:
  * - `request`: a caller requested a block.
  * - `own-entries`: entries that were submitted here, or returned by a reorganisation, are pending.
- * - `others-entries`: only other nodes' entries are pending (after a delay, unless this is the mining member).
+ * - `others-entries`: only other nodes' entries are pending (after a delay, unless this node has the role `lead`).
  * - `always`: the node mines continuously.
  * - `tie`: a tie has lasted for a while.
  * - `settling`: the newest entry lacks confirmations, and no block has arrived for a while.
@@ -28,26 +29,7 @@ export type MiningReason = 'request' | 'own-entries' | 'others-entries' | 'alway
 /** The settings for automatic mining. */
 export type MiningSettings = Pick<BlockchainSection, 'autoMine' | 'mineEmptyBlocks'>;
 
-/**
- * `lead`: this node mines everybody's entries. `standby`: another member does. `alone`: no member does, or the network
- * has no members.
- */
-export type MiningRole = 'lead' | 'standby' | 'alone';
-
-/** The additional rules for automatic mining that apply in a network with members. */
-export interface MemberRules {
-  readonly role: MiningRole;
-  /** Whether it is too soon after the previous block for automatic mining. */
-  readonly isPausing: boolean;
-  /**
-   * @param mayMine whether automatic mining is allowed.
-   * @param hasReason whether automatic mining would run if it were not pausing.
-   */
-  update(mayMine: boolean, hasReason: boolean): void;
-}
-
 interface MiningPolicyOptions {
-  readonly members?: MemberRules | undefined;
   readonly settings: MiningSettings;
   readonly clock: Clock;
   readonly random: Random;
@@ -78,6 +60,7 @@ export class MiningPolicy {
    * Otherwise both sides of a partition would settle their own branch.
    */
   isInMajority = false;
+  permission: MiningPermission = ANYBODY_MINES;
 
   constructor(options: MiningPolicyOptions) {
     this.#options = options;
@@ -92,20 +75,15 @@ export class MiningPolicy {
 
   /** The current reason to mine, or undefined if the node should not mine. */
   get reason(): MiningReason | undefined {
-    const { members, requests } = this.#options;
     if (this.#pausedFor.size > 0) return undefined;
-    if (!requests.isEmpty) return 'request';
-    return members?.isPausing === true ? undefined : this.#automaticReason;
-  }
-
-  get #role(): MiningRole {
-    return this.#options.members?.role ?? 'alone';
+    if (!this.#options.requests.isEmpty) return 'request';
+    return this.permission.isPausing ? undefined : this.#automaticReason;
   }
 
   get #automaticReason(): MiningReason | undefined {
     const { mempool } = this.#options;
     if (!this.#mayMineAutomatically()) return undefined;
-    const role = this.#role;
+    const { role } = this.permission;
     if (role !== 'standby' && mempool.acknowledgedCount > 0) return 'own-entries';
     if (role === 'lead' && mempool.size > 0) return 'others-entries';
     if (role === 'alone' && this.#othersEntries.isDue) return 'others-entries';
@@ -137,7 +115,7 @@ export class MiningPolicy {
     this.#tie.update();
     this.#settling.update();
     this.#othersEntries.update();
-    this.#options.members?.update(this.#mayMineAutomatically(), this.#automaticReason !== undefined);
+    this.permission.update(this.#mayMineAutomatically(), this.#automaticReason !== undefined);
   }
 
   /** Resets the delays for a new tip. A condition that still applies at the next update starts a new delay. */
@@ -155,7 +133,10 @@ export class MiningPolicy {
   #hasOnlyOthersEntries(): boolean {
     const { mempool } = this.#options;
     return (
-      this.#role === 'alone' && this.#mayMineAutomatically() && mempool.size > 0 && mempool.acknowledgedCount === 0
+      this.permission.role === 'alone' &&
+      this.#mayMineAutomatically() &&
+      mempool.size > 0 &&
+      mempool.acknowledgedCount === 0
     );
   }
 

@@ -38,11 +38,9 @@ import type { PeersMetrics } from './peers.metrics.js';
 import { Scoring } from './connections/scoring.js';
 import { Seeds } from './connections/seeds.js';
 import { Sync } from './sync/sync.js';
-import { VoteGossip } from '../../members/gossip/vote-gossip.js';
 import { WakeWatch } from './connections/wake-watch.js';
-import type { MembersService } from '../../members/members.service.js';
-import { FEATURE_NAMES, MEMBER_FEATURE_NAMES } from './link/features.js';
-import type { LogService } from '../../members/log/log.service.js';
+import { FEATURE_NAMES } from './link/features.js';
+import type { PeerExtension } from './peer-extension.js';
 
 export interface PeersAssemblyInit {
   readonly config: NodeConfig;
@@ -54,8 +52,7 @@ export interface PeersAssemblyInit {
   readonly wrapChannel: ChannelWrapper | undefined;
   readonly chain: ChainService;
   readonly mempool: MempoolService;
-  readonly members: MembersService;
-  readonly logService: LogService;
+  readonly extension: () => PeerExtension;
   readonly faults: Faults;
   readonly metrics: PeersMetrics;
   readonly events: EventHub<PeersEventMap>;
@@ -71,8 +68,6 @@ export interface PeersParts {
   readonly entries: EntryGossip;
   readonly announcer: BlockAnnouncer;
   readonly repair: BlockRepair;
-  /** Undefined in a network without members. */
-  readonly votes: VoteGossip | undefined;
   readonly connections: Connections;
   readonly clockWatch: ClockWatch;
   readonly wakeWatch: WakeWatch;
@@ -83,22 +78,8 @@ export interface PeersParts {
 
 /** Creates and connects the components of the peers module. Nothing is dialled or announced until they are started. */
 export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
-  const {
-    config,
-    database,
-    clock,
-    random,
-    log,
-    dialer,
-    chain,
-    mempool,
-    faults,
-    metrics,
-    events,
-    wrapChannel,
-    members,
-    logService,
-  } = deps;
+  const { config, database, clock, random, log, dialer, wrapChannel } = deps;
+  const { chain, mempool, extension, faults, metrics, events } = deps;
   const { bootstrapNodes, banSeconds, heartbeatSeconds, maxPeers, tls, trustedRanges } = config.network;
   const key = openNodeKey(config.node.dataDir, random, log);
   const store = new PeerStore(database, faults.report);
@@ -108,7 +89,7 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
   const tooNew = (peer: Peer, { data }: RuleError): void => {
     const time = Number(data['time']);
     clockWatch.tooNew(peer, time - nowSeconds(clock));
-    members.membership?.parts.obstacles.noteFutureBlock(time);
+    events.emit('futureBlock', time);
   };
   const blame = (peer: Peer, error: RuleError | WireError): void => {
     if (error instanceof RuleError && error.code === 'time-too-new') tooNew(peer, error);
@@ -126,7 +107,7 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
     peers,
     blame,
     tooNew,
-    isWanted: (peer) => members.lacksBlocks && peer.supports('finality'),
+    isWanted: (peer) => extension().wantsChainOf(peer),
     stateChanged: (state) => {
       events.emit('sync', state);
       if (state === 'idle') announcer.announceTip();
@@ -162,19 +143,6 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
       isCatchingUp: () => sync.isCatchingUp,
     },
   });
-  const votes =
-    members.membership &&
-    logService.signedLog &&
-    new VoteGossip({
-      clock,
-      membership: members.membership,
-      events: members.events,
-      signedLog: logService.signedLog,
-      peers,
-      random,
-      genesis: chain.genesis.hash,
-      considerSync: (peer) => sync.consider(peer),
-    });
   const repair = new BlockRepair({ chain, clock, log, turns, peers, blame });
   const firstExchange = new FirstExchange({ discovery, entries, clock, log, blame });
 
@@ -187,14 +155,19 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
       instanceNonce: Buffer.from(random.bytes(8)).readBigUInt64LE(),
       advertisedAddress,
       userAgent: `minichain/${VERSION}`,
-      features: members.voters === undefined ? FEATURE_NAMES : [...FEATURE_NAMES, ...MEMBER_FEATURE_NAMES],
+      get features() {
+        return [...FEATURE_NAMES, ...extension().features];
+      },
     },
     heartbeatMs: heartbeatSeconds * 1000,
     areCertificatesRequired: tls !== undefined,
     seeds,
     meter: metrics,
     events: {
-      handlersFor: (peer) => messageHandlers(peer, { chain, discovery, receiver, entries, compactBlocks, votes }),
+      handlersFor: (peer) => ({
+        ...messageHandlers(peer, { chain, discovery, receiver, entries, compactBlocks }),
+        ...extension().handlersFor(peer),
+      }),
       alternatives: () => discovery.alternatives(),
       redirected: ({ remoteHost }, message) => discovery.receiveAlternatives(message, remoteHost),
       connected: (peer) => {
@@ -202,7 +175,7 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
         peer.tipChanged = () => events.emit('tip', { nodeId, tip: peer.tip });
         events.emit('connected', { nodeId, direction, address, tip: peer.tip });
         sync.consider(peer);
-        votes?.connected(peer);
+        extension().connected(peer);
         firstExchange.begin(peer);
         repair.connected();
       },
@@ -226,6 +199,6 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
     syncStatus: () => sync.status,
     failedSyncs: () => sync.failedRuns,
   });
-  const parts = { key, store, book, scoring, sync, entries, announcer, repair, votes, connections };
+  const parts = { key, store, book, scoring, sync, entries, announcer, repair, connections };
   return { ...parts, clockWatch, wakeWatch, aloneReport, majority, views };
 }

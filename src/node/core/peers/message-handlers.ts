@@ -7,10 +7,9 @@ import type { EntryGossip } from './relay/entry-gossip.js';
 import type { BlockReceiver } from './relay/block-receiver.js';
 import { serveHeaders } from './sync/header-sync.js';
 import type { Serving } from './link/budget.js';
-import { WireError, type Body, type BodyOf } from './link/messages.js';
+import type { Body, BodyOf } from './link/messages.js';
 import type { Peer } from './link/peer.js';
 import { serveBlocks } from './relay/serve-blocks.js';
-import type { VoteGossip } from '../../members/gossip/vote-gossip.js';
 import type { HandlerTable } from './link/session.js';
 import { LIMITS, decodeHash, decodeHashes, encodeTip } from './link/wire.js';
 
@@ -23,7 +22,6 @@ export interface MessageHandlersDeps {
   readonly receiver: BlockReceiver;
   readonly entries: EntryGossip;
   readonly compactBlocks: CompactBlocks;
-  readonly votes: VoteGossip | undefined;
 }
 
 /** Messages that are only sent as responses or during the handshake. */
@@ -37,17 +35,17 @@ type Unhandled =
   | 'transactions'
   | 'mempool'
   | 'verdict';
-/** Messages that Connections handles. */
-type HandledByConnections = 'ping' | 'goodbye';
+/** Messages that Connections or a PeerExtension handles. */
+type HandledElsewhere = 'ping' | 'goodbye' | 'votes';
 /**
  * This type makes the compiler require a handler for every message that is not excluded here. A forgotten handler would
  * harm honest peers, because a peer is penalised for sending a message that has no handler.
  */
-type Handlers = Required<Omit<HandlerTable, Unhandled | 'unsupported' | 'blockEntries' | HandledByConnections>>;
+type Handlers = Required<Omit<HandlerTable, Unhandled | 'unsupported' | 'blockEntries' | HandledElsewhere>>;
 
 /** Returns the handlers for all messages that a peer may send after the handshake. */
 export function messageHandlers(peer: Peer, deps: MessageHandlersDeps): Handlers {
-  const { chain, discovery, receiver, entries, compactBlocks, votes } = deps;
+  const { chain, discovery, receiver, entries, compactBlocks } = deps;
   // The fallback for a request that waited too long for the peer's budget: send no response. The peer then retries or
   // asks another node.
   const none = (): undefined => {};
@@ -70,10 +68,6 @@ export function messageHandlers(peer: Peer, deps: MessageHandlersDeps): Handlers
     getBlockEntries: (message) => {
       const late = (): Body => ({ $case: 'blockEntries', value: { entries: [] } });
       return peer.budget.answer(() => blockEntriesFor(compactBlocks, message), late);
-    },
-    votes: (message) => {
-      if (votes !== undefined && peer.supports('finality')) return votes.receive(peer, message);
-      throw new WireError('unexpected-message', 'Votes between nodes that do not both support the feature');
     },
     newTransactions: (message) => entries.receiveTransactions(peer, message),
     getTransactions: (message) => peer.budget.answer(() => entriesFor(peer, entries, message), none),

@@ -14,7 +14,8 @@ export interface PeersEventMap {
   readonly disconnected: { readonly nodeId: string; readonly reason: string };
   /** A connected peer has reported a different tip. */
   readonly tip: { readonly nodeId: string; readonly tip: PeerTip };
-  /** The state of the sync changed. */
+  /** A peer has sent a block whose time, given in seconds, is too far ahead of this node's clock. */
+  readonly futureBlock: number;
   readonly sync: SyncState;
   /** See PeersService.isCatchingUp. */
   readonly catchingUp: boolean;

@@ -1,7 +1,5 @@
 import { Module } from '@nestjs/common';
 import { ChainModule } from '../chain/chain.module.js';
-import { LogModule } from '../../members/log/log.module.js';
-import { MembersModule } from '../../members/members.module.js';
 import { MempoolModule } from '../mempool/mempool.module.js';
 import { GrpcServerController } from './link/grpc-server.controller.js';
 import { PeerServer } from './link/peer-server.js';
@@ -12,7 +10,7 @@ import { PeersService } from './peers.service.js';
 
 /** Sessions with other nodes, gossip, sync and discovery. */
 @Module({
-  imports: [ChainModule, MembersModule, LogModule, MempoolModule],
+  imports: [ChainModule, MempoolModule],
   controllers: [GrpcServerController, PeersController],
   providers: [PeersService, PeersMetrics, PeerServer, peerTlsProvider, privateApisProvider, dialerProvider],
   exports: [PeersService, PeerServer],

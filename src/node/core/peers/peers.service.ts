@@ -1,13 +1,8 @@
-import {
-  Inject,
-  Injectable,
-  Optional,
-  type BeforeApplicationShutdown,
-  type OnApplicationBootstrap,
-} from '@nestjs/common';
+import { Inject, Injectable, Optional } from '@nestjs/common';
 import type { Database } from 'better-sqlite3';
 import { ChainService } from '../chain/chain.service.js';
 import { every, type Clock, type Timer } from '../../base/common/clock.js';
+import type { Service } from '../../base/common/lifecycle.js';
 import { EventHub, type EventSource } from '../../base/common/event-hub.js';
 import { Faults } from '../../base/common/faults.js';
 import type { Logger } from '../../base/common/logger.js';
@@ -15,14 +10,13 @@ import type { Random } from '../../base/common/random.js';
 import { CLOCK, DATABASE, LOGGER, NODE_CONFIG, RANDOM } from '../../base/common/injection-keys.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';
-import { LogService } from '../../members/log/log.service.js';
-import { MembersService } from '../../members/members.service.js';
 import { MempoolService } from '../mempool/mempool.service.js';
 import { assemblePeers, type PeersParts } from './assemble-peers.js';
 import { CHANNEL_WRAPPER, DIALER, type Channel, type ChannelWrapper, type Dialer } from './link/channel.js';
 import type { Refuser } from './connections/link-refusals.js';
 import type { KeyId } from './link/node-key.js';
 import type { PeerView, PeersSummary } from './connections/peer-view.js';
+import { NO_EXTENSION, type ExtensionHost, type PeerExtension } from './peer-extension.js';
 import type { PeersEventMap } from './peers.events.js';
 import { PeersMetrics } from './peers.metrics.js';
 import type { Ban } from './connections/scoring.js';
@@ -41,10 +35,11 @@ const POLL_INTERVAL_MS = 1_000;
  * the application.
  */
 @Injectable()
-export class PeersService implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class PeersService implements Service {
   readonly #events: EventHub<PeersEventMap>;
   readonly #log: Logger;
   readonly #components: PeersParts;
+  #extension = NO_EXTENSION;
   #timer: Timer | undefined;
   #isInMajority = false;
 
@@ -57,37 +52,29 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
     @Inject(DIALER) dialer: Dialer,
     private readonly chain: ChainService,
     mempool: MempoolService,
-    members: MembersService,
-    logService: LogService,
     faults: Faults,
     metrics: PeersMetrics,
     @Optional() @Inject(CHANNEL_WRAPPER) wrapChannel?: ChannelWrapper,
   ) {
     const events = (this.#events = new EventHub<PeersEventMap>(faults.report));
     const log = (this.#log = logger.child({ module: 'peers' }));
-    const deps = {
-      config,
-      database,
-      clock,
-      random,
-      log,
-      dialer,
-      chain,
-      mempool,
-      faults,
-      metrics,
-      events,
-      wrapChannel,
-      members,
-      logService,
-    };
-    this.#components = assemblePeers(deps);
+    const extension = (): PeerExtension => this.#extension;
+    this.#components = assemblePeers({
+      ...{ config, database, clock, random, log, dialer, wrapChannel },
+      ...{ chain, mempool, extension, faults, metrics, events },
+    });
   }
 
-  onApplicationBootstrap(): void {
-    const { aloneReport, connections, entries, announcer, repair, store, votes, wakeWatch } = this.#components;
+  /** Call this before the service starts. */
+  useExtension(create: (host: ExtensionHost) => PeerExtension): void {
+    const { connections, sync } = this.#components;
+    this.#extension = create({ peers: () => connections.peers.all, considerSync: (peer) => sync.consider(peer) });
+  }
+
+  start(): void {
+    const { aloneReport, connections, entries, announcer, repair, store, wakeWatch } = this.#components;
     announcer.start();
-    votes?.start();
+    this.#extension.start();
     entries.start();
     repair.start();
     connections.start();
@@ -104,9 +91,9 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
   }
 
   /** Ends the sessions before the servers close, because the gRPC server waits for open streams. */
-  beforeApplicationShutdown(): void {
-    const { aloneReport, connections, entries, announcer, repair, store, sync, votes, wakeWatch } = this.#components;
-    votes?.stop();
+  stop(): void {
+    const { aloneReport, connections, entries, announcer, repair, store, sync, wakeWatch } = this.#components;
+    this.#extension.stop();
     aloneReport.stop();
     wakeWatch.stop();
     sync.stop();

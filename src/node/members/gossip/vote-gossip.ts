@@ -22,6 +22,8 @@ import type { MemberAnswer, Vote } from '../../core/peers/generated/minichain/v1
 import { costOf } from '../../core/peers/link/budget.js';
 import { WireError, type BodyOf } from '../../core/peers/link/messages.js';
 import type { Peer } from '../../core/peers/link/peer.js';
+import type { HandlerTable } from '../../core/peers/link/session.js';
+import type { ExtensionHost, PeerExtension } from '../../core/peers/peer-extension.js';
 import { checkCount } from '../../core/peers/link/wire.js';
 import { encodeClaim, acceptClaim } from './mining-claims.js';
 import {
@@ -59,20 +61,18 @@ const MAX_NOTE_CHARS = 32_768;
  */
 const MAX_VERSIONS_CHARS = 1_500_000;
 
-export interface VoteGossipDeps {
+export interface VoteGossipDeps extends ExtensionHost {
   readonly clock: Clock;
   readonly membership: Membership;
   readonly events: EventSource<MembersEventMap>;
   readonly signedLog: SignedLog;
   readonly genesis: string;
   readonly random: Random;
-  readonly peers: () => Iterable<Peer>;
-  /** Called when the members vote for a block that this node lacks and the peer may have. */
-  readonly considerSync: (peer: Peer) => void;
 }
 
 /** Exchanges the members' votes, their signatures of the log, and versions of the member list with other nodes. */
-export class VoteGossip {
+export class VoteGossip implements PeerExtension {
+  readonly features = ['finality', 'member-versions'] as const;
   readonly #deps: VoteGossipDeps;
   readonly #nonces: bigint[] = [];
   /** For each peer, the id of the unknown member-list version about which we have already sent that peer a request. */
@@ -121,8 +121,17 @@ export class VoteGossip {
     this.#request([peer]);
   }
 
+  handlersFor(peer: Peer): HandlerTable {
+    return peer.supports('finality') ? { votes: (message) => this.#receive(peer, message) } : {};
+  }
+
+  /** The members may have voted for a block that this node lacks, on a branch with less work. */
+  wantsChainOf(peer: Peer): boolean {
+    return this.#deps.membership.parts.voting.missingBlock !== undefined && peer.supports('finality');
+  }
+
   /** @throws WireError if the message contains something that an honest node never sends. */
-  receive(peer: Peer, message: Message): void {
+  #receive(peer: Peer, message: Message): void {
     const { considerSync, genesis, membership } = this.#deps;
     if (!this.#isPartner(peer)) return;
     const versionId = decodeVersionId(message.version, genesis);

@@ -1,4 +1,4 @@
-import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { statementText } from '../../../consensus/history/statement.js';
 import {
@@ -9,6 +9,7 @@ import {
 } from '../../../consensus/membership/version.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock, Timer } from '../../base/common/clock.js';
+import type { Service } from '../../base/common/lifecycle.js';
 import { Faults } from '../../base/common/faults.js';
 import type { Logger } from '../../base/common/logger.js';
 import { CLOCK, LOGGER } from '../../base/common/injection-keys.js';
@@ -33,7 +34,7 @@ interface DueRequest {
  * posts this member's statement.
  */
 @Injectable()
-export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
+export class Answerer implements Service {
   readonly #log: Logger;
   readonly #open: OpenRequests;
   /** Requests that this node has not handled yet, oldest first. */
@@ -62,7 +63,7 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
     this.#open = new OpenRequests(chain, this.#log);
   }
 
-  onApplicationBootstrap(): void {
+  start(): void {
     const { membership, events } = this.members;
     if (membership === undefined) return;
     const wake = (): void => void this.#run(membership);
@@ -71,7 +72,7 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
     wake();
   }
 
-  onModuleDestroy(): void {
+  stop(): void {
     this.#retry?.cancel();
   }
 

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { problemOfQuery } from '../../../consensus/history/query.js';
-import { bodyError, expected } from '../../base/common/http-input.js';
-import { timeoutText } from '../../api/entries/wait-schemas.js';
+import { bodyError, expected, timeoutText } from '../../base/common/http-input.js';
 
 const isoTime = z.union([z.iso.datetime({ offset: true }), z.iso.date()]);
 const time = z.union([z.number(), isoTime.transform((text) => Math.ceil(Date.parse(text) / 1000))], {

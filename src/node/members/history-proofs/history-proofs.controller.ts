@@ -3,9 +3,8 @@ import { ApiAcceptedResponse, ApiOkResponse, ApiOperation, ApiTags } from '@nest
 import type { FastifyReply } from 'fastify';
 import type { z } from 'zod';
 import { Caller } from '../../base/common/caller-signal.js';
-import { hashText } from '../../base/common/http-input.js';
+import { hashText, DEFAULT_WAIT_MS } from '../../base/common/http-input.js';
 import { Reads, Writes } from '../../base/common/operation.js';
-import { DEFAULT_WAIT_MS } from '../../api/entries/wait-schemas.js';
 import {
   historyProofInputSchema,
   historyProofSchema,

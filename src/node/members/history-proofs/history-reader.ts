@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
-import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { MAX_BLOCK_TRANSACTIONS } from '../../../consensus/block.js';
 import { historyLine, type HistoryEntry, type Position } from '../../../consensus/history/line.js';
 import type { HistoryQuery } from '../../../consensus/history/query.js';
 import type { Clock } from '../../base/common/clock.js';
+import type { Service } from '../../base/common/lifecycle.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
 import { Turns } from '../../base/common/turns.js';
@@ -35,7 +36,7 @@ export function endOfBlock(height: number): Position {
 
 /** Reads the history index in short steps, and stops reading when the node shuts down. */
 @Injectable()
-export class HistoryReader implements OnModuleDestroy {
+export class HistoryReader implements Service {
   readonly #turns: Turns;
   readonly #stop = new AbortController();
 
@@ -83,7 +84,7 @@ export class HistoryReader implements OnModuleDestroy {
     return { count, sha256: hash.digest('hex') };
   }
 
-  onModuleDestroy(): void {
+  stop(): void {
     this.#stop.abort(new HttpProblem(503, 'shutting-down', 'this node is shutting down; ask again when it is back'));
   }
 }

@@ -1,6 +1,7 @@
-import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock } from '../../base/common/clock.js';
+import type { Service } from '../../base/common/lifecycle.js';
 import { Faults } from '../../base/common/faults.js';
 import { CLOCK, DATABASE } from '../../base/common/injection-keys.js';
 import { MembersService } from '../members.service.js';
@@ -11,7 +12,7 @@ import { SignedLog } from './signed-log.js';
 
 /** Starts and stops the signed log. */
 @Injectable()
-export class LogService implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class LogService implements Service {
   /** The signed log, or undefined in a network without members. */
   readonly signedLog: SignedLog | undefined;
 
@@ -27,7 +28,7 @@ export class LogService implements OnApplicationBootstrap, BeforeApplicationShut
       membership && new SignedLog(new ChainLog(chain, openLogStore(database)), clock, faults, chain, membership);
   }
 
-  onApplicationBootstrap(): void {
+  start(): void {
     const { signedLog } = this;
     if (signedLog === undefined) return;
     this.members.events.on('final', () => signedLog.schedule.noteFinal());
@@ -37,7 +38,7 @@ export class LogService implements OnApplicationBootstrap, BeforeApplicationShut
     signedLog.onVersion();
   }
 
-  beforeApplicationShutdown(): void {
+  stop(): void {
     this.signedLog?.stop();
   }
 }

@@ -8,7 +8,10 @@ import type { Membership } from '../membership.js';
 import type { MempoolService } from '../../core/mempool/mempool.service.js';
 import { forcedBlockTimeMs, spacingMs } from './block-time-pace.js';
 import { LeadWatch, type LeadFailure } from './lead-watch.js';
-import type { MemberRules, MiningRole } from '../../core/miner/mining-policy.js';
+import type { MinerService } from '../../core/miner/miner.service.js';
+import type { MiningPermission, MiningRole } from '../../core/miner/mining-permission.js';
+import type { EventSource } from '../../base/common/event-hub.js';
+import type { MembersEventMap } from '../members.events.js';
 
 /** The longest pause to collect entries, so that mining continues even if finality stalls. */
 const MAX_COLLECTING_MS = 200;
@@ -28,10 +31,8 @@ export interface MemberMiningOptions {
   readonly mempool: MempoolService;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Returns this node's measured hash rate and its rate limit. Each is 0 if there is none. */
-  readonly hashRates: () => { readonly measured: number; readonly limit: number };
-  /** Called when a pause ends, or when this node takes over the mining after a timeout. */
-  readonly onDue: () => void;
+  readonly events: EventSource<MembersEventMap>;
+  readonly miner: Pick<MinerService, 'status' | 'wake'>;
 }
 
 /** The pacing state for the next block: undecided, pausing until `untilMs` (monotonic), or free to mine. */
@@ -40,7 +41,7 @@ type Pace =
   | { readonly name: 'pausing'; readonly untilMs: number; readonly timer: Timer };
 
 /** Decides which member of a network mines automatically, and how soon after the previous block (proto/README.md). */
-export class MemberMining implements MemberRules {
+export class MemberMining implements MiningPermission {
   readonly #options: MemberMiningOptions;
   readonly #watch: LeadWatch;
   #pace: Pace = { name: 'undecided' };
@@ -56,7 +57,7 @@ export class MemberMining implements MemberRules {
 
   constructor(options: MemberMiningOptions) {
     this.#options = options;
-    const { clock, membership, mempool } = options;
+    const { clock, events, log, membership, mempool, miner } = options;
     this.#watch = new LeadWatch({
       clock,
       mempool,
@@ -64,6 +65,16 @@ export class MemberMining implements MemberRules {
       rank: () => membership.lead.rank,
       expectedMiningMs: () => this.#expectedMiningMs,
       onFailure: (failure) => this.#takeOver(failure),
+    });
+    events.on('final', () => {
+      this.#onFinal();
+      miner.wake();
+    });
+    events.on('version', miner.wake);
+    events.on('miner', (member) => {
+      log.info({ member }, `${member} mines the entries of all nodes`);
+      this.#watch.onNewLead();
+      miner.wake();
     });
   }
 
@@ -82,14 +93,14 @@ export class MemberMining implements MemberRules {
     if (!hasReason) return this.#setPace({ name: 'undecided' });
     // A search that has started is not interrupted.
     if (this.#pace.name === 'free') return;
-    const { clock, onDue } = this.#options;
+    const { clock, miner } = this.#options;
     const untilMs = this.#tip.atMs + Math.max(this.#blockTimeSpacingMs, this.#collectingMs);
     const waitMs = untilMs - clock.monotonicMs();
     if (waitMs <= 0) return this.#setPace({ name: 'free' });
     if (this.#pace.name === 'pausing' && this.#pace.untilMs === untilMs) return;
     const timer = clock.after(Math.ceil(waitMs), () => {
       this.#pace = { name: 'free' };
-      onDue();
+      miner.wake();
     });
     this.#setPace({ name: 'pausing', untilMs, timer });
   }
@@ -103,7 +114,7 @@ export class MemberMining implements MemberRules {
     this.#watch.onTip();
   }
 
-  onFinal(): void {
+  #onFinal(): void {
     const { clock, membership, mempool } = this.#options;
     if (!membership.parts.voting.isTipFinal) return;
     const { atMs, entries } = this.#tip;
@@ -111,23 +122,17 @@ export class MemberMining implements MemberRules {
     this.#expected = { entries: mempool.size + entries, afterTipMs };
   }
 
-  onNewLead(member: string): void {
-    this.#options.log.info({ member }, `${member} mines the entries of all nodes`);
-    this.#watch.onNewLead();
-  }
-
-  /** Called when this node starts to mine entries automatically. */
   onMiningEntries(): void {
     this.#options.membership.lead.claimRole();
   }
 
   #takeOver(failure: LeadFailure): void {
-    const { log, membership, onDue } = this.#options;
+    const { log, membership, miner } = this.#options;
     const { member } = membership.lead;
     log.info({ member }, `The mining member ${member} ${failure}, so this node mines`);
     membership.lead.noteFailure();
     membership.lead.claimRole();
-    onDue();
+    miner.wake();
   }
 
   #setPace(pace: Pace): void {
@@ -165,7 +170,7 @@ export class MemberMining implements MemberRules {
   }
 
   get #expectedMiningMs(): number {
-    const { measured, limit } = this.#options.hashRates();
+    const { hashRate: measured, maxHashRate: limit } = this.#options.miner.status;
     const hashes = Number(workOf(this.#options.chain.tip.bits));
     const hashesPerSecond = measured > 0 && hashes >= MIN_MEASURED_HASHES ? measured : ASSUMED_HASHES_PER_SECOND;
     return (hashes / Math.min(hashesPerSecond, limit || Infinity)) * 1000;

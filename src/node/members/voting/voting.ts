@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { Finality, quorumOf, type Vote } from '../../../consensus/finality.js';
+import type { ForkRule } from '../../../consensus/fork-choice.js';
 import type { ListVersions } from '../../../consensus/membership/version.js';
 import type { SignedVote } from '../../../consensus/vote.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
@@ -28,7 +29,7 @@ export interface VotingDeps {
   readonly gate: SigningGate;
   readonly versions: ListVersions;
   readonly log: Logger;
-  /** Called when all changes are processed. */
+  /** Called when all changes are processed. It may stop and replace this object, so it is the last step of a run. */
   readonly onIdle: () => void;
   readonly pastVotes: PastVotes;
   readonly rebuild: RecordRebuild;
@@ -38,14 +39,10 @@ export interface VotingDeps {
 
 /** Runs `Finality` for one version of the member list: passes it blocks, votes and timeouts, and emits the resulting votes and final blocks. */
 export class Voting {
+  readonly forkRule: ForkRule;
   readonly #deps: VotingDeps;
   readonly #finality: Finality<SignedVote>;
   readonly #timer: RoundTimer;
-  /**
-   * The member lists whose quorums count. In version 0 there are two while a change of one member is not final yet.
-   * `Finality` shares this array and sees changes to it.
-   */
-  readonly #lists: (readonly string[])[];
   /**
    * The round of the final block at start-up. That block became final before the current list was read, so it does not
    * count as final under that list.
@@ -66,9 +63,8 @@ export class Voting {
   constructor(deps: VotingDeps, record: KeptVotes | undefined) {
     this.#deps = deps;
     const { chain, gate, versions, pastVotes, scan, voters } = deps;
-    this.#lists = listsOf(voters.names, record);
     const finality = new Finality<SignedVote>({
-      lists: this.#lists,
+      lists: listsOf(voters.names, record),
       self: gate.member,
       chain: votablePartOf(chain, scan),
       genesis: voters.version.block,
@@ -81,7 +77,7 @@ export class Voting {
     this.#isContradictionSaved = finality.contradiction !== undefined;
     this.#firstRound = finality.final.round;
     this.#timer = new RoundTimer(deps.clock, () => this.#onTimeout());
-    chain.forkRule = forkRuleOf(chain, versions, finality, () => this.finalBlock);
+    this.forkRule = forkRuleOf(chain, versions, finality, () => this.finalBlock);
   }
 
   get finalBlock(): BlockNode {
@@ -121,11 +117,11 @@ export class Voting {
 
   /** Whether a list change is pending, which lasts until a block becomes final under the new list. */
   get isChangingList(): boolean {
-    return this.#lists.length > 1;
+    return this.#finality.lists.length > 1;
   }
 
   get state(): VotingState {
-    return { ...this.#finality.record, lists: this.#lists.map((list) => [...list]) };
+    return { ...this.#finality.record, lists: this.#finality.lists.map((list) => [...list]) };
   }
 
   /** The votes that bring a peer up to date with this node. */
@@ -279,7 +275,7 @@ export class Voting {
     const votes = this.#vote(isOverdue);
     if (votes.length > 0) events.emit('votes', votes);
     const isListFinal = this.isChangingList && this.#isFinalByNewList();
-    if (isListFinal) this.#lists.length = 1;
+    if (isListFinal) this.#finality.dropPreviousList();
     const isSaved = !isListFinal && (votes.length > 0 || !this.#hasUnsavedState());
     // Save before announcing. After a crash, the node must not abandon a block that it reported as final, or forget a
     // contradiction.

@@ -1,6 +1,6 @@
-import type { BeforeApplicationShutdown, OnApplicationBootstrap } from '@nestjs/common';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock, Timer } from '../../base/common/clock.js';
+import type { Service } from '../../base/common/lifecycle.js';
 import type { Faults } from '../../base/common/faults.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import type { Logger } from '../../base/common/logger.js';
@@ -42,7 +42,7 @@ interface AnchorServiceDeps {
 /**
  * Submits a hash over all blocks to the calendars in `anchor.calendars`, and later fetches their Bitcoin attestations.
  */
-export class AnchorService implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class AnchorService implements Service {
   readonly #deps: AnchorServiceDeps;
   readonly #end = new AbortController();
   /** Calendars whose last request failed. */
@@ -60,11 +60,11 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
     this.#deps = deps;
   }
 
-  onApplicationBootstrap(): void {
+  start(): void {
     if (this.#deps.calendars.length > 0) this.#wakeIn(FIRST_MS);
   }
 
-  beforeApplicationShutdown(): void {
+  stop(): void {
     this.#timer?.cancel();
     this.#end.abort();
   }

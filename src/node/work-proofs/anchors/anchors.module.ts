@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { ChainModule } from '../../core/chain/chain.module.js';
+import { CoreModule } from '../../core/core.module.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock } from '../../base/common/clock.js';
 import { Faults } from '../../base/common/faults.js';
@@ -42,7 +42,7 @@ const service = {
 
 /** Timestamps the hashes of all blocks in Bitcoin through OpenTimestamps calendars. */
 @Module({
-  imports: [ChainModule],
+  imports: [CoreModule],
   controllers: [AnchorsController],
   providers: [
     { provide: AnchorStore, useFactory: (database: Database) => new AnchorStore(database), inject: [DATABASE] },

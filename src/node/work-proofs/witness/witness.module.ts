@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import type { Registry } from 'prom-client';
-import { ChainModule } from '../../core/chain/chain.module.js';
+import { CoreModule } from '../../core/core.module.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock } from '../../base/common/clock.js';
 import { Faults } from '../../base/common/faults.js';
@@ -11,11 +11,7 @@ import { Turns } from '../../base/common/turns.js';
 import { Warnings } from '../../base/common/warnings.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { fingerprintOf } from '../../../consensus/ssh-signature.js';
-import { EventFeed } from '../../api/events/event-feed.js';
-import { EventsModule } from '../../api/events/events.module.js';
-import { MempoolModule } from '../../core/mempool/mempool.module.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
-import { PeersModule } from '../../core/peers/peers.module.js';
 import { PeersService } from '../../core/peers/peers.service.js';
 import type { Database } from '../../base/storage/database.js';
 import { OwnChain } from './own-chain.js';
@@ -66,24 +62,23 @@ const service = {
     own: ReturnType<typeof signer.useFactory>,
     chain: ChainService,
     statements: StatementIndex,
-    feed: EventFeed,
     clock: Clock,
     logger: Logger,
     faults: Faults,
     registry: Registry,
   ) => {
     const log = logger.child({ module: 'witness' });
-    const witness = new WitnessService({ signer: own, chain, index: statements, feed, clock, log, faults });
+    const witness = new WitnessService({ signer: own, chain, index: statements, clock, log, faults });
     const help = '1 while the chain lacks a block that the witness of this node has signed.';
     mirrorGauge(registry, 'minichain_witness_alarm', help, () => Number(witness.isAlarmed));
     return witness;
   },
-  inject: ['WITNESS_SIGNER', ChainService, StatementIndex, EventFeed, CLOCK, LOGGER, Faults, REGISTRY],
+  inject: ['WITNESS_SIGNER', ChainService, StatementIndex, CLOCK, LOGGER, Faults, REGISTRY],
 };
 
 /** Indexes the witnesses' signatures of settled blocks, and signs blocks if this node is a witness. */
 @Module({
-  imports: [ChainModule, MempoolModule, EventsModule, PeersModule],
+  imports: [CoreModule],
   controllers: [WitnessesController],
   providers: [
     { provide: StatementStore, useFactory: (database: Database) => new StatementStore(database), inject: [DATABASE] },
@@ -92,7 +87,7 @@ const service = {
     signer,
     service,
   ],
-  exports: [WitnessQueries],
+  exports: [WitnessService, WitnessQueries],
 })
 export class WitnessModule {
   constructor(witness: WitnessService, peers: PeersService, warnings: Warnings) {

@@ -40,9 +40,9 @@ function open() {
   const emitted: unknown[] = [];
   const witness = new WitnessService({
     ...{ chain, clock, faults, index, log: silentLog },
-    feed: { emit: (event) => emitted.push(event) },
     signer: { key, memory, chain: own },
   });
+  witness.events.on('witnessed', (event) => emitted.push(event));
   return { clock, chain, mempool, key, memory, own, emitted, witness };
 }
 
@@ -53,7 +53,7 @@ it('signs soon after the start, then hourly if there are new entries, and report
 
   acceptBatch(chain, blocks.slice(0, 8));
   witness.setInMajority(true);
-  witness.onApplicationBootstrap();
+  witness.start();
   await clock.advance(HOUR_MS / 2);
   expect(emitted).toMatchObject([signed(3)]);
   acceptBatch(chain, blocks.slice(8));
@@ -69,7 +69,7 @@ it('signs soon after the start, then hourly if there are new entries, and report
   expect(emitted.slice(2)).toMatchObject([{ state: 'alarm', block: { height: 15, hash: blocks[14]!.hash } }]);
   await clock.advance(5 * HOUR_MS);
   expect(emitted).toHaveLength(3);
-  await witness.beforeApplicationShutdown();
+  await witness.stop();
 });
 
 it('never signs a second block at one height after a crash between recording a block and submitting its signature', async () => {

@@ -1,11 +1,11 @@
-import type { BeforeApplicationShutdown, OnApplicationBootstrap } from '@nestjs/common';
 import type { TipChange } from '../../core/chain/chain.events.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock, Timer } from '../../base/common/clock.js';
+import type { Service } from '../../base/common/lifecycle.js';
 import type { Faults } from '../../base/common/faults.js';
 import type { Logger } from '../../base/common/logger.js';
 import type { OwnKey } from '../../../consensus/private-key.js';
-import type { EventFeed } from '../../api/events/event-feed.js';
+import { EventHub } from '../../base/common/event-hub.js';
 import { MempoolFullError } from '../../core/mempool/mempool.events.js';
 import type { BlockPlace } from '../../../consensus/proofs/work/header-tree.js';
 import {
@@ -23,19 +23,23 @@ const PERIOD_MS = 3_600_000;
  */
 const FIRST_MS = 60_000;
 
+type Witnessed =
+  | { readonly state: 'signed'; readonly block: BlockPlace; readonly entry: string }
+  | { readonly state: 'alarm'; readonly block: BlockPlace; readonly entry: null };
+
 interface WitnessDeps {
   readonly chain: Pick<ChainService, 'events'>;
   readonly clock: Clock;
   readonly log: Logger;
   readonly faults: Pick<Faults, 'report'>;
-  readonly feed: Pick<EventFeed, 'emit'>;
   readonly index: StatementIndex;
   /** Undefined if the node has no witness key. */
   readonly signer: { readonly key: OwnKey; readonly memory: WitnessMemory; readonly chain: WitnessedChain } | undefined;
 }
 
 /** Signs settled blocks with the key in `witness.key`, and raises an alarm if a signed block is undone. */
-export class WitnessService implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class WitnessService implements Service {
+  readonly events: EventHub<{ readonly witnessed: Witnessed }>;
   readonly #deps: WitnessDeps;
   #alarm: BlockPlace | undefined;
   #timer: Timer | undefined;
@@ -46,6 +50,7 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
 
   constructor(deps: WitnessDeps) {
     this.#deps = deps;
+    this.events = new EventHub(deps.faults.report);
   }
 
   /** Whether a signed block is no longer in the active chain. */
@@ -58,13 +63,13 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
     return this.#alarm && `witness: ${alarmInWords(this.#alarm)}`;
   }
 
-  onApplicationBootstrap(): void {
+  start(): void {
     if (this.#deps.signer === undefined) return;
     this.#unsubscribe = this.#deps.chain.events.on('tip', (change) => this.#onTip(change));
     this.#signIn(FIRST_MS);
   }
 
-  async beforeApplicationShutdown(): Promise<void> {
+  async stop(): Promise<void> {
     this.#isEnded = true;
     this.#timer?.cancel();
     this.#unsubscribe();
@@ -81,7 +86,7 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
 
   /** Signs the newest settled block now. The service calls this once an hour. */
   async sign(): Promise<void> {
-    const { signer, log, feed, faults } = this.#deps;
+    const { signer, log, faults } = this.#deps;
     if (!this.#isInMajority) {
       if (!this.#hasWarned)
         log.warn('No block signed: this node may be cut off from most others, or lacks blocks of theirs');
@@ -97,7 +102,7 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
       if (outcome.kind !== 'signed') return;
       const { block, entry } = outcome;
       log.info({ ...block, entry }, `Block ${block.height} signed as a witness`);
-      feed.emit({ type: 'witness', state: 'signed', block, entry });
+      this.events.emit('witnessed', { state: 'signed', block, entry });
     } catch (error) {
       if (this.#isEnded) return;
       if (error instanceof MempoolFullError) log.warn(`No block signed: ${error.message}`);
@@ -125,6 +130,6 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
     this.#alarm = block;
     const { height, hash } = block;
     this.#deps.log.error({ height, hash }, alarmInWords(block));
-    this.#deps.feed.emit({ type: 'witness', state: 'alarm', block: { height, hash }, entry: null });
+    this.events.emit('witnessed', { state: 'alarm', block: { height, hash }, entry: null });
   }
 }

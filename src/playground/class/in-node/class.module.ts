@@ -1,9 +1,8 @@
 import { Module } from '@nestjs/common';
-import { ChainModule } from '../../../node/core/chain/chain.module.js';
+import { CoreModule } from '../../../node/core/core.module.js';
 import { DeskModule } from './desk/desk.module.js';
 import { EventsModule } from '../../../node/api/events/events.module.js';
 import { LabModule } from '../../lab/in-node/lab.module.js';
-import { MempoolModule } from '../../../node/core/mempool/mempool.module.js';
 import { ClassController } from './class.controller.js';
 import { ClassService } from './class.service.js';
 
@@ -12,7 +11,7 @@ import { ClassService } from './class.service.js';
  * room-server.ts.
  */
 @Module({
-  imports: [ChainModule, DeskModule, EventsModule, LabModule, MempoolModule],
+  imports: [CoreModule, DeskModule, EventsModule, LabModule],
   controllers: [ClassController],
   providers: [ClassService],
   exports: [ClassService],

@@ -1,7 +1,8 @@
-import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
 import type { TipChange } from '../../../node/core/chain/chain.events.js';
 import type { Clock, Timer } from '../../../node/base/common/clock.js';
+import type { Service } from '../../../node/base/common/lifecycle.js';
 import { guestLabel, guestNumber } from '../../../common/guest-label.js';
 import { HttpProblem, tryAgainLater } from '../../../node/base/common/http-problem.js';
 import type { Random } from '../../../node/base/common/random.js';
@@ -38,7 +39,7 @@ export interface JoinRequest {
 
 /** Manages a room of guests who mine on their phones, and carries out the teacher's commands. */
 @Injectable()
-export class ClassService implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class ClassService implements Service {
   readonly code: string;
   readonly #config: NodeConfig['class'];
   readonly #guests: Guests;
@@ -76,7 +77,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
     this.#notifier = new RoomNotifier({ guests: this.#guests, board: this.#board, desk, clock, onRoomSent });
   }
 
-  onApplicationBootstrap(): void {
+  start(): void {
     this.#guests.lastNumber = this.#board.read();
     this.chain.events.on('tip', (change) => this.#onTip(change));
     this.desk.events.on('work', (work) => {
@@ -85,7 +86,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
   }
 
   /** Closes the event streams, because the HTTP servers would otherwise wait for them to end before shutting down. */
-  beforeApplicationShutdown(): void {
+  stop(): void {
     this.endStreams();
   }
 

@@ -1,6 +1,7 @@
-import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
 import { every, type Clock, type Timer } from '../../../node/base/common/clock.js';
+import type { Service } from '../../../node/base/common/lifecycle.js';
 import { HttpProblem } from '../../../node/base/common/http-problem.js';
 import type { Logger } from '../../../node/base/common/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
@@ -58,7 +59,7 @@ const LEASE_STEP_MS = 5_000;
  * nodes go through the cluster's parent process. Without a cluster, this node applies only its own part.
  */
 @Injectable()
-export class LabService implements OnApplicationBootstrap, BeforeApplicationShutdown, ClusterListener {
+export class LabService implements Service, ClusterListener {
   readonly #config: NodeConfig;
   readonly #log: Logger;
   readonly #faults: LinkFaults;
@@ -98,12 +99,12 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
     peers.events.on('disconnected', ({ nodeId }) => this.#remember(nodeId));
   }
 
-  async onApplicationBootstrap(): Promise<void> {
+  async start(): Promise<void> {
     this.#log.warn('The lab is on: anyone who can write to this node can break its network');
     await this.cluster?.open(this);
   }
 
-  beforeApplicationShutdown(): void {
+  stop(): void {
     this.#faults.stop();
     this.#leaseTimer.cancel();
   }

@@ -358,7 +358,7 @@ describe('Connections', () => {
       const opening = scripted('y');
       opening.dial(host.address);
       await clock.advance(20);
-      host.peers.beforeApplicationShutdown();
+      host.peers.stop();
       await clock.advance(100);
       expect([peer.closedBecause, opening.closedBecause]).toEqual(['shutting down', 'shutting down']);
       const late = scripted('late');
@@ -378,7 +378,7 @@ describe('Connections', () => {
       peer.session.close('bye');
       await clock.advance(30_000);
       expect(host.connected()).toEqual([]);
-      host.peers.beforeApplicationShutdown();
+      host.peers.stop();
       expect(clock.pendingTimers).toBe(0);
     });
   });

@@ -109,7 +109,7 @@ describe('Discovery', () => {
     // Give the node time to verify the addresses of its inbound peers by dialling them.
     await clock.advance(20_000);
     first.close();
-    hosts.find(({ name }) => name === 'boot')!.peers.beforeApplicationShutdown();
+    hosts.find(({ name }) => name === 'boot')!.peers.stop();
     await clock.advance(1_000);
     const again = open('a', { dataDir });
     await clock.until('the node has reconnected', () => again.connected().length >= 1, 60_000);
@@ -123,7 +123,7 @@ describe('Discovery', () => {
       members.every((host) => names.every((name) => name === host.name || host.connected().includes(name)));
     await clock.until('a full mesh', isMeshed, 10_000);
     await clock.advance(20_000);
-    boot.peers.beforeApplicationShutdown();
+    boot.peers.stop();
     net.partition(['a', 'b'], ['c', 'd']);
     await clock.advance(30 * 60_000);
     net.heal();

@@ -1,18 +1,16 @@
 /**
- * The features that this version announces in its Hello.
+ * The features that every node of this version announces in its Hello.
  * `unsupported`: the node ignores messages of unknown types, and answers unknown requests with Unsupported.
  * `compact-blocks`: the node rebuilds announced blocks from its mempool.
  */
 export const FEATURE_NAMES = ['unsupported', 'compact-blocks'] as const;
 
 /**
- * The features that only nodes with a member list announce.
- * `finality`: the node follows the blocks that the members' votes have made final.
+ * The other features are announced by a PeerExtension.
+ * `finality`: the node follows final blocks, even to a chain with less work.
  * `member-versions`: the node follows the versions of the member list in the log.
  */
-export const MEMBER_FEATURE_NAMES = ['finality', 'member-versions'] as const;
-
-export type Feature = (typeof FEATURE_NAMES | typeof MEMBER_FEATURE_NAMES)[number];
+export type Feature = (typeof FEATURE_NAMES)[number] | 'finality' | 'member-versions';
 
 const MAX_FEATURES = 64;
 const FEATURE_PATTERN = /^[a-z0-9.-]{1,32}$/;

@@ -1,6 +1,7 @@
-import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { ChainService } from '../../../../node/core/chain/chain.service.js';
 import type { Clock } from '../../../../node/base/common/clock.js';
+import type { Service } from '../../../../node/base/common/lifecycle.js';
 import { EventHub, type EventSource } from '../../../../node/base/common/event-hub.js';
 import { Faults } from '../../../../node/base/common/faults.js';
 import type { Logger } from '../../../../node/base/common/logger.js';
@@ -69,7 +70,7 @@ interface DeskEvents {
  * Their blocks are validated by the ordinary rules.
  */
 @Injectable()
-export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class WorkDesk implements Service {
   readonly #events: EventHub<DeskEvents>;
   readonly #log: Logger;
   readonly #source: WorkSource;
@@ -140,14 +141,14 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
     return this.#events;
   }
 
-  onApplicationBootstrap(): void {
+  start(): void {
     this.#subscriptions.push(
       this.chain.events.on('tip', () => this.#source.renewIn(0)),
       this.mempool.events.on('added', () => this.#source.renewIn(ENTRIES_DELAY_MS)),
     );
   }
 
-  async beforeApplicationShutdown(): Promise<void> {
+  async stop(): Promise<void> {
     for (const unsubscribe of this.#subscriptions) unsubscribe();
     this.setPaused('shutdown', true);
     this.#backoff.skip();

@@ -1,0 +1,24 @@
+import type { BlockNode } from '../../consensus/block-tree.js';
+import type { EventSource } from '../base/common/event-hub.js';
+import type { ListSummary } from './members-schemas.js';
+import type { MembersEventMap } from './members.events.js';
+
+/**
+ * What code outside this folder may know about the members. It is a class so that Nest can inject it. In a network
+ * without members, the optional values are undefined and the lists are empty.
+ */
+export abstract class MemberStatus {
+  abstract readonly events: EventSource<MembersEventMap>;
+  abstract readonly finalBlock: BlockNode | undefined;
+  abstract readonly memberNames: readonly string[];
+  /** One sentence that says whether the tip is final, and which members are missing. */
+  abstract readonly summary: string | undefined;
+  abstract readonly listSummary: ListSummary | undefined;
+  /** All alarms, obstacles and problems with the list, for health checks. */
+  abstract readonly warnings: readonly string[];
+  /** Whether two final blocks contradict each other. */
+  abstract readonly isSplit: boolean;
+
+  /** @throws HttpProblem 409 `log-split`, because this node may be on the losing branch. */
+  abstract checkNotSplit(): void;
+}
