@@ -18,8 +18,8 @@ describe('a path in a setting', () => {
     ['${HOME}/minichain', `${homedir()}/minichain`],
     ['"/srv/chain"', '/srv/chain'],
     ["'~/chain'", `${homedir()}/chain`],
-    ['././~/chain', '././~/chain'],
-    ['../../$x', '../../$x'],
+    ['./~/chain', './~/chain'],
+    ['../$x', '../$x'],
     ['/./srv/$x', '/./srv/$x'],
     ['data~1', 'data~1'],
   ])('reads %s as %s', (text, path) => {

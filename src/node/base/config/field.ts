@@ -113,7 +113,7 @@ export function readUserPath(text: string, isUsed: (path: string) => boolean = e
   if (text.includes('\0') || !isUsed(text)) return read;
   const meaning = 'path' in read ? `means ${read.path} now` : read.problem;
   return {
-    problem: `${meaning}, but there is data in ${resolve(text)}: to keep using it, write ${text.startsWith('/') ? '/.' : '././'}${text}`,
+    problem: `${meaning}, but there is data in ${resolve(text)}: to keep using it, write ${text.startsWith('/') ? '/.' : './'}${text}`,
   };
 }
 

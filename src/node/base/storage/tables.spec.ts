@@ -85,7 +85,7 @@ describe('the table registry', () => {
     const files = globSync('**/*.ts', { cwd: root })
       .filter((path) => !path.endsWith('.spec.ts'))
       .filter((path) => creates.test(readFileSync(join(root, path), 'utf8')));
-    expect(files).toEqual([join('node', 'storage', 'tables.ts')]);
+    expect(files).toEqual([join('node', 'base', 'storage', 'tables.ts')]);
   });
 
   it('requires exactly the tables of the released schema 6', () => {
