@@ -20,6 +20,7 @@ import { PEER_TLS, TRANSPORT_OPTIONS, type TransportOptions } from './transport.
 @Injectable()
 export class PeerServer {
   readonly connections: GrpcConnections;
+  readonly #log: Logger;
   readonly #refusals: TlsRefusals;
 
   constructor(
@@ -31,7 +32,8 @@ export class PeerServer {
     @Inject(LOGGER) logger: Logger,
   ) {
     this.connections = new GrpcConnections(config.network.maxPeers, clock);
-    this.#refusals = new TlsRefusals(logger.child({ module: 'peers' }), clock);
+    this.#log = logger.child({ module: 'peers' });
+    this.#refusals = new TlsRefusals(this.#log, clock);
   }
 
   /** Opens the port, unless the node has no gRPC server. The server stops when the application closes. */
@@ -59,8 +61,9 @@ export class PeerServer {
     const deps = { refusals: this.#refusals, privateApis: this.privateApis };
     const accept = this.tls === null ? inject : createTlsAcceptor(this.tls, deps, inject);
     this.connections.start();
-    return listenOnHost(p2pHost, p2pPort, (socket) => {
+    const admit = (socket: Socket): void => {
       if (this.connections.admit(socket)) accept(socket);
-    });
+    };
+    return listenOnHost(p2pHost, p2pPort, admit, ({ message }) => this.#log.warn(`Cannot accept a peer: ${message}`));
   }
 }
