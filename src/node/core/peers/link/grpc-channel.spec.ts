@@ -41,7 +41,11 @@ describe('GrpcChannel', () => {
   beforeEach(async () => {
     server = new Server(GRPC_OPTIONS);
     server.addService(PEER_SERVICE_DEFINITION, {
-      connect: (call: Stream) => accept(new GrpcChannel(call, linkOf(call), new PrivateApis(expect.unreachable)), call),
+      connect: (call: Stream) =>
+        accept(
+          new GrpcChannel(call, linkOf(call, new PrivateApis(expect.unreachable)), new PrivateApis(expect.unreachable)),
+          call,
+        ),
     });
     port = await new Promise<number>((resolve, reject) => {
       server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) =>

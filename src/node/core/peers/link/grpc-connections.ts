@@ -4,10 +4,8 @@ import { every, type Clock, type Timer } from '../../../base/common/clock.js';
 import { OpenConnections } from '../../../base/common/open-connections.js';
 import { clientOf } from '../../../base/config/client-address.js';
 import { PEER_SERVICE } from './grpc-definition.js';
-import type { CreatedStream } from './grpc-link.js';
+import { STREAM_CREATED, type CreatedStream } from './grpc-link.js';
 
-/** The diagnostics channel on which Node publishes each inbound HTTP/2 stream. */
-const STREAM_CREATED = 'http2.server.stream.created';
 /** A connection without a stream is closed after this long. Nodes and health probes open a stream immediately. */
 const IDLE_MS = 10_000;
 const SWEEP_MS = 1_000;

@@ -2,6 +2,7 @@ import { subscribe } from 'node:diagnostics_channel';
 import type { Http2Session, Http2Stream } from 'node:http2';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { PEER_SERVICE_DEFINITION } from './grpc-definition.js';
+import type { PrivateApis } from './private-apis.js';
 
 /**
  * Initial receive window for an admitted peer. It is large enough to receive the largest block in two round trips, and
@@ -20,6 +21,9 @@ const MIN_SPEEDUP = 1.25;
 const SLOW_BYTES_PER_MS = FIRST_WINDOW_BYTES / 1_000;
 /** Minimum interval between measurements, except while the window is growing. */
 const MEASURE_EVERY_MS = 50;
+
+/** The diagnostics channel on which Node publishes each inbound HTTP/2 stream. */
+export const STREAM_CREATED = 'http2.server.stream.created';
 
 /** The diagnostics message that Node publishes for each new HTTP/2 stream. */
 export interface CreatedStream {
@@ -94,7 +98,7 @@ export class GrpcLink {
 /** The HTTP/2 sessions of inbound peers, by remote address in the format of grpc-js. */
 const accepted = new Map<string, Http2Session>();
 
-subscribe('http2.server.stream.created', (message) => {
+subscribe(STREAM_CREATED, (message) => {
   const { stream, headers } = message as CreatedStream;
   const { session } = stream;
   if (headers[':path'] !== PEER_SERVICE_DEFINITION.connect.path || session === undefined) return;
@@ -104,9 +108,11 @@ subscribe('http2.server.stream.created', (message) => {
 });
 
 /** Returns the link that carries an inbound stream. */
-export function linkOf(call: ServerDuplexStream<Uint8Array, Uint8Array>): GrpcLink {
+export function linkOf(call: ServerDuplexStream<Uint8Array, Uint8Array>, privateApis: PrivateApis): GrpcLink {
   const link = new GrpcLink();
   const http2 = accepted.get(call.getPeer());
   if (http2 !== undefined) link.attach(http2);
+  // grpc-js reports the address of a connection that has already closed as "unknown".
+  else if (call.getPeer() !== 'unknown') privateApis.reportSilentChannel(STREAM_CREATED);
   return link;
 }

@@ -16,6 +16,6 @@ export class GrpcServerController {
 
   @GrpcStreamCall('PeerService', 'connect')
   connect(call: ServerDuplexStream<Uint8Array, Uint8Array>): void {
-    this.peers.acceptInbound(new GrpcChannel(call, linkOf(call), this.privateApis));
+    this.peers.acceptInbound(new GrpcChannel(call, linkOf(call, this.privateApis), this.privateApis));
   }
 }

@@ -4,7 +4,8 @@ import { ServerGrpc, type GrpcOptions } from '@nestjs/microservices';
 
 /**
  * Nest's gRPC transport, with our own TCP listeners in place of those of grpc-js. The listeners of grpc-js are private,
- * so their connections could be neither limited nor observed.
+ * so their connections could be neither limited nor observed. Nest's version is pinned, and the compiler rejects an
+ * `override` of a method that a later version lacks.
  */
 export class GrpcStrategy extends ServerGrpc {
   #listeners: readonly TcpServer[] = [];

@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { linkOf } from './grpc-link.js';
 import { PrivateApis } from './private-apis.js';
 
 describe('PrivateApis', () => {
@@ -16,6 +17,11 @@ describe('PrivateApis', () => {
     const stream = new Readable({ objectMode: true });
     apis.limitReadBuffer(stream);
     expect([stream.readableHighWaterMark, warnings]).toEqual([1, []]);
+  });
+
+  it('warns once if peer streams arrive that Node.js has not published', () => {
+    for (let use = 0; use < 3; use++) linkOf({ getPeer: () => '127.0.0.1:50000' } as never, apis);
+    expect(warnings).toEqual([expect.stringMatching(/http2\.server\.stream\.created .* inbound peers look idle/)]);
   });
 
   it('warns once for each missing member, and says what stops working', () => {

@@ -45,6 +45,14 @@ export class PrivateApis {
     return undefined;
   }
 
+  /** Node.js marks its built-in diagnostics channels as experimental, so another version may rename one. */
+  reportSilentChannel(name: string): void {
+    this.#reportMissing(
+      `The diagnostics channel ${name} of Node.js`,
+      'inbound peers look idle and are disconnected again and again',
+    );
+  }
+
   #reportMissing(member: string, consequence: string): void {
     if (this.#missing.has(member)) return;
     this.#missing.add(member);
