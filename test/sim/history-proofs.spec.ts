@@ -208,3 +208,17 @@ it('the version at the request decides who answers, and a key that was declared 
   expect(signersOf(next)).toEqual(['acme', 'bolt', 'dora']);
   expect(readStatement(next.statement)?.listVersion).toBe(2);
 });
+
+it('retries a refused statement every 5 s, however many blocks become final in between', async () => {
+  const submit = vi.spyOn(net.node('corp').mempool, 'submitSigned').mockRejectedValue(new Error('mempool is full'));
+  const startMs = net.clock.monotonicMs();
+  await postAs('acme', request(1));
+  for (let block = 0; block < 12; block++) {
+    await net.post('acme', `block ${block}`);
+    await net.final();
+  }
+  expect(submit).toHaveBeenCalled();
+  expect(submit.mock.calls.length).toBeLessThanOrEqual(1 + (net.clock.monotonicMs() - startMs) / 5_000);
+  submit.mockRestore();
+  expect(await statementsInLog()).toBe(3);
+});

@@ -48,6 +48,8 @@ export class Answerer implements Service {
    */
   #isIndexBuilt = false;
   #retry: Timer | undefined;
+  /** Set from a failed attempt until `#retry` fires, because each attempt hashes a history and saves the vote record. */
+  #isBackingOff = false;
 
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
@@ -90,13 +92,18 @@ export class Answerer implements Service {
         await this.#answerDue(membership);
       }
     } catch (error) {
+      this.#isBackingOff = true;
       if (!this.reader.stopped.aborted) this.faults.report(error as Error);
     } finally {
       this.#state = 'idle';
     }
     // Retry on a timer, because no event announces that a full mempool or a failed disk has recovered.
-    this.#retry?.cancel();
-    if (this.#hasWork(membership)) this.#retry = this.clock.after(RETRY_MS, () => void this.#run(membership));
+    if (!this.#hasWork(membership)) return;
+    this.#retry ??= this.clock.after(RETRY_MS, () => {
+      this.#retry = undefined;
+      this.#isBackingOff = false;
+      void this.#run(membership);
+    });
   }
 
   #hasWork({ parts, version }: Membership): boolean {
@@ -137,7 +144,12 @@ export class Answerer implements Service {
 
   async #answerDue(membership: Membership): Promise<void> {
     for (let due = this.#due[0]; due !== undefined; due = this.#due[0]) {
-      if (this.#owesStatement(due, membership) && !(await this.#answer(due.request, membership))) return;
+      if (this.#owesStatement(due, membership)) {
+        const { gate, voting } = membership.parts;
+        if (this.#isBackingOff || !gate.isOpen(voting.state)) return;
+        this.#isBackingOff = !(await this.#answer(due.request, membership));
+        if (this.#isBackingOff) return;
+      }
       this.#due.shift();
       await this.reader.pause();
     }
@@ -151,7 +163,6 @@ export class Answerer implements Service {
 
   /** Signs and posts the statement for a request. Returns false if the request must be tried again. */
   async #answer(request: FinalRequest, membership: Membership): Promise<boolean> {
-    if (!membership.parts.gate.isOpen(membership.parts.voting.state)) return false;
     const digest = await this.reader.digest(request.query, { before: request.position });
     if (digest === undefined) {
       this.#log.warn(`Request ${request.id} gets no statement, because its history is too large for a proof`);
