@@ -1,4 +1,4 @@
-import { closeSync, fsyncSync, openSync, renameSync } from 'node:fs';
+import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /** Error codes with which a system reports that it cannot open or sync a directory. */
@@ -33,4 +33,13 @@ export function renameDurably(temporary: string, file: string): void {
   syncContent(temporary);
   renameSync(temporary, file);
   syncFile(file);
+}
+
+/** Writes a file that only its owner can read. Neither a reader nor a power failure ever finds it partly written. */
+export function replacePrivateFile(file: string, content: string | Uint8Array): void {
+  const temporary = `${file}.new`;
+  // A leftover file would keep its own permissions.
+  rmSync(temporary, { force: true });
+  writeFileSync(temporary, content, { flag: 'wx', mode: 0o600 });
+  renameDurably(temporary, file);
 }

@@ -1,6 +1,7 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { replacePrivateFile } from '../../../common/sync-file.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 
 const COOKIE_USER = '__cookie__';
@@ -18,19 +19,15 @@ export class RpcCredentials {
     this.#digest = digestOf(pair);
     if (isConfigured || node.dataDir === ':memory:') return;
     this.#cookiePath = join(node.dataDir, COOKIE_FILE);
-    // Write and rename, so that a concurrent reader never sees a partial cookie.
-    writeFileSync(`${this.#cookiePath}.tmp`, pair, { mode: 0o600 });
-    renameSync(`${this.#cookiePath}.tmp`, this.#cookiePath);
+    replacePrivateFile(this.#cookiePath, pair);
   }
 
-  /** Reports whether a request's Authorization header contains these credentials. */
   matches(authorization: string | undefined): boolean {
     const [, encoded] = /^Basic +([A-Za-z0-9+/=]+)$/i.exec(authorization ?? '') ?? [];
     if (encoded === undefined) return false;
     return timingSafeEqual(digestOf(Buffer.from(encoded, 'base64')), this.#digest);
   }
 
-  /** Removes the cookie file. */
   close(): void {
     if (this.#cookiePath !== undefined) rmSync(this.#cookiePath, { force: true });
   }

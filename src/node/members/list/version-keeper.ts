@@ -1,7 +1,7 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import { renameDurably } from '../../../common/sync-file.js';
+import { replacePrivateFile } from '../../../common/sync-file.js';
 import type { Hash } from '../../../consensus/codec.js';
 import {
   lastRecoveryTime,
@@ -77,9 +77,7 @@ export class VersionKeeper {
   save({ versions, commits }: KeptVersions): void {
     const text = JSON.stringify({ versions: versions.slice(1).map(versionText), commits });
     this.#stored.save(text, 'now');
-    if (this.#path === undefined) return;
-    writeFileSync(`${this.#path}.new`, text, { mode: 0o600 });
-    renameDurably(`${this.#path}.new`, this.#path);
+    if (this.#path !== undefined) replacePrivateFile(this.#path, text);
   }
 
   #readFile(): string | undefined {

@@ -1,6 +1,6 @@
-import { closeSync, fdatasyncSync, openSync, readFileSync, statSync, writeFileSync, writeSync } from 'node:fs';
+import { closeSync, fdatasyncSync, openSync, readFileSync, statSync, writeSync } from 'node:fs';
 import { z } from 'zod';
-import { renameDurably, syncFile } from '../../../common/sync-file.js';
+import { replacePrivateFile, syncFile } from '../../../common/sync-file.js';
 import type { Hash } from '../../../consensus/codec.js';
 import type { VoteRecord } from '../../../consensus/finality.js';
 import type { SignedVote } from '../../../consensus/vote.js';
@@ -142,9 +142,7 @@ export class VoteFile {
   #replace(line: Buffer): OpenSpace {
     const content = Buffer.alloc(Math.max(MIN_FILE_BYTES, MIN_RECORDS_PER_FILE * line.length), ' ');
     line.copy(content);
-    const temporary = `${this.path}.new`;
-    writeFileSync(temporary, content, { mode: 0o600 });
-    renameDurably(temporary, this.path);
+    replacePrivateFile(this.path, content);
     return { inode: statSync(this.path).ino, size: content.length, offset: line.length };
   }
 }

@@ -5,11 +5,11 @@ import {
   verify as verifyEd25519,
   type KeyObject,
 } from 'node:crypto';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from '../../../base/common/logger.js';
 import type { Random } from '../../../base/common/random.js';
-import { renameDurably } from '../../../../common/sync-file.js';
+import { replacePrivateFile } from '../../../../common/sync-file.js';
 import { NODE_KEY_FILE } from '../../../base/storage/data-files.js';
 
 export const PUBLIC_KEY_BYTES = 32;
@@ -108,11 +108,8 @@ function loadKey(file: string): NodeKey {
 }
 
 function saveKey(file: string, key: NodeKey): void {
-  const spare = `${file}.new`;
   try {
-    rmSync(spare, { force: true });
-    writeFileSync(spare, key.toPem(), { flag: 'wx', mode: 0o600 });
-    renameDurably(spare, file);
+    replacePrivateFile(file, key.toPem());
   } catch (error) {
     throw new NodeKeyError(`the key of the node cannot be written to ${file}: ${(error as Error).message}`, {
       cause: error,
