@@ -1,13 +1,13 @@
 import { openBlock, type Block } from '../../../../consensus/block.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Transaction } from '../../../../consensus/transaction.js';
+import { BoundedMap } from '../../../base/common/bounded-map.js';
 import { viewWork } from './block-view.js';
 import { BlockDamagedError } from '../store/block-damaged-error.js';
 import type { ChainService } from '../chain.service.js';
 import type { Forks, TreeBlock } from './fork-schemas.js';
 import type { Orphan } from '../orphan-pool.js';
 
-/** Maximum number of heights in one response. */
 export const MAX_HEIGHTS = 10_000;
 export const DEFAULT_HEIGHTS = 100;
 
@@ -38,7 +38,6 @@ export interface ForksRequest {
   readonly to?: number | undefined;
 }
 
-/** A Forks response whose blocks are read lazily, as the caller iterates. */
 export interface LazyForks extends Omit<Forks, 'blocks'> {
   readonly blocks: Iterable<TreeBlock>;
 }
@@ -46,8 +45,8 @@ export interface LazyForks extends Omit<Forks, 'blocks'> {
 /** Builds the API view of the block tree, including side blocks and orphans. */
 export class ForkQueries {
   readonly #chain: Chain;
-  /** Cached block summaries by BlockNode.id, oldest first. */
-  readonly #heads = new Map<number, Head>();
+  /** Cached block summaries by BlockNode.id. */
+  readonly #heads = new BoundedMap<number, Head>(MAX_HEADS);
 
   constructor(chain: Chain) {
     this.#chain = chain;
@@ -148,7 +147,6 @@ export class ForkQueries {
     const receivedMs = this.#chain.receivedMs(node) ?? 0;
     try {
       const head = { ...(block === undefined ? this.#read(node) : headOf(block.transactions)), receivedMs };
-      if (this.#heads.size >= MAX_HEADS) this.#heads.delete(this.#heads.keys().next().value!);
       this.#heads.set(node.id, head);
       return head;
     } catch (error) {

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../../node/base/common/bounded-map.js';
 import type { Clock, Timer } from '../../../../node/base/common/clock.js';
 import type { TemplateSource } from '../../../../node/core/miner/block-template.js';
 import { workOfTemplate, type Work } from './work.js';
@@ -23,9 +24,9 @@ interface WorkSourceDeps {
 
 /** Creates work when it is needed and remembers the work that is still valid. */
 export class WorkSource {
-  #works = new Map<string, Work>();
+  #works = new BoundedMap<string, Work>(MAX_WORKS);
   /** Work that builds on the previous tip. Shares found for it still count towards a miner's measured speed. */
-  #late = new Map<string, Work>();
+  #late = new BoundedMap<string, Work>(MAX_WORKS);
   #latest: Work | undefined;
   #next: { readonly dueMs: number; readonly timer: Timer } | undefined;
   #isMaking = false;
@@ -76,14 +77,13 @@ export class WorkSource {
   #issue(work: Work): void {
     if (work.parent !== this.#latest?.parent) this.#forget();
     this.#works.set(work.id, work);
-    if (this.#works.size > MAX_WORKS) this.#works.delete(this.#works.keys().next().value!);
     this.#latest = work;
     this.deps.onWork(work);
   }
 
   #forget(): void {
     this.#latest = undefined;
-    [this.#late, this.#works] = [this.#works, new Map()];
+    [this.#late, this.#works] = [this.#works, new BoundedMap(MAX_WORKS)];
     this.deps.onStale();
   }
 }
