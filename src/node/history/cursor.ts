@@ -16,7 +16,6 @@ export function writeCursor({ block, index }: Cursor): string {
   return `${block}-${index}`;
 }
 
-/** The cursor after all transactions of a block. */
 export function cursorAfterBlock(block: Hash): string {
   return writeCursor({ block, index: MAX_BLOCK_TRANSACTIONS });
 }

@@ -32,7 +32,6 @@ const MAX_ARRIVED_BYTES = 4 * 1024 * 1024;
 const RETRY_MS = 5_000;
 
 export interface HistoryEventMap {
-  /** The index has advanced to this height. */
   readonly indexed: number;
 }
 

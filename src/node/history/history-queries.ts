@@ -30,7 +30,6 @@ export class RangeUndoneError extends Error {
   override readonly name = 'RangeUndoneError';
 }
 
-/** Finds entries of the active chain by key, author and time. */
 @Injectable()
 export class HistoryQueries {
   constructor(

@@ -43,7 +43,6 @@ function timeText(description: string) {
   return parsedText(what, `${description} ISO 8601, or seconds since the epoch.`, readSeconds);
 }
 
-/** The query parameters of GET /history. */
 export const historyQuerySchema = z
   .object({
     key: parsedText(`a key of 1 to ${MAX_KEY_BYTES} bytes`, 'Only entries with this key.', (text) =>

@@ -3,7 +3,6 @@ import { append } from '../core/chain/store/entry-rows.js';
 import type { HistoryStore, IndexRow } from './history.store.js';
 
 export interface BufferLimits {
-  /** A batch is written once it has this many rows. */
   readonly rows: number;
   /**
    * A batch is also written once it covers this many bytes of blocks, which bounds what a node rereads after a crash.

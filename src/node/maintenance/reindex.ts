@@ -29,11 +29,9 @@ import { lockDirectory, openSpareDatabase, type Database } from '../base/storage
 import { keepOwner } from '../base/storage/keep-owner.js';
 import { Salvage, type FoundBlock } from '../base/storage/salvage.js';
 
-/** Maximum number of blocks per database commit. */
 const BATCH_BLOCKS = 256;
 const BATCH_BYTES = 16 * 1024 * 1024;
 
-/** What was copied to the rebuilt database, and what was lost. */
 export interface ReindexSummary {
   /** Number of blocks copied, excluding the genesis. */
   readonly blocks: number;
@@ -45,9 +43,7 @@ export interface ReindexSummary {
   readonly unreadable: number;
   readonly height: number;
   readonly chainWork: bigint;
-  /** Number of pending entries copied. */
   readonly entries: number;
-  /** Number of pending entries that were corrupt. */
   readonly lostEntries: number;
   /** Rows of copied tables that were unreadable or invalid. */
   readonly lostRows: readonly LostRows[];
@@ -62,7 +58,6 @@ export interface ReindexOptions {
   readonly params: ConsensusParams;
   /** Nothing is logged by default. */
   readonly log?: Logger;
-  /** Called periodically to report progress. */
   readonly onProgress?: (progress: ReindexProgress) => void;
 }
 

@@ -53,7 +53,6 @@ function nodesFailed(why: string): NotMarkedError {
   return new NotMarkedError(`the marker's nodes failed (${why}); mark it again on a less busy machine`);
 }
 
-/** Retries a request while the node is too busy to respond. */
 async function retryWhileBusy<T>(stage: Stage, ask: () => Promise<T>): Promise<T> {
   let answer: T | undefined;
   await stage.until(NODE_WAIT_MS, async () => {

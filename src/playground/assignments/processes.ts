@@ -21,7 +21,6 @@ export interface Usage {
   readonly isAsleep: boolean;
 }
 
-/** Adds up CPU time over successive process lists, including the time of processes that have exited. */
 export class CpuMeter {
   #previous = new Map<number, ProcessInfo>();
   #endedSeconds = 0;
@@ -91,7 +90,6 @@ export function parsePs(text: string): ProcessInfo[] {
   );
 }
 
-/** Kills the child and every process that it has started. */
 export function killAll({ pid, exitCode }: ChildProcess, folder: string): void {
   // Windows quickly reuses the id of an exited process, so killing by that id could hit an unrelated one.
   if (pid === undefined || (IS_WINDOWS && exitCode !== null)) return;

@@ -16,7 +16,6 @@ const KEPT_CHARS = 4_096;
 /** Timeout for reading the rest of standard error, in case a process that could not be killed keeps the pipe open. */
 const DRAIN_MS = 5_000;
 
-/** A student's program, and the limits within which it is marked. */
 export interface Attempt {
   readonly command: string;
   readonly folder: string;
@@ -43,7 +42,6 @@ export interface Mark {
   readonly reason: string;
 }
 
-/** Facts about a run that are collected for its log. */
 export interface RunRecord {
   cpuSeconds?: number | undefined;
   wallSeconds?: number;
@@ -51,7 +49,6 @@ export interface RunRecord {
   errorLines: readonly string[];
 }
 
-/** Handle to the running program. */
 export interface Solution {
   /** The reason why the program cannot continue, or undefined if it can. */
   fault: string | undefined;

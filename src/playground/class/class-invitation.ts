@@ -17,7 +17,6 @@ function troubles(port: number): readonly (readonly [string, string])[] {
   ];
 }
 
-/** Returns the joining instructions that are printed in the teacher's terminal. */
 export function classInvitation(link: string, page: string, { stdout, env }: Terminal): string {
   const isColoured = hasColours(stdout, env);
   // Use white on black regardless of the terminal's theme, because many phones cannot read an inverted QR code.

@@ -30,7 +30,6 @@ interface Change {
 interface Hooks {
   /** Called just before all nodes are stopped. */
   readonly onBegin: () => void;
-  /** Called when `chains` has changed. */
   readonly changed: () => void;
   /** Makes every node announce this text. */
   readonly announce: (text: string) => Promise<void>;

@@ -15,7 +15,6 @@ export interface ChildEnd {
   readonly errorLine?: string | undefined;
 }
 
-/** The script that a node's process runs. */
 export const LAUNCHER = join(import.meta.dirname, '../../../scripts/minichain.mjs');
 
 /** The same Node.js flags that scripts/minichain.mjs uses. */
@@ -28,7 +27,6 @@ const MAX_SHOWN = 300;
 const FRAME = /^(\s+at |Node\.js v|\s*[\^~]+\s*$|\s*[{}]|\s*$)/;
 const ERROR = /\b(\w*error|fatal|minichain:)/i;
 
-/** One node of the cluster, running as a child process. */
 export class ChildNode {
   /** Resolves when the process has exited and all its output has been relayed. Never rejects. */
   readonly ended: Promise<ChildEnd>;

@@ -63,7 +63,6 @@ class ClusterLab {
     else if (lab === 'ask' && 'request' in rest) void this.#respond(nodeId, rest.id!, rest.request);
   }
 
-  /** Called when the state of a node has changed. */
   changed(): void {
     const nodes = this.#nodes();
     const down = new Set(nodes.filter(({ state }) => state !== 'running').map(({ nodeId }) => nodeId));
@@ -77,7 +76,6 @@ class ClusterLab {
     if (this.#host !== undefined && down.has(this.#host)) void this.#setGuests(this.#host, false);
   }
 
-  /** Sends the current lists of nodes and chains to a node. */
   #sendNodes(nodeId: string): void {
     this.#cluster.send(nodeId, { lab: 'nodes', nodes: this.#nodes(), chains: this.#chain.chains });
   }

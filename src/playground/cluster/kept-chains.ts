@@ -17,7 +17,6 @@ const FILE = 'chain.toml';
 type ChainRules = Readonly<Record<(typeof RULES)[number], number>>;
 
 export interface Chain {
-  /** The chain's network name. */
   readonly name: string;
   readonly rules: ChainRules;
   /**

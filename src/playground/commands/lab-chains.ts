@@ -23,7 +23,6 @@ interface NewChainOptions extends ClientOptions {
   readonly targetSpacing?: number;
 }
 
-/** Returns the lab's chain commands, each with an example. */
 export function chainCommands(terminal: Terminal): readonly (readonly [Command, string])[] {
   const show = (options: ClientOptions, answer: Answer<LabView>): void =>
     print(terminal, options, answer, (lab) => showChains(chainsOf(lab), widthOf(terminal.stdout)));

@@ -13,7 +13,6 @@ interface PaceOptions extends ClientOptions {
   readonly blocks?: number;
 }
 
-/** `minichain lab pace` */
 export function labPaceCommand(terminal: Terminal): Command {
   const command = clientCommand('pace', 'draw the time between the newest blocks, and how hard each was to find')
     .option(

@@ -12,7 +12,6 @@ import { playScenario } from '../play/play-scenario.js';
 import { readScenario } from '../play/read-scenario.js';
 import { jsonStory, plainStory } from '../play/story.js';
 
-/** Directory of the built-in scenarios. */
 const BUILT_IN = join(import.meta.dirname, '../play/scenarios');
 const MAX_FILE_BYTES = 1_048_576;
 

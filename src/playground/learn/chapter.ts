@@ -4,7 +4,6 @@ import type { ComponentChildren } from 'preact';
 export interface Guess {
   readonly question: string;
   readonly answers: readonly string[];
-  /** Index of the correct answer. */
   readonly right: number;
 }
 
@@ -38,7 +37,6 @@ export interface Play {
   more?(): ComponentChildren;
 }
 
-/** A true story from the history of Bitcoin. */
 export interface Story {
   readonly text: string;
   readonly source: string;

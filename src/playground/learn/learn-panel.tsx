@@ -11,7 +11,6 @@ import { troubleOf } from './trouble.js';
 import { WithBadges } from './with-badges.jsx';
 import './learn.css';
 
-/** The guided mode: one chapter at a time, beside the live page. */
 export function LearnPanel({ number }: { readonly number: number }): JSX.Element {
   useEffect(() => begin(number), [number]);
   useEffect(() => end, []);

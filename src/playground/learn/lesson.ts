@@ -16,14 +16,12 @@ const POLL_MS = 250;
  */
 const LATE_MS = 30_000;
 
-/** A chapter that is being played. */
 export interface Lesson {
   readonly number: number;
   readonly chapter: Chapter;
   readonly play: Play;
   /** Sentences that describe the faults that had to be removed before the chapter began. */
   readonly setUp: readonly string[];
-  /** Index of the current step. */
   readonly at: number;
   readonly phase: 'setting-up' | 'no-lab' | 'ready' | 'acting' | 'waiting' | 'over';
   readonly isLate: boolean;
@@ -41,7 +39,6 @@ const NOTHING: Play = { steps: [], explain: () => [] };
 export const lesson = signal<Lesson | undefined>(undefined);
 let running = new AbortController();
 
-/** Plays a chapter from its beginning. */
 export function begin(number: number): void {
   running.abort();
   running = new AbortController();
@@ -73,7 +70,6 @@ export function guess(answer: number): void {
   change({ guesses: new Map(lesson.peek()!.guesses).set(lesson.peek()!.at, answer) });
 }
 
-/** Runs the action of the current step's button. */
 export async function press(): Promise<void> {
   const { signal: ended } = running;
   const { play, at } = lesson.peek()!;

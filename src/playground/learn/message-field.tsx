@@ -7,7 +7,6 @@ interface MessageFieldProps {
   readonly isOff?: boolean;
 }
 
-/** Input field for the text that the reader writes in a chapter. */
 export function MessageField({ label, text, isOff = false }: MessageFieldProps): JSX.Element {
   return (
     <label class="message">

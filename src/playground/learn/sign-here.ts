@@ -4,7 +4,6 @@ import type { PreparedEntry } from '../../client/prepare-entry.js';
 import { publicKeyOf, signWith } from '../../consensus/ed25519.js';
 import { publicKeyLine } from '../../consensus/ssh-signature.js';
 
-/** An entry that was signed with a throwaway key. */
 export interface SignedHere {
   readonly entry: PreparedEntry;
   /** The public key, in ssh-keygen format. */

@@ -2,7 +2,6 @@ import { home, nodes, nodeTips } from '../../page/model/network.js';
 import { watchEntry } from '../../page/model/follow.js';
 import { request, send } from '../../page/model/rest.js';
 
-/** A node that is reachable from the page. */
 export interface LiveNode {
   readonly nodeId: string;
   readonly url: string;

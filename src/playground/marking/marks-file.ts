@@ -37,7 +37,6 @@ export class MarksFile {
     return isBeside || resolve(path) === resolve(this.path);
   }
 
-  /** Creates a new folder for the logs of this run. */
   makeLogFolder(): string {
     return createNumbered(
       (number) => join(`${this.stem}-logs`, `run-${number}`),

@@ -4,7 +4,6 @@ export type Outcome =
   | { readonly status: 'marked'; readonly marks: readonly Mark[] }
   | { readonly status: 'not marked'; readonly reason: string };
 
-/** The result for one submission. */
 export interface Row {
   readonly folder: string;
   readonly outcome: Outcome;

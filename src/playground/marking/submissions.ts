@@ -9,7 +9,6 @@ import { isZip, openZip } from './zip.js';
 const MAX_WRAPPERS = 5;
 const PART_OF_PROJECT = /^(src|lib|tests?|docs?|venv|node_modules|Makefile|mine-your-name|selfish-miner)$/i;
 
-/** The files that one student submitted. */
 export interface Submission {
   readonly name: string;
   readonly items: readonly Item[];

@@ -15,7 +15,6 @@ interface Finding {
   readonly found: string;
 }
 
-/** A condition that a scenario waits for or expects. */
 export interface Condition {
   /** Human-readable description of the expected state. */
   readonly expected: string;

@@ -18,9 +18,7 @@ export interface Cast {
   readonly up: readonly string[];
 }
 
-/** An error in one table of the scenario file. */
 export interface Problem {
-  /** The offending key, if any. */
   readonly key: string | undefined;
   readonly text: string;
 }
@@ -28,7 +26,6 @@ export interface Problem {
 type Values<S extends z.ZodRawShape> = z.output<z.ZodObject<S>>;
 type Reading<T> = { readonly values: T } | { readonly problems: readonly Problem[] };
 
-/** Checks the keys of a table and their values. */
 export function readKeys<S extends z.ZodRawShape>(raw: unknown, shape: S): Reading<Values<S>> {
   const result = z.strictObject(shape).safeParse(raw, { reportInput: true });
   if (result.success) return { values: result.data };

@@ -28,7 +28,6 @@ const EXIT_NOTICE_MS = 1_000;
 interface PlayOptions {
   readonly terminal: Terminal;
   readonly story: Story;
-  /** Whether to show the nodes' output. */
   readonly hasLogs: boolean;
   /** Whether to wait for Enter after each narration. */
   readonly isStepwise: boolean;

@@ -17,14 +17,12 @@ const NODES = `must be a whole number from 1 to ${MAX_NODES}, or a list of up to
 const EXAMPLE = '{ post = "Hello", on = "node-1" }';
 
 export interface Step extends StepAction {
-  /** Line number in the scenario file. */
   readonly line: number;
   readonly verb: string;
 }
 
 /** A scripted story about the nodes of a network. */
 export interface Scenario {
-  /** Name of the scenario file. */
   readonly source: string;
   readonly title: string;
   readonly nodeIds: readonly string[];

@@ -46,7 +46,6 @@ export function plainStory({ stdout, env }: Terminal): Story {
   };
 }
 
-/** Prints one JSON object per line. */
 export function jsonStory({ stdout }: Terminal): Story {
   const write = (fields: object): unknown => stdout.write(`${JSON.stringify(fields)}\n`);
   const place = (step: Step | undefined): object => ({ line: step?.line ?? null, verb: step?.verb ?? null });

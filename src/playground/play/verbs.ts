@@ -11,7 +11,6 @@ import type { Stage } from './stage.js';
 
 const MAX_BLOCKS = 1_000;
 
-/** The executable form of a step. */
 export interface StepAction {
   /** Progress text that is shown while a slow step runs. */
   readonly doing: string;
@@ -45,7 +44,6 @@ const postToOne = verb(
   ({ post, on }, stage) => submit([[on, post]], stage),
 );
 
-/** Posts to several nodes concurrently. */
 const postToEach = verb(
   ({ perNode }) => ({ post: perNode }),
   ({ post }, stage) => submit(Object.entries(post), stage),

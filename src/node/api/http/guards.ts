@@ -114,12 +114,10 @@ function ownNames({ node }: NodeConfig): string[] {
   return [node.nodeId, node.httpHost, node.p2pHost, ...(advertised === undefined ? [] : [advertised.host])];
 }
 
-/** The host of a Host header, without its port. */
 function nameOf(header = ''): string {
   return normalise(/^(\[[^\]]*\]|[^:]*)(:\d*)?$/.exec(header)?.[1] ?? header);
 }
 
-/** Converts a name to lower case and removes the trailing dot of an absolute name. */
 function normalise(name: string): string {
   return name.toLowerCase().replace(/\.$/, '');
 }

@@ -34,11 +34,9 @@ interface Exchange {
   readonly response: ServerResponse;
 }
 
-/** Limits the connections of one HTTP server and closes them at shutdown. */
 export class HttpConnections {
   readonly open: OpenConnections;
   readonly #host: string;
-  /** The last request of each connection. */
   readonly #exchanges = new WeakMap<Socket, Exchange>();
   #isStopping = false;
 

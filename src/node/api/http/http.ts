@@ -18,7 +18,6 @@ import { RequestQueue, queueRequests } from './request-queue.js';
  */
 const MAX_PARAMETER_CHARS = 1_024;
 
-/** The Fastify adapter for NestFactory.create, and the objects that limit and observe its server. */
 export interface HttpServer {
   readonly adapter: FastifyAdapter;
   readonly routes: RouteTable;

@@ -4,7 +4,6 @@ import type { EventFeed } from '../events/event-feed.js';
 
 export const LAST_EVENT_HEADER = 'X-Event-Id';
 
-/** The OpenAPI description of the `LAST_EVENT_HEADER` response header. */
 export const LAST_EVENT_DOC = {
   description: 'Id of the newest event of GET /events when the request arrived. The response is at least that recent.',
   schema: { type: 'string' },

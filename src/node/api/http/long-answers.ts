@@ -31,7 +31,6 @@ const RETRY_AFTER_SECONDS = 5;
 
 type Chunks = AsyncIterable<Buffer> | Iterable<Buffer>;
 
-/** A response that is being sent. */
 export interface LongAnswer {
   readonly socket: Pick<Socket, 'destroy'>;
   /** When the response began waiting for the client to read, or undefined while the node is generating it. */

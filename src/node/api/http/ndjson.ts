@@ -7,7 +7,6 @@ import { MAX_POSTED_ENTRIES } from '../../core/mempool/entry-input.js';
 
 export const NDJSON_MEDIA_TYPE = 'application/x-ndjson';
 
-/** The request body for the OpenAPI document. */
 export const NDJSON_CONTENT = {
   schema: {
     type: 'string',

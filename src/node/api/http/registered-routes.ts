@@ -11,7 +11,6 @@ interface Route {
   readonly operation: Operation | undefined;
 }
 
-/** Records the server's routes as they are registered. */
 export class RouteTable {
   readonly #routes: Route[] = [];
 

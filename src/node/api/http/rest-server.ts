@@ -64,7 +64,6 @@ export class RestServer {
     return this.http.connections;
   }
 
-  /** Serves the OpenAPI document and Swagger UI for the application's controllers. */
   serveDocs(app: NestFastifyApplication): void {
     serveOpenApi(app, this.http.routes, this.config.http);
   }

@@ -24,7 +24,6 @@ declare module 'fastify' {
   }
 }
 
-/** The work for one request. */
 export interface Work {
   /** The client as returned by clientOf(). */
   readonly client: string | undefined;
@@ -49,7 +48,6 @@ export class WorkLimiter {
     return this.#size;
   }
 
-  /** Starts the work as soon as a slot is free. */
   add(work: Work): void {
     const client = this.#clients.get(work.client) ?? { waiting: new Set(), running: new Set() };
     this.#clients.set(work.client, client);

@@ -8,7 +8,6 @@ export interface RpcParameter<T> {
   readonly fallback?: T;
 }
 
-/** One JSON-RPC method: its parameters in order, and its implementation. */
 export interface RpcCall {
   readonly method: string;
   readonly parameters: readonly RpcParameter<unknown>[];

@@ -79,7 +79,6 @@ function headerOf(chain: RpcChain, node: BlockNode): Buffer {
   return chain.getHeadersOf([node])[0]!;
 }
 
-/** Returns the number of transactions in a block. */
 function countOf(block: Buffer): number {
   const reader = new ByteReader(block, 'bad-blk-encoding');
   reader.bytes(HEADER_BYTES);

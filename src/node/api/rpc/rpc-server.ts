@@ -38,7 +38,6 @@ interface RpcServerDeps {
   readonly onFault: (error: Error) => void;
 }
 
-/** The HTTP server for Bitcoin's JSON-RPC: `POST /` with Basic authentication, and nothing else. */
 export class RpcServer {
   readonly connections: HttpConnections;
   readonly #server: FastifyInstance;
@@ -140,7 +139,6 @@ interface RpcDeps {
   readonly registry: Registry;
 }
 
-/** Creates the node's JSON-RPC server with all supported calls. */
 export function createRpc({ config, logger, clock, faults, chain, registry }: RpcDeps): RpcServer {
   const log = new LogLimiter(logger.child({ module: 'rpc' }), clock);
   const onFault = (error: Error): void => faults.report(error);

@@ -1,7 +1,6 @@
 import type { Database } from '../../base/storage/database.js';
 import { openStoredText } from '../../base/storage/stored-text.js';
 
-/** The usage of the write tokens on one day. */
 export interface DailyUsage {
   /** Days since the epoch, in UTC. */
   readonly day: number;

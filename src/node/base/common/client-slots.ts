@@ -48,7 +48,6 @@ export class Slots<Holder> {
     return Array.from(this.#clients.keys()).filter((holder) => this.#clients.get(holder) === client);
   }
 
-  /** Total number of evicted holders. */
   get evicted(): number {
     return this.#evicted;
   }
@@ -96,7 +95,6 @@ export class Slots<Holder> {
     return true;
   }
 
-  /** Evicts a holder. */
   end(holder: Holder): void {
     if (!this.leave(holder)) return;
     this.#evicted += 1;

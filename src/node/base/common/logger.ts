@@ -12,7 +12,6 @@ export interface LoggerOptions {
   readonly logFormat: 'pretty' | 'json';
 }
 
-/** The destination of log lines. */
 export interface LogOutput {
   /** Total number of lines that were dropped because they could not be written. */
   readonly linesDropped: number;

@@ -78,12 +78,10 @@ export class OpenConnections {
     return this.#slots.size;
   }
 
-  /** Total number of connections that were closed to free a slot. */
   get evicted(): number {
     return this.#slots.evicted;
   }
 
-  /** Total number of new connections that were refused. */
   get refused(): number {
     return this.#slots.refused + this.#refusedWhileBlocked;
   }
@@ -115,13 +113,11 @@ export class OpenConnections {
     socket.once('close', () => this.#slots.leave(socket));
   }
 
-  /** Records that a request or stream has started on the connection. */
   begin(socket: Socket): void {
     const state = this.#states.get(socket);
     if (state !== undefined) state.busy += 1;
   }
 
-  /** Records that a request or stream has ended on the connection. */
   end(socket: Socket): void {
     const state = this.#states.get(socket);
     if (state === undefined) return;
@@ -141,17 +137,14 @@ export class OpenConnections {
     for (const other of this.#slots.holdersOf(client)) if (this.busyOn(other) === 0) other.destroy();
   }
 
-  /** Returns the number of requests or streams in progress on the connection. */
   busyOn(socket: Socket): number {
     return this.#states.get(socket)?.busy ?? 0;
   }
 
-  /** Whether a request or stream is in progress on any connection. */
   get isBusy(): boolean {
     return [...this.#slots.holders].some((socket) => this.busyOn(socket) > 0);
   }
 
-  /** Closes the connections that have been idle for at least `idleMs`. */
   closeIdle(idleMs = 0): void {
     const sinceMs = performance.now() - idleMs;
     for (const socket of this.#slots.holders) {

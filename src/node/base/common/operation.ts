@@ -10,9 +10,7 @@ export interface Operation {
   readonly effect: 'read' | 'write';
   /** The query parameters that the route accepts. Others are rejected. With `any`, the route does its own checking. */
   readonly queryParameters: readonly string[] | 'any';
-  /** The query parameters that may appear more than once. */
   readonly repeatableParameters: readonly string[];
-  /** Whether the request counts against the caller's rate limit. */
   readonly isRateLimited: boolean;
   /** Whether the request bypasses the request queue. Only for routes that are cheap however much data the node has. */
   readonly isUrgent: boolean;
@@ -61,7 +59,6 @@ export function Reads(declared: Declared = {}): MethodDecorator {
   return declare('read', declared);
 }
 
-/** Declares that a route changes what the node stores or does. */
 export function Writes(declared: Declared = {}): MethodDecorator {
   return declare('write', declared);
 }

@@ -2,7 +2,6 @@ import type { Clock, Timer } from './clock.js';
 
 export interface SteppedJobInit {
   readonly clock: Clock;
-  /** Reports whether there is work to do. */
   readonly isDue: () => boolean;
   /**
    * Does a bounded part of the work. If it throws, the error goes to `fault` and the step is retried after `retryMs`.
@@ -21,7 +20,6 @@ export class SteppedJob {
     this.#deps = deps;
   }
 
-  /** Schedules a step if work is due. */
   soon(): void {
     this.#schedule(0);
   }

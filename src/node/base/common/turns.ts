@@ -34,7 +34,6 @@ export class Turns {
 export class Slice {
   #startedMs = performance.now();
 
-  /** Whether the job has used up its time slice. */
   get isOver(): boolean {
     return performance.now() - this.#startedMs >= SLICE_MS;
   }

@@ -31,7 +31,6 @@ interface Traits<T> {
   readonly secret?: boolean;
 }
 
-/** The value type of a Field. */
 export type ValueOf<F> = F extends Field<infer T> ? T : never;
 
 export function wholeNumber(low: number, high: number, traits: Traits<number>): Field<number> {
@@ -190,7 +189,6 @@ export function textByNumber(
   return field(schema, tableFromText, traits);
 }
 
-/** Makes a field optional, with undefined as its default. */
 export function optional<T>(given: Field<T>): Field<T | undefined> {
   return { ...given, fallback: { kind: 'default', value: undefined }, shownFallback: 'none' };
 }

@@ -50,7 +50,6 @@ export function formatJoin(address: string, config: NodeConfig): string {
   return [plain, ...parts, paramsOf(config).genesis.hash.slice(0, GENESIS_DIGITS)].join('/');
 }
 
-/** A parsed join text. */
 interface JoinText {
   /** The node's address as "host:port". */
   readonly address: string;

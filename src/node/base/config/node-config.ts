@@ -28,7 +28,6 @@ export interface TlsSection {
   /** The node's own PEM certificate, followed by any intermediate certificates. */
   readonly cert: string;
   readonly key: KeyObject;
-  /** Path of the file that the key was read from. */
   readonly keyFile?: string;
 }
 
@@ -41,7 +40,6 @@ interface NetworkSection {
   readonly banSeconds: number;
   /** CIDR ranges whose hosts may use any number of peer slots and address book entries. Loopback is always trusted. */
   readonly trustedRanges: readonly string[];
-  /** Whether the gRPC server offers server reflection. */
   readonly grpcReflection: boolean;
   /** If undefined, sessions between nodes are neither encrypted nor authenticated. */
   readonly tls?: TlsSection | undefined;
@@ -52,7 +50,6 @@ export interface BlockchainSection {
   readonly difficulty: number;
   readonly autoMine: boolean;
   readonly mineEmptyBlocks: MineEmptyBlocks;
-  /** Number of mining threads. */
   readonly threads: number;
   /** Maximum hashes per second of all threads together, or 0 for no limit. */
   readonly maxHashRate: number;
@@ -76,7 +73,6 @@ interface MempoolSection {
 interface HttpSection {
   /** Bearer token that write requests must carry, or undefined if none is set. */
   readonly writeToken: string | undefined;
-  /** The path of a file that lists write tokens, each with a name. */
   readonly writeTokensFile: string | undefined;
   readonly corsOrigins: readonly string[];
   /** Host names, in addition to the node's own, that a write request may be addressed to. "*" allows any. */

@@ -11,7 +11,6 @@ export interface Given {
   readonly origin: string;
 }
 
-/** The settings that the user gave, not yet validated. */
 export type GivenSettings = Map<Setting, Given>;
 
 /** Variables that are not node settings: the node URL and token for client commands, and the image for Compose. */

@@ -326,7 +326,6 @@ export type ValidValues = {
   };
 };
 
-/** The top-level sections of the TOML file. */
 export const TOP_SECTIONS: readonly string[] = Object.keys(SECTIONS).filter((section) => !section.includes('.'));
 
 /** One setting, with the names under which it can be given. */

@@ -5,7 +5,6 @@ import { shownKey, codePointOf, firstInvisible } from './shown.js';
 /** Maximum edit distance at which a word is still considered a typo. */
 const MAX_TYPO_DISTANCE = 3;
 
-/** Returns the error message for an unknown top-level section or key of the TOML file. */
 export function unknownSection(section: string, isTable: boolean): string {
   const near = didYouMean(section, TOP_SECTIONS);
   if (isTable && near !== '') return `[${shownKey(section)}]: no such section${near}`;
@@ -17,7 +16,6 @@ export function unknownSection(section: string, isTable: boolean): string {
   return `[${shownKey(section)}]: no such section${hint}`;
 }
 
-/** Returns the error message for a key that is not among the `settings` of its section. */
 export function unknownKey(key: string, settings: readonly Setting[]): string {
   const owner = SETTINGS.find((setting) => setting.key === key)?.section;
   if (owner !== undefined) return `belongs under [${owner}]`;
@@ -25,7 +23,6 @@ export function unknownKey(key: string, settings: readonly Setting[]): string {
   return `no such key${didYouMean(key, names) || `; the keys are ${names.join(', ')}`}`;
 }
 
-/** Returns the error message for an environment variable that matches no setting. */
 export function unknownVariable(variable: string): string {
   const names = SETTINGS.map((setting) => setting.variable);
   return `${shownKey(variable)}: no setting has this name${didYouMean(variable, names)}`;

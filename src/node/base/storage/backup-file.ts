@@ -13,12 +13,10 @@ export class BackupError extends Error {
   override readonly name = 'BackupError';
 }
 
-/** A summary of a backup's contents. */
 export interface BackupSummary {
   readonly genesis: Hash;
   readonly height: number;
   readonly tip: Hash;
-  /** Number of pending entries in the mempool. */
   readonly entries: number;
   /**
    * Number of those entries that the node has promised to keep, because they were posted to it or were mined before a

@@ -32,7 +32,6 @@ interface BackupOptions {
   readonly dataDir: string;
   /** Path of the backup file. Its directory must exist. */
   readonly file: string;
-  /** Whether an existing file may be replaced. */
   readonly isForced?: boolean;
   /** Called with the number of bytes copied and the total. */
   readonly onProgress?: (done: number, total: number) => void;

@@ -13,5 +13,4 @@ const REQUIRED_TABLES = TABLES.filter(({ isRequired }) => isRequired);
  */
 export const migrations: readonly string[] = [REQUIRED_TABLES.map(({ ddl }) => ddl).join('\n')];
 
-/** The schema that this program writes. */
 export const SCHEMA = FIRST_SCHEMA + migrations.length - 1;

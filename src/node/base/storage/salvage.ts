@@ -17,7 +17,6 @@ export interface FoundBlock {
   readonly bytes: Buffer;
 }
 
-/** A mempool row as it was read. `id` is its sequence number. */
 interface FoundEntry {
   readonly id: number;
   readonly acknowledged: number;

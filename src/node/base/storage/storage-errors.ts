@@ -2,7 +2,6 @@ import Sqlite from 'better-sqlite3';
 import { TransientFault } from '../common/faults.js';
 import { FIRST_SCHEMA, SCHEMA } from './migrations.js';
 
-/** Another process, or another node in this process, has locked the data directory. */
 export class DataDirInUseError extends Error {
   override readonly name = 'DataDirInUseError';
 
@@ -11,7 +10,6 @@ export class DataDirInUseError extends Error {
   }
 }
 
-/** The database was written by an earlier version whose schema this version cannot migrate. */
 export class DatabaseTooOldError extends Error {
   override readonly name = 'DatabaseTooOldError';
 
@@ -32,7 +30,6 @@ export function checkSchema(file: string, found: number): void {
   if (found > 0 && found < FIRST_SCHEMA) throw new DatabaseTooOldError(file, found, FIRST_SCHEMA);
 }
 
-/** The database was written by a newer version whose schema this version does not know. */
 export class DatabaseTooNewError extends Error {
   override readonly name = 'DatabaseTooNewError';
 

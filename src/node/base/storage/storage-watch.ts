@@ -55,7 +55,6 @@ export class StorageWatch implements Service {
     this.#listeners.add(listener);
   }
 
-  /** Checks the files now, and reports any change. */
   check(): void {
     const fault = this.#fault();
     if (fault?.message === this.#problem) return;

@@ -21,7 +21,6 @@ const LONG_PAGES = 4_000;
  * The permitted number of pages grows with the WAL, so the WAL is eventually restarted at any write rate.
  */
 const SMALL_PART = 1 / 16;
-/** Delay before the next attempt after a fault. */
 const RETRY_MS = 5_000;
 
 /** The data passed to the worker thread, which cannot import any other file of this project. */

@@ -94,7 +94,6 @@ export class BlockIndex {
     return this.#lastId;
   }
 
-  /** The greatest height of any block. */
   get topHeight(): number {
     return this.#topHeight;
   }

@@ -196,7 +196,6 @@ export class BlockValidator {
   }
 }
 
-/** The part of the active chain's interface that Ancestry needs. */
 export interface ActiveChain {
   isActive(node: BlockNode): boolean;
 }

@@ -36,12 +36,10 @@ export class ChainState {
     return this.tree.get(hash);
   }
 
-  /** The stored block with this id (see BlockNode.id). */
   nodeById(id: number): BlockNode | undefined {
     return this.tree.byId(id);
   }
 
-  /** The active chain's block at `height`. */
   nodeAt(height: number): BlockNode | undefined {
     return height >= 0 && height <= this.#tip.height ? this.tree.byId(this.#active.get(height)) : undefined;
   }

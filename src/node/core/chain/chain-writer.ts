@@ -13,7 +13,6 @@ import type { ChainMetrics } from './chain.metrics.js';
 import { Draft, type StoredOutcome } from './draft.js';
 import type { Orphan } from './orphan-pool.js';
 
-/** Delay before a failed background write is retried. */
 const RETRY_MS = 1_000;
 
 /** Maximum number of entry index rows that may be buffered in memory. */
@@ -31,7 +30,6 @@ export interface BatchResult {
   readonly error?: RuleError;
 }
 
-/** Optional details about the blocks passed to acceptBatch(). */
 export interface Arrival {
   /** Arrival time of each block, in milliseconds since the epoch. Defaults to now. */
   readonly receivedMs?: readonly number[];

@@ -23,7 +23,6 @@ const OUTCOMES = {
   duplicate: true,
 } satisfies Record<AcceptOutcome['kind'], true>;
 
-/** The values behind the gauges, read at each scrape. */
 export interface ChainGauges {
   readonly tip: BlockNode;
   readonly orphanCount: number;
@@ -89,7 +88,6 @@ export class ChainMetrics {
     for (const call of ['one', 'batch']) this.acceptSeconds.zero({ call });
   }
 
-  /** Registers the gauges that mirror the chain. */
   watch(chain: ChainGauges): void {
     this.#gauge('minichain_chain_height', 'Height of the active tip.', () => chain.tip.height);
     this.#gauge('minichain_chain_work', 'Chain work of the active chain, in expected hashes.', () =>

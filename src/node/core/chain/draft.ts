@@ -5,7 +5,6 @@ import { planReorg } from '../../../consensus/fork-choice.js';
 import type { AcceptOutcome, StoredBlock, TipChange } from './chain.events.js';
 import type { ChainState } from './chain-state.js';
 
-/** The outcome of a block that has just been stored. */
 export type StoredOutcome = Extract<AcceptOutcome, { node: BlockNode }>;
 
 /**

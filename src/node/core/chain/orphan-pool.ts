@@ -14,7 +14,6 @@ export interface OrphanLimits {
  */
 export const ORPHAN_LIMITS: OrphanLimits = { maxCount: 200, maxBytes: 16 * 1024 * 1024, maxAgeMs: 10 * 60_000 };
 
-/** A block that waits for its parent. */
 export interface Orphan {
   readonly block: VerifiedBlock;
   /** Wall-clock arrival time, which is later stored with the block. */
@@ -74,7 +73,6 @@ export class OrphanPool {
     }
   }
 
-  /** Drops the orphans that have reached the maximum age. */
   expire(nowMs: number): void {
     for (const [hash, { addedAtMs }] of this.#orphans) {
       if (nowMs - addedAtMs < this.limits.maxAgeMs) break;
@@ -82,7 +80,6 @@ export class OrphanPool {
     }
   }
 
-  /** The orphans that wait for this block. */
   childrenOf(hash: Hash): Orphan[] {
     return [...(this.#byParent.get(hash) ?? [])].map((child) => this.#orphans.get(child)!);
   }

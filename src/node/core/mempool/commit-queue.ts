@@ -36,7 +36,6 @@ export interface CommitQueueOptions {
   readonly added: (transactions: readonly Entry[], origin: string | undefined) => void;
 }
 
-/** A submission whose caller is waiting for the commit. */
 interface Request extends Submission {
   readonly bytes: number;
   readonly resolve: (admissions: readonly Admission[]) => void;

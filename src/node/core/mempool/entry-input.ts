@@ -5,7 +5,6 @@ import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
 import { armourSchema } from './signature-input.js';
 import { timestampSchema } from './timestamp-input.js';
 
-/** Maximum number of entries in one request. */
 export const MAX_POSTED_ENTRIES = 1_000;
 
 const WHAT_DATA = `a string of 1 to ${MAX_DATA_BYTES} bytes of UTF-8, or a list of 1 to ${MAX_POSTED_ENTRIES} of them`;
@@ -93,7 +92,6 @@ const dataSchema = z
     },
   });
 
-/** The body of POST /blocks. */
 export const entrySchema = z
   .strictObject({ data: dataSchema, ...choices }, { error: bodyError(KEYS, 'a JSON object such as {"data": "Hello"}') })
   .superRefine(checkSigned)

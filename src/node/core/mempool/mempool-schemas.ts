@@ -48,10 +48,8 @@ const listAcknowledgementSchema = z
   })
   .meta({ id: 'Receipts' });
 
-/** The JSON response of POST /blocks. */
 export const anyAcknowledgementSchema = z.union([acknowledgementSchema, listAcknowledgementSchema]);
 
-/** The query of GET /transactions/:id. */
 export const transactionFormatQuerySchema = z.object({
   format: z
     .enum(['json', 'raw', 'hex', 'sig'], { error: expected('json, raw, hex or sig') })
@@ -63,7 +61,6 @@ export const transactionFormatQuerySchema = z.object({
     .optional(),
 });
 
-/** The response of GET /mempool. */
 export const mempoolPageSchema = z
   .object({
     transactions: z.int().meta({ description: 'Number of entries in the mempool.' }),
@@ -83,7 +80,6 @@ const confirmedEntrySchema = transactionViewSchema
   })
   .meta({ id: 'ConfirmedEntry' });
 
-/** The response of GET /transactions. */
 export const authorPageSchema = z
   .object({
     author: z.string(),
@@ -98,7 +94,6 @@ export const authorPageSchema = z
   })
   .meta({ id: 'AuthorPage' });
 
-/** The response of GET /transactions/:id. */
 export const transactionStatusSchema = transactionViewSchema
   .extend({
     status: z.enum(['pending', 'confirmed']),

@@ -30,7 +30,6 @@ export interface MempoolEventMap {
   readonly reconciled: undefined;
 }
 
-/** The result for one transaction that a peer sent. */
 export interface PeerTransactionResult {
   readonly id: Hash;
   readonly result: 'accepted' | 'duplicate' | 'full' | RuleCode;

@@ -5,7 +5,6 @@ import { REGISTRY } from '../../base/common/injection-keys.js';
 import { RULE_CODES } from '../../../consensus/rule-error.js';
 import type { MempoolLimits } from './policy.js';
 
-/** The values behind the gauges, read at each scrape. */
 export interface MempoolGauges {
   readonly size: number;
   readonly acknowledgedCount: number;
@@ -67,7 +66,6 @@ export class MempoolMetrics {
     for (const reason of REFUSALS) this.refused.inc({ reason }, 0);
   }
 
-  /** Registers the gauges that mirror the mempool. */
   watch(mempool: MempoolGauges): void {
     const registers = [this.registry];
     new Gauge({

@@ -1,4 +1,3 @@
-/** The capacity of the mempool. */
 export interface MempoolLimits {
   readonly maxTransactions: number;
   /** Maximum total encoded size of all transactions. */

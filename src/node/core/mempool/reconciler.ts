@@ -22,14 +22,12 @@ interface Work {
   left: number;
 }
 
-/** A block that is only partly decoded. */
 interface Reading {
   readonly node: BlockNode;
   readonly entries: Entry[];
   readonly rest: Iterator<Transaction>;
 }
 
-/** The changes that one step made to the mempool. */
 export interface ReconciledStep {
   /** Ids of entries that left the mempool because they are on the active chain. */
   readonly mined: readonly Hash[];
@@ -65,12 +63,10 @@ export class Reconciler {
     private readonly pool: Pool,
   ) {}
 
-  /** Whether any block is unreconciled, including corrupt ones. */
   get isOpen(): boolean {
     return this.#blocks.size > 0;
   }
 
-  /** Whether step() can make progress. */
   get isDue(): boolean {
     return this.#blocks.size > this.#damaged.size;
   }
@@ -93,7 +89,6 @@ export class Reconciler {
     this.#ahead = this.#ahead.slice(0, 1).filter(({ node }) => !blocks.includes(node));
   }
 
-  /** Retries a block that has been repaired. */
   retry(node: BlockNode): void {
     this.#damaged.delete(node);
     this.#reading = undefined;

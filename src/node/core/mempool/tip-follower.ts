@@ -10,7 +10,6 @@ import type { MempoolStore } from './mempool.store.js';
 import type { Pool } from './pool.js';
 import type { Reconciler } from './reconciler.js';
 
-/** Delay before a reconciliation step that failed is retried. */
 const RECONCILE_RETRY_MS = 5_000;
 
 /** Storing or deleting more entries than this takes tens of milliseconds. */
@@ -38,7 +37,6 @@ export interface TipFollowerOptions {
   readonly removed: (mined: readonly Hash[]) => void;
   /** Called with entries that left the active chain and are pending again. */
   readonly returned: (entries: readonly Entry[]) => void;
-  /** Called when reconciliation after a reorganisation has finished. */
   readonly reconciled: () => void;
 }
 

@@ -37,7 +37,6 @@ export interface MempoolPageQuery {
   readonly author?: string | undefined;
 }
 
-/** Builds the views of mined and pending transactions that all APIs share. */
 export class TransactionQueries {
   readonly #chain: TransactionQueriesDeps['chain'];
   readonly #mempool: TransactionQueriesDeps['mempool'];
@@ -47,7 +46,6 @@ export class TransactionQueries {
     this.#mempool = mempool;
   }
 
-  /** Hash of the network's genesis block. */
   get genesis(): Hash {
     return this.#chain.genesis.hash;
   }

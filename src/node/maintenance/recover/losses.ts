@@ -5,7 +5,6 @@ import type { RecoveryStart } from '../../../consensus/membership/recovery-plan.
 import { isEntry } from '../../../consensus/transaction.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 
-/** The effect of a recovery on one node's final blocks. */
 export type Losses =
   | { readonly kind: 'none' }
   /** The node does not have the block that it recorded as final, so it cannot count the lost blocks. */

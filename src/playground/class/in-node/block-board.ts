@@ -13,7 +13,6 @@ export interface BoardBlock {
   readonly miner: string;
 }
 
-/** Tracks who mined the blocks of the active chain. */
 export class BlockBoard {
   /** The most recent blocks, oldest first. */
   latest: readonly BoardBlock[] = [];

@@ -90,7 +90,6 @@ export class ClassService implements Service {
     this.endStreams();
   }
 
-  /** The link with which phones join. */
   get url(): string {
     return `http://${formatAddress({ host: this.#config.host, port: this.#port })}/?r=${this.code}`;
   }

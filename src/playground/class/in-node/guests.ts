@@ -28,7 +28,6 @@ const TEXTS = { perSecond: 0.25, burst: 5 };
 export const GUEST_STATES = ['waiting', 'here', 'hidden', 'removed'] as const;
 export type GuestState = (typeof GUEST_STATES)[number];
 
-/** The stream on which a guest receives events. */
 export interface GuestStream {
   send(event: string, data: object): void;
   end(): void;
@@ -57,7 +56,6 @@ export interface Guest {
 /** Registry of the guests who have joined. It is kept only in memory. */
 export class Guests {
   readonly #byId = new Map<string, Guest>();
-  /** The most recently assigned guest number. */
   lastNumber = 0;
 
   constructor(
@@ -71,7 +69,6 @@ export class Guests {
     return [...this.#byId.values()];
   }
 
-  /** The guests who currently occupy a slot. */
   get present(): readonly Guest[] {
     return this.all.filter((guest) => this.#isPresent(guest));
   }
@@ -139,7 +136,6 @@ export class Guests {
     throw new HttpProblem(503, 'room-full', `The room is full: the limit is ${this.max} phones.`);
   }
 
-  /** Evicts the oldest absent guest if the registry is full. */
   #forgetOldest(): void {
     if (this.#byId.size < this.max * REMEMBERED) return;
     const oldest = this.all.find((guest) => !this.#isPresent(guest));

@@ -2,7 +2,6 @@
 const CODE_LETTERS = '23456789ABCDEFGHJKMNPQRSTUVWXYZ';
 const CODE_LENGTH = 4;
 
-/** Creates the code that phones need to join a class. */
 export function newRoomCode(randomBytes: (count: number) => Uint8Array): string {
   return Array.from(randomBytes(CODE_LENGTH), (byte) => CODE_LETTERS[byte % CODE_LETTERS.length]).join('');
 }

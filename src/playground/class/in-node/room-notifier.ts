@@ -24,7 +24,6 @@ export class RoomNotifier {
 
   constructor(private readonly deps: RoomNotifierDeps) {}
 
-  /** Sends the initial events to a guest that has just connected. */
   greet(guest: Guest): void {
     this.you(guest);
     guest.stream?.send('room', this.#room());

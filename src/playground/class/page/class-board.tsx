@@ -14,7 +14,6 @@ const MAX_NAMES = 60;
 const MAX_SCORES = 10;
 const MAX_FINDERS = 5;
 
-/** The projector view of the class. */
 export function ClassBoard({ view }: { readonly view: ClassView }): JSX.Element {
   const guests = view.guests.filter(({ state }) => state === 'here' || state === 'hidden');
   return (

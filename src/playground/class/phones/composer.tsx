@@ -3,7 +3,6 @@ import type { JSX } from 'preact';
 import { t } from '../../../common/texts.js';
 import { showNotice, write } from './room.js';
 
-/** Form for posting a text to the chain. */
 export function Composer(): JSX.Element {
   const [text, setText] = useState('');
   const [isBusy, setBusy] = useState(false);

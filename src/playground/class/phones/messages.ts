@@ -1,7 +1,5 @@
-/** The work for which the phone searches a nonce. */
 export interface Work {
   readonly work: string;
-  /** Height of the block being mined. */
   readonly height: number;
   readonly entries: number;
   /** The block header: 80 bytes as hex digits. */

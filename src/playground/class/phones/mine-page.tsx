@@ -14,7 +14,6 @@ import { link, notice, ownBlock, room, work, type Finder, type Me } from './room
 const SHOWN_DIGITS = 16;
 const ODDS_SECONDS = 60;
 
-/** The mining screen: one large start/stop button and the current mining status. */
 export function MinePage({ guest }: { readonly guest: Me }): JSX.Element {
   const isOn = isMining.value;
   const { guests, blocks } = room.value;

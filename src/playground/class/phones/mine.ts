@@ -25,7 +25,6 @@ const KERNELS = [
   new URL('../../../node/core/miner/kernel/generated/scan-scalar.wasm', import.meta.url),
 ];
 
-/** Creates the fastest hasher that this browser supports. */
 async function createHasher(): Promise<Hasher> {
   for (const url of 'WebAssembly' in globalThis ? KERNELS : []) {
     try {

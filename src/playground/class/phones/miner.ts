@@ -7,7 +7,6 @@ import { submitNonce, LONG_NOTICE_MS, me, showNotice, textsLoaded, work } from '
 
 const KEY = 'minichain mines';
 
-/** Whether the user has switched mining on. */
 export const isMining = signal(recall(KEY) !== undefined);
 export const triesPerSecond = signal(0);
 /** A recently computed hash, for display. */

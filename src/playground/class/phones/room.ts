@@ -6,7 +6,6 @@ import { keep, recall } from '../../../page/language/kept.js';
 import type { Found, Work } from './messages.js';
 import { limitOf } from './odds.js';
 
-/** This phone's identity and state in the room. */
 export interface Me {
   /** The secret with which the phone resumes after a lost connection. */
   readonly id: string;
@@ -127,7 +126,6 @@ function close(): void {
   work.value = undefined;
 }
 
-/** Handlers for the room server's events, keyed by event name. */
 const EVENT_HANDLERS = {
   work: (next: Work) => (work.value = next),
   room: (next: Room) => (room.value = next),

@@ -93,7 +93,6 @@ export function createScriptHasher(): Hasher & { hashOf(nonce: number): string }
   };
 }
 
-/** Reverses the byte order of a 32-bit word. */
 function swapped(word: number): number {
   return ((word << 24) | ((word & 0xff00) << 8) | ((word >>> 8) & 0xff00) | (word >>> 24)) >>> 0;
 }

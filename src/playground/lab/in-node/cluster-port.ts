@@ -4,7 +4,6 @@ import type { Shares } from './share-of.js';
 /** One node of a cluster, as reported by the parent process. */
 export interface ClusterNode {
   readonly nodeId: string;
-  /** URL of the node's REST API. */
   readonly url: string;
   readonly state: 'running' | 'paused' | 'stopping' | 'ended';
 }
@@ -20,7 +19,6 @@ export interface ClusterChain extends LabRules {
   readonly isFirst: boolean;
 }
 
-/** The rules that can be chosen for a new chain. */
 export interface LabRules {
   readonly difficulty: number;
   readonly retargetInterval: number;
@@ -105,7 +103,6 @@ export type ClusterOrder =
   /** A notice about a chain switch. The node only announces the text and changes nothing. */
   | { readonly kind: 'news'; readonly text: string };
 
-/** A message from a node to the parent process. */
 export type ToParent =
   | { readonly lab: 'hello' }
   | { readonly lab: 'ask'; readonly id: number; readonly request: ClusterRequest }
@@ -120,7 +117,6 @@ export type ToNode =
   | { readonly lab: 'answer'; readonly id: number; readonly refusal?: Refusal }
   | { readonly lab: 'order'; readonly id: number; readonly order: ClusterOrder };
 
-/** The reason why the parent process rejected a request. */
 export interface Refusal {
   readonly code: string;
   readonly message: string;
@@ -128,7 +124,6 @@ export interface Refusal {
 
 export interface ClusterListener {
   applyOrder(order: ClusterOrder): void;
-  /** Called when the state of the cluster's processes has changed. */
   nodesChanged(nodes: readonly ClusterNode[], before: readonly ClusterNode[] | undefined): void;
 }
 

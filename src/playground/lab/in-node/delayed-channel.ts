@@ -47,7 +47,6 @@ class DelayQueue {
     this.#wait();
   }
 
-  /** Forwards all queued messages immediately. */
   flush(): void {
     while (!this.isEmpty) this.#next();
     this.#timer?.cancel();

@@ -22,7 +22,6 @@ export class LabMining {
     return { mode, hashRate: Math.ceil(this.miner.status.maxHashRate), share: this.#share.value ?? null };
   }
 
-  /** A human-readable description of the mining settings. */
   get text(): string {
     const { mode, hashRate, share } = this.view;
     const limit = hashRate === 0 ? 'as fast as it can' : `at most ${hashRate} hashes/s`;

@@ -3,7 +3,6 @@ import type { PeersService } from '../../../node/core/peers/peers.service.js';
 import type { Partition } from './cluster-port.js';
 import type { SlowLinks } from './slow-links.js';
 
-/** The fault that is applied to one link. */
 interface LinkFault {
   readonly cut: boolean;
   readonly delayMs: number;
@@ -26,7 +25,6 @@ interface LinkFaultsDeps {
   readonly ended: (what: string) => void;
 }
 
-/** Tracks which of this node's links are cut or slow, and when each fault expires. */
 export class LinkFaults {
   readonly #deps: LinkFaultsDeps;
   readonly #links = new Map<string, TimedFault<LinkFault>>();
@@ -52,7 +50,6 @@ export class LinkFaults {
     return { groups: this.#partition.fault, seconds: this.#secondsTo(this.#partition.endsAtMs) };
   }
 
-  /** The number of cut links and the number of slow links. */
   get count(): { readonly cut: number; readonly slow: number } {
     const slow = [...this.#links.values()].filter(({ fault }) => !fault.cut).length;
     return { cut: this.#refused.size, slow };

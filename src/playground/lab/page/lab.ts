@@ -16,7 +16,6 @@ export interface LabNode {
 /** A lab's state and the time at which it was read, in milliseconds since the epoch on this browser's clock. */
 type LabReading = LabView & { readonly readAtMs: number };
 
-/** A lab request that a button sends. */
 export interface LabCall {
   readonly method: string;
   readonly url: string;
@@ -24,7 +23,6 @@ export interface LabCall {
   readonly lease?: string;
 }
 
-/** Delay before a failed read of the lab is retried. */
 const RETRY_MS = 2_000;
 /** Request timeout. A paused process accepts requests but never responds. */
 const TIMEOUT_MS = 3_000;
@@ -65,7 +63,6 @@ export function watchLab(): void {
 
 const running = (): LabNode[] => labNodes.peek().filter(({ state }) => state === 'running');
 
-/** Ids of the nodes that reported that their lab is off. */
 const withoutLab = new Set<string>();
 
 /** Returns the running nodes whose lab is not known to be off, including nodes that have not reported yet. */
@@ -245,7 +242,6 @@ export const { disturb, heal, newChain, process, reset, steady, toChain } = call
 const othersOf = (nodeId: string): string[] =>
   labNodes.peek().flatMap((node) => (node.nodeId === nodeId ? [] : [node.nodeId]));
 
-/** Cuts one node off from all others. */
 export const cutOff = (nodeId: string): LabCall[] => callsOf().partition([[nodeId], othersOf(nodeId)]);
 
 /** Delays all messages between this node and the other nodes. */

@@ -18,7 +18,6 @@ function wordsOf(verb: Verb, nodeId: string): Record<'children' | 'name' | 'done
   return { children: t(`lab.${verb}`), name: t(`lab.${verb}.name`, values), done: t(`lab.${verb}.done`, values) };
 }
 
-/** The lab's controls for one node. */
 export function NodeControls({ node, isAlone }: { readonly node: LabNode; readonly isAlone: boolean }): JSX.Element {
   const { nodeId, state } = node;
   const isUp = state === 'running';

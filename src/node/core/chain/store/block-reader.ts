@@ -9,7 +9,6 @@ import { BlockDamagedError } from './block-damaged-error.js';
 import { type ChainStore } from './chain.store.js';
 import type { ChainState } from '../chain-state.js';
 
-/** A stored transaction and the block that contains it. */
 export interface FoundTransaction {
   readonly node: BlockNode;
   readonly transaction: Transaction;

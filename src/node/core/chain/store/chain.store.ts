@@ -65,7 +65,6 @@ export class ChainStore {
     return this.#database.open;
   }
 
-  /** The path of the database file, for use in error messages. */
   get file(): string {
     return this.#database.name;
   }
@@ -93,7 +92,6 @@ export class ChainStore {
     else this.transact(save, 'soon');
   }
 
-  /** The highest block id assigned so far. */
   get lastId(): number {
     return this.#lastId;
   }

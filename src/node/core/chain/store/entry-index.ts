@@ -34,7 +34,6 @@ const LOOKUP_IDS = 1_000;
 const FLUSH_ROWS = 16_384;
 /** Number of rows written per commit. They are adjacent in key order, so they touch few pages. */
 const STEP_ROWS = 2_000;
-/** Number of rows per INSERT statement. */
 const BULK = 250;
 /** Key in the `meta` table. Its value is the block id up to which the `entries` table is complete. */
 const INDEXED_KEY: MetaKey = 'entries_indexed_to';
@@ -65,7 +64,6 @@ export class EntryIndex {
     this.#statements = prepareStatements(database);
   }
 
-  /** Whether writeStep() should be called. */
   get isBehind(): boolean {
     return this.#flush !== undefined || this.#isDue || this.waiting >= FLUSH_ROWS;
   }

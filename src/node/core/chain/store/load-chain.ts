@@ -41,13 +41,11 @@ export class PinnedBlockConflictError extends Error {
   }
 }
 
-/** The store of a chain and its in-memory state. */
 export interface StoredChain {
   readonly store: ChainStore;
   readonly state: ChainState;
 }
 
-/** The progress of loading a chain. */
 export interface LoadProgress {
   /** The current phase: first the headers of all blocks, then the entries of the blocks that are not yet indexed. */
   readonly part: 'headers' | 'entries';

@@ -5,7 +5,6 @@ import type { ConsensusParams } from '../../../../consensus/params.js';
 import type { Database } from '../../../base/storage/database.js';
 import { chainLoading, type LoadProgress, type StoredChain } from './load-chain.js';
 
-/** Injection key for the loaded StoredChain. */
 export const STORED_CHAIN = Symbol('StoredChain');
 
 /**
@@ -52,7 +51,6 @@ export function untilAborted(signal: AbortSignal, report: LoadingReport): Loadin
   };
 }
 
-/** Returns a LoadingReport that logs the progress at intervals. */
 export function loadingLog(log: Logger): LoadingReport {
   let nextMs = performance.now() + QUIET_MS;
   return (text) => {

@@ -10,7 +10,6 @@ import { PAGE, type BlockIndex, type TreePage } from '../block-index.js';
 export class TreePageStore {
   readonly #statements: ReturnType<typeof prepareStatements>;
   readonly #file: string;
-  /** Number of saved pages. */
   #count = 0;
 
   constructor(database: Database) {

@@ -3,7 +3,6 @@ import type { RuleCode } from '../../../../consensus/rule-error.js';
 import type { Database } from '../../../base/storage/database.js';
 import type { MetaKey } from '../../../base/storage/tables.js';
 
-/** Key in `meta` for the program version that recorded the invalid blocks. */
 const VERSION_KEY: MetaKey = 'verdicts_of';
 
 /**

@@ -37,7 +37,6 @@ type Chain = Pick<
 > &
   Pick<ChainService, 'staleShare'>;
 
-/** Builds the views of the chain that all APIs share. */
 export class ChainQueries {
   readonly #chain: Chain;
 

@@ -5,14 +5,12 @@ export const hashSchema = z
   .regex(/^[0-9a-f]{64}$/)
   .meta({ id: 'Hash', description: '32 bytes as hex digits, byte-reversed as Bitcoin shows them.' });
 
-/** A block identified by its height and hash. */
 export const heightAndHashSchema = z.object({ height: z.int(), hash: hashSchema });
 
 export const finalBlockSchema = heightAndHashSchema
   .nullable()
   .meta({ description: 'The highest block that the members made final; null in a network without members.' });
 
-/** Whether a block or entry is final. */
 export const isFinalSchema = z
   .boolean()
   .nullable()
@@ -77,7 +75,6 @@ export const blockViewSchema = z
   })
   .meta({ id: 'Block' });
 
-/** The response of GET /blocks/:id. */
 export const storedBlockSchema = blockViewSchema
   .extend({
     confirmations: z.int().meta({
@@ -88,7 +85,6 @@ export const storedBlockSchema = blockViewSchema
   })
   .meta({ id: 'StoredBlock' });
 
-/** The response of GET /chain. */
 export const chainPageSchema = z
   .object({
     length: z.int().meta({ description: 'Number of blocks on the active chain, genesis included.' }),
@@ -104,7 +100,6 @@ const headerHexSchema = z
   .regex(/^[0-9a-f]{160}$/)
   .meta({ description: 'The 80 bytes of a header as hex digits, in the order in which they are hashed.' });
 
-/** The response of GET /headers. */
 export const headerPageSchema = z
   .object({
     length: z.int().meta({ description: 'Number of blocks on the active chain, genesis included.' }),
@@ -114,7 +109,6 @@ export const headerPageSchema = z
   })
   .meta({ id: 'HeaderPage' });
 
-/** The response of GET /chain/pace. */
 export const paceSchema = z
   .object({
     averageSeconds: z
@@ -149,7 +143,6 @@ export const paceSchema = z
   })
   .meta({ id: 'Pace' });
 
-/** The response of GET /network. */
 export const networkSchema = z
   .object({
     network: z.string().meta({ description: 'Name of the network. The genesis block has it in place of a miner.' }),
@@ -187,7 +180,6 @@ export const networkSchema = z
 /** A block identified by its height (`index`) and hash. */
 export const blockReferenceSchema = z.object({ index: z.int().meta({ description: 'Height.' }), hash: hashSchema });
 
-/** A transaction as the REST API returns it. */
 export type TransactionView = z.infer<typeof transactionViewSchema>;
 /** A block as the REST API returns it in a list. */
 export type BlockView = z.infer<typeof blockViewSchema>;

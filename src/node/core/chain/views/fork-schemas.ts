@@ -27,7 +27,6 @@ export const treeBlockSchema = z
   })
   .meta({ id: 'TreeBlock' });
 
-/** The response of GET /forks. */
 export const forksSchema = z
   .object({
     tip: heightAndHashSchema.meta({ description: 'The tip of the active chain.' }),

@@ -8,7 +8,6 @@ const BOOTSTRAP_RETRY_LIMIT_MS = 10_000;
 const REACHED_RETRY_LIMIT_MS = 60_000;
 const UNREACHED_RETRY_LIMIT_MS = 300_000;
 
-/** An address in the peer book. */
 export interface Entry {
   readonly address: string;
   readonly host: string;
@@ -33,7 +32,6 @@ export interface Entry {
   nextDialMs: number;
   /** Monotonic time at which the node at this address last reported that it has no free slot. */
   fullAtMs?: number;
-  /** Why the last dial failed. */
   problem?: string;
   /**
    * Whether the address is a name that currently resolves to several nodes or to ourselves, rather than to one other

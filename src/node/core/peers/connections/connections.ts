@@ -56,7 +56,6 @@ export function unreadBytesOf(maxPeers: number): number {
   return Math.min(MAX_UNREAD_BYTES_PER_PEER, Math.floor(MAX_UNREAD_BYTES / maxPeers));
 }
 
-/** Callbacks into the rest of the module as peers connect and disconnect. */
 export interface ConnectionsEvents {
   /** Returns the handlers for the messages that a peer may send after the handshake, except for the heartbeat. */
   handlersFor(peer: Peer): HandlerTable;
@@ -71,7 +70,6 @@ export interface ConnectionsEvents {
   sawTip(peer: Peer): void;
 }
 
-/** Counters for connection events. */
 export interface ConnectionsMeter extends TrafficMeter, PenaltyMeter {
   /** An inbound peer lost its slot to a newcomer. */
   evicted(): void;
@@ -100,7 +98,6 @@ export interface ConnectionsDeps {
 /** Manages the life cycle of sessions: dialling and accepting, the handshake, the heartbeat and disconnection. */
 export class Connections {
   readonly peers = new PeerTable();
-  /** Nodes with which this node refuses to have a session. */
   readonly refusals = new LinkRefusals();
   readonly #deps: ConnectionsDeps;
   readonly #logLimiter: LogLimiter;

@@ -54,7 +54,6 @@ export interface DiallingDeps {
   readonly open: (channel: Channel, address: string) => void;
 }
 
-/** Dials the addresses that are due, as long as there are outbound slots. */
 export class Dialling {
   /** Addresses being dialled, until their session opens or fails. */
   readonly #addresses = new Set<string>();

@@ -14,11 +14,8 @@ const MAX_PROBE_MS = 30_000;
 const PROBE_INTERVAL_MS = 1_000;
 const MISSED_HEARTBEATS = 3;
 
-/** Callbacks from the heartbeat. */
 export interface HeartbeatEvents {
-  /** Called when a message from the peer contained its tip. */
   sawTip(peer: Peer): void;
-  /** Called when the peer's response broke a rule. */
   blame(peer: Peer, error: WireError): void;
 }
 
@@ -68,7 +65,6 @@ export class Heartbeat {
     });
   }
 
-  /** Responds to a ping from the peer. */
   respond(peer: Peer, { tip }: BodyOf<'ping'>): Body {
     this.#recordTip(peer, tip);
     return { $case: 'pong', value: { tip: encodeTip(this.chain.tip) } };

@@ -3,7 +3,6 @@ import { isKeyId, type KeyId } from '../link/node-key.js';
 /** Who asked for a node to be refused. The operator and the lab can each lift only their own refusals. */
 export type Refuser = 'operator' | 'lab';
 
-/** A node with which this node refuses to have a session. */
 export interface RefusedLink {
   /** The node id or key under which the node was refused. */
   readonly name: string;

@@ -25,7 +25,6 @@ const MAX_REMEMBERED = 1_000;
  * hour appear only at debug level.
  */
 export class OpeningReports {
-  /** When each message was last logged. */
   readonly #loggedAtMs = new BoundedMap<string, number>(MAX_REMEMBERED);
 
   constructor(
@@ -42,7 +41,6 @@ export class OpeningReports {
     this.#write(line, { address, reason }, `Peer at ${address} not accepted: ${reason}`);
   }
 
-  /** Logs that the peer refused us, with its reason. */
   refusedBy({ remoteHost }: Session, dialled: string | undefined, text: string): void {
     const address = dialled ?? remoteHost;
     const reason = cutText(text, MAX_REASON_CHARS);

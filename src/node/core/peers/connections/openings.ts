@@ -33,13 +33,11 @@ const MAX_UNKNOWN_BYTES = 64 * 1024;
 /** Limit on unsent bytes for all sessions together. Four peers that read nothing would reach it. */
 const MAX_UNSENT_BYTES = 128 * 1024 * 1024;
 
-/** Callbacks for the outcome of a handshake. */
 export interface OpeningsEvents {
   /** Called when the peer has proved its key and has a slot. */
   admit(session: Session, hello: ValidHello, dialled: string | undefined): Peer;
   /** Called when the session of an admitted peer ends. */
   closed(peer: Peer, reason: string): void;
-  /** Called when the dial of this address has succeeded or failed. */
   dialEnded(address: string): void;
   /** Returns addresses to suggest to a node for which we have no slot. */
   alternatives(): BodyOf<'peers'>;
@@ -63,7 +61,6 @@ export interface OpeningsDeps {
   readonly events: OpeningsEvents;
 }
 
-/** A session whose handshake is in progress. */
 interface Opening {
   readonly session: Session;
   readonly handshake: Handshake;
@@ -177,7 +174,6 @@ export class Openings {
     if (direction === 'outbound') this.#sendHello(opening);
   }
 
-  /** Records that the handshake has succeeded or failed. */
   #ended(session: Session, dialled: string | undefined): void {
     if (this.#sessions.delete(session) && dialled !== undefined) this.#deps.events.dialEnded(dialled);
   }

@@ -195,13 +195,11 @@ export class PeerBook {
     if (entry.source === 'learnt' && entry.failures > MAX_FAILURES && isSilent) this.#forget(address);
   }
 
-  /** Records that the node at this address has no slot for us. */
   noteFull(address: string): void {
     const entry = this.#entries.get(address);
     if (entry !== undefined) entry.fullAtMs = this.clock.monotonicMs();
   }
 
-  /** Records why the dial of this address failed, for display to the operator. */
   noteProblem(address: string, problem: string): void {
     const entry = this.#entries.get(address);
     if (entry !== undefined) entry.problem = problem;

@@ -19,7 +19,6 @@ export interface PeerView {
   /** Empty for a refused node that this node has never seen. */
   readonly address: string;
   readonly connected: boolean;
-  /** Whether this node refuses links with the node. */
   readonly refused: boolean;
   /** ISO 8601, or null if the node has never been seen. */
   readonly lastSeen: string | null;
@@ -54,7 +53,6 @@ export interface PeerViewsDeps {
 
 const ELSEWHERE = 'it follows a different branch from the members: its node needs their list (members.list)';
 
-/** Builds the views of other nodes that the API returns. */
 export class PeerViews {
   readonly #deps: PeerViewsDeps;
 

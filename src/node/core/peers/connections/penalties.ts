@@ -12,7 +12,6 @@ import type { Session } from '../link/session.js';
  */
 const REPEAT_BYTES = 64 * 1024;
 
-/** Counters for penalties and rate limits. */
 export interface PenaltyMeter {
   penalised(code: string, banned: boolean): void;
   /** Counts a message that was ignored because it exceeded the peer's limits. */

@@ -18,7 +18,6 @@ export const NO_FREE_SLOT = 'no free slot';
 const EVICTED = 'evicted: another peer needs the slot';
 const ROTATED = 'rotated: another address takes its turn';
 
-/** A node that wants a session. */
 export interface Newcomer {
   readonly key: KeyId;
   readonly host: string;

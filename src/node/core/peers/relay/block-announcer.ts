@@ -28,7 +28,6 @@ const TIP_INTERVAL_MS = 200;
 /** Text from a peer is truncated to this length in the log. */
 const MAX_LOGGED_CHARS = 200;
 
-/** Callbacks from the announcer into the rest of the module. */
 export interface BlockAnnouncerPorts {
   peers(): Iterable<Peer>;
   /** Called when the peer accepts a recently mined block from us. */
@@ -37,7 +36,6 @@ export interface BlockAnnouncerPorts {
   refusedAsTooNew(peer: Peer): void;
   /** Called with the time that a peer took to confirm an announced block. */
   delivered(tookMs: number): void;
-  /** Sends the current tip to all peers. */
   broadcastTip(): void;
   /** Whether a long sync is running. Its blocks are not announced, because other nodes already have them. */
   isCatchingUp(): boolean;
@@ -62,7 +60,6 @@ export class BlockAnnouncer {
   readonly #compactBlocks: CompactBlocks;
   readonly #ports: BlockAnnouncerPorts;
   #unsubscribe: (() => void) | undefined;
-  /** The last block that was sent to peers before it was stored locally. */
   #sentEarly: Hash | undefined;
   #tipTimer: Timer | undefined;
   /** Earliest monotonic time at which the tip may be sent again. */

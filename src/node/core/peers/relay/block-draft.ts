@@ -29,7 +29,6 @@ export class BlockDraft {
     return this.#entries.length;
   }
 
-  /** Positions of the missing entries. */
   get missing(): number[] {
     return this.#entries.flatMap((entry, position) => (entry === undefined ? position : []));
   }

@@ -30,7 +30,6 @@ export interface BlockRebuilderDeps {
   readonly turns: Turns;
 }
 
-/** The result of filling in all entries of a block. */
 export interface Filled {
   readonly from: Rebuild;
   /** Whether any entry was matched by short id only, and may therefore be the wrong entry. */

@@ -61,9 +61,7 @@ type Received = AcceptOutcome | { readonly kind: 'busy' };
 
 const BUSY: Received = { kind: 'busy' };
 
-/** Callbacks from the receiver into the rest of the module. */
 export interface BlockReceiverPorts {
-  /** Penalises the peer for breaking a rule. */
   blame(peer: Peer, error: RuleError | WireError): void;
   /**
    * Called when the peer announces the same block again. Returns false if the peer repeats itself too often, in which
@@ -74,7 +72,6 @@ export interface BlockReceiverPorts {
   clockAgreed(peer: Peer): void;
   /** Called when the peer has blocks that we lack. */
   considerSync(peer: Peer): void;
-  /** Called with the outcome of rebuilding a compact block. */
   rebuilt(from: Rebuild): void;
 }
 

@@ -24,7 +24,6 @@ const REMEMBERED_BLOCKS = 8;
 /** The methods that this file needs from the peer to which a block is announced. */
 type Receiver = Pick<Peer, 'supports' | 'has'>;
 
-/** A block that was announced without its entries. */
 interface Outline {
   readonly bytes: Buffer;
   readonly shortIds: Buffer;
@@ -71,7 +70,6 @@ export class CompactBlocks {
     };
   }
 
-  /** Returns the positions of the entries that were neither sent to the peer nor received from it. */
   #lackingAt(peer: Receiver, entries: readonly Transaction[]): number[] {
     // `peer.known` holds only the most recent KNOWN_ITEMS ids. With more pending entries than that, the block's
     // entries, which are the oldest, have already dropped out of it. Assume that the peer has them.

@@ -16,13 +16,10 @@ const MAX_BATCH_BLOCKS = 256;
 const MAX_BATCH_BYTES = 2 * 1024 * 1024;
 const MAX_BATCH_TRANSACTIONS = 2_000;
 
-/** Callbacks that report the progress and outcome of connecting blocks. */
 export interface BlockConnectorPorts {
   /** Called just before the verified blocks from `first` to `last` are connected. */
   connecting(first: BlockNode, last: BlockNode): void;
-  /** Called after `count` more blocks have been connected. */
   progress(count: number): void;
-  /** Called when `sender` has sent a block that breaks a rule. */
   refused(sender: Peer, error: RuleError): void;
   /** Called when the window may have advanced, so that more blocks can be requested. */
   moved(): void;
@@ -31,7 +28,6 @@ export interface BlockConnectorPorts {
    * body from another peer would not help.
    */
   ended(result: 'complete' | 'invalid'): void;
-  /** Called on an internal error. */
   failed(error: unknown): void;
 }
 
@@ -129,7 +125,6 @@ export class BlockConnector {
     } else if (window.isComplete) ports.ended('complete');
   }
 
-  /** Handles a rule violation by the block at `offset` in the window. */
   #refused(offset: number, error: RuleError): void {
     const { ports, window } = this.#deps;
     const sender = window.ahead(offset)!.sender!;
@@ -143,7 +138,6 @@ export class BlockConnector {
   }
 }
 
-/** Reports whether these blocks fill a commit. */
 function isFull(blocks: readonly VerifiedBlock[]): boolean {
   const transactions = blocks.reduce((sum, block) => sum + block.transactions.length, 0);
   return blocks.length >= MAX_BATCH_BLOCKS || transactions >= MAX_BATCH_TRANSACTIONS;

@@ -32,7 +32,6 @@ export type StopReason = 'stopped' | 'gave-way';
 /** 'no-source' means that no remaining peer has the missing blocks. 'invalid' means that a block breaks a rule. */
 export type DownloadResult = 'complete' | 'no-source' | 'invalid' | StopReason;
 
-/** Callbacks from a download into the rest of the module. */
 export interface DownloadPorts extends Pick<BlockConnectorPorts, 'connecting' | 'progress'> {
   /**
    * Returns the peers that may have the blocks, most likely first. Called again after every request, so that new peers

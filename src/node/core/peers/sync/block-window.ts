@@ -5,14 +5,12 @@ import type { Peer } from '../link/peer.js';
 const WINDOW_BLOCKS = 2_048;
 const WINDOW_BYTES = 64 * 1024 * 1024;
 
-/** A request for blocks that is in flight. */
 export interface BlockRequest {
   readonly peer: Peer;
   readonly wanted: readonly WantedBlock[];
   readonly requestedAtMs: number;
 }
 
-/** A block of the branch and its download state. */
 export interface WantedBlock {
   readonly node: BlockNode;
   state: 'needed' | 'asked' | 'received';

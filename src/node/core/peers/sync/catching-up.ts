@@ -35,7 +35,6 @@ export class CatchingUp {
     if (this.#blocks >= MIN_BLOCKS_PER_WINDOW) this.#set(true);
   }
 
-  /** Records that no more blocks will arrive. */
   end(): void {
     this.#timer?.cancel();
     this.#timer = undefined;

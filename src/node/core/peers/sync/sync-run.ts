@@ -23,7 +23,6 @@ const NOTEWORTHY_BLOCKS = 10;
 const GIVE_WAY_MS = 10_000;
 const GIVE_WAY_BLOCKS = 320;
 
-/** Callbacks from a run into the rest of the module. */
 export interface SyncRunPorts {
   peers(): Iterable<Peer>;
   blame(peer: Peer, error: RuleError | WireError): void;
@@ -59,7 +58,6 @@ export interface SyncRunDeps {
   readonly log: Logger;
   readonly lines: LogLimiter;
   readonly pace: RequestPace;
-  /** Timeout for the peer's headers. */
   readonly timeoutMs: number;
   readonly ports: SyncRunPorts;
 }

@@ -44,7 +44,6 @@ export interface SyncStatus {
   readonly peer: string | null;
 }
 
-/** Callbacks from Sync into the rest of the module. */
 export interface SyncPorts extends Pick<SyncRunPorts, 'peers' | 'blame' | 'tooNew' | 'isWanted'> {
   stateChanged(state: SyncState): void;
   catchingUpChanged(isCatchingUp: boolean): void;
@@ -61,7 +60,6 @@ export class Sync {
   #state: SyncState = 'idle';
   /** All runs, oldest first. */
   readonly #runs = new Set<SyncRun>();
-  /** The run that is downloading blocks. */
   #main: SyncRun | undefined;
   /** A slow run that has let another run go first, but is still receiving blocks in the background. */
   #background: SyncRun | undefined;

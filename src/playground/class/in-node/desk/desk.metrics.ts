@@ -4,7 +4,6 @@ import { mirrorCounter, mirrorGauge } from '../../../../node/base/common/mirror-
 import { REGISTRY } from '../../../../node/base/common/injection-keys.js';
 import { LOSS_REASONS } from '../../../../node/core/miner/miner.metrics.js';
 
-/** Possible results of submitting a nonce. */
 export const SUBMIT_RESULTS = ['block', 'share', 'late', 'duplicate', 'too-weak', 'refused'] as const;
 
 interface DeskReadings {
@@ -50,7 +49,6 @@ export class DeskMetrics {
     );
   }
 
-  /** Sets the function that supplies the current readings. */
   watch(read: () => DeskReadings): void {
     this.#read = read;
   }

@@ -52,7 +52,6 @@ interface MinerStats {
   hasWorked: boolean;
 }
 
-/** Cached totals over the active miners. */
 interface Totals {
   readonly speed: number;
   readonly fastest: number;

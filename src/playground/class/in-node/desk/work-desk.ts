@@ -35,7 +35,6 @@ import { WorkSource } from './work-source.js';
  */
 const ENTRIES_DELAY_MS = 1_000;
 
-/** An external miner that mines for this node. */
 export interface Miner {
   /** The name that appears in the miner's coinbase. */
   readonly name: string;
@@ -59,7 +58,6 @@ export type SubmitResult =
   | { readonly kind: Exclude<(typeof SUBMIT_RESULTS)[number], 'block' | 'share'>; readonly detail: string };
 
 interface DeskEvents {
-  /** New work is available for all miners. */
   readonly work: Work;
   /** A miner's block has become the tip. */
   readonly block: { readonly miner: Miner; readonly node: BlockNode };
@@ -166,7 +164,6 @@ export class WorkDesk implements Service {
     return [...this.#goals.miners];
   }
 
-  /** How blocks are distributed among the miners. */
   get mode(): DeskMode {
     return this.#goals.mode;
   }

@@ -14,7 +14,6 @@ const MAX_WORKS = 16;
 interface WorkSourceDeps {
   readonly templates: TemplateSource;
   readonly clock: Clock;
-  /** Reports whether any miner needs work. */
   readonly isWanted: () => boolean;
   /** Called when all previously issued work becomes stale. */
   readonly onStale: () => void;
@@ -22,7 +21,6 @@ interface WorkSourceDeps {
   readonly onFault: (error: Error) => void;
 }
 
-/** Creates work when it is needed and remembers the work that is still valid. */
 export class WorkSource {
   #works = new BoundedMap<string, Work>(MAX_WORKS);
   /** Work that builds on the previous tip. Shares found for it still count towards a miner's measured speed. */
