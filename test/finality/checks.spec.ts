@@ -6,7 +6,7 @@ import { writeTlogProof } from '../../src/consensus/proofs/log/tlog-proof.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import { testKey } from '../support/signing.js';
 import { findViolations, idOf, type Violations } from './checks.js';
-import { emptyHistory, type Block, type EndState, type FinalClaim, type History } from './history.js';
+import { emptyRecording, type Block, type EndState, type FinalClaim, type Recording } from './recording.js';
 import { prefixRoots } from './merkle-root.js';
 
 const MEMBERS = ['acme', 'bolt', 'corp'];
@@ -65,9 +65,9 @@ function claim(node: string, source: 'status' | 'event' | 'block', height: numbe
 }
 
 /** Entries "a" and "b" are final on all nodes. The post of "unanswered" failed, and that entry was never stored. */
-function correctHistory(): History {
+function correctRecording(): Recording {
   return {
-    ...emptyHistory(),
+    ...emptyRecording(),
     memberList: MEMBER_LIST,
     posted: ['a', 'b', 'unanswered'],
     acknowledged: ['a', 'b'].map((data) => ({ node: 'acme', id: entryId(data), data })),
@@ -86,13 +86,13 @@ function correctHistory(): History {
   };
 }
 
-const addCheckpoint = (note: string) => (history: History) => history.checkpoints.push({ node: 'corp', note });
-const addProof = (data: string, text: string) => (history: History) =>
-  history.proofs.push({ node: 'corp', id: entryId(data), text });
-const changeEndState = (change: Partial<EndState>) => (history: History) =>
-  history.endStates.splice(2, 1, { ...endStateOf('corp', 'a', 'b'), ...change });
+const addCheckpoint = (note: string) => (recording: Recording) => recording.checkpoints.push({ node: 'corp', note });
+const addProof = (data: string, text: string) => (recording: Recording) =>
+  recording.proofs.push({ node: 'corp', id: entryId(data), text });
+const changeEndState = (change: Partial<EndState>) => (recording: Recording) =>
+  recording.endStates.splice(2, 1, { ...endStateOf('corp', 'a', 'b'), ...change });
 
-type Case = [title: string, check: keyof Violations, message: string, tamper: (history: History) => unknown];
+type Case = [title: string, check: keyof Violations, message: string, tamper: (recording: Recording) => unknown];
 
 const CASES: Case[] = [
   [
@@ -178,14 +178,14 @@ const CASES: Case[] = [
   ['an unsigned log', 'stalls', 'corp has no checkpoint', changeEndState({ checkpoint: undefined })],
 ];
 
-describe('the history checks', () => {
-  it('accept a correct history', () => {
-    expect(findViolations(correctHistory())).toEqual({});
+describe('the finality checks', () => {
+  it('accept a correct recording', () => {
+    expect(findViolations(correctRecording())).toEqual({});
   });
 
   it.each(CASES)('detect %s', (_title, check, message, tamper) => {
-    const history = correctHistory();
-    tamper(history);
-    expect(findViolations(history)[check]).toContainEqual(expect.stringContaining(message));
+    const recording = correctRecording();
+    tamper(recording);
+    expect(findViolations(recording)[check]).toContainEqual(expect.stringContaining(message));
   });
 });

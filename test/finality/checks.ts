@@ -1,10 +1,10 @@
-// Pure functions over the record of a run. Each returns one sentence per violation.
+// Pure functions over the recording of a run. Each returns one sentence per violation.
 import { verifyTlogProof } from '../../src/client/verify.js';
 import { readCheckpoint, type Checkpoint } from '../../src/consensus/proofs/log/checkpoint.js';
 import { checkCosignatures } from '../../src/consensus/proofs/log/cosignatures.js';
 import { ProofError } from '../../src/consensus/proofs/proof-error.js';
 import { readTlogProof } from '../../src/consensus/proofs/log/tlog-proof.js';
-import type { Block, BlockId, Entry, From, History } from './history.js';
+import type { Block, BlockId, Entry, From, Recording } from './recording.js';
 import { prefixRoots, sha256 } from './merkle-root.js';
 
 const HEADER_BYTES = 80;
@@ -24,19 +24,19 @@ const CHECKS = {
   differingExports,
   alarms,
   stalls,
-} satisfies Record<string, (history: History) => Iterable<string>>;
+} satisfies Record<string, (recording: Recording) => Iterable<string>>;
 
 export type Violations = Partial<Record<keyof typeof CHECKS, string[]>>;
 
-/** Returns the first few violations of each check that fails. The result is empty for a correct history. */
-export function findViolations(history: History): Violations {
+/** Returns the first few violations of each check that fails. The result is empty for a correct recording. */
+export function findViolations(recording: Recording): Violations {
   const results = Object.entries(CHECKS).map(([name, check]) => {
-    return [name, [...new Set(check(history))].slice(0, MAX_REPORTED_PER_CHECK)] as const;
+    return [name, [...new Set(check(recording))].slice(0, MAX_REPORTED_PER_CHECK)] as const;
   });
   return Object.fromEntries(results.filter(([, violations]) => violations.length > 0));
 }
 
-function* lostEntries({ acknowledged, endStates }: History): Iterable<string> {
+function* lostEntries({ acknowledged, endStates }: Recording): Iterable<string> {
   for (const end of endStates) {
     const stored = new Map(end.blocks.flatMap(({ entries }) => entries).map(({ id, data }) => [id, data]));
     for (const { node, id, data } of acknowledged) {
@@ -45,7 +45,7 @@ function* lostEntries({ acknowledged, endStates }: History): Iterable<string> {
   }
 }
 
-function* duplicatedEntries({ endStates }: History): Iterable<string> {
+function* duplicatedEntries({ endStates }: Recording): Iterable<string> {
   for (const { node, blocks } of endStates) {
     const seen = new Set<string>();
     for (const entry of blocks.flatMap(({ entries }) => entries)) {
@@ -57,7 +57,7 @@ function* duplicatedEntries({ endStates }: History): Iterable<string> {
   }
 }
 
-function* inventedEntries({ posted, endStates }: History): Iterable<string> {
+function* inventedEntries({ posted, endStates }: Recording): Iterable<string> {
   const known = new Set(posted);
   for (const { node, blocks } of endStates) {
     for (const entry of blocks.flatMap(({ entries }) => entries)) {
@@ -72,7 +72,7 @@ function isApproval({ data, isSigned }: Entry): boolean {
   return isSigned === true && data.startsWith('minichain members:');
 }
 
-function* conflictingFinalBlocks({ finals, endStates }: History): Iterable<string> {
+function* conflictingFinalBlocks({ finals, endStates }: Recording): Iterable<string> {
   const atEnd = endStates.flatMap(({ node, blocks, finalHeight }) =>
     blocks.slice(0, finalHeight + 1).map(({ height, hash }) => ({ node, height, hash })),
   );
@@ -86,16 +86,16 @@ function* conflictingFinalBlocks({ finals, endStates }: History): Iterable<strin
   }
 }
 
-function* misplacedFinalEntries(history: History): Iterable<string> {
-  const { blocks } = referenceOf(history);
-  for (const claim of history.finals) {
+function* misplacedFinalEntries(recording: Recording): Iterable<string> {
+  const { blocks } = referenceOf(recording);
+  for (const claim of recording.finals) {
     if (claim.source === 'entry' && !blocks[claim.height]?.entries.some(({ id }) => id === claim.id)) {
       yield `${claim.node} called entry ${claim.id} final in block ${claim.height}, which does not contain it at the end`;
     }
   }
 }
 
-function* finalHeightRegressions({ finals, endStates }: History): Iterable<string> {
+function* finalHeightRegressions({ finals, endStates }: Recording): Iterable<string> {
   const atEnd = endStates.map(({ node, finalHeight }) => ({ node, height: finalHeight, source: 'status' }));
   const highest = new Map<string, number>();
   const highestEvent = new Map<string, number>();
@@ -114,19 +114,19 @@ function* finalHeightRegressions({ finals, endStates }: History): Iterable<strin
 }
 
 /** An entry that was first posted during an outage must not become final before the outage ends. */
-function* finalityWithoutQuorum(history: History): Iterable<string> {
-  const { blocks } = referenceOf(history);
-  for (const { cause, postedBefore, finalsAtEnd } of history.outages) {
-    const postedLater = new Set(history.posted.slice(postedBefore));
+function* finalityWithoutQuorum(recording: Recording): Iterable<string> {
+  const { blocks } = referenceOf(recording);
+  for (const { cause, postedBefore, finalsAtEnd } of recording.outages) {
+    const postedLater = new Set(recording.posted.slice(postedBefore));
     const firstNew = blocks.find(({ entries }) => entries.some(({ data }) => postedLater.has(data)));
     if (firstNew === undefined) continue;
-    const claim = history.finals.slice(0, finalsAtEnd).find(({ height }) => height >= firstNew.height);
+    const claim = recording.finals.slice(0, finalsAtEnd).find(({ height }) => height >= firstNew.height);
     if (claim !== undefined) yield `${claim.node} called the new block ${claim.height} final while ${cause}`;
   }
 }
 
 /** The log has the entries of each final block, followed by a leaf that ends with the block's header. */
-function* logsThatDifferFromTheChain({ endStates }: History): Iterable<string> {
+function* logsThatDifferFromTheChain({ endStates }: Recording): Iterable<string> {
   for (const { node, blocks, finalHeight, leaves } of endStates) {
     const expected = blocks
       .slice(0, finalHeight + 1)
@@ -146,44 +146,44 @@ function* logsThatDifferFromTheChain({ endStates }: History): Iterable<string> {
   }
 }
 
-function* invalidCheckpoints(history: History): Iterable<string> {
-  const checkPrefix = prefixChecker(history);
-  const atEnd = history.endStates.flatMap(({ node, checkpoint }) => (checkpoint ? [{ node, note: checkpoint }] : []));
-  for (const { node, note } of [...history.checkpoints, ...atEnd]) {
+function* invalidCheckpoints(recording: Recording): Iterable<string> {
+  const checkPrefix = prefixChecker(recording);
+  const atEnd = recording.endStates.flatMap(({ node, checkpoint }) => (checkpoint ? [{ node, note: checkpoint }] : []));
+  for (const { node, note } of [...recording.checkpoints, ...atEnd]) {
     yield* rejectionOf(`a checkpoint of ${node}`, () => {
       const checkpoint = readCheckpoint(note);
-      checkCosignatures(checkpoint, { members: history.memberList });
+      checkCosignatures(checkpoint, { members: recording.memberList });
       checkPrefix(checkpoint);
     });
   }
 }
 
-function* invalidProofs(history: History): Iterable<string> {
-  const checkPrefix = prefixChecker(history);
-  for (const { node, id, text } of history.proofs) {
+function* invalidProofs(recording: Recording): Iterable<string> {
+  const checkPrefix = prefixChecker(recording);
+  for (const { node, id, text } of recording.proofs) {
     yield* rejectionOf(`the proof of ${id} from ${node}`, () => {
-      const proven = verifyTlogProof(text, history.memberList);
+      const proven = verifyTlogProof(text, recording.memberList);
       if (proven.id !== id) throw new ProofError('transaction', `it proves entry ${proven.id}`);
       checkPrefix(readTlogProof(text).checkpoint);
     });
   }
 }
 
-function* differingExports({ memberList, endStates }: History): Iterable<string> {
+function* differingExports({ memberList, endStates }: Recording): Iterable<string> {
   for (const end of endStates) if (end.memberList !== memberList) yield `${end.node} exports a different member list`;
 }
 
 /** All members are honest, so every alarm is a violation. */
-function alarms(history: History): Iterable<string> {
-  return history.alarms.map(({ node, text }) => `${node} raised an alarm: ${text}`);
+function alarms(recording: Recording): Iterable<string> {
+  return recording.alarms.map(({ node, text }) => `${node} raised an alarm: ${text}`);
 }
 
 /** After the last fault, all nodes must reach the same tip, make it final and serve a checkpoint of the whole log. */
-function* stalls(history: History): Iterable<string> {
-  yield* history.errors;
-  if (history.endStates.length === 0) yield 'no node reported its state at the end';
-  const tip = referenceOf(history).blocks.at(-1);
-  for (const { node, blocks, finalHeight, leaves, checkpoint } of history.endStates) {
+function* stalls(recording: Recording): Iterable<string> {
+  yield* recording.errors;
+  if (recording.endStates.length === 0) yield 'no node reported its state at the end';
+  const tip = referenceOf(recording).blocks.at(-1);
+  for (const { node, blocks, finalHeight, leaves, checkpoint } of recording.endStates) {
     if (blocks.at(-1)?.hash !== tip?.hash) yield `${node} ends on a different tip`;
     if (finalHeight !== blocks.length - 1) yield `the tip of ${node} is not final`;
     if (signedSizeOf(checkpoint) !== leaves.length) yield `${node} has no checkpoint of its whole log`;
@@ -196,13 +196,13 @@ export function signedSizeOf(note: string | undefined): number {
 }
 
 /** The end state with the most final blocks. Other checks ensure that the remaining nodes agree with it. */
-function referenceOf({ endStates }: History): { blocks: readonly Block[]; leaves: readonly Buffer[] } {
+function referenceOf({ endStates }: Recording): { blocks: readonly Block[]; leaves: readonly Buffer[] } {
   return endStates.toSorted((a, b) => b.finalHeight - a.finalHeight)[0] ?? { blocks: [], leaves: [] };
 }
 
 /** Returns a function that throws ProofError unless a checkpoint describes a prefix of the final log. */
-function prefixChecker(history: History): (checkpoint: Checkpoint) => void {
-  const { leaves } = referenceOf(history);
+function prefixChecker(recording: Recording): (checkpoint: Checkpoint) => void {
+  const { leaves } = referenceOf(recording);
   const rootAt = prefixRoots(leaves);
   return ({ size, root }) => {
     if (size > leaves.length || !rootAt(size).equals(root)) {

@@ -9,38 +9,39 @@ import { DISK_FAULTS, PORTABLE_FAULTS } from './faults.js';
 import { MEMBER_CHANGES } from './member-changes.js';
 import { missingWorkOf } from './missing-work.js';
 import type { Fault } from './nemesis.js';
-import { runHistory } from './run-history.js';
+import { recordRun } from './record-run.js';
 
 const NAMES = ['acme', 'bolt', 'corp', 'dora'];
 const SIZES = scaled([3], [3, 4]);
 const ROUNDS = scaled(1, 5);
 
-describe('the history of a cluster of real processes', () => {
+describe('finality in a cluster of real processes', () => {
   it.skipIf(smallDisks.isMissing).each(SIZES)(
     `is correct for %i members through changes of members, kills, pauses, partitions and full disks${smallDisks.note}`,
-    (size) => expectCorrectHistory(size, [...MEMBER_CHANGES, ...PORTABLE_FAULTS, ...DISK_FAULTS]),
+    (size) => expectCorrectRecording(size, [...MEMBER_CHANGES, ...PORTABLE_FAULTS, ...DISK_FAULTS]),
   );
 
   // Replaces the test above on machines that have to skip it.
   it.each(smallDisks.isMissing ? SIZES : [])(
     'is correct for %i members through changes of members, kills, pauses and partitions',
-    (size) => expectCorrectHistory(size, [...MEMBER_CHANGES, ...PORTABLE_FAULTS]),
+    (size) => expectCorrectRecording(size, [...MEMBER_CHANGES, ...PORTABLE_FAULTS]),
   );
 });
 
-async function expectCorrectHistory(size: number, faults: readonly Fault[]): Promise<void> {
+async function expectCorrectRecording(size: number, faults: readonly Fault[]): Promise<void> {
   const seed = drawSeed();
   const cluster = new Cluster(temporaryDirectory());
   onTestFinished(() => cluster.close());
   await cluster.found(NAMES.slice(0, size));
 
-  const history = await runHistory(cluster, { seed, faults, rounds: ROUNDS });
+  const recording = await recordRun(cluster, { seed, faults, rounds: ROUNDS });
 
-  const schedule = history.faults.map(({ kind, effect }) => `${kind}: ${effect}`).join('\n');
-  expect(findViolations(history), `violations after these faults:\n${schedule}\n`).toEqual({});
+  const schedule = recording.faults.map(({ kind, effect }) => `${kind}: ${effect}`).join('\n');
+  expect(findViolations(recording), `violations after these faults:\n${schedule}\n`).toEqual({});
   for (const { kind } of faults) {
-    const occurrences = history.faults.filter((fault) => fault.kind === kind);
+    const occurrences = recording.faults.filter((fault) => fault.kind === kind);
     expect(occurrences, kind).toHaveLength(ROUNDS);
   }
-  for (const { name } of cluster.members) expect(missingWorkOf(name, history), `the record of ${name}`).toEqual([]);
+  for (const { name } of cluster.members)
+    expect(missingWorkOf(name, recording), `the recording of ${name}`).toEqual([]);
 }

@@ -50,18 +50,18 @@ async function change(nemesis: Nemesis, { joining, leaving }: { joining?: Member
   }
   await cluster.awaitNextVersion();
   for (const { name } of cluster.members) {
-    await nemesis.until(`the record has work of ${name}`, () => missingWorkOf(name, nemesis.history).length === 0);
+    await nemesis.until(`the recording has work of ${name}`, () => missingWorkOf(name, nemesis.recording).length === 0);
   }
   if (leaving !== undefined) await shutDown(nemesis, leaving);
 }
 
 /** Shuts a machine down permanently, once the entries that it acknowledged no longer depend on it. */
 async function shutDown(nemesis: Nemesis, leaving: Member): Promise<void> {
-  const { cluster, history, workload } = nemesis;
+  const { cluster, recording, workload } = nemesis;
   cluster.members.splice(cluster.members.indexOf(leaving), 1);
   await nemesis.until(`no post to ${leaving.name} is open`, () => !workload.hasOpenPostTo(leaving));
   const observer = nemesis.random.pick(cluster.members);
-  for (const { id, data } of history.acknowledged.filter(({ node }) => node === leaving.name)) {
+  for (const { id, data } of recording.acknowledged.filter(({ node }) => node === leaving.name)) {
     await nemesis.until(`"${data}" of ${leaving.name} is final`, async () => {
       return (await observer.getJson<{ final: boolean | null }>(`/transactions/${id}`))?.final === true;
     });

@@ -36,7 +36,7 @@ export class Member {
     const settings = {
       NODE_P2P_PORT: String(p2pPort),
       NODE_ADVERTISED_ADDRESS: p2pAddress,
-      NETWORK_NAME: 'history',
+      NETWORK_NAME: 'finality',
       BLOCKCHAIN_DIFFICULTY: '2',
       MEMBERS_LIST: listPath,
       MEMBERS_FOLDER: memberFolder,

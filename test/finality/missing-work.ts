@@ -1,13 +1,13 @@
-import type { History } from './history.js';
+import type { Recording } from './recording.js';
 
-/** Returns the kinds of observation that the record still lacks for a node. An empty record would pass most checks. */
-export function missingWorkOf(name: string, history: History): string[] {
+/** Returns the kinds of observation that are still missing for a node. An empty recording would pass most checks. */
+export function missingWorkOf(name: string, recording: Recording): string[] {
   const ownOf = <T extends { node: string }>(items: readonly T[]): T[] => items.filter(({ node }) => node === name);
-  const sources = new Set(ownOf(history.finals).map(({ source }) => source));
+  const sources = new Set(ownOf(recording.finals).map(({ source }) => source));
   const isPresent = {
-    'acknowledged entries': ownOf(history.acknowledged).length > 5,
-    checkpoints: ownOf(history.checkpoints).length > 1,
-    proofs: ownOf(history.proofs).length > 5,
+    'acknowledged entries': ownOf(recording.acknowledged).length > 5,
+    checkpoints: ownOf(recording.checkpoints).length > 1,
+    proofs: ownOf(recording.proofs).length > 5,
     'final blocks from its status': sources.has('status'),
     'final blocks from its events': sources.has('event'),
     'final blocks from its chain': sources.has('block'),

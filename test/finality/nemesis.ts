@@ -1,7 +1,7 @@
 import type { SeededRandom } from '../support/seeded-random.js';
 import { waitFor } from '../support/wait.js';
 import type { Cluster } from './cluster.js';
-import type { History } from './history.js';
+import type { Recording } from './recording.js';
 import { TIMEOUT_MS } from './member.js';
 import type { Workload } from './workload.js';
 
@@ -20,7 +20,7 @@ export class Nemesis {
     readonly cluster: Cluster,
     readonly workload: Workload,
     readonly random: SeededRandom,
-    readonly history: History,
+    readonly recording: Recording,
   ) {}
 
   /** Runs each fault once per round. After the first round, half of the faults hit a cluster that is still recovering. */
@@ -28,7 +28,7 @@ export class Nemesis {
     for (let round = 0; round < rounds; round++) {
       for (const fault of this.shuffled(faults)) {
         if (round === 0 || this.random.below(2) === 0) await this.awaitFinality();
-        this.history.faults.push({ kind: fault.kind, effect: await fault.run(this) });
+        this.recording.faults.push({ kind: fault.kind, effect: await fault.run(this) });
       }
     }
     await this.awaitFinality();
@@ -51,14 +51,14 @@ export class Nemesis {
 
   /** Like hold(), and records that nothing posted meanwhile may become final. @param cause completes "while ...". */
   async holdWithoutQuorum(cause: string, minPosts?: number): Promise<void> {
-    const postedBefore = this.history.posted.length;
+    const postedBefore = this.recording.posted.length;
     await this.hold(minPosts);
-    this.history.outages.push({ cause, postedBefore, finalsAtEnd: this.history.finals.length });
+    this.recording.outages.push({ cause, postedBefore, finalsAtEnd: this.recording.finals.length });
   }
 
   /** Waits until every member reports a final block above all that were reported so far. */
   async awaitFinality(): Promise<void> {
-    const { finals, faults } = this.history;
+    const { finals, faults } = this.recording;
     const seen = finals.length;
     const height = finals.reduce((highest, claim) => Math.max(highest, claim.height), 0);
     const after = faults.at(-1)?.kind ?? 'the start';

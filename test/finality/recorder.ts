@@ -3,7 +3,7 @@ import type { Members } from '../../src/node/members/members-schemas.js';
 import { EventClient } from '../support/event-client.js';
 import type { SeededRandom } from '../support/seeded-random.js';
 import type { Cluster } from './cluster.js';
-import type { History } from './history.js';
+import type { Recording } from './recording.js';
 import type { Member } from './member.js';
 
 const POLL_INTERVAL_MS = 100;
@@ -24,7 +24,7 @@ export class Recorder {
 
   constructor(
     private readonly cluster: Cluster,
-    private readonly history: History,
+    private readonly recording: Recording,
     private readonly random: SeededRandom,
   ) {}
 
@@ -44,7 +44,7 @@ export class Recorder {
   #pollIdleMembers(): void {
     for (const member of this.cluster.members) {
       if (this.#polls.has(member)) continue;
-      const observer = this.#observers.get(member) ?? new Observer(member, this.history, this.random);
+      const observer = this.#observers.get(member) ?? new Observer(member, this.recording, this.random);
       this.#observers.set(member, observer);
       const poll = observer.poll().finally(() => this.#polls.delete(member));
       this.#polls.set(member, poll);
@@ -61,7 +61,7 @@ class Observer {
 
   constructor(
     private readonly member: Member,
-    private readonly history: History,
+    private readonly recording: Recording,
     private readonly random: SeededRandom,
   ) {}
 
@@ -89,7 +89,7 @@ class Observer {
   #recordEvents(): void {
     const node = this.member.name;
     for (const { data } of this.#stream?.events.splice(0) ?? []) {
-      if (data.type === 'final') this.history.finals.push({ node, source: 'event', ...data.block });
+      if (data.type === 'final') this.recording.finals.push({ node, source: 'event', ...data.block });
       if (data.type === 'alarm') this.#recordAlarm(data.text);
     }
   }
@@ -97,13 +97,14 @@ class Observer {
   async #recordStatus(): Promise<void> {
     const status = await this.member.getJson<Members>('/members');
     if (status === undefined) return;
-    if (status.final !== null) this.history.finals.push({ node: this.member.name, source: 'status', ...status.final });
+    if (status.final !== null)
+      this.recording.finals.push({ node: this.member.name, source: 'status', ...status.final });
     for (const text of status.alarms) this.#recordAlarm(text);
     for (const { name, evidence } of status.members) if (evidence) this.#recordAlarm(`evidence against ${name}`);
   }
 
   #recordAlarm(text: string): void {
-    this.history.alarms.push({ node: this.member.name, text });
+    this.recording.alarms.push({ node: this.member.name, text });
   }
 
   async #recordBlocks(): Promise<void> {
@@ -111,7 +112,7 @@ class Observer {
     if (!page?.final) return;
     for (const { index, hash } of page.blocks) {
       if (index > page.final.height) break;
-      this.history.finals.push({ node: this.member.name, source: 'block', height: index, hash });
+      this.recording.finals.push({ node: this.member.name, source: 'block', height: index, hash });
       this.#nextHeight = index + 1;
     }
   }
@@ -120,20 +121,20 @@ class Observer {
     const note = await this.member.getText('/log/checkpoint');
     if (note === undefined || note === this.#lastCheckpoint) return;
     this.#lastCheckpoint = note;
-    this.history.checkpoints.push({ node: this.member.name, note });
+    this.recording.checkpoints.push({ node: this.member.name, note });
   }
 
   async #recordRecentEntry(): Promise<void> {
-    const recent = this.history.acknowledged.slice(-RECENT_ENTRIES);
+    const recent = this.recording.acknowledged.slice(-RECENT_ENTRIES);
     if (recent.length === 0) return;
     const { id } = this.random.pick(recent);
     const node = this.member.name;
     const entry = await this.member.getJson<EntryStatus>(`/transactions/${id}`);
     if (entry?.final && entry.block !== null) {
-      this.history.finals.push({ node, source: 'entry', id, height: entry.block.index, hash: entry.block.hash });
+      this.recording.finals.push({ node, source: 'entry', id, height: entry.block.index, hash: entry.block.hash });
     }
     // Requests a proof even if the entry is not final, so that a proof served too early is recorded.
     const text = await this.member.getText(`/transactions/${id}/proof?format=tlog`);
-    if (text !== undefined) this.history.proofs.push({ node, id, text });
+    if (text !== undefined) this.recording.proofs.push({ node, id, text });
   }
 }

@@ -1,6 +1,6 @@
 import type { SeededRandom } from '../support/seeded-random.js';
 import type { Cluster } from './cluster.js';
-import type { History } from './history.js';
+import type { Recording } from './recording.js';
 import type { Member } from './member.js';
 
 /** Limits the load, to leave processor time for the nodes. */
@@ -27,7 +27,7 @@ export class Workload {
 
   constructor(
     private readonly cluster: Cluster,
-    private readonly history: History,
+    private readonly recording: Recording,
     private readonly random: SeededRandom,
   ) {}
 
@@ -59,8 +59,8 @@ export class Workload {
   }
 
   #newPost(): Post {
-    const data = `entry ${this.history.posted.length}`;
-    this.history.posted.push(data);
+    const data = `entry ${this.recording.posted.length}`;
+    this.recording.posted.push(data);
     return { data, timestamp: new Date().toISOString(), salt: Buffer.from(this.random.bytes(8)).toString('hex') };
   }
 
@@ -69,7 +69,7 @@ export class Workload {
     const reply = await member.request('/blocks', { method: 'POST', body: JSON.stringify(post) });
     if (reply?.status === 202) {
       const { id } = JSON.parse(reply.body.toString()) as { id: string };
-      this.history.acknowledged.push({ node: member.name, id, data: post.data });
+      this.recording.acknowledged.push({ node: member.name, id, data: post.data });
       return;
     }
     if (reply !== undefined) this.refusals.push({ member, status: reply.status });

@@ -1,4 +1,4 @@
-// The record of a run. It is plain data: the workload, the recorder and the nemesis append to it, and checks.ts reads it.
+// Plain data about one run. The workload, the recorder and the nemesis append to it, and checks.ts reads it.
 
 export interface BlockId {
   readonly height: number;
@@ -29,9 +29,9 @@ export type FinalClaim = From<BlockId> &
 /** A period in which no quorum of members could both reach each other and save their votes. */
 export interface Outage {
   readonly cause: string;
-  /** Length of `History.posted` when the outage began. */
+  /** Length of `Recording.posted` when the outage began. */
   readonly postedBefore: number;
-  /** Length of `History.finals` when the outage ended. */
+  /** Length of `Recording.finals` when the outage ended. */
   readonly finalsAtEnd: number;
 }
 
@@ -48,7 +48,7 @@ export interface EndState {
   readonly memberList: string | undefined;
 }
 
-export interface History {
+export interface Recording {
   /** The export of the member list at the end of the run. All proofs and checkpoints are verified with it. */
   memberList: string;
   /** The data of every entry that was sent, acknowledged or not, in the order of the first attempts. */
@@ -66,7 +66,7 @@ export interface History {
   readonly errors: string[];
 }
 
-export function emptyHistory(): History {
+export function emptyRecording(): Recording {
   return {
     memberList: '',
     posted: [],

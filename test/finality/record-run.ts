@@ -3,7 +3,7 @@ import { waitFor } from '../support/wait.js';
 import { signedSizeOf } from './checks.js';
 import type { Cluster } from './cluster.js';
 import { readEndState } from './end-state.js';
-import { emptyHistory, type History } from './history.js';
+import { emptyRecording, type Recording } from './recording.js';
 import { TIMEOUT_MS, type Member } from './member.js';
 import { Nemesis, type Fault } from './nemesis.js';
 import { Recorder } from './recorder.js';
@@ -16,16 +16,16 @@ export interface Plan {
   readonly rounds: number;
 }
 
-/** Runs the plan's faults against a running cluster under load, waits for it to converge, and returns the record. */
-export async function runHistory(cluster: Cluster, { seed, faults, rounds }: Plan): Promise<History> {
-  const history = emptyHistory();
+/** Runs the plan's faults against a running cluster under load, waits for it to converge, and returns the recording. */
+export async function recordRun(cluster: Cluster, { seed, faults, rounds }: Plan): Promise<Recording> {
+  const recording = emptyRecording();
   const random = new SeededRandom(seed);
-  const workload = new Workload(cluster, history, random.fork());
-  const recorder = new Recorder(cluster, history, random.fork());
-  const nemesis = new Nemesis(cluster, workload, random.fork(), history);
-  // A run that gets stuck is still checked, because a violation in its record may be the cause.
+  const workload = new Workload(cluster, recording, random.fork());
+  const recorder = new Recorder(cluster, recording, random.fork());
+  const nemesis = new Nemesis(cluster, workload, random.fork(), recording);
+  // A run that gets stuck is still checked, because a violation in its recording may be the cause.
   const recordError = (error: Error): void => {
-    history.errors.push(error.cause instanceof Error ? `${error.message}: ${error.cause.message}` : error.message);
+    recording.errors.push(error.cause instanceof Error ? `${error.message}: ${error.cause.message}` : error.message);
   };
 
   recorder.start();
@@ -36,11 +36,11 @@ export async function runHistory(cluster: Cluster, { seed, faults, rounds }: Pla
   await recorder.stop();
 
   for (const member of cluster.members) {
-    await readEndState(member).then((state) => history.endStates.push(state), recordError);
+    await readEndState(member).then((state) => recording.endStates.push(state), recordError);
   }
-  history.memberList = history.endStates[0]?.memberList ?? '';
-  await recordAllProofs(cluster.members, history, random).catch(recordError);
-  return history;
+  recording.memberList = recording.endStates[0]?.memberList ?? '';
+  await recordAllProofs(cluster.members, recording, random).catch(recordError);
+  return recording;
 }
 
 async function hasConverged({ members }: Cluster): Promise<boolean> {
@@ -59,11 +59,11 @@ async function hasConverged({ members }: Cluster): Promise<boolean> {
 }
 
 /** Requests a proof of every acknowledged entry from a random member. */
-async function recordAllProofs(members: readonly Member[], history: History, random: SeededRandom): Promise<void> {
-  for (const { id, data } of history.acknowledged) {
+async function recordAllProofs(members: readonly Member[], recording: Recording, random: SeededRandom): Promise<void> {
+  for (const { id, data } of recording.acknowledged) {
     const member = random.pick(members);
     const text = await member.getText(`/transactions/${id}/proof?format=tlog`);
     if (text === undefined) throw new Error(`${member.name} serves no proof of "${data}"`);
-    history.proofs.push({ node: member.name, id, text });
+    recording.proofs.push({ node: member.name, id, text });
   }
 }
