@@ -3,6 +3,7 @@ import {
   chmodSync,
   chownSync,
   closeSync,
+  constants,
   existsSync,
   lstatSync,
   mkdirSync,
@@ -63,12 +64,14 @@ describe('writeOut', () => {
     expect([lstatSync(at('link')).isSymbolicLink(), lstatSync(at('second')).isSymbolicLink()]).toEqual([true, true]);
   });
 
-  it('writes into a pipe', async () => {
+  it('writes into a pipe', () => {
     execFileSync('mkfifo', [at('pipe')]);
-    // Open for both reading and writing, so that neither end blocks.
-    const reader = openSync(at('pipe'), 'r+');
+    // A blocking open would wait for the writer, which runs in this same thread.
+    const reader = openSync(at('pipe'), constants.O_RDONLY | constants.O_NONBLOCK);
     writeOut(at('pipe'), 'through');
+    const received = readFileSync(reader, 'utf8');
     closeSync(reader);
+    expect(received).toBe('through');
     expect(lstatSync(at('pipe')).isFIFO()).toBe(true);
   });
 
