@@ -86,6 +86,7 @@ export default defineConfig({
       project('slow-stress', 15, { ...SELF_CONTAINED, ...GROUPS.stress, include: STRESS }),
 
       // `npm run test:long` adds this project, which builds released versions from the git history.
+      // `npm run test:upgrade` runs one of its files.
       project('releases', 15, { ...SELF_CONTAINED, ...GROUPS.alone, include: ['test/upgrade/**/*.spec.ts'] }),
 
       // `npm run test:web` runs these two projects. Isolation is off, because reloading Playwright for each file would

@@ -1,6 +1,14 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+
+/** The version that CI upgrades from. */
+export const LAST_RELEASE = { version: '0.3.0', commit: '19ab50ecf505c548c6e6c00439c3924bdbaa7b89' };
+
+/** .ci/run calls this without a compiler, so this file may import only modules of Node.js. */
+export function buildLastRelease(directory: string): string {
+  return buildCommit(LAST_RELEASE.version, LAST_RELEASE.commit, directory);
+}
 
 /**
  * Builds a released version from this repository's history. The release's folder next to this file names the commit.
@@ -15,7 +23,9 @@ export function buildReleased(release: string, directory: string): string {
 export function buildCommit(release: string, commit: string, directory: string): string {
   const root = join(process.env['TEST_BUILDS'] ?? directory, commit);
   const launcher = join(root, 'scripts/minichain.mjs');
-  if (existsSync(join(root, 'dist'))) return launcher;
+  // An interrupted build also leaves a dist folder, so that is no sign of a complete one.
+  const marker = join(root, '.built');
+  if (existsSync(marker)) return launcher;
   try {
     execFileSync('git', ['cat-file', '-e', `${commit}^{commit}`], { stdio: 'ignore' });
   } catch {
@@ -36,5 +46,6 @@ export function buildCommit(release: string, commit: string, directory: string):
   ]) {
     execFileSync('npm', command, { cwd: root, env, stdio: ['ignore', 'ignore', 'inherit'] });
   }
+  writeFileSync(marker, '');
   return launcher;
 }

@@ -13,6 +13,8 @@ export interface Proof {
 /** Posts entries to the running nodes in turn, and collects their proofs as soon as a node serves them. */
 export class SteadyWriter {
   readonly proofs: Proof[] = [];
+  /** Ids of all entries that a node has acknowledged. */
+  readonly acknowledged: string[] = [];
   /** Ids of acknowledged entries that have no proof yet, oldest first. */
   readonly #unproven: string[] = [];
   #posts = 0;
@@ -40,9 +42,15 @@ export class SteadyWriter {
 
   /** Posts a new entry, and waits until each of these nodes serves its proof. @returns the first node's proof. */
   async proveNewEntry(nodes = this.network.running): Promise<Proof> {
-    const id = await nodes[0]!.submit(`entry ${this.#posts++}`);
+    const id = await this.#post(nodes[0]!);
     const [first] = await Promise.all(nodes.map((node) => this.#awaitProof(node, id)));
     return first!;
+  }
+
+  async #post(node: NodeProcess): Promise<string> {
+    const id = await node.submit(`entry ${this.#posts++}`);
+    this.acknowledged.push(id);
+    return id;
   }
 
   async #awaitProof(node: NodeProcess, id: string): Promise<Proof> {
@@ -58,7 +66,7 @@ export class SteadyWriter {
     const { running } = this.network;
     const node = running[this.#posts % running.length]!;
     try {
-      this.#unproven.push(await node.submit(`entry ${this.#posts++}`));
+      this.#unproven.push(await this.#post(node));
       while (this.#unproven.length > 0 && (await this.#collect(node, this.#unproven[0]!))) this.#unproven.shift();
     } catch (error) {
       // Only a node that is being stopped may fail a request.

@@ -1,9 +1,7 @@
 // Upgrades networks of minichain 0.2, which read their member list from a file. The tests of a suite build on each other.
-import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { verifyTlogProof } from '../../src/client/verify.js';
 import { signatureNamespace } from '../../src/consensus/ssh-signature.js';
 import { buildCommit } from '../compat/released-program.js';
@@ -15,7 +13,8 @@ import { armourOf, testKey } from '../support/signing.js';
 import { ssh } from '../support/ssh.js';
 import { waitFor } from '../support/wait.js';
 import { lineOf, MixedNetwork, TIMEOUT_MS } from './mixed-network.js';
-import { SteadyWriter, type Proof } from './steady-writer.js';
+import { SteadyWriter } from './steady-writer.js';
+import { expectProofsToVerify, restartUnderLoad, runCommand, skipAfterFailure } from './steps.js';
 
 const RELEASE_COMMIT = 'f2afe4c4c6d32ed1d01961775f37963f19d11ef6';
 const SETTINGS = { NETWORK_NAME: 'upgrade', BLOCKCHAIN_DIFFICULTY: '2' };
@@ -28,7 +27,6 @@ describe.skipIf(tools.isMissing)(`a network of minichain 0.2${tools.note}`, () =
   let directory: string;
   let network: MixedNetwork;
   let writer: SteadyWriter;
-  let hasFailed = false;
 
   beforeAll(() => {
     const temporary = temporaryDirectory();
@@ -41,7 +39,6 @@ describe.skipIf(tools.isMissing)(`a network of minichain 0.2${tools.note}`, () =
   function useReleasedNetwork(list: string, followers: readonly string[]): void {
     const processes = useSharedProcesses(SETTINGS);
     beforeAll(async () => {
-      hasFailed = false;
       network = new MixedNetwork(processes);
       writer = new SteadyWriter(network);
       for (const name of FOUNDERS) await network.create(name, 'member', list);
@@ -50,29 +47,13 @@ describe.skipIf(tools.isMissing)(`a network of minichain 0.2${tools.note}`, () =
       writer.start();
       await writer.proveNewEntry();
     });
-    beforeEach(({ skip, onTestFailed }) => {
-      skip(hasFailed, 'an earlier step failed');
-      onTestFailed(() => void (hasFailed = true));
-    });
+    skipAfterFailure();
     afterEach(() => network.expectNoTrouble());
     afterAll(() => writer.stop());
   }
 
-  /**
-   * Restarts a node with another version of the program. While the node is down, the quorum needs every other member,
-   * so a new proof shows that each of them votes and signs.
-   */
-  async function switchProgram(name: string, launcher: string): Promise<void> {
-    await network.stop(name);
-    await writer.proveNewEntry();
-    await network.start(launcher, name);
-    await writer.proveNewEntry();
-  }
-
-  async function runReleased(...args: readonly string[]): Promise<string> {
-    const env = { PATH: process.env['PATH'] };
-    return (await promisify(execFile)(process.execPath, [released, ...args], { env })).stdout;
-  }
+  const switchProgram = (name: string, launcher: string): Promise<void> =>
+    restartUnderLoad(network, writer, name, launcher);
 
   function save(name: string, text: string): string {
     writeFileSync(join(directory, name), text);
@@ -87,14 +68,6 @@ describe.skipIf(tools.isMissing)(`a network of minichain 0.2${tools.note}`, () =
     const { versions } = await network.statusOf(name);
     expect(versions).toMatchObject([{ number: 0 }]);
     expect(versions?.[0]?.members.map((member) => member.name).toSorted()).toEqual(members);
-  }
-
-  function expectProofsToVerify(proofs: readonly Proof[], exported: string): void {
-    expect(proofs.length).toBeGreaterThan(20);
-    for (const { node, id, text } of proofs) {
-      const verify = (): void => expect(verifyTlogProof(text, exported).id).toBe(id);
-      expect(verify, `a proof from ${node}:\n${text}`).not.toThrow();
-    }
   }
 
   describe('that is upgraded one node at a time', () => {
@@ -122,7 +95,7 @@ describe.skipIf(tools.isMissing)(`a network of minichain 0.2${tools.note}`, () =
       await network.awaitStatus('corp', 'has all responses', ({ members }) =>
         members.every((one) => one.hasFinalBlock),
       );
-      await runReleased('member', 'add', ...options, lineOf('dora').trim());
+      await runCommand(released, 'member', 'add', ...options, lineOf('dora').trim());
       list = readFileSync(path, 'utf8');
       await network.create('dora', 'member', list);
       await network.start(CURRENT, 'dora');
@@ -192,7 +165,14 @@ describe.skipIf(tools.isMissing)(`a network of minichain 0.2${tools.note}`, () =
       const exportPath = save('export.txt', exported);
       const newest = await writer.proveNewEntry();
       for (const { id, text } of [writer.proofs[0]!, newest]) {
-        const verdict = await runReleased('verify', save('entry.tlog-proof', text), '--members', exportPath, '--json');
+        const verdict = await runCommand(
+          released,
+          'verify',
+          save('entry.tlog-proof', text),
+          '--members',
+          exportPath,
+          '--json',
+        );
         expect(verdict).toContain(id);
       }
       const { genesis } = verifyTlogProof(newest.text, exported).network;
