@@ -12,7 +12,7 @@ import { formatBits, workOf } from './target.js';
 
 /*
  * Headers and transaction ids of Bitcoin's main network, as any block explorer shows them. They show, without external
- * data, that these rules match Bitcoin's. If ../shared/vectors exists, vectors*.spec.ts check thousands more.
+ * data, that these rules match Bitcoin's. If TEST_VECTORS is set, vectors*.spec.ts check thousands more.
  */
 
 /** Bitcoin's first three headers. */

@@ -1,5 +1,5 @@
 import { BlockIndex } from '../../src/node/core/chain/block-index.js';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { linkHeader, type BlockNode } from '../../src/consensus/block-tree.js';
 import { checkHeaderContext, checkProofOfWork } from '../../src/consensus/check-header.js';
@@ -29,13 +29,10 @@ export const NOW_SECONDS = 2_000_000_000;
 
 export const HEADER_BITS = HEADER_BYTES * 8;
 
-const VECTORS = resolve(process.cwd(), '../shared/vectors');
+const VECTORS = process.env['TEST_VECTORS'] ?? '';
 
-/** The prerequisite for tests that use the folder of real Bitcoin data. */
-export const vectors = need(
-  existsSync(VECTORS),
-  '../shared/vectors is missing (thousands of real headers; src/consensus/bitcoin.spec.ts contains a few)',
-);
+/** The prerequisite for tests that read public test data. A wrong folder fails those tests instead of skipping them. */
+export const vectors = need(VECTORS !== '', 'TEST_VECTORS is not set; see "Public test data" in test/README.md');
 
 export function readVector(name: string): Buffer {
   return readFileSync(resolve(VECTORS, name));
