@@ -1,10 +1,17 @@
-// npm run sim:mutants [-- NUMBER ...]: breaks one voting rule at a time in a compiled copy, and runs seeded simulations
-// until one fails. Exits with 1 if the simulator misses a fault. `--check` only tests that every mutant still applies.
-import { execFileSync } from 'node:child_process';
+// Breaks one voting or membership rule at a time, and checks that the simulator notices.
+import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { pathToFileURL } from 'node:url';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { compile } from '../support/compile.mjs';
+import { readOptions, stop } from '../support/options.mjs';
 
+const USAGE = `npm run sim:mutants [-- options] [NUMBER ...]
+Runs all mutants, or those with these numbers. Each starts with the seed that caught it last time.
+  --update  record the seeds that catch the mutants now
+  --check   only check that every mutant applies to the source`;
+const SEEDS_FILE = join(import.meta.dirname, 'mutants-seeds.json');
 const MAX_RUNS = 200;
 const CORE = 'src/consensus/finality.js';
 const MEMBERS = 'src/node/members';
@@ -138,53 +145,81 @@ const MUTANTS = [
   },
 ];
 
-// Uses a different directory than `npm run sim`, because a concurrent simulation would otherwise load the faults.
-const output = compile('test/sim', '.mutants');
-const programOf = (scenario, first, last) => `
-  import '${import.meta.resolve('./verify-once.mjs')}';
-  import { playScenario } from '${pathToFileURL(output).href}/test/sim/scenario.js';
-  import { votingWith } from '${pathToFileURL(output).href}/test/sim/voting.js';
-  import { membershipWith } from '${pathToFileURL(output).href}/test/sim/membership/scenario.js';
-  for (let seed = ${first}; seed <= ${last}; seed++) {
-    await playScenario(${scenario}, { seed, nodes: 5 }).catch((error) => {
-      console.log(error.message.split('\\n')[0]);
-      process.exit();
-    });
-  }`;
-
-/** Runs the seeds in order. Returns the message of the first failure, or an empty string if all pass. */
-function play(scenario, first, last) {
-  const args = ['--input-type=module', '-e', programOf(scenario, first, last)];
-  return execFileSync(process.execPath, args, { encoding: 'utf8' }).trim();
-}
-
-/** Applies a mutant to the compiled files, and returns a function that restores them. */
+/** Returns the compiled files that a mutant changes, as a map from path to new text. */
 function mutate({ fault, changes, file = CORE }) {
-  const sources = new Map();
+  const sources = {};
   for (const [from, to, where = file] of changes) {
-    const path = `${output}/${where}`;
-    const text = readFileSync(path, 'utf8');
-    if (text === text.replace(from, to)) throw new Error(`${fault}: ${where} does not contain ${from}`);
-    if (!sources.has(path)) sources.set(path, text);
-    writeFileSync(path, text.replace(from, to));
+    const path = join(output, where);
+    const text = sources[path] ?? readFileSync(path, 'utf8');
+    sources[path] = text.replace(from, to);
+    if (sources[path] === text) throw new Error(`${fault}: ${where} does not contain ${from}`);
   }
-  return () => sources.forEach((text, path) => writeFileSync(path, text));
+  return sources;
 }
 
-// Checks every pattern first, so that an outdated one fails before any simulation runs.
-for (const mutant of MUTANTS) mutate(mutant)();
-if (process.argv.includes('--check')) process.exit();
+/** Plays the seeds in a new process. Resolves with the `seed` and `message` of the first failure, or with undefined. */
+async function play({ trouble = 'none', variant }, seeds, sources) {
+  const running = promisify(execFile)(process.execPath, [join(import.meta.dirname, 'mutants-play.mjs')]);
+  running.child.stdin.end(JSON.stringify({ output, trouble, variant, seeds, sources }));
+  const { stdout } = await running;
+  return stdout === '' ? undefined : JSON.parse(stdout);
+}
 
-const wanted = process.argv.slice(2).map(Number);
-for (const [number, mutant] of MUTANTS.entries()) {
-  if (wanted.length > 0 && !wanted.includes(number)) continue;
-  const { fault, trouble = 'none', variant } = mutant;
-  const scenario = variant === undefined ? `votingWith(['${trouble}'])` : `membershipWith(['${variant}'])`;
-  const restore = mutate(mutant);
-  const found = play(scenario, 1, MAX_RUNS);
-  restore();
-  console.log(`${number} ${fault}: ${found || `NOT FOUND in ${MAX_RUNS} runs`}`);
-  const seed = /^seed (\d+)/.exec(found)?.[1];
-  if (seed === undefined) process.exitCode = 1;
-  else if (play(scenario, seed, seed) !== '') throw new Error(`seed ${seed} fails without the fault, too`);
+/** Plays a seed without any fault. Mutants with the same scenario and seed share the run. */
+function playUnchanged(mutant, seed) {
+  const key = [mutant.trouble, mutant.variant, seed].join();
+  if (!unchangedRuns.has(key)) unchangedRuns.set(key, play(mutant, [seed], {}));
+  return unchangedRuns.get(key);
+}
+
+/** Resolves with a line for the report, and with the seed if it fails only because of the mutant. */
+async function hunt(mutant) {
+  const allSeeds = Array.from({ length: MAX_RUNS }, (_, index) => index + 1);
+  const seeds = [...new Set([knownSeeds[mutant.fault] ?? 1, ...allSeeds])];
+  const failure = await play(mutant, seeds, mutate(mutant));
+  if (failure === undefined) return { verdict: `NOT CAUGHT in ${seeds.length} runs` };
+  const failureWithout = await playUnchanged(mutant, failure.seed);
+  if (failureWithout !== undefined) return { verdict: `FAILS WITHOUT THE FAULT: ${failureWithout.message}` };
+  return { verdict: failure.message, seed: failure.seed };
+}
+
+/** Takes mutants from a queue that several calls share. */
+async function huntAll(queue) {
+  for (const mutant of queue) {
+    const beganMs = performance.now();
+    const { verdict, seed } = await hunt(mutant);
+    const seconds = Math.round((performance.now() - beganMs) / 1000);
+    console.log(`${MUTANTS.indexOf(mutant)} ${mutant.fault} (${seconds} s): ${verdict}`);
+    if (seed !== undefined) caught.set(mutant.fault, seed);
+  }
+}
+
+const { values: options, positionals: numbers } = readOptions(USAGE, {
+  options: { update: { type: 'boolean' }, check: { type: 'boolean' } },
+  allowPositionals: true,
+});
+const chosen = numbers.map(
+  (number) => MUTANTS[Number(number)] ?? stop(`${number} is not a number from 0 to ${MUTANTS.length - 1}`, USAGE),
+);
+const wanted = new Set(chosen.length > 0 ? chosen : MUTANTS);
+const knownSeeds = JSON.parse(readFileSync(SEEDS_FILE, 'utf8'));
+const unchangedRuns = new Map();
+const caught = new Map();
+
+// Uses a different directory than `npm run sim`, because compiling deletes the files of a running simulation.
+const output = compile('test/sim', '.mutants');
+// Checks every pattern first, so that an outdated one fails before any simulation runs.
+for (const mutant of MUTANTS) mutate(mutant);
+if (options.check) process.exit();
+
+const queue = wanted.values();
+await Promise.all(Array.from({ length: availableParallelism() }, () => huntAll(queue)));
+console.log(`${caught.size} of ${wanted.size} mutants were caught`);
+if (caught.size < wanted.size) process.exitCode = 1;
+
+if (options.update) {
+  const seeds = MUTANTS.map(({ fault }) => [fault, caught.get(fault) ?? knownSeeds[fault]]);
+  writeFileSync(SEEDS_FILE, `${JSON.stringify(Object.fromEntries(seeds), undefined, 2)}\n`);
+} else if ([...caught].some(([fault, seed]) => seed !== knownSeeds[fault])) {
+  console.log('Some needed a new seed. To skip that search next time, run `npm run sim:mutants -- --update`.');
 }
