@@ -1,13 +1,13 @@
 import type { FeedEvent } from './answers.js';
 import type { Http } from './http.js';
 import { MinichainError } from './minichain-error.js';
-import { backOff, pause } from './retry.js';
+import { pause, retryDelay } from './retry.js';
 import { readMessages, SILENCE_MS } from './server-sent.js';
 
 /** Delay before reconnecting if the node does not specify one. */
 const RETRY_MS = 1_000;
-/** Upper limit of the back-off. It is low so that a user who watches a node soon sees that the node is back. */
-const MAX_RETRY_MS = 2_000;
+/** This is low so that a user who watches a node soon sees that the node is back. */
+const MAX_BACK_OFF_MS = 2_000;
 
 /** An event and its id. Pass the id as `lastEventId` to resume after this event. */
 export interface ReceivedEvent {
@@ -77,7 +77,7 @@ export async function* readEvents(
     }
     onBreak?.(broken);
     try {
-      await pause(Math.max(retryMs, broken.retryAfterMs ?? 0, backOff(failures++, MAX_RETRY_MS)), signal);
+      await pause(Math.max(retryMs, retryDelay(broken, failures++, { maxBackOffMs: MAX_BACK_OFF_MS })), signal);
     } catch {
       return;
     }

@@ -5,13 +5,10 @@ import type { RequestOptions } from './http.js';
 import { MinichainError } from './minichain-error.js';
 import { NoBlocksWatch, type NoBlocks } from './no-blocks.js';
 import { after, heightsToMark, parsePosition, positionText, type Position } from './position.js';
-import { pause, retry } from './retry.js';
+import { pause, pollDelay, retry } from './retry.js';
 import type { QueryOf } from './routes.js';
 
 const PAGE_BLOCKS = 50;
-const FIRST_POLL_MS = 100;
-const MAX_POLL_MS = 1_000;
-const POLL_GROWTH = 1.5;
 const START_MS = 30_000;
 const UNKNOWN_BLOCK = 'block-not-found';
 
@@ -90,7 +87,7 @@ export async function* followEntries(
   try {
     let at = typeof from === 'string' ? parsePosition(from) : await reader.positionBelow(from);
     let hasRead = typeof from !== 'string';
-    let pollMs = FIRST_POLL_MS;
+    let idlePolls = 0;
     for (;;) {
       const [last] = at.marks;
       const page = await reader.page(at.entries === 0 ? last.height + 1 : last.height);
@@ -110,7 +107,7 @@ export async function* followEntries(
           yield { type: 'entry', entry, block: blockInfo, position };
         }
         at = end;
-        pollMs = FIRST_POLL_MS;
+        idlePolls = 0;
       }
       if (!isLinked) {
         const fork = await reader.forkOf(at, newest, hasRead);
@@ -131,8 +128,7 @@ export async function* followEntries(
         const reason = await watch.poll(has, signal, { height: newest });
         if (reason !== undefined) onNoBlocks({ confirmations: has, missing: confirmations - has, reason });
       }
-      await pause(pollMs, signal);
-      pollMs = Math.min(MAX_POLL_MS, pollMs * POLL_GROWTH);
+      await pause(pollDelay(idlePolls++), signal);
     }
   } catch (error) {
     if (!signal?.aborted) throw error;
@@ -217,7 +213,7 @@ class ChainReader {
     // While a node restarts, a proxy may respond with its own error page.
     const shouldRetry = ({ code, isTransient }: MinichainError): boolean =>
       isTransient || (this.#hasAnswered && code === 'not-a-node') || (this.isPatient && code !== UNKNOWN_BLOCK);
-    const answer = await retry(request, { timeoutMs, signal: this.signal, onRetry: this.onRetry }, shouldRetry);
+    const answer = await retry(request, { timeoutMs, signal: this.signal, onRetry: this.onRetry }, { shouldRetry });
     this.#hasAnswered = true;
     return answer;
   }

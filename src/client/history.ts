@@ -1,13 +1,11 @@
 import type { HistoryQuery } from '../consensus/history/query.js';
 import type { HistoryPage, HistoryRow } from './answers.js';
 import type { Http } from './http.js';
-import { MinichainError } from './minichain-error.js';
-import { backOff, pause } from './retry.js';
+import { MinichainError, noMembers } from './minichain-error.js';
+import { pause, pollDelay, retry, type RetryOptions } from './retry.js';
 import { queryText } from './routes.js';
 
-const FIRST_POLL_MS = 100;
-const MAX_POLL_MS = 1_000;
-const POLL_GROWTH = 1.5;
+const MAX_BACK_OFF_MS = 1_000;
 /** How long to retry a node that has stopped responding, unless `follow` is set. */
 const OUTAGE_MS = 30_000;
 
@@ -60,7 +58,7 @@ export async function* readHistory(
   // or below this height. If the caller passed `after`, the height is unknown because cursors are opaque, so assume
   // that any reorganisation affects the caller.
   let yieldedHeight = cursor === undefined ? 0 : Infinity;
-  let pollMs = FIRST_POLL_MS;
+  let idlePolls = 0;
   try {
     if (final) await checkHasMembers(node, signal);
     for (;;) {
@@ -76,14 +74,13 @@ export async function* readHistory(
         signal?.throwIfAborted();
         cursor = entry.cursor;
         yieldedHeight = entry.height;
-        pollMs = FIRST_POLL_MS;
+        idlePolls = 0;
         yield { type: 'entry', entry, cursor };
       }
       if (heldAt < 0) cursor = page.next ?? page.cursor ?? cursor;
       if (heldAt < 0 && page.next !== null) continue;
       if (!follow) return;
-      await pause(pollMs, signal);
-      pollMs = Math.min(MAX_POLL_MS, pollMs * POLL_GROWTH);
+      await pause(pollDelay(idlePolls++), signal);
     }
   } catch (error) {
     if (!signal?.aborted) throw error;
@@ -97,55 +94,46 @@ export function historyPath({ key, authors, since, until }: HistoryQuery, after?
 
 async function checkHasMembers(node: Node, signal: AbortSignal | undefined): Promise<void> {
   const { body } = await node.json<{ readonly final?: unknown }>('GET', '/status', undefined, { signal });
-  if (body.final) return;
-  throw new MinichainError({ code: 'no-members', detail: 'this network has no members, so no entry becomes final' });
+  if (!body.final) throw noMembers();
 }
 
 class PageReader {
-  readonly #node: Node;
-  readonly #query: HistoryQuery;
-  readonly #options: HistoryOptions;
   #hasResponded = false;
 
-  constructor(node: Node, query: HistoryQuery, options: HistoryOptions) {
-    this.#node = node;
-    this.#query = query;
-    this.#options = options;
-  }
+  constructor(
+    private readonly node: Node,
+    private readonly query: HistoryQuery,
+    private readonly options: HistoryOptions,
+  ) {}
 
   async read(cursor: string | undefined): Promise<HistoryPage | HistoryItemUndone> {
-    const { follow = false, signal, onRetry } = this.#options;
+    const { follow = false, signal, onRetry } = this.options;
     let failingSinceMs: number | undefined;
-    for (let failures = 0; ; failures++) {
-      try {
-        const page = await this.#request(cursor);
+    const shouldRetry = ({ code, isTransient }: MinichainError): boolean => {
+      if (!isTransient) return false;
+      if (code === 'history-indexing') {
         this.#hasResponded = true;
-        return page;
-      } catch (error) {
-        if (!(error instanceof MinichainError) || !error.isTransient) throw error;
-        if (error.code === 'history-indexing') {
-          this.#hasResponded = true;
-          failingSinceMs = undefined;
-        } else {
-          failingSinceMs ??= performance.now();
-          const isOverdue = !follow && performance.now() - failingSinceMs > OUTAGE_MS;
-          if (!this.#hasResponded || isOverdue) throw error;
-        }
-        onRetry?.(error);
-        await pause(Math.max(error.retryAfterMs ?? 0, backOff(failures, MAX_POLL_MS)), signal);
+        failingSinceMs = undefined;
+        return true;
       }
-    }
+      failingSinceMs ??= performance.now();
+      return this.#hasResponded && (follow || performance.now() - failingSinceMs <= OUTAGE_MS);
+    };
+    const options: RetryOptions = { timeoutMs: Infinity, signal, onRetry: (error) => onRetry?.(error) };
+    const page = await retry(() => this.#request(cursor), options, { shouldRetry, maxBackOffMs: MAX_BACK_OFF_MS });
+    this.#hasResponded = true;
+    return page;
   }
 
   async #request(cursor: string | undefined): Promise<HistoryPage | HistoryItemUndone> {
-    const { pageSize, signal } = this.#options;
-    const path = historyPath(this.#query, cursor, pageSize);
+    const { pageSize, signal } = this.options;
+    const path = historyPath(this.query, cursor, pageSize);
     try {
-      return (await this.#node.json<HistoryPage>('GET', path, undefined, { signal })).body;
+      return (await this.node.json<HistoryPage>('GET', path, undefined, { signal })).body;
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
       if (error.code === 'not-found') {
-        const detail = `the node at ${this.#node.url} is too old to read histories: upgrade it, or use another node`;
+        const detail = `the node at ${this.node.url} is too old to read histories: upgrade it, or use another node`;
         throw new MinichainError({ code: 'no-history', detail, cause: error });
       }
       const { forkHeight, resume } = error.problem;

@@ -2,7 +2,7 @@ import type { MinedBlocks } from './answers.js';
 import { hexOf } from './bytes.js';
 import type { RequestOptions } from './http.js';
 import { MinichainError } from './minichain-error.js';
-import { backOff, pause } from './retry.js';
+import { pause, retryDelay } from './retry.js';
 import type { BodyOf } from './routes.js';
 
 /**
@@ -56,7 +56,7 @@ export async function mineBlocks(
       const shouldRetry = wasCut || (hasBegun && error.isTransient && error.code !== 'timeout');
       if (!shouldRetry || ++failures > (hasBegun ? MAX_FAILURES : 1)) throw withBlocks(error, mined);
       if (wasCut && lastedMs >= MIN_WAIT_MS) waitMs = Math.max(MIN_WAIT_MS, Math.min(waitMs, Math.floor(lastedMs / 2)));
-      await pause(Math.max(error.retryAfterMs ?? 0, backOff(failures)), signal);
+      await pause(retryDelay(error, failures), signal);
     }
   }
 }

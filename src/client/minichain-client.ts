@@ -395,7 +395,7 @@ export class MinichainClient {
         return held.startsWith('{') ? read() : held;
       }
     };
-    return retry(attempt, { timeoutMs, signal }, isEarly);
+    return retry(attempt, { timeoutMs, signal }, { shouldRetry: isEarly });
   }
 
   /** Returns an OpenTimestamps proof: the content of an `.ots` file. */

@@ -82,6 +82,10 @@ export class MinichainError extends Error {
   }
 }
 
+export function noMembers(): MinichainError {
+  return new MinichainError({ code: 'no-members', detail: 'this network has no members, so no entry becomes final' });
+}
+
 /** The node began a response and did not finish it. The code is `unreachable`, as for every lost connection. */
 export class ResponseCutError extends MinichainError {
   constructor(detail: string, cause: unknown) {

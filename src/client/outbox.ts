@@ -9,7 +9,7 @@ import { NoBlocksWatch } from './no-blocks.js';
 import { outboxFolder, type KeptEntry, type OutboxStore } from './outbox-store.js';
 import { prepareEntry } from './prepare-entry.js';
 import { receiptOf } from './receipt.js';
-import { backOff, pause } from './retry.js';
+import { pause, retryDelay } from './retry.js';
 import { verifyProof } from './verify.js';
 import { keptEntries } from './wait-for.js';
 
@@ -150,8 +150,7 @@ export class Outbox {
       } catch (error) {
         if (signal.aborted) return;
         if (this.#pending.size > 0) this.#report(error);
-        const { retryAfterMs = 0 } = error as Partial<MinichainError>;
-        delayMs = Math.max(retryAfterMs, backOff(failures++));
+        delayMs = retryDelay(error as Partial<MinichainError>, failures++);
       }
       // An idle outbox does not keep the process alive.
       const isIdle = this.#pending.size === 0;

@@ -2,7 +2,7 @@ import type { Acknowledgement, ListAcknowledgement, Status } from './answers.js'
 import type { HeldRequests, WaitQuery } from './held-requests.js';
 import type { RequestOptions } from './http.js';
 import type { KeyWarnings } from './key-warnings.js';
-import { MinichainError } from './minichain-error.js';
+import { MinichainError, noMembers } from './minichain-error.js';
 import {
   prepareEntry,
   prepareList,
@@ -14,7 +14,7 @@ import {
 import { retry, type RetryOptions } from './retry.js';
 import type { InputOf } from './routes.js';
 import { SharedPosts, type SharedEntry } from './shared-posts.js';
-import { noMembers, type WaitOptions } from './wait-for.js';
+import type { WaitOptions } from './wait-for.js';
 
 const SUBMIT_TIMEOUT_MS = 30_000;
 /** Timeout for posting the entries of several `submit` calls as one list. That request is not retried. */

@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MinichainClient, MinichainError, prepareEntry, type Fetch } from './client.js';
+import { pollDelay, retryDelay } from './retry.js';
 
 interface Reply {
   readonly status?: number;
@@ -32,6 +33,21 @@ const limited: Reply = {
   body: { code: 'too-many-requests', detail: 'slow' },
 };
 const broken = new TypeError('fetch failed', { cause: Object.assign(new Error('reset'), { code: 'ECONNRESET' }) });
+
+describe('delays', () => {
+  it('waits for the longer of the back-off and Retry-After, each within its own limit', () => {
+    const random = vi.spyOn(Math, 'random').mockReturnValue(1);
+    onTestFinished(() => random.mockRestore());
+    expect([0, 1, 2, 2_000].map((failures) => retryDelay({}, failures))).toEqual([100, 200, 400, 5_000]);
+    expect(retryDelay({ retryAfterMs: 50 }, 9, { maxBackOffMs: 1_000 })).toBe(1_000);
+    expect(retryDelay({ retryAfterMs: 90_000 }, 9, { maxBackOffMs: 1_000 })).toBe(90_000);
+    expect(retryDelay({ retryAfterMs: 90_000 }, 9, { maxRetryAfterMs: 60_000 })).toBe(60_000);
+  });
+
+  it('polls less often during a long wait, but at least once a second', () => {
+    expect([0, 1, 2, 6, 2_000].map(pollDelay)).toEqual([100, 150, 225, 1_000, 1_000]);
+  });
+});
 
 describe('submit', () => {
   it('resends the identical request after a 503, a 429, a proxy error and a lost response', async () => {

@@ -2,8 +2,9 @@ import { MinichainError } from './minichain-error.js';
 
 const FIRST_DELAY_MS = 100;
 const MAX_DELAY_MS = 5_000;
-/** Timeout of a single attempt. */
 const ATTEMPT_MS = 10_000;
+const MAX_POLL_MS = 1_000;
+const POLL_GROWTH = 1.5;
 
 export interface RetryOptions {
   /** Time limit for all attempts together. */
@@ -14,16 +15,23 @@ export interface RetryOptions {
   readonly onRetry?: ((error: MinichainError, delayMs: number) => void) | undefined;
 }
 
+interface RetryPolicy {
+  /** By default, an attempt is repeated if the node is unreachable or busy. */
+  readonly shouldRetry?: (error: MinichainError) => boolean;
+  readonly maxBackOffMs?: number;
+  /** By default, the node's Retry-After is obeyed however long it is. */
+  readonly maxRetryAfterMs?: number;
+}
+
 /**
- * Repeats an attempt that failed because a node is unreachable or busy. The delay grows exponentially, and is at least
- * the node's Retry-After.
+ * Repeats a failed attempt after `retryDelay`.
  * @param attempt receives the time limit for that one attempt.
  * @throws the last error, if the next attempt would start after `timeoutMs`.
  */
 export async function retry<T>(
   attempt: (timeoutMs: number) => Promise<T>,
   { timeoutMs, signal, onRetry }: RetryOptions,
-  shouldRetry = ({ isTransient }: MinichainError): boolean => isTransient,
+  { shouldRetry = ({ isTransient }) => isTransient, ...limits }: RetryPolicy = {},
 ): Promise<T> {
   const endMs = performance.now() + timeoutMs;
   for (let failures = 0; ; failures++) {
@@ -31,7 +39,7 @@ export async function retry<T>(
       return await attempt(Math.min(ATTEMPT_MS, Math.max(1, endMs - performance.now())));
     } catch (error) {
       if (!(error instanceof MinichainError) || !shouldRetry(error)) throw error;
-      const delayMs = Math.max(error.retryAfterMs ?? 0, backOff(failures));
+      const delayMs = retryDelay(error, failures, limits);
       if (performance.now() + delayMs >= endMs) throw error;
       onRetry?.(error, delayMs);
       await pause(delayMs, signal);
@@ -40,10 +48,21 @@ export async function retry<T>(
 }
 
 /**
- * Returns a delay that doubles with each failure. Random jitter keeps many clients from retrying at the same moment.
+ * Returns a delay that doubles with each failure, and is at least the node's Retry-After. Random jitter keeps many
+ * clients from retrying at the same moment.
  */
-export function backOff(failures: number, maxMs = MAX_DELAY_MS): number {
-  return Math.min(maxMs, FIRST_DELAY_MS * 2 ** failures) * (0.5 + Math.random() / 2);
+export function retryDelay(
+  { retryAfterMs = 0 }: Partial<MinichainError>,
+  failures: number,
+  { maxBackOffMs = MAX_DELAY_MS, maxRetryAfterMs = Infinity }: Omit<RetryPolicy, 'shouldRetry'> = {},
+): number {
+  const backOffMs = Math.min(maxBackOffMs, FIRST_DELAY_MS * 2 ** failures) * (0.5 + Math.random() / 2);
+  return Math.max(backOffMs, Math.min(retryAfterMs, maxRetryAfterMs));
+}
+
+/** The interval grows with each poll that brought nothing new, so that a long wait costs the node little. */
+export function pollDelay(idlePolls: number): number {
+  return Math.min(MAX_POLL_MS, FIRST_DELAY_MS * POLL_GROWTH ** idlePolls);
 }
 
 /**

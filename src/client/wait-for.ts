@@ -1,17 +1,10 @@
 import type { Status, TransactionStatus } from './answers.js';
 import type { HeldRequests, WaitQuery } from './held-requests.js';
 import type { RequestOptions } from './http.js';
-import { MinichainError } from './minichain-error.js';
+import { MinichainError, noMembers } from './minichain-error.js';
 import { NoBlocksWatch, type NoBlocks } from './no-blocks.js';
-import { pause } from './retry.js';
+import { pause, pollDelay } from './retry.js';
 
-/**
- * First poll interval for a node that cannot hold requests. The interval grows, so that a long wait costs the node
- * little.
- */
-const FIRST_POLL_MS = 100;
-const MAX_POLL_MS = 1_000;
-const POLL_GROWTH = 1.5;
 /**
  * Longest time for which the node is asked to hold one request open. It is short, because the client can report
  * progress and stalls only between requests.
@@ -55,11 +48,6 @@ interface Node {
 /** An entry in a block of the active chain. */
 export type Confirmed = TransactionStatus & { readonly block: NonNullable<TransactionStatus['block']> };
 
-/** Returns the error for a caller that waits for a final entry in a network without members. */
-export function noMembers(): MinichainError {
-  return new MinichainError({ code: 'no-members', detail: 'this network has no members, so no entry becomes final' });
-}
-
 /**
  * Waits until the entry has its confirmations, or is final. The wait survives a restart of the node, which keeps the
  * entry. It also survives a reorganisation, which returns the entry to the mempool.
@@ -82,7 +70,8 @@ export async function waitForEntry(
   let mayHold = onProgress === undefined;
   const wait = final ? 'final' : confirmations;
   const isValidGoal = final || (Number.isInteger(confirmations) && confirmations >= 1 && confirmations < 1e9);
-  for (let pollMs = FIRST_POLL_MS; ; pollMs = Math.min(MAX_POLL_MS, pollMs * POLL_GROWTH)) {
+  for (let polls = 0; ; polls++) {
+    const pollMs = pollDelay(polls);
     let failure: MinichainError | undefined;
     const startMs = performance.now();
     const isHeld = mayHold && isValidGoal;

@@ -8,7 +8,7 @@ import { readInput } from '../files/files.js';
 import { submitLines, type LinesOptions } from '../lines/submit-lines.js';
 import { count, duration, printable } from '../output/format.js';
 import { toCliError, type NodeClient } from '../ask/node-client.js';
-import { noMembers } from '../../client/wait-for.js';
+import { noMembers } from '../../client/minichain-error.js';
 import { checkSigned, signEntry } from '../sign/sign-entry.js';
 import { ProgressLine } from '../output/progress-line.js';
 import { submitEntry } from '../ask/submit-entry.js';

@@ -1,5 +1,5 @@
-import { MinichainError } from '../../client/minichain-error.js';
-import { backOff, pause } from '../../client/retry.js';
+import type { MinichainError } from '../../client/minichain-error.js';
+import { retry } from '../../client/retry.js';
 import { reasonOf } from '../ask/node-client.js';
 import { duration } from '../output/format.js';
 import type { LineReport } from './line-report.js';
@@ -19,20 +19,19 @@ const RETRIED_STATUSES: ReadonlySet<number | undefined> = new Set([408, 500, 507
  */
 export async function keepTrying<T>(attempt: () => Promise<T>, report: LineReport, signal: AbortSignal): Promise<T> {
   let reported: { readonly code: string; readonly atMs: number } | undefined;
-  for (let failures = 0; ; failures++) {
-    try {
-      const result = await attempt();
-      if (failures > 0) report.note('continuing');
-      return result;
-    } catch (error) {
-      if (!(error instanceof MinichainError) || !(error.isTransient || RETRIED_STATUSES.has(error.status))) throw error;
-      const { code, retryAfterMs = 0 } = error;
-      if (reported?.code !== code || performance.now() - reported.atMs > REMINDER_MS) {
-        reported = { code, atMs: performance.now() };
-        const outlook = retryAfterMs > MAX_PAUSE_MS ? `, which may take ${duration(retryAfterMs)}` : '';
-        report.note(`${reasonOf(error)}; trying again until it succeeds${outlook}`);
-      }
-      await pause(Math.max(Math.min(retryAfterMs, MAX_PAUSE_MS), backOff(failures)), signal);
-    }
-  }
+  const onRetry = (error: MinichainError): void => {
+    const { code, retryAfterMs = 0 } = error;
+    if (reported?.code === code && performance.now() - reported.atMs <= REMINDER_MS) return;
+    reported = { code, atMs: performance.now() };
+    const outlook = retryAfterMs > MAX_PAUSE_MS ? `, which may take ${duration(retryAfterMs)}` : '';
+    report.note(`${reasonOf(error)}; trying again until it succeeds${outlook}`);
+  };
+  const policy = { shouldRetry, maxRetryAfterMs: MAX_PAUSE_MS };
+  const result = await retry(() => attempt(), { timeoutMs: Infinity, signal, onRetry }, policy);
+  if (reported !== undefined) report.note('continuing');
+  return result;
+}
+
+function shouldRetry({ isTransient, status }: MinichainError): boolean {
+  return isTransient || RETRIED_STATUSES.has(status);
 }

@@ -1,5 +1,5 @@
 import type { MinichainClient } from '../../client/minichain-client.js';
-import { noMembers } from '../../client/wait-for.js';
+import { noMembers } from '../../client/minichain-error.js';
 import type { Line } from '../../common/line-splitter.js';
 import type { NodeClient } from '../ask/node-client.js';
 import { CliError, EXIT } from '../exit.js';
