@@ -1,8 +1,8 @@
 import { hash256 } from '../../consensus/hash.js';
 import { parseJsonProof, type JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import { PROOF_FORMATS, readProofFile, type ProofForm } from '../../consensus/proofs/formats.js';
-import type { TlogProven } from '../../consensus/proofs/log/tlog-proof.js';
-import type { ProofError } from '../../consensus/proofs/proof-error.js';
+import { checkTlogProof, type TlogProven } from '../../consensus/proofs/log/tlog-proof.js';
+import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { readHeaders } from '../../consensus/proofs/work/read-headers.js';
 import { stepsToTrust, type TrustedHeaders } from '../../consensus/proofs/work/trusted-headers.js';
 import {
@@ -13,8 +13,7 @@ import {
 } from '../../consensus/proofs/work/verify-proof.js';
 import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
-import { request } from '../model/rest.js';
-import { checkTlog } from './check-tlog.js';
+import { getBytes, MinichainError, request } from '../model/rest.js';
 import { runInSlices } from './time-slices.js';
 import { runCheck, type Verdict } from './verdict.js';
 
@@ -66,6 +65,22 @@ export async function checkProof(file: Uint8Array, signal: AbortSignal): Promise
     Promise.resolve(form === 'ots' ? verifyOtsProof(bytes, headers) : verifyMerkleBlock(bytes, headers)),
   );
   return { form, verdict, proof: undefined };
+}
+
+/**
+ * Checks a .tlog-proof against the member list of this node.
+ * @throws if the node has no list to or cannot be reached.
+ */
+async function checkTlog(bytes: Uint8Array): Promise<TlogProven | ProofError> {
+  try {
+    return checkTlogProof(bytes, { members: await getBytes(`${HOME_URL}/members/export`) });
+  } catch (error) {
+    if (error instanceof ProofError) return error;
+    if (error instanceof MinichainError && (error.code === 'no-members' || error.code === 'not-migrated')) {
+      throw new Error(t(`proof.tlog.${error.code}`), { cause: error });
+    }
+    throw error;
+  }
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { LanguageSwitch } from '../language/language.jsx';
+import { showsDetails, switchDetails } from '../model/details.js';
 import { t } from '../model/format.js';
 import { finalBlock, home } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
@@ -14,7 +15,6 @@ import {
   presentHref,
   route,
 } from '../model/route.js';
-import { DetailsSwitch } from './details-switch.jsx';
 import { NodeName } from './node-badge.jsx';
 
 export function TopBar(): JSX.Element {
@@ -74,7 +74,15 @@ export function TopBar(): JSX.Element {
         </a>
         <a href={hrefOf({ name: 'proof', id: 'file' })}>{t('top.proof')}</a>
         <a href="docs">API</a>
-        <DetailsSwitch />
+        <button
+          type="button"
+          class="details"
+          aria-pressed={showsDetails.value}
+          title={t('top.detailsHint')}
+          onClick={switchDetails}
+        >
+          {t('top.details')}
+        </button>
         <LanguageSwitch />
       </nav>
     </header>
