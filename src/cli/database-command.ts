@@ -12,7 +12,6 @@ export interface DatabaseOptions {
   readonly dataDir?: string;
 }
 
-/** Creates a subcommand that works directly on a node's database, with the options that select the node. */
 export function databaseCommand(name: string, summary: string): Command {
   return new Command(name)
     .summary(summary)
@@ -61,7 +60,6 @@ function checkRelativeDataDir(given: string, dataDir: string, configPath: string
   );
 }
 
-/** Formats "1 waiting entry" or "2 waiting entries". */
 export function waitingEntries(count: number): string {
   return plural(count, 'waiting entry', 'waiting entries');
 }

@@ -152,10 +152,7 @@ class ChainReader {
     return this.#request(() => this.node.chain({ from, limit: PAGE_BLOCKS }, { signal: this.signal }));
   }
 
-  /**
-   * Returns the position just before the block at `height`.
-   * @throws MinichainError `bad-position` if the chain is too short.
-   */
+  /** @throws MinichainError `bad-position` if the chain is too short. */
   async positionBelow(height: number): Promise<Position> {
     const marks: { height: number; hash: string }[] = [];
     for (const marked of heightsToMark(Math.max(0, height - 1))) {

@@ -87,7 +87,6 @@ export async function* readHistory(
   }
 }
 
-/** Returns the request path for one page of a history. */
 export function historyPath({ key, authors, since, until }: HistoryQuery, after?: string, limit?: number): string {
   return `/history${queryText({ key, since, until, after, limit, author: authors })}`;
 }

@@ -47,7 +47,6 @@ export class Nodes {
     this.#discoverAtMs = genesis === undefined ? 0 : Infinity;
   }
 
-  /** The address of the node in use. */
   get url(): string {
     return this.#endpoints[this.#inUse]!.http.url;
   }
@@ -132,10 +131,7 @@ export class Nodes {
     if (able >= 0 && !this.#endpoints[this.#inUse]!.isChecked) this.#inUse = able;
   }
 
-  /**
-   * Checks that a node serves the right network.
-   * @throws MinichainError `other-network`, or the failure of the request.
-   */
+  /** @throws MinichainError `other-network`, or the failure of the request. */
   async #check(endpoint: Endpoint, options: RequestOptions): Promise<void> {
     const { body } = await endpoint.http.json<Network>('GET', '/network', undefined, options);
     this.#genesis ??= body.genesis;

@@ -13,7 +13,6 @@ import { pause, retryDelay } from './retry.js';
 import { verifyProof } from './verify.js';
 import { keptEntries } from './wait-for.js';
 
-/** Number of entries that are submitted or checked concurrently. */
 const CONCURRENCY = 8;
 const SUBMIT_MS = 10_000;
 const POLL_MS = 500;
@@ -39,7 +38,6 @@ export interface OutboxOptions {
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
-/** An entry that has no receipt yet, and its delivery state. */
 interface PendingEntry {
   readonly entry: KeptEntry;
   isSent: boolean;
@@ -221,7 +219,6 @@ export class Outbox {
     );
   }
 
-  /** Makes entries pending again if the blocks of their receipts are no longer in the active chain. */
   async #checkReceipts(): Promise<void> {
     const hashes = new Map<number, string | undefined>();
     for (const { entry, height, hash } of this.#receipted.values()) {

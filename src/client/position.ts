@@ -9,14 +9,12 @@ const TAIL_DIGITS = 12;
 const DENSE = 6;
 const GROWTH = 4;
 
-/** A block that was read. */
 interface Mark {
   readonly height: number;
   /** The whole hash, or its last digits. */
   readonly hash: string;
 }
 
-/** A reader's position in a chain. */
 export interface Position {
   /** Number of entries read from the current block, or 0 if the whole block was read. */
   readonly entries: number;

@@ -21,7 +21,6 @@ const SUBMIT_TIMEOUT_MS = 30_000;
 const SHARED_POST_MS = 10_000;
 
 type TimedRequest = RequestOptions & { readonly timeoutMs: number };
-/** The node's response to the post of one entry or of a list. */
 type PostResponse = Acknowledgement | ListAcknowledgement;
 type Post = (query: WaitQuery, request: RequestOptions) => Promise<PostResponse>;
 
@@ -111,10 +110,7 @@ export class Poster {
     return ack?.final === true && 'ids' in ack && entries.every(({ id }, at) => ack.ids[at] === id);
   }
 
-  /**
-   * Sends a post with retries.
-   * @param differenceOf describes how the acknowledged ids differ from the expected ones, if they do.
-   */
+  /** @param differenceOf describes how the acknowledged ids differ from the expected ones, if they do. */
   async #postWithRetry<T extends PostResponse>(
     send: (request: TimedRequest) => Promise<PostResponse>,
     { timeoutMs = SUBMIT_TIMEOUT_MS, signal, onRetry }: Partial<RetryOptions>,

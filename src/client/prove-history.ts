@@ -17,7 +17,6 @@ const POLL_MS = 100;
 
 type Outcome = HistoryProof | PendingHistoryProof;
 
-/** The node's two routes for history proofs. */
 export interface ProofRoutes {
   post(query: HistoryQuery, holdMs: number, request: RequestOptions): Promise<Outcome>;
   get(id: string, holdMs: number, request: RequestOptions): Promise<Outcome>;

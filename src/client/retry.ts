@@ -66,7 +66,6 @@ export function pollDelay(idlePolls: number): number {
 }
 
 /**
- * Resolves after a delay.
  * @param keepsAlive whether the timer keeps the Node.js process running.
  * @throws the signal's reason once it is aborted.
  */

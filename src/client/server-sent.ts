@@ -6,7 +6,6 @@ export const SILENCE_MS = 45_000;
 /** Size limit for one message. It is generous: a node's largest event has about 10,000 characters. */
 const MAX_MESSAGE_CHARS = 1_048_576;
 
-/** One message in a stream of server-sent events. */
 interface ServerSent {
   readonly id: string | undefined;
   readonly data: string | undefined;

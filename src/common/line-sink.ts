@@ -14,7 +14,6 @@ const FULL_RETRY_MS = 50;
 const HANGING_MS = 250;
 const NOTHING = Buffer.alloc(0);
 
-/** Why lines were dropped, and how many since the last report. */
 export interface DroppedLines {
   readonly count: number;
   readonly reason: string;
@@ -48,7 +47,6 @@ export class LineSink {
     if (process.platform === 'win32' && isatty(fd)) spawnSync('chcp.com', ['65001'], { stdio: 'ignore' });
   }
 
-  /** Lines dropped since the start. */
   get linesDropped(): number {
     return this.#dropped;
   }

@@ -1,6 +1,5 @@
 import { count, list, t } from './texts.js';
 
-/** The state of one node, as far as the summary needs it. */
 export interface NodeTip {
   readonly nodeId: string;
   readonly isDown: boolean;
@@ -31,7 +30,6 @@ export interface Sentence {
   readonly mood: Mood;
 }
 
-/** Summarises the state of the network in one sentence, which the page and the command line both show first. */
 export function sentence(network: Network): Sentence {
   const [home] = network.nodes;
   if (home === undefined || (home.tip === undefined && !home.isDown)) return { text: t('state.looking'), mood: 'wait' };

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 
-/** Version of this software, from package.json. */
 export const VERSION: string = (
   JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as { version: string }
 ).version;

@@ -33,12 +33,10 @@ export function linkHeader(
   return new LinkedNode({ hash, height, time: header.time, bits: header.bits, chainWork, id }, parent);
 }
 
-/** Looks up a node's parent by the node's id. */
 export interface Parents {
   parentOf(id: number): BlockNode | undefined;
 }
 
-/** The BlockNode implementation that linkHeader returns. */
 export class LinkedNode implements BlockNode {
   readonly hash: Hash;
   readonly height: number;

@@ -4,10 +4,7 @@ import { decodeUtf8 } from './transaction-kind.js';
 
 export const MAX_DATA_BYTES = 16_384;
 
-/**
- * Reads the data of an entry.
- * @throws RuleError `bad-txn-data-encoding`, or a RuleError with the code that `reader` was constructed with.
- */
+/** @throws RuleError `bad-txn-data-encoding`, or a RuleError with the code that `reader` was constructed with. */
 export function readData(reader: ByteReader): string {
   return decodeUtf8(reader.bytes(reader.varint()), 'bad-txn-data-encoding', 'data');
 }

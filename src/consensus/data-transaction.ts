@@ -75,7 +75,6 @@ export function encodeDataTransaction(data: string, timestampMs: number, salt: U
   return { kind: 'data', id: hash256(bytes), bytes, timestampMs, salt: ownSalt, data };
 }
 
-/** Returns the size of the whole transaction in bytes. */
 function encodedLength(saltBytes: number, dataBytes: number): number {
   return 9 + varintLength(saltBytes) + saltBytes + varintLength(dataBytes) + dataBytes;
 }

@@ -12,7 +12,6 @@ export function isBetterTip(candidate: BlockNode, tip: BlockNode): boolean {
   return candidate.chainWork > tip.chainWork;
 }
 
-/** Chooses between the tips of two branches. */
 export interface ForkRule {
   isBetter(candidate: BlockNode, tip: BlockNode): boolean;
   /**

@@ -29,7 +29,6 @@ export function sha256d(bytes: Uint8Array, target = Buffer.allocUnsafe(HASH_BYTE
   return target;
 }
 
-/** Returns the SHA-256d of `bytes` as a Hash. */
 export function hash256(bytes: Uint8Array): Hash {
   return hashFromBytes(hashTwice(bytes));
 }

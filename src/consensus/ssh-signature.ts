@@ -163,7 +163,6 @@ function unsupported(reason: string): DecodedArmour {
   return { kind: 'unsupported', reason };
 }
 
-/** Sanitises and shortens a name from an untrusted file, for use in a message. */
 function sanitised(name: string): string {
   return name.replaceAll(/[^\x20-\x7e]/g, '?').slice(0, 80);
 }

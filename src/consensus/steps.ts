@@ -4,13 +4,11 @@
  */
 export type Steps<T> = Generator<number, T, void>;
 
-/** The cost of verifying one signature. */
 export const SIGNATURE_COST = 40;
 
 /** The total cost allowed per event-loop iteration, about 10 ms on an idle machine. */
 const ITERATION_COST = 4_000;
 
-/** The work budget of one event-loop iteration. */
 export class IterationBudget {
   #spent = 0;
 
@@ -62,7 +60,6 @@ export class SteppedWork<T> {
   }
 }
 
-/** Runs all steps synchronously. */
 export function finishNow<T>(steps: Steps<T>): T {
   let step = steps.next();
   while (step.done !== true) step = steps.next();

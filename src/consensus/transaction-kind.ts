@@ -1,7 +1,6 @@
 import type { ByteReader, Hash } from './codec.js';
 import { RuleError, type RuleCode } from './rule-error.js';
 
-/** The fields that all transactions share. */
 export interface Encoded {
   /** SHA-256d of `bytes`. */
   readonly id: Hash;

@@ -4,7 +4,6 @@ import type { Vote } from './finality.js';
 import { sha256 } from './hash.js';
 import type { OwnKey } from './private-key.js';
 
-/** A vote with its key and signature. */
 export interface SignedVote extends Vote {
   /** The member's public key: 64 hex digits. */
   readonly key: string;
@@ -76,7 +75,6 @@ export interface MiningClaim {
   readonly signature: Uint8Array;
 }
 
-/** Returns the bytes that a member signs for a MiningClaim. */
 export function claimBytes(genesis: Hash, term: number): Buffer {
   const number = Buffer.alloc(8);
   number.writeBigUInt64LE(BigInt(term));

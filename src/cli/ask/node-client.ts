@@ -56,7 +56,6 @@ export class NodeClient {
     }
   }
 
-  /** The address of the node's REST API. */
   get url(): string {
     return this.#api.url;
   }
@@ -81,7 +80,6 @@ export class NodeClient {
     return this.call((api) => api.ask(route, input, options));
   }
 
-  /** See `MinichainClient.events`. */
   events(options: EventsOptions): AsyncGenerator<ReceivedEvent, void, void> {
     return this.#api.events(options);
   }
@@ -92,7 +90,6 @@ export function asAnswer<T>(body: T): Answer<T> {
   return { body, text: JSON.stringify(body), eventId: undefined };
 }
 
-/** Converts a client library error to a CliError, with the original error as its `cause`. */
 export function toCliError(error: MinichainError): CliError {
   return Object.assign(reportOf(error), { cause: error });
 }
@@ -132,10 +129,7 @@ function refusal({ status, code, retryAfterMs = 0, isTransient }: MinichainError
   return new CliError(isRedirect ? `${message}: check --url` : message, EXIT.failed);
 }
 
-/**
- * Returns advice for an unreachable node.
- * @param reason the result of `connectionReason`.
- */
+/** @param reason the result of `connectionReason`. */
 function reachHint(reason: string): string {
   return HINTS.find(([pattern]) => pattern.test(reason))?.[1] ?? START_HINT;
 }

@@ -4,7 +4,6 @@ import { count, plural, printable } from '../output/format.js';
 import type { NodeClient } from './node-client.js';
 import { newestEntries } from './search-texts.js';
 
-/** Number of recent blocks that are searched for a hash prefix. */
 const MAX_SEARCHED_BLOCKS = 2_000;
 
 const KINDS = {

@@ -12,9 +12,7 @@ interface EntryWait {
   readonly line: ProgressLine;
   /** Confirmations to wait for. The default is 1, the entry's own block. */
   readonly confirmations?: number;
-  /** Whether to wait until the entry is final. */
   readonly final?: boolean;
-  /** Whether to ask the node to mine the blocks that are still needed for the confirmations. */
   readonly mine?: boolean | undefined;
   readonly onProgress?: (status: TransactionStatus) => void;
 }

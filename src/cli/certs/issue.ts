@@ -10,7 +10,6 @@ const { digitalSignature, keyCertSign, cRLSign } = x509.KeyUsageFlags;
  */
 const DNS_NAME = /^(?!\d+$)[A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63})*$/;
 
-/** The validity period of a certificate. */
 export interface Validity {
   readonly notBefore: Date;
   readonly notAfter: Date;
@@ -22,7 +21,6 @@ export interface Issued {
   readonly key: string;
 }
 
-/** Creates a certificate authority with a new key and a self-signed certificate. */
 export async function createAuthority(name: string, validity: Validity): Promise<Issued> {
   const keys = await createKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({

@@ -17,7 +17,6 @@ interface Options extends DatabaseOptions {
   readonly members?: string;
 }
 
-/** The --json output: the data directory and a summary of the backup. */
 type Outcome = BackupSummary & { readonly dataDir: string; readonly file?: string };
 
 export function backupCommand(terminal: Terminal): Command {

@@ -30,7 +30,6 @@ interface OwnMember {
   readonly hasVote: boolean;
 }
 
-/** The effective configuration, as printed in text or JSON form. */
 interface ConfigSummary {
   readonly nodeId: string;
   readonly network: string;
@@ -139,7 +138,6 @@ function describe(summary: ConfigSummary, { node, rpc }: NodeConfig): [string, s
   return rows;
 }
 
-/** Describes who can reach a server that listens on this address. */
 function reachOf(host: string, port: number): string {
   if (isLoopback(host)) return `only this machine (port ${port})`;
   return isWildcardHost(host)

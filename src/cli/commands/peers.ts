@@ -8,7 +8,6 @@ import type { Terminal } from '../output/terminal.js';
 
 const ADDRESS_WIDTH = 48;
 const PROBLEM_WIDTH = 300;
-/** Maximum number of connection problems to list below the table. */
 const MAX_PROBLEMS = 5;
 
 export function peersCommand(terminal: Terminal): Command {

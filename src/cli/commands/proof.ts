@@ -109,7 +109,6 @@ function keysOf(path: string, lines: readonly SignerLine[]): string {
   throw new CliError(`${printable(path)} has ${keys.length} Ed25519 keys: it must have 1 to ${MAX_KEYS}`, EXIT.usage);
 }
 
-/** Fetches the proof and returns it unchanged. */
 async function read(
   client: NodeClient,
   id: string,

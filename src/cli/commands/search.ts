@@ -33,7 +33,6 @@ interface Hit {
 
 interface Found {
   readonly hits: readonly Hit[];
-  /** Number of blocks that were searched. */
   readonly blocks: number;
   /** The option that ended the search early; null if everything was searched. */
   readonly stoppedBy: 'blocks' | 'limit' | null;

@@ -113,7 +113,6 @@ function inWords(outcome: Exclude<Witnessed, { kind: 'alarm' }>): string {
   return `block ${count(block.height)} (${block.hash}) signed, by entry ${printable(entry)}\n`;
 }
 
-/** Gives the witness access to a node's chain over REST. */
 class NodeChain implements WitnessedChain {
   constructor(
     private readonly client: NodeClient,
@@ -155,7 +154,6 @@ class NodeChain implements WitnessedChain {
   }
 }
 
-/** The network and key that a state file belongs to. */
 interface StateOwner {
   readonly genesis: string;
   /** Fingerprint of the key. */

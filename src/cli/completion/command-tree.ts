@@ -19,7 +19,6 @@ interface ArgumentNode {
   readonly isVariadic: boolean;
 }
 
-/** The completion data of a command. */
 export interface CommandNode {
   /** Command names after the program name. Empty for the program itself. */
   readonly path: readonly string[];
@@ -29,7 +28,6 @@ export interface CommandNode {
   readonly arguments: readonly ArgumentNode[];
 }
 
-/** Builds the completion tree from the command definitions. */
 export function commandTree(command: Command, path: readonly string[] = []): CommandNode {
   const commands = command.commands.map((child) => commandTree(child, [...path, child.name()]));
   const names = commands.map((child) => child.path.at(-1)!);

@@ -16,7 +16,6 @@ const FINITE_DEVICES = /^\/(dev\/(null|stdin|tty|fd\/\d+)|proc\/(self|\d+)\/fd\/
 /** Paths such as /dev/stdout and /proc/self/fd/1, which look like regular files if the stream is redirected to one. */
 const DEVICE_PATH = /^\/(dev\/(std|fd)|proc\/)/;
 
-/** The properties of a file that proofs use. */
 export interface DataFile {
   readonly sha256: Buffer;
   /** The file's content, or undefined for a large file. */
@@ -25,7 +24,6 @@ export interface DataFile {
   readonly modifiedMs: number;
 }
 
-/** An input that a command reads. */
 interface Input {
   /** A file, a pipe, a device, or - for `stdin`. */
   readonly path: string;

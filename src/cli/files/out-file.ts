@@ -129,10 +129,7 @@ function targetOf(path: string): string {
   throw Object.assign(new Error('too many links'), { code: 'ELOOP' });
 }
 
-/**
- * Creates an output directory and its parents.
- * @throws CliError
- */
+/** @throws CliError */
 export function makeOutDirectory(path: string): void {
   try {
     makeDirectory(path);
@@ -156,7 +153,6 @@ export function makeTemporaryDirectory(): string {
   }
 }
 
-/** Converts a failed write to a CliError that explains the reason. */
 export function unwritable(path: string, error: unknown): CliError {
   const { code = (error as Error).message } = error as NodeJS.ErrnoException;
   return new CliError(`cannot write ${printable(path)}: ${REASONS[code] ?? code}`, EXIT.failed);

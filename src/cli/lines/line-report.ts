@@ -1,6 +1,5 @@
 import type { Output } from '../output/terminal.js';
 
-/** Tracks what happened to the lines of one run, and reports problems on standard error. */
 export class LineReport {
   posted = 0;
   skipped = 0;

@@ -29,10 +29,7 @@ export interface LinesOptions {
   readonly json: boolean;
 }
 
-/**
- * Posts each line of standard input as an entry.
- * @throws CliError if any line was not posted.
- */
+/** @throws CliError if any line was not posted. */
 export async function submitLines(client: NodeClient, options: LinesOptions, terminal: Terminal): Promise<void> {
   const { keys, signingKey, goal, json } = options;
   const signer = signingKey === undefined ? undefined : await openStreamSigner(signingKey, terminal.env);

@@ -4,7 +4,6 @@ import type { Forks, TreeBlock } from '../../client/answers.js';
 const MAX_BLOCKS = 6_000;
 const KEPT_HEIGHTS = 2_000;
 
-/** A branch that forks off a node's chain. */
 interface SideBranch {
   /** Height of the last block that the branch and the chain share. */
   readonly forkHeight: number;
@@ -39,7 +38,6 @@ export class BlockTree {
     for (const block of blocks) this.add(block);
   }
 
-  /** Returns all blocks, highest first. */
   newest(): TreeBlock[] {
     return [...this.#blocks.values()].sort((a, b) => b.height - a.height || b.receivedMs - a.receivedMs);
   }

@@ -5,7 +5,6 @@ import { printable } from '../output/format.js';
 
 const MAX_REASON = 200;
 
-/** Returns a short, printable reason why a node is not responding, to show next to its name. */
 export function downReason(error: unknown): string {
   return printable(reasonOf(error instanceof CliError ? (error.cause ?? error) : error), MAX_REASON);
 }

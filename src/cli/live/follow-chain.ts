@@ -22,7 +22,6 @@ interface ChainListener {
  * cannot cause a gap.
  */
 export class ChainFollower {
-  /** The most recently emitted blocks, by ascending height. */
   readonly #emitted: { readonly height: number; readonly hash: string }[] = [];
 
   /** Height at which to continue if no block is remembered. */

@@ -28,7 +28,6 @@ export class LiveScreen {
   readonly #output: Output;
   readonly #input: KeyInput;
   readonly #listeners: { readonly stop: () => void; readonly redraw: () => void };
-  /** The lines that are currently on the screen. */
   #lines: readonly string[] = [];
   #isOpen = false;
 
@@ -63,7 +62,6 @@ export class LiveScreen {
     process.removeListener('exit', this.#restore).removeListener('uncaughtException', this.#restore);
   }
 
-  /** Writes the lines that have changed. */
   draw(lines: readonly string[]): void {
     if (!this.#isOpen) return;
     const count = Math.max(lines.length, this.#lines.length);

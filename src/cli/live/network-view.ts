@@ -114,7 +114,6 @@ export class NetworkView {
     if (wasDown) this.#add({ atMs: nowMs, nodeId: node.nodeId, text: 'is back' });
   }
 
-  /** Summarises the state of all nodes in one sentence. */
   sentence(): Sentence {
     const own = this.nodes.map(({ nodeId, link, tip }): NodeTip => ({ nodeId, isDown: link === 'down', tip }));
     const sync = this.nodes[0]?.status?.sync;

@@ -150,7 +150,6 @@ function stateOf({ link, reason, status, isMining }: NodeState): string {
   return status.mining.auto ? 'idle' : 'mines on demand';
 }
 
-/** Renders the peers that are not in the node table. */
 function peerLines(view: NetworkView, letters: Letters, { columns, paint }: Frame): string[] {
   const [home] = view.nodes;
   const followed = new Set(view.nodes.map(({ nodeId }) => nodeId));

@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { isWildcardHost } from '../../node/base/config/address.js';
 
-/** An address of this machine that others may reach. */
 export interface OwnHost {
   readonly host: string;
   /** Name of the network interface, such as "eth0" or "Wi-Fi". */

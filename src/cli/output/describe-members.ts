@@ -6,7 +6,6 @@ import { printable, wrapped } from './format.js';
 export const THREE_MEMBERS =
   'Four members are better than three: with three, one dishonest member can make two conflicting blocks final while the other two are cut off from each other';
 
-/** Lists the voters and the number of votes that a block needs. */
 export function describeVoters(names: readonly string[]): string {
   return `${list(names.map((name) => printable(name)))}; a final block needs ${quorumOf(names.length)}`;
 }

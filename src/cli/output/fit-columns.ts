@@ -6,7 +6,6 @@ const MIN_WIDTHS = { middle: 13, end: 8 } as const;
 
 /** How a table may shrink to the width of a terminal; columns are named by their headings. */
 export interface Fit {
-  /** Available width in terminal cells. */
   readonly width: number;
   /** Columns that may be shortened, and where. They are shortened in this order. */
   readonly cuts?: Readonly<Record<string, keyof typeof MIN_WIDTHS>>;

@@ -11,7 +11,6 @@ interface GraphLine {
   readonly run?: Forks['runs'][number];
 }
 
-/** A block, or a collapsed run of blocks. */
 interface Row {
   readonly height: number;
   readonly block?: TreeBlock;

@@ -127,7 +127,6 @@ function isInTerminal(): boolean {
 
 interface SshKey {
   readonly path: string;
-  /** Whether the key has a passphrase. */
   readonly isLocked: boolean;
 }
 

@@ -14,7 +14,6 @@ const SIGNATURE_BYTES = 64;
 const RESPONSE_BYTES = 1 + 3 * LENGTH_BYTES + 'ssh-ed25519'.length + SIGNATURE_BYTES;
 
 /**
- * Asks the agent for an Ed25519 signature.
  * @param keyBlob the public key in SSH's wire format.
  * @throws CliError
  */

@@ -43,7 +43,6 @@ export function sign(_algorithm: null, message: Uint8Array, { key }: { key: Uint
   return Buffer.from(ed25519.sign(message, key.slice(-32)));
 }
 
-/** A key in DER: SubjectPublicKeyInfo or PrivateKeyInfo. */
 interface DerKey {
   readonly key: Uint8Array;
   readonly type: 'spki' | 'pkcs8';

@@ -2,7 +2,6 @@
 // bytes, so this format must never change.
 import type { Hash } from '../codec.js';
 
-/** The position of an entry in the chain. */
 export interface Position {
   readonly height: number;
   /** Index among the block's transactions. The coinbase has index 0, so the first entry has 1. */

@@ -13,7 +13,6 @@ export interface Approval {
   readonly serial: number;
 }
 
-/** A proposal that members have approved, and the keys whose approval it still needs. */
 export interface PendingChange {
   readonly proposal: Proposal;
   readonly approved: readonly ListedMember[];

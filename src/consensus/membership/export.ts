@@ -104,7 +104,6 @@ function writableDates(
   return { validAfter: validAfter > 0 ? validAfter : undefined, validBefore };
 }
 
-/** Returns the fingerprint of the export that ends with the last of these versions. */
 export function fingerprintOfVersions(versions: ListVersions): string {
   return fingerprintOfText(writeExport(versions));
 }

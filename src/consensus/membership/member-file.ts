@@ -8,7 +8,6 @@ export interface FileKey extends DatedMember {
   readonly isStolen: boolean;
 }
 
-/** The Ed25519 keys of the file whose namespaces include this network. */
 export function fileKeysOf({ lines, stolen }: SignerFile, genesis: Hash): FileKey[] {
   const keysOf = (some: readonly SignerLine[], isStolen: boolean): FileKey[] =>
     membersOf(

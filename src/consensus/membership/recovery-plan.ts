@@ -82,10 +82,7 @@ export function locateBlock(block: BlockNode): LocatedBlock {
   return { hash: block.hash, height: block.height, locator };
 }
 
-/**
- * Returns the version that the plan installs.
- * @throws RecoveryError if that version would be invalid.
- */
+/** @throws RecoveryError if that version would be invalid. */
 export function recoveredVersion(plan: RecoveryPlan): Version {
   const { abandoned, add, file, versions, otherLists, start, time, without } = plan;
   const now = inForce(versions);

@@ -5,7 +5,6 @@ import type { VotedChain } from '../finality.js';
 import { RecoveryError, locateBlock, type RecoveryPlan } from './recovery-plan.js';
 import { hasSameMembers, inForce, type ListVersions, type Version } from './version.js';
 
-/** The state of a stopped node. */
 export interface NodeKnowledge {
   readonly chain: Pick<VotedChain, 'node' | 'contains'>;
   readonly versions: ListVersions;

@@ -24,13 +24,11 @@ export interface RecoveryPoint {
   readonly droppedChild: Hash | undefined;
 }
 
-/** A proposed next version of the member list. */
 export interface Proposal {
   readonly number: number;
   /** The id of the previous version. */
   readonly after: string;
   readonly members: readonly ListedMember[];
-  /** The keys that this version declares stolen. */
   readonly stolen: readonly MemberKey[];
   /** Version 1 only: the lines of members.txt, if it has dates. */
   readonly dated: readonly DatedMember[];
@@ -177,7 +175,6 @@ export function readVersions(zero: Version, texts: readonly string[]): ListVersi
   return versions;
 }
 
-/** Reports whether the list has at least one member and no duplicate name or key. */
 export function isWellFormed(members: readonly ListedMember[]): boolean {
   const distinct = (values: readonly string[]): boolean => new Set(values).size === members.length;
   return members.length > 0 && distinct(members.map(({ name }) => name)) && distinct(members.map(({ key }) => key));

@@ -29,7 +29,6 @@ export interface NumberedLine extends SignerLine {
   readonly lineNumber: number;
 }
 
-/** The content of members.txt. */
 export interface SignerFile {
   readonly lines: readonly NumberedLine[];
   /** The lines that begin with `# stolen`. Other programs treat them as comments. */
@@ -102,7 +101,6 @@ function keyCountOf(text: string): number {
 }
 
 /**
- * Parses one line.
  * @returns a string with an error message if the line is invalid. Returns undefined if the line is for a certificate
  * authority, which signs no entries.
  */

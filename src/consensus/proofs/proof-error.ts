@@ -53,7 +53,6 @@ export class ProofError extends Error {
   }
 }
 
-/** Calls `check` and returns its result, or undefined if it throws a ProofError. */
 export function unlessRefused<T>(check: () => T): T | undefined {
   try {
     return check();

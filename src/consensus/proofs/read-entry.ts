@@ -4,7 +4,6 @@ import { fingerprintOf } from '../ssh-signature.js';
 import { checkSignature, checkTransaction, decodeTransaction, isEntry, type Entry } from '../transaction.js';
 import { ProofError } from './proof-error.js';
 
-/** An entry, and the fingerprint of its signing key if the signature was verified. */
 export interface ReadEntry {
   readonly entry: Entry | undefined;
   readonly author: string | undefined;

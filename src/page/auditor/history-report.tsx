@@ -49,7 +49,6 @@ export function HistoryReport({ result, nowSeconds }: { result: HistoryResult; n
   );
 }
 
-/** Returns the result as lines of text for the saved report. */
 export function historyReportLines(result: HistoryResult, nowSeconds: number): string[] {
   if (result.kind !== 'proven') return [textOf(notProven(result)), problemOf(result), ''];
   const file = say`${{ name: `${result.folder}history.jsonl` }} has the SHA-256 ${result.proven.sha256}.`;

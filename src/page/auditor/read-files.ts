@@ -4,10 +4,8 @@ import { HISTORY_FILE, MAX_HISTORY_FILE_BYTES } from '../../consensus/proofs/his
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { MAX_TLOG_BYTES } from '../../consensus/proofs/log/tlog-proof.js';
 
-/** Documents are read in chunks of this size. */
 const CHUNK_BYTES = 4 * 1024 * 1024;
 
-/** A file that has not been read yet. */
 export interface Source {
   readonly path: string;
   readonly open: () => Promise<File>;

@@ -4,7 +4,6 @@ import { request } from '../model/rest.js';
 
 export type Consensus = typeof import('./consensus.js');
 
-/** Loads the browser build of src/consensus. */
 export function loadConsensus(): Promise<Consensus> {
   return import('./consensus.js');
 }

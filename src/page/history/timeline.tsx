@@ -18,7 +18,6 @@ const MAX_TITLE_KEY = 60;
 
 export interface TimelineProps {
   readonly entryKey: string;
-  /** Called to report whether any entry has the key. */
   readonly onFound: (isFound: boolean) => void;
 }
 

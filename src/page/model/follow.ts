@@ -2,7 +2,6 @@ import { computed, signal } from '@preact/signals';
 import { endNews, news, showNews } from './news.js';
 import type { EntryEvent, NodeEvent, BlockRef } from './wire.js';
 
-/** The progress of an entry at one node. */
 export interface Stage {
   /** When the entry reached the mempool, in milliseconds since the epoch by that node's clock. */
   readonly pendingMs: number | undefined;
@@ -10,7 +9,6 @@ export interface Stage {
   readonly block: BlockRef | undefined;
 }
 
-/** An entry that was posted on this page, with its progress at each node. */
 interface Followed {
   readonly id: string;
   readonly data: string;

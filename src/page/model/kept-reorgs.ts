@@ -54,7 +54,6 @@ function treeToKeep(record: ReorgRecord): readonly TreeBlock[] {
   return tree;
 }
 
-/** Returns only the fields needed to draw a block. */
 function plain({ hash, parent, height, miner, entries, run }: TreeBlock): TreeBlock {
   return { hash, parent, height, miner, entries, ...(run !== undefined && { run }) };
 }

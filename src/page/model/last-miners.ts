@@ -6,7 +6,6 @@ interface MinedBlock {
   readonly miner: string;
 }
 
-/** Returns the newest blocks of the active chain with their miners, newest first. */
 export function lastMiners(limit: number): MinedBlock[] {
   void blocks.version.value;
   const mined: MinedBlock[] = [];

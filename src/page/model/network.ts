@@ -37,10 +37,8 @@ const steps = new DrawnSteps({ nowMs: () => performance.now(), after: (ms, run) 
 /** Incremented when the home node's state is fetched again, which may mean that the node has restarted. */
 export const homeRestarts = signal(0);
 
-/** Incremented whenever a node's lab state may have changed. */
 export const labChanges = signal(0);
 
-/** Incremented whenever the state of the classroom changes. */
 export const classChanges = signal(0);
 
 /**

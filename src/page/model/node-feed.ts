@@ -2,7 +2,6 @@ import { followStream, unfollowStream } from '../streams/streams.js';
 import { requestSequenced, sequenceOf } from './rest.js';
 import type { NodeEvent, Snapshot } from './wire.js';
 
-/** Delay before retrying after a node's state could not be fetched. */
 const RETRY_MS = 1_500;
 /** A GET /forks request covers this many block heights. */
 export const TREE_HEIGHTS = 10_000;

@@ -6,7 +6,6 @@ import { showNews } from './news.js';
 import type { TreeBlock } from '../tree/tree-block.js';
 import type { BlockRef, Reorg, TipEvent } from './wire.js';
 
-/** A reorganisation that the page saw. */
 export interface ReorgRecord {
   /** The nodes that switched from the same old tip to the same new tip, earliest first. */
   readonly nodeIds: readonly string[];

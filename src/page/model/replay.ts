@@ -39,12 +39,10 @@ export const replayed = computed(() => {
   return { record, hash, top: at === steps.length - 1 ? hash : record.previous.hash };
 });
 
-/** Returns the blocks as they were when the reorganisation ended. */
 export function treeThen(record: ReorgRecord): readonly TreeBlock[] {
   return record.tree ?? blocksThen(blocks.all(), record);
 }
 
-/** Opens a replay at its first step, for the user to step through. */
 export function openReplay(record: ReorgRecord): void {
   replay.value = { record, steps: stepsOf(record), at: 0, isPlaying: false };
   stepTo(0);

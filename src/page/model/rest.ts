@@ -10,7 +10,6 @@ export { MinichainError };
 /** Matches the errors that Chromium, Firefox, Safari and Vite report when a lazy chunk cannot be loaded. */
 const MISSING_PART = /imported module|importing a module|preload CSS/i;
 
-/** Returns a user-facing description of an error. */
 export function reasonOf(error: unknown): string {
   if (error instanceof MinichainError) {
     const { height } = error.problem;
@@ -21,15 +20,11 @@ export function reasonOf(error: unknown): string {
   return MISSING_PART.test(message) ? t('ui.missingPart') : message;
 }
 
-/** Returns the notice to show while a request is retried after a transient error. */
 export function retryNoticeOf(error: MinichainError): string {
   return error.code === 'block-damaged' ? reasonOf(error) : t('ui.askingAgain');
 }
 
-/**
- * Requests a route from the node at the given URL.
- * @throws MinichainError if the node rejects the request, is unreachable or times out.
- */
+/** @throws MinichainError if the node rejects the request, is unreachable or times out. */
 export async function request<R extends Route>(
   node: string,
   route: R,
@@ -39,10 +34,7 @@ export async function request<R extends Route>(
   return (await responseOf(node, route, input, options)).body;
 }
 
-/**
- * Fetches JSON from any URL.
- * @throws MinichainError
- */
+/** @throws MinichainError */
 export async function getJson(url: string): Promise<unknown> {
   const { http, path } = locate(url);
   return (await http.json('GET', path)).body;

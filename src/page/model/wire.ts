@@ -13,7 +13,6 @@ import type {
 
 export type { EntryEvent, Forks, PeerEvent, TipEvent };
 export type ForkBlock = TreeBlock;
-/** A block's hash and height. */
 export type BlockRef = Forks['tip'];
 export type Reorg = NonNullable<TipEvent['reorg']>;
 export type PeerRow = Peers['peers'][number];
@@ -21,7 +20,6 @@ export type Entry = TransactionView;
 /** An event from GET /events, except `reset`, which NodeFeed handles itself. */
 export type NodeEvent = Exclude<FeedEvent, { type: 'reset' }>;
 
-/** The state that the page fetches from a node when it connects or reconnects. */
 export interface Snapshot {
   readonly status: Status;
   readonly peers: readonly PeerRow[];

@@ -1,8 +1,6 @@
 import { signal } from '@preact/signals';
 
-/** A prompt for a write token, shown by the token dialog. */
 export interface TokenQuestion {
-  /** Origin of the node that requires a token. */
   readonly origin: string;
   /** Whether the node has just rejected a token. */
   readonly isWrong: boolean;
@@ -10,7 +8,6 @@ export interface TokenQuestion {
   readonly answer: (token: string | undefined) => void;
 }
 
-/** The prompt that is currently open. */
 export const tokenQuestion = signal<TokenQuestion | undefined>(undefined);
 
 /** The last token sent to each node, by origin. Tokens are kept in memory only. */

@@ -18,13 +18,11 @@ interface Found {
   readonly view: StoredBlock;
   /** The block, decoded in the browser by the same code that a node uses. */
   readonly block: Block;
-  /** The URL from which the block was fetched. */
   readonly url: string;
 }
 
 const MAX_ENTRIES = 50;
 
-/** Shows a block's entries and its header bytes. */
 export function BlockPage({ id }: { readonly id: string }): JSX.Element {
   const tip = home.value?.tip?.hash ?? '';
   const { value, error } = useAnswer(`${id} ${tip} ${finalBlock.value?.hash}`, () => findBlock(id));

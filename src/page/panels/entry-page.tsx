@@ -17,7 +17,6 @@ function untimed({ kind }: TransactionStatus): string {
   return t(kind === 'signed' ? 'entry.untimed' : 'entry.byMiner');
 }
 
-/** Shows an entry and its status at each node. */
 export function EntryPage({ id }: { readonly id: string }): JSX.Element {
   const tips = nodes.value.map(({ tip, link }) => `${tip?.hash} ${link}`).join();
   const url = `${HOME_URL}/transactions/${encodeURIComponent(id)}`;

@@ -63,7 +63,6 @@ function fieldsOf({ header }: Block): readonly Field[] {
   ];
 }
 
-/** Shows the header bytes that are hashed, and explains the selected field. */
 export function HeaderBytes({ block }: { readonly block: Block }): JSX.Element {
   const [chosen, setChosen] = useState(FIELD_COUNT - 1);
   const fields = fieldsOf(block);

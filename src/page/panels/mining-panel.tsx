@@ -7,10 +7,8 @@ import { HOME_URL, nodes, triesPerBlock, type NodeState } from '../model/network
 import { NodeBadge, NodeName } from '../ui/node-badge.jsx';
 import { Panel } from '../ui/panel.jsx';
 
-/** Number of recent blocks whose miners are shown. */
 const LAST_WINNERS = 24;
 
-/** Shows which nodes are mining, their hash rates, and who mined the latest blocks. */
 export function MiningPanel(): JSX.Element {
   const tries = triesPerBlock.value;
   const digits = Math.round(Math.log2(tries) / 4);

@@ -8,7 +8,6 @@ import { Panel } from '../ui/panel.jsx';
 const RADIUS = 62;
 const SIZE = { width: 220, height: 190 } as const;
 
-/** Shows the connections between nodes and each node's tip. */
 export function NetworkPanel(): JSX.Element {
   void blocks.version.value;
   const { peers = [], nodeId = '', link } = home.value ?? {};

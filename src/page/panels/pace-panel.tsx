@@ -7,14 +7,12 @@ import { request } from '../model/rest.js';
 import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
 
-/** Number of recent blocks in the chart. */
 const BLOCKS = 50;
 /** Number of recent block intervals that are read out to screen readers. */
 const SPOKEN = 10;
 /** Radius of a dot. The chart needs this much margin, or dots at its edge would stick out. */
 const DOT = 5;
 
-/** Charts the recent block intervals against the target interval, and the difficulty of each block. */
 export function PacePanel(): JSX.Element {
   const { value: pace } = useAnswer(home.value?.tip?.hash ?? '', () =>
     request(HOME_URL, 'GET /chain/pace', { query: { blocks: BLOCKS } }),

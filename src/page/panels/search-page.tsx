@@ -12,7 +12,6 @@ import { hrefOf, type Route } from '../model/route.js';
 import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
 
-/** Number of recent blocks that a text search scans. */
 const TEXT_BLOCKS = 2_000;
 const PAGE_BLOCKS = 500;
 const MAX_HITS = 50;
@@ -26,7 +25,6 @@ interface Hit {
 
 interface Result {
   readonly hits: readonly Hit[];
-  /** A sentence that describes what was searched. */
   readonly scope: string;
 }
 

@@ -6,7 +6,6 @@ import { searchNonce } from './search.js';
 const sha256d = (bytes: Uint8Array): Uint8Array => sha256(sha256(bytes));
 
 export interface MineRequest {
-  /** The 80-byte encoded header. */
   readonly header: Uint8Array;
   readonly bits: number;
 }

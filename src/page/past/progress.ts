@@ -9,7 +9,6 @@ export interface PastProgress {
   readonly text: string;
   /** The largest number of blocks that were invalid at the same time. */
   readonly broken: number;
-  /** Number of hashes tried while mining the blocks again. */
   readonly hashes: number;
   /** Whether the text has been changed and all blocks are valid again. */
   readonly isDone: boolean;

@@ -47,11 +47,8 @@ export function withHeader(rules: Rules, block: Block, changes: Partial<BlockHea
   return rules.createBlock({ ...block.header, ...changes }, block.transactions);
 }
 
-/** The context needed to validate a range of blocks. */
 interface RangeContext {
-  /** Height of the first block. */
   readonly firstHeight: number;
-  /** Hash of the first block's parent. */
   readonly parentHash: string;
   readonly params: ConsensusParams;
   /**

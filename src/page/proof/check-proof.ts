@@ -29,7 +29,6 @@ export const MAX_PROOF_BYTES = 100 * 1024 * 1024;
  */
 const HISTORY_START = /^\{"key":"minichain\/statement\/|^\{"height":\d+,"index":\d+,"time":/;
 
-/** A proof that was checked. */
 export type Subject = WorkSubject | { readonly form: ProofForm; readonly signed: TlogProven | ProofError };
 
 interface WorkSubject {
@@ -98,7 +97,6 @@ async function homeHeaders(signal: AbortSignal): Promise<TrustedHeaders> {
   return runInSlices(stepsToTrust([headers]), signal);
 }
 
-/** How a proof's chain relates to the home node's chain. */
 export type ChainRelation =
   | { readonly kind: 'on-chain' | 'off-chain' }
   | { readonly kind: 'other-network'; readonly network: string; readonly genesis: string };

@@ -7,7 +7,6 @@ interface DropZoneProps {
   readonly children: ComponentChildren;
 }
 
-/** An area that accepts a dropped file. */
 export function DropZone({ onFile, children }: DropZoneProps): JSX.Element {
   const [isOver, setOver] = useState(false);
   const onDragOver = (event: DragEvent): void => {
@@ -33,7 +32,6 @@ export function DropZone({ onFile, children }: DropZoneProps): JSX.Element {
   );
 }
 
-/** A file input for choosing a proof. */
 export function FilePicker({ onFile }: { readonly onFile: (file: File) => void }): JSX.Element {
   const take = (input: HTMLInputElement): void => {
     const file = input.files?.[0];

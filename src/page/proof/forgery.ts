@@ -8,7 +8,6 @@ const ROOT = { from: 36 * 2, to: 68 * 2 } as const;
 
 /** The next edit that a forger would make to conceal a change lower in the Merkle path. */
 export interface Forgery {
-  /** The button label. */
   readonly label: string;
   readonly proof: JsonProof;
 }

@@ -9,7 +9,6 @@ import { HexField, SegmentNames } from './hex-field.jsx';
 import { HEADER_SEGMENTS } from './proof-bytes.js';
 import { isHeaderGood, type Verdict } from './verdict.js';
 
-/** Number of headers revealed by one click on a collapsed range. */
 const HEADERS_PER_CLICK = 10;
 
 interface HeadersListProps {

@@ -4,7 +4,6 @@ import { t } from '../model/format.js';
 import { changedBytes, marked, shownRanges, shiftedDigit, withDigit, type Segment } from './proof-bytes.js';
 
 interface HexFieldProps {
-  /** The field's label for screen readers. */
   readonly name: string;
   readonly hex: string;
   /** The original value. Bytes that differ from it are highlighted. */
@@ -88,7 +87,6 @@ export function HexField({ name, hex, before, segments = [], onChange }: HexFiel
   );
 }
 
-/** A legend with the colours and names of a field's segments. */
 export function SegmentNames({ segments }: { readonly segments: readonly Segment[] }): JSX.Element {
   return (
     <ul class="segments">

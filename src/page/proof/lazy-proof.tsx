@@ -11,7 +11,6 @@ async function loadPanel(): Promise<{ ProofPanel: typeof import('./proof-panel.j
   return { ProofPanel };
 }
 
-/** Loads the proof panel and the verification code on first use. */
 export function LazyProof(props: ProofPanelProps): JSX.Element {
   const { value: panel, error } = useAnswer('', loadPanel);
   if (error !== undefined) return <p class="notice">{error}</p>;

@@ -15,13 +15,11 @@ interface Pair {
 
 /** The Merkle path from an entry to its block, computed from a proof even if the proof is inconsistent. */
 export interface MerklePath {
-  /** The hash of the entry's bytes. */
   readonly entryHash: Hash;
   /** The entry id stated in the proof. The path starts here. */
   readonly id: Hash;
   /** One pair per level, from the entry upwards. */
   readonly pairs: readonly Pair[];
-  /** The computed Merkle root. */
   readonly root: Hash;
   /** The Merkle root in the block's header, or undefined if the proof lacks that header. */
   readonly headerRoot: Hash | undefined;

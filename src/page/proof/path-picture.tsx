@@ -25,7 +25,6 @@ interface PictureProps {
   readonly before: MerklePath;
 }
 
-/** Draws the Merkle path from an entry to its block, and marks where it is broken. */
 export function PathPicture({ proof, path, verdict, before }: PictureProps): JSX.Element {
   const { pairs, root, headerRoot, entryHash, id } = path;
   const rootY = CHAIN.height + GAP;
@@ -134,7 +133,6 @@ function HashBox({ x, y, kind, label, hash, isChanged }: HashBoxProps): JSX.Elem
   );
 }
 
-/** Shows whether the two hashes that meet at this point are equal. */
 function Mark({
   x = WIDTH / 2,
   y,
@@ -159,7 +157,6 @@ function Mark({
   );
 }
 
-/** Draws the entry's block between the earlier and the later blocks. */
 function ChainRow({
   proof,
   verdict,
@@ -235,7 +232,6 @@ function ChainBox({
   );
 }
 
-/** An arrow from a header to its parent. */
 function ChainArrow({
   from,
   to,

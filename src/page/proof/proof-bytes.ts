@@ -16,7 +16,6 @@ export interface Segment {
   readonly to: number;
 }
 
-/** An edited part and the offsets of its changed bytes. */
 export interface Change {
   readonly part: Part;
   readonly bytes: readonly number[];
@@ -83,7 +82,6 @@ export function changesOf(proof: JsonProof, before: JsonProof): Change[] {
   });
 }
 
-/** Adds a "changed" marker to a label if `isChanged` is true. */
 export const marked = (label: string, isChanged: boolean): string => (isChanged ? t('proof.marked', { label }) : label);
 
 /** Returns the offsets of the bytes that differ between two hex strings of equal length. */
@@ -116,7 +114,6 @@ export function shownRanges(length: number, changed: readonly number[]): (readon
   return ranges;
 }
 
-/** Decodes a transaction, or returns undefined if the bytes are malformed. */
 export function readTransaction(hex: string): Transaction | undefined {
   try {
     return decodeTransaction(Buffer.from(hex, 'hex'));

@@ -14,7 +14,6 @@ interface ProofOfferProps {
   readonly onCheck: (url: string) => void;
 }
 
-/** The outcome of requesting the entry's proof from the node. */
 type Answer = { readonly kind: 'given' } | { readonly kind: 'refused'; readonly code: string; readonly detail: string };
 
 const HEADER_JSON_BYTES = 163;
@@ -144,7 +143,6 @@ function Refused({
   }
 }
 
-/** Shown for an entry that is not in a block yet and therefore has no proof. */
 function Pending(): JSX.Element {
   const [error, setError] = useState('');
   const mine = async (): Promise<void> => {

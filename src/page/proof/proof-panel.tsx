@@ -19,15 +19,12 @@ import { Workshop } from './workshop.jsx';
 export interface ProofPanelProps {
   /** The entry id. If omitted, the panel only checks files. */
   readonly id?: string;
-  /** Hash of the block in which to prove the entry. */
   readonly block?: string;
-  /** Whether the entry is known not to be in a block yet. */
   readonly isPending?: boolean;
 }
 
 interface Checked {
   readonly subject: Subject;
-  /** The name of the checked file, for the heading. */
   readonly name: string;
   readonly isFromNode: boolean;
   /** Sequence number of this check within the panel. */

@@ -14,7 +14,6 @@ export interface ValidVerdict {
 export interface InvalidVerdict {
   readonly holds: false;
   readonly check: ProofCheck;
-  /** The error message of the failed check. */
   readonly reason: string;
   /** Height of the invalid header, if the failure concerns a header. */
   readonly height: number | undefined;
@@ -22,10 +21,7 @@ export interface InvalidVerdict {
 
 export type Verdict = ValidVerdict | InvalidVerdict;
 
-/**
- * Runs a check and returns its verdict.
- * @throws any error other than ProofError. Such an error indicates a fault in the check itself.
- */
+/** @throws any error other than ProofError. Such an error indicates a fault in the check itself. */
 export async function runCheck(verify: () => Promise<Proven>): Promise<Verdict> {
   try {
     const proven = await verify();
@@ -58,12 +54,10 @@ export function isHeaderGood(verdict: Verdict, height: number): boolean | undefi
   return height < verdict.height || AFTER_HEADERS.has(verdict.check) || undefined;
 }
 
-/** Returns a short description of a failure of this check. */
 export function titleOf(check: ProofCheck): string {
   return t(`proof.wrong.${check}`);
 }
 
-/** Explains to a beginner why a proof that fails this check is invalid. */
 export function whyOf(check: ProofCheck): string {
   return t(`proof.why.${check}`);
 }

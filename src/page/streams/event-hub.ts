@@ -26,7 +26,6 @@ interface Tab {
   lastMessageMs: number;
 }
 
-/** The event stream of one node. */
 class NodeStream {
   /** Tabs that have been told to fetch a snapshot and have received every event since. */
   readonly joined = new Set<Tab>();

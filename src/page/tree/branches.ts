@@ -1,6 +1,5 @@
 import type { TreeBlock } from './tree-block.js';
 
-/** The blocks of the tree, indexed by hash and by parent. */
 export interface TreeIndex {
   readonly byHash: ReadonlyMap<string, TreeBlock>;
   readonly children: ReadonlyMap<string, readonly TreeBlock[]>;
@@ -19,7 +18,6 @@ interface Branch {
    */
   readonly from: number;
   readonly to: number;
-  /** Whether this is the chain in lane 0. */
   readonly isTop: boolean;
 }
 
@@ -39,7 +37,6 @@ export function indexTree(blocks: readonly TreeBlock[], tip: string): TreeIndex 
   };
 }
 
-/** Hashes of the chain that ends at a block. */
 export function chainTo(byHash: ReadonlyMap<string, TreeBlock>, tip: string): ReadonlySet<string> {
   const chain = new Set<string>();
   for (let at = byHash.get(tip); at !== undefined && !chain.has(at.hash); at = byHash.get(at.parent)) {

@@ -81,7 +81,6 @@ export const camera = computed(() => {
   };
 });
 
-/** Returns the visible part of the tree, in columns. */
 function visible(): { readonly from: number; readonly to: number } {
   const scale = grid.peek().column * zoom.peek();
   const { x } = camera.peek();
@@ -129,7 +128,6 @@ export function followTip(): void {
   chosenZoom.value = undefined;
 }
 
-/** Pans just far enough to make this column visible. */
 export function reveal(column: number): void {
   const { from, to } = visible();
   const scale = grid.value.column * zoom.value;

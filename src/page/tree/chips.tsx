@@ -22,7 +22,6 @@ const RISE = BOX_HEIGHT / 2 + 25;
 const POINTER = 5;
 const DELAY_LINE = 11;
 
-/** The layout of the chips above a block. */
 interface Row {
   readonly box: BlockBox;
   /**

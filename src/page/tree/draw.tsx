@@ -46,10 +46,7 @@ function describe(box: Box): string {
   return chips.length === 0 ? facts.join(', ') : t('tree.here', { block: facts.join(', '), who: chips });
 }
 
-/**
- * Draws the background behind the final blocks.
- * @param end the right edge, in columns.
- */
+/** @param end the right edge, in columns. */
 export function FinalGround({ end }: { readonly end: number }): JSX.Element {
   const right = end * grid.value.column;
   return (
@@ -155,7 +152,6 @@ interface LinesProps {
   readonly isFull: boolean;
 }
 
-/** Draws one or two lines of text centred in a box. */
 function Lines({ height, about, isFull }: LinesProps): JSX.Element {
   const isTwo = isFull && about !== '';
   return (

@@ -46,7 +46,6 @@ export function layout(blocks: readonly TreeBlock[], view: TreeView): Layout {
   return { boxes, edges, width: right };
 }
 
-/** Maps each height in the tree to its column. */
 function columnByHeight(columns: readonly Column[]): Map<number, Column> {
   const byHeight = new Map<number, Column>();
   for (const column of columns) {
@@ -102,7 +101,6 @@ function placeGhosts(
   return placed;
 }
 
-/** The part of a layout that the viewport shows. */
 interface Window {
   /** `from` and `to` are in columns. */
   readonly from: number;

@@ -65,7 +65,6 @@ export const finalEnd = computed(() => {
   return box.x + box.width * part;
 });
 
-/** The part of the tree that is rendered. */
 export const scene = computed(() => crop(tree.value, drawn.value));
 
 /**

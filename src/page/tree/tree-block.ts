@@ -1,4 +1,3 @@
-/** A block as the tree draws it. */
 export interface TreeBlock {
   readonly hash: string;
   readonly parent: string;
@@ -83,7 +82,6 @@ export interface GhostBox extends BoxPosition {
 
 export type Box = BlockBox | CapsuleBox | GhostBox;
 
-/** A link from a box to its parent's box. */
 export interface Edge {
   readonly key: string;
   readonly child: Box;

@@ -10,10 +10,8 @@ import { CurlLine } from './panel.jsx';
 
 /** The text being typed. It is kept outside the component so that it survives a visit to a detail view. */
 const draft = signal<string | undefined>(undefined);
-/** URL of the node to post to. */
 const target = signal(HOME_URL);
 
-/** Posts an entry to this node, or to another one that the page follows. */
 export function Composer(): JSX.Element {
   const text = draft.value ?? t('post.draft');
   const [error, setError] = useState('');

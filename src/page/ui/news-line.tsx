@@ -10,7 +10,6 @@ import { excerpt } from '../model/printable.js';
 import { hrefOf } from '../model/route.js';
 import { NodeName } from './node-badge.jsx';
 
-/** Maximum number of nodes whose arrival times are listed individually. */
 const MAX_ARRIVALS = 4;
 
 const MAX_TEXT_CHARS = 60;
@@ -48,7 +47,6 @@ function Reorganisation(): JSX.Element {
   );
 }
 
-/** Steps through a reorganisation, back and forth. */
 function Replay({ steps, at }: NonNullable<typeof replay.value>): JSX.Element {
   const next = useRef<HTMLButtonElement>(null);
   // Move the focus here, because the button that opened the replay may be far down the page or no longer exist.

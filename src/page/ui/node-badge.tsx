@@ -6,13 +6,11 @@ import { excerpt } from '../model/printable.js';
 
 const MAX_NAME_CHARS = 24;
 
-/** Returns the CSS class for a node's colour. */
 export function nodeColour(nodeId: string): string {
   const { colour } = badgeOf(nodeId);
   return colour === undefined ? 'node-stranger' : `node-${colour}`;
 }
 
-/** A node's letter on a background of the node's colour. */
 export function NodeBadge({ id }: { readonly id: string }): JSX.Element {
   return (
     <span class={`badge ${nodeColour(id)}`} aria-hidden="true">
@@ -21,7 +19,6 @@ export function NodeBadge({ id }: { readonly id: string }): JSX.Element {
   );
 }
 
-/** The badge and name of a node or of a guest miner. */
 export function NodeName({ id }: { readonly id: string }): JSX.Element {
   return (
     <span class="node-name">

@@ -8,7 +8,6 @@ import { curlLine, getJson, reasonOf } from '../model/rest.js';
 
 interface PanelProps {
   readonly title: string;
-  /** The URL whose response the panel displays. */
   readonly url: string;
   readonly aside?: ComponentChildren;
   readonly children: ComponentChildren;
@@ -45,7 +44,6 @@ export function Panel({ title, url, aside, children, class: extra = '' }: PanelP
   );
 }
 
-/** Shows a shell command with a button that copies it. */
 export function CurlLine({ line }: { readonly line: string }): JSX.Element {
   const [copied, setCopied] = useState('');
   const copy = async (): Promise<void> => {

@@ -4,7 +4,6 @@ import { rich, t } from '../model/format.js';
 import { nodes } from '../model/network.js';
 import { tokenQuestion, type TokenQuestion } from '../model/write-token.js';
 
-/** Prompts for a write token after a node has rejected a write. */
 export function TokenDialog(): JSX.Element | null {
   const question = tokenQuestion.value;
   return question === undefined ? null : <Question {...question} />;

@@ -18,7 +18,6 @@ export function timeArgument(text: string, nowMs = Date.now()): number {
   );
 }
 
-/** Formats a time in UTC, as in "2026-03-01 14:30:00". */
 export function utcTime(seconds: number): string {
   return new Date(seconds * 1_000).toISOString().slice(0, 19).replace('T', ' ');
 }

@@ -62,7 +62,6 @@ export function describeLosses(losses: Losses): string {
   }
 }
 
-/** Tells the operator what to do with a plan that was just written. */
 export function describeNextStep(plan: RecoveryPlan): string {
   const missing = missingSigners(plan);
   return missing.length === 0

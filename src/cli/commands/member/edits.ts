@@ -17,7 +17,6 @@ export interface EditContext {
    * every key.
    */
   readonly inForce: ListInForce | undefined;
-  /** Whether `--stolen` was given. */
   readonly isStolen: boolean;
   /** Current time in seconds since the epoch. */
   readonly now: number;
@@ -25,7 +24,6 @@ export interface EditContext {
 
 export interface Edit {
   readonly lines: readonly FileLine[];
-  /** A sentence that describes the edit. */
   readonly summary: string;
   readonly warnings: readonly string[];
 }

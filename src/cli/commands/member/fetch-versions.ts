@@ -2,10 +2,7 @@ import type { Members } from '../../../client/answers.js';
 import type { NodeClient } from '../../ask/node-client.js';
 import { CliError, EXIT } from '../../exit.js';
 
-/**
- * Fetches the versions of the member list. The last one is in force.
- * @throws CliError if the node has none.
- */
+/** @throws CliError if the node has none. */
 export async function fetchVersions(client: NodeClient): Promise<NonNullable<Members['versions']>> {
   const { summary, versions } = (await client.ask('GET /members', {})).body;
   if (summary === null) throw new CliError('the node has no member list (no-members)', EXIT.failed);

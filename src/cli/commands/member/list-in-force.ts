@@ -7,7 +7,6 @@ export interface Voter {
   readonly key: string;
 }
 
-/** What a node reports about the member list. */
 export interface ListInForce {
   /**
    * The version number of the list. Undefined if the node runs an older release of minichain, which reads members.txt

@@ -39,7 +39,6 @@ export interface OtsJob {
   readonly older: Buffer | undefined;
 }
 
-/** A summary of the proof that was written. */
 export interface Stamped {
   readonly proven: Proven;
   /** Undefined without --anchor. */

@@ -36,7 +36,6 @@ export async function verifyTlogProof(
   stdout.write(options.json ? `${JSON.stringify(viewOf(proof, dataPath))}\n` : show(proof, dataPath, widthOf(stdout)));
 }
 
-/** Builds the --json output. */
 export function viewOf(proof: TlogProven, dataPath: string | undefined): object {
   const now = Date.now() / 1000;
   return {

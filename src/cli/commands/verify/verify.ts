@@ -132,7 +132,6 @@ async function verifyOne(path: string, options: VerifyOptions, terminal: Termina
   return verifyTlogProof(proof.bytes, options.data ?? document, options, terminal);
 }
 
-/** Returns a hint for a user who named the stamped file instead of the proof next to it. */
 function proofHint(path: string, { list }: VerifyOptions): string {
   if (isFile(`${path}${TLOG_SUFFIX}`)) return list ? '' : '; its .tlog-proof is beside it: give --members members.txt';
   const start = `${basename(path)}.`;

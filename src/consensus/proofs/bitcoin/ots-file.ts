@@ -51,7 +51,6 @@ export type KnownPath = OtsPath<KnownAttestation>;
 /** A detached OpenTimestamps proof (`.ots`). */
 interface OtsFile {
   readonly hash: (typeof HASHES)[keyof typeof HASHES][0];
-  /** Digest of the stamped file. */
   readonly digest: Buffer;
   readonly paths: readonly OtsPath[];
 }
@@ -102,10 +101,7 @@ export function decodeTimestamp(bytes: Uint8Array, length: number): OtsPath[] {
   return paths;
 }
 
-/**
- * Applies the steps to a message.
- * @throws ProofError `format` if a step uses an operation that OpenTimestamps calendars do not use.
- */
+/** @throws ProofError `format` if a step uses an operation that OpenTimestamps calendars do not use. */
 export function resultOf(message: Uint8Array, steps: readonly OtsStep[]): Buffer {
   let bytes: Uint8Array = message;
   for (const step of steps) {

@@ -17,7 +17,6 @@ export interface OtsRoute {
   readonly steps: readonly OtsStep[];
 }
 
-/** Encodes a proof that ends at the block with this height. */
 export function otsOfRoute({ digest, steps }: OtsRoute, height: number): Buffer {
   return encodeOts(digest, steps, height);
 }
@@ -68,7 +67,6 @@ export function bitcoinTimeOf(paths: readonly OtsPath[]): BitcoinTime {
   return { blocks: [...new Set(blocks)].toSorted((one, other) => one - other), calendars: [...new Set(calendars)] };
 }
 
-/** The contents of an OpenTimestamps proof that minichain created. */
 interface OtsProof {
   /** SHA-256 of the stamped file. */
   readonly digest: Buffer;

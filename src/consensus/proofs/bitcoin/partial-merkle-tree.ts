@@ -4,7 +4,6 @@ import { parentOf } from '../work/merkle-branch.js';
 import type { MerkleTree } from '../work/merkle-tree.js';
 import { ProofError } from '../proof-error.js';
 
-/** A transaction that the tree proves to be in the block. */
 interface Match {
   readonly id: Hash;
   /** Position in the block, starting at 0. */

@@ -20,7 +20,6 @@ export interface SignatureFile {
   readonly bytes: Uint8Array;
 }
 
-/** The signers of a statement, and the grade of their signatures. */
 export interface HistorySigners extends Omit<Cosigned, 'network' | 'timeSeconds' | 'signed'> {
   /** Signatures identify their network by its genesis, not by its name. */
   readonly network: { readonly genesis: Hash };

@@ -8,7 +8,6 @@ import { checkTlogProof, type TlogProven } from './tlog-proof.js';
 import { WEAKNESSES, warningsOf } from './verdict.js';
 
 export interface AuditOptions extends CosignatureOptions {
-  /** Whether weak proofs fail. */
   readonly strict?: boolean | undefined;
   readonly nowSeconds: number;
 }
@@ -31,7 +30,6 @@ export function checkPair({ document, proof }: Pair, options: AuditOptions): Aud
   return { document: document?.path, proof: proof?.path, ...outcomeOf(document, proof, options) };
 }
 
-/** Reports whether there is at least one row and every row has a valid proof, with or without warnings. */
 export function isAllProven({ rows }: Audit): boolean {
   return rows.length > 0 && rows.every((row) => 'proven' in row);
 }

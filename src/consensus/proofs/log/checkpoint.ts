@@ -73,12 +73,10 @@ export function isCosignedBy({ bytes, time }: Cosignature, text: string, key: Si
   return key.fingerprint !== undefined && isSignedBy(signedBytes(text, time), key.publicKey, bytes.subarray(12));
 }
 
-/** Returns the keys of the member whose name is on the signature. */
 export function keysNamedBy({ name }: Cosignature, members: readonly Member[]): readonly SignerLine[] {
   return members.find((member) => noteName(member.name) === name)?.keys ?? [];
 }
 
-/** Returns the key that the signature's name and key id refer to. */
 export function keyOf(signature: Cosignature, members: readonly Member[]): SignerLine | undefined {
   const id = signature.bytes.subarray(0, 4);
   return keysNamedBy(signature, members).find(({ publicKey }) => keyId(signature.name, publicKey).equals(id));

@@ -19,7 +19,6 @@ export interface CosignatureOptions {
   readonly fingerprint?: string | undefined;
 }
 
-/** The signers of a checkpoint, and the grade of their signatures. */
 export interface Cosigned {
   readonly network: { readonly name: string; readonly genesis: string };
   /**

@@ -16,7 +16,6 @@ export const MAX_TLOG_BYTES = 1024 * 1024;
 /** Matches the non-empty lines: the head, the entry, its index, the path, and the checkpoint with its signatures. */
 const FORM = /^(.*)\nextra (\S{1,65536})\nindex (0|[1-9]\d{0,14})\n((?:\S{42}[^\s=]=\n){0,63})(.+\n.+\n.+\n)([^]+)$/;
 
-/** The result of verifying a .tlog-proof. */
 export interface TlogProven extends Cosigned {
   readonly id: Hash;
   readonly entry: Entry;

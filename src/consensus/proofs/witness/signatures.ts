@@ -7,9 +7,7 @@ import { readEntry } from '../read-entry.js';
 import { readStatement } from './statement.js';
 import { SIGNATURE_COST, type Steps } from '../../steps.js';
 
-/** The witness signatures that the verifier requires. */
 export interface SignersWanted {
-  /** The list of signers, as returned by readSigners. */
   readonly lines: readonly SignerLine[];
   /** Number of signers required; by default more than half of the list. */
   readonly need?: number | undefined;
@@ -27,7 +25,6 @@ export interface Signatures {
 }
 
 export interface SignedMembers {
-  /** Names of the witnesses that have signed. */
   readonly signed: readonly string[];
   /** Number of witnesses in the list. */
   readonly total: number;
@@ -120,7 +117,6 @@ export function signersInWords({ signed, total }: SignedMembers): string {
   return `${signed.length} of ${total} ${total === 1 ? 'witness' : 'witnesses'}${names}`;
 }
 
-/** Explains for each uncounted key why its signature does not count. */
 export function notCountedInWords({ notCounted }: SignedMembers): string[] {
   return notCounted.map(({ key, member }) =>
     member === null

@@ -85,7 +85,6 @@ function higher(one: BlockPlace | undefined, other: BlockPlace | undefined): Blo
   return (one?.height ?? -1) >= (other?.height ?? -1) ? one : other;
 }
 
-/** Returns the alarm message, which says what happened and what to do. */
 export function alarmInWords({ height, hash }: BlockPlace): string {
   return `ALARM: the chain no longer has block ${height} (${hash}), which this key has signed; it signs nothing more (docs/older-proofs.md#after-an-alarm)`;
 }

@@ -17,7 +17,6 @@ export interface MerkleBranch {
   readonly pos: number;
 }
 
-/** The branch of the transaction at `pos`. */
 export function branchOf(tree: MerkleTree, pos: number): MerkleBranch {
   const merkle: Hash[] = [];
   for (let height = 0; height < tree.height; height++) {
@@ -26,10 +25,7 @@ export function branchOf(tree: MerkleTree, pos: number): MerkleBranch {
   return { merkle, pos };
 }
 
-/**
- * Returns the Merkle root that the branch leads to from this id.
- * @throws ProofError `merkle` if no valid tree can have such a branch.
- */
+/** @throws ProofError `merkle` if no valid tree can have such a branch. */
 export function rootOf(id: Hash, { merkle, pos }: MerkleBranch): Hash {
   if (merkle.length > MAX_BRANCH) {
     throw new ProofError('merkle', `the branch has ${merkle.length} hashes; no block needs more than ${MAX_BRANCH}`);
@@ -47,7 +43,6 @@ export function rootOf(id: Hash, { merkle, pos }: MerkleBranch): Hash {
 }
 
 /**
- * Returns the parent hash of a node and its sibling.
  * @throws ProofError `merkle` if a right node equals its left sibling, because the tree would have the same root
  * without that node (CVE-2012-2459).
  */

@@ -3,7 +3,6 @@ import { RULE_SET, paramsOfRules, type ConsensusParams } from '../../params.js';
 import type { ProofNetwork } from './json-proof.js';
 import { ProofError } from '../proof-error.js';
 
-/** Describes a network in the form in which proofs contain it. */
 export function networkOf(params: ConsensusParams): ProofNetwork {
   return {
     ruleSet: RULE_SET,

@@ -7,7 +7,6 @@ const PAGE_HEADERS = 2_000;
 interface HeaderNode {
   network(): Promise<ProofNetwork>;
   headers(query: { readonly from: number; readonly limit: number }): Promise<{
-    /** Length of the chain. */
     readonly length: number;
     /** The headers in hex. */
     readonly headers: readonly string[];
@@ -30,7 +29,6 @@ export async function readHeaders(node: HeaderNode): Promise<HeaderSource> {
   return { from: 0, headers, network };
 }
 
-/** Picks the fields that a proof's network description contains. */
 function networkOf(view: ProofNetwork): ProofNetwork {
   const { ruleSet, network, limitBits, retargetInterval, targetSpacingSeconds, genesis } = view;
   const { medianTimeSpan, maxFutureSeconds, maxBlockBytes, fastBlocks } = view;

@@ -12,7 +12,6 @@ export interface HeaderSource {
   readonly from: number;
   /** The headers, 80 bytes each. */
   readonly headers: readonly Uint8Array[];
-  /** The network, if the source names it. */
   readonly network: ProofNetwork | undefined;
 }
 
@@ -22,7 +21,6 @@ export interface TrustedHeaders {
   /** The hash of block 0, if the headers begin with it or the network is known. */
   readonly genesis: Hash | undefined;
   readonly network: string | undefined;
-  /** The Merkle root of each block, keyed by block hash. */
   readonly merkleRoots: ReadonlyMap<Hash, Hash>;
 }
 
@@ -36,7 +34,6 @@ export function trustHeaders(allSources: readonly HeaderSource[]): TrustedHeader
   return finishNow(stepsToTrust(allSources));
 }
 
-/** Like trustHeaders, but in steps. */
 export function* stepsToTrust(allSources: readonly HeaderSource[]): Steps<TrustedHeaders> {
   const sources = allSources
     .filter(({ headers }) => headers.length > 0)

@@ -22,7 +22,6 @@ export interface VerifyOptions {
   readonly tip?: Hash | undefined;
   /** Trusted headers from another source. Required for proofs that contain no headers. */
   readonly headers?: TrustedHeaders | undefined;
-  /** The witnesses whose signatures are required. */
   readonly signers?: SignersWanted | undefined;
 }
 
@@ -61,10 +60,7 @@ export interface Proven {
   readonly bitcoin?: BitcoinTime | undefined;
 }
 
-/**
- * Verifies a JSON proof.
- * @throws ProofError
- */
+/** @throws ProofError */
 export function verifyJsonProof(text: string, options: VerifyOptions = {}): Proven {
   return finishNow(stepsOfJsonProof(parseJsonProof(text), options));
 }

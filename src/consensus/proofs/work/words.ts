@@ -81,7 +81,6 @@ function laptopTime(work: bigint): string {
   return Math.round(seconds / length).toLocaleString('en-US', { style: 'unit', unit, unitDisplay: 'long' });
 }
 
-/** Describes the calendars' claims about Bitcoin. */
 export function bitcoinInWords({ blocks, calendars }: BitcoinTime): string {
   if (blocks.length === 0) return `waits for Bitcoin at ${calendars.join(' and ')}`;
   const heights = blocks.map((height) => height.toLocaleString('en-US')).join(' and ');
