@@ -3,8 +3,8 @@ import type { BlockHeader } from './header.js';
 import { workOf } from './target.js';
 
 /**
- * A header in the block tree, with a link to its parent and the totals of the chain up to it. Only the fields that the
- * rules need are kept, because every header of the chain stays in memory.
+ * A header in the block tree, with a link to its parent and the totals of the chain up to it. It has only the fields
+ * that the rules need.
  */
 export interface BlockNode {
   readonly hash: Hash;
@@ -33,8 +33,8 @@ export function linkHeader(
   return new LinkedNode({ hash, height, time: header.time, bits: header.bits, chainWork, id }, parent);
 }
 
-export interface Parents {
-  parentOf(id: number): BlockNode | undefined;
+export interface Ancestors {
+  ancestorOf(id: number, height: number): BlockNode | undefined;
 }
 
 export class LinkedNode implements BlockNode {
@@ -45,7 +45,7 @@ export class LinkedNode implements BlockNode {
   readonly chainWork: bigint;
   readonly id: number;
   #parent: BlockNode | undefined;
-  #parents: Parents | undefined;
+  #ancestors: Ancestors | undefined;
 
   constructor(fields: Omit<BlockNode, 'parent'>, parent: BlockNode | undefined) {
     this.hash = fields.hash;
@@ -58,16 +58,21 @@ export class LinkedNode implements BlockNode {
   }
 
   get parent(): BlockNode | undefined {
-    return this.#parents === undefined ? this.#parent : this.#parents.parentOf(this.id);
+    return this.towards(this.height - 1);
+  }
+
+  /** Returns the ancestor at the lower `height` if it can be looked up, and otherwise the parent. */
+  towards(height: number): BlockNode | undefined {
+    return this.#ancestors === undefined ? this.#parent : this.#ancestors.ancestorOf(this.id, height);
   }
 
   /**
-   * Drops the direct reference to the parent. From now on the parent is looked up in `parents`, so that a tip does not
+   * Drops the direct reference to the parent. From now on the parent is looked up in `ancestors`, so that a tip does not
    * keep its whole chain in memory.
    */
-  findParentIn(parents: Parents): this {
+  findAncestorsIn(ancestors: Ancestors): this {
     this.#parent = undefined;
-    this.#parents = parents;
+    this.#ancestors = ancestors;
     return this;
   }
 }
@@ -76,7 +81,7 @@ export class LinkedNode implements BlockNode {
 export function ancestorAt(node: BlockNode, height: number): BlockNode | undefined {
   if (height < 0 || height > node.height) return undefined;
   let at: BlockNode | undefined = node;
-  while (at !== undefined && at.height > height) at = at.parent;
+  while (at !== undefined && at.height > height) at = at instanceof LinkedNode ? at.towards(height) : at.parent;
   return at;
 }
 

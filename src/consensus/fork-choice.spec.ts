@@ -1,4 +1,3 @@
-import { BlockIndex } from '../node/core/chain/block-index.js';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fakeHash, linkTimes } from '../../test/support/consensus.js';
@@ -107,18 +106,14 @@ describe('on random trees', () => {
   it('the first seen tip with the most work wins, in whatever order the branches grow', () => {
     fc.assert(
       fc.property(trees, (nodes) => {
-        const tree = new BlockIndex(nodes[0]!);
         let tip = nodes[0]!;
         for (const node of nodes.slice(1)) {
-          tree.add(node);
           if (isBetterTip(node, tip)) tip = node;
         }
         const maxWork = nodes.reduce((max, node) => (node.chainWork > max ? node.chainWork : max), 0n);
         expect(tip).toBe(nodes.find((node) => node.chainWork === maxWork));
-        expect(tree.tips).toContain(tip);
-        const parents = new Set(nodes.map((node) => node.parent));
-        expect(tree.tips).toEqual(nodes.filter((node) => !parents.has(node)));
-        expect(ancestorAt(tip, 0)).toBe(tree.genesis);
+        expect(nodes.map((node) => node.parent)).not.toContain(tip);
+        expect(ancestorAt(tip, 0)).toBe(nodes[0]);
       }),
     );
   });

@@ -1,4 +1,4 @@
-import { type BlockIndex } from '../node/core/chain/block-index.js';
+import type { SimpleTree } from '../../test/support/simple-tree.js';
 import { describe, expect, it } from 'vitest';
 import {
   HEADER_BITS,
@@ -32,10 +32,10 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
     );
   }
 
-  let linked: { headers: Buffer[]; nodes: BlockNode[]; tree: BlockIndex } | undefined;
+  let linked: { headers: Buffer[]; nodes: BlockNode[]; tree: SimpleTree } | undefined;
 
   /** Returns the headers and their nodes, linked without validation. The result is shared by all tests. */
-  function linkAll(): { headers: Buffer[]; nodes: BlockNode[]; tree: BlockIndex } {
+  function linkAll(): { headers: Buffer[]; nodes: BlockNode[]; tree: SimpleTree } {
     if (linked !== undefined) return linked;
     const headers = readHeaders();
     const tree = treeOn(headers[0]!);

@@ -18,12 +18,14 @@ import {
   NODE_CONFIG,
   RANDOM,
   REGISTRY,
+  TREE_SIZES_KEY,
 } from './base/common/injection-keys.js';
 import { Warnings } from './base/common/warnings.js';
 import { paramsOf } from './base/config/consensus-params.js';
 import type { NodeConfig } from './base/config/node-config.js';
 import { waitingRequestsOf } from './api/http/descriptors.js';
 import { HTTP_SERVER, createHttpServer } from './api/http/http.js';
+import { TREE_SIZES, type TreeSizes } from './core/chain/tree/tree-sizes.js';
 import type { Dialer } from './core/peers/link/channel.js';
 import { TRANSPORT_OPTIONS, type TransportOptions } from './core/peers/link/transport.js';
 
@@ -36,6 +38,7 @@ export interface NodeOverrides {
   readonly logOutput?: LogOutput;
   /** Receives progress reports while a long chain loads. By default they are logged. */
   readonly loading?: LoadingReport | undefined;
+  readonly treeSizes?: TreeSizes | undefined;
   readonly dialer?: Dialer;
   /**
    * Whether other nodes can dial this one over gRPC (default true). If false, inbound channels arrive only through
@@ -79,6 +82,7 @@ export async function createEnvironment(settings: NodeConfig, overrides: NodeOve
     { provide: LOG_OUTPUT, useValue: log.output },
     { provide: REGISTRY, useValue: createRegistry(config) },
     { provide: LOADING_REPORT, useValue: overrides.loading ?? loadingLog(logger.child({ module: 'chain' })) },
+    { provide: TREE_SIZES_KEY, useValue: overrides.treeSizes ?? TREE_SIZES },
     { provide: MAX_WAITING_REQUESTS, useValue: waitingRequestsOf(config) },
     { provide: TRANSPORT_OPTIONS, useValue: { dialer, hasServer } satisfies TransportOptions },
     { provide: HTTP_SERVER, useValue: http },

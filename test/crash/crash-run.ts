@@ -1,11 +1,13 @@
 import { cpSync, existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import Sqlite from 'better-sqlite3';
 import { BlockReader } from '../../src/node/core/chain/store/block-reader.js';
+import { TINY_TREE } from '../support/tiny-tree.js';
 import { loadChain } from '../../src/node/core/chain/store/load-chain.js';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
 import { hashFromBytes } from '../../src/consensus/codec.js';
 import { createParams } from '../../src/consensus/params.js';
+import { createOptionalTables } from '../../src/node/base/storage/table-schema.js';
 import { DATABASE_FILE } from '../../src/node/base/storage/data-files.js';
 import { NodeProcess, temporaryDirectory, type ChainBody } from '../support/node-process.js';
 import { SeededRandom } from '../support/seeded-random.js';
@@ -85,7 +87,11 @@ class CrashRun {
 
   static async create(seed: number, dataDir: string, copyDir: string): Promise<CrashRun> {
     const settings = { BLOCKCHAIN_DIFFICULTY: String(DIFFICULTY), BLOCKCHAIN_AUTO_MINE: 'false' };
-    return new CrashRun(seed, await NodeProcess.create('crashing', dataDir, settings), copyDir);
+    return new CrashRun(
+      seed,
+      await NodeProcess.create('crashing', dataDir, settings, [], resolve('test/crash/tiny-tree-node.mjs')),
+      copyDir,
+    );
   }
 
   /** Runs one round and returns the number of SIGKILLs that it sent. */
@@ -340,7 +346,8 @@ class CrashRun {
  */
 function countMinedAndPending(database: Sqlite.Database): number {
   const params = createParams({ network: 'minichain', difficulty: DIFFICULTY });
-  const { store, state } = loadChain(database, params, 0);
+  createOptionalTables(database);
+  const { store, state } = loadChain(database, params, 0, TINY_TREE);
   const unreconciled = new Set(database.prepare<[], number>('SELECT block_id FROM unsettled_blocks').pluck().all());
   const reader = new BlockReader(store, state, { damaged: () => {}, repaired: () => {} });
   const isReconciled = (node: BlockNode): boolean => state.isActive(node) && !unreconciled.has(node.id);

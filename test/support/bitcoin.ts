@@ -1,4 +1,3 @@
-import { BlockIndex } from '../../src/node/core/chain/block-index.js';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { linkHeader, type BlockNode } from '../../src/consensus/block-tree.js';
@@ -9,6 +8,7 @@ import { HEADER_BYTES, decodeHeader, type BlockHeader } from '../../src/consensu
 import type { HeaderParams } from '../../src/consensus/params.js';
 import { RuleError } from '../../src/consensus/rule-error.js';
 import { need } from './programs.js';
+import { SimpleTree } from './simple-tree.js';
 
 /** The parameters of Bitcoin's main network, from Bitcoin Core's chainparams. */
 export const MAINNET: HeaderParams = {
@@ -20,9 +20,6 @@ export const MAINNET: HeaderParams = {
   maxFutureSeconds: 7200,
   checkpoints: new Map(),
 };
-
-/** The last block id assigned. A BlockIndex needs a unique id for each block. */
-let lastId = 0;
 
 /** A time later than any header in the test vectors, so that no header is rejected as too new. */
 export const NOW_SECONDS = 2_000_000_000;
@@ -103,19 +100,19 @@ function readBitcoinTxid(reader: ByteReader): Hash {
  * Checks a header of the main network as a node would: link, work, retarget, median time.
  * @throws RuleError
  */
-export function acceptHeader(bytes: Buffer, tree: BlockIndex): BlockNode {
+export function acceptHeader(bytes: Buffer, tree: SimpleTree): BlockNode {
   const header = decodeHeader(bytes);
   const hash = hash256(bytes);
   const parent = tree.get(header.previousHash);
   if (parent === undefined) throw new RuleError('bad-prevblk', `parent ${header.previousHash} is unknown`);
   checkProofOfWork(header, hash, MAINNET);
   checkHeaderContext(header, hash, parent, MAINNET, NOW_SECONDS);
-  return linkHeader(hash, header, parent, ++lastId);
+  return linkHeader(hash, header, parent);
 }
 
 /** Returns a tree that contains only this header. The header is not validated, because its ancestors are unknown. */
-export function treeOn(bytes: Buffer): BlockIndex {
-  return new BlockIndex(linkHeader(hash256(bytes), decodeHeader(bytes), undefined, ++lastId));
+export function treeOn(bytes: Buffer): SimpleTree {
+  return new SimpleTree(linkHeader(hash256(bytes), decodeHeader(bytes), undefined));
 }
 
 export function withFlippedBit(bytes: Buffer, bit: number): Buffer {

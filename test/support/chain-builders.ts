@@ -4,6 +4,7 @@ import { ChainMetrics } from '../../src/node/core/chain/chain.metrics.js';
 import type { AcceptOutcome } from '../../src/node/core/chain/chain.events.js';
 import { ChainService } from '../../src/node/core/chain/chain.service.js';
 import type { BatchResult } from '../../src/node/core/chain/chain-writer.js';
+import type { TreeSizes } from '../../src/node/core/chain/tree/tree-sizes.js';
 import { loadChain } from '../../src/node/core/chain/store/load-chain.js';
 import type { Clock } from '../../src/node/base/common/clock.js';
 import { Faults } from '../../src/node/base/common/faults.js';
@@ -120,6 +121,7 @@ export interface TestChainOptions {
    * apart are not in the future.
    */
   readonly clock?: Clock;
+  readonly treeSizes?: TreeSizes;
   readonly limits?: MempoolLimits;
   /** Called before the mempool is created, so that listeners added here run before the mempool's. */
   readonly onChain?: (chain: ChainService) => void;
@@ -145,7 +147,7 @@ export function openChain(options: TestChainOptions = {}): TestChain {
   try {
     const params = options.params ?? easyParams;
     const faults = new Faults(silentLog, registry);
-    const stored = loadChain(database, params, clock.nowMs());
+    const stored = loadChain(database, params, clock.nowMs(), options.treeSizes);
     const chain = new ChainService(stored, params, clock, silentLog, faults, new ChainMetrics(registry, clock));
     options.onChain?.(chain);
     const metrics = new MempoolMetrics(registry);

@@ -5,12 +5,12 @@ import { acceptBatch, mineChain, openChain } from '../../../test/support/chain-b
 import { changedHeader, flippedBit, forgedBody, overwrittenPage, type Damage } from '../../../test/support/damage.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
-import { PAGE, type TreePage } from '../core/chain/block-index.js';
+import { TREE_SIZES } from '../core/chain/tree/tree-sizes.js';
 import { checkData, type DataCheck } from './check-data.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';
 import { Connection } from '../base/storage/database-file.js';
 
-const BLOCKS = PAGE + 20;
+const BLOCKS = TREE_SIZES.pageBlocks + 20;
 
 function sql(statement: string): Damage {
   return (file) => {
@@ -23,7 +23,9 @@ function sql(statement: string): Damage {
 /** Changes a block's time in a tree page and updates the page's CRC-32 to match. */
 const forgedPage: Damage = (file) => {
   const database = new Connection(file);
-  const { hashes, links } = database.prepare<[], TreePage>('SELECT hashes, links FROM tree_pages').get()!;
+  const { hashes, links } = database
+    .prepare<[], { hashes: Buffer; links: Buffer }>('SELECT hashes, links FROM tree_pages')
+    .get()!;
   links.writeUInt32LE(1, 100 * 12 + 4);
   database.prepare('UPDATE tree_pages SET links = ?, crc = ?').run(links, crc32(links, crc32(hashes)));
   database.close();
@@ -71,6 +73,12 @@ describe('checkData', () => {
 
   it.each<[string, Damage, RegExp]>([
     ['a wrong tip', sql('UPDATE chain_tip SET hash = zeroblob(32)'), /the tip 0+ is missing/],
+    ['a missing block hash', sql("INSERT INTO meta VALUES ('hashes_indexed_to', 9)"), /the index lacks block/],
+    [
+      'a block that is stored twice',
+      sql('INSERT INTO blocks SELECT NULL, height, received_ms, body_crc, header, body FROM blocks WHERE height = 9'),
+      /stored twice/,
+    ],
     ['a forged tree page', forgedPage, /page 0 of the tree/],
     [
       'a pending entry that does not match its id',

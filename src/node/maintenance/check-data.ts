@@ -1,20 +1,24 @@
 import { join, resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { linkHeader } from '../../consensus/block-tree.js';
 import { decodeBlock } from '../../consensus/block.js';
 import { isHashBelowTarget } from '../../consensus/target.js';
 import { isEntry } from '../../consensus/transaction.js';
-import { BlockIndex, PAGE } from '../core/chain/block-index.js';
 import { BlockDamagedError } from '../core/chain/store/block-damaged-error.js';
-import { ChainStore, type BlockLink } from '../core/chain/store/chain.store.js';
+import { ChainStore } from '../core/chain/store/chain.store.js';
+import { BlockHashStore } from '../core/chain/tree/block-hashes.store.js';
+import { PageLinks, keyOfHash } from '../core/chain/tree/page-links.js';
+import { PageLinksStore } from '../core/chain/tree/page-links.store.js';
+import { readLinks, type LinkedHeader } from '../core/chain/tree/read-links.js';
+import { TREE_SIZES } from '../core/chain/tree/tree-sizes.js';
 import { MempoolStore } from '../core/mempool/mempool.store.js';
 import { openToRead } from '../base/storage/backup.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';
-import { checkPages } from '../base/storage/database.js';
+import { checkPages, type Database } from '../base/storage/database.js';
 import { DatabaseDamagedError, checkSchema } from '../base/storage/storage-errors.js';
-import { findTableProblem } from '../base/storage/table-schema.js';
+import { findTableProblem, tableNames } from '../base/storage/table-schema.js';
 
-const PROGRESS_BLOCKS = 256;
+/** Limits the time between progress reports. */
+const SLICE_MS = 100;
 
 export interface DataCheck {
   readonly blocks: number;
@@ -24,7 +28,7 @@ export interface DataCheck {
 
 /**
  * Checks that each stored block matches its header, that each header has a stored parent and valid proof of work, and
- * that the derived data (entry index, tip and tree pages) matches the blocks. The check is read-only, so a node may be
+ * that the derived data (the tip and the indexes) matches the blocks. The check is read-only, so a node may be
  * running on the database.
  * @param onProgress called periodically with the number of blocks checked.
  * @throws DatabaseDamagedError if anything other than individual blocks is corrupt; BackupError if the database cannot
@@ -42,66 +46,95 @@ export async function checkData(
     const tableProblem = findTableProblem(database);
     if (tableProblem !== undefined) throw new DatabaseDamagedError(file, tableProblem);
     new MempoolStore(database).load();
-    const store = new ChainStore(database);
-    const [tip, { indexedTo, lastId }] = [store.loadTip(), store];
-    const [first] = store.loadLinks(0, 1);
-    if (first === undefined || tip === undefined) throw new DatabaseDamagedError(file, 'it contains no chain');
-    const tree = new BlockIndex(linkHeader(first.hash, first, undefined, first.id), lastId);
-    const damaged: BlockDamagedError[] = [];
-    let blocks = 0;
-    for (const link of store.loadLinks()) {
-      try {
-        checkBlock(link, tree, store, indexedTo);
-      } catch (error) {
-        if (!(error instanceof BlockDamagedError)) throw error;
-        damaged.push(error);
-      }
-      if (++blocks % PROGRESS_BLOCKS > 0) continue;
-      onProgress(link.id, Math.max(link.id, lastId));
-      await nextTurn();
-    }
-    if (damaged.length === 0) checkDerived(tree, store, tip);
-    return { blocks, damaged };
+    return await checkBlocks(database, onProgress);
   } finally {
     database.close();
   }
 }
 
+async function checkBlocks(database: Database, onProgress: (done: number, total: number) => void): Promise<DataCheck> {
+  const store = new ChainStore(database);
+  const [tip, { file, indexedTo, lastId }] = [store.loadTip(), store];
+  if (tip === undefined || lastId === 0) throw new DatabaseDamagedError(file, 'it contains no chain');
+  const { pageBlocks } = TREE_SIZES;
+  const tree = new TreeCheck(database, lastId);
+  const damaged: BlockDamagedError[] = [];
+  let blocks = 0;
+  let reportMs = performance.now();
+  for (let number = 0; number * pageBlocks <= lastId; number++) {
+    const headers = readLinks(store, number * pageBlocks, (number + 1) * pageBlocks);
+    for (const header of headers) {
+      try {
+        checkBlock(header, store, indexedTo);
+      } catch (error) {
+        if (!(error instanceof BlockDamagedError)) throw error;
+        damaged.push(error);
+      }
+      blocks += 1;
+      if (performance.now() < reportMs) continue;
+      onProgress(header.id, Math.max(header.id, lastId));
+      await nextTurn();
+      reportMs = performance.now() + SLICE_MS;
+    }
+    tree.compare(number, headers);
+  }
+  // A corrupt header also differs from the indexes, but then the block is to blame.
+  if (damaged.length > 0) return { blocks, damaged };
+  if (store.loadHeaders(tip.id, tip.id + 1)[0]?.hash !== tip.hash) {
+    throw new DatabaseDamagedError(file, `the tip ${tip.hash} is missing`);
+  }
+  if (tree.problem !== undefined) throw new DatabaseDamagedError(file, tree.problem);
+  return { blocks, damaged };
+}
+
 /** @throws BlockDamagedError */
-function checkBlock(link: BlockLink, tree: BlockIndex, store: ChainStore, indexedTo: number): void {
-  const parent = tree.get(link.previousHash);
-  if (link.id > tree.genesis.id && tree.get(link.hash) !== undefined) {
-    throw new DatabaseDamagedError(store.file, `block ${link.hash} is stored twice`);
+function checkBlock(header: LinkedHeader, store: ChainStore, indexedTo: number): void {
+  const { bits, hash, height, id, parentId } = header;
+  // A block comes after its parent, so an earlier copy would lie between the two.
+  if (parentId !== undefined && parentId + 1 < id && store.findId(hash, height, parentId + 1, id) !== undefined) {
+    throw new DatabaseDamagedError(store.file, `block ${hash} is stored twice`);
   }
-  if (link.id !== tree.genesis.id) {
-    // If the parent is unknown, attach the block to the previously stored one, so that its children can still be
-    // linked.
-    tree.add(linkHeader(link.hash, link, parent ?? tree.byId(tree.lastId)!, link.id));
-  }
-  const node = tree.byId(link.id)!;
+  const node = { ...header, parent: undefined, chainWork: 0n };
   const fail = (what: string): never => {
     throw new BlockDamagedError(node, store.file, what);
   };
-  if (node !== tree.genesis) {
-    if (parent === undefined) fail("its parent's header is not stored");
-    if (!isHashBelowTarget(link.hash, link.bits)) fail('its header has no proof of work');
-  }
+  if (parentId === undefined) fail("its parent's header is not stored");
+  if (height > 0 && !isHashBelowTarget(hash, bits)) fail('its header has no proof of work');
   const entries = decodeBlock(store.loadBlockBytes(node)).transactions.filter(isEntry);
-  if (link.id > indexedTo) return;
-  const places = store.findLocations(entries.map(({ id }) => id));
-  for (const { id } of entries) {
-    if (!places.get(id)?.some(({ blockId }) => blockId === link.id)) fail(`the index lacks its entry ${id}`);
+  if (id > indexedTo) return;
+  const places = store.findLocations(entries.map((entry) => entry.id));
+  for (const entry of entries) {
+    if (!places.get(entry.id)?.some(({ blockId }) => blockId === id)) fail(`the index lacks its entry ${entry.id}`);
   }
 }
 
-/** @throws DatabaseDamagedError if the tip or the tree pages do not match the blocks. */
-function checkDerived(tree: BlockIndex, store: ChainStore, tip: Pick<BlockLink, 'id' | 'hash'>): void {
-  if (tree.get(tip.hash)?.id !== tip.id) throw new DatabaseDamagedError(store.file, `the tip ${tip.hash} is missing`);
-  const paged = new BlockIndex(tree.genesis, store.lastId);
-  const pages = store.treePages.loadInto(paged) / PAGE;
-  for (let number = 0; number < pages; number++) {
-    const [{ hashes, links }, found] = [tree.page(number), paged.page(number)];
-    if (hashes.equals(found.hashes) && links.equals(found.links)) continue;
-    throw new DatabaseDamagedError(store.file, `page ${number} of the tree does not match the headers`);
+/** Compares the block index with the headers. It skips the pages with a wrong CRC, which a node rebuilds by itself. */
+class TreeCheck {
+  /** The first difference. */
+  problem: string | undefined;
+  readonly #pages: PageLinksStore;
+  /** Undefined if only an earlier release has used the database. */
+  readonly #hashes: BlockHashStore | undefined;
+
+  constructor(
+    database: Database,
+    private readonly lastId: number,
+  ) {
+    this.#pages = new PageLinksStore(database, TREE_SIZES.pageBlocks);
+    this.#hashes = tableNames(database).includes('block_hashes') ? new BlockHashStore(database) : undefined;
+  }
+
+  compare(number: number, headers: readonly LinkedHeader[]): void {
+    const expected = new PageLinks(number, TREE_SIZES.pageBlocks);
+    const indexedTo = this.#hashes?.loadIndexed() ?? 0;
+    for (const { id, parentId = 0, ...link } of headers) {
+      expected.set(id, { ...link, parentId });
+      if (id > indexedTo || this.#hashes?.idsOf(keyOfHash(link.hash)).includes(id)) continue;
+      this.problem ??= `the index lacks block ${link.hash}`;
+    }
+    // A running node may have filled and saved the last page since its headers were read.
+    if (this.#pages.load(number)?.equals(expected) === false && expected.endId <= this.lastId) {
+      this.problem ??= `page ${number} of the tree does not match the headers`;
+    }
   }
 }

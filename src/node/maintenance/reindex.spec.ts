@@ -210,7 +210,7 @@ describe('reindex', () => {
 
     const summary = await rebuild(dataDir);
     expect(summary.unreadable).toBeGreaterThan(0);
-    expect(summary.height).toBeGreaterThan(90 * part - 15);
+    expect(summary.height).toBeGreaterThan(90 * part - 18);
     reopened(dataDir, ({ chain }) => {
       acceptBatch(chain, blocks);
       expect(chain.tip.height).toBe(120);

@@ -119,6 +119,16 @@ export function isStorageFull(error: unknown): boolean {
   return error instanceof Sqlite.SqliteError && error.code === 'SQLITE_FULL';
 }
 
+/** Returns undefined instead of throwing if SQLite finds corruption. Use it for data that can be derived again. */
+export function unlessCorrupt<T>(read: () => T): T | undefined {
+  try {
+    return translatingCorruption('', read);
+  } catch (error) {
+    if (error instanceof DatabaseDamagedError) return undefined;
+    throw error;
+  }
+}
+
 /**
  * Runs `read` and converts SQLite's corruption errors to a DatabaseDamagedError about `file`, and its locking errors to
  * a DatabaseBusyError. Other errors are rethrown.

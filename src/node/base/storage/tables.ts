@@ -23,8 +23,7 @@ interface TableDeclaration {
 
 /** Every table of a node's database. Hashes are BLOBs of 32 bytes in internal order, and times count from the epoch. */
 const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
-  // Every stored block, including side blocks. There is no index on the block hash, because lookups by hash use the
-  // in-memory block tree.
+  // Every stored block, including side blocks. The tables `tree_*`, `active_marks` and `block_hashes` index it.
   blocks: {
     maintenance: 'revalidate',
     isRequired: true,
@@ -39,7 +38,7 @@ const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
       ) STRICT;`,
   },
 
-  // The block tree in pages of 512 blocks, so that a start need not read all headers.
+  // The block tree in pages of 512 blocks, so that the headers need not be read and hashed.
   tree_pages: {
     maintenance: 'rebuild',
     isRequired: true,
@@ -50,6 +49,66 @@ const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
         hashes BLOB NOT NULL,
         links BLOB NOT NULL -- parent's id, time and bits of each block
       ) STRICT;`,
+  },
+
+  // For each page of `tree_pages`, the height, chain work and highest time of its parents in earlier pages. This table
+  // and the next two cover the same pages. An earlier release leaves them behind, and the next start continues them.
+  tree_bases: {
+    maintenance: 'rebuild',
+    isRequired: false,
+    ddl: `
+      CREATE TABLE IF NOT EXISTS tree_bases (
+        number INTEGER PRIMARY KEY,
+        crc INTEGER NOT NULL, -- CRC-32 of bases, starting from number
+        bases TEXT NOT NULL -- JSON
+      ) STRICT;`,
+  },
+
+  // The pages that have a block in each band of 512 heights.
+  tree_heights: {
+    maintenance: 'rebuild',
+    isRequired: false,
+    ddl: `
+      CREATE TABLE IF NOT EXISTS tree_heights (
+        band INTEGER NOT NULL,
+        page INTEGER NOT NULL,
+        PRIMARY KEY (band, page)
+      ) STRICT, WITHOUT ROWID;`,
+  },
+
+  // The blocks without a child.
+  tree_tips: {
+    maintenance: 'rebuild',
+    isRequired: false,
+    ddl: `
+      CREATE TABLE IF NOT EXISTS tree_tips (
+        work TEXT NOT NULL, -- chain work, as 64 hex digits
+        block_id INTEGER NOT NULL,
+        PRIMARY KEY (work, block_id)
+      ) STRICT, WITHOUT ROWID;`,
+  },
+
+  // The last block of each band of 512 heights, on the branch that was active when the rows were written.
+  active_marks: {
+    maintenance: 'rebuild',
+    isRequired: false,
+    ddl: `
+      CREATE TABLE IF NOT EXISTS active_marks (
+        band INTEGER PRIMARY KEY,
+        block_id INTEGER NOT NULL
+      ) STRICT;`,
+  },
+
+  // The blocks by hash. The `meta` key `hashes_indexed_to` gives the block id up to which this table is complete.
+  block_hashes: {
+    maintenance: 'rebuild',
+    isRequired: false,
+    ddl: `
+      CREATE TABLE IF NOT EXISTS block_hashes (
+        key INTEGER NOT NULL, -- the last 31 bits of the hash as it is displayed
+        block_id INTEGER NOT NULL,
+        PRIMARY KEY (key, block_id)
+      ) STRICT, WITHOUT ROWID;`,
   },
 
   // The active chain consists of this block and its ancestors.
@@ -272,6 +331,7 @@ type KeyMaintenance = Extract<Maintenance, 'copy' | 'rebuild'>;
  */
 const META_KEYS = {
   entries_indexed_to: 'rebuild',
+  hashes_indexed_to: 'rebuild',
   log_read_to: 'rebuild',
   statements_read_to: 'rebuild',
   // The program version that filled `invalid_blocks`.

@@ -1,35 +1,48 @@
-import { type BlockIndex } from './block-index.js';
-import { locatorHeights, type BlockNode } from '../../../consensus/block-tree.js';
+import { ancestorAt, locatorHeights, type BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
-import { Column } from './store/columns.js';
 import { planReorg } from '../../../consensus/fork-choice.js';
+import type { ActiveChain } from './tree/active-chain.js';
+import type { BlockIndex } from './tree/block-index.js';
+import type { HashIndex } from './tree/hash-index.js';
+import type { TreePages } from './tree/tree-pages.js';
+
+export interface ChainStateParts {
+  readonly pages: TreePages;
+  readonly hashes: HashIndex;
+  readonly tree: BlockIndex;
+  readonly active: ActiveChain;
+  readonly genesis: BlockNode;
+}
+
+/** Keeps data in memory that is derived from the blocks, and writes it later. A restart derives what was not written. */
+export interface WrittenLater {
+  readonly isBehind: boolean;
+  /** Whether so much is waiting that it must be written before more blocks are added. */
+  readonly isOverLimit: boolean;
+  saveStep(): void;
+}
 
 /**
- * The in-memory state of the chain: the tree of stored blocks and its active branch. This state changes only after the
- * change has been committed to the database.
+ * The tree of stored blocks and its active branch. This state changes only after the change has been committed to the
+ * database.
  */
 export class ChainState {
+  readonly genesis: BlockNode;
   readonly tree: BlockIndex;
-  /** Ids of the active chain's blocks, indexed by height. Values above the tip's height are stale. */
-  readonly #active = new Column();
-  /** For each height, the highest header time of the active chain up to that height. */
-  readonly #monotonicTimes = new Column();
-  #tip: BlockNode;
+  readonly pages: TreePages;
+  readonly writtenLater: readonly WrittenLater[];
+  readonly #active: ActiveChain;
 
-  constructor(tree: BlockIndex, tip: BlockNode) {
+  constructor({ active, genesis, hashes, pages, tree }: ChainStateParts) {
+    this.genesis = genesis;
     this.tree = tree;
-    this.#tip = tip;
-    let { height } = tip;
-    for (const id of tree.ancestorIds(tip)) this.#active.set(height--, id);
-    this.#updateTimes(0);
+    this.pages = pages;
+    this.writtenLater = [pages, active, hashes];
+    this.#active = active;
   }
 
   get tip(): BlockNode {
-    return this.#tip;
-  }
-
-  get genesis(): BlockNode {
-    return this.tree.genesis;
+    return this.#active.tip;
   }
 
   node(hash: Hash): BlockNode | undefined {
@@ -40,29 +53,29 @@ export class ChainState {
     return this.tree.byId(id);
   }
 
+  /** The active chain's block at `height`. */
   nodeAt(height: number): BlockNode | undefined {
-    return height >= 0 && height <= this.#tip.height ? this.tree.byId(this.#active.get(height)) : undefined;
-  }
-
-  /**
-   * Height of the highest stored block on any branch. This can exceed the tip's height: when difficulty varies, a side
-   * branch can have more blocks than the active chain but less work.
-   */
-  get topHeight(): number {
-    return this.tree.topHeight;
-  }
-
-  /** All stored blocks at `height`, in order of arrival. */
-  nodesAt(height: number): readonly BlockNode[] {
-    return this.tree.at(height);
+    const id = this.#active.idAt(height);
+    return id === 0 ? undefined : this.tree.byId(id);
   }
 
   isActive({ id, height }: BlockNode): boolean {
-    return id !== 0 && height <= this.#tip.height && this.#active.get(height) === id;
+    return id !== 0 && this.#active.idAt(height) === id;
+  }
+
+  /** Reports whether `ancestor` is `block` itself or one of its ancestors. */
+  contains(block: BlockNode, ancestor: BlockNode): boolean {
+    let at: BlockNode | undefined = block;
+    // The strides double, so that a long side branch needs few nodes.
+    for (let stride = 1; at !== undefined && at.height > ancestor.height && !this.isActive(at); stride *= 2) {
+      at = ancestorAt(at, Math.max(ancestor.height, at.height - stride));
+    }
+    if (at === undefined || at.height < ancestor.height) return false;
+    return at.height === ancestor.height ? at.hash === ancestor.hash : this.isActive(ancestor);
   }
 
   locator(): Hash[] {
-    return locatorHeights(this.tip.height).map((height) => this.nodeAt(height)!.hash);
+    return locatorHeights(this.tip.height).flatMap((height) => this.nodeAt(height)?.hash ?? []);
   }
 
   /** Returns the highest active block listed in the locator, or the genesis block if there is none. */
@@ -78,30 +91,22 @@ export class ChainState {
   /** Tips of other branches that have the same chain work as the active tip. */
   competingTips(): BlockNode[] {
     const { tip } = this;
-    return this.tree.tips.filter((other) => other !== tip && other.chainWork === tip.chainWork);
-  }
-
-  add(node: BlockNode): void {
-    this.tree.add(node);
+    return this.tree.tipsFrom(tip.chainWork).filter((other) => other !== tip && other.chainWork === tip.chainWork);
   }
 
   moveTip(tip: BlockNode): void {
-    const { connect } = planReorg(this.#tip, tip);
-    for (const { height, id } of connect) this.#active.set(height, id);
-    this.#tip = tip;
-    this.#updateTimes(tip.height - connect.length + 1);
+    this.#active.moveTo(tip, planReorg(this.tip, tip).connect);
+  }
+
+  /** The header time of the active chain's block at `height`, which must not be above the tip. */
+  timeAt(height: number): number {
+    const id = this.#active.idAt(height);
+    return this.pages.of(id).links.timeOf(id);
   }
 
   /** The highest header time of the active chain up to `height`, which must not be above the tip. */
   monotonicTimeAt(height: number): number {
-    return this.#monotonicTimes.get(height);
-  }
-
-  #updateTimes(fromHeight: number): void {
-    let time = fromHeight === 0 ? 0 : this.#monotonicTimes.get(fromHeight - 1);
-    for (let height = fromHeight; height <= this.#tip.height; height++) {
-      time = Math.max(time, this.tree.timeOf(this.#active.get(height)));
-      this.#monotonicTimes.set(height, time);
-    }
+    const id = this.#active.idAt(height);
+    return this.pages.of(id).maxTimeOf(id);
   }
 }

@@ -5,18 +5,17 @@ import { RuleError } from '../../../consensus/rule-error.js';
 import type { Block } from '../../../consensus/block.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';
 import type { Durability } from '../../base/storage/transact.js';
-import { findForkPoint, linkHeader, type BlockNode } from '../../../consensus/block-tree.js';
+import { linkHeader, type BlockNode } from '../../../consensus/block-tree.js';
 import { WORK_DECIDES, planReorg, type ForkRule } from '../../../consensus/fork-choice.js';
 import type { BlockValidator, BlockValidatorOptions } from './block-validator.js';
 import type { AcceptOutcome, ChainEventMap, ChainEvents, StoredBlock, TipChange } from './chain.events.js';
 import type { ChainMetrics } from './chain.metrics.js';
 import { Draft, type StoredOutcome } from './draft.js';
 import type { Orphan } from './orphan-pool.js';
+import { MAX_INDEX_ROWS } from './store/entry-index.js';
 
 const RETRY_MS = 1_000;
 
-/** Maximum number of entry index rows that may be buffered in memory. */
-const MAX_INDEX_ROWS = 131_072;
 /**
  * Maximum time that entry index rows stay buffered in memory. A crash loses the buffered rows, which are then rebuilt
  * from their blocks. If one of those blocks is corrupt, the node must assume that the block may contain any entry. A
@@ -54,26 +53,41 @@ export interface ChainWriterOptions extends Omit<BlockValidatorOptions, 'params'
  * through events.
  */
 export class ChainWriter {
-  forkRule: ForkRule = WORK_DECIDES;
+  #forkRule: ForkRule = WORK_DECIDES;
+  /** The ids of the tips that have enough work to be compared, but lack the final block. */
+  #deadTips = new Set<number>();
   readonly #options: ChainWriterOptions;
-  /** Background job that writes buffered entry index rows and unsaved tree pages. */
+  /** Background job that writes buffered entry index rows and the unsaved parts of the tree. */
   readonly #catchingUp: SteppedJob;
   #indexTimer: Timer | undefined;
 
   constructor(options: ChainWriterOptions) {
     this.#options = options;
-    const { clock, faults, state, store } = options;
+    const { clock, faults, log, state, store } = options;
     this.#catchingUp = new SteppedJob({
       clock,
-      isDue: () => store.isOpen && (store.isIndexBehind || store.treePages.isBehind(state.tree)),
+      isDue: () => store.isOpen && (store.isIndexBehind || state.writtenLater.some(({ isBehind }) => isBehind)),
       step: () => {
         if (store.isIndexBehind) store.indexStep();
-        else store.transact(() => store.treePages.saveNext(state.tree), 'soon');
+        else state.writtenLater.find(({ isBehind }) => isBehind)?.saveStep();
       },
       fault: faults.report,
       retryMs: RETRY_MS,
     });
+    state.pages.onRebuilt = (page) => {
+      log.warn({ page }, `Page ${page} of the block index is corrupt, and was rebuilt from the blocks`);
+      this.#catchingUp.soon();
+    };
     this.#catchingUp.soon();
+  }
+
+  get forkRule(): ForkRule {
+    return this.#forkRule;
+  }
+
+  set forkRule(rule: ForkRule) {
+    this.#forkRule = rule;
+    this.#deadTips.clear();
   }
 
   /**
@@ -123,8 +137,11 @@ export class ChainWriter {
     this.#report(outcomes, draft.stored, change);
     events.publish(change, draft.stored);
     for (const orphan of orphaned) events.emit('orphan', orphan);
-    // Back-to-back batches would starve the background indexer, so enforce the buffer limit here.
-    this.#reporting(() => store.finishIndex(MAX_INDEX_ROWS));
+    // Back-to-back batches would starve the background indexer, so enforce the buffer limits here.
+    this.#reporting(() => {
+      store.finishIndex(MAX_INDEX_ROWS);
+      for (const part of state.writtenLater) while (part.isOverLimit) part.saveStep();
+    });
     this.#indexTimer ??= clock.after(INDEX_AFTER_MS, () => {
       this.#indexTimer = undefined;
       store.expediteIndex();
@@ -140,29 +157,49 @@ export class ChainWriter {
    */
   leave(first: BlockNode, latest: number, reason: string): void {
     const { log, state } = this.#options;
-    const others = state.tree.tips.filter((other) => findForkPoint(other, first) !== first);
-    const tip = this.#best(first.parent!, latest, others);
+    const parent = first.parent!;
+    const final = this.forkRule.final() ?? parent;
+    const tips = state.tree.tipsFrom(final.height < parent.height ? final.chainWork : parent.chainWork);
+    const tip = this.#best(
+      parent,
+      latest,
+      tips.filter((other) => !state.contains(other, first)),
+    );
     log.warn({ height: first.height }, `Blocks from ${first.height} on ${reason}: they leave the chain`);
     this.#moveTo(tip);
   }
 
   /**
-   * Selects the tip again among all stored branches, after the fork rule's preferences have changed.
+   * Selects the tip again among the stored branches, after the fork rule's preferences have changed.
    * @param latest the latest block time that is not too far in the future.
    */
   follow(latest: number): void {
-    const { tip, tree } = this.#options.state;
+    const { tip } = this.#options.state;
+    const final = this.forkRule.final();
     // Include the highest final block as a candidate, even if it is not a tip. After a recovery, the fork rule may
     // forbid the only branch that extends that block.
-    const best = this.#best(tip, latest, [...tree.tips, this.forkRule.final() ?? tip]);
+    const best = this.#best(tip, latest, [...this.#liveTips(final), final ?? tip]);
     if (best !== tip) this.#moveTo(best);
+  }
+
+  /**
+   * Returns the tips that could replace the active one. A branch that lacks the final block can never win. Most such
+   * branches have less work than that block, and are not even read. The others are walked only once.
+   */
+  #liveTips(final: BlockNode | undefined): BlockNode[] {
+    const { state } = this.#options;
+    const tips = state.tree.tipsFrom((final ?? state.tip).chainWork);
+    if (final === undefined) return tips;
+    const dead = tips.filter((tip) => this.#deadTips.has(tip.id) || !state.contains(tip, final));
+    this.#deadTips = new Set(dead.map(({ id }) => id));
+    return tips.filter(({ id }) => !this.#deadTips.has(id));
   }
 
   /**
    * Returns the block that the fork rule prefers among `from` and the tips in `ends`. A tip whose timestamp is after
    * `latest` is skipped if chain work is the only reason to prefer it.
    */
-  #best(from: BlockNode, latest: number, ends: readonly BlockNode[] = this.#options.state.tree.tips): BlockNode {
+  #best(from: BlockNode, latest: number, ends: readonly BlockNode[]): BlockNode {
     return ends.reduce((tip, other) => {
       const isTimely = other.time <= latest || this.forkRule.isDecided(other, tip);
       return isTimely && this.#isPreferred(other, tip) ? other : tip;

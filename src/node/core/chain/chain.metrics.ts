@@ -27,6 +27,8 @@ export interface ChainGauges {
   readonly tip: BlockNode;
   readonly orphanCount: number;
   readonly orphanBytes: number;
+  nodeAt(height: number): BlockNode | undefined;
+  timeAt(height: number): number;
   staleShare(heights: number): number;
 }
 
@@ -104,7 +106,7 @@ export class ChainMetrics {
     this.#gauge(
       'minichain_chain_settled_fingerprint',
       'Fingerprint of the block that was the tip 15 to 45 s ago, according to the header times. Equal on nodes that agree, at any block rate.',
-      () => fingerprint(comparisonBlock(chain.tip, nowSeconds(this.clock))),
+      () => fingerprint(comparisonBlock(chain, nowSeconds(this.clock))),
     );
     this.#gauge('minichain_stale_blocks_ratio', 'Share of stale blocks at the last 100 heights.', () =>
       chain.staleShare(100),
@@ -135,10 +137,10 @@ function fingerprint({ hash }: BlockNode): number {
  * Returns the block that the metric `settled_fingerprint` identifies. Here "settled" means old enough to have reached
  * every node, not that the block has six confirmations.
  */
-function comparisonBlock(tip: BlockNode, now: number): BlockNode {
+function comparisonBlock(chain: ChainGauges, now: number): BlockNode {
   const past = now - PROPAGATION_SECONDS;
   const until = past - (past % COMPARED_EVERY_SECONDS);
-  let node = tip;
-  while (node.parent !== undefined && node.time > until) node = node.parent;
-  return node;
+  let { height } = chain.tip;
+  while (height > 0 && chain.timeAt(height) > until) height--;
+  return chain.nodeAt(height) ?? chain.tip;
 }

@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import type { Clock } from '../../base/common/clock.js';
-import { CLOCK, CONSENSUS_PARAMS, DATABASE, LOADING_REPORT } from '../../base/common/injection-keys.js';
+import { CLOCK, CONSENSUS_PARAMS, DATABASE, LOADING_REPORT, TREE_SIZES_KEY } from '../../base/common/injection-keys.js';
 import type { ConsensusParams } from '../../../consensus/params.js';
 import type { Database } from '../../base/storage/database.js';
 import { ChainQueries } from './views/chain-queries.js';
@@ -9,6 +9,7 @@ import { ChainMetrics } from './chain.metrics.js';
 import { ChainService } from './chain.service.js';
 import { ForkQueries } from './views/fork-queries.js';
 import { STORED_CHAIN, loadChainIncrementally, type LoadingReport } from './store/load-incrementally.js';
+import type { TreeSizes } from './tree/tree-sizes.js';
 
 const queries = {
   provide: ChainQueries,
@@ -24,9 +25,14 @@ const forkQueries = {
 
 const stored = {
   provide: STORED_CHAIN,
-  useFactory: (database: Database, params: ConsensusParams, clock: Clock, report: LoadingReport) =>
-    loadChainIncrementally(database, params, clock.nowMs(), report),
-  inject: [DATABASE, CONSENSUS_PARAMS, CLOCK, LOADING_REPORT],
+  useFactory: (
+    database: Database,
+    params: ConsensusParams,
+    clock: Clock,
+    report: LoadingReport,
+    sizes: TreeSizes | undefined,
+  ) => loadChainIncrementally(database, params, clock.nowMs(), report, sizes),
+  inject: [DATABASE, CONSENSUS_PARAMS, CLOCK, LOADING_REPORT, { token: TREE_SIZES_KEY, optional: true }],
 };
 
 @Module({

@@ -26,6 +26,7 @@ import type { BlockDamagedError } from './store/block-damaged-error.js';
 import type { ChainStore } from './store/chain.store.js';
 import type { StoredChain } from './store/load-chain.js';
 import { STORED_CHAIN } from './store/load-incrementally.js';
+import { firstFromFuture } from './from-future.js';
 import { OrphanPool, type Orphan } from './orphan-pool.js';
 import { ReorgGuard } from './reorg-guard.js';
 import { SignatureMemory } from './signature-memory.js';
@@ -121,14 +122,7 @@ export class ChainService implements Service {
    * any. Such a block was mined while the clock was ahead.
    */
   get fromFuture(): BlockNode | undefined {
-    let first: BlockNode | undefined;
-    let left = this.params.medianTimeSpan;
-    for (let node = this.tip; left > 0 && node.parent !== undefined; node = node.parent, left--) {
-      if (node.time <= this.#latest) continue;
-      first = node;
-      left = this.params.medianTimeSpan;
-    }
-    return first;
+    return firstFromFuture(this.#state, this.#latest, this.params.medianTimeSpan);
   }
 
   /**
@@ -170,6 +164,11 @@ export class ChainService implements Service {
   /** The active chain's block at `height`. */
   nodeAt(height: number): BlockNode | undefined {
     return this.#state.nodeAt(height);
+  }
+
+  /** The header time of the active chain's block at `height`, which must not be above the tip. */
+  timeAt(height: number): number {
+    return this.#state.timeAt(height);
   }
 
   /** The highest header time of the active chain up to `height`, which must not be above the tip. */
@@ -230,21 +229,23 @@ export class ChainService implements Service {
     return this.#reader.headers(nodes);
   }
 
-  /** Height of the highest stored block on any branch. */
+  /** Height of the highest stored block. When difficulty varies, a side branch can be longer than the active chain. */
   get topHeight(): number {
-    return this.#state.topHeight;
+    return this.#state.tree.topHeight;
   }
 
   /** All stored blocks at this height, on any branch, in order of arrival. */
   nodesAt(height: number): readonly BlockNode[] {
-    return this.#state.nodesAt(height);
+    return this.#state.tree.at(height);
   }
 
   /** Returns the fraction of stored blocks that are side blocks, counting only the newest `heights` heights. */
   staleShare(heights: number): number {
     const active = Math.min(heights, this.tip.height);
     let stale = 0;
-    for (let back = 0; back < active; back++) stale += this.nodesAt(this.tip.height - back).length - 1;
+    this.readTogether(() => {
+      for (let back = 0; back < active; back++) stale += this.#state.pages.idsAt(this.tip.height - back).length - 1;
+    });
     return stale / Math.max(1, active + stale);
   }
 
@@ -390,10 +391,7 @@ export class ChainService implements Service {
 
   /** Reports whether `ancestor` is `block` itself or one of its ancestors. */
   contains(block: BlockNode, ancestor: BlockNode): boolean {
-    let at: BlockNode | undefined = block;
-    while (at !== undefined && at.height > ancestor.height && !this.isActive(at)) at = at.parent;
-    if (at === undefined || at.height < ancestor.height) return false;
-    return at.height === ancestor.height ? at.hash === ancestor.hash : this.isActive(ancestor);
+    return this.#state.contains(block, ancestor);
   }
 
   /**

@@ -55,7 +55,7 @@ export class Draft {
   }
 
   apply(): void {
-    for (const { outcome } of this.#stored.values()) this.state.add(outcome.node);
+    for (const { outcome } of this.#stored.values()) this.state.tree.add(outcome.node);
     if (this.tip !== this.state.tip) this.state.moveTip(this.tip);
   }
 }

@@ -3,10 +3,11 @@ import { decodeBlock, openBlock, type Block } from '../../../../consensus/block.
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { checkBody } from '../../../../consensus/check-block.js';
 import { ByteReader, hashFromBytes, hashToBytes, type Hash } from '../../../../consensus/codec.js';
-import { hash256, sha256d } from '../../../../consensus/hash.js';
+import { hash256 } from '../../../../consensus/hash.js';
 import { HEADER_BYTES, type BlockHeader } from '../../../../consensus/header.js';
 import { RuleError, type RuleCode } from '../../../../consensus/rule-error.js';
 import { readTransaction, type Transaction } from '../../../../consensus/transaction.js';
+import { BoundedMap } from '../../../base/common/bounded-map.js';
 import type { Database } from '../../../base/storage/database.js';
 import { DatabaseDamagedError, translatingCorruption } from '../../../base/storage/storage-errors.js';
 import {
@@ -18,24 +19,24 @@ import {
 } from '../../../base/storage/transact.js';
 import { BlockDamagedError } from './block-damaged-error.js';
 import { BodyCache } from './body-cache.js';
-import { Column } from './columns.js';
-import { EntryIndex, type LookAhead } from './entry-index.js';
+import { EntryIndex, MAX_INDEX_ROWS, type LookAhead } from './entry-index.js';
 import type { EntryLocation } from './entry-rows.js';
-import { TreePageStore } from './tree-pages.store.js';
 import { VerdictStore } from './verdicts.store.js';
 
 /** The fields of a stored header that determine its position in the tree. */
-export type BlockLink = { readonly id: number; readonly hash: Hash } & Pick<
+export type StoredHeader = { readonly id: number; readonly hash: Hash; readonly height: number } & Pick<
   BlockHeader,
   'previousHash' | 'time' | 'bits'
 >;
 
-/** Number of headers read per query while the chain is loaded. */
-const LINKS_PER_READ = 4_096;
+export type StoredTip = Pick<BlockNode, 'id' | 'hash'>;
+
+/** Number of blocks that are remembered as checked. The node checks a block again once it has forgotten it. */
+const MAX_CHECKED = 32_768;
 
 /**
  * Stores blocks, the tip and the entry index in SQLite. All calls are synchronous, and writes must run inside
- * transact(). Blocks are identified by BlockNode.id, because only the in-memory tree knows their hashes.
+ * transact(). Blocks are identified by BlockNode.id, and BlockIndex finds that id for a hash.
  */
 export class ChainStore {
   readonly #database: Database;
@@ -43,11 +44,10 @@ export class ChainStore {
   readonly #transact: Transact;
   readonly readTogether: ReadTogether;
   readonly #bodies = new BodyCache();
-  /** One bit per block id, set if the body has been checked against its Merkle root since the node started. */
-  readonly #checked = new Column();
+  /** The ids of blocks whose body has been checked against its Merkle root. */
+  readonly #checked = new BoundedMap<number, true>(MAX_CHECKED);
   readonly #index: EntryIndex;
   readonly verdicts: VerdictStore;
-  readonly treePages: TreePageStore;
   #lastId: number;
 
   constructor(database: Database) {
@@ -57,7 +57,6 @@ export class ChainStore {
     this.readTogether = createReadTogether(database);
     this.#index = new EntryIndex(database);
     this.verdicts = new VerdictStore(database);
-    this.treePages = new TreePageStore(database);
     this.#lastId = translatingCorruption(this.file, () => this.#statements.lastId.get()) ?? 0;
   }
 
@@ -101,32 +100,34 @@ export class ChainStore {
     return ++this.#lastId;
   }
 
-  /**
-   * Yields a BlockLink for each stored block from `fromId` on. The blocks come in order of arrival, so parents precede
-   * their children.
-   * @param batchSize the number of rows read per query.
-   */
-  *loadLinks(fromId = 0, batchSize = LINKS_PER_READ): Generator<BlockLink> {
-    for (let next = fromId; ;) {
-      const rows = translatingCorruption(this.file, () => this.#statements.links.all(next, batchSize));
-      for (const row of rows) {
-        const header = Buffer.from(row.slice(0, 2 * HEADER_BYTES), 'hex');
-        const id = Number(row.slice(2 * HEADER_BYTES));
-        next = id + 1;
-        yield {
-          id,
-          hash: hashFromBytes(sha256d(header)),
-          previousHash: hashFromBytes(header, 4),
-          time: header.readUInt32LE(68),
-          bits: header.readUInt32LE(72),
-        };
+  /** Returns the headers with ids from `firstId` to before `endId`. Parents precede their children. */
+  loadHeaders(firstId: number, endId: number): StoredHeader[] {
+    const rows = translatingCorruption(this.file, () => this.#statements.links.all(firstId, endId));
+    return rows.map(([id, height, hex]) => {
+      const header = Buffer.from(hex, 'hex');
+      const [time, bits] = [header.readUInt32LE(68), header.readUInt32LE(72)];
+      return { id, height, hash: hash256(header), previousHash: hashFromBytes(header, 4), time, bits };
+    });
+  }
+
+  /** Returns the header that was stored first, or undefined if there are no blocks. */
+  loadGenesis(): StoredHeader | undefined {
+    const id = translatingCorruption(this.file, () => this.#statements.firstId.get()) ?? 0;
+    return this.loadHeaders(id, id + 1)[0];
+  }
+
+  /** Searches the ids from before `endId` down to `firstId` for a block. It uses no index, so a distant block is slow. */
+  findId(hash: Hash, height: number, firstId: number, endId: number): number | undefined {
+    return translatingCorruption(this.file, () => {
+      for (const [id, header] of this.#statements.atHeight.iterate(firstId, endId, height)) {
+        if (hash256(header) === hash) return id;
       }
-      if (rows.length < batchSize) return;
-    }
+      return undefined;
+    });
   }
 
   /** Returns the tip of the active chain, or undefined if the database is empty. */
-  loadTip(): { readonly id: number; readonly hash: Hash } | undefined {
+  loadTip(): StoredTip | undefined {
     const row = translatingCorruption(this.file, () => this.#statements.tip.get());
     return row && { id: row.block_id, hash: hashFromBytes(row.hash) };
   }
@@ -140,7 +141,7 @@ export class ChainStore {
     const body = bytes.subarray(HEADER_BYTES);
     this.#statements.insertBlock.run(id, height, receivedMs, crc32(body), bytes.subarray(0, HEADER_BYTES), body);
     this.#index.add(id, transactions);
-    this.#setChecked(id);
+    this.#checked.set(id, true);
   }
 
   /**
@@ -208,6 +209,7 @@ export class ChainStore {
     for (let id = indexed + 1; id <= this.#lastId; id++) {
       const node = nodeById(id);
       if (node !== undefined) this.#index.restore(id, this.#readable(node)?.transactions);
+      this.finishIndex(MAX_INDEX_ROWS);
       yield { done: id - indexed, total: this.#lastId - indexed };
     }
   }
@@ -260,22 +262,18 @@ export class ChainStore {
     }
     if (!this.isChecked(node)) {
       this.#translatingErrors(node, () => checkBody(bytes!));
-      this.#setChecked(node.id);
+      this.#checked.set(node.id, true);
     }
     return bytes!;
   }
 
   /**
-   * Reports whether the body has been checked against its Merkle root since the node started. If not, the next read is
+   * Reports whether the body has been checked against its Merkle root recently. If not, the next read is
    * slower, because it hashes all entries to make that check. The stored CRC-32 alone is not enough, because it is
    * easily forged.
    */
   isChecked({ id }: BlockNode): boolean {
-    return ((this.#checked.get(id >>> 5) >>> (id & 31)) & 1) === 1;
-  }
-
-  #setChecked(id: number): void {
-    this.#checked.set(id >>> 5, this.#checked.get(id >>> 5) | (1 << (id & 31)));
+    return this.#checked.has(id);
   }
 
   /**
@@ -360,11 +358,18 @@ export class ChainStore {
 
 function prepareStatements(database: Database) {
   return {
-    // Each row is one string: the header in hex, then the id in decimal. Creating Buffers here is slow, and this query
-    // dominates start-up time.
+    // The header is in hex, because strings are much cheaper to create here than Buffers.
     links: database
-      .prepare<[number, number], string>('SELECT hex(header) || id FROM blocks WHERE id >= ? ORDER BY id LIMIT ?')
-      .pluck(),
+      .prepare<[number, number], [number, number, string]>(
+        'SELECT id, height, hex(header) FROM blocks WHERE id >= ? AND id < ? ORDER BY id',
+      )
+      .raw(),
+    atHeight: database
+      .prepare<[number, number, number], [number, Buffer]>(
+        'SELECT id, header FROM blocks WHERE id >= ? AND id < ? AND height = ? ORDER BY id DESC',
+      )
+      .raw(),
+    firstId: database.prepare<[], number | null>('SELECT min(id) FROM blocks').pluck(),
     lastId: database.prepare<[], number | null>('SELECT max(id) FROM blocks').pluck(),
     tip: database.prepare<[], { block_id: number; hash: Buffer }>('SELECT block_id, hash FROM chain_tip'),
     saveTip: database.prepare<[number, Buffer]>('REPLACE INTO chain_tip (one, block_id, hash) VALUES (1, ?, ?)'),

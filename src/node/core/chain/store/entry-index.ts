@@ -32,6 +32,8 @@ const LOOKUP_IDS = 1_000;
  * value. Larger flushes are cheaper per row, because more of their rows share a database page.
  */
 const FLUSH_ROWS = 16_384;
+/** Maximum number of rows that may be buffered in memory. */
+export const MAX_INDEX_ROWS = 131_072;
 /** Number of rows written per commit. They are adjacent in key order, so they touch few pages. */
 const STEP_ROWS = 2_000;
 const BULK = 250;

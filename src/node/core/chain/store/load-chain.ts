@@ -1,14 +1,18 @@
-import { BlockIndex } from '../block-index.js';
 import { linkHeader } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { RULE_SET, ruleSetOf, type ConsensusParams, differsOnlyInFastBlocks } from '../../../../consensus/params.js';
 import { RULES, RULE_CODES } from '../../../../consensus/rule-error.js';
-import { difficultyOf, isHashBelowTarget } from '../../../../consensus/target.js';
+import { difficultyOf } from '../../../../consensus/target.js';
 import { VERSION } from '../../../../common/version.js';
 import type { Database } from '../../../base/storage/database.js';
 import { DatabaseDamagedError } from '../../../base/storage/storage-errors.js';
 import { ChainState } from '../chain-state.js';
-import { ChainStore } from './chain.store.js';
+import { ActiveChain } from '../tree/active-chain.js';
+import { BlockIndex } from '../tree/block-index.js';
+import { HashIndex } from '../tree/hash-index.js';
+import { TreePages } from '../tree/tree-pages.js';
+import { TREE_SIZES, type TreeSizes } from '../tree/tree-sizes.js';
+import { ChainStore, type StoredTip } from './chain.store.js';
 
 /**
  * The stored chain's genesis block differs from that of the configured network. The message gives the cause if it can
@@ -47,8 +51,8 @@ export interface StoredChain {
 }
 
 export interface LoadProgress {
-  /** The current phase: first the headers of all blocks, then the entries of the blocks that are not yet indexed. */
-  readonly part: 'headers' | 'entries';
+  /** The phases, in order. Each reads only the blocks that its index lacks. */
+  readonly part: 'headers' | 'hashes' | 'heights' | 'entries';
   /** Number of blocks processed in this phase. */
   readonly done: number;
   readonly total: number;
@@ -61,8 +65,8 @@ export interface LoadProgress {
  * @param nowMs the arrival time to record for the genesis block, in milliseconds since the epoch.
  * @throws WrongNetworkError, PinnedBlockConflictError, DatabaseDamagedError
  */
-export function loadChain(database: Database, params: ConsensusParams, nowMs: number): StoredChain {
-  const loading = chainLoading(database, params, nowMs);
+export function loadChain(database: Database, params: ConsensusParams, nowMs: number, sizes?: TreeSizes): StoredChain {
+  const loading = chainLoading(database, params, nowMs, sizes);
   for (;;) {
     const { done, value } = loading.next();
     if (done === true) return value;
@@ -74,63 +78,57 @@ export function* chainLoading(
   database: Database,
   params: ConsensusParams,
   nowMs: number,
+  sizes: TreeSizes = TREE_SIZES,
 ): Generator<LoadProgress, StoredChain> {
   const store = new ChainStore(database);
-  const state = yield* loadState(store, params, nowMs);
-  return { store, state };
-}
-
-function* loadState(store: ChainStore, params: ConsensusParams, nowMs: number): Generator<LoadProgress, ChainState> {
-  const stored = store.loadTip();
-  if (stored === undefined) return startChain(store, params, nowMs);
-  const [first] = store.loadLinks(0, 1);
-  if (first === undefined) throw new DatabaseDamagedError(store.file, 'there is a tip, but no block');
-  if (first.hash !== params.genesis.hash) throw new WrongNetworkError(store.file, params, first);
-  const tree = new BlockIndex(linkHeader(first.hash, first, undefined, first.id), store.lastId);
-  for (const link of store.loadLinks(Math.max(first.id + 1, store.treePages.loadInto(tree)))) {
-    const parent = tree.get(link.previousHash);
-    if (parent === undefined) {
-      throw new DatabaseDamagedError(store.file, `the parent of block ${link.hash} is missing`);
-    }
-    tree.add(linkHeader(link.hash, link, parent, link.id));
-    yield { part: 'headers', done: link.id, total: store.lastId };
-  }
-  const tip = tree.get(stored.hash);
-  if (tip?.id !== stored.id) throw new DatabaseDamagedError(store.file, `the tip ${stored.hash} is missing`);
-  checkLeaves(tree, store);
+  const state = yield* loadState(database, store, sizes, openTip(store, params, nowMs));
   dropVerdicts(store);
-  const state = new ChainState(tree, tip);
   for (const progress of store.restoreIndex((id) => state.nodeById(id))) yield { part: 'entries', ...progress };
   for (const [height, expected] of params.checkpoints) {
     const found = state.nodeAt(height)?.hash ?? expected;
     if (found !== expected) throw new PinnedBlockConflictError(store.file, height, found, expected);
   }
-  return state;
+  return { store, state };
 }
 
-function startChain(store: ChainStore, params: ConsensusParams, nowMs: number): ChainState {
-  for (const { hash } of store.loadLinks()) {
-    throw new DatabaseDamagedError(store.file, `there are blocks (the first is ${hash}), but no tip`);
+/** Returns the stored tip. An empty database gets the genesis block first. */
+function openTip(store: ChainStore, params: ConsensusParams, nowMs: number): StoredTip {
+  const [tip, first] = [store.loadTip(), store.loadGenesis()];
+  if (first === undefined) {
+    if (tip !== undefined) throw new DatabaseDamagedError(store.file, 'there is a tip, but no block');
+    const { genesis } = params;
+    const node = linkHeader(genesis.hash, genesis.header, undefined, store.nextId());
+    store.transact(() => {
+      store.saveBlock(genesis, node, nowMs);
+      store.saveTip(node);
+    });
+    return node;
   }
-  const { genesis } = params;
-  const node = linkHeader(genesis.hash, genesis.header, undefined, store.nextId());
-  store.transact(() => {
-    store.saveBlock(genesis, node, nowMs);
-    store.saveTip(node);
-  });
-  dropVerdicts(store);
-  return new ChainState(new BlockIndex(node), node);
+  if (tip === undefined) {
+    throw new DatabaseDamagedError(store.file, `there are blocks (the first is ${first.hash}), but no tip`);
+  }
+  if (first.hash !== params.genesis.hash) throw new WrongNetworkError(store.file, params, first);
+  return tip;
 }
 
-/**
- * Checks the proof of work of each branch tip, to detect a corrupt header. Elsewhere in the tree, corruption is noticed
- * because the changed hash breaks the link from the child, but a tip has no child.
- */
-function checkLeaves(tree: BlockIndex, store: ChainStore): void {
-  for (const leaf of tree.tips) {
-    if (leaf === tree.genesis || isHashBelowTarget(leaf.hash, leaf.bits)) continue;
-    throw new DatabaseDamagedError(store.file, `the header of block ${leaf.hash} has no proof of work`);
-  }
+function* loadState(
+  database: Database,
+  store: ChainStore,
+  sizes: TreeSizes,
+  stored: StoredTip,
+): Generator<LoadProgress, ChainState> {
+  const total = store.lastId;
+  const pages = new TreePages(database, store, sizes);
+  for (const done of pages.load()) yield { part: 'headers', done, total };
+  const hashes = new HashIndex(database, store, pages, sizes);
+  for (const done of hashes.load()) yield { part: 'hashes', done, total };
+  const tree = new BlockIndex(pages, hashes);
+  const [tip, [genesis]] = [tree.byId(stored.id), tree.at(0)];
+  if (tip?.hash !== stored.hash) throw new DatabaseDamagedError(store.file, `the tip ${stored.hash} is missing`);
+  if (genesis === undefined) throw new DatabaseDamagedError(store.file, 'the block index lacks the genesis block');
+  const active = new ActiveChain(database, store, pages, sizes, tip);
+  for (const done of active.load()) yield { part: 'heights', done, total: tip.height };
+  return new ChainState({ active, genesis, hashes, pages, tree });
 }
 
 /**

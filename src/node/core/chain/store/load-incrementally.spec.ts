@@ -28,7 +28,7 @@ describe('loading a long chain', () => {
   });
   afterEach(() => void database.close());
 
-  it('reports each phase, yields to the event loop, and signals the end', async () => {
+  it('reports its progress, yields to the event loop, and signals the end', async () => {
     // The clock advances by 30 ms each time it is read.
     vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 30));
     const reported: (string | undefined)[] = [];
@@ -41,13 +41,11 @@ describe('loading a long chain', () => {
     const { state } = await loadChainIncrementally(database, easyParams, 0, (text) => reported.push(text));
     expect(state.tip.height).toBe(9);
     expect(reported).toEqual([
-      'Loading the chain: headers 50 %, 5 of 10 blocks',
-      'Loading the chain: headers 90 %, 9 of 10 blocks',
       'Loading the chain: entries 30 %, 3 of 10 blocks',
       'Loading the chain: entries 70 %, 7 of 10 blocks',
       undefined,
     ]);
-    expect(iterations).toBeGreaterThanOrEqual(4);
+    expect(iterations).toBeGreaterThanOrEqual(2);
   });
 
   it('can be aborted and started again', async () => {
@@ -59,7 +57,7 @@ describe('loading a long chain', () => {
       stop.abort();
     });
     await expect(loadChainIncrementally(database, easyParams, 0, report)).rejects.toThrow('aborted');
-    expect(reported).toEqual(['Loading the chain: headers 50 %, 5 of 10 blocks', undefined]);
+    expect(reported).toEqual(['Loading the chain: entries 30 %, 3 of 10 blocks', undefined]);
     const { state } = await loadChainIncrementally(database, easyParams, 0, () => undefined);
     expect(state.tip.height).toBe(9);
   });

@@ -3,6 +3,7 @@ import type { Logger } from '../../../base/common/logger.js';
 import { count, percent } from '../../../../common/words.js';
 import type { ConsensusParams } from '../../../../consensus/params.js';
 import type { Database } from '../../../base/storage/database.js';
+import type { TreeSizes } from '../tree/tree-sizes.js';
 import { chainLoading, type LoadProgress, type StoredChain } from './load-chain.js';
 
 export const STORED_CHAIN = Symbol('StoredChain');
@@ -24,8 +25,9 @@ export async function loadChainIncrementally(
   params: ConsensusParams,
   nowMs: number,
   report: LoadingReport,
+  sizes?: TreeSizes,
 ): Promise<StoredChain> {
-  const loading = chainLoading(database, params, nowMs);
+  const loading = chainLoading(database, params, nowMs, sizes);
   try {
     for (let endMs = performance.now() + SLICE_MS; ;) {
       const { done, value } = loading.next();
@@ -41,8 +43,8 @@ export async function loadChainIncrementally(
 }
 
 /**
- * Wraps `report` so that, once `signal` is aborted, the next progress report throws and stops the load. Loading the
- * chain can take a minute, and stopping it early loses no data.
+ * Wraps `report` so that, once `signal` is aborted, the next progress report throws and stops the load. The first
+ * start on a long chain can take a minute, and stopping it early loses no data.
  */
 export function untilAborted(signal: AbortSignal, report: LoadingReport): LoadingReport {
   return (text) => {
