@@ -31,6 +31,11 @@ const forgedPage: Damage = (file) => {
   database.close();
 };
 
+const missingHashes: Damage = (file) => {
+  sql("INSERT INTO meta VALUES ('hashes_indexed_to', 9)")(file);
+  sql('INSERT INTO block_hashes VALUES (1, 1)')(file);
+};
+
 /**
  * Stops a node, applies `damage` to its database and checks it. Without `damage`, checks the database while the node
  * runs.
@@ -73,7 +78,7 @@ describe('checkData', () => {
 
   it.each<[string, Damage, RegExp]>([
     ['a wrong tip', sql('UPDATE chain_tip SET hash = zeroblob(32)'), /the tip 0+ is missing/],
-    ['a missing block hash', sql("INSERT INTO meta VALUES ('hashes_indexed_to', 9)"), /the index lacks block/],
+    ['a missing block hash', missingHashes, /the index lacks block/],
     [
       'a block that is stored twice',
       sql('INSERT INTO blocks SELECT NULL, height, received_ms, body_crc, header, body FROM blocks WHERE height = 9'),

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { Database } from '../../../base/storage/database.js';
-import { unlessCorrupt } from '../../../base/storage/storage-errors.js';
+import { translatingCorruption, unlessCorrupt } from '../../../base/storage/storage-errors.js';
 import type { Bases, TreePage } from './tree-page.js';
 
 type StoredBase = [id: number, height: number, chainWork: string, maxTime: number];
@@ -20,7 +20,7 @@ export class PageSummaryStore {
     this.#statements = prepareStatements(database);
   }
 
-  /** Pages are saved in order, so all lower numbers are saved. */
+  /** Pages are saved in order, so all lower numbers are saved. Returns 0 if one of the three tables has been emptied. */
   loadCount(): number {
     return (this.#statements.lastPage.get() ?? -1) + 1;
   }
@@ -35,7 +35,7 @@ export class PageSummaryStore {
 
   /** Returns the numbers of the pages that have a block in the same band as `height`, in order. */
   pagesNear(height: number): number[] {
-    return this.#statements.pagesOfBand.all(this.#bandOf(height));
+    return translatingCorruption(this.database.name, () => this.#statements.pagesOfBand.all(this.#bandOf(height)));
   }
 
   /** Returns the numbers of the pages among which the highest block is. */
@@ -45,7 +45,7 @@ export class PageSummaryStore {
 
   /** Returns the ids of the blocks with at least this work that have no child in a saved page. */
   tipsFrom(chainWork: bigint): number[] {
-    return this.#statements.tipsFrom.all(sortable(chainWork));
+    return translatingCorruption(this.database.name, () => this.#statements.tipsFrom.all(sortable(chainWork)));
   }
 
   /** Adds the next page. */
@@ -81,7 +81,11 @@ function sortable(chainWork: bigint): string {
 
 function prepareStatements(database: Database) {
   return {
-    lastPage: database.prepare<[], number | null>('SELECT max(number) FROM tree_bases').pluck(),
+    lastPage: database
+      .prepare<[], number | null>(
+        'SELECT max(number) FROM tree_bases WHERE EXISTS (SELECT 1 FROM tree_heights) AND EXISTS (SELECT 1 FROM tree_tips)',
+      )
+      .pluck(),
     bases: database.prepare<[number], { crc: number; bases: string }>(
       'SELECT crc, bases FROM tree_bases WHERE number = ?',
     ),

@@ -120,6 +120,7 @@ function expectSameTips(rig: Rig): void {
 }
 
 const DAMAGE = [
+  ...NEW_TABLES.map((name) => `DROP TABLE ${name}`),
   'UPDATE tree_pages SET links = zeroblob(length(links)) WHERE number % 3 = 1',
   "UPDATE tree_pages SET hashes = x'00' WHERE number % 2 = 0",
   'DELETE FROM tree_pages',
@@ -156,7 +157,7 @@ describe('the block index with a tiny cache', () => {
       expectSameTips(rig);
       rig.node.database.close();
     });
-    await fc.assert(property, { numRuns: 25 });
+    await fc.assert(property, { numRuns: 40 });
   });
 
   it('recreates collected nodes, and keeps those that are referenced', async () => {
