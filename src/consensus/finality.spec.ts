@@ -334,6 +334,23 @@ describe('a member', () => {
     expect(elsewhere.next(sign)).toEqual([]);
   });
 
+  it('joins no prepare for an ancestor of the block that it committed to before it lost its record', () => {
+    const core = ann(linearChain(3), { lists: [[...THREE, 'dee']] });
+    core.addVotes([vote('ann', 'commit', 1, 2)]);
+    core.assumeLostVotes();
+    core.addVotes([vote('cyd', 'prepare', 3, 1)]);
+    expect(core.next(sign)).toEqual([vote('ann', 'prepare', 3, 3, 1)]);
+  });
+
+  it('steps back no further than the block that it committed to before it lost its record', () => {
+    const core = ann(linearChain(40));
+    core.addVotes([vote('ann', 'commit', 1, 39)]);
+    core.assumeLostVotes();
+    core.next(sign);
+    core.addVotes([vote('bob', 'prepare', 3, 38)]);
+    expect(core.next(sign, OVERDUE)).toEqual([vote('ann', 'prepare', 4, 40, 1)]);
+  });
+
   it('votes only while it is on the list', () => {
     expect(ann(linearChain(1), { lists: [['bob', 'cyd', 'dee'], THREE] }).next(sign)).toEqual([]);
   });

@@ -143,6 +143,11 @@ export class Finality<V extends Vote> {
     return this.#missing;
   }
 
+  /** Whether another member has prepared in a round after the last certified one. */
+  get hasOpenRound(): boolean {
+    return this.#prepared((round) => round > this.#certified.round).some(({ member }) => member !== this.#options.self);
+  }
+
   /** The votes that bring another node up to date. Sent on a new connection and to a peer that is behind. */
   get view(): V[] {
     return [...new Set([...this.#final.votes, ...this.#certified.votes, ...this.#last.values()])];
@@ -202,9 +207,8 @@ export class Finality<V extends Vote> {
   }
 
   /**
-   * Lets a member that has lost its own votes resume safely. Call it once n - q + 1 other members (n members, quorum q)
-   * have each sent their `view`. At least one of them knows the last certificate that this member committed to. Also,
-   * this member cannot have voted more than one round beyond the highest round in those views.
+   * Makes a member that has lost its own votes skip the rounds in which it may have voted. Call it once other members
+   * have sent their `view`. The member cannot have voted more than one round beyond the highest round in those views.
    */
   assumeLostVotes(): void {
     const rounds = [...this.#last.values()].map(({ round }) => round);
@@ -251,11 +255,7 @@ export class Finality<V extends Vote> {
    */
   #prepare(isOverdue: boolean): Vote | undefined {
     const { tip } = this.#options.chain;
-    if (tip.hash === this.#final.hash || !this.#follows(this.#certified.hash)) return undefined;
-    // If this member lost its vote record, its last commit may be for a certificate that nobody else has seen. The
-    // member must still stay on the branch of the block that it committed to.
-    const commit = this.#own('commit');
-    if (commit !== undefined && commit.round > this.#certified.round && !this.#follows(commit.hash)) return undefined;
+    if (tip.hash === this.#final.hash || !this.#keepsLocks(tip)) return undefined;
     const last = this.#own('prepare')?.round ?? 0;
     const decided = Math.max(this.#certified.round, this.#forgotten);
     const reached = this.#reached();
@@ -267,6 +267,20 @@ export class Finality<V extends Vote> {
   }
 
   /**
+   * Returns the blocks that this member's prepares must extend: the certified block, and the block of a later commit. A
+   * member has such a commit if it has lost its record, and got the commit back without its certificate.
+   */
+  #locks(): Hash[] {
+    const { round, hash } = this.#certified;
+    const commit = this.#own('commit');
+    return commit !== undefined && commit.round > round ? [hash, commit.hash] : [hash];
+  }
+
+  #keepsLocks(block: BlockNode): boolean {
+    return this.#locks().every((hash) => this.#has(block, hash));
+  }
+
+  /**
    * Returns the block to propose after a failed round. If blocks are mined faster than votes propagate, no two members
    * have the same tip. Each member therefore steps back to a height that is a multiple of a power of two, where the
    * members are likely to pick the same block.
@@ -274,7 +288,8 @@ export class Finality<V extends Vote> {
   #behindTip(): BlockNode {
     const { chain } = this.#options;
     const { height } = chain.tip;
-    const step = 2 ** Math.floor(Math.log2((height - chain.node(this.#certified.hash)!.height) / 4));
+    const lockedHeight = Math.max(...this.#locks().map((hash) => chain.node(hash)?.height ?? height));
+    const step = 2 ** Math.floor(Math.log2((height - lockedHeight) / 4));
     return step < 1 ? chain.tip : ancestorAt(chain.tip, height - (height % step) - step)!;
   }
 
@@ -318,7 +333,7 @@ export class Finality<V extends Vote> {
     const there = this.#prepared((at) => at === round).flatMap(({ hash }) => {
       const node = chain.node(hash);
       const isEligible = node !== undefined && hash !== this.#final.hash && this.#follows(hash);
-      return isEligible && this.#has(node, this.#certified.hash) ? node : [];
+      return isEligible && this.#keepsLocks(node) ? node : [];
     });
     let choice = own;
     let maxCount = 0;

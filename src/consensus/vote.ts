@@ -34,16 +34,28 @@ export interface ListStatus {
   readonly digest: string;
   /** Whether any block is final under this list. */
   readonly hasFinalBlock: boolean;
+  /** Whether the member has lost its vote record, so that the response may lack votes that it has cast or seen. */
+  readonly hasLostVotes: boolean;
 }
 
-/** Encodes the digest, followed by 0 if a block is final under the list and 1 if not. */
-export function encodeListStatus({ digest, hasFinalBlock }: ListStatus): Buffer {
-  return Buffer.concat([Buffer.from(digest, 'hex'), Buffer.of(hasFinalBlock ? 0 : 1)]);
+/** The byte after the digest. Minichain 0.3 reads every value but 0 as "no block is final". */
+const STATUS_BYTES = { hasFinalBlock: 0, hasNoFinalBlock: 1, hasLostVotes: 2 } as const;
+
+export function encodeListStatus({ digest, hasFinalBlock, hasLostVotes }: ListStatus): Buffer {
+  const listState = hasFinalBlock ? 'hasFinalBlock' : 'hasNoFinalBlock';
+  return Buffer.concat([
+    Buffer.from(digest, 'hex'),
+    Buffer.of(STATUS_BYTES[hasLostVotes ? 'hasLostVotes' : listState]),
+  ]);
 }
 
 export function decodeListStatus(bytes: Uint8Array): ListStatus | undefined {
   if (bytes.length !== 33) return undefined;
-  return { digest: Buffer.from(bytes.subarray(0, 32)).toString('hex'), hasFinalBlock: bytes[32] === 0 };
+  return {
+    digest: Buffer.from(bytes.subarray(0, 32)).toString('hex'),
+    hasFinalBlock: bytes[32] === STATUS_BYTES.hasFinalBlock,
+    hasLostVotes: bytes[32] === STATUS_BYTES.hasLostVotes,
+  };
 }
 
 /**

@@ -59,7 +59,7 @@ it('a member without its vote record does not vote until both other members have
   await net.post('alice', 'waits');
   await net.pass(60_000);
   expect(members('carol').problem).toBe(
-    'carol does not vote: its vote record is missing or old. It votes once 2 of the 2 others have responded',
+    'carol does not vote: its vote record is missing or old. It waits for bob to respond (see docs/recovery.md)',
   );
   expect(members('alice').finalBlock!.height).toBe(start + 1);
   expect(members('alice').summary).toMatch(

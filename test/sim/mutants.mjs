@@ -28,7 +28,7 @@ const MUTANTS = [
   },
   {
     fault: 'prepares a block that does not extend the certified block',
-    changes: [ONLY_FINAL, ['|| !this.#follows(this.#certified.hash)', '']],
+    changes: [ONLY_FINAL, ['|| !this.#keepsLocks(tip)', '']],
   },
   { fault: 'ignores the certified block in fork choice', changes: [ONLY_FINAL] },
   { fault: 'prepares twice in a round', changes: [['Math.max(last + 1, decided + 1, open)', 'decided + 1']] },

@@ -67,7 +67,10 @@ export function assembleMembers(deps: MemberDeps, context: VersionContext): Memb
   const scan = new ApprovalScan(chain, versions, voters.digest, openStoredText(database, 'member_approvals'));
   const record = keeper.record?.genesis === version.id ? keeper.record : undefined;
   const voting = new Voting({ ...deps, alarms, gate, versions, onIdle, pastVotes, rebuild, scan, voters }, record);
-  const rollCall = new RollCall(voters, member, clock, () => !voting.isChangingList && !rebuild.hasGap);
+  const rollCall = new RollCall(voters, member, clock, () => ({
+    hasFinalBlock: !voting.isChangingList && !rebuild.hasGap,
+    hasLostVotes: rebuild.hasLostVotes,
+  }));
   const obstacles = new Obstacles({ chain, clock, gate, rebuild, rollCall, voting });
   return { gate, obstacles, rebuild, rollCall, scan, voters, voting };
 }

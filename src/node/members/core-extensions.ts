@@ -19,6 +19,8 @@ import { MemberMining } from './mining/member-mining.js';
  */
 @Injectable()
 export class CoreExtensions implements Service {
+  #isMiningBlock = false;
+
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
     @Inject(RANDOM) private readonly random: Random,
@@ -41,5 +43,14 @@ export class CoreExtensions implements Service {
     const genesis = chain.genesis.hash;
     peers.useExtension((host) => new VoteGossip({ ...host, clock, events, genesis, membership, random, signedLog }));
     peers.events.on('futureBlock', (time) => membership.parts.obstacles.noteFutureBlock(time));
+    events.on('needsBlock', () => void this.#mineBlock());
+  }
+
+  async #mineBlock(): Promise<void> {
+    if (this.#isMiningBlock) return;
+    this.#isMiningBlock = true;
+    // The miner logs its own failures, and the event repeats for as long as a block is needed.
+    await this.miner.mine(1).catch(() => undefined);
+    this.#isMiningBlock = false;
   }
 }

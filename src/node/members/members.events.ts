@@ -10,6 +10,8 @@ export interface MembersEventMap {
   readonly overdue: undefined;
   /** This block and all its ancestors are now final. */
   readonly final: BlockNode;
+  /** This node's member cannot vote until the others have certified another block, and the network is idle. */
+  readonly needsBlock: undefined;
   /** This node's member may vote and sign again. */
   readonly recordComplete: undefined;
   /**

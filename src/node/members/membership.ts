@@ -183,7 +183,9 @@ export class Membership {
       if (!this.needsConfirmation) this.#deps.events.emit('version', this.version);
     } else if (!hasSameList && this.#isOvertakenBy(response)) {
       this.#enter(this.#versionZero(votersIn(this.file.keys)));
-    } else if (hasSameList || (this.version.number === 0 && !this.isProvisional)) voting.noteResponse(member);
+    } else if (hasSameList || (this.version.number === 0 && !this.isProvisional)) {
+      voting.noteResponse(member, response.hasLostVotes);
+    }
   }
 
   /**

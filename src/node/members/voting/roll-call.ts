@@ -23,19 +23,18 @@ export class RollCall {
   /** Number of requests sent. Absence is measured in requests instead of time, because the clock may be adjusted. */
   #requests = 0;
 
-  /** @param hasFinalBlock reports whether a block has become final under this node's current list. */
   constructor(
     private readonly voters: Voters,
     private readonly self: string | undefined,
     private readonly clock: Clock,
-    private readonly hasFinalBlock: () => boolean,
+    private readonly ownState: () => Omit<ListStatus, 'digest'>,
   ) {
     this.#startMs = clock.nowMs();
   }
 
   /** The status that this node reports in its own responses. */
   get ownStatus(): ListStatus {
-    return { digest: this.voters.digest, hasFinalBlock: this.hasFinalBlock() };
+    return { digest: this.voters.digest, ...this.ownState() };
   }
 
   noteRequest(): void {

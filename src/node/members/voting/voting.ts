@@ -189,8 +189,8 @@ export class Voting {
   }
 
   /** Records that another member has sent all the votes that it knows. */
-  noteResponse(member: string): void {
-    this.#deps.rebuild.noteResponse(member);
+  noteResponse(member: string, hasLostVotes: boolean): void {
+    this.#deps.rebuild.noteResponse(member, hasLostVotes);
     this.#tryToCompleteRecord();
   }
 
@@ -210,7 +210,10 @@ export class Voting {
 
   #tryToCompleteRecord(): void {
     const { chain, events, gate, log, rebuild } = this.#deps;
-    const left = rebuild.tryToComplete(this.missingBlock !== undefined);
+    const left = rebuild.tryToComplete({
+      lacksBlocks: this.missingBlock !== undefined,
+      hasOpenRound: this.#finality.hasOpenRound,
+    });
     if (left === undefined || this.#isStopped) return;
     if (left.name === 'rebuilding') this.#finality.assumeLostVotes();
     if (gate.member !== undefined) log.info(`${gate.member} votes: its vote record is complete`);
@@ -221,7 +224,7 @@ export class Voting {
   }
 
   #onTimeout(): void {
-    const { alarms, chain, events } = this.#deps;
+    const { alarms, chain, events, rebuild } = this.#deps;
     if (this.missingBlock !== undefined && chain.pinnedBlockConflict !== undefined) {
       alarms.raise(
         `a pinned block of this node (blockchain.checkpoints) contradicts the members: ${chain.pinnedBlockConflict}`,
@@ -229,6 +232,7 @@ export class Voting {
     }
     this.#isOverdue = !this.isTipFinal || this.missingBlock !== undefined;
     events.emit('overdue', undefined);
+    if (rebuild.awaitsCertificate && this.isTipFinal) events.emit('needsBlock', undefined);
     this.#run(true);
   }
 
@@ -262,14 +266,14 @@ export class Voting {
   }
 
   #step(isOverdue: boolean): void {
-    const { chain, events, gate, versions, scan } = this.#deps;
+    const { chain, events, gate, rebuild, versions, scan } = this.#deps;
     for (const block of barredBlocks(chain, versions))
       chain.leaveBranch(block, 'were dropped by `minichain member recover`');
     if (this.missingBlock !== undefined) {
       this.#finality.onBlocks();
       chain.follow();
-      this.#tryToCompleteRecord();
     }
+    if (!rebuild.isComplete) this.#tryToCompleteRecord();
     this.#raiseAlarms();
     scan.step();
     const votes = this.#vote(isOverdue);
