@@ -303,7 +303,7 @@ export const SECTIONS = {
   members: {
     list: optional(
       path(undefined, {
-        doc: "Path of the member list (members.txt); the members' votes make blocks final. Must list the same members on all nodes.",
+        doc: "Path of the member list (members.txt); the members' votes make blocks final. Founders start with the same list; afterwards it holds the list that this company wants.",
       }),
     ),
     folder: optional(
