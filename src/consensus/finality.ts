@@ -65,10 +65,15 @@ export interface FinalityOptions<V extends Vote> {
 /**
  * Returns the size of a quorum: the smallest size at which any two groups of members have two members in common. One
  * faulty member then cannot make two conflicting blocks final. A network of three members is an exception, because this
- * rule would require all three. Its quorum is two, and if a conflict occurs, the votes prove who equivocated.
+ * rule would require all three, so its quorum is two. proto/README.md has the safety argument.
  */
 export function quorumOf(members: number): number {
   return Math.floor(members / 2) + (members > 3 && members % 2 === 1 ? 2 : 1);
+}
+
+/** Returns how many dishonest members cannot make two conflicting blocks final: one fewer than two quorums share. */
+export function toleratedDishonest(members: number): number {
+  return 2 * quorumOf(members) - members - 1;
 }
 
 /** Reports whether two votes prove that the member who signed both broke the voting rules. */

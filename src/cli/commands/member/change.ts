@@ -13,7 +13,7 @@ import { printable } from '../../output/format.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
 import { addKey, removeMember, type Edit, type EditContext } from './edits.js';
 import { includesKey, listInForce, type ListInForce } from './list-in-force.js';
-import { namesOf, quorumWarnings, staleWarning, votersOf } from './warnings.js';
+import { namesOf, quorumWarnings, sizeWarning, staleWarning, votersOf } from './warnings.js';
 
 interface ChangeOptions extends ClientOptions {
   readonly members: string;
@@ -99,6 +99,7 @@ async function change(terminal: Terminal, options: ChangeOptions, edit: (context
     failure && `The change was not checked against the list in force: ${failure}.`,
     ...result.warnings,
     ...(stale ? [stale] : quorumWarnings(inForce?.voters ?? votersOf(keys), wanted, inForce?.missing ?? [])),
+    sizeWarning(votersOf(keys).length, wanted.length),
   ]);
   writeMembersFile(path, result.lines);
   if (options.json) stdout.write(`${JSON.stringify({ members: result.lines.map(lineText) })}\n`);

@@ -153,6 +153,20 @@ describe('member add and member remove', () => {
     expect(await change(...argv)).toMatchObject({ code: 0, err: expect.stringMatching(warning) });
   });
 
+  it.each([
+    [4, 'add', /^$/],
+    [5, 'add', /6 members tolerates 1 dishonest member, .*4, 5 or 7/s],
+    [6, 'add', /^$/],
+    [7, 'add', /8 members tolerates 1 dishonest member,/],
+    [8, 'add', /9 members tolerates 2 dishonest members,/],
+    [7, 'remove', /6 members tolerates 1 dishonest member,/],
+    [6, 'remove', /^$/],
+  ])('with %i members, %s warns about the size: %s', async (size, command, warning) => {
+    await inForce([...FOUR, 'erin', 'fred', 'gina', 'hugo'].slice(0, size));
+    const result = await change(command, command === 'add' ? line('zoe') : 'dora');
+    expect(result).toMatchObject({ code: 0, err: expect.stringMatching(warning) });
+  });
+
   it('point to member export if the file is stale', async () => {
     await setUp(THREE.map(line), viewOf([THREE, THREE, FOUR]));
     const err = expect.stringMatching(/stale.*lacks the key of dora.*member export/);

@@ -1,6 +1,6 @@
-// Warnings about changes to members.txt that may not take effect.
-import { list } from '../../../common/words.js';
-import { quorumOf } from '../../../consensus/finality.js';
+// Warnings about changes to members.txt that may not take effect, or that weaken the log.
+import { list, plural } from '../../../common/words.js';
+import { quorumOf, toleratedDishonest } from '../../../consensus/finality.js';
 import { hasVote, nameOf, type KeyLine } from '../../files/members-file.js';
 import { includesKey, type ListInForce, type Voter } from './list-in-force.js';
 
@@ -62,6 +62,15 @@ export function quorumWarnings(old: readonly Voter[], wanted: readonly Voter[], 
     );
   }
   return warnings;
+}
+
+/** Returns a warning if the list changes to a size that adds members without adding protection against dishonest ones. */
+export function sizeWarning(oldSize: number, size: number): string | undefined {
+  if (size === oldSize || size <= 5 || size === 7) return undefined;
+  return (
+    `A list of ${size} members tolerates ${plural(toleratedDishonest(size), 'dishonest member')}, and a list of 5 or 7 ` +
+    `tolerates ${toleratedDishonest(7)}. Use 4, 5 or 7 members if you can; other companies can run nodes without a vote.`
+  );
 }
 
 export function namesOf(voters: readonly Voter[]): string {
