@@ -95,6 +95,19 @@ it('recovers from version 0, and a follower installs the plan too', async () => 
   expect(net.violations).toEqual([]);
 });
 
+it('releases two members that lost their records and wait for a member that is gone', async () => {
+  await found([...THREE, 'dora']);
+  await stop(...THREE);
+  for (const name of ['acme', 'bolt']) {
+    rmSync(pathOf('keys', name, 'votes.json'));
+    await net.restart(name);
+  }
+  await net.until('acme waits for corp', () => members('acme').problem?.includes('for corp to respond') === true);
+  await stop('acme', 'bolt', 'dora');
+  await resume(signed({ without: ['corp'] }, 'dora', 'acme', 'bolt'), 'acme', 'bolt', 'dora');
+  expect([members('acme').problem, members('bolt').problem]).toEqual([undefined, undefined]);
+});
+
 it('a signer with a later version and a higher final block amends the plan, which voids earlier signatures', async () => {
   await found([...THREE, 'dora']);
   await stop('acme');

@@ -36,7 +36,22 @@ describe.skipIf(git.isMissing)(`a network of minichain ${LAST_RELEASE.version} u
   afterEach(() => network.expectNoTrouble());
   afterAll(() => writer.stop());
 
-  it.each(MEMBERS)('keeps making entries final while %s is upgraded', async (name) => {
+  it('keeps making entries final while acme is upgraded', async () => {
+    await restartUnderLoad(network, writer, 'acme', CURRENT);
+  });
+
+  it.each([
+    ['an upgraded', 'acme', () => CURRENT],
+    ['a released', 'bolt', () => released],
+  ])('gets the votes of %s member that has lost its vote record', async (_, name, launcher) => {
+    await network.stop(name);
+    network.loseRecord(name);
+    await network.start(launcher(), name);
+    await network.awaitStatus(name, 'votes again', ({ problem }) => problem === null);
+    await restartUnderLoad(network, writer, 'corp', released);
+  });
+
+  it.each(['bolt', 'corp'])('keeps making entries final while %s is upgraded', async (name) => {
     await restartUnderLoad(network, writer, name, CURRENT);
   });
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import type { Members } from '../../src/node/members/members-schemas.js';
@@ -66,6 +66,11 @@ export class MixedNetwork {
     const node = this.node(name);
     this.#running.delete(node);
     assert.equal(await node.kill('SIGTERM', TIMEOUT_MS), 0, `${name} did not stop cleanly`);
+  }
+
+  /** Deletes the vote record of a stopped member. */
+  loseRecord(name: string): void {
+    rmSync(join(this.processes.path, 'keys', name, 'votes.json'));
   }
 
   statusOf(name: string): Promise<Members> {
