@@ -15,7 +15,7 @@ export function isBetterTip(candidate: BlockNode, tip: BlockNode): boolean {
 export interface ForkRule {
   isBetter(candidate: BlockNode, tip: BlockNode): boolean;
   /**
-   * Reports whether the network has agreed on a block that is on the branch of `candidate` but not on the branch of `tip`.
+   * Reports whether the network has agreed on a block that is on the branch of `candidate` but not on that of `tip`.
    * If so, `candidate` may become the tip even if its timestamp is too far in the future.
    */
   isDecided(candidate: BlockNode, tip: BlockNode): boolean;

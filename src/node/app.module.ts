@@ -46,8 +46,6 @@ const SERVICES: readonly Type<Service>[] = [
   EventFeed,
   Reporters,
   WaitingService,
-  // A node reports that it is not ready before anything else stops.
-  HealthService,
 ];
 
 @Module({
@@ -66,10 +64,12 @@ const SERVICES: readonly Type<Service>[] = [
 })
 export class AppModule {
   static with(environment: DynamicModule, additions: readonly Addition[]): DynamicModule {
+    const added = additions.flatMap(({ services = [] }) => services);
     return {
       module: AppModule,
       imports: [environment, ...additions.map(({ module }) => module)],
-      providers: [Lifecycle.of([...SERVICES, ...additions.flatMap(({ services = [] }) => services)])],
+      // Health is last, so that a node reports that it is not ready before anything else stops.
+      providers: [Lifecycle.of([...SERVICES, ...added, HealthService])],
     };
   }
 }

@@ -27,7 +27,7 @@ export async function keepTrying<T>(attempt: () => Promise<T>, report: LineRepor
     report.note(`${reasonOf(error)}; trying again until it succeeds${outlook}`);
   };
   const policy = { shouldRetry, maxRetryAfterMs: MAX_PAUSE_MS };
-  const result = await retry(() => attempt(), { timeoutMs: Infinity, signal, onRetry }, policy);
+  const result = await retry(attempt, { timeoutMs: Infinity, signal, onRetry }, policy);
   if (reported !== undefined) report.note('continuing');
   return result;
 }

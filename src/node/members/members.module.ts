@@ -1,4 +1,5 @@
-import { Module } from '@nestjs/common';
+import { Module, type Type } from '@nestjs/common';
+import type { Service } from '../base/common/lifecycle.js';
 import { CoreModule } from '../core/core.module.js';
 import { HistoryModule } from '../history/history.module.js';
 import { CoreExtensions } from './core-extensions.js';
@@ -18,7 +19,13 @@ import { MembersMetrics } from './members.metrics.js';
 import { MembersService } from './members.service.js';
 
 /** In the order in which they start. */
-export const MEMBER_SERVICES = [MembersService, LogService, HistoryReader, Answerer, CoreExtensions];
+export const MEMBER_SERVICES: readonly Type<Service>[] = [
+  MembersService,
+  LogService,
+  HistoryReader,
+  Answerer,
+  CoreExtensions,
+];
 
 /** Members vote to make blocks final, sign the final blocks as a log, and prove that histories are complete. */
 @Module({

@@ -16,8 +16,7 @@ import { MiningLead } from './mining/mining-lead.js';
 import { openRecord } from './record/open-record.js';
 import type { RecordKeeper } from './record/record-keeper.js';
 import type { RebuildState } from './record/record-rebuild.js';
-import { differsByOneMember, isPinned, pinnedListOf, type PinnedList } from './version-zero/pinned-list.js';
-import { digestOf } from './voting/voters.js';
+import { differsByOneMember, digestOf, isPinned, pinnedListOf, type PinnedList } from './version-zero/pinned-list.js';
 
 /** A member's signed response to this node's request for votes. */
 export interface MemberResponse extends ListStatus {

@@ -142,10 +142,9 @@ it('a contradiction ends the waits for final entries, and names the entries', as
   const rest = await startNode(['alice', 'bob']);
   const post = rest.post('/blocks?wait=final', { data: 'Hello' });
   await untilWaiting(rest, 1);
-  const { membership } = rest.node.app.get(MembersService);
-  const hash = 'ab'.repeat(32);
-  Object.defineProperty(membership?.parts.voting, 'contradiction', { value: hash });
-  membership?.alarms.raiseContradiction(hash);
+  const members = rest.node.app.get(MembersService);
+  Object.defineProperty(members, 'isSplit', { value: true });
+  members.membership?.alarms.raiseContradiction('ab'.repeat(32));
   expect(await post).toMatchObject({ status: 409, json: { code: 'log-split', ids: [expect.any(String)] } });
   expect((await rest.post('/blocks?wait=proof', { data: 'more' })).json.code).toBe('log-split');
 });

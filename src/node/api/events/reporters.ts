@@ -36,9 +36,8 @@ export class Reporters implements Service {
     const emit = (event: EmittedEvent): void => feed.emit(event);
     const isCatchingUp = (): boolean => peers.isCatchingUp;
     const chainReports = new ChainReports({ chain, forks, members, mempool, isCatchingUp, emit });
-    const stop = this.witness.events.on('witnessed', (event) => emit({ type: 'witness', ...event }));
     this.#reports = [
-      { stop },
+      { stop: this.witness.events.on('witnessed', (event) => emit({ type: 'witness', ...event })) },
       chainReports,
       new MiningReports(miner, clock, emit),
       new PeerReports(peers, clock, emit, () => chainReports.syncEnded()),

@@ -216,8 +216,8 @@ export class ChainWriter {
 
   #isPreferred(node: BlockNode, tip: BlockNode): boolean {
     if (!this.forkRule.isBetter(node, tip)) return false;
-    // A fork rule with final blocks already limits reorganisations. Applying max_reorg_depth as
-    // well could prevent the nodes from ever agreeing on one branch.
+    // A fork rule with final blocks already limits reorganisations. Applying max_reorg_depth as well could prevent the
+    // nodes from ever agreeing on one branch.
     return this.forkRule.final() !== undefined || this.#options.guard.admit(node, tip);
   }
 

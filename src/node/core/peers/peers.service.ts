@@ -60,8 +60,19 @@ export class PeersService implements Service {
     const log = (this.#log = logger.child({ module: 'peers' }));
     const extension = (): PeerExtension => this.#extension;
     this.#components = assemblePeers({
-      ...{ config, database, clock, random, log, dialer, wrapChannel },
-      ...{ chain, mempool, extension, faults, metrics, events },
+      config,
+      database,
+      clock,
+      random,
+      log,
+      dialer,
+      wrapChannel,
+      chain,
+      mempool,
+      extension,
+      faults,
+      metrics,
+      events,
     });
   }
 

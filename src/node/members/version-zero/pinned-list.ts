@@ -1,7 +1,8 @@
 // Version 0 is the member list that applies until a list is stored in the log. A node saves ("pins") version 0 in its
 // vote record, so that editing members.txt does not replace it.
+import { createHash } from 'node:crypto';
 import { votersIn, type FileKey } from '../../../consensus/membership/member-file.js';
-import { hasKey, type ListedMember } from '../../../consensus/membership/version.js';
+import { fingerprintOfKey, hasKey, type ListedMember } from '../../../consensus/membership/version.js';
 import type { KeptVotes } from '../record/vote-file.js';
 
 export type PinnedList = NonNullable<KeptVotes['zero']>;
@@ -34,4 +35,10 @@ export function pinnedListOf(record: KeptVotes | undefined, file: readonly FileK
 export function differsByOneMember(one: readonly ListedMember[], other: readonly ListedMember[]): boolean {
   const changed = [...one, ...other].filter(({ key }) => !hasKey(one, key) || !hasKey(other, key));
   return new Set(changed.map(({ name }) => name)).size === 1;
+}
+
+/** Identifies a list in version 0, as minichain 0.2 does: SHA-256 over names and keys, as hex digits. */
+export function digestOf(members: readonly ListedMember[]): string {
+  const rows = members.map(({ name, key }) => `${name} ${fingerprintOfKey(key)}\n`);
+  return createHash('sha256').update(rows.sort().join('')).digest('hex');
 }

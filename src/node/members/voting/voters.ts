@@ -1,14 +1,7 @@
-import { createHash } from 'node:crypto';
 import type { FileKey } from '../../../consensus/membership/member-file.js';
 import type { ListedMember, MemberKey, Version } from '../../../consensus/membership/version.js';
-import { fingerprintOfKey } from '../../../consensus/membership/version.js';
 import { verifierKey } from '../../../consensus/proofs/log/checkpoint.js';
-
-/** Identifies a list in version 0, as minichain 0.2 does: SHA-256 over names and keys, as hex digits. */
-export function digestOf(members: readonly ListedMember[]): string {
-  const rows = members.map(({ name, key }) => `${name} ${fingerprintOfKey(key)}\n`);
-  return createHash('sha256').update(rows.sort().join('')).digest('hex');
-}
+import { digestOf } from '../version-zero/pinned-list.js';
 
 /** The members that vote in one version of the member list. */
 export class Voters {
