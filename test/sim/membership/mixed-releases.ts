@@ -8,7 +8,7 @@ import type { SignedVote } from '../../../src/consensus/vote.js';
 import { MEMBER_VOTES } from '../../../src/node/base/config/member-files.js';
 import { MembersService } from '../../../src/node/members/members.service.js';
 import type { KeptVotes } from '../../../src/node/members/record/vote-file.js';
-import { digestOf } from '../../../src/node/members/voting/voters.js';
+import { digestOf } from '../../../src/node/members/version-zero/pinned-list.js';
 import { decodeMessage, encodeMessage } from '../../../src/node/core/peers/link/messages.js';
 import type { Dialect } from '../../support/dialects.js';
 import type { Auditor } from './auditor.js';
