@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   accept,
   acceptBatch,
@@ -64,6 +64,15 @@ describe('fetchHeaders', () => {
     expect((branch as BlockNode[])[0]!.parent).toBe(ours.chain.node(nodes[2]!.hash));
     expect((branch as BlockNode[]).at(-1)!.chainWork).toBe(theirs.chain.tip.chainWork);
     expect(ours.chain.tip.height).toBe(4);
+  });
+
+  it('stops looking up the headers of a response at the first block that is not stored', async () => {
+    const { blocks, nodes } = mineChain(ours.chain.genesis, 100);
+    acceptBatch(ours.chain, blocks.slice(0, 3));
+    const lookUp = vi.spyOn(ours.chain, 'node');
+    const branch = await fetch(link({ getHeaders: () => headersOf(blocks) }));
+    expect(hashes(branch)).toEqual(hashes(nodes.slice(3)));
+    expect(new Set(lookUp.mock.calls.flat())).toEqual(new Set(hashes(nodes.slice(0, 4))));
   });
 
   it('returns nothing for a chain that we already have', async () => {

@@ -111,12 +111,15 @@ function appendHeaders(
   tooNew: TooNew,
 ): boolean {
   let previous: Hash | undefined;
+  let isPastStored = false;
   for (const { hash, header } of headers) {
     if (previous !== undefined && header.previousHash !== previous) {
       throw new WireError('unrequested-data', `header ${hash} does not follow the one before it`);
     }
     previous = hash;
-    if (chain.node(hash) !== undefined) continue;
+    // A lookup that misses costs a query, and no descendant of a missing block can be stored.
+    isPastStored ||= chain.node(hash) === undefined;
+    if (!isPastStored) continue;
     const parent = cutBackTo(branch, header.previousHash) ?? chain.node(header.previousHash);
     if (parent === undefined) {
       throw new WireError('unrequested-data', `header ${hash} does not link to the requested chain`);
