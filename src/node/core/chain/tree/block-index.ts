@@ -2,12 +2,14 @@ import { LinkedNode, type BlockNode } from '../../../../consensus/block-tree.js'
 import type { Hash } from '../../../../consensus/codec.js';
 import type { HashIndex } from './hash-index.js';
 import { NodeCache } from './node-cache.js';
+import { keyOfHash } from './page-links.js';
 import type { TreePages } from './tree-pages.js';
 
 /** The tree of all stored blocks. Its memory does not depend on their number. */
 export class BlockIndex {
   readonly #nodes = new NodeCache((id, height) => this.byId(this.ancestorId(id, height)));
   #topHeight: number;
+  #lastUsedId = 0;
 
   /** Both parts must be loaded. */
   constructor(
@@ -23,11 +25,12 @@ export class BlockIndex {
   }
 
   get(hash: Hash): BlockNode | undefined {
-    const id = this.hashes.find(hash, (candidate) => this.byId(candidate)?.hash === hash);
+    const id = this.#guessId(hash) ?? this.hashes.find(hash, (candidate) => this.byId(candidate)?.hash === hash);
     return id === undefined ? undefined : this.byId(id);
   }
 
   byId(id: number): BlockNode | undefined {
+    this.#lastUsedId = id;
     const known = this.#nodes.get(id);
     if (known !== undefined) return known;
     const page = this.pages.of(id);
@@ -63,6 +66,19 @@ export class BlockIndex {
     this.hashes.add(id, hash);
     this.#nodes.add(node as LinkedNode);
     this.#topHeight = Math.max(this.#topHeight, height);
+  }
+
+  /**
+   * Tries the block that was used last and the one after it. This saves one query per block for scans of the chain,
+   * and for a peer that downloads it.
+   */
+  #guessId(hash: Hash): number | undefined {
+    const key = keyOfHash(hash);
+    for (let id = this.#lastUsedId; id <= this.#lastUsedId + 1; id++) {
+      const { links } = this.pages.of(id);
+      if (links.has(id) && links.keyOf(id) === key && links.hashOf(id) === hash) return id;
+    }
+    return undefined;
   }
 
   #nodesOf(ids: readonly number[]): BlockNode[] {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   accept,
   acceptBatch,
@@ -10,6 +10,8 @@ import {
 } from '../../../../../test/support/chain-builders.js';
 import { brokenRow } from '../../../../../test/support/damage.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
+import { TINY_TREE } from '../../../../../test/support/tiny-tree.js';
+import { HashIndex } from '../../chain/tree/hash-index.js';
 import { hashToBytes } from '../../../../consensus/codec.js';
 import { DATABASE_FILE } from '../../../base/storage/data-files.js';
 import type { BodyOf } from '../link/messages.js';
@@ -28,6 +30,19 @@ describe('serveBlocks', () => {
     serveBlocks(test.chain, { hashes: [], startIndex: 0, limit: 0, ...message }).blocks.map(
       ({ raw }) => decodeBlock(raw).hash,
     );
+
+  it('searches the hash index only for the first of consecutive blocks', () => {
+    test.close();
+    test = openChain({ treeSizes: TINY_TREE });
+    const { blocks } = mineChain(test.chain.genesis, 40);
+    acceptBatch(test.chain, blocks);
+    const wanted = blocks.slice(10, 30).map(({ hash }) => hash);
+    const search = vi.spyOn(HashIndex.prototype, 'find');
+    expect(ask({ hashes: wanted.map((hash) => hashToBytes(hash)) })).toEqual(wanted);
+    expect(ask({ startIndex: 11, limit: 20 })).toEqual(wanted);
+    expect(search).toHaveBeenCalledOnce();
+    search.mockRestore();
+  });
 
   it('serves blocks by hash in request order, including side blocks, and skips unknown hashes', () => {
     const { blocks } = mineChain(test.chain.genesis, 3);
