@@ -6,6 +6,7 @@ import type { MembersEvents } from './members.events.js';
 export class Alarms {
   readonly #texts = new Set<string>();
   #contradiction: string | undefined;
+  #pinnedBlockConflict: string | undefined;
 
   constructor(
     private readonly log: Logger,
@@ -27,6 +28,14 @@ export class Alarms {
 
   raiseEquivocation(member: string): void {
     this.raise(`${member} has signed two votes that contradict each other: its key or its node cannot be trusted`);
+  }
+
+  /** Only the first conflict is raised, because peers can cause any number of different ones. */
+  raisePinnedBlockConflict(conflict: string): void {
+    this.#pinnedBlockConflict ??= conflict;
+    this.raise(
+      `a pinned block of this node (blockchain.checkpoints) contradicts the members: ${this.#pinnedBlockConflict}`,
+    );
   }
 
   raise(text: string): void {

@@ -223,9 +223,7 @@ export class Voting {
   #onTimeout(): void {
     const { alarms, chain, events } = this.#deps;
     if (this.missingBlock !== undefined && chain.pinnedBlockConflict !== undefined) {
-      alarms.raise(
-        `a pinned block of this node (blockchain.checkpoints) contradicts the members: ${chain.pinnedBlockConflict}`,
-      );
+      alarms.raisePinnedBlockConflict(chain.pinnedBlockConflict);
     }
     this.#isOverdue = !this.isTipFinal || this.missingBlock !== undefined;
     events.emit('overdue', undefined);
