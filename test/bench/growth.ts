@@ -1,108 +1,87 @@
-import { setImmediate as nextIteration } from 'node:timers/promises';
-import { readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
-import { systemClock } from '../../src/node/base/common/clock.js';
-import { linkHeader } from '../../src/consensus/block-tree.js';
-import { createParams } from '../../src/consensus/params.js';
-import { mineChain, openChain } from '../support/chain-builders.js';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
-import { waitFor } from '../support/wait.js';
-import { median, type Report, type Row } from './report.js';
-import { residentMiB } from './resident-memory.js';
+import { join, resolve } from 'node:path';
+import { temporaryDirectory } from '../support/node-process.js';
+import * as cases from './growth/cases.js';
+import { compareFinal, compareSync } from './growth/comparisons.js';
+import { LongLog } from './growth/long-log.js';
+import { BASELINE, CASES, COMPARISONS, KEPT, LENGTHS, LIMITER, WANTED, type Case } from './growth/settings.js';
+import type { Report, Row } from './report.js';
 
-/** Length of the longest chain. Set BENCH_BLOCKS to change it; values up to 1000000 are practical. */
-const MAX_BLOCKS = Number(process.env['BENCH_BLOCKS'] ?? 100_000);
-const SIZES = [...[10_000, 100_000, 500_000].filter((size) => size < MAX_BLOCKS), MAX_BLOCKS];
-/** Length of the longest chain that a new node syncs. */
-const MAX_SYNCED_BLOCKS = 500_000;
-const ENTRY_BYTES = 100;
-const RESTARTS = 3;
-const BATCH = 256;
-/** Size of a second chain of full blocks, which measures the disk space per entry. */
-const FULL = { blocks: 100, entries: 1_000 };
-const SETTINGS = { BLOCKCHAIN_DIFFICULTY: '0', BLOCKCHAIN_AUTO_MINE: 'false', NODE_LOG_LEVEL: 'warn' };
+const MAX_EXTRA_MIB = 15;
+const MAX_START_RATIO = 1.5;
+/** More than the hashes that a node buffers, so that the comparison includes writing them. */
+const SYNCED_BLOCKS = 100_000;
 
-/** Measures restart time, memory, disk space and sync speed as a chain of one-entry blocks grows. */
+const ON_LONGEST_CHAIN: Partial<Record<Case, (log: LongLog) => Promise<Row[]>>> = {
+  'first-entry': cases.firstEntry,
+  proof: cases.proof,
+  stamp: cases.stamp,
+  recover: cases.recover,
+  backup: cases.backup,
+  'check-data': cases.checkData,
+  reindex: cases.reindex,
+  join: cases.joining,
+};
+
+/** Measures how a member and the commands behave on long chains. docs/performance.md describes the settings. */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
+  const logOf = (blocks: number): LongLog => new LongLog(resolve(KEPT ?? directory.path, String(blocks)), blocks);
+  const logs = [...WANTED].every((name) => COMPARISONS.includes(name)) ? [] : LENGTHS.map(logOf);
+  const synced = logOf(SYNCED_BLOCKS);
   const rows: Row[] = [];
-  const one = await NodeProcess.create('node-1', `${directory.path}/node-1`, SETTINGS);
+  // A failed case becomes a row that exceeds its limit, so that it does not cost the results of a long run.
+  const measure = async (name: string, take: () => Promise<Row[]>): Promise<void> => {
+    const taken = await take().catch((error: Error): Row[] => [
+      { label: name, value: 1, unit: 'failure', limit: 0, note: error.message.trim() },
+    ]);
+    for (const log of [...logs, synced]) await log.stop();
+    for (const { label, value, unit, note = '' } of taken) console.error(label, value.toFixed(2), unit, note);
+    rows.push(...taken);
+  };
   try {
-    for (const size of SIZES) {
-      await grow(one.dataDir, size, 1);
-      const bytes = fileBytes(one.dataDir) / size;
-      const restarts: number[] = [];
-      for (let round = 0; round < RESTARTS; round++) {
-        const startMs = performance.now();
-        one.spawn();
-        await waitFor('height is served', async () => (await heightOf(one)) === size);
-        restarts.push(performance.now() - startMs);
-        if (round < RESTARTS - 1) await one.kill();
-      }
-      await one.ready();
-      rows.push(
-        { label: `restart at ${size} blocks, until its height is served`, value: median(restarts), unit: 'ms' },
-        { label: `resident memory at ${size} blocks`, value: residentMiB(one.pid!), unit: 'MiB' },
-        { label: `disk for a block of one entry, at ${size} blocks`, value: bytes, unit: 'B' },
-      );
-      if (size <= MAX_SYNCED_BLOCKS) rows.push(...(await joinLate(one, directory.path, size)));
-      await one.kill();
+    for (const log of logs) await measure('upgrade', () => prepare(log, WANTED.has('upgrade')));
+    if (WANTED.has('start')) await measure('start', () => startRows(logs));
+    for (const name of CASES.filter((one) => WANTED.has(one))) {
+      const [take, longest] = [ON_LONGEST_CHAIN[name], logs.at(-1)];
+      if (take !== undefined && longest !== undefined) await measure(name, () => take(longest));
     }
-    const full = `${directory.path}/full`;
-    await grow(full, FULL.blocks, FULL.entries);
-    const value = fileBytes(full) / FULL.blocks / FULL.entries;
-    rows.push({ label: `disk for an entry of ${ENTRY_BYTES} bytes in a full block`, value, unit: 'B' });
+    const baseline = resolve(BASELINE ?? '', 'scripts/minichain.mjs');
+    if (WANTED.has('sync')) {
+      await measure('sync', async () => {
+        await prepare(synced, false);
+        await synced.stop();
+        return compareSync(synced, baseline);
+      });
+    }
+    if (WANTED.has('final')) await measure('final', () => compareFinal(join(directory.path, 'final'), baseline));
   } finally {
-    if (one.pid !== undefined && one.exit === null) await one.kill('SIGKILL');
     directory.remove();
   }
-  return { name: 'a growing chain', rows };
+  return { name: `long chains${LIMITER.length > 0 ? `, under ${LIMITER.join(' ')}` : ''}`, rows };
 }
 
-/** Adds blocks directly to the database of a stopped node, until the chain has the height `size`. */
-async function grow(dataDir: string, size: number, entries: number): Promise<void> {
-  const params = createParams({ network: 'minichain', difficulty: 0 });
-  const node = openChain({ dataDir, params, clock: systemClock });
-  const { chain } = node;
-  while (chain.tip.height < size) {
-    const { hash, height, time, bits } = chain.tip;
-    const parent = { ...linkHeader(hash, { time, bits }, undefined), height, parent: undefined };
-    const count = Math.min(BATCH, size - height);
-    const { blocks } = mineChain(parent, count, (index) =>
-      Array.from({ length: entries }, (_, entry) =>
-        `block ${height + index}, entry ${entry} `.padEnd(ENTRY_BYTES, 'x'),
-      ),
-    );
-    const { error } = chain.acceptBatch(blocks.map((block) => chain.verify(block)));
-    if (error !== undefined) throw error;
-    // Yield so that the block tree is saved between commits, as it is in a running node.
-    await nextIteration();
-  }
-  chain.finishIndex();
-  node.close();
-}
-
-function fileBytes(directory: string): number {
-  return readdirSync(directory)
-    .map((file) => statSync(join(directory, file)).size)
-    .reduce((sum, size) => sum + size, 0);
-}
-
-async function joinLate(one: NodeProcess, path: string, size: number): Promise<Row[]> {
-  const late = await NodeProcess.create('node-2', `${path}/late-${size}`, SETTINGS);
-  late.spawn([one]);
-  await waitFor('the late joiner responds', async () => (await heightOf(late)) >= 0);
+/** Generates the chain unless it was kept. A generated chain has the format of 0.3.0, so it is always migrated. */
+async function prepare(log: LongLog, mustUpgrade: boolean): Promise<Row[]> {
+  if (log.exists) return mustUpgrade || !log.isMigrated ? cases.upgrade(log) : [];
   const startMs = performance.now();
-  await waitFor('the late joiner has all blocks', async () => (await heightOf(late)) === size, 600_000);
-  const seconds = (performance.now() - startMs) / 1000;
-  const memoryMiB = residentMiB(late.pid!);
-  await late.kill();
-  return [
-    { label: `late joiner, ${size} blocks, headers first`, value: size / seconds, unit: 'blocks/s' },
-    { label: `its resident memory at ${size} blocks`, value: memoryMiB, unit: 'MiB' },
-  ];
+  await log.generate();
+  console.error(`generated ${log.blocks} blocks in ${Math.round((performance.now() - startMs) / 1000)} s`);
+  return cases.upgrade(log);
 }
 
-async function heightOf(node: NodeProcess): Promise<number> {
-  return (await node.get<{ height: number }>('/status')).height;
+async function startRows(logs: readonly LongLog[]): Promise<Row[]> {
+  const starts = await cases.starts(logs);
+  const rows = [...starts].flatMap(([{ blocks }, { ms, privateMiB }]): Row[] => [
+    { label: `${blocks} blocks: start, until ready`, value: ms, unit: 'ms' },
+    { label: `${blocks} blocks: private memory after start`, value: privateMiB, unit: 'MiB' },
+  ]);
+  const [short, ...longer] = starts.values();
+  const long = longer.at(-1);
+  if (short === undefined || long === undefined) return rows;
+  const extraMiB = long.privateMiB - short.privateMiB;
+  return [
+    ...rows,
+    { label: 'private memory, longest chain minus shortest', value: extraMiB, unit: 'MiB', limit: MAX_EXTRA_MIB },
+    { label: 'start, longest chain to shortest', value: long.ms / short.ms, unit: 'times', limit: MAX_START_RATIO },
+  ];
 }

@@ -18,6 +18,8 @@ export interface NetworkOptions {
   readonly settings?: Readonly<Record<string, string>>;
   readonly roundTripMs?: number;
   readonly hasMembers?: boolean;
+  /** scripts/minichain.mjs of another built version. */
+  readonly launcher?: string;
 }
 
 /** Fully connected nodes, each in its own process. A write is `client.submit(text, { final: true })`. */
@@ -46,6 +48,7 @@ export class MemberNetwork implements ReplicatedLog {
           ...settings,
           ...address?.settings,
         });
+        node.launcher = options.launcher ?? node.launcher;
         return { node, p2pAddress: address?.p2pAddress ?? node.p2pAddress };
       }),
     );
