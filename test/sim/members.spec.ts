@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { MembersService } from '../../src/node/members/members.service.js';
 import { memberFolder, writeMembers, partsOf } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
@@ -97,6 +97,18 @@ it('a tie is resolved without another block', async () => {
   await final(...MEMBERS);
   await net.pass(60_000);
   expect(net.nodes.map(({ chain }) => chain.tip.height - start)).toEqual([1, 1, 1]);
+});
+
+it('a node that joins selects its tip once per batch of blocks, not once per block', async () => {
+  await add('dave', MEMBERS);
+  await net.inVersion(1);
+  net.partition(MEMBERS, ['dave']);
+  await net.mine('alice', 150);
+  await net.final(MEMBERS);
+  const follow = vi.spyOn(net.node('dave').chain, 'follow');
+  net.heal();
+  await final(...MEMBERS, 'dave');
+  expect(follow.mock.calls.length).toBeLessThan(75);
 });
 
 it('a pinned block that contradicts a final block raises an alarm', async () => {

@@ -152,8 +152,10 @@ export class Voting {
     const { chain, rebuild } = this.#deps;
     this.#unsubscribe = [
       chain.events.on('tip', () => this.#run()),
-      chain.events.on('block', () => {
-        if (this.missingBlock !== undefined) this.#run();
+      chain.events.on('block', ({ outcome }) => {
+        // `tip` covers the active blocks, once per commit. A node that joins would otherwise run for every block.
+        const isActive = 'node' in outcome && chain.isActive(outcome.node);
+        if (this.missingBlock !== undefined && !isActive) this.#run();
       }),
     ];
     // While the vote record is incomplete, the node may not know all final blocks. It therefore stays on its branch,
