@@ -1,3 +1,4 @@
+import { activeAncestor } from '../../core/chain/views/active-ancestor.js';
 import type { StoredBlock, TipChange } from '../../core/chain/chain.events.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import { heightAndHashOf, viewWork } from '../../core/chain/views/block-view.js';
@@ -85,9 +86,7 @@ export class ChainReports {
     const { tip } = chain;
     const previous = this.#reportedTip;
     if (tip === previous) return;
-    let fork = previous;
-    // Search from the old tip, because the new tip may be a million blocks above the fork point.
-    while (!chain.isActive(fork)) fork = fork.parent!;
+    const fork = activeAncestor(chain, previous);
     this.#emitTip({ tip, previousTip: previous, forkPoint: fork, afterSync: true });
     this.#emitHeldBack();
   }

@@ -1,3 +1,4 @@
+import { activeAncestor } from '../../core/chain/views/active-ancestor.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
@@ -52,7 +53,7 @@ export class AnchorQueries {
     const { chain, store, tree, calendars } = this.#deps;
     for (const hash of store.from(node.height, MAX_TRIED)) {
       const tip = chain.node(hash);
-      if (tip === undefined || this.#forkOf(tip).height < node.height) continue;
+      if (tip === undefined || activeAncestor(chain, tip).height < node.height) continue;
       const between = [
         ...stepsToBlock(chain.getHeadersOf([node])[0]!),
         ...(await tree.steps(node.height, tip, caller)),
@@ -64,12 +65,5 @@ export class AnchorQueries {
         ? 'this node creates no anchors: set anchor.calendars'
         : '`minichain anchor` creates one now, and the node creates one every hour';
     throw new HttpProblem(409, 'block-unanchored', `no anchor covers block ${node.height} yet; ${advice}`);
-  }
-
-  /** Returns the last block of the tip's branch that is also in the active chain. */
-  #forkOf(tip: BlockNode): BlockNode {
-    let at = tip;
-    while (!this.#deps.chain.isActive(at)) at = at.parent!;
-    return at;
   }
 }

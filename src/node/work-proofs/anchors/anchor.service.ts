@@ -1,3 +1,4 @@
+import { activeAncestor } from '../../core/chain/views/active-ancestor.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock, Timer } from '../../base/common/clock.js';
 import type { Service } from '../../base/common/lifecycle.js';
@@ -108,9 +109,9 @@ export class AnchorService implements Service {
     const [last] = store.newest(1);
     // If the clock was set back, the elapsed time is negative. Math.abs keeps that from delaying the next anchor.
     if (last !== undefined && Math.abs(clock.nowMs() - last.submittedMs) < PERIOD_MS - FIRST_MS) return false;
-    let anchored = last && chain.node(last.hash);
-    while (anchored !== undefined && !chain.isActive(anchored)) anchored = anchored.parent;
-    return hasNewEntries(chain, (anchored?.height ?? 0) + 1, chain.tip.height, turns);
+    const anchored = last && chain.node(last.hash);
+    const height = anchored === undefined ? 0 : activeAncestor(chain, anchored).height;
+    return hasNewEntries(chain, height + 1, chain.tip.height, turns);
   }
 
   async #submit(): Promise<Anchor> {

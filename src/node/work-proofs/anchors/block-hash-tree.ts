@@ -1,12 +1,17 @@
 import type { ChainService } from '../../core/chain/chain.service.js';
 import { Slice, type Turns } from '../../base/common/turns.js';
-import type { BlockNode } from '../../../consensus/block-tree.js';
+import { BoundedMap } from '../../base/common/bounded-map.js';
+import { ancestorAt, type BlockNode } from '../../../consensus/block-tree.js';
 import { hashToBytes, type Hash } from '../../../consensus/codec.js';
 import { sha256 } from '../../../consensus/hash.js';
 import type { OtsStep } from '../../../consensus/proofs/bitcoin/ots-file.js';
 
-/** Number of blocks in a subtree whose root is cached. Any power of two works. */
+/** Number of blocks in the smallest subtree whose root is cached. Any power of two works. */
 export const KEPT_BLOCKS = 1_024;
+/** A subtree's root is cached only if it covers at least this share of the chain. Fewer than 4,096 subtrees do. */
+const KEPT_SHARE = 1 / 2_048;
+/** Leaves room for the roots that a shorter chain or another branch has left behind. */
+const MAX_KEPT = 8_192;
 
 const LEAF = Buffer.from([0]);
 const NODE = Buffer.from([1]);
@@ -14,13 +19,20 @@ const HASH: OtsStep = { op: 'sha256' };
 
 type Chain = Pick<ChainService, 'nodeAt' | 'isActive'>;
 
+/** One computation over the blocks up to `tip`. */
+interface Walk {
+  readonly tip: BlockNode;
+  readonly slice: Slice;
+  readonly caller: AbortSignal | undefined;
+}
+
 /**
  * The Merkle tree of RFC 6962 (section 2.1) over the hashes of all blocks from the genesis on, each as 32 bytes in
- * internal order. A subtree's root is cached under the hash of its last block, which commits to all earlier blocks. A
+ * internal order. A subtree's root is cached under its size and the hash of its last block, which commits to all earlier blocks. A
  * reorganisation therefore never invalidates a cached root.
  */
 export class BlockHashTree {
-  readonly #kept = new Map<Hash, Buffer>();
+  readonly #kept = new BoundedMap<string, Buffer>(MAX_KEPT);
 
   constructor(
     private readonly chain: Chain,
@@ -31,9 +43,8 @@ export class BlockHashTree {
    * Returns the root over all blocks up to `tip`, which may be any stored block.
    * @throws the abort reason if the AbortSignal `caller` is aborted.
    */
-  async root(tip: BlockNode, caller?: AbortSignal): Promise<Buffer> {
-    await this.#prepare(tip, caller);
-    return rootOfRow(this.#keptRow(new Branch(this.chain, tip)));
+  root(tip: BlockNode, caller?: AbortSignal): Promise<Buffer> {
+    return this.#rootOf(0, tip.height + 1, { tip, slice: new Slice(), caller });
   }
 
   /**
@@ -41,73 +52,64 @@ export class BlockHashTree {
    * @throws the abort reason if the AbortSignal `caller` is aborted.
    */
   async steps(height: number, tip: BlockNode, caller?: AbortSignal): Promise<OtsStep[]> {
-    await this.#prepare(tip, caller);
-    const branch = new Branch(this.chain, tip);
-    const index = Math.floor(height / KEPT_BLOCKS);
-    return [
-      { op: 'prepend', argument: LEAF },
-      HASH,
-      ...stepsInRow(leavesOf(branch, index), height % KEPT_BLOCKS),
-      ...stepsInRow(this.#keptRow(branch), index),
-    ];
+    const walk = { tip, slice: new Slice(), caller };
+    const upper: OtsStep[] = [];
+    let [first, end] = [0, tip.height + 1];
+    while (end - first > KEPT_BLOCKS) {
+      const middle = first + leftSizeOf(end - first);
+      if (height < middle) {
+        upper.unshift(...stepsWithRight(await this.#rootOf(middle, end, walk)));
+        end = middle;
+      } else {
+        upper.unshift(...stepsWithLeft(await this.#rootOf(first, middle, walk)));
+        first = middle;
+      }
+    }
+    const lower = stepsInRow(this.#leaves(first, end, tip), height - first);
+    return [{ op: 'prepend', argument: LEAF }, HASH, ...lower, ...upper];
   }
 
-  /**
-   * Computes the missing subtree roots, yielding to the event loop in between. The first call hashes the whole chain.
-   */
-  async #prepare(tip: BlockNode, caller?: AbortSignal): Promise<void> {
-    const slice = new Slice();
-    for (let index = 0; (index + 1) * KEPT_BLOCKS <= tip.height + 1; index++) {
-      // Create a new Branch in each iteration, because the chain may have changed while this loop yielded.
-      this.#rootAt(new Branch(this.chain, tip), index);
-      if (!slice.isOver) continue;
+  /** Returns the root over the heights from `first` to before `end`. The first call hashes all of these blocks. */
+  async #rootOf(first: number, end: number, walk: Walk): Promise<Buffer> {
+    const { tip, slice, caller } = walk;
+    if (slice.isOver) {
       await this.turns.next(caller);
       slice.restart();
     }
-  }
-
-  #keptRow(branch: Branch): Buffer[] {
-    return Array.from({ length: Math.ceil((branch.height + 1) / KEPT_BLOCKS) }, (_, index) =>
-      this.#rootAt(branch, index),
-    );
-  }
-
-  /**
-   * Returns the root of the subtree that starts at height `index * KEPT_BLOCKS`. The last subtree of a branch may have
-   * fewer blocks.
-   */
-  #rootAt(branch: Branch, index: number): Buffer {
-    const last = (index + 1) * KEPT_BLOCKS - 1;
-    if (last > branch.height) return rootOfRow(leavesOf(branch, index));
-    const name = branch.hashAt(last);
+    const size = end - first;
+    const name = `${size} ${this.#hashAt(end - 1, tip)}`;
     let root = this.#kept.get(name);
-    if (root === undefined) this.#kept.set(name, (root = rootOfRow(leavesOf(branch, index))));
+    if (root === undefined && size > KEPT_BLOCKS) {
+      const middle = first + leftSizeOf(size);
+      root = rootOfRow([await this.#rootOf(first, middle, walk), await this.#rootOf(middle, end, walk)]);
+    }
+    root ??= rootOfRow(this.#leaves(first, end, tip));
+    const isComplete = size === 2 * leftSizeOf(size);
+    if (isComplete && size >= Math.max(KEPT_BLOCKS, tip.height * KEPT_SHARE)) this.#kept.set(name, root);
     return root;
   }
-}
 
-/** The blocks from the genesis to a stored tip, including any that a reorganisation has since undone. */
-class Branch {
-  readonly height: number;
-  readonly #undone = new Map<number, Hash>();
-
-  constructor(
-    private readonly chain: Chain,
-    tip: BlockNode,
-  ) {
-    this.height = tip.height;
-    for (let at = tip; !chain.isActive(at); at = at.parent!) this.#undone.set(at.height, at.hash);
+  #leaves(first: number, end: number, tip: BlockNode): Buffer[] {
+    return Array.from({ length: end - first }, (_, at) => leafOf(hashToBytes(this.#hashAt(first + at, tip))));
   }
 
-  hashAt(height: number): Hash {
-    return this.#undone.get(height) ?? this.chain.nodeAt(height)!.hash;
+  #hashAt(height: number, tip: BlockNode): Hash {
+    const node = this.chain.isActive(tip) ? this.chain.nodeAt(height) : ancestorAt(tip, height);
+    return node!.hash;
   }
 }
 
-function leavesOf(branch: Branch, index: number): Buffer[] {
-  const first = index * KEPT_BLOCKS;
-  const length = Math.min(KEPT_BLOCKS, branch.height + 1 - first);
-  return Array.from({ length }, (_, at) => leafOf(hashToBytes(branch.hashAt(first + at))));
+/** Returns the largest power of two below `size`. */
+function leftSizeOf(size: number): number {
+  return 2 ** (31 - Math.clz32(size - 1));
+}
+
+function stepsWithLeft(sibling: Buffer): OtsStep[] {
+  return [{ op: 'prepend', argument: Buffer.concat([NODE, sibling]) }, HASH];
+}
+
+function stepsWithRight(sibling: Buffer): OtsStep[] {
+  return [{ op: 'append', argument: sibling }, { op: 'prepend', argument: NODE }, HASH];
 }
 
 export function leafOf(data: Uint8Array): Buffer {
@@ -130,10 +132,7 @@ export function stepsInRow(row: readonly Buffer[], index: number): OtsStep[] {
   let at = index;
   for (let above = row; above.length > 1; above = rowAbove(above)) {
     const sibling = above[at ^ 1];
-    if (at % 2 === 1) steps.push({ op: 'prepend', argument: Buffer.concat([NODE, sibling!]) }, HASH);
-    else if (sibling !== undefined) {
-      steps.push({ op: 'append', argument: sibling }, { op: 'prepend', argument: NODE }, HASH);
-    }
+    if (sibling !== undefined) steps.push(...(at % 2 === 1 ? stepsWithLeft(sibling) : stepsWithRight(sibling)));
     at >>= 1;
   }
   return steps;

@@ -1,3 +1,4 @@
+import { activeAncestor } from '../../core/chain/views/active-ancestor.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import { Slice, type Turns } from '../../base/common/turns.js';
 import { openBlock } from '../../../consensus/block.js';
@@ -73,8 +74,7 @@ export class StatementIndex {
 
   /** Rewinds the index from an undone block to the fork point, and returns the fork point. */
   #backToFork(node: BlockNode): BlockNode {
-    let at = node;
-    while (!this.chain.isActive(at)) at = at.parent!;
+    const at = activeAncestor(this.chain, node);
     this.store.forgetAbove(at);
     return at;
   }

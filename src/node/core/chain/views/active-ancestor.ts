@@ -1,0 +1,19 @@
+import { ancestorAt, type BlockNode } from '../../../../consensus/block-tree.js';
+import type { ChainService } from '../chain.service.js';
+
+/**
+ * Returns the block itself if it is in the active chain, and otherwise the fork point of its branch. Its strides double, because
+ * a recovery can undo millions of blocks.
+ */
+export function activeAncestor(chain: Pick<ChainService, 'isActive'>, block: BlockNode): BlockNode {
+  if (chain.isActive(block)) return block;
+  let undone = block;
+  for (let stride = 1; ;) {
+    const lower = ancestorAt(undone, Math.max(0, undone.height - stride))!;
+    if (lower.height > 0 && !chain.isActive(lower)) {
+      undone = lower;
+      stride *= 2;
+    } else if (stride === 1) return lower;
+    else stride = 1;
+  }
+}
