@@ -10,6 +10,7 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 const SHORT_BODY_BYTES = 1_024;
 /** Name of the response header that holds the id of the node's newest event at the time the request arrived. */
 const LAST_EVENT_HEADER = 'x-event-id';
+const OPENING_BRACE = 0x7b;
 
 export interface FetchInit {
   readonly method: string;
@@ -117,6 +118,40 @@ export class Http {
     return body;
   }
 
+  /**
+   * Yields a long JSON object in parts, at the pace of the caller. The timeout applies only to the start of the response.
+   * @throws MinichainError
+   */
+  async *jsonParts(path: string, options: RequestOptions = {}): AsyncGenerator<Uint8Array, void, void> {
+    const left = new AbortController();
+    const signal = options.signal === undefined ? left.signal : AbortSignal.any([options.signal, left.signal]);
+    const open = (): Promise<FetchAnswer> =>
+      this.#withTimeout({ ...options, signal }, (combined) => this.#open('GET', path, undefined, combined));
+    const reader = (await open()).body?.getReader();
+    if (reader === undefined) throw this.#notANode();
+    const abort = (): void => void reader.cancel().catch(() => undefined);
+    signal.addEventListener('abort', abort);
+    try {
+      for (let isFirst = true; ; isFirst = false) {
+        const { done, value } = await reader.read().catch(async (cause: unknown) => {
+          signal.throwIfAborted();
+          // If a corrupt block has cut the response, the node refuses a second request and names that block.
+          const again = await open().catch((error: unknown) => {
+            if (error instanceof MinichainError && error.status !== undefined) throw error;
+          });
+          await again?.body?.cancel().catch(() => undefined);
+          throw this.#cut(cause);
+        });
+        signal.throwIfAborted();
+        if (isFirst && value?.[0] !== OPENING_BRACE) throw this.#notANode();
+        if (done) return;
+        yield value;
+      }
+    } finally {
+      left.abort();
+    }
+  }
+
   async #exchange(
     method: string,
     path: string,
@@ -132,8 +167,7 @@ export class Http {
           return { bytes: await readBytes(answer, onPart), headers: answer.headers };
         } catch (cause) {
           if (mayRepeat && !signal.aborted) continue;
-          const detail = `the response of the node at ${this.url} ended early (${connectionReason(cause)})`;
-          throw new ResponseCutError(detail, cause);
+          throw this.#cut(cause);
         }
       }
     });
@@ -184,6 +218,11 @@ export class Http {
     if (answer.status >= 200 && answer.status <= 299) return answer;
     const text = new TextDecoder().decode(await answer.arrayBuffer());
     throw refusal(answer, parseJson(text));
+  }
+
+  #cut(cause: unknown): ResponseCutError {
+    const detail = `the response of the node at ${this.url} ended early (${connectionReason(cause)})`;
+    return new ResponseCutError(detail, cause);
   }
 
   #unreachable(cause: unknown): MinichainError {

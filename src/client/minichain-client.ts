@@ -355,10 +355,16 @@ export class MinichainClient {
 
   /**
    * Returns a proof that the entry is in the chain, for verifyProof. Fails with 409 `entry-pending` until the entry is
-   * in a block.
+   * in a block, and with 409 `proof-too-long` if it would exceed 500 MiB. The whole proof is held in memory.
    */
   proof(id: string, { headers, signers, block, ...options }: ProofOptions = {}): Promise<JsonProof> {
     return this.#call('GET /transactions/:id/proof', { params: { id }, query: { headers, signers, block } }, options);
+  }
+
+  /** Like `proof`, but yields the JSON text in parts, so that a proof of any length can be written to a file. */
+  proofParts(id: string, { headers, signers, block, ...options }: ProofOptions = {}): AsyncIterable<Uint8Array> {
+    const query = queryText({ headers, signers, block });
+    return this.#http.jsonParts(`/transactions/${encodeURIComponent(id)}/proof${query}`, options);
   }
 
   /** Returns a proof of about 1 kB, however long the chain is, for verifyReceipt. Throws the same errors as `proof`. */

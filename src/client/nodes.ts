@@ -68,6 +68,20 @@ export class Nodes {
     return this.#send((http) => http.stream(path, signal), { signal });
   }
 
+  /** Another node is tried only until the first part has arrived. */
+  async *jsonParts(path: string, options?: RequestOptions): AsyncGenerator<Uint8Array, void, void> {
+    const { parts, first } = await this.#send(async (http, request) => {
+      const opened = http.jsonParts(path, request);
+      return { parts: opened, first: await opened.next() };
+    }, options);
+    try {
+      if (first.done !== true) yield first.value;
+      yield* parts;
+    } finally {
+      await parts.return();
+    }
+  }
+
   async #send<T>(
     request: (http: Http, options: RequestOptions) => Promise<T>,
     { signal, timeoutMs }: RequestOptions = {},

@@ -21,8 +21,9 @@ export async function checkCalendars(client: NodeClient): Promise<void> {
 /** Returns the .ots proof that links a stamped file to Bitcoin. Requests a new anchor if none covers the entry yet. */
 export function anchoredProof(client: NodeClient, id: string): Promise<Buffer> {
   return client.call(async (api) => {
+    // The first use of an anchor after a start makes the node hash its whole chain.
     const fetchProof = async (): Promise<Buffer> =>
-      Buffer.from(await api.otsProof(id, { stamped: 'file', anchor: 'bitcoin' }));
+      Buffer.from(await api.otsProof(id, { stamped: 'file', anchor: 'bitcoin', timeoutMs: Infinity }));
     try {
       return await fetchProof();
     } catch (error) {

@@ -4,10 +4,12 @@ import { clientCommand, clientOf, type ClientOptions } from '../ask/client-comma
 import { CliError, EXIT } from '../exit.js';
 import type { SignerLine } from '../../consensus/proofs/allowed-signers.js';
 import { readSignersFile } from '../files/signers-file.js';
-import { writeOut } from '../files/out-file.js';
+import { writeOutParts } from '../files/out-file.js';
 import { bytes, printable } from '../output/format.js';
-import type { NodeClient } from '../ask/node-client.js';
+import { ProgressLine, QUIET_MS } from '../output/progress-line.js';
+import type { MinichainClient } from '../../client/minichain-client.js';
 import { resolveHash } from '../ask/resolve-hash.js';
+import { flushStandardOutput } from '../output/standard-output.js';
 import type { Terminal } from '../output/terminal.js';
 import { saveTlogProof, tlogPathBeside } from '../ask/tlog-proof.js';
 
@@ -84,13 +86,29 @@ export function proofCommand(terminal: Terminal): Command {
         const signers = list === undefined ? undefined : keysOf(list, await readSignersFile(list, terminal.stdin));
         const client = clientOf(options, terminal);
         const id = await resolveHash(client, given, 'entry');
-        const content = await read(client, id, { format, from, stamped, anchor, signers });
+        const line = new ProgressLine(terminal, QUIET_MS);
+        let length = 0;
+        async function* received(api: MinichainClient): AsyncGenerator<Uint8Array> {
+          for await (const part of read(api, id, { format, from, stamped, anchor, signers })) {
+            length += part.length;
+            if (terminal.stderr.isTTY && (out !== undefined || !terminal.stdout.isTTY))
+              line.show(`${bytes(length)} received`);
+            yield part;
+          }
+        }
         if (out === undefined) {
-          terminal.stdout.write(format === 'ots' || format === 'tlog' ? content : `${content.toString('utf8')}\n`);
+          await line.during(
+            client.call(async (api) => {
+              for await (const part of received(api)) {
+                if (terminal.stdout.write(part) === false) await flushStandardOutput();
+              }
+            }),
+          );
+          if (format === 'json' || format === 'merkleblock') terminal.stdout.write('\n');
           return;
         }
-        writeOut(out, content);
-        terminal.stderr.write(`${printable(out)}: ${bytes(content.length)}\n`);
+        await line.during(client.call((api) => writeOutParts(out, received(api))));
+        terminal.stderr.write(`${printable(out)}: ${bytes(length)}\n`);
         const tlog = command.getOptionValueSource('format') === 'cli' ? undefined : tlogPathBeside(out);
         if (tlog !== undefined && (await saveTlogProof(client, id, tlog, terminal))) {
           terminal.stderr.write(`${printable(tlog)}: final, and signed by the members\n`);
@@ -109,21 +127,15 @@ function keysOf(path: string, lines: readonly SignerLine[]): string {
   throw new CliError(`${printable(path)} has ${keys.length} Ed25519 keys: it must have 1 to ${MAX_KEYS}`, EXIT.usage);
 }
 
-async function read(
-  client: NodeClient,
+async function* read(
+  api: MinichainClient,
   id: string,
   { format, from, stamped, anchor, signers }: Pick<ProofOptions, 'format' | 'from' | 'stamped' | 'anchor' | 'signers'>,
-): Promise<Buffer> {
-  // Fetching all headers of a long chain can take a long time.
+): AsyncGenerator<Uint8Array> {
+  // The first proof with witnesses or an anchor makes the node read its whole chain.
   const timeoutMs = Infinity;
-  const readers: Record<ProofForm, () => Promise<string | Uint8Array>> = {
-    json: async () => {
-      const input = { params: { id }, query: { headers: from, signers } } as const;
-      return (await client.ask('GET /transactions/:id/proof', input, { timeoutMs })).text;
-    },
-    ots: () => client.call((api) => api.otsProof(id, { stamped, anchor: anchor ? 'bitcoin' : undefined, timeoutMs })),
-    merkleblock: () => client.call((api) => api.merkleBlock(id, { timeoutMs })),
-    tlog: () => client.call((api) => api.tlogProof(id)),
-  };
-  return Buffer.from(await readers[format]());
+  if (format === 'json') yield* api.proofParts(id, { headers: from, signers, timeoutMs });
+  else if (format === 'ots')
+    yield await api.otsProof(id, { stamped, anchor: anchor ? 'bitcoin' : undefined, timeoutMs });
+  else yield Buffer.from(await (format === 'tlog' ? api.tlogProof(id) : api.merkleBlock(id, { timeoutMs })));
 }

@@ -1,5 +1,9 @@
-import { existsSync, readFileSync, symlinkSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, symlinkSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { earliestBlockTime } from '../../consensus/check-header.js';
+import { ChainService } from '../../node/core/chain/chain.service.js';
+import { ProofQueries } from '../../node/work-proofs/proof-queries.js';
+import { acceptBatch, mineOn, nodeOf } from '../../../test/support/chain-builders.js';
 import { begin, run } from '../../../test/support/cli-rig.js';
 import { temporaryDirectory } from '../../../test/support/node-process.js';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
@@ -222,6 +226,30 @@ describe('proof and verify', () => {
 
 describe('stamp', () => {
   const NAME = 'contract.pdf';
+
+  it('proves a file that was stamped long ago without fetching the headers since', async () => {
+    const path = file(NAME, 'the contract');
+    expect(await run(['stamp', path, '--url', url, '--mine'])).toMatchObject({ code: 0 });
+    const ots = `${path}.cli-proofs.ots`;
+    const before = readFileSync(ots);
+    rmSync(ots);
+    const chain = rest.node.app.get(ChainService);
+    let { tip } = chain;
+    const blocks = Array.from({ length: 2_100 }, () => {
+      const block = mineOn(tip, [], { params: chain.params, time: earliestBlockTime(tip, chain.params) });
+      tip = nodeOf(block, tip);
+      return block;
+    });
+    acceptBatch(chain, blocks);
+    const json = vi.spyOn(ProofQueries.prototype, 'json');
+    const { code, out, err } = await run(['stamp', path, '--url', url, '--wait', '3', '--json']);
+    expect([code, err, json.mock.calls.length]).toEqual([0, '', 0]);
+    json.mockRestore();
+    expect(JSON.parse(out)).toMatchObject({ block: { height: 1 }, confirmations: chain.tip.height });
+    expect(readFileSync(ots)).toEqual(before);
+    const verified = await run(['verify', ots, '--headers', url, '--json']);
+    expect(JSON.parse(verified.out)).toMatchObject({ holds: true, confirmations: chain.tip.height });
+  });
 
   it('shows progress while it waits for confirmations, and writes a proof whose file verify finds', async () => {
     const path = file(NAME, 'the contract');

@@ -36,7 +36,17 @@ interface Input {
 }
 
 /** @throws CliError (usage) */
-export async function readInput({ maxBytes, what, ...source }: Input): Promise<Buffer> {
+export async function readInput(input: Input): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  await readInputParts(input, (chunk) => chunks.push(chunk));
+  return Buffer.concat(chunks);
+}
+
+/** @throws CliError (usage) */
+export async function readInputParts(
+  { maxBytes, what, ...source }: Input,
+  take: (chunk: Buffer) => void,
+): Promise<void> {
   const { path } = source;
   if (path === '-' && source.stdin === undefined) {
     throw new CliError(`${what} cannot be read from -: name its file, which can be /dev/stdin`, EXIT.usage);
@@ -44,14 +54,12 @@ export async function readInput({ maxBytes, what, ...source }: Input): Promise<B
   const limitText = `the limit is ${bytes(maxBytes)}`;
   const size = path === '-' ? 0 : statOf(path, what).size;
   if (size > maxBytes) throw new CliError(`${nameOf(path)} has ${bytes(size)}, and ${limitText}`, EXIT.usage);
-  const chunks: Buffer[] = [];
   let length = 0;
   await readAll(source, what, (chunk) => {
-    chunks.push(chunk);
+    take(chunk);
     length += chunk.length;
     if (length > maxBytes) throw new CliError(`${nameOf(path)} is too long for ${what}: ${limitText}`, EXIT.usage);
   });
-  return Buffer.concat(chunks);
 }
 
 /**

@@ -21,6 +21,7 @@ import { CliError, EXIT } from '../exit.js';
 import { printable } from '../output/format.js';
 
 const MAX_LINKS = 40;
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'this user may not write there',
   EEXIST: 'a file with that name already exists',
@@ -63,6 +64,43 @@ export function writeOut(path: string, content: string | Uint8Array): void {
     }
   } catch (error) {
     throw unwritable(path, error);
+  }
+}
+
+/**
+ * Like `writeOut`, for content that is too long to hold in memory.
+ * @throws CliError, or the error of `parts`. An existing file is then unchanged.
+ */
+export async function writeOutParts(path: string, parts: AsyncIterable<Uint8Array>): Promise<void> {
+  const writing = <T>(step: () => T): T => {
+    try {
+      return step();
+    } catch (error) {
+      throw unwritable(path, error);
+    }
+  };
+  const target = writing(() => targetOf(path));
+  const { partial, file } = writing(() =>
+    isReplaced(target)
+      ? openBeside(target)
+      : { partial: undefined, file: openSync(target, OPEN_DESCRIPTOR.test(target) ? 'a' : 'w') },
+  );
+  const discard = (): void => {
+    for (const signal of STOP_SIGNALS) process.off(signal, onSignal);
+    if (partial !== undefined) rmSync(partial, { force: true });
+  };
+  // An interrupted download would otherwise leave hundreds of megabytes in a hidden file.
+  const onSignal = (signal: NodeJS.Signals): void => {
+    discard();
+    process.kill(process.pid, signal);
+  };
+  if (partial !== undefined) for (const signal of STOP_SIGNALS) process.on(signal, onSignal);
+  try {
+    for await (const part of parts) writing(() => writeFileSync(file, part));
+    if (partial !== undefined) writing(() => renameDurably(partial, target));
+  } finally {
+    closeSync(file);
+    discard();
   }
 }
 

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import {
   acceptBatch,
   entry,
@@ -76,6 +76,26 @@ describe('a JSON proof', () => {
     expect(node.chain.hasTransaction(own.id)).toBe(false);
     const text = JSON.stringify({ ...head, headers: read });
     expect(verifyJsonProof(text)).toMatchObject({ confirmations: 599, tip: { hash: blocks.at(-1)!.hash } });
+  });
+
+  it('looks at no later block until the headers are read', async () => {
+    const own = entry('here');
+    node = openChain();
+    acceptBatch(node.chain, mineChain(genesisNode(), 600, (index) => (index === 1 ? [own] : [])).blocks);
+    const [nodeAt, read] = [vi.spyOn(node.chain, 'nodeAt'), vi.spyOn(node.chain, 'getHeadersOf')];
+    const { headers } = await queriesOf(node).json({ id: own.id, caller: staying });
+    const [first] = headers;
+    expect(first).toHaveLength(160);
+    expect(nodeAt.mock.calls.length + read.mock.calls.flat(2).length).toBeLessThan(300);
+  });
+
+  it('is refused if it has more headers than verify accepts', async () => {
+    const own = entry('here');
+    node = openChain();
+    acceptBatch(node.chain, [mineOn(genesisNode(), [own])]);
+    vi.spyOn(node.chain, 'tip', 'get').mockReturnValue({ ...node.chain.tip, parent: undefined, height: 4_000_000 });
+    const proof = queriesOf(node).json({ id: own.id, caller: staying });
+    await expect(proof).rejects.toMatchObject({ status: 409, code: 'proof-too-long' });
   });
 
   it('takes several event-loop iterations for a full block, and is refused if the block is undone in between', async () => {

@@ -5,7 +5,7 @@ import { HttpProblem } from '../base/common/http-problem.js';
 import { SharedWork } from '../base/common/shared-work.js';
 import { Slice, type Turns } from '../base/common/turns.js';
 import { openBlock } from '../../consensus/block.js';
-import type { BlockNode } from '../../consensus/block-tree.js';
+import { ancestorAt, type BlockNode } from '../../consensus/block-tree.js';
 import type { Hash } from '../../consensus/codec.js';
 import type { Transaction } from '../../consensus/transaction.js';
 import type { MempoolService } from '../core/mempool/mempool.service.js';
@@ -24,6 +24,7 @@ import {
   type OtsRoute,
 } from '../../consensus/proofs/bitcoin/ots-proof.js';
 import type { Steps } from '../../consensus/steps.js';
+import { checkProofSize } from './proof-size.js';
 import type { EntryLocation, ProofQuery } from './proof-schemas.js';
 import type { WitnessQueries } from './witness/witness-queries.js';
 
@@ -40,6 +41,7 @@ interface ProofQueriesDeps {
     | 'nodeAt'
     | 'node'
     | 'isActive'
+    | 'finalBlock'
     | 'damagedBlocks'
     | 'getBlockBytes'
     | 'getHeadersOf'
@@ -99,12 +101,12 @@ export class ProofQueries {
   }
 
   /**
-   * Creates a JSON proof. The blocks whose headers it includes are chosen before this method returns, so a
+   * Creates a JSON proof. Its last block is chosen before this method returns, so a
    * reorganisation while the headers are read cannot mix two chains.
    * @param from selects where the headers start; see `headers` in proofQuerySchema.
    * @param signers the keys whose signatures to include. The default is the keys that signed first.
    * @throws HttpProblem 404 `transaction-not-found`; 409 `entry-pending` or `block-undone`, with the entry's current
-   * location; 409 `block-unsigned`; the abort reason if the AbortSignal `request.caller` is aborted.
+   * location; 409 `block-unsigned` or `proof-too-long`; the abort reason if the AbortSignal `request.caller` is aborted.
    */
   async json(
     request: ProofRequest,
@@ -118,12 +120,6 @@ export class ProofQueries {
     // Headers after the last signed block add no evidence.
     const tip = vouched?.end ?? this.#chain.tip;
     const baseBlock = this.#baseBlockOf(node, from);
-    const nodes: BlockNode[] = [];
-    for (let height = baseBlock.height + 1; height <= tip.height; height++) nodes.push(this.#chain.nodeAt(height)!);
-    // The headers are normally read while the response is being sent. Read those of blocks known to be corrupt now, so
-    // that a corrupt header throws before the response begins. If only a block's body is corrupt, the proof is
-    // unaffected.
-    this.#chain.getHeadersOf(nodes.filter((later) => this.#chain.damagedBlocks.has(later)));
     const head: JsonProofHead = {
       proof: 'minichain',
       version: vouched === undefined ? 1 : 2,
@@ -138,7 +134,14 @@ export class ProofQueries {
       tip: { height: tip.height, hash: tip.hash },
       ...(vouched && { witnesses: vouched.witnesses }),
     };
-    return { head, headers: this.#hexHeaders(nodes) };
+    checkProofSize(head, this.#chain.finalBlock !== null);
+    // The headers are normally read while the response is being sent. Read those of blocks known to be corrupt now, so
+    // that a corrupt header throws before the response begins. If only a block's body is corrupt, the proof is
+    // unaffected.
+    const isIncluded = (block: BlockNode): boolean =>
+      block.height > baseBlock.height && block.height <= tip.height && this.#chain.isActive(block);
+    this.#chain.getHeadersOf([...this.#chain.damagedBlocks.keys()].filter(isIncluded));
+    return { head, headers: this.#hexHeaders(baseBlock.height + 1, tip) };
   }
 
   /**
@@ -248,10 +251,11 @@ export class ProofQueries {
     throw new HttpProblem(409, 'block-unsigned', detail);
   }
 
-  *#hexHeaders(nodes: readonly BlockNode[]): Generator<string> {
-    for (let at = 0; at < nodes.length; at += HEADERS_PER_READ) {
-      for (const header of this.#chain.getHeadersOf(nodes.slice(at, at + HEADERS_PER_READ)))
-        yield header.toString('hex');
+  *#hexHeaders(from: number, tip: BlockNode): Generator<string> {
+    for (let first = from; first <= tip.height; first += HEADERS_PER_READ) {
+      const length = Math.min(HEADERS_PER_READ, tip.height + 1 - first);
+      const nodes = Array.from({ length }, (_, at) => ancestorAt(tip, first + at)!);
+      for (const header of this.#chain.getHeadersOf(nodes)) yield header.toString('hex');
     }
   }
 }

@@ -5,7 +5,13 @@ import { otsOfRoute, routeOfStampedFile, type BitcoinTime } from '../../../conse
 import { ProofError, unlessRefused } from '../../../consensus/proofs/proof-error.js';
 import { parseHeaderFile } from '../../../consensus/proofs/work/header-file.js';
 import { parseJsonProof } from '../../../consensus/proofs/work/json-proof.js';
-import { trustHeaders } from '../../../consensus/proofs/work/trusted-headers.js';
+import { headerPages, readNetwork } from '../../../consensus/proofs/work/read-headers.js';
+import {
+  addTrusted,
+  beginTrust,
+  trustHeaders,
+  type TrustedHeaders,
+} from '../../../consensus/proofs/work/trusted-headers.js';
 import { verifyJsonProof, verifyOtsProof, type Proven } from '../../../consensus/proofs/work/verify-proof.js';
 import { anchoredProof, bitcoinTimeIn } from '../../ask/anchored-proof.js';
 import type { NodeClient } from '../../ask/node-client.js';
@@ -21,6 +27,8 @@ import type { Terminal } from '../../output/terminal.js';
 /** Maximum number of proof requests. A request can fail if a reorganisation undoes the entry's block. */
 const MAX_ATTEMPTS = 20;
 const RETRY_MS = 250;
+/** A JSON proof has every header up to the tip, so it is fetched only for a stamp with at most this many confirmations. */
+const MAX_JSON_HEADERS = 2_000;
 
 export interface OtsOptions {
   readonly wait: number;
@@ -54,12 +62,12 @@ export async function ensureOtsProof(
   { wait, timeout, mine, anchor }: OtsOptions,
   terminal: Terminal,
 ): Promise<Stamped> {
-  const { client, file, entry } = job;
+  const { client, entry } = job;
   const line = new ProgressLine(terminal);
   const endMs = performance.now() + timeout * 1_000;
   try {
     for (let attempt = 1; ; attempt++) {
-      await waitForEntry(client, entry.id, {
+      const { body: found } = await waitForEntry(client, entry.id, {
         timeoutMs: Math.max(0, endMs - performance.now()),
         line,
         confirmations: wait,
@@ -69,30 +77,77 @@ export async function ensureOtsProof(
           line.show(`${where}: ${count(confirmations)} of ${plural(wait, 'confirmation')}`);
         },
       });
-      const answer = await client
-        .ask('GET /transactions/:id/proof', { params: { id: entry.id }, query: { headers: 'block' } })
-        .catch((error: unknown) => {
-          if (attempt === MAX_ATTEMPTS) throw error;
-        });
-      if (answer === undefined) {
+      const isOld = found.confirmations > MAX_JSON_HEADERS;
+      const fetched = isOld ? fetchOld(job, found.block.index, found.confirmations, wait) : fetchRecent(job);
+      const evidence = await fetched.catch((error: unknown) => {
+        if (error instanceof ProofError) throw invalidProof(error);
+        if (attempt === MAX_ATTEMPTS) throw error;
+      });
+      if (evidence === undefined) {
         await sleep(RETRY_MS);
         continue;
       }
-      const { text } = answer;
-      const proven = checked(() => verifyJsonProof(text, { data: file }));
-      if (proven.confirmations < wait) continue;
-      return { proven, bitcoin: await write(job, text, anchor === true, terminal) };
+      if (evidence.proven.confirmations < wait) continue;
+      return { proven: evidence.proven, bitcoin: await write(job, evidence, anchor === true, terminal) };
     }
   } finally {
     await line.clear();
   }
 }
 
-/** @param json the node's proof of the entry. It includes the header of the entry's block and the headers after it. */
-async function write(job: OtsJob, json: string, anchor: boolean, terminal: Terminal): Promise<BitcoinTime | undefined> {
+/** A verified OpenTimestamps proof, and the headers from the entry's block on that it was checked against. */
+interface Evidence {
+  readonly proven: Proven;
+  readonly proof: Buffer;
+  readonly headers: TrustedHeaders;
+}
+
+/** @throws ProofError, CliError */
+async function fetchRecent({ client, file, entry }: OtsJob): Promise<Evidence> {
+  const { text } = await client.ask('GET /transactions/:id/proof', {
+    params: { id: entry.id },
+    query: { headers: 'block' },
+  });
+  const proven = verifyJsonProof(text, { data: file });
+  const { merkle, pos, block_height } = parseJsonProof(text);
+  const proof = otsOfRoute(routeOfStampedFile(entry.bytes, file.sha256, { merkle, pos }), block_height);
+  return { proven, proof, headers: trustHeaders([parseHeaderFile(Buffer.from(text))]) };
+}
+
+/**
+ * Checks the headers only as far as the `wait` confirmations that the user asked for. For the remaining `confirmations`,
+ * the node's word is taken.
+ * @throws ProofError, CliError
+ */
+function fetchOld(
+  { client, file, entry }: OtsJob,
+  height: number,
+  confirmations: number,
+  wait: number,
+): Promise<Evidence> {
+  return client.call(async (api) => {
+    const network = await readNetwork(api);
+    const proof = Buffer.from(await api.otsProof(entry.id, { stamped: 'file' }));
+    let headers: TrustedHeaders | undefined;
+    let next = height;
+    for await (const page of headerPages(api, height, height + Math.max(1, wait))) {
+      headers ??= beginTrust([{ from: height, network, first: page[0] }], { heights: [height], hashes: [] });
+      for (const header of page) addTrusted(headers, next++, header);
+    }
+    if (headers === undefined) throw new ProofError('block', `the node has no header of block ${height}`);
+    const proven = verifyOtsProof(proof, headers, { data: file });
+    return { proven: proven.confirmations < wait ? proven : { ...proven, confirmations }, proof, headers };
+  });
+}
+
+async function write(
+  job: OtsJob,
+  { proof, headers }: Evidence,
+  anchor: boolean,
+  terminal: Terminal,
+): Promise<BitcoinTime | undefined> {
   const { client, file, entry, ots, older } = job;
-  const headers = trustHeaders([parseHeaderFile(Buffer.from(json))]);
-  const verify = (proof: Buffer): Proven => verifyOtsProof(proof, headers, { data: file });
+  const verify = (content: Buffer): Proven => verifyOtsProof(content, headers, { data: file });
   const isOlderValid = older !== undefined && unlessRefused(() => verify(older)) !== undefined;
   const save = (content: Buffer): void => {
     // A valid proof is replaced only by one that extends to Bitcoin, so the old file does not need a backup.
@@ -100,8 +155,7 @@ async function write(job: OtsJob, json: string, anchor: boolean, terminal: Termi
     else replaceProof(ots, content, older && 'it names a block that is not in this chain', terminal);
   };
   if (!anchor) {
-    const { merkle, pos, block_height } = parseJsonProof(json);
-    if (!isOlderValid) save(otsOfRoute(routeOfStampedFile(entry.bytes, file.sha256, { merkle, pos }), block_height));
+    if (!isOlderValid) save(proof);
     return undefined;
   }
   const content = await anchoredProof(client, entry.id);
@@ -119,10 +173,10 @@ function checked(verify: () => Proven): Proven {
   try {
     return verify();
   } catch (error) {
-    if (!(error instanceof ProofError)) throw error;
-    throw new CliError(
-      `the node's proof is invalid; check "${error.check}" failed: ${printable(error.message)}`,
-      EXIT.failed,
-    );
+    throw error instanceof ProofError ? invalidProof(error) : error;
   }
+}
+
+function invalidProof({ check, message }: ProofError): CliError {
+  return new CliError(`the node's proof is invalid; check "${check}" failed: ${printable(message)}`, EXIT.failed);
 }

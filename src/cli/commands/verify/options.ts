@@ -1,9 +1,6 @@
 import type { Hash } from '../../../consensus/codec.js';
 import type { SignerLine } from '../../../consensus/proofs/allowed-signers.js';
 
-/** Maximum size of a proof or a header file: enough for three million hex-encoded headers in JSON. */
-export const MAX_PROOF_BYTES = 500 * 1024 * 1024;
-
 export interface VerifyOptions {
   readonly data?: string | undefined;
   readonly tip?: Hash | undefined;

@@ -6,17 +6,19 @@ import { readFingerprint } from '../../../consensus/membership/export.js';
 import { PROOF_FORMATS, readProofFile } from '../../../consensus/proofs/formats.js';
 import { TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
+import { MAX_PROOF_BYTES } from '../../../consensus/proofs/work/json-proof.js';
 import { wholeNumberArgument } from '../../ask/client-command.js';
 import { fullHashOf } from '../../ask/resolve-hash.js';
 import { CliError, EXIT } from '../../exit.js';
 import { isFile, isFolder, readInput } from '../../files/files.js';
+import { readPacked } from '../../files/packed-headers.js';
 import { readListFile } from '../../files/signers-file.js';
 import { printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
 import { singleInput } from '../../unused-input.js';
 import { historyFolderOf, verifyHistory } from './history.js';
 import { verifyMany } from './many.js';
-import { MAX_PROOF_BYTES, type VerifyOptions } from './options.js';
+import type { VerifyOptions } from './options.js';
 import { verifyTlogProof } from './tlog-proof.js';
 import { verifyWorkProof } from './work-proof.js';
 
@@ -126,8 +128,10 @@ async function verifyOne(path: string, options: VerifyOptions, terminal: Termina
   if (options.list !== undefined && isFile(`${path}${TLOG_SUFFIX}`)) {
     return verifyTlogProof(await read(`${path}${TLOG_SUFFIX}`), options.data ?? path, options, terminal);
   }
-  const proof = readProofFile(await read(path));
-  if (PROOF_FORMATS[proof.form].needs !== 'members') return verifyWorkProof(proof, path, options, terminal);
+  const { rest, packed } = await readPacked(path, terminal.stdin, 'the proof');
+  const proof = readProofFile(rest);
+  if (PROOF_FORMATS[proof.form].needs !== 'members')
+    return verifyWorkProof({ ...proof, packed }, path, options, terminal);
   const document = path.endsWith(TLOG_SUFFIX) ? [path.slice(0, -TLOG_SUFFIX.length)].find(isFile) : undefined;
   return verifyTlogProof(proof.bytes, options.data ?? document, options, terminal);
 }

@@ -1,32 +1,40 @@
 // Checks a proof that is based on proof of work: JSON, OpenTimestamps or a merkleblock.
 import { join, parse } from 'node:path';
-import type { Readable } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
 import { PROOF_FORMATS, type ProofFile, type ProofForm } from '../../../consensus/proofs/formats.js';
-import { ProofError } from '../../../consensus/proofs/proof-error.js';
-import { parseHeaderFile } from '../../../consensus/proofs/work/header-file.js';
-import {
-  trustHeaders,
-  type HeaderSource,
-  type TrustedHeaders,
-} from '../../../consensus/proofs/work/trusted-headers.js';
-import { verifyJsonProof, verifyMerkleBlock, verifyOtsProof } from '../../../consensus/proofs/work/verify-proof.js';
+import { hash256 } from '../../../consensus/hash.js';
+import { decodeMerkleBlock } from '../../../consensus/proofs/bitcoin/merkle-block.js';
+import { readOtsProof } from '../../../consensus/proofs/bitcoin/ots-proof.js';
+import { unlessRefused } from '../../../consensus/proofs/proof-error.js';
+import { withProofErrors } from '../../../consensus/proofs/read-entry.js';
+import type { WantedBlocks } from '../../../consensus/proofs/work/header-tree.js';
+import { parseJsonProof } from '../../../consensus/proofs/work/json-proof.js';
+import { SteppedWork } from '../../../consensus/steps.js';
+import { stepsOfJsonProof, verifyMerkleBlock, verifyOtsProof } from '../../../consensus/proofs/work/verify-proof.js';
 import type { Proven, VerifyOptions as Checks } from '../../../consensus/proofs/work/verify-proof.js';
 import { describeProof } from '../../../consensus/proofs/work/words.js';
 import { textOf } from '../../../consensus/proofs/log/sentence.js';
 import { bitcoinTimeIn } from '../../ask/anchored-proof.js';
-import { NodeClient } from '../../ask/node-client.js';
 import { CliError, EXIT } from '../../exit.js';
-import { isFile, pathExists, readDataFile, readInput } from '../../files/files.js';
-import { printable } from '../../output/format.js';
+import { isFile, readDataFile } from '../../files/files.js';
+import type { PackedHeaders } from '../../files/packed-headers.js';
+import { count, printable } from '../../output/format.js';
+import { ProgressLine, QUIET_MS } from '../../output/progress-line.js';
 import type { Terminal } from '../../output/terminal.js';
-import { MAX_PROOF_BYTES, type VerifyOptions } from './options.js';
+import { readTrustedHeaders } from './header-sources.js';
+import type { VerifyOptions } from './options.js';
+
+interface WorkProof extends ProofFile {
+  /** The headers that were taken out of `bytes`. */
+  readonly packed: PackedHeaders;
+}
 
 /** @throws ProofError, CliError (usage) */
 export async function verifyWorkProof(
-  proof: ProofFile,
+  proof: WorkProof,
   path: string,
   options: VerifyOptions,
-  { stdin, stdout }: Terminal,
+  { stdin, stdout, stderr }: Terminal,
 ): Promise<void> {
   const { form } = proof;
   const { list, need, tip } = options;
@@ -42,8 +50,12 @@ export async function verifyWorkProof(
   }
   const dataPath = options.data ?? (form === 'ots' ? stampedFileOf(path) : undefined);
   const data = dataPath === undefined ? undefined : await readDataFile(dataPath, stdin);
-  const headers = options.headers && (await readHeaders(options.headers, stdin));
-  const proven = verify(proof, { data, tip, headers, signers: list && { lines: list.lines, need } });
+  const line = new ProgressLine({ stderr }, stderr.isTTY ? QUIET_MS : Infinity);
+  const check = async (): Promise<Proven> => {
+    const headers = options.headers && (await readTrustedHeaders(options.headers, wantedBy(proof, tip), stdin, line));
+    return verify(proof, { data, tip, headers, signers: list && { lines: list.lines, need } }, line);
+  };
+  const proven = await line.during(check());
   stdout.write(options.json ? `${JSON.stringify(viewOf(proven, form))}\n` : show(proven, form, dataPath));
 }
 
@@ -53,10 +65,32 @@ function withoutNode({ form, bytes }: ProofFile): string {
   return leadsToBitcoin ? '; `ots verify` checks it against Bitcoin alone' : '';
 }
 
-function verify({ form, bytes }: ProofFile, options: Checks): Proven {
-  if (form === 'json') return verifyJsonProof(bytes.toString('latin1'), options);
+/** Returns the blocks that checking the proof will look up. A malformed proof is reported later, by that check. */
+function wantedBy({ form, bytes }: ProofFile, tip: string | undefined): WantedBlocks {
+  const blockOf = (): { readonly height: number } | { readonly header: Uint8Array } => {
+    if (form === 'json') return { height: parseJsonProof(bytes.toString('latin1')).block_height };
+    return form === 'ots' ? readOtsProof(bytes).block : decodeMerkleBlock(bytes);
+  };
+  const block = unlessRefused(() => withProofErrors(blockOf));
+  if (block !== undefined && 'header' in block) return { heights: [], hashes: [tip, hash256(block.header)] };
+  return { heights: block === undefined ? [] : [block.height], hashes: [tip] };
+}
+
+async function verify({ form, bytes, packed }: WorkProof, options: Checks, line: ProgressLine): Promise<Proven> {
   if (form === 'ots') return verifyOtsProof(bytes, options.headers!, options);
-  return verifyMerkleBlock(bytes, options.headers!, options);
+  if (form === 'merkleblock') return verifyMerkleBlock(bytes, options.headers!, options);
+  const proof = packed.parse(() => parseJsonProof(bytes.toString('latin1')));
+  let checked = 0;
+  function* headers(): Generator<Uint8Array> {
+    for (const header of packed.restore(proof.headers.map((hex) => Buffer.from(hex, 'hex')))) {
+      checked++;
+      yield header;
+    }
+  }
+  return new SteppedWork(stepsOfJsonProof(proof, options, headers())).finish(() => {
+    line.show(`${count(checked)} of ${count(proof.tip.height - proof.anchor.height)} headers checked`);
+    return setImmediate();
+  });
 }
 
 /** Returns the file that the proof is named after, if it exists: contract.pdf for contract.pdf.minichain.ots. */
@@ -89,34 +123,4 @@ function viewOf({ entry, work, ...proven }: Proven, form: ProofForm): object {
     work: String(work),
     ...describeProof({ entry, work, ...proven }),
   };
-}
-
-/**
- * Reads headers from nodes and from files. See `parseHeaderFile` for the file formats.
- * @throws CliError (usage) if a source is neither a node nor a file; ProofError as `trustHeaders` does.
- */
-async function readHeaders(locations: readonly string[], stdin: Readable): Promise<TrustedHeaders> {
-  const sources: HeaderSource[] = [];
-  for (const location of locations) {
-    const isUrl = /^https?:\/\//.test(location) || !pathExists(location);
-    sources.push(isUrl ? await fromNode(location) : await fromFile(location, stdin));
-  }
-  return trustHeaders(sources);
-}
-
-async function fromNode(url: string): Promise<HeaderSource> {
-  if (!/^https?:\/\//.test(url) && !/^([\w.-]+|\[[\da-f:]+\]):\d+\/*$/i.test(url)) {
-    throw new CliError(`${printable(url)} is neither a file nor the address of a node`, EXIT.usage);
-  }
-  return new NodeClient(url, undefined).call((api) => api.allHeaders());
-}
-
-async function fromFile(path: string, stdin: Readable): Promise<HeaderSource> {
-  const bytes = await readInput({ path, stdin, what: 'the headers', maxBytes: MAX_PROOF_BYTES });
-  try {
-    return parseHeaderFile(bytes);
-  } catch (error) {
-    if (!(error instanceof ProofError)) throw error;
-    throw new ProofError(error.check, `${printable(path)}: ${error.message}`);
-  }
 }

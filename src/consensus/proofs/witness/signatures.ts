@@ -2,8 +2,9 @@ import { ancestorAt, type BlockNode } from '../../block-tree.js';
 import type { Hash } from '../../codec.js';
 import { isValidAt, membersOf, type Member, type SignerLine } from '../allowed-signers.js';
 import type { JsonProof } from '../work/json-proof.js';
-import { ProofError } from '../proof-error.js';
-import { readEntry } from '../read-entry.js';
+import { ProofError, unlessRefused } from '../proof-error.js';
+import { readEntry, withProofErrors } from '../read-entry.js';
+import { decodeTransaction, isEntry } from '../../transaction.js';
 import { readStatement } from './statement.js';
 import { SIGNATURE_COST, type Steps } from '../../steps.js';
 
@@ -64,6 +65,14 @@ export function* stepsOfSignatures(
   }
   const keys = [...new Set(votes.map(({ key }) => key))];
   return { keys, members: wanted && countMembers(votes, genesis, wanted, height) };
+}
+
+/** Returns the heights that the proof's witness statements name, without checking anything. */
+export function signedHeights({ witnesses = [] }: JsonProof): number[] {
+  return witnesses.flatMap((hex) => {
+    const entry = unlessRefused(() => withProofErrors(() => decodeTransaction(Buffer.from(hex, 'hex'))));
+    return entry !== undefined && isEntry(entry) ? (readStatement(entry.data)?.height ?? []) : [];
+  });
 }
 
 /** @throws ProofError `signers` if signatures are required. Called for formats that cannot carry any. */

@@ -5,7 +5,7 @@ import { sha256d } from '../../hash.js';
 import { HEADER_BYTES, decodeHeader, hashHeader, type BlockHeader } from '../../header.js';
 import type { ConsensusParams } from '../../params.js';
 import { RuleError } from '../../rule-error.js';
-import { isHashBelowTarget } from '../../target.js';
+import { isHashBelowTarget, workOf } from '../../target.js';
 import { ProofError, type ProofCheck } from '../proof-error.js';
 
 /** Number of headers linked per step, which takes about a millisecond in a browser. */
@@ -15,6 +15,22 @@ export const HEADERS_IN_STEP = 20;
 export interface BlockPlace {
   readonly height: number;
   readonly hash: Hash;
+}
+
+/** The blocks that a check will ask about. A tree that is told them forgets the others, so its size stays bounded. */
+export interface WantedBlocks {
+  readonly heights: readonly number[];
+  readonly hashes: readonly (Hash | undefined)[];
+  /** The heights at which further runs of headers will begin. The rules need some blocks below each. */
+  readonly starts?: readonly number[];
+}
+
+/** Number of headers that are linked between two removals of unwanted blocks. */
+const PRUNE_EVERY = 512;
+
+/** After pruning, `parent` is the nearest ancestor that the tree has kept. `ancestorAt` still finds every kept block. */
+interface TreeNode extends BlockNode {
+  parent: TreeNode | undefined;
 }
 
 const CHECKS: Readonly<Partial<Record<string, ProofCheck>>> = {
@@ -32,16 +48,26 @@ export class HeaderTree {
   readonly #nodes = new Map<Hash, BlockNode>();
   /** Height of the lowest header whose fields are known. */
   readonly #knownFrom: number;
+  readonly #wanted:
+    | { readonly heights: ReadonlySet<number>; readonly hashes: ReadonlySet<Hash | undefined> }
+    | undefined;
+  readonly #merkleRoots = new Map<Hash, Hash>();
   #best: BlockNode;
 
   /**
    * @param root either the genesis header, or the height and hash of the base block (the parent of the first header).
    * @param params the network's parameters. Without them, each header only has to meet its own target.
+   * @param wanted by default, the tree keeps every block.
    */
   constructor(
     root: BlockPlace | BlockHeader,
     private readonly params?: ConsensusParams,
+    wanted?: WantedBlocks,
   ) {
+    this.#wanted = wanted && {
+      heights: new Set([...wanted.heights, ...(wanted.starts ?? []).flatMap((start) => this.#neededFor(start))]),
+      hashes: new Set(wanted.hashes),
+    };
     const isPlace = 'height' in root;
     this.#knownFrom = isPlace ? root.height + 1 : 0;
     this.root = isPlace
@@ -49,11 +75,16 @@ export class HeaderTree {
       : linkHeader(hashHeader(root), root, undefined);
     this.#best = this.root;
     this.#nodes.set(this.root.hash, this.root);
+    if (!isPlace) this.#merkleRoots.set(this.root.hash, root.merkleRoot);
   }
 
   /** The tip with the most work. On a tie, the first one added. */
   get best(): BlockNode {
     return this.#best;
+  }
+
+  get merkleRoots(): ReadonlyMap<Hash, Hash> {
+    return this.#merkleRoots;
   }
 
   get(hash: Hash): BlockNode | undefined {
@@ -94,12 +125,40 @@ export class HeaderTree {
   #add(bytes: Uint8Array, header: BlockHeader, parent: BlockNode): BlockNode {
     const hash = hashFromBytes(sha256d(bytes));
     const known = this.#nodes.get(hash);
-    if (known !== undefined) return known;
+    // In a pruned tree, a known block may have lost the ancestors that its children need, so it is linked again.
+    if (known !== undefined && this.#wanted === undefined) return known;
     this.#check(header, hash, parent);
-    const node = linkHeader(hash, header, parent);
+    const { time, bits, merkleRoot } = header;
+    const chainWork = parent.chainWork + workOf(bits);
+    const node: TreeNode = { hash, parent, height: parent.height + 1, time, bits, chainWork, id: 0 };
     this.#nodes.set(hash, node);
+    this.#merkleRoots.set(hash, merkleRoot);
+    if (node.height % PRUNE_EVERY === 0) this.#prune(node);
     if (node.chainWork > this.#best.chainWork) this.#best = node;
     return node;
+  }
+
+  /** Removes the ancestors of `last` that are neither wanted nor needed to check its descendants. */
+  #prune(last: TreeNode): void {
+    if (this.#wanted === undefined) return;
+    const { heights, hashes } = this.#wanted;
+    const needed = new Set(this.#neededFor(last.height + 1));
+    let kept = last;
+    for (let at = last.parent; at?.parent !== undefined; at = at.parent) {
+      if (needed.has(at.height) || heights.has(at.height) || hashes.has(at.hash)) kept = at;
+      else {
+        kept.parent = at.parent;
+        this.#nodes.delete(at.hash);
+        this.#merkleRoots.delete(at.hash);
+      }
+    }
+  }
+
+  /** Returns the heights below `height` that the rules read to check the headers from there on. */
+  #neededFor(height: number): number[] {
+    const { medianTimeSpan = 1, retargetInterval = 0 } = this.params ?? {};
+    const recent = Array.from({ length: Math.min(height, medianTimeSpan) }, (_, back) => height - 1 - back);
+    return retargetInterval === 0 ? recent : [...recent, height - 1 - ((height - 1) % retargetInterval)];
   }
 
   #check(header: BlockHeader, hash: Hash, parent: BlockNode): void {

@@ -10,6 +10,9 @@ import { ProofError } from '../proof-error.js';
  */
 export const JSON_PROOF_VERSIONS = [1, 2] as const;
 
+/** Maximum size of a proof or a header file: enough for 3.2 million hex-encoded headers in JSON. */
+export const MAX_PROOF_BYTES = 500 * 1024 * 1024;
+
 /** A network's parameters as GET /network returns them. `genesis` is derived from the other fields. */
 export interface ProofNetwork extends Omit<NetworkRules, 'limitBits' | 'fastBlocks'> {
   readonly limitBits: string;

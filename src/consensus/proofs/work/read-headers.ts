@@ -13,20 +13,34 @@ interface HeaderNode {
   }>;
 }
 
-/**
- * Fetches all headers of the active chain, page by page. It stops at the chain length that the first page reports, so
- * that the loop ends even while the chain grows.
- */
+/** Fetches all headers of the active chain. */
 export async function readHeaders(node: HeaderNode): Promise<HeaderSource> {
-  const network = networkOf(await node.network());
+  const network = await readNetwork(node);
   const headers: Uint8Array[] = [];
-  for (let length = 1; headers.length < length;) {
-    const page = await node.headers({ from: headers.length, limit: PAGE_HEADERS });
-    if (headers.length === 0) length = page.length;
-    if (page.headers.length === 0) break;
-    headers.push(...page.headers.map((header) => Buffer.from(header, 'hex')));
-  }
+  for await (const page of headerPages(node, 0)) headers.push(...page);
   return { from: 0, headers, network };
+}
+
+/**
+ * Yields the headers of the active chain from height `from` to before `end`, page by page. It stops at the chain length
+ * that the first page reports, so that the loop ends even while the chain grows.
+ */
+export async function* headerPages(
+  node: Pick<HeaderNode, 'headers'>,
+  from: number,
+  end = Infinity,
+): AsyncGenerator<Uint8Array[]> {
+  for (let [height, length] = [from, end]; height < length;) {
+    const page = await node.headers({ from: height, limit: PAGE_HEADERS });
+    if (height === from) length = Math.min(end, page.length);
+    if (page.headers.length === 0) return;
+    height += page.headers.length;
+    yield page.headers.map((header) => Buffer.from(header, 'hex'));
+  }
+}
+
+export async function readNetwork(node: Pick<HeaderNode, 'network'>): Promise<ProofNetwork> {
+  return networkOf(await node.network());
 }
 
 function networkOf(view: ProofNetwork): ProofNetwork {

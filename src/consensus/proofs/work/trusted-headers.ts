@@ -1,6 +1,6 @@
 import type { Hash } from '../../codec.js';
 import { HEADER_BYTES, decodeHeader } from '../../header.js';
-import { HEADERS_IN_STEP, HeaderTree } from './header-tree.js';
+import { HEADERS_IN_STEP, HeaderTree, type WantedBlocks } from './header-tree.js';
 import type { ProofNetwork } from './json-proof.js';
 import { paramsOfNetwork } from './network-rules.js';
 import { ProofError } from '../proof-error.js';
@@ -35,32 +35,47 @@ export function trustHeaders(allSources: readonly HeaderSource[]): TrustedHeader
 }
 
 export function* stepsToTrust(allSources: readonly HeaderSource[]): Steps<TrustedHeaders> {
-  const sources = allSources
-    .filter(({ headers }) => headers.length > 0)
-    .toSorted((one, other) => one.from - other.from);
-  const [lowest] = sources;
-  if (lowest === undefined) throw new ProofError('format', 'there are no headers');
-  const network = networkOfAll(sources);
-  const first = readHeader(lowest.headers[0]!);
-  const root = lowest.from === 0 ? first : { height: lowest.from - 1, hash: first.previousHash };
-  const tree = new HeaderTree(root, network && paramsOfNetwork(network));
-  const genesis = lowest.from === 0 ? tree.root.hash : network?.genesis;
-  if (network !== undefined && genesis !== network.genesis) throw mixedNetworksError(genesis!, network.genesis);
-  const merkleRoots = new Map<Hash, Hash>();
+  const sources = allSources.toSorted((one, other) => one.from - other.from);
+  const trusted = beginTrust(sources.map(({ from, network, headers }) => ({ from, network, first: headers[0] })));
   for (const { from, headers } of sources) {
     for (const [index, header] of headers.entries()) {
       if (index % HEADERS_IN_STEP === 0) yield HEADERS_IN_STEP;
-      const node = from + index === 0 ? genesisOf(tree, header) : tree.link(header);
-      if (node.height !== from + index) {
-        throw new ProofError(
-          'link',
-          `header ${node.hash} is at height ${node.height}, its source says ${from + index}`,
-        );
-      }
-      merkleRoots.set(node.hash, readHeader(header).merkleRoot);
+      addTrusted(trusted, from + index, header);
     }
   }
-  return { tree, genesis, network: network?.network, merkleRoots };
+  return trusted;
+}
+
+/** What is known about a source before its headers are read. */
+export interface SourceStart extends Omit<HeaderSource, 'headers'> {
+  /** Undefined if the source has no headers. */
+  readonly first: Uint8Array | undefined;
+}
+
+/**
+ * Returns an empty tree for these sources, to be filled with addTrusted.
+ * @param allSources sorted by `from`, which is also the order in which to add them.
+ * @throws ProofError as trustHeaders.
+ */
+export function beginTrust(allSources: readonly SourceStart[], wanted?: WantedBlocks): TrustedHeaders {
+  const sources = allSources.filter(({ first }) => first !== undefined);
+  const [lowest] = sources;
+  if (lowest?.first === undefined) throw new ProofError('format', 'there are no headers');
+  const network = networkOfAll(sources);
+  const first = readHeader(lowest.first);
+  const root = lowest.from === 0 ? first : { height: lowest.from - 1, hash: first.previousHash };
+  const starts = sources.map(({ from }) => from);
+  const tree = new HeaderTree(root, network && paramsOfNetwork(network), wanted && { ...wanted, starts });
+  const genesis = lowest.from === 0 ? tree.root.hash : network?.genesis;
+  if (network !== undefined && genesis !== network.genesis) throw mixedNetworksError(genesis!, network.genesis);
+  return { tree, genesis, network: network?.network, merkleRoots: tree.merkleRoots };
+}
+
+/** @throws ProofError as trustHeaders. */
+export function addTrusted({ tree }: TrustedHeaders, height: number, header: Uint8Array): void {
+  const node = height === 0 ? genesisOf(tree, header) : tree.link(header);
+  if (node.height === height) return;
+  throw new ProofError('link', `header ${node.hash} is at height ${node.height}, its source says ${height}`);
 }
 
 function genesisOf(tree: HeaderTree, header: Uint8Array): HeaderTree['root'] {
@@ -69,7 +84,7 @@ function genesisOf(tree: HeaderTree, header: Uint8Array): HeaderTree['root'] {
   return tree.root;
 }
 
-function networkOfAll(sources: readonly HeaderSource[]): ProofNetwork | undefined {
+function networkOfAll(sources: readonly SourceStart[]): ProofNetwork | undefined {
   const networks = sources.flatMap(({ network }) => network ?? []);
   const other = networks.find(({ genesis }) => genesis !== networks[0]!.genesis);
   if (other !== undefined) throw mixedNetworksError(other.genesis, networks[0]!.genesis);

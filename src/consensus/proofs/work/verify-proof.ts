@@ -2,6 +2,7 @@ import { ancestorAt, type BlockNode } from '../../block-tree.js';
 import type { Hash } from '../../codec.js';
 import { hash256 } from '../../hash.js';
 import { decodeHeader } from '../../header.js';
+import { workOf } from '../../target.js';
 import type { Entry } from '../../transaction.js';
 import { checkData, wrongFile, type ProofData } from '../proof-data.js';
 import { HEADERS_IN_STEP, HeaderTree, type BlockPlace } from './header-tree.js';
@@ -12,7 +13,13 @@ import { paramsOfNetwork } from './network-rules.js';
 import { readOtsProof, type BitcoinTime } from '../bitcoin/ots-proof.js';
 import { ProofError } from '../proof-error.js';
 import { readEntry, readIfAny, withProofErrors } from '../read-entry.js';
-import { refuseSigners, stepsOfSignatures, type Signatures, type SignersWanted } from '../witness/signatures.js';
+import {
+  refuseSigners,
+  signedHeights,
+  stepsOfSignatures,
+  type Signatures,
+  type SignersWanted,
+} from '../witness/signatures.js';
 import { finishNow, type Steps } from '../../steps.js';
 import type { TrustedHeaders } from './trusted-headers.js';
 
@@ -65,8 +72,15 @@ export function verifyJsonProof(text: string, options: VerifyOptions = {}): Prov
   return finishNow(stepsOfJsonProof(parseJsonProof(text), options));
 }
 
-/** Like verifyJsonProof, but in steps, for a proof that parseJsonProof returned. */
-export function* stepsOfJsonProof(proof: JsonProof, options: VerifyOptions = {}): Steps<Proven> {
+/**
+ * Like verifyJsonProof, but in steps, for a proof that parseJsonProof returned.
+ * @param ownHeaders replaces `proof.headers`, for a proof whose headers are too many to hold as text.
+ */
+export function* stepsOfJsonProof(
+  proof: JsonProof,
+  options: VerifyOptions = {},
+  ownHeaders: Iterable<Uint8Array> = decodeAll(proof.headers),
+): Steps<Proven> {
   const params = paramsOfNetwork(proof.network);
   const bytes = Buffer.from(proof.transaction, 'hex');
   const { entry, author } = readEntry(bytes, proof.id, params.genesis.hash);
@@ -76,10 +90,10 @@ export function* stepsOfJsonProof(proof: JsonProof, options: VerifyOptions = {})
   if (startsAtGenesis && proof.anchor.hash !== params.genesis.hash) {
     throw new ProofError('genesis', `the headers begin after ${proof.anchor.hash}, which is not the genesis`);
   }
-  const tree = new HeaderTree(startsAtGenesis ? params.genesis.header : proof.anchor, params);
-  const block = yield* linkAll(tree, proof);
-  const { merkleRoot } = decodeHeader(Buffer.from(proof.headers[block.height - proof.anchor.height - 1]!, 'hex'));
-  checkRoot(root, merkleRoot, block);
+  const wanted = { heights: [proof.block_height, ...signedHeights(proof)], hashes: [options.tip] };
+  const tree = new HeaderTree(startsAtGenesis ? params.genesis.header : proof.anchor, params, wanted);
+  const block = yield* linkAll(tree, proof, ownHeaders);
+  checkRoot(root, tree.merkleRoots.get(block.hash)!, block);
   const signatures = yield* stepsOfSignatures(proof, params.genesis.hash, tree.get(proof.tip.hash)!, options.signers);
   const { headers } = options;
   if (headers?.genesis !== undefined && headers.genesis !== params.genesis.hash) {
@@ -179,13 +193,17 @@ function positionOfHeader(
   return trustedPosition(hash, headers, tip);
 }
 
-function* linkAll(tree: HeaderTree, proof: JsonProof): Steps<BlockNode> {
+function* decodeAll(headers: readonly string[]): Generator<Buffer> {
+  for (const hex of headers) yield Buffer.from(hex, 'hex');
+}
+
+function* linkAll(tree: HeaderTree, proof: JsonProof, headers: Iterable<Uint8Array>): Steps<BlockNode> {
   const { anchor, tip } = proof;
   let at = tree.root;
   let block: BlockNode | undefined;
-  for (const [index, header] of proof.headers.entries()) {
-    if (index % HEADERS_IN_STEP === 0) yield HEADERS_IN_STEP;
-    at = tree.linkTo(at, Buffer.from(header, 'hex'));
+  for (const header of headers) {
+    if ((at.height - anchor.height) % HEADERS_IN_STEP === 0) yield HEADERS_IN_STEP;
+    at = tree.linkTo(at, header);
     if (at.height === proof.block_height) block = at;
   }
   if (at.hash !== tip.hash || at.height !== tip.height) {
@@ -250,7 +268,7 @@ function trustedPosition(
 function chainPositionOf(hash: Hash, tree: HeaderTree, tip: Hash | undefined, basis: Basis): ChainPosition {
   const end = tipOf(tree, tip);
   const block = tree.get(hash);
-  if (block === undefined || ancestorAt(end, block.height) !== block) {
+  if (block === undefined || ancestorAt(end, block.height)?.hash !== hash) {
     const chain = `the chain that ends with block ${end.height} (${end.hash})`;
     const why = 'a reorganisation has undone it, or it is from another network';
     throw new ProofError('undone', `block ${hash} is not part of ${chain}: ${why}`);
@@ -259,7 +277,7 @@ function chainPositionOf(hash: Hash, tree: HeaderTree, tip: Hash | undefined, ba
     block: { height: block.height, hash, timeSeconds: block.time },
     tip: { height: end.height, hash: end.hash },
     confirmations: end.height - block.height + 1,
-    work: end.chainWork - (block.parent?.chainWork ?? 0n),
+    work: end.chainWork - (block.parent === undefined ? 0n : block.chainWork - workOf(block.bits)),
     basis: tip === undefined ? basis : 'tip',
   };
 }
