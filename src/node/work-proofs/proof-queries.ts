@@ -5,7 +5,8 @@ import { HttpProblem } from '../base/common/http-problem.js';
 import { SharedWork } from '../base/common/shared-work.js';
 import { Slice, type Turns } from '../base/common/turns.js';
 import { openBlock } from '../../consensus/block.js';
-import { ancestorAt, type BlockNode } from '../../consensus/block-tree.js';
+import { blocksOfBranch } from '../core/chain/views/active-ancestor.js';
+import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Hash } from '../../consensus/codec.js';
 import type { Transaction } from '../../consensus/transaction.js';
 import type { MempoolService } from '../core/mempool/mempool.service.js';
@@ -253,8 +254,7 @@ export class ProofQueries {
 
   *#hexHeaders(from: number, tip: BlockNode): Generator<string> {
     for (let first = from; first <= tip.height; first += HEADERS_PER_READ) {
-      const length = Math.min(HEADERS_PER_READ, tip.height + 1 - first);
-      const nodes = Array.from({ length }, (_, at) => ancestorAt(tip, first + at)!);
+      const nodes = blocksOfBranch(this.#chain, tip, first, Math.min(first + HEADERS_PER_READ, tip.height + 1));
       for (const header of this.#chain.getHeadersOf(nodes)) yield header.toString('hex');
     }
   }

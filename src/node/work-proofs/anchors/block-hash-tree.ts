@@ -1,8 +1,9 @@
 import type { ChainService } from '../../core/chain/chain.service.js';
 import { Slice, type Turns } from '../../base/common/turns.js';
 import { BoundedMap } from '../../base/common/bounded-map.js';
-import { ancestorAt, type BlockNode } from '../../../consensus/block-tree.js';
-import { hashToBytes, type Hash } from '../../../consensus/codec.js';
+import { blocksOfBranch } from '../../core/chain/views/active-ancestor.js';
+import type { BlockNode } from '../../../consensus/block-tree.js';
+import { hashToBytes } from '../../../consensus/codec.js';
 import { sha256 } from '../../../consensus/hash.js';
 import type { OtsStep } from '../../../consensus/proofs/bitcoin/ots-file.js';
 
@@ -77,7 +78,8 @@ export class BlockHashTree {
       slice.restart();
     }
     const size = end - first;
-    const name = `${size} ${this.#hashAt(end - 1, tip)}`;
+    const [last] = blocksOfBranch(this.chain, tip, end - 1, end);
+    const name = `${size} ${last!.hash}`;
     let root = this.#kept.get(name);
     if (root === undefined && size > KEPT_BLOCKS) {
       const middle = first + leftSizeOf(size);
@@ -90,12 +92,7 @@ export class BlockHashTree {
   }
 
   #leaves(first: number, end: number, tip: BlockNode): Buffer[] {
-    return Array.from({ length: end - first }, (_, at) => leafOf(hashToBytes(this.#hashAt(first + at, tip))));
-  }
-
-  #hashAt(height: number, tip: BlockNode): Hash {
-    const node = this.chain.isActive(tip) ? this.chain.nodeAt(height) : ancestorAt(tip, height);
-    return node!.hash;
+    return blocksOfBranch(this.chain, tip, first, end).map(({ hash }) => leafOf(hashToBytes(hash)));
   }
 }
 

@@ -17,3 +17,19 @@ export function activeAncestor(chain: Pick<ChainService, 'isActive'>, block: Blo
     else stride = 1;
   }
 }
+
+/** Returns the blocks from height `first` to before `end` on the branch of `tip`, whether or not it is still active. */
+export function blocksOfBranch(
+  chain: Pick<ChainService, 'isActive' | 'nodeAt'>,
+  tip: BlockNode,
+  first: number,
+  end: number,
+): BlockNode[] {
+  const fork = activeAncestor(chain, tip);
+  const blocks: BlockNode[] = [];
+  for (let [height, above] = [end - 1, tip]; height >= first; height--) {
+    above = (height <= fork.height ? chain.nodeAt(height) : ancestorAt(above, height))!;
+    blocks.push(above);
+  }
+  return blocks.reverse();
+}
