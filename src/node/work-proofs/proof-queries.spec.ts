@@ -83,11 +83,12 @@ describe('a JSON proof', () => {
     const own = entry('here');
     node = openChain();
     acceptBatch(node.chain, mineChain(genesisNode(), 600, (index) => (index === 1 ? [own] : [])).blocks);
-    const [nodeAt, read] = [vi.spyOn(node.chain, 'nodeAt'), vi.spyOn(node.chain, 'getHeadersOf')];
+    const [nodeAt, read] = [vi.spyOn(node.chain, 'nodeAt'), vi.spyOn(node.chain, 'getHeaderBytes')];
     const { headers } = await queriesOf(node).json({ id: own.id, caller: staying });
     const [first] = headers;
     expect(first).toHaveLength(160);
-    expect(Math.max(nodeAt.mock.calls.length, read.mock.calls.flat(2).length)).toBeLessThan(300);
+    expect(nodeAt.mock.calls.length).toBeLessThan(5);
+    expect(read.mock.calls).toEqual([[1, 256]]);
   });
 
   it('finds the headers by height, without walking down from the tip', async () => {

@@ -46,6 +46,7 @@ interface ProofQueriesDeps {
     | 'damagedBlocks'
     | 'getBlockBytes'
     | 'getHeadersOf'
+    | 'getHeaderBytes'
     | 'findTransaction'
     | 'findStoredTransaction'
   >;
@@ -254,8 +255,11 @@ export class ProofQueries {
 
   *#hexHeaders(from: number, tip: BlockNode): Generator<string> {
     for (let first = from; first <= tip.height; first += HEADERS_PER_READ) {
-      const nodes = blocksOfBranch(this.#chain, tip, first, Math.min(first + HEADERS_PER_READ, tip.height + 1));
-      for (const header of this.#chain.getHeadersOf(nodes)) yield header.toString('hex');
+      const end = Math.min(first + HEADERS_PER_READ, tip.height + 1);
+      const headers = this.#chain.isActive(tip)
+        ? this.#chain.getHeaderBytes(first, end - first)
+        : this.#chain.getHeadersOf(blocksOfBranch(this.#chain, tip, first, end));
+      for (const header of headers) yield header.toString('hex');
     }
   }
 }

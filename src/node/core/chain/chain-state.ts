@@ -59,6 +59,14 @@ export class ChainState {
     return id === 0 ? undefined : this.tree.byId(id);
   }
 
+  /** The ids and hashes of up to `limit` active blocks from `fromHeight` up. Creates no nodes. */
+  placesFrom(fromHeight: number, limit: number): Pick<BlockNode, 'id' | 'hash'>[] {
+    return Array.from({ length: Math.min(limit, this.tip.height + 1 - fromHeight) }, (_, at) => {
+      const id = this.#active.idAt(fromHeight + at);
+      return { id, hash: this.pages.of(id).links.hashOf(id) };
+    });
+  }
+
   isActive({ id, height }: BlockNode): boolean {
     return id !== 0 && this.#active.idAt(height) === id;
   }

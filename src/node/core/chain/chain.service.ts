@@ -218,7 +218,9 @@ export class ChainService implements Service {
    * @throws BlockDamagedError, as getBlockBytes.
    */
   getHeaderBytes(fromHeight: number, limit: number): Buffer[] {
-    return this.#reader.headers(this.#nodesFrom(fromHeight, limit));
+    // Only a full garbage collection frees nodes, so a caller that pages through the chain should not create them.
+    const intact = this.#store.loadIntactHeaders(this.#state.placesFrom(fromHeight, limit));
+    return intact ?? this.#reader.headers(this.#nodesFrom(fromHeight, limit));
   }
 
   /**

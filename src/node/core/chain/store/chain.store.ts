@@ -322,6 +322,20 @@ export class ChainStore {
     return headers;
   }
 
+  /** Like loadHeaderBytes, but returns undefined on any failure, which that method can then attribute to a block. */
+  loadIntactHeaders(blocks: readonly Pick<BlockNode, 'id' | 'hash'>[]): Buffer[] | undefined {
+    const headers: Buffer[] = [];
+    try {
+      for (let [start, end] = [0, 1]; start < blocks.length; start = end++) {
+        while (blocks[end]?.id === blocks[end - 1]!.id + 1) end++;
+        headers.push(...this.#statements.headers.all(blocks[start]!.id, blocks[end - 1]!.id));
+      }
+      return blocks.every(({ hash }, at) => hash256(headers[at]!) === hash) ? headers : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
   #loadHeaderRun(nodes: readonly BlockNode[]): Buffer[] {
     const first = nodes[0]!;
     try {
