@@ -64,13 +64,14 @@ async function stop(...nodes: readonly string[]): Promise<void> {
 }
 
 /** Creates a plan on the first node, and has all nodes sign it in the given order. */
-function signed(request: RecoveryRequest, ...nodes: readonly [string, ...string[]]): RecoveryPlan {
-  const plan = planRecovery(configOf(nodes[0]), request, Math.floor(net.clock.nowMs() / 1000));
-  return nodes.reduce((passed, node) => readPlan(writePlan(signRecovery(configOf(node), passed))), plan);
+async function signed(request: RecoveryRequest, ...nodes: readonly [string, ...string[]]): Promise<RecoveryPlan> {
+  let plan = await planRecovery(configOf(nodes[0]), request, Math.floor(net.clock.nowMs() / 1000));
+  for (const node of nodes) plan = readPlan(writePlan(await signRecovery(configOf(node), plan)));
+  return plan;
 }
 
 async function resume(plan: RecoveryPlan, ...nodes: readonly [string, ...string[]]): Promise<void> {
-  for (const node of nodes) installRecovery(configOf(node), plan);
+  for (const node of nodes) await installRecovery(configOf(node), plan);
   for (const node of nodes) await net.restart(node);
   await net.post(nodes[0], 'after the recovery');
   await net.inVersion(recoveredVersion(plan).number, nodes);
@@ -88,7 +89,7 @@ it('recovers from version 0, and a follower installs the plan too', async () => 
   await net.post('acme', 'in version 0');
   await net.final();
   await stop(...five.slice(0, 4), 'watcher');
-  const plan = signed({ without: ['corp', 'dora', 'erin'] }, 'acme', 'bolt');
+  const plan = await signed({ without: ['corp', 'dora', 'erin'] }, 'acme', 'bolt');
   expect(recoveredVersion(plan).past.map(namesOf)).toEqual([five]);
   await resume(plan, 'acme', 'bolt', 'watcher');
   expect(members('watcher').memberNames).toEqual(['acme', 'bolt']);
@@ -102,12 +103,12 @@ it('a signer with a later version and a higher final block amends the plan, whic
   for (const node of ['bolt', 'corp', 'dora']) writeFileSync(pathOf(`${node}.txt`), file);
   await net.inVersion(2);
   await stop('bolt', 'corp', 'dora');
-  const first = signed({ without: ['corp', 'dora'] }, 'acme');
-  expect(reviewRecovery(configOf('bolt'), first).amendments).toEqual(['later-versions', 'higher-final-block']);
-  const amended = signRecovery(configOf('bolt'), first);
+  const first = await signed({ without: ['corp', 'dora'] }, 'acme');
+  expect((await reviewRecovery(configOf('bolt'), first)).amendments).toEqual(['later-versions', 'higher-final-block']);
+  const amended = await signRecovery(configOf('bolt'), first);
   expect(namesOf(missingSigners(amended))).toEqual(['acme']);
-  expect(reviewRecovery(configOf('acme'), amended).unknownVersions).toMatchObject([{ number: 2 }]);
-  await resume(signRecovery(configOf('acme'), amended), 'acme', 'bolt');
+  expect((await reviewRecovery(configOf('acme'), amended)).unknownVersions).toMatchObject([{ number: 2 }]);
+  await resume(await signRecovery(configOf('acme'), amended), 'acme', 'bolt');
   expect(net.violations).toEqual([]);
 });
 
@@ -132,11 +133,11 @@ it('keeps the lists of a losing branch, whose node fetches the chosen one althou
   const at = members('acme').finalBlock!.hash;
   await stop(...THREE, 'twin');
   net.heal();
-  const { losses } = reviewRecovery(configOf('corp'), signed({ at, without: ['bolt'] }, 'acme'));
+  const { losses } = await reviewRecovery(configOf('corp'), await signed({ at, without: ['bolt'] }, 'acme'));
   // Two approvals and one post.
   expect(losses).toEqual({ kind: 'dropped', from: fork + 1, to: losingHeight, entries: 3 });
-  expect(() => signed({ without: ['bolt'] }, 'acme', 'corp')).toThrow('contradict each other');
-  const plan = signed({ at, without: ['bolt'] }, 'acme', 'corp', 'acme');
+  await expect(signed({ without: ['bolt'] }, 'acme', 'corp')).rejects.toThrow('contradict each other');
+  const plan = await signed({ at, without: ['bolt'] }, 'acme', 'corp', 'acme');
   expect(recoveredVersion(plan).past.map(namesOf)).toEqual([['bolt', 'corp']]);
   await resume(plan, 'acme', 'corp');
   expect(net.node('acme').chain.hasTransaction(dropped)).toBe(true);
@@ -155,8 +156,8 @@ it('members that restored backups from before their version resume at a stored b
     await net.restart(node);
     await net.stop(node);
   }
-  expect(() => signed({ without: ['bolt'] }, 'acme')).toThrow('lacks its final block');
-  await resume(signed({ at: '0' }, 'acme', 'bolt'), 'acme', 'bolt');
+  await expect(signed({ without: ['bolt'] }, 'acme')).rejects.toThrow('lacks its final block');
+  await resume(await signed({ at: '0' }, 'acme', 'bolt'), 'acme', 'bolt');
 });
 
 it('a sole member replaces its lost key', async () => {
@@ -164,19 +165,19 @@ it('a sole member replaces its lost key', async () => {
   await stop('acme');
   rmSync(pathOf('keys/acme'), { recursive: true });
   memberFolder(pathOf('keys'), 'acme', 'acme-2');
-  expect(() => signed({ without: ['acme'] }, 'acme')).toThrow('no member would remain');
-  expect(() => signed({ add: [listed('acme')] }, 'acme')).toThrow('was used before');
-  await resume(signed({ add: [listed('acme', 'acme-2')] }, 'acme'), 'acme');
+  await expect(signed({ without: ['acme'] }, 'acme')).rejects.toThrow('no member would remain');
+  await expect(signed({ add: [listed('acme')] }, 'acme')).rejects.toThrow('was used before');
+  await resume(await signed({ add: [listed('acme', 'acme-2')] }, 'acme'), 'acme');
 });
 
 it('a member without a vote record can install a plan, and installing again completes an interrupted installation', async () => {
   await found(THREE);
   await stop(...THREE);
   rmSync(pathOf('keys/bolt/votes.json'));
-  const plan = signed({ without: ['corp'] }, 'acme', 'bolt');
+  const plan = await signed({ without: ['corp'] }, 'acme', 'bolt');
   // This directory blocks writing the vote record, but not the versions file.
   mkdirSync(pathOf('keys/acme/votes.json.new'));
-  expect(() => installRecovery(configOf('acme'), plan)).toThrow('EISDIR');
+  await expect(installRecovery(configOf('acme'), plan)).rejects.toThrow('EISDIR');
   rmSync(pathOf('keys/acme/votes.json.new'), { recursive: true });
   // A node that fails to start keeps its lock until the process ends, so a copy is started.
   cpSync(pathOf('acme'), pathOf('copy'), { recursive: true });
@@ -187,38 +188,38 @@ it('a member without a vote record can install a plan, and installing again comp
 it('installing twice keeps the votes, and older plans are refused', async () => {
   await found(THREE);
   await stop(...THREE);
-  const outrun = signed({ without: ['corp'] }, 'acme', 'bolt');
+  const outrun = await signed({ without: ['corp'] }, 'acme', 'bolt');
   for (const node of THREE) await net.restart(node);
   await net.post('acme', 'the quorum was not lost after all');
   await net.final();
   await stop(...THREE);
-  expect(() => installRecovery(configOf('acme'), outrun)).toThrow("older than this node's final block");
-  const plan = signed({ without: ['corp'] }, 'acme', 'bolt');
+  await expect(installRecovery(configOf('acme'), outrun)).rejects.toThrow("older than this node's final block");
+  const plan = await signed({ without: ['corp'] }, 'acme', 'bolt');
   await resume(plan, 'acme', 'bolt');
   await stop('acme');
   const record = readFileSync(pathOf('keys/acme/votes.json'), 'utf8');
-  expect(installRecovery(configOf('acme'), plan)).toEqual({ kind: 'unchanged' });
+  expect(await installRecovery(configOf('acme'), plan)).toEqual({ kind: 'unchanged' });
   expect(readFileSync(pathOf('keys/acme/votes.json'), 'utf8')).toBe(record);
-  expect(() => installRecovery(configOf('acme'), outrun)).toThrow('older than the recovery');
-  expect(() => signRecovery(configOf('acme'), plan)).toThrow('already installed');
+  await expect(installRecovery(configOf('acme'), outrun)).rejects.toThrow('older than the recovery');
+  await expect(signRecovery(configOf('acme'), plan)).rejects.toThrow('already installed');
 });
 
 it('refuses a running node, a missing signature, a changed plan and another network', async () => {
   await found(THREE);
-  expect(() => signed({ without: ['corp'] }, 'acme')).toThrow('in use');
+  await expect(signed({ without: ['corp'] }, 'acme')).rejects.toThrow('in use');
   await stop(...THREE);
-  expect(() => signed({ without: ['dora'] }, 'acme')).toThrow('dora is not a member');
-  expect(() => signed({ before: '0' }, 'acme')).toThrow('genesis cannot be dropped');
-  expect(() => signed({ at: '99' }, 'acme')).toThrow('has no block 99');
-  expect(() => planRecovery(configOf('acme'), { at: '1' }, 1)).toThrow('is from the future');
-  const plan = signed({ without: ['corp'] }, 'acme');
+  await expect(signed({ without: ['dora'] }, 'acme')).rejects.toThrow('dora is not a member');
+  await expect(signed({ before: '0' }, 'acme')).rejects.toThrow('genesis cannot be dropped');
+  await expect(signed({ at: '99' }, 'acme')).rejects.toThrow('has no block 99');
+  await expect(planRecovery(configOf('acme'), { at: '1' }, 1)).rejects.toThrow('is from the future');
+  const plan = await signed({ without: ['corp'] }, 'acme');
   const bolt = configOf('bolt');
-  expect(() => installRecovery(bolt, plan)).toThrow('lacks the signature of bolt');
+  await expect(installRecovery(bolt, plan)).rejects.toThrow('lacks the signature of bolt');
   const changes: Partial<RecoveryPlan>[] = [{ without: [] }, { add: [listed('dora')] }, { time: plan.time + 1 }];
-  for (const change of changes) expect(() => signRecovery(bolt, { ...plan, ...change })).toThrow('was changed');
+  for (const change of changes) await expect(signRecovery(bolt, { ...plan, ...change })).rejects.toThrow('was changed');
   expect(() => readPlan(writePlan(plan).replace('"add"', '"past": [], "add"'))).toThrow('is not a plan');
   const versions = [versionZero('ab'.repeat(32), [listed('bolt')])] as const;
-  expect(() => signRecovery(bolt, { ...plan, versions, signatures: [] })).toThrow('another network');
+  await expect(signRecovery(bolt, { ...plan, versions, signatures: [] })).rejects.toThrow('another network');
 });
 
 it('the command signs only after confirmation, and warns about lists that the node never had', async () => {

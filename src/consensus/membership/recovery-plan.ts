@@ -1,6 +1,6 @@
 // A recovery plan installs a new version of the member list without a quorum of the old list. Instead, every key of the
 // new list must sign the plan.
-import { locatorHeights, type BlockNode } from '../block-tree.js';
+import { ancestorAt, locatorHeights, type BlockNode } from '../block-tree.js';
 import { hashToBytes, type Hash } from '../codec.js';
 import { isSignedBy } from '../ed25519.js';
 import { sha256 } from '../hash.js';
@@ -74,10 +74,11 @@ export interface RecoveryPlan {
 const DOMAIN = Buffer.from('minichain recovery');
 
 export function locateBlock(block: BlockNode): LocatedBlock {
-  const heights = new Set(locatorHeights(block.height));
   const locator: Hash[] = [];
-  for (let ancestor = block.parent; ancestor !== undefined; ancestor = ancestor.parent) {
-    if (heights.has(ancestor.height)) locator.push(ancestor.hash);
+  let ancestor: BlockNode | undefined = block;
+  for (const height of locatorHeights(block.height).slice(1)) {
+    ancestor = ancestor && ancestorAt(ancestor, height);
+    if (ancestor !== undefined) locator.push(ancestor.hash);
   }
   return { hash: block.hash, height: block.height, locator };
 }

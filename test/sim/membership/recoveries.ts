@@ -134,11 +134,11 @@ async function recover({ auditor, companies, watch }: Run, author: string, reque
   for (const { key } of gone) companies.ended.add(key);
   const without = gone.map(({ name }) => name);
   net.note(`recover at ${author}: ${JSON.stringify({ ...request, without })}`);
-  let plan = planRecovery(companies.configOf(author), { ...request, without }, companies.nowSeconds);
+  let plan = await planRecovery(companies.configOf(author), { ...request, without }, companies.nowSeconds);
   for (let round = 0; round < MAX_SIGNING_ROUNDS && missingSigners(plan).length > 0; round++) {
-    for (const name of names) plan = signRecovery(companies.configOf(name), plan);
+    for (const name of names) plan = await signRecovery(companies.configOf(name), plan);
   }
-  for (const name of names) installRecovery(companies.configOf(name), plan);
+  for (const name of names) await installRecovery(companies.configOf(name), plan);
   net.forgetFinalBlocks();
   watch.forgetNumbers();
   net.count('recoveries');

@@ -7,11 +7,13 @@ import { isMemberName, type ListedMember } from '../../../consensus/membership/v
 import { decodeSignerText, readSigners } from '../../../consensus/proofs/allowed-signers.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
+import type { LoadingReport } from '../../../node/core/chain/store/load-incrementally.js';
 import { databaseCommand, locateDatabase, type DatabaseOptions } from '../../database-command.js';
 import { CliError, EXIT } from '../../exit.js';
 import { readInput } from '../../files/files.js';
 import { checkOut, regularTarget, writeOut } from '../../files/out-file.js';
 import { printable, wrapped } from '../../output/format.js';
+import { ProgressLine, QUIET_MS } from '../../output/progress-line.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
 import { toCliError } from '../../plain-errors.js';
 import { describeLosses, describeNextStep, describeReview } from './describe-recovery.js';
@@ -42,6 +44,7 @@ interface Job {
   readonly config: NodeConfig;
   readonly options: RecoverOptions;
   readonly terminal: Terminal;
+  readonly progress: LoadingReport;
 }
 
 export function recoverCommand(terminal: Terminal): Command {
@@ -80,7 +83,9 @@ async function recover(options: RecoverOptions, terminal: Terminal): Promise<voi
     throw new CliError('give --without, --add, --at or --before to make a plan, or --sign or --install', EXIT.usage);
   }
   const { config, dataDir } = locateDatabase(options, terminal, { needsMembers: true });
-  const job: Job = { config: { ...config, node: { ...config.node, dataDir } }, options, terminal };
+  const line = new ProgressLine(terminal, QUIET_MS);
+  const progress: LoadingReport = (text) => (text === undefined ? line.clear() : line.show(text));
+  const job: Job = { config: { ...config, node: { ...config.node, dataDir } }, options, terminal, progress };
   if (install !== undefined) await installPlan(job, await loadPlan(install));
   else if (sign !== undefined) await signPlan(job, await loadPlan(sign), sign);
   else await makePlan(job);
@@ -92,15 +97,16 @@ async function makePlan(job: Job): Promise<void> {
     throw new CliError(`${printable(out)} exists, and may contain signatures: choose another --out`, EXIT.usage);
   }
   const { planRecovery } = await import('../../../node/maintenance/recover/recover-members.js');
-  await signPlan(job, planRecovery(job.config, { add: add.map(readKeyLine), at, before, without }), out);
+  const request = { add: add.map(readKeyLine), at, before, without };
+  await signPlan(job, await planRecovery(job.config, request, undefined, job.progress), out);
 }
 
 async function signPlan(job: Job, original: RecoveryPlan, path: string): Promise<void> {
-  const { config, options, terminal } = job;
+  const { config, options, progress, terminal } = job;
   const { reviewRecovery, signRecovery } = await import('../../../node/maintenance/recover/recover-members.js');
   const { writePlan } = await import('../../../node/maintenance/recover/plan-file.js');
   checkOut(regularTarget(path));
-  const review = reviewRecovery(config, original);
+  const review = await reviewRecovery(config, original, progress);
   const { signer } = review;
   const output = options.json ? terminal.stderr : terminal.stdout;
   await output.write(`${describeReview(review, original, widthOf(output))}\n`);
@@ -110,8 +116,9 @@ async function signPlan(job: Job, original: RecoveryPlan, path: string): Promise
   }
   if (options.yes !== true) await confirm(terminal, signer === undefined ? 'Write this plan' : `Sign as ${signer}`);
   // The data directory was not locked while the operator read the plan, so check that the node has not run since.
-  if (JSON.stringify(reviewRecovery(config, original).losses) !== JSON.stringify(review.losses)) throw nodeHasRun();
-  const plan = signRecovery(config, review.plan);
+  const { losses } = await reviewRecovery(config, original, progress);
+  if (JSON.stringify(losses) !== JSON.stringify(review.losses)) throw nodeHasRun();
+  const plan = await signRecovery(config, review.plan, progress);
   if (planId(plan) !== planId(review.plan)) throw nodeHasRun();
   writeOut(path, writePlan(plan));
   const done = signer === undefined ? `Wrote ${path} without a signature.` : `Signed ${path} as ${signer}.`;
@@ -120,7 +127,7 @@ async function signPlan(job: Job, original: RecoveryPlan, path: string): Promise
 
 async function installPlan(job: Job, plan: RecoveryPlan): Promise<void> {
   const { installRecovery } = await import('../../../node/maintenance/recover/recover-members.js');
-  const outcome = installRecovery(job.config, plan);
+  const outcome = await installRecovery(job.config, plan, job.progress);
   const { number } = recoveredVersion(plan);
   if (outcome.kind === 'unchanged') {
     report(job, plan, [`Version ${number} of the member list is already installed. Nothing was changed.`]);

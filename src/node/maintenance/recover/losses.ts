@@ -1,9 +1,15 @@
-import { findForkPoint, locatorHeights, type BlockNode } from '../../../consensus/block-tree.js';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { count, percent } from '../../../common/words.js';
+import { ancestorAt, locatorHeights, type BlockNode } from '../../../consensus/block-tree.js';
 import { decodeBlock } from '../../../consensus/block.js';
 import type { Hash } from '../../../consensus/codec.js';
 import type { RecoveryStart } from '../../../consensus/membership/recovery-plan.js';
 import { isEntry } from '../../../consensus/transaction.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
+import type { LoadingReport } from '../../core/chain/store/load-incrementally.js';
+
+/** Block nodes can be collected only between event-loop iterations, so each iteration visits at most this many. */
+const SLICE_BLOCKS = 256;
 
 export type Losses =
   | { readonly kind: 'none' }
@@ -23,15 +29,20 @@ export type Losses =
       readonly entries: number;
     };
 
-export function lossesOf(chain: ChainService, finalHash: Hash, start: RecoveryStart): Losses {
+export async function lossesOf(
+  chain: ChainService,
+  finalHash: Hash,
+  start: RecoveryStart,
+  report?: LoadingReport,
+): Promise<Losses> {
   const { hash, height, locator } = start.block;
   if (finalHash === hash) return { kind: 'none' };
   const final = chain.node(finalHash);
   if (final === undefined) return { kind: 'final-block-missing', hash: finalHash };
   const [stored = chain.genesis] = [hash, ...locator].flatMap((known) => chain.node(known) ?? []);
   if (chain.contains(stored, final)) return { kind: 'none' };
-  const fork = findForkPoint(stored, final);
-  const range = { from: fork.height + 1, to: final.height, entries: countEntries(chain, fork, final) };
+  const fork = bisectForkPoint(stored, final);
+  const range = { from: fork.height + 1, to: final.height, entries: await countEntries(chain, fork, final, report) };
   if (fork.hash !== stored.hash) return { kind: 'dropped', ...range };
   if (stored.hash !== hash) {
     // This node lacks the plan's start block. Of the ancestors listed in that block's locator, `fork` is the highest
@@ -43,11 +54,41 @@ export function lossesOf(chain: ChainService, finalHash: Hash, start: RecoverySt
   return { kind: barred !== undefined && chain.contains(final, barred) ? 'dropped' : 'reopened', ...range };
 }
 
-function countEntries(chain: ChainService, after: BlockNode, last: BlockNode): number {
+/** Finds the last common ancestor by bisection, which needs only a few nodes however far back that ancestor is. */
+function bisectForkPoint(one: BlockNode, other: BlockNode): BlockNode {
+  const top = Math.min(one.height, other.height);
+  let [left, right] = [ancestorOf(one, top), ancestorOf(other, top)];
+  if (left.hash === right.hash) return left;
+  for (let shared = 0; left.height > shared + 1;) {
+    const middle = Math.floor((shared + left.height) / 2);
+    const [lowerLeft, lowerRight] = [ancestorOf(left, middle), ancestorOf(right, middle)];
+    if (lowerLeft.hash === lowerRight.hash) shared = middle;
+    else [left, right] = [lowerLeft, lowerRight];
+  }
+  return ancestorOf(left, left.height - 1);
+}
+
+function ancestorOf(block: BlockNode, height: number): BlockNode {
+  const ancestor = ancestorAt(block, height);
+  if (ancestor === undefined) throw new Error(`block ${block.hash} has no ancestor at height ${height}`);
+  return ancestor;
+}
+
+async function countEntries(
+  chain: ChainService,
+  after: BlockNode,
+  last: BlockNode,
+  report: LoadingReport | undefined,
+): Promise<number> {
+  const total = last.height - after.height;
   let entries = 0;
-  for (let block: BlockNode | undefined = last; block && block.height > after.height; block = block.parent) {
+  for (let block = last, done = 1; done <= total; block = ancestorOf(block, block.height - 1), done++) {
     const bytes = chain.getBlockBytes(block.hash);
     if (bytes !== undefined) entries += decodeBlock(bytes).transactions.filter(isEntry).length;
+    if (done % SLICE_BLOCKS !== 0) continue;
+    report?.(`Counting the affected entries: ${percent(done / total)}, ${count(done)} of ${count(total)} blocks`);
+    await nextTurn();
   }
+  await report?.(undefined);
   return entries;
 }

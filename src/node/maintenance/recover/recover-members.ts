@@ -20,6 +20,7 @@ import { hasKey, inForce, lastRecoveryTime } from '../../../consensus/membership
 import type { ListedMember, Version } from '../../../consensus/membership/version.js';
 import { nowSeconds, systemClock } from '../../base/common/clock.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
+import type { LoadingReport } from '../../core/chain/store/load-incrementally.js';
 import { lossesOf, type Losses } from './losses.js';
 import { ownKeyOf, withStoppedNode, type StoppedNode } from './stopped-node.js';
 
@@ -61,8 +62,9 @@ export function planRecovery(
   config: NodeConfig,
   request: RecoveryRequest,
   time: number = nowSeconds(systemClock),
-): RecoveryPlan {
-  return withStoppedNode(config, false, (node) => {
+  report?: LoadingReport,
+): Promise<RecoveryPlan> {
+  return withStoppedNode(config, { mayBeNew: false, report }, (node) => {
     const { without = [], add = [] } = request;
     const { members, number } = inForce(node.versions);
     const names = members.map(({ name }) => name);
@@ -92,16 +94,23 @@ export function planRecovery(
 }
 
 /** @throws RecoveryError, DataDirInUseError */
-export function reviewRecovery(config: NodeConfig, plan: RecoveryPlan): Review {
-  return withStoppedNode(config, isAdded(config, plan), (node) => review(config, node, plan));
+export function reviewRecovery(config: NodeConfig, original: RecoveryPlan, report?: LoadingReport): Promise<Review> {
+  return withStoppedNode(config, { mayBeNew: isAdded(config, original), report }, async (node) => {
+    const reviewed = review(config, node, original);
+    return { ...reviewed, losses: await lossesOf(node.chain, node.final, reviewed.plan.start, report) };
+  });
 }
 
 /**
  * Amends the plan with anything that only this node knows, and signs it if the node's key is in the new list.
  * @throws RecoveryError, DataDirInUseError
  */
-export function signRecovery(config: NodeConfig, original: RecoveryPlan): RecoveryPlan {
-  return withStoppedNode(config, isAdded(config, original), (node) => {
+export function signRecovery(
+  config: NodeConfig,
+  original: RecoveryPlan,
+  report?: LoadingReport,
+): Promise<RecoveryPlan> {
+  return withStoppedNode(config, { mayBeNew: isAdded(config, original), report }, (node) => {
     const { plan, signer } = review(config, node, original);
     const [privateKey, key] = [config.members.key, ownKeyOf(config)];
     if (signer === undefined || privateKey === undefined || key === undefined) return plan;
@@ -115,25 +124,29 @@ export function signRecovery(config: NodeConfig, original: RecoveryPlan): Recove
  * Installs a fully signed plan. Calling it again completes an interrupted installation.
  * @throws RecoveryError, DataDirInUseError
  */
-export function installRecovery(config: NodeConfig, plan: RecoveryPlan): Installation {
+export async function installRecovery(
+  config: NodeConfig,
+  plan: RecoveryPlan,
+  report?: LoadingReport,
+): Promise<Installation> {
   checkSignatures(plan);
   const missing = missingSigners(plan).map(({ name }) => name);
   if (missing.length > 0) {
     throw new RecoveryError(`the plan lacks the signature of ${list(missing)}: run --sign there first`);
   }
   const version = recoveredVersion(plan);
-  return withStoppedNode(config, isAdded(config, plan), (node): Installation => {
+  return withStoppedNode(config, { mayBeNew: isAdded(config, plan), report }, async (node): Promise<Installation> => {
     if (node.unfinishedInstall !== version.id) {
       if (isInstalled(node, version)) return { kind: 'unchanged' };
       checkIsCurrent(config, node, plan);
     }
-    const losses = lossesOf(node.chain, node.final, plan.start);
+    const losses = await lossesOf(node.chain, node.final, plan.start, report);
     node.install([...plan.versions, version]);
     return { kind: 'installed', losses };
   });
 }
 
-function review(config: NodeConfig, node: StoppedNode, original: RecoveryPlan): Review {
+function review(config: NodeConfig, node: StoppedNode, original: RecoveryPlan): Omit<Review, 'losses'> {
   checkSignatures(original);
   if (isInstalled(node, recoveredVersion(original)))
     throw new RecoveryError('this node has already installed the plan');
@@ -142,7 +155,6 @@ function review(config: NodeConfig, node: StoppedNode, original: RecoveryPlan): 
   return {
     plan,
     amendments,
-    losses: lossesOf(node.chain, node.final, plan.start),
     unknownVersions: [...plan.versions, ...plan.abandoned].filter(isUnknown),
     unknownKeys: unknownKeys(plan, node.versions, node.file).filter(({ key }) => key !== ownKeyOf(config)),
     signer: recoveredVersion(plan).members.find(({ key }) => key === ownKeyOf(config))?.name,

@@ -5,7 +5,8 @@ import { RecoveryError } from '../../../consensus/membership/recovery-plan.js';
 import type { NodeKnowledge } from '../../../consensus/membership/recovery-review.js';
 import { inForce, versionZero, type ListVersions, type MemberKey } from '../../../consensus/membership/version.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
-import { createLogger, type Logger } from '../../base/common/logger.js';
+import type { LoadingReport } from '../../core/chain/store/load-incrementally.js';
+import { createLogger } from '../../base/common/logger.js';
 import { paramsOf } from '../../base/config/consensus-params.js';
 import type { MembersSection, NodeConfig } from '../../base/config/node-config.js';
 import { VERSIONS_FILE, VersionKeeper } from '../../members/list/version-keeper.js';
@@ -16,7 +17,7 @@ import { openSaveCounter } from '../../members/record/save-counter.store.js';
 import { UnfinishedInstall } from '../../members/record/unfinished-install.js';
 import { pinnedListOf } from '../../members/version-zero/pinned-list.js';
 import type { KeptVotes } from '../../members/record/vote-file.js';
-import { offlineChain } from '../reindex.js';
+import { offlineChain } from '../offline-chain.js';
 import { DATABASE_FILE } from '../../base/storage/data-files.js';
 import { hasDatabase } from '../../base/storage/database-file.js';
 import { openDatabase, type Database } from '../../base/storage/database.js';
@@ -24,7 +25,6 @@ import { keepOwner } from '../../base/storage/keep-owner.js';
 
 /** The chain, the member list and the vote record of a node whose data directory this process has locked. */
 export class StoppedNode implements NodeKnowledge {
-  readonly chain: ChainService;
   readonly file: readonly FileKey[];
   readonly versions: ListVersions;
   readonly isPinned: boolean;
@@ -37,9 +37,8 @@ export class StoppedNode implements NodeKnowledge {
     private readonly config: NodeConfig,
     list: NonNullable<MembersSection['list']>,
     private readonly database: Database,
-    log: Logger,
+    readonly chain: ChainService,
   ) {
-    this.chain = offlineChain(database, paramsOf(config), log);
     const network = this.chain.genesis.hash;
     this.file = new ListFile(list.path, list.file, network).keys;
     const loaded = voteFileOf(config)?.load(network);
@@ -101,13 +100,24 @@ export function ownKeyOf({ members: { key } }: NodeConfig): MemberKey | undefine
   return key && Buffer.from(key.publicKey).toString('hex');
 }
 
+interface OpenOptions {
+  /**
+   * Whether to create the database if it is missing. If false, a missing database is an error, because the
+   * configuration probably names the wrong directory.
+   */
+  readonly mayBeNew: boolean;
+  readonly report: LoadingReport | undefined;
+}
+
 /**
  * Runs `work` with the data directory locked.
- * @param mayBeNew whether to create the database if it is missing. If false, a missing database is an error, because
- * the configuration probably names the wrong directory.
  * @throws DataDirInUseError if the node is running; RecoveryError; ConfigError
  */
-export function withStoppedNode<T>(config: NodeConfig, mayBeNew: boolean, work: (node: StoppedNode) => T): T {
+export async function withStoppedNode<T>(
+  config: NodeConfig,
+  { mayBeNew, report }: OpenOptions,
+  work: (node: StoppedNode) => T | Promise<T>,
+): Promise<T> {
   const { list } = config.members;
   if (list === undefined) throw new RecoveryError('this node has no member list (members.list)');
   const dataDir = resolve(config.node.dataDir);
@@ -120,7 +130,8 @@ export function withStoppedNode<T>(config: NodeConfig, mayBeNew: boolean, work: 
   let database: Database | undefined;
   try {
     database = openDatabase(dataDir, log);
-    return work(new StoppedNode(config, list, database, log));
+    const chain = await offlineChain(database, paramsOf(config), log, report);
+    return await work(new StoppedNode(config, list, database, chain));
   } finally {
     database?.close();
     for (const handOver of handOvers) handOver();

@@ -1,0 +1,22 @@
+import { Registry } from 'prom-client';
+import type { ConsensusParams } from '../../consensus/params.js';
+import { systemClock } from '../base/common/clock.js';
+import { Faults } from '../base/common/faults.js';
+import type { Logger } from '../base/common/logger.js';
+import type { Database } from '../base/storage/database.js';
+import { ChainMetrics } from '../core/chain/chain.metrics.js';
+import { ChainService } from '../core/chain/chain.service.js';
+import { loadChainIncrementally, type LoadingReport } from '../core/chain/store/load-incrementally.js';
+
+/** Opens the chain in a database without starting a node. */
+export async function offlineChain(
+  database: Database,
+  params: ConsensusParams,
+  log: Logger,
+  report: LoadingReport = () => undefined,
+): Promise<ChainService> {
+  const registry = new Registry();
+  const faults = new Faults(log, registry);
+  const stored = await loadChainIncrementally(database, params, systemClock.nowMs(), report);
+  return new ChainService(stored, params, systemClock, log, faults, new ChainMetrics(registry, systemClock));
+}
