@@ -44,9 +44,9 @@ export function backupCommand(terminal: Terminal): Command {
       for (const signal of SIGNALS) process.once(signal, stop);
       try {
         const { force: isForced = false } = options;
-        const onProgress = showBytes('backup', line);
+        const progress = showProgress('backup', line, terminal);
         const summary = await line.during(
-          backUp({ dataDir, file: target, isForced, onProgress, signal: stopped.signal }),
+          backUp({ dataDir, file: target, isForced, ...progress, signal: stopped.signal }),
         );
         print(terminal, options, { file, dataDir, ...summary }, `Backed up ${dataDir} to ${file}`);
       } finally {
@@ -75,7 +75,7 @@ export function restoreCommand(terminal: Terminal): Command {
       const file = given === '-' ? '/dev/stdin' : given;
       const { restore } = await import('../../node/base/storage/restore.js');
       const line = new ProgressLine(terminal, QUIET_MS);
-      const onProgress = showBytes('restore', line);
+      const progress = showProgress('restore', line, terminal);
       const params = paramsOf(config);
       const fromMirror = async (spare: string): Promise<void> => {
         const { buildFromMirror } = await import('../../node/maintenance/restore-mirror.js');
@@ -87,21 +87,30 @@ export function restoreCommand(terminal: Terminal): Command {
       if (build === undefined && options.members !== undefined) {
         throw new CliError('--members requires a mirror of the log: a folder with a file "checkpoint"', EXIT.usage);
       }
-      const summary = await line.during(restore({ file, dataDir, params, onProgress, build }));
+      const summary = await line.during(restore({ file, dataDir, params, ...progress, build }));
       print(terminal, options, { dataDir, ...summary }, `Restored ${dataDir} from ${file}`);
     });
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
-/**
- * Returns a callback that shows the progress of the copy. It then announces the integrity check, which takes about as
- * long as the copy.
- */
-function showBytes(command: string, line: ProgressLine): (done: number, total: number) => void {
-  return (done, total) => {
-    const copied = `${percent(done / total)}, ${bytes(done)} of ${bytes(total)}`;
-    line.show(`${command}: ${done < total ? copied : 'checking integrity'}`);
+/** The integrity check of a smaller file is too quick to be worth announcing. */
+const ANNOUNCED_CHECK_BYTES = 256 * 1024 * 1024;
+
+interface Progress {
+  readonly onProgress: (done: number, total: number) => void;
+  readonly onCheck: (size: number) => Promise<void>;
+}
+
+/** SQLite reports no progress during the integrity check, so that check is announced in a line that is never skipped. */
+function showProgress(command: string, line: ProgressLine, { stderr }: Terminal): Progress {
+  return {
+    onProgress: (done, total) => line.show(`${command}: ${percent(done / total)}, ${bytes(done)} of ${bytes(total)}`),
+    async onCheck(size) {
+      if (size < ANNOUNCED_CHECK_BYTES) return;
+      await line.clear();
+      await stderr.write(`${command}: checking the integrity of ${bytes(size)}\n`);
+    },
   };
 }
 

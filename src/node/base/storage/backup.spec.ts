@@ -205,6 +205,14 @@ describe('backup and restore', () => {
     expect(String(await failure({ dataDir: join(dataDir, 'none') }))).toMatch(/there is no database .*none\/node\.db/);
   });
 
+  it('announces the integrity check before the backup gets its name', async () => {
+    await withNode(async () => {
+      const announced: unknown[] = [];
+      const { bytes } = await backUp({ dataDir, file, onCheck: (size) => announced.push(size, existsSync(file)) });
+      expect(announced).toEqual([bytes, false]);
+    });
+  });
+
   it('leaves nothing behind when aborted', async () => {
     await withNode(async ({ database }) => {
       const insert = database.prepare('INSERT INTO meta (key, value) VALUES (?, ?)');

@@ -35,6 +35,8 @@ interface BackupOptions {
   readonly isForced?: boolean;
   /** Called with the number of bytes copied and the total. */
   readonly onProgress?: (done: number, total: number) => void;
+  /** Called with the size of the copy before its integrity check, which blocks the event loop. It is awaited. */
+  readonly onCheck?: (bytes: number) => unknown;
   readonly signal?: AbortSignal;
 }
 
@@ -59,6 +61,7 @@ export async function backUp(options: BackupOptions): Promise<BackupSummary> {
   try {
     removeDatabaseFile(partial);
     await copy(database, partial, options);
+    await options.onCheck?.(statSync(partial).size);
     const summary = checkCopy(partial, database);
     syncFile(partial);
     publish(partial, file, isForced);

@@ -17,6 +17,8 @@ interface RestoreOptions {
   readonly params: ConsensusParams;
   /** Called with the number of bytes copied and the total. */
   readonly onProgress?: (done: number, total: number) => void;
+  /** Called with the size of the copy before its integrity check, which blocks the event loop. It is awaited. */
+  readonly onCheck?: (bytes: number) => unknown;
   /** Builds the database at the given path. Pass this if `file` is not a database and so cannot simply be copied. */
   readonly build?: ((spare: string) => Promise<void>) | undefined;
 }
@@ -30,7 +32,8 @@ const CHUNK_BYTES = 4 * 1024 * 1024;
  * @throws BackupError, DataDirInUseError, DataDirUnusableError or DatabaseTooNewError, in which case no database was
  * created.
  */
-export async function restore({ file, dataDir, params, onProgress, build }: RestoreOptions): Promise<BackupSummary> {
+export async function restore(options: RestoreOptions): Promise<BackupSummary> {
+  const { file, dataDir, params, onProgress, onCheck, build } = options;
   if (build === undefined) checkSource(file);
   const handOver = keepOwner(dataDir);
   prepareFiles(dataDir);
@@ -46,6 +49,7 @@ export async function restore({ file, dataDir, params, onProgress, build }: Rest
     } catch (error) {
       throw plainError(error, spare);
     }
+    await onCheck?.(statSync(spare).size);
     const summary = checkBackupFile(spare, file);
     if (summary.genesis !== params.genesis.hash) throw otherNetwork(file, summary, params);
     renameDurably(spare, database);
