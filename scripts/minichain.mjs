@@ -10,6 +10,8 @@ const entry = new URL('../dist/bundle/main.js', import.meta.url);
  * costs 100 MiB for hardly any speed.
  */
 const LESS_MEMORY = '--max-semi-space-size=4';
+/** These commands run under the node's memory limit, and may work through the whole chain. */
+const LONG_RUNNING = ['start', 'reindex', 'restore'];
 
 /** An installation from git is built by an install script, which npm skips with `ignore-scripts`. */
 const NOT_BUILT =
@@ -34,7 +36,7 @@ if (!existsSync(entry)) {
   const isCheckout = existsSync(new URL('../src', import.meta.url));
   stop(isCheckout ? 'is not built yet: run `npm run build`' : NOT_BUILT);
 } else {
-  if (process.argv[2] === 'start') saveMemory();
+  if (LONG_RUNNING.includes(process.argv[2]) || process.argv.slice(2, 4).join(' ') === 'member recover') saveMemory();
   module.enableCompileCache();
   import(entry.href).catch((error) => {
     const isPackageMissing = error.code === 'ERR_MODULE_NOT_FOUND' && /Cannot find package/.test(error.message);

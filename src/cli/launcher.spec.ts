@@ -102,13 +102,15 @@ describe('scripts', () => {
     expect((await run(script, ['--x'], env)).out).toBe(`start,--config,config/node${n}.toml,--x\n`);
   });
 
-  it('minichain.mjs works through a symbolic link, and limits the young generation only for `start`', async () => {
+  it('minichain.mjs works through a symbolic link, and limits the young generation only for long-running commands', async () => {
     writeBuild(copy, 'console.log([...process.execArgv, ...process.argv.slice(2)].join("|"))');
     symlinkSync(join(copy, 'scripts/minichain.mjs'), join(copy, 'link'));
     const env = { ...process.env, NODE_OPTIONS: '', PATH: `${join(process.execPath, '..')}:${process.env['PATH']}` };
     expect(await run(join(copy, 'link'), ['submit', 'a  b'], env)).toEqual({ code: 0, out: 'submit|a  b\n', err: '' });
-    const started = await run(join(copy, 'link'), ['start', 'x'], env);
-    expect(started).toEqual({ code: 0, out: '--max-semi-space-size=4|start|x\n', err: '' });
+    for (const args of [['start', 'x'], ['reindex'], ['restore', 'x'], ['member', 'recover']]) {
+      const out = `--max-semi-space-size=4|${args.join('|')}\n`;
+      expect(await run(join(copy, 'link'), args, env)).toEqual({ code: 0, out, err: '' });
+    }
   });
 });
 

@@ -25,11 +25,13 @@ import {
   type TestChain,
 } from '../../../test/support/chain-builders.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
+import { hashToBytes } from '../../consensus/codec.js';
 import { createParams, type ConsensusParams } from '../../consensus/params.js';
 import { AnchorStore, type Anchor } from '../work-proofs/anchors/anchors.store.js';
 import { reindex, type ReindexProgress, type ReindexSummary } from './reindex.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';
 import { DataDirInUseError, DatabaseDamagedError, DatabaseTooNewError } from '../base/storage/storage-errors.js';
+import { tableNames } from '../base/storage/table-schema.js';
 
 const PAGE_BYTES = 4096;
 const ANCHOR: Anchor = {
@@ -151,6 +153,45 @@ describe('reindex', () => {
     await reindex({ dataDir, params: easyParams, log: silentLog, onProgress });
     expect(reported[0]).toEqual({ part: 'headers', done: 5_000, total: 5_000 });
     expect(reported[1]).toMatchObject({ part: 'blocks', total: 5_000 });
+  });
+
+  it('keeps the active branch when its blocks arrived in turns with those of an equal one, and leaves no scratch table', async () => {
+    const dataDir = temporaryDirectory();
+    const node = openChain({ dataDir });
+    const [first, second] = [mineChain(node.chain.genesis, 30), mineChain(node.chain.genesis, 30)];
+    for (const [index, block] of second.blocks.entries()) acceptBatch(node.chain, [first.blocks[index]!, block]);
+    const tables = tableNames(node.database);
+    node.close();
+    // In order of arrival, the first branch would win.
+    const tip = second.blocks[29]!.hash;
+    const stored = hashToBytes(tip).toString('hex');
+    tamper(join(dataDir, DATABASE_FILE), `UPDATE chain_tip SET block_id = 61, hash = x'${stored}'`);
+    expect(await rebuild(dataDir)).toMatchObject({ blocks: 60, refused: 0, detached: 0, unreadable: 0 });
+    reopened(dataDir, ({ chain, database }) => {
+      expect(chain.tip.hash).toBe(tip);
+      expect(tableNames(database)).toEqual(tables);
+    });
+  });
+
+  it('reports progress while it leaves out a long run of blocks, and while it copies a long table', async () => {
+    const dataDir = temporaryDirectory();
+    const node = openChain({ dataDir });
+    acceptBatch(node.chain, mineChain(node.chain.genesis, 600).blocks);
+    node.close();
+    tamper(
+      join(dataDir, DATABASE_FILE),
+      `DELETE FROM blocks WHERE height = 3;
+       WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 6000)
+       INSERT INTO bans SELECT 'node:' || i, 1, 'high-hash' FROM n`,
+    );
+    const reported: ReindexProgress[] = [];
+    const summary = await reindex({ dataDir, params: easyParams, onProgress: (one) => void reported.push(one) });
+    expect(summary).toMatchObject({ blocks: 2, detached: 597, lostRows: [] });
+    expect(reported).toContainEqual({ part: 'blocks', done: 512, total: 600 });
+    expect(reported).toContainEqual({ part: 'rows', done: 5_000, total: 6_000 });
+    reopened(dataDir, ({ database }) =>
+      expect(database.prepare('SELECT count(*) FROM bans').pluck().get()).toBe(6_000),
+    );
   });
 
   it.each([

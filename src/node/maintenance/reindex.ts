@@ -1,16 +1,12 @@
 import { copyFileSync, existsSync, linkSync, renameSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Registry } from 'prom-client';
-import { ChainMetrics } from '../core/chain/chain.metrics.js';
-import { ChainService } from '../core/chain/chain.service.js';
-import { WrongNetworkError, loadChain } from '../core/chain/store/load-chain.js';
+import type { ChainService } from '../core/chain/chain.service.js';
+import { WrongNetworkError } from '../core/chain/store/load-chain.js';
 import { systemClock } from '../base/common/clock.js';
-import { Faults } from '../base/common/faults.js';
 import { createLogger, type Logger } from '../base/common/logger.js';
 import { renameDurably, syncFile } from '../../common/sync-file.js';
-import { decodeBlock, type Block } from '../../consensus/block.js';
-import { ZERO_HASH, type Hash } from '../../consensus/codec.js';
+import type { Hash } from '../../consensus/codec.js';
 import type { ConsensusParams } from '../../consensus/params.js';
 import { RuleError } from '../../consensus/rule-error.js';
 import {
@@ -20,17 +16,16 @@ import {
   isEntry,
   type Entry,
 } from '../../consensus/transaction.js';
-import type { VerifiedBlock } from '../../consensus/verify-block.js';
 import { MempoolStore } from '../core/mempool/mempool.store.js';
 import type { LostRows, UnknownData } from '../base/storage/copy-tables.js';
 import { hasDatabase, removeDatabaseFile } from '../base/storage/database-file.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';
 import { lockDirectory, openSpareDatabase, type Database } from '../base/storage/database.js';
+import { IdRanges } from '../base/storage/id-ranges.js';
 import { keepOwner } from '../base/storage/keep-owner.js';
-import { Salvage, type FoundBlock } from '../base/storage/salvage.js';
-
-const BATCH_BLOCKS = 256;
-const BATCH_BYTES = 16 * 1024 * 1024;
+import { Salvage } from '../base/storage/salvage.js';
+import { BlockCopier } from './block-copier.js';
+import { offlineChain } from './offline-chain.js';
 
 export interface ReindexSummary {
   /** Number of blocks copied, excluding the genesis. */
@@ -61,11 +56,11 @@ export interface ReindexOptions {
   readonly onProgress?: (progress: ReindexProgress) => void;
 }
 
-/** Progress of a reindex, which first reads all headers and then revalidates the blocks. */
+/** Progress of a reindex, which reads all headers, revalidates the blocks, and copies the rows of other tables. */
 export interface ReindexProgress {
-  readonly part: 'headers' | 'blocks';
+  readonly part: 'headers' | 'blocks' | 'rows';
   readonly done: number;
-  /** Approximate number of blocks. */
+  /** Approximate number of blocks, or of rows in the current table. */
   readonly total: number;
 }
 
@@ -118,7 +113,9 @@ async function build(file: string, spare: string, options: Options): Promise<Omi
     try {
       const blocks = await copyBlocks(old, database, options);
       const entries = copyEntries(old, database, blocks.chain);
-      const leftBehind = old.copyTables(database);
+      const leftBehind = await old.copyTables(database, (done, total) =>
+        report(options, { part: 'rows', done, total }),
+      );
       const { tip } = blocks.chain;
       return {
         blocks: blocks.copied,
@@ -138,18 +135,10 @@ async function build(file: string, spare: string, options: Options): Promise<Omi
   }
 }
 
-/** Opens the chain in a database without starting a node. */
-export function offlineChain(database: Database, params: ConsensusParams, log: Logger): ChainService {
-  const registry = new Registry();
-  const faults = new Faults(log, registry);
-  const stored = loadChain(database, params, systemClock.nowMs());
-  return new ChainService(stored, params, systemClock, log, faults, new ChainMetrics(registry, systemClock));
-}
-
-/** A block that passes all context-free rules, with its arrival time in milliseconds since the epoch. */
-interface Candidate {
-  readonly block: VerifiedBlock;
-  readonly receivedMs: number;
+/** Yields to the event loop, so that the progress output is written and block nodes can be collected. */
+function report({ onProgress }: Options, progress: ReindexProgress): Promise<void> {
+  onProgress?.({ ...progress, done: Math.min(progress.done, progress.total) });
+  return nextTurn();
 }
 
 interface CopiedBlocks {
@@ -165,100 +154,39 @@ interface CopiedBlocks {
  * forbid.
  */
 async function copyBlocks(old: Salvage, database: Database, options: Options): Promise<CopiedBlocks> {
-  const { params, log, onProgress = () => undefined } = options;
-  const chain = offlineChain(database, params, log);
+  const { params, log } = options;
+  const chain = await offlineChain(database, params, log);
   // The genesis is not counted.
   const total = Math.max(1, old.blockCount - 1);
-  const refused = new Set<Hash>();
-  const detached = new Set<Hash>();
-  const batch = new Map<Hash, Candidate>();
-  let batchBytes = 0;
-  let copied = 0;
-  // Yield to the event loop after each report, so that the progress output is written.
-  const report = (part: ReindexProgress['part'], done: number): Promise<void> => {
-    onProgress({ part, done: Math.min(done, total), total });
-    return nextTurn();
+  const active = new IdRanges(database);
+  await old.findActiveBlocks(active, (done) => report(options, { part: 'headers', done, total }));
+  const copier = new BlockCopier(chain);
+  const flush = (): Promise<void> => {
+    copier.flush();
+    return report(options, { part: 'blocks', done: copier.done, total });
   };
-  const flush = async (): Promise<void> => {
-    for (let rest = [...batch.values()]; rest.length > 0;) {
-      const { outcomes, error } = chain.acceptBatch(
-        rest.map(({ block }) => block),
-        { receivedMs: rest.map(({ receivedMs }) => receivedMs) },
-      );
-      for (const [index, { kind }] of outcomes.entries()) {
-        if (kind === 'orphan') detached.add(rest[index]!.block.hash);
-        else copied++;
-      }
-      if (error !== undefined) refused.add(rest[outcomes.length]!.block.hash);
-      rest = rest.slice(outcomes.length + 1);
+  for (const ranges of [active.inside(), active.outside()]) {
+    for (const found of old.blocks(ranges)) {
+      copier.offer(found);
+      if (copier.isFull) await flush();
     }
-    batch.clear();
-    batchBytes = 0;
-    await report('blocks', copied);
-  };
-  const offer = async (block: Block, receivedMs: number): Promise<void> => {
-    const { hash, header } = block;
-    if (chain.node(hash) !== undefined || batch.has(hash) || refused.has(hash)) return;
-    if (batch.size >= BATCH_BLOCKS || batchBytes >= BATCH_BYTES) await flush();
-    if (chain.node(header.previousHash) === undefined && !batch.has(header.previousHash)) detached.add(hash);
-    else {
-      detached.delete(hash);
-      const verified = verifiedOrNone(block, chain);
-      if (verified === undefined) refused.add(hash);
-      else batch.set(hash, { block: verified, receivedMs });
-      batchBytes += block.bytes.length;
-    }
-  };
-  const offered = new Set<number>();
-  for (const id of await old.activeBlockIds((done) => report('headers', done))) {
-    const found = old.block(id);
-    const block = decoded(found);
-    if (found === undefined || block === undefined || block.header.previousHash === ZERO_HASH) continue;
-    offered.add(id);
-    await offer(block, found.receivedMs);
+    await flush();
   }
-  await flush();
-  let genesis: { readonly hash: Hash; readonly bits: number } | undefined;
-  let undecodable = 0;
-  for (const found of old.blocks(offered)) {
-    const block = decoded(found);
-    if (block === undefined) undecodable++;
-    else if (block.header.previousHash === ZERO_HASH) genesis ??= { hash: block.hash, bits: block.header.bits };
-    else await offer(block, found.receivedMs);
-  }
-  await flush();
+  active.drop();
   chain.finishIndex();
+  const { genesis, counts } = copier;
+  const { copied, refused, detached, undecodable } = counts;
   if (copied === 0 && genesis !== undefined && genesis.hash !== params.genesis.hash) {
     throw new WrongNetworkError(old.file, params, genesis);
   }
-  if (copied === 0 && detached.size + refused.size > 0) {
+  if (copied === 0 && detached + refused > 0) {
     throw new NothingToReindexError(
-      `none of the ${detached.size + refused.size} readable blocks in ${old.file} is valid in network ` +
+      `none of the ${detached + refused} readable blocks in ${old.file} is valid in network ` +
         `"${params.network}" as it is configured. Use the configuration that this data directory was created with. ` +
         'If this is that configuration, move the file away, and the node will download the chain again',
     );
   }
-  return { chain, copied, refused: refused.size + undecodable, detached: detached.size };
-}
-
-/** Returns undefined if the block breaks a rule. */
-function verifiedOrNone(block: Block, chain: ChainService): VerifiedBlock | undefined {
-  try {
-    return chain.verify(block);
-  } catch (error) {
-    if (error instanceof RuleError) return undefined;
-    throw error;
-  }
-}
-
-function decoded(found: FoundBlock | undefined): Block | undefined {
-  if (found === undefined) return undefined;
-  try {
-    return decodeBlock(found.bytes);
-  } catch (error) {
-    if (error instanceof RuleError) return undefined;
-    throw error;
-  }
+  return { chain, copied, refused: refused + undecodable, detached };
 }
 
 function copyEntries(old: Salvage, database: Database, chain: ChainService): { entries: number; lostEntries: number } {

@@ -86,6 +86,7 @@ function signOtherLog(): void {
 it.each<[string, () => void, RegExp]>([
   ['a changed entry', edit(TILE, (text) => text.replace('entry 1', 'entry 9')), /not a valid mirror.*merkle/is],
   ['a truncated tile', edit(TILE, (text) => text.slice(0, -1)), /not a valid mirror/],
+  ['entries that form no block', () => writeFileSync(at(TILE), Buffer.alloc(10)), /do not form a block/],
   ['a missing tile', () => rmSync(at(TILE)), /000\.p.5 does not exist/],
   ['too few signatures', edit('mirror/checkpoint', (text) => text.replace(/.+\n$/, '')), /too few members/],
   ['a changed checkpoint', edit('mirror/checkpoint', (text) => text.replace('\n5\n', '\n1\n')), /has not signed/],

@@ -10,7 +10,7 @@ import { createLogger } from '../base/common/logger.js';
 import { ChainLog } from '../members/log/chain-log.js';
 import { openLogStore } from '../members/log/log.store.js';
 import { readMirror } from '../members/log/read-mirror.js';
-import { offlineChain } from './reindex.js';
+import { offlineChain } from './offline-chain.js';
 import { BackupError } from '../base/storage/backup-file.js';
 import { openSpareDatabase } from '../base/storage/database.js';
 
@@ -40,9 +40,9 @@ export async function buildFromMirror(
     const checkpoint = readCheckpoint(readFileSync(join(folder, 'checkpoint'), 'utf8'));
     const { timeSeconds } = checkCosignatures(checkpoint, { members, network: params.genesis.hash });
     const { size, text, signatures } = checkpoint;
-    const chain = offlineChain(database, params, logger);
+    const chain = await offlineChain(database, params, logger);
     const log = new ChainLog(chain, openLogStore(database));
-    for await (const blocks of readMirror(folder, size)) {
+    for await (const blocks of readMirror(folder, size, params.maxBlockBytes)) {
       const mined = blocks.filter(({ hash }) => hash !== params.genesis.hash);
       const { error } = chain.acceptBatch(mined.map((block) => chain.verify(block)));
       if (error !== undefined) throw error;

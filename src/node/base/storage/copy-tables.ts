@@ -1,6 +1,6 @@
 import Sqlite from 'better-sqlite3';
 import type { Database } from './database.js';
-import { scanTable, tryRead, type Row } from './read-corrupt.js';
+import { scanTable, tryRead, type Row, type ScanItem } from './read-corrupt.js';
 import { columnsOf, tableNames } from './table-schema.js';
 import { TABLES, maintenanceOfKey, type Table } from './tables.js';
 
@@ -28,19 +28,26 @@ export interface CopyReport {
   readonly unreadable: number;
 }
 
+/** Called and awaited after each slice of a long table, with the number of its rows read and the approximate total. */
+export type CopyProgress = (done: number, total: number) => Promise<void>;
+
+/** Each slice is one transaction. A single one for a table of many gigabytes would need a WAL of the same size. */
+const SLICE_ROWS = 5_000;
+
 /**
  * Copies the tables and `meta` keys that the registry (tables.ts) marks as `copy`. The source database may be corrupt.
  * Returns a report of what was not copied.
  * @throws SqliteError if the target cannot be written.
  */
-export function copyTables(source: Database, target: Database): CopyReport {
+export async function copyTables(source: Database, target: Database, onProgress: CopyProgress): Promise<CopyReport> {
   // If the list of tables is unreadable, every table is tried, and those that fail are reported.
   const present = tryRead(() => tableNames(source));
   const unknownTables = (present ?? []).filter((name) => !TABLES.some((table) => table.name === name));
   const copied = TABLES.filter(({ maintenance }) => maintenance === 'copy' || maintenance === 'by-key').filter(
     ({ name, isRequired }) => isRequired || present === undefined || present.includes(name),
   );
-  const reports = target.transaction(() => copied.map((table) => copyTable(source, target, table)))();
+  const reports: CopyReport[] = [];
+  for (const table of copied) reports.push(await copyTable(source, target, table, onProgress));
   return {
     lostRows: reports.flatMap(({ lostRows }) => lostRows),
     unknown: [
@@ -51,14 +58,19 @@ export function copyTables(source: Database, target: Database): CopyReport {
   };
 }
 
-function copyTable(source: Database, target: Database, { name: table, maintenance }: Table): CopyReport {
+async function copyTable(
+  source: Database,
+  target: Database,
+  { name: table, maintenance }: Table,
+  onProgress: CopyProgress,
+): Promise<CopyReport> {
   const columns = columnsOf(target, table).map(({ name }) => name);
   const unknown = (tryRead(() => columnsOf(source, table)) ?? [])
     .filter(({ name }) => !columns.includes(name))
     .map(({ name }): UnknownData => ({ kind: 'column', name: `${table}.${name}` }));
   const insert = prepareInsert(target, table, columns);
   const counts = { readRows: 0, invalidRows: 0, unreadableRows: 0, unreadableRanges: 0 };
-  for (const item of scanTable(source, table)) {
+  const copy = (item: ScanItem): void => {
     if (item.kind === 'unreadable-range') counts.unreadableRanges++;
     else if (item.kind === 'unreadable-row') counts.unreadableRows++;
     else {
@@ -68,10 +80,20 @@ function copyTable(source: Database, target: Database, { name: table, maintenanc
       if (action === undefined) unknown.push({ kind: 'meta key', name: key });
       else if (action === 'copy' && insert(item.row) === 'invalid') counts.invalidRows++;
     }
-  }
+  };
   // SQLite uses an index to count rows if the table has one, so this often succeeds even if pages of the table are
   // corrupt.
   const total = tryRead(() => source.prepare<[], number>(`SELECT count(*) FROM ${table}`).pluck().get());
+  const items = scanTable(source, table);
+  const copySlice = target.transaction((): 'more' | 'end' => {
+    for (let row = 0; row < SLICE_ROWS; row++) {
+      const { done, value } = items.next();
+      if (done === true) return 'end';
+      copy(value);
+    }
+    return 'more';
+  });
+  while (copySlice() === 'more') await onProgress(counts.readRows, Math.max(counts.readRows, total ?? 0, 1));
   const rows = counts.invalidRows + Math.max(counts.unreadableRows, (total ?? 0) - counts.readRows);
   const isExact = counts.unreadableRanges === 0 || total !== undefined;
   return {

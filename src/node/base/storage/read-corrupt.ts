@@ -8,7 +8,7 @@ import type { Database } from './database.js';
 export type Row = Readonly<Record<string, unknown>>;
 
 /** An unreadable range is a run of rowids on corrupt pages. The number of rows in it is unknown. */
-type ScanItem =
+export type ScanItem =
   | { readonly kind: 'row'; readonly row: Row }
   | { readonly kind: 'unreadable-row' }
   | { readonly kind: 'unreadable-range' };

@@ -1,16 +1,16 @@
 import { statSync } from 'node:fs';
-import { hashFromBytes, type Hash } from '../../../consensus/codec.js';
+import { ZERO_HASH, hashFromBytes, type Hash } from '../../../consensus/codec.js';
 import { hash256 } from '../../../consensus/hash.js';
 import { HEADER_BYTES } from '../../../consensus/header.js';
-import { copyTables, type CopyReport } from './copy-tables.js';
+import { copyTables, type CopyProgress, type CopyReport } from './copy-tables.js';
 import { Connection } from './database-file.js';
+import type { IdRange, IdRanges } from './id-ranges.js';
 import { isCorruption, tryRead } from './read-corrupt.js';
 import { checkSchema } from './storage-errors.js';
 import type { Database } from './database.js';
 
 /** A block as it was read from the database. The caller must validate it again. */
 export interface FoundBlock {
-  readonly id: number;
   /** Arrival time, in milliseconds since the epoch. */
   readonly receivedMs: number;
   /** Header and body. */
@@ -43,6 +43,8 @@ interface Statement<Row> {
 const SMALLEST_BLOCK_ROW_BYTES = 160;
 const SMALLEST_ENTRY_ROW_BYTES = 50;
 const HEADERS_PER_REPORT = 5_000;
+/** The rows are read in key order, so few pages are needed twice. */
+const PAGE_CACHE_KIB = 512;
 
 /**
  * Reads whatever is still readable in a database that may be corrupt anywhere. It reads row by row, skips unreachable
@@ -52,7 +54,6 @@ export class Salvage {
   readonly #database: Database;
   readonly #fileBytes: number;
   #unreadable = 0;
-  #blockById: Statement<BlockRow> | undefined;
 
   /** @throws DatabaseTooOldError, DatabaseTooNewError */
   constructor(readonly file: string) {
@@ -61,6 +62,7 @@ export class Salvage {
       // Without these settings, SQLite refuses to read a file that is shorter than its header claims.
       this.#database.unsafeMode(true);
       tryRead(() => this.#database.pragma('writable_schema = ON'));
+      tryRead(() => this.#database.pragma(`cache_size = -${PAGE_CACHE_KIB}`));
       // Merge the WAL into the database file. A reindex later replaces this file and keeps the old one, which should
       // then be complete without its WAL.
       tryRead(() => this.#database.pragma('wal_checkpoint(TRUNCATE)'));
@@ -86,30 +88,29 @@ export class Salvage {
   }
 
   /**
-   * Returns the ids of the tip and its ancestors, lowest first. The list goes down only as far as the headers are
-   * readable. This reads the headers of all blocks.
+   * Adds the ids of the tip and its ancestors to `active`, going down only as far as the headers are readable. A parent
+   * is always stored before its child, so one backward pass over the headers finds them all.
    * @param onProgress called at intervals with the number of headers read, and awaited.
    */
-  async activeBlockIds(onProgress: (done: number) => Promise<void>): Promise<number[]> {
-    const links = new Map<Hash, { readonly id: number; readonly previousHash: Hash }>();
-    let next: Hash | undefined;
-    tryRead(() => {
-      const tip = this.#database.prepare<[], Buffer>('SELECT hash FROM chain_tip').pluck().get();
-      if (tip !== undefined) next = hashFromBytes(tip);
-    });
-    if (next === undefined) return [];
-    // Do not count unreadable rows here. They are counted when the blocks themselves are read.
-    const unreadable = this.#unreadable;
-    const rows = this.#prepare<HeaderRow>('SELECT id, header FROM blocks NOT INDEXED WHERE id > ? ORDER BY id LIMIT 1');
-    for (const { id, header } of this.#scan('blocks', 'id', SMALLEST_BLOCK_ROW_BYTES, rows)) {
-      if (!Buffer.isBuffer(header) || header.length !== HEADER_BYTES) continue;
-      links.set(hash256(header), { id, previousHash: hashFromBytes(header, 4) });
-      if (links.size % HEADERS_PER_REPORT === 0) await onProgress(links.size);
+  async findActiveBlocks(active: IdRanges, onProgress: (done: number) => Promise<void>): Promise<void> {
+    const tip = tryRead(() => this.#database.prepare<[], Buffer>('SELECT hash FROM chain_tip').pluck().get());
+    if (tip === undefined) return;
+    let wanted = hashFromBytes(tip);
+    let done = 0;
+    const found: { first: number; readonly last: number }[] = [];
+    for (const { id, header } of this.#headersBackwards()) {
+      if (Buffer.isBuffer(header) && header.length === HEADER_BYTES && hash256(header) === wanted) {
+        const range = found.at(-1);
+        if (range?.first === id + 1) range.first = id;
+        else found.push({ first: id, last: id });
+        wanted = hashFromBytes(header, 4);
+        if (wanted === ZERO_HASH) break;
+      }
+      if (++done % HEADERS_PER_REPORT !== 0) continue;
+      active.add(found.splice(0));
+      await onProgress(done);
     }
-    this.#unreadable = unreadable;
-    const ids: number[] = [];
-    for (let link; (link = links.get(next)) !== undefined; next = link.previousHash) ids.push(link.id);
-    return ids.reverse();
+    active.add(found);
   }
 
   /** Returns the hashes of the blocks that the mempool has not reconciled yet. */
@@ -127,26 +128,29 @@ export class Salvage {
     return headers.flatMap((header) => (Buffer.isBuffer(header) ? hash256(header) : []));
   }
 
-  block(id: number): FoundBlock | undefined {
-    this.#blockById ??= this.#blockRows('id = ?');
-    return tryRead(() => toBlock(this.#blockById!.get(id)));
-  }
-
-  /** Yields all blocks whose ids are not in `except`, in order of arrival, so parents precede their children. */
-  *blocks(except: ReadonlySet<number>): Generator<FoundBlock> {
-    for (const row of this.#scan('blocks', 'id', SMALLEST_BLOCK_ROW_BYTES, this.#blockRows('id > ?'), except)) {
-      const block = toBlock(row);
-      if (block === undefined) this.#unreadable++;
-      else yield block;
+  /** Yields the blocks in these ranges of ids, in order of arrival, so parents precede their children. */
+  *blocks(ranges: Iterable<IdRange>): Generator<FoundBlock> {
+    const next = this.#prepare<BlockRow>(
+      'SELECT id, received_ms, header, body FROM blocks NOT INDEXED WHERE id >= ? ORDER BY id LIMIT 1',
+    );
+    const all = this.#keysOf('blocks', 'id', SMALLEST_BLOCK_ROW_BYTES);
+    for (const { first, last } of ranges) {
+      // A search can find rows beyond the lowest or highest key of a corrupt table, so only open ends are limited.
+      const range = { first: first === -Infinity ? all.first : first, last: last === Infinity ? all.last : last };
+      for (const { received_ms: receivedMs, header, body } of this.#scan(next, range)) {
+        if (Buffer.isBuffer(header) && Buffer.isBuffer(body))
+          yield { receivedMs, bytes: Buffer.concat([header, body]) };
+        else this.#unreadable++;
+      }
     }
   }
 
   /** Yields the mempool's entries in order. */
   *entries(): Generator<FoundEntry> {
     const next = this.#prepare<FoundEntry>(
-      'SELECT sequence AS id, acknowledged, bytes FROM mempool WHERE sequence > ? ORDER BY sequence LIMIT 1',
+      'SELECT sequence AS id, acknowledged, bytes FROM mempool WHERE sequence >= ? ORDER BY sequence LIMIT 1',
     );
-    for (const entry of this.#scan('mempool', 'sequence', SMALLEST_ENTRY_ROW_BYTES, next)) {
+    for (const entry of this.#scan(next, this.#keysOf('mempool', 'sequence', SMALLEST_ENTRY_ROW_BYTES))) {
       if (Buffer.isBuffer(entry.bytes)) yield entry;
       else this.#unreadable++;
     }
@@ -156,8 +160,8 @@ export class Salvage {
    * Copies the tables and `meta` keys that the registry (tables.ts) marks as `copy`. Returns a report of what was not
    * copied.
    */
-  copyTables(target: Database): Omit<CopyReport, 'unreadable'> {
-    const { unreadable, ...report } = copyTables(this.#database, target);
+  async copyTables(target: Database, onProgress: CopyProgress): Promise<Omit<CopyReport, 'unreadable'>> {
+    const { unreadable, ...report } = await copyTables(this.#database, target, onProgress);
     this.#unreadable += unreadable;
     return report;
   }
@@ -166,10 +170,24 @@ export class Salvage {
     this.#database.close();
   }
 
-  #blockRows(condition: string): Statement<BlockRow> {
-    return this.#prepare(
-      `SELECT id, received_ms, header, body FROM blocks NOT INDEXED WHERE ${condition} ORDER BY id LIMIT 1`,
+  /** Does not count unreadable rows. They are counted when the blocks themselves are read. */
+  *#headersBackwards(): Generator<HeaderRow> {
+    const previous = tryRead(() =>
+      this.#database.prepare<[number], HeaderRow>(
+        'SELECT id, header FROM blocks NOT INDEXED WHERE id <= ? ORDER BY id DESC LIMIT 1',
+      ),
     );
+    if (previous === undefined) return;
+    const maxRows = Math.ceil(this.#fileBytes / SMALLEST_BLOCK_ROW_BYTES);
+    for (let id = Number.MAX_SAFE_INTEGER; id > 0;) {
+      const row = tryRead(() => previous.get(id) ?? 'end');
+      if (row === 'end') return;
+      if (row === undefined || row.id > id) id = Math.min(id - 1, maxRows);
+      else {
+        yield row;
+        id = row.id - 1;
+      }
+    }
   }
 
   /** Prepares a query. If its table cannot be found, returns a statement that finds no rows. */
@@ -181,28 +199,15 @@ export class Salvage {
   }
 
   /** Yields a table's rows in key order. Skips corrupt parts one key at a time until a row is readable again. */
-  *#scan<Row extends { readonly id: number }>(
-    table: string,
-    key: string,
-    rowBytes: number,
-    next: Statement<Row>,
-    except: ReadonlySet<number> = new Set(),
-  ): Generator<Row> {
-    const last = this.#highestKey(table, key, rowBytes);
+  *#scan<Row extends { readonly id: number }>(next: Statement<Row>, { first, last }: IdRange): Generator<Row> {
     let isReadable = true;
-    for (let after = this.#lowestKey(table, key) - 1; after < last;) {
-      if (except.has(after + 1)) {
-        after++;
-        isReadable = true;
-        continue;
-      }
+    for (let from = first; from <= last;) {
       let row: Row | undefined;
       let isDamaged: boolean;
       try {
-        row = next.get(after);
-        // In a corrupt B-tree, a search can return any row. Treat a row that is not after the previous one as
-        // corruption, or the scan would loop forever.
-        isDamaged = row !== undefined && row.id <= after;
+        row = next.get(from);
+        // In a corrupt B-tree, a search can return any row. One below `from` would make the scan loop forever.
+        isDamaged = row !== undefined && row.id < from;
       } catch (error) {
         if (!isCorruption(error)) throw error;
         isDamaged = true;
@@ -210,18 +215,23 @@ export class Salvage {
       if (isDamaged) {
         if (isReadable) this.#unreadable++;
         isReadable = false;
-        after++;
+        from++;
         continue;
       }
       isReadable = true;
-      if (row === undefined) return;
-      after = row.id;
+      if (row === undefined || row.id > last) return;
+      from = row.id + 1;
       yield row;
     }
   }
 
-  #lowestKey(table: string, key: string): number {
-    return tryRead(() => this.#pluck(`SELECT min(${key}) FROM ${table} NOT INDEXED`)) ?? 0;
+  #keysOf(table: string, key: string, rowBytes: number): IdRange {
+    const lowest = tryRead(() => this.#pluck(`SELECT min(${key}) FROM ${table} NOT INDEXED`));
+    const last = this.#highestKey(table, key, rowBytes);
+    return {
+      first: lowest !== undefined && Number.isSafeInteger(lowest) ? lowest : 0,
+      last: Math.min(last, Number.MAX_SAFE_INTEGER),
+    };
   }
 
   /** Returns the table's highest key or, if that is unreadable, the maximum number of rows that fit into the file. */
@@ -244,9 +254,4 @@ export class Salvage {
     const size = tryRead(() => this.#database.pragma('page_size', { simple: true }) as number) ?? 0;
     return Math.max(count * size, statSync(this.file).size);
   }
-}
-
-function toBlock(row: BlockRow | undefined): FoundBlock | undefined {
-  if (!Buffer.isBuffer(row?.header) || !Buffer.isBuffer(row.body)) return undefined;
-  return { id: row.id, receivedMs: row.received_ms, bytes: Buffer.concat([row.header, row.body]) };
 }

@@ -173,11 +173,11 @@ describe('reindex', () => {
     expect(select(file, 'SELECT subject FROM bans')).toEqual(['node:a']);
   });
 
-  it('fails instead of losing rows when the new database is full', () => {
+  it('fails instead of losing rows when the new database is full', async () => {
     const source = emptyDatabase().exec('INSERT INTO past_votes VALUES (2, hex(zeroblob(100000)))');
     const target = emptyDatabase();
     target.pragma('max_page_count = 1');
-    expect(() => copyTables(source, target)).toThrow(/full/);
+    await expect(copyTables(source, target, () => Promise.resolve())).rejects.toThrow(/full/);
   });
 });
 

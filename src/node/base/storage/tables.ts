@@ -362,3 +362,6 @@ export function maintenanceOfKey(key: string): KeyMaintenance | undefined {
     Object.entries(META_KEY_PREFIXES).find(([prefix]) => key.startsWith(prefix));
   return match?.[1];
 }
+
+/** Not part of TABLES: a reindex creates this table in the new database, and drops it before that database is used. */
+export const SCRATCH_RANGES = 'CREATE TABLE scratch_ranges (first INTEGER PRIMARY KEY, last INTEGER NOT NULL) STRICT';

@@ -5,6 +5,7 @@ import { decodeBlock, type Block } from '../../../consensus/block.js';
 import { ByteReader, encodeVarint } from '../../../consensus/codec.js';
 import { HEADER_BYTES } from '../../../consensus/header.js';
 import { TILE_WIDTH } from '../../../consensus/proofs/log/log-tree.js';
+import { RuleError } from '../../../consensus/rule-error.js';
 import { plainError } from '../../base/storage/backup-file.js';
 import { formatTilePath } from './tile-path.js';
 
@@ -14,8 +15,9 @@ import { formatTilePath } from './tile-path.js';
  * @param size the number of leaves to read.
  * @throws BackupError, RuleError
  */
-export async function* readMirror(folder: string, size: number): AsyncGenerator<Block[]> {
+export async function* readMirror(folder: string, size: number, maxBlockBytes: number): AsyncGenerator<Block[]> {
   const entries: Buffer[] = [];
+  let entryBytes = 0;
   for (let first = 0; first < size; first += TILE_WIDTH) {
     const width = Math.min(TILE_WIDTH, size - first);
     const path = bundlePath(folder, first / TILE_WIDTH, width);
@@ -26,7 +28,13 @@ export async function* readMirror(folder: string, size: number): AsyncGenerator<
       // header.
       if (leaf[0] === 0) {
         const head = [leaf.subarray(-HEADER_BYTES), encodeVarint(entries.length + 1), leaf.subarray(0, -HEADER_BYTES)];
+        entryBytes = 0;
         return decodeBlock(Buffer.concat([...head, ...entries.splice(0)]));
+      }
+      // A mirror is not trusted, and one without coinbases would otherwise be collected in memory as a single block.
+      entryBytes += leaf.length;
+      if (leaf.length === 0 || entryBytes > maxBlockBytes) {
+        throw new RuleError('bad-blk-encoding', `the entries in ${path} do not form a block`);
       }
       entries.push(leaf);
       return [];

@@ -1,0 +1,86 @@
+import { decodeBlock } from '../../consensus/block.js';
+import { ZERO_HASH, type Hash } from '../../consensus/codec.js';
+import { RuleError } from '../../consensus/rule-error.js';
+import type { VerifiedBlock } from '../../consensus/verify-block.js';
+import type { FoundBlock } from '../base/storage/salvage.js';
+import type { ChainService } from '../core/chain/chain.service.js';
+
+const BATCH_BLOCKS = 256;
+const BATCH_BYTES = 16 * 1024 * 1024;
+
+/** A block that passes all context-free rules, with its arrival time in milliseconds since the epoch. */
+interface Candidate {
+  readonly block: VerifiedBlock;
+  readonly receivedMs: number;
+}
+
+/** Validates salvaged blocks and adds them to a chain in batches. It only counts the blocks that it leaves out. */
+export class BlockCopier {
+  readonly counts = { copied: 0, refused: 0, detached: 0, undecodable: 0 };
+  /** The first block without a parent that was offered. */
+  genesis: { readonly hash: Hash; readonly bits: number } | undefined;
+  readonly #batch = new Map<Hash, Candidate>();
+  #offeredBlocks = 0;
+  #offeredBytes = 0;
+
+  constructor(private readonly chain: ChainService) {}
+
+  /** Blocks that are left out count too, so that a long run of them does not stop the caller's progress reports. */
+  get isFull(): boolean {
+    return this.#offeredBlocks >= BATCH_BLOCKS || this.#offeredBytes >= BATCH_BYTES;
+  }
+
+  /** The number of blocks that have been copied or left out. */
+  get done(): number {
+    const { copied, refused, detached, undecodable } = this.counts;
+    return copied + refused + detached + undecodable;
+  }
+
+  /** Offer each stored block once, and parents before their children. */
+  offer({ bytes, receivedMs }: FoundBlock): void {
+    this.#offeredBlocks++;
+    this.#offeredBytes += bytes.length;
+    const block = unlessInvalid(() => decodeBlock(bytes));
+    if (block === undefined) {
+      this.counts.undecodable++;
+      return;
+    }
+    const { hash, header } = block;
+    if (header.previousHash === ZERO_HASH) this.genesis ??= { hash, bits: header.bits };
+    else if (!this.#has(header.previousHash)) this.counts.detached++;
+    else if (!this.#has(hash)) {
+      const verified = unlessInvalid(() => this.chain.verify(block));
+      if (verified === undefined) this.counts.refused++;
+      else this.#batch.set(hash, { block: verified, receivedMs });
+    }
+  }
+
+  flush(): void {
+    for (let rest = [...this.#batch.values()]; rest.length > 0;) {
+      const { outcomes, error } = this.chain.acceptBatch(
+        rest.map(({ block }) => block),
+        { receivedMs: rest.map(({ receivedMs }) => receivedMs) },
+      );
+      for (const { kind } of outcomes) this.counts[kind === 'orphan' ? 'detached' : 'copied']++;
+      if (error !== undefined) this.counts.refused++;
+      rest = rest.slice(outcomes.length + 1);
+    }
+    this.#batch.clear();
+    this.#offeredBlocks = 0;
+    this.#offeredBytes = 0;
+  }
+
+  #has(hash: Hash): boolean {
+    return this.#batch.has(hash) || this.chain.node(hash) !== undefined;
+  }
+}
+
+/** Returns undefined if `check` finds a broken rule. */
+function unlessInvalid<T>(check: () => T): T | undefined {
+  try {
+    return check();
+  } catch (error) {
+    if (error instanceof RuleError) return undefined;
+    throw error;
+  }
+}
