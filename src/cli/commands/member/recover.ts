@@ -7,7 +7,7 @@ import { isMemberName, type ListedMember } from '../../../consensus/membership/v
 import { decodeSignerText, readSigners } from '../../../consensus/proofs/allowed-signers.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
-import type { LoadingReport } from '../../../node/core/chain/store/load-incrementally.js';
+import type { LoadingReport } from '../../../node/maintenance/recover/recover-members.js';
 import { databaseCommand, locateDatabase, type DatabaseOptions } from '../../database-command.js';
 import { CliError, EXIT } from '../../exit.js';
 import { readInput } from '../../files/files.js';

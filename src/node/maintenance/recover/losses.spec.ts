@@ -7,8 +7,9 @@ import { lossesOf } from './losses.js';
 
 /** Returns a chain with one entry in each block. */
 function chainOf(length: number): ChainService {
-  const { chain, close } = openChain();
-  onTestFinished(close);
+  const node = openChain();
+  const { chain } = node;
+  onTestFinished(() => node.close());
   acceptBatch(chain, mineChain(chain.genesis, length, (index) => [`entry ${index}`]).blocks);
   return chain;
 }

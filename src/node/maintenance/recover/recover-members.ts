@@ -24,6 +24,8 @@ import type { LoadingReport } from '../../core/chain/store/load-incrementally.js
 import { lossesOf, type Losses } from './losses.js';
 import { ownKeyOf, withStoppedNode, type StoppedNode } from './stopped-node.js';
 
+export type { LoadingReport };
+
 export interface RecoveryRequest {
   /**
    * `at` and `before` each name a block, by a height in the active chain or by the hash of any stored block. If neither
