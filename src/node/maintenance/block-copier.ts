@@ -5,7 +5,8 @@ import type { VerifiedBlock } from '../../consensus/verify-block.js';
 import type { FoundBlock } from '../base/storage/salvage.js';
 import type { ChainService } from '../core/chain/chain.service.js';
 
-const BATCH_BLOCKS = 256;
+/** Most objects of a small batch die in V8's young generation, where they are collected soonest. */
+const BATCH_BLOCKS = 64;
 const BATCH_BYTES = 16 * 1024 * 1024;
 
 /** A block that passes all context-free rules, with its arrival time in milliseconds since the epoch. */
@@ -59,7 +60,8 @@ export class BlockCopier {
     for (let rest = [...this.#batch.values()]; rest.length > 0;) {
       const { outcomes, error } = this.chain.acceptBatch(
         rest.map(({ block }) => block),
-        { receivedMs: rest.map(({ receivedMs }) => receivedMs) },
+        // The new database is not used unless it is completed and closed, which syncs it.
+        { receivedMs: rest.map(({ receivedMs }) => receivedMs), durability: 'soon' },
       );
       for (const { kind } of outcomes) this.counts[kind === 'orphan' ? 'detached' : 'copied']++;
       if (error !== undefined) this.counts.refused++;

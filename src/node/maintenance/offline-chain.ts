@@ -7,16 +7,22 @@ import type { Database } from '../base/storage/database.js';
 import { ChainMetrics } from '../core/chain/chain.metrics.js';
 import { ChainService } from '../core/chain/chain.service.js';
 import { loadChainIncrementally, type LoadingReport } from '../core/chain/store/load-incrementally.js';
+import type { TreeSizes } from '../core/chain/tree/tree-sizes.js';
+
+interface OfflineOptions {
+  readonly report?: LoadingReport | undefined;
+  readonly sizes?: TreeSizes;
+}
 
 /** Opens the chain in a database without starting a node. */
 export async function offlineChain(
   database: Database,
   params: ConsensusParams,
   log: Logger,
-  report: LoadingReport = () => undefined,
+  { report = () => undefined, sizes }: OfflineOptions = {},
 ): Promise<ChainService> {
   const registry = new Registry();
   const faults = new Faults(log, registry);
-  const stored = await loadChainIncrementally(database, params, systemClock.nowMs(), report);
+  const stored = await loadChainIncrementally(database, params, systemClock.nowMs(), report, sizes);
   return new ChainService(stored, params, systemClock, log, faults, new ChainMetrics(registry, systemClock));
 }

@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ChainService } from '../core/chain/chain.service.js';
 import { WrongNetworkError } from '../core/chain/store/load-chain.js';
+import { TREE_SIZES, type TreeSizes } from '../core/chain/tree/tree-sizes.js';
 import { systemClock } from '../base/common/clock.js';
 import { createLogger, type Logger } from '../base/common/logger.js';
 import { renameDurably, syncFile } from '../../common/sync-file.js';
@@ -18,7 +19,7 @@ import {
 } from '../../consensus/transaction.js';
 import { MempoolStore } from '../core/mempool/mempool.store.js';
 import type { LostRows, UnknownData } from '../base/storage/copy-tables.js';
-import { hasDatabase, removeDatabaseFile } from '../base/storage/database-file.js';
+import { hasDatabase, limitCache, removeDatabaseFile } from '../base/storage/database-file.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';
 import { lockDirectory, openSpareDatabase, type Database } from '../base/storage/database.js';
 import { IdRanges } from '../base/storage/id-ranges.js';
@@ -26,6 +27,10 @@ import { keepOwner } from '../base/storage/keep-owner.js';
 import { Salvage } from '../base/storage/salvage.js';
 import { BlockCopier } from './block-copier.js';
 import { offlineChain } from './offline-chain.js';
+
+/** A reindex adds blocks in order and serves no readers, so it needs smaller caches than a node. */
+const APPENDING_SIZES: TreeSizes = { ...TREE_SIZES, cachedPages: 4, bufferedHashes: 8_192 };
+const PAGE_CACHE_KIB = 1_024;
 
 export interface ReindexSummary {
   /** Number of blocks copied, excluding the genesis. */
@@ -111,6 +116,7 @@ async function build(file: string, spare: string, options: Options): Promise<Omi
   try {
     const database = openSpareDatabase(spare, options.log);
     try {
+      limitCache(database, PAGE_CACHE_KIB);
       const blocks = await copyBlocks(old, database, options);
       const entries = copyEntries(old, database, blocks.chain);
       const leftBehind = await old.copyTables(database, (done, total) =>
@@ -155,7 +161,7 @@ interface CopiedBlocks {
  */
 async function copyBlocks(old: Salvage, database: Database, options: Options): Promise<CopiedBlocks> {
   const { params, log } = options;
-  const chain = await offlineChain(database, params, log);
+  const chain = await offlineChain(database, params, log, { sizes: APPENDING_SIZES });
   // The genesis is not counted.
   const total = Math.max(1, old.blockCount - 1);
   const active = new IdRanges(database);

@@ -15,6 +15,10 @@ export class Connection extends Sqlite {
   }
 }
 
+export function limitCache(database: Sqlite.Database, kibibytes: number): void {
+  database.pragma(`cache_size = -${kibibytes}`);
+}
+
 export function hasContent(file: string): boolean {
   return sizeOf(file) > 0;
 }

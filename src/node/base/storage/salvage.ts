@@ -3,7 +3,7 @@ import { ZERO_HASH, hashFromBytes, type Hash } from '../../../consensus/codec.js
 import { hash256 } from '../../../consensus/hash.js';
 import { HEADER_BYTES } from '../../../consensus/header.js';
 import { copyTables, type CopyProgress, type CopyReport } from './copy-tables.js';
-import { Connection } from './database-file.js';
+import { Connection, limitCache } from './database-file.js';
 import type { IdRange, IdRanges } from './id-ranges.js';
 import { isCorruption, tryRead } from './read-corrupt.js';
 import { checkSchema } from './storage-errors.js';
@@ -62,7 +62,7 @@ export class Salvage {
       // Without these settings, SQLite refuses to read a file that is shorter than its header claims.
       this.#database.unsafeMode(true);
       tryRead(() => this.#database.pragma('writable_schema = ON'));
-      tryRead(() => this.#database.pragma(`cache_size = -${PAGE_CACHE_KIB}`));
+      tryRead(() => limitCache(this.#database, PAGE_CACHE_KIB));
       // Merge the WAL into the database file. A reindex later replaces this file and keeps the old one, which should
       // then be complete without its WAL.
       tryRead(() => this.#database.pragma('wal_checkpoint(TRUNCATE)'));

@@ -130,7 +130,7 @@ export async function withStoppedNode<T>(
   let database: Database | undefined;
   try {
     database = openDatabase(dataDir, log);
-    const chain = await offlineChain(database, paramsOf(config), log, report);
+    const chain = await offlineChain(database, paramsOf(config), log, { report });
     return await work(new StoppedNode(config, list, database, chain));
   } finally {
     database?.close();
