@@ -51,6 +51,7 @@ export class Membership {
   #parts: MemberParts;
   #wish: MemberFileIntent;
   #uninstalledRecovery: number | undefined;
+  #hasRepairFailed = false;
 
   /** @throws ConfigError if the vote record or the stored versions are corrupt. */
   constructor(
@@ -148,6 +149,7 @@ export class Membership {
   }
 
   start(): void {
+    this.#repairVersions();
     this.#deps.chain.useForkRule(this.#parts.voting.forkRule);
     this.#parts.voting.start();
   }
@@ -156,7 +158,7 @@ export class Membership {
     this.#parts.voting.stop();
   }
 
-  /** Checks members.txt for changes, and retries a handover that could not be saved. */
+  /** Checks members.txt for changes, and retries a handover or a copy of the versions that could not be saved. */
   poll(): void {
     if (this.version.number === 0) this.migration.poll();
     if (this.file.poll()) {
@@ -167,6 +169,7 @@ export class Membership {
       else if (this.version.number === 0) this.#deps.events.emit('version', this.version);
     }
     this.#handOver();
+    this.#repairVersions();
   }
 
   acceptResponse(response: MemberResponse): void {
@@ -238,6 +241,20 @@ export class Membership {
       versions: [...this.versions, versionOf(handover.proposal, handover.block.hash, handover.block.time)],
       commits: { ...this.#kept.commits, [this.version.id]: voting.finalCommits },
     });
+  }
+
+  #repairVersions(): void {
+    if (this.version.number === 0) return;
+    const { log } = this.#deps;
+    try {
+      if (this.#versionKeeper.repair()) log.info('Rewrote a lost or stale copy of the list versions');
+      this.#hasRepairFailed = false;
+    } catch (error) {
+      // The other copy is enough to carry on.
+      if (!this.#hasRepairFailed)
+        log.warn(`A copy of the list versions cannot be written: ${(error as Error).message}`);
+      this.#hasRepairFailed = true;
+    }
   }
 
   #saveAndEnter(kept: KeptVersions): void {

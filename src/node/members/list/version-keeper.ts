@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { replacePrivateFile } from '../../../common/sync-file.js';
@@ -34,6 +34,11 @@ export interface KeptVersions {
   readonly commits: Readonly<Record<string, readonly SignedVote[]>>;
 }
 
+interface Copy {
+  readonly text: string;
+  readonly kept: KeptVersions;
+}
+
 /**
  * Stores the versions of the member list in the database and, on a member's node, also in a file next to the key. If
  * the database is restored from a backup or the key's folder is replaced, the other copy keeps the node from returning
@@ -42,6 +47,7 @@ export interface KeptVersions {
 export class VersionKeeper {
   readonly #stored: StoredText;
   readonly #path: string | undefined;
+  #areCopiesEqual = false;
 
   /** @param votesPath the path of the vote record of this node's member. */
   constructor(
@@ -58,6 +64,33 @@ export class VersionKeeper {
    * @throws ConfigError if either copy is corrupt.
    */
   load(): KeptVersions | undefined {
+    return this.#newerCopy()?.kept;
+  }
+
+  /**
+   * Writes a lost or stale copy again, and reports whether there was one. Once the copies are equal, later calls only
+   * check that the file exists.
+   */
+  repair(): boolean {
+    if (this.#path === undefined || (this.#areCopiesEqual && existsSync(this.#path))) return false;
+    const text = this.#newerCopy()?.text;
+    if (text === undefined) return false;
+    const isDatabaseStale = this.#stored.load() !== text;
+    const isFileStale = this.#readFile() !== text;
+    if (isDatabaseStale) this.#stored.save(text, 'now');
+    if (isFileStale) replacePrivateFile(this.#path, text);
+    this.#areCopiesEqual = true;
+    return isDatabaseStale || isFileStale;
+  }
+
+  /** Returns once both copies are on disk. */
+  save({ versions, commits }: KeptVersions): void {
+    const text = JSON.stringify({ versions: versions.slice(1).map(versionText), commits });
+    this.#stored.save(text, 'now');
+    if (this.#path !== undefined) replacePrivateFile(this.#path, text);
+  }
+
+  #newerCopy(): Copy | undefined {
     const inDatabase = this.#parse(this.#stored.load(), 'the member list in the database', 'restore a backup');
     const inFile = this.#parse(
       this.#readFile(),
@@ -68,16 +101,9 @@ export class VersionKeeper {
     // Prefer the copy with the later recovery. Length only breaks a tie, because a recovery can install fewer
     // versions than it abandons.
     const lead =
-      lastRecoveryTime(inFile.versions) - lastRecoveryTime(inDatabase.versions) ||
-      inFile.versions.length - inDatabase.versions.length;
+      lastRecoveryTime(inFile.kept.versions) - lastRecoveryTime(inDatabase.kept.versions) ||
+      inFile.kept.versions.length - inDatabase.kept.versions.length;
     return lead > 0 ? inFile : inDatabase;
-  }
-
-  /** Returns once both copies are on disk. */
-  save({ versions, commits }: KeptVersions): void {
-    const text = JSON.stringify({ versions: versions.slice(1).map(versionText), commits });
-    this.#stored.save(text, 'now');
-    if (this.#path !== undefined) replacePrivateFile(this.#path, text);
   }
 
   #readFile(): string | undefined {
@@ -89,12 +115,12 @@ export class VersionKeeper {
     }
   }
 
-  #parse(text: string | undefined, name: string | undefined, advice: string): KeptVersions | undefined {
+  #parse(text: string | undefined, name: string | undefined, advice: string): Copy | undefined {
     if (text === undefined) return undefined;
     try {
       const { versions: texts, commits } = schema.parse(JSON.parse(text));
       const versions = readVersions(versionZero(this.genesis, []), texts);
-      if (versions !== undefined) return { versions, commits };
+      if (versions !== undefined) return { text, kept: { versions, commits } };
     } catch {
       // Reported below.
     }
