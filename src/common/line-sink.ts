@@ -37,6 +37,7 @@ export class LineSink {
   #reason = '';
   /** Whether the output so far ends in the middle of a line. */
   #isTorn = false;
+  #isHolding = false;
 
   /** @param onRecovered called when writing works again after lines were dropped. */
   constructor(
@@ -62,6 +63,11 @@ export class LineSink {
     this.#writeNext();
   }
 
+  /** Keeps further lines for writeRest(), because an immediate exit could overtake an asynchronous write. */
+  hold(): void {
+    this.#isHolding = true;
+  }
+
   /**
    * Writes the buffered lines synchronously. Call it only at process exit, when no asynchronous write can complete any
    * more. Does nothing if a write is hung, because this write would hang too.
@@ -79,7 +85,7 @@ export class LineSink {
   }
 
   #writeNext(): void {
-    if (this.#writeStartedMs !== undefined || this.#retry !== undefined) return;
+    if (this.#isHolding || this.#writeStartedMs !== undefined || this.#retry !== undefined) return;
     if (this.#inFlight.length === 0) {
       if (this.#waiting === '') return;
       // Terminate a partly written line, so that it does not run into the next one.

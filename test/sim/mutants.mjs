@@ -65,7 +65,7 @@ const MUTANTS = [
     fault: 'gate 2: does not sync the record',
     file: `${MEMBERS}/record/vote-file.js`,
     trouble: 'bad disk',
-    changes: [['fdatasyncSync(handle);', '']],
+    changes: [['fdatasyncSync(handle)', '{}']],
   },
   {
     fault: 'gate 3: trusts a record that is older than the database',

@@ -16,6 +16,7 @@ const program = (name: string, check = `${name} --version`): Tool => ({ package:
 /** Tools that tests run and that a machine with only Node.js may lack. */
 export const TOOLS = {
   bash: program('bash'),
+  cc: { package: 'gcc libc6-dev', check: "echo '#include <stdio.h>' | cc -E -" },
   curl: program('curl'),
   fish: program('fish'),
   git: program('git'),

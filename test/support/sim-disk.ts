@@ -17,6 +17,7 @@ const systemError = (code: string): Error => Object.assign(new Error(`${code}: s
 /**
  * Simulates one member's disk by intercepting the writes, syncs and commits of the node's storage code. It can inject
  * faults, and it tracks what would survive a power cut. Only one instance can exist at a time, so close it after use.
+ * A simulated node survives a failed sync, which would end a real process, so the signing gate alone must keep it safe.
  */
 export class SimDisk {
   fault: DiskFault | undefined;
@@ -39,6 +40,8 @@ export class SimDisk {
    */
   readonly #contents = new Map<number | undefined, string>();
   #recordInode: number | undefined;
+  /** Files whose sync has failed. As on Linux, a later sync succeeds without writing them, unless they are new files. */
+  readonly #dropped = new Set<number | undefined>();
   #database: Database | undefined;
   #databaseImage: Buffer | undefined;
 
@@ -81,7 +84,11 @@ export class SimDisk {
   #interceptFiles(): void {
     fs.writeFileSync = (path, data, options) => {
       const isFull = this.fault === 'record: no space' && String(path).startsWith(this.#recordPath);
-      if (!isFull) return this.#real.writeFileSync(path, data, options);
+      if (!isFull) {
+        this.#real.writeFileSync(path, data, options);
+        if (this.#dropped.size > 0) this.#dropped.delete(inodeOf(String(path)));
+        return;
+      }
       this.#real.writeFileSync(path, (data as Buffer).subarray(0, 100), { ...(options as object), flush: false });
       throw systemError('ENOSPC');
     };
@@ -96,8 +103,12 @@ export class SimDisk {
     fs.fsyncSync = fs.fdatasyncSync = (handle) => {
       const { ino } = fs.fstatSync(handle);
       const record = [this.#recordPath, `${this.#recordPath}.new`].find((path) => inodeOf(path) === ino);
-      if (record !== undefined && this.fault === 'record: sync fails') throw systemError('EIO');
+      if (record !== undefined && this.fault === 'record: sync fails') {
+        this.#dropped.add(ino);
+        throw systemError('EIO');
+      }
       this.#real.fsyncSync(handle);
+      if (record !== undefined && this.#dropped.has(ino)) return;
       if (record !== undefined) this.#contents.set(ino, fs.readFileSync(record, 'utf8'));
       else if (ino === inodeOf(this.#folder)) this.#recordInode = inodeOf(this.#recordPath);
       else if (ino === inodeOf(`${this.#databasePath}-wal`)) this.#takeDatabaseAsSynced();

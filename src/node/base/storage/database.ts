@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { join, resolve, basename } from 'node:path';
 import type Sqlite from 'better-sqlite3';
+import { SyncFailedError } from '../../../common/sync-file.js';
 import type { Logger } from '../common/logger.js';
 import { prepareDataDir } from './data-dir.js';
 import { DATABASE_FILE, LOCK_FILE, NODE_KEY_FILE, DATA_FILES } from './data-files.js';
@@ -17,6 +18,8 @@ import {
   translatingDiskErrors,
 } from './storage-errors.js';
 import { createOptionalTables } from './table-schema.js';
+import { markCleanStop, recoverLeftoverWal } from './leftover-wal.js';
+import { WalSync } from './wal-sync.js';
 
 interface Identity {
   readonly path: string;
@@ -47,6 +50,7 @@ class LockedDatabase extends Connection {
   readonly #lock: Database;
   readonly #dataDir: string;
   #guard: FileGuard | undefined;
+  walSync: WalSync | undefined;
 
   constructor(dataDir: string, lock: Database) {
     super(join(dataDir, DATABASE_FILE));
@@ -54,10 +58,11 @@ class LockedDatabase extends Connection {
     this.#lock = lock;
   }
 
-  /** Records the identity of the open files for checkFiles(). */
+  /** Records the identity of the open files for checkFiles(), and starts watching their syncs. */
   guard(): void {
     const names = [DATABASE_FILE, `${DATABASE_FILE}-wal`, LOCK_FILE];
     this.#guard = new FileGuard(names.map((name) => join(this.#dataDir, name)));
+    this.walSync = new WalSync(this.name);
   }
 
   checkFiles(): void {
@@ -66,9 +71,43 @@ class LockedDatabase extends Connection {
   }
 
   override close(): this {
-    super.close();
-    this.#lock.close();
+    const { walSync } = this;
+    this.walSync = undefined;
+    try {
+      if (walSync === undefined) super.close();
+      else this.#closeWatched(walSync);
+    } finally {
+      this.#lock.close();
+    }
     return this;
+  }
+
+  /** @throws SyncFailedError if a sync fails now. The database is closed nevertheless. */
+  #closeWatched(walSync: WalSync): void {
+    try {
+      if (walSync.hasFailed) return;
+      walSync.sync();
+      // SQLite would run this checkpoint when it closes, but would not report a failed sync.
+      walSync.guard(() => this.pragma('wal_checkpoint(PASSIVE)'));
+    } catch (error) {
+      // After any other error, such as a full disk, the commits stay in the WAL.
+      if (error instanceof SyncFailedError) throw error;
+    } finally {
+      walSync.close();
+      if (walSync.hasFailed) this.#closeWithoutCheckpoint();
+      else {
+        super.close();
+        markCleanStop(this.name);
+      }
+    }
+  }
+
+  /** Only the last connection runs a checkpoint when it closes, and a read-only connection cannot. */
+  #closeWithoutCheckpoint(): void {
+    const last = new Connection(this.name, { readonly: true });
+    last.pragma('user_version');
+    super.close();
+    last.close();
   }
 }
 
@@ -91,6 +130,7 @@ export function openDatabase(dataDir: string, log: Logger): Database {
     return translatingDiskErrors(file, () =>
       translatingCorruption(file, () => {
         beginDatabase(file, join(directory, NODE_KEY_FILE), log);
+        recoverLeftoverWal(file);
         database = new LockedDatabase(directory, lock);
         prepare(database, file, log);
         database.guard();
@@ -120,6 +160,11 @@ export function prepareFiles(dataDir: string): void {
  */
 export function checkFiles(database: Database): void {
   if (database instanceof LockedDatabase) database.checkFiles();
+}
+
+/** Returns undefined for a database that no node runs on: one in memory, or a spare that is synced once it is complete. */
+export function walSyncOf(database: Database): WalSync | undefined {
+  return database instanceof LockedDatabase ? database.walSync : undefined;
 }
 
 /**

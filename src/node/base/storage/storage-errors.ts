@@ -75,9 +75,12 @@ export class DatabaseUnusableError extends Error {
 export class DatabaseBusyError extends TransientFault {
   override readonly name = 'DatabaseBusyError';
 
-  constructor(file: string, options?: ErrorOptions) {
+  constructor(file: string, { isRecovering = false, ...options }: ErrorOptions & { isRecovering?: boolean } = {}) {
     const what = `another program holds a lock on database ${file}`;
-    super(`${what}: stop that program, or have it end its transaction`, 'database-locked', 1, options);
+    const remedy = isRecovering
+      ? 'after an unclean stop, the node needs the database to itself. Stop that program (a backup, for example) or let it finish, then start again'
+      : 'stop that program, or have it end its transaction';
+    super(`${what}: ${remedy}`, 'database-locked', 1, options);
   }
 }
 

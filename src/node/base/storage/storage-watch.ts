@@ -5,7 +5,7 @@ import { Faults } from '../common/faults.js';
 import type { Logger } from '../common/logger.js';
 import { CLOCK, DATABASE, LOGGER } from '../common/injection-keys.js';
 import { WalCheckpointer } from './wal-checkpointer.js';
-import { checkFiles, type Database } from './database.js';
+import { checkFiles, walSyncOf, type Database } from './database.js';
 import { DATA_DIR_LOST, DataDirLostError } from './storage-errors.js';
 
 const CHECK_FILES_EVERY_MS = 1_000;
@@ -16,7 +16,7 @@ const POLL_WAL_EVERY_MS = 100;
 @Injectable()
 export class StorageWatch implements Service {
   readonly #log: Logger;
-  readonly #walCheckpointer: WalCheckpointer;
+  readonly #walCheckpointer: WalCheckpointer | undefined;
   readonly #listeners = new Set<(problem: string | undefined) => void>();
   #problem: string | undefined;
   #timers: readonly Timer[] = [];
@@ -28,23 +28,24 @@ export class StorageWatch implements Service {
     private readonly faults: Faults,
   ) {
     this.#log = log.child({ module: 'storage' });
-    this.#walCheckpointer = new WalCheckpointer(database, clock, faults.report);
+    const walSync = walSyncOf(database);
+    this.#walCheckpointer = walSync && new WalCheckpointer(database, walSync, clock, faults.report);
   }
 
   start(): void {
-    if (this.database.memory) return;
+    if (this.#walCheckpointer === undefined) return;
     this.#walCheckpointer.start();
     this.#timers = [
       every(this.clock, CHECK_FILES_EVERY_MS, () => this.check()),
       every(this.clock, POLL_WAL_EVERY_MS, () => {
-        if (this.#problem === undefined) this.#walCheckpointer.poll();
+        if (this.#problem === undefined) this.#walCheckpointer?.poll();
       }),
     ];
   }
 
   async stop(): Promise<void> {
     for (const timer of this.#timers) timer.cancel();
-    await this.#walCheckpointer.stop();
+    await this.#walCheckpointer?.stop();
   }
 
   /**

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { pino } from 'pino';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { openDatabase, type Database } from './database.js';
-import { syncFile } from '../../../common/sync-file.js';
+import { syncOpenFile } from '../../../common/sync-file.js';
 import { createReadTogether, createTransact, type Transact } from './transact.js';
 
 vi.mock('../../../common/sync-file.js', { spy: true });
@@ -11,10 +11,10 @@ let database: Database;
 let transact: Transact;
 
 beforeEach(() => {
-  vi.clearAllMocks();
   database = openDatabase(temporaryDirectory(), pino({ level: 'silent' }));
   onTestFinished(() => void database.close());
   transact = createTransact(database);
+  vi.clearAllMocks();
 });
 
 const put = (value: number): unknown => database.prepare(`REPLACE INTO meta VALUES ('answer', ?)`).run(value);
@@ -48,9 +48,9 @@ describe('a commit', () => {
   it('that changes nothing syncs the earlier commits, because SQLite does not', () => {
     transact(() => put(1), 'soon');
     transact(() => put(2));
-    expect(syncFile).not.toHaveBeenCalled();
+    expect(syncOpenFile).not.toHaveBeenCalled();
     transact(() => answer());
-    expect(syncFile).toHaveBeenCalledExactlyOnceWith(`${database.name}-wal`);
+    expect(syncOpenFile).toHaveBeenCalledExactlyOnceWith(`${database.name}-wal`, expect.any(Number));
   });
 });
 

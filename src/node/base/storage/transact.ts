@@ -1,5 +1,4 @@
-import { syncContent, syncFile } from '../../../common/sync-file.js';
-import { checkFiles, type Database } from './database.js';
+import { checkFiles, walSyncOf, type Database } from './database.js';
 import { translatingCorruption } from './storage-errors.js';
 
 /**
@@ -16,7 +15,8 @@ export type Durability = 'now' | 'soon';
  * Runs `work` in one transaction. All of its writes are committed if this returns, and none if it throws.
  * @param durability defaults to 'now'. Use 'soon' for data that the node can fetch or derive again and has not
  * promised to keep.
- * @throws DataDirLostError or DatabaseBusyError immediately, before `work` runs; DatabaseDamagedError; SqliteError.
+ * @throws DataDirLostError or DatabaseBusyError immediately, before `work` runs; DatabaseDamagedError; SqliteError;
+ * SyncFailedError, after which the commit may or may not exist, and every later call fails.
  */
 export type Transact = (work: () => void, durability?: Durability) => void;
 
@@ -34,22 +34,19 @@ export function createTransact(database: Database): Transact {
       database.exec('PRAGMA synchronous = FULL');
     }
   };
-  let isWalNameSynced = false;
-  const syncWal = (): void => {
-    (isWalNameSynced ? syncContent : syncFile)(`${database.name}-wal`);
-    isWalNameSynced = true;
-  };
+  const walSync = walSyncOf(database);
   const atOnce = (work: () => void): void => {
     const before = changes.get();
     transact.immediate(work);
     // SQLite does not sync a commit that changes nothing. After such a commit, the caller may still promise to keep
     // data that an earlier 'soon' commit wrote, so sync the WAL here. Callers must avoid an UPDATE that rewrites the
     // same values. SQLite does not sync that either, but counts it as a change, so the sync here would be skipped too.
-    if (changes.get() === before && !database.memory) syncWal();
+    if (changes.get() === before) walSync?.sync();
   };
   return (work, durability = 'now') => {
     checkFiles(database);
-    translatingCorruption(database.name, () => (durability === 'soon' ? soon : atOnce)(work));
+    const commit = (): void => (durability === 'soon' ? soon : atOnce)(work);
+    translatingCorruption(database.name, () => (walSync === undefined ? commit() : walSync.guard(commit)));
   };
 }
 

@@ -9,15 +9,25 @@ import type { WalWorkerData } from './wal-checkpointer.js';
 /** Delay after an incomplete WAL checkpoint. Only part of the WAL can be copied while a reader still needs the rest. */
 const RETRY_MS = 500;
 
-const { file, settings } = workerData as WalWorkerData;
+const { file, settings, syncFailed } = workerData as WalWorkerData;
 const database = new Sqlite(file, { fileMustExist: true, timeout: 0 });
 database.exec(settings);
 
 async function copy(): Promise<void> {
-  // A PASSIVE WAL checkpoint never blocks writers.
-  if (!isComplete(database.pragma('wal_checkpoint(PASSIVE)'))) await wait(RETRY_MS);
+  if (!isComplete(checkpoint())) await wait(RETRY_MS);
   // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread, not a window
   parentPort!.postMessage('done');
+}
+
+function checkpoint(): unknown {
+  try {
+    // A PASSIVE WAL checkpoint never blocks writers.
+    return database.pragma('wal_checkpoint(PASSIVE)');
+  } catch (error) {
+    // The main thread may commit before it receives the error event, so tell it through shared memory.
+    if (error instanceof Sqlite.SqliteError && error.code.endsWith('_FSYNC')) Atomics.store(syncFailed, 0, 1);
+    throw error;
+  }
 }
 
 function isComplete(result: unknown): boolean {

@@ -3,6 +3,7 @@ import { Worker } from 'node:worker_threads';
 import type { Clock } from '../common/clock.js';
 import { FULL_SYNC } from './database-file.js';
 import { WAL_LIMIT_BYTES, type Database } from './database.js';
+import type { WalSync } from './wal-sync.js';
 
 /**
  * A WAL checkpoint starts once this many WAL pages are waiting to be copied into the database. This is SQLite's own
@@ -28,6 +29,8 @@ export interface WalWorkerData {
   readonly file: string;
   /** SQL that configures the worker's connection. */
   readonly settings: string;
+  /** See WalSync.failed. */
+  readonly syncFailed: Int32Array;
 }
 
 /** The length of the WAL in pages, and how many of those have been copied into the database. */
@@ -48,6 +51,7 @@ export class WalCheckpointer {
 
   constructor(
     private readonly database: Database,
+    private readonly walSync: WalSync,
     private readonly clock: Clock,
     private readonly onFault: (error: Error) => void,
   ) {}
@@ -61,7 +65,7 @@ export class WalCheckpointer {
   poll(): void {
     if (this.#isCopying || this.clock.monotonicMs() < this.#retryAtMs) return;
     try {
-      this.#poll();
+      this.walSync.guard(() => this.#poll());
     } catch (error) {
       this.#failed(error as Error);
     }
@@ -70,6 +74,7 @@ export class WalCheckpointer {
   /** Stops the worker. Call this before closing the database. */
   async stop(): Promise<void> {
     await this.#worker?.terminate();
+    this.walSync.check();
   }
 
   #poll(): void {
@@ -98,13 +103,19 @@ export class WalCheckpointer {
   #startWorker(): Worker {
     const extension = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
     const url = new URL(`./wal-checkpoint-worker${extension}`, import.meta.url);
-    const workerData: WalWorkerData = { file: this.database.name, settings: FULL_SYNC };
+    const workerData: WalWorkerData = {
+      file: this.database.name,
+      settings: FULL_SYNC,
+      syncFailed: this.walSync.failed,
+    };
     const worker = new Worker(url, { workerData, name: 'checkpoint' })
       .on('message', () => (this.#isCopying = false))
       .on('error', (error) => {
         this.#isCopying = false;
         this.#worker = undefined;
-        this.#failed(error as Error);
+        // After a failed sync, poll() reports the failure.
+        if (this.walSync.hasFailed) this.poll();
+        else this.#failed(error as Error);
       });
     worker.unref();
     return worker;

@@ -6,7 +6,7 @@ import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import { encodeDataTransaction } from '../../../consensus/data-transaction.js';
 import { DATABASE_FILE } from '../../base/storage/data-files.js';
-import { syncContent, syncFile } from '../../../common/sync-file.js';
+import { syncOpenFile } from '../../../common/sync-file.js';
 
 vi.mock('../../../common/sync-file.js', { spy: true });
 
@@ -46,9 +46,7 @@ it.each([
   vi.clearAllMocks();
   await clock.during('the post is acknowledged', Promise.resolve(post(node)));
   // SQLite syncs a commit that writes something. If the commit writes nothing, the node must sync the WAL itself.
-  const isSynced =
-    [syncFile, syncContent].some((sync) => vi.mocked(sync).mock.calls.length > 0) ||
-    statSync(join(dataDir, LOG)).size > written;
+  const isSynced = vi.mocked(syncOpenFile).mock.calls.length > 0 || statSync(join(dataDir, LOG)).size > written;
   const left = afterPowerCut(dataDir, isSynced ? statSync(join(dataDir, LOG)).size : synced);
   expect(left.chain.hasTransaction(theirs.id)).toBe(true);
   left.close();

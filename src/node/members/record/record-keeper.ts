@@ -1,3 +1,4 @@
+import { SyncFailedError, rewriteInPlace } from '../../../common/sync-file.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Logger } from '../../base/common/logger.js';
 import type { SaveCounter } from './save-counter.store.js';
@@ -28,9 +29,7 @@ export class RecordKeeper {
     const databaseSaves = deps.counter.load();
     // Continue from the higher count, because either the record or the database may have been restored from a backup.
     this.#saves = Math.max(recordSaves, databaseSaves);
-    // The last process may have ended between writing the record and syncing it. Sync it now, because its votes are
-    // about to be relayed.
-    if (recordSaves > databaseSaves) deps.file?.sync();
+    if (loaded !== undefined && deps.file !== undefined) makeDurable(deps.file, recordSaves > databaseSaves);
     this.#isLastSaveComplete = loaded === undefined || (loaded.saves !== undefined && recordSaves <= databaseSaves);
   }
 
@@ -88,5 +87,20 @@ export class RecordKeeper {
       this.#failure = failure;
       return false;
     }
+  }
+}
+
+/**
+ * Writes a loaded record again, because its votes are about to be relayed. The last process may have ended before its
+ * sync or after a failed one, and another sync would not write the pages that a failed one has dropped.
+ * @param mayBeUnsynced whether the database has not counted the record's last save.
+ */
+function makeDurable(file: VoteFile, mayBeUnsynced: boolean): void {
+  try {
+    file.rewrite();
+  } catch (error) {
+    if (error instanceof SyncFailedError) throw error;
+    // A full disk must not prevent the start. The first save writes a new file in any case.
+    if (mayBeUnsynced) rewriteInPlace(file.path);
   }
 }

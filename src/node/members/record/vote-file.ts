@@ -1,6 +1,6 @@
 import { closeSync, fdatasyncSync, openSync, readFileSync, statSync, writeSync } from 'node:fs';
 import { z } from 'zod';
-import { replacePrivateFile, syncFile } from '../../../common/sync-file.js';
+import { checkSync, replacePrivateFile } from '../../../common/sync-file.js';
 import type { Hash } from '../../../consensus/codec.js';
 import type { VoteRecord } from '../../../consensus/finality.js';
 import type { SignedVote } from '../../../consensus/vote.js';
@@ -109,8 +109,9 @@ export class VoteFile {
     throw new ConfigError([`${this.path} is corrupt, or belongs to another network: ${advice}`]);
   }
 
-  sync(): void {
-    syncFile(this.path);
+  /** Copies the content into a new file. The save count stays the same, so an old record is still detected. */
+  rewrite(): void {
+    replacePrivateFile(this.path, readFileSync(this.path));
   }
 
   /** Returns once the record is on disk. */
@@ -132,7 +133,7 @@ export class VoteFile {
     const handle = openSync(this.path, 'r+');
     try {
       if (writeSync(handle, line, 0, line.length, space.offset) < line.length) throw new Error('incomplete write');
-      fdatasyncSync(handle);
+      checkSync(this.path, () => fdatasyncSync(handle));
       return { ...space, offset: space.offset + line.length };
     } finally {
       closeSync(handle);
