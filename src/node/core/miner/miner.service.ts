@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
 import type { TipChange } from '../chain/chain.events.js';
 import { ChainService } from '../chain/chain.service.js';
+import { BlockLog } from '../../base/common/block-log.js';
 import type { Clock } from '../../base/common/clock.js';
 import type { Service } from '../../base/common/lifecycle.js';
 import { EventHub, type EventSource } from '../../base/common/event-hub.js';
@@ -60,6 +61,7 @@ export class MinerService implements Service {
   readonly #events: EventHub<MinerEventMap>;
   #maxHashRate: number;
   readonly #log: Logger;
+  readonly #blockLog: BlockLog;
   readonly #policy: MiningPolicy;
   readonly #templates: TemplateSource;
   readonly #search: BlockSearch;
@@ -86,6 +88,7 @@ export class MinerService implements Service {
     this.#events = new EventHub(faults.report);
     this.#maxHashRate = blockchain.maxHashRate;
     this.#log = log.child({ module: 'miner' });
+    this.#blockLog = new BlockLog(this.#log, clock, 'Mined');
     this.#policy = new MiningPolicy({
       settings: blockchain,
       requests: this.#requests,
@@ -136,6 +139,7 @@ export class MinerService implements Service {
     this.setPaused('shutdown', true);
     this.#requests.rejectAll(new MinerStoppedError());
     await this.hasher.stop();
+    this.#blockLog.flush();
   }
 
   get status(): MinerStatus {
@@ -296,7 +300,7 @@ export class MinerService implements Service {
 
   readonly #onStored = (node: BlockNode, { entries }: SearchStarted): void => {
     this.#backoff.succeed();
-    this.#log.info({ height: node.height, hash: node.hash, entries }, `Mined block ${node.height}`);
+    this.#blockLog.write({ height: node.height, hash: node.hash, entries }, `Mined block ${node.height}`);
     this.#requests.onMined(node);
     this.#events.emit('found', { node, entries });
   };

@@ -67,6 +67,7 @@ export interface PeersParts {
   readonly sync: Sync;
   readonly entries: EntryGossip;
   readonly announcer: BlockAnnouncer;
+  readonly receiver: BlockReceiver;
   readonly repair: BlockRepair;
   readonly connections: Connections;
   readonly clockWatch: ClockWatch;
@@ -199,6 +200,6 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
     syncStatus: () => sync.status,
     failedSyncs: () => sync.failedRuns,
   });
-  const parts = { key, store, book, scoring, sync, entries, announcer, repair, connections };
+  const parts = { key, store, book, scoring, sync, entries, announcer, receiver, repair, connections };
   return { ...parts, clockWatch, wakeWatch, aloneReport, majority, views };
 }

@@ -103,12 +103,13 @@ export class PeersService implements Service {
 
   /** Ends the sessions before the servers close, because the gRPC server waits for open streams. */
   stop(): void {
-    const { aloneReport, connections, entries, announcer, repair, store, sync, wakeWatch } = this.#components;
+    const { aloneReport, connections, entries, announcer, receiver, repair, store, sync, wakeWatch } = this.#components;
     this.#extension.stop();
     aloneReport.stop();
     wakeWatch.stop();
     sync.stop();
     announcer.stop();
+    receiver.stop();
     entries.stop();
     repair.stop();
     connections.stop();

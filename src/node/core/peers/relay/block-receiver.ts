@@ -1,7 +1,7 @@
 import type { AcceptOutcome } from '../../chain/chain.events.js';
 import type { ChainService } from '../../chain/chain.service.js';
 import { nowSeconds, type Clock } from '../../../base/common/clock.js';
-import { LogLimiter } from '../../../base/common/log-limiter.js';
+import { BlockLog } from '../../../base/common/block-log.js';
 import type { Logger } from '../../../base/common/logger.js';
 import type { Turns } from '../../../base/common/turns.js';
 import type { Hash } from '../../../../consensus/codec.js';
@@ -30,8 +30,6 @@ const FAR_BEHIND = {
 };
 /** If one node accepts another's block within this time of the block's timestamp, their clocks are taken to agree. */
 const FRESH_SECONDS = 600;
-/** Maximum number of log lines about received blocks, per host and minute. */
-const MAX_BLOCK_LOG_LINES = 600;
 
 const [ACCEPTED, DUPLICATE, ORPHAN, REJECTED] = [
   Verdict_Result.RESULT_ACCEPTED,
@@ -91,11 +89,15 @@ export interface BlockReceiverDeps {
 export class BlockReceiver {
   readonly #deps: BlockReceiverDeps;
   readonly #order = new BlockOrder();
-  readonly #logLimiter: LogLimiter;
+  readonly #blockLog: BlockLog;
 
   constructor(deps: BlockReceiverDeps) {
     this.#deps = deps;
-    this.#logLimiter = new LogLimiter(deps.log, deps.clock);
+    this.#blockLog = new BlockLog(deps.log, deps.clock, 'Received');
+  }
+
+  stop(): void {
+    this.#blockLog.flush();
   }
 
   /**
@@ -245,14 +247,8 @@ export class BlockReceiver {
     peer.usefulAtMs = clock.monotonicMs();
     if (isFresh(header, clock)) ports.clockAgreed(peer);
     const { height } = outcome.node;
-    const line = {
-      level: 'info',
-      kind: 'blocks',
-      host: peer.session.remoteHost,
-      perHost: MAX_BLOCK_LOG_LINES,
-    } as const;
     const facts = { block: hash, height, outcome: outcome.kind, peer: peer.nodeId };
-    this.#logLimiter.write(line, facts, `Block ${height} from ${peer.nodeId}`);
+    this.#blockLog.write(facts, `Block ${height} from ${peer.nodeId}`);
     return ACCEPTED;
   }
 }
