@@ -95,6 +95,8 @@ export class Finality<V extends Vote> {
   #forgotten: number;
   /** A certificate whose block the node has to fetch. */
   #missing: Certificate<V> | undefined;
+  /** The newest commit certificate whose block was missing. Unlike `#missing`, no prepare certificate replaces it. */
+  #committed: Certificate<V> | undefined;
   /** Two conflicting votes for each member that has equivocated. */
   readonly evidence = new Map<string, readonly [V, V]>();
   /** A certificate that conflicts with this node's final block. The operators must resolve the conflict. */
@@ -141,6 +143,12 @@ export class Finality<V extends Vote> {
 
   get missing(): Certificate<V> | undefined {
     return this.#missing;
+  }
+
+  /** The newest block that is known to be final, if the node lacks it. */
+  get missingFinal(): Hash | undefined {
+    const { hash } = this.#committed && this.#committed.round > this.#final.round ? this.#committed : this.#final;
+    return this.#options.chain.node(hash) === undefined ? hash : undefined;
   }
 
   /** The votes that bring another node up to date. Sent on a new connection and to a peer that is behind. */
@@ -393,6 +401,7 @@ export class Finality<V extends Vote> {
     if (isOld) this.contradiction ??= found;
     else if (node === undefined) {
       if (round >= (this.#missing?.round ?? 0)) this.#missing = found;
+      if (kind === 'commit' && round > (this.#committed?.round ?? 0)) this.#committed = found;
     } else if (!this.#has(node, this.#final.hash)) this.contradiction ??= found;
     else {
       if (round > this.#certified.round) this.#certified = found;

@@ -18,6 +18,8 @@ export abstract class MemberStatus {
   abstract readonly warnings: readonly string[];
   /** Whether two final blocks contradict each other. */
   abstract readonly isSplit: boolean;
+  /** Whether this node lacks a final block, and not just for the moment that the block takes to arrive. */
+  abstract readonly isBehind: boolean;
 
   /** @throws HttpProblem 409 `log-split`, because this node may be on the losing branch. */
   abstract checkNotSplit(): void;

@@ -21,6 +21,8 @@ export interface MembersEventMap {
   readonly claim: MiningClaim;
   /** The member with this name is now the mining member. */
   readonly miner: string;
+  /** See MemberStatus.isBehind. */
+  readonly behind: boolean;
   /** The text of a new alarm. */
   readonly alarm: string;
 }

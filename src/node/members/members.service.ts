@@ -18,12 +18,14 @@ import type { ListSummary, MemberView, Members } from './members-schemas.js';
 import type { MembersEventMap } from './members.events.js';
 import type { MemberStatus } from './member-status.js';
 import type { Membership } from './membership.js';
+import { LagWatch } from './voting/lag-watch.js';
 
 /** Runs the members' part of a node. Without a member list nobody votes, and chain work alone selects the chain. */
 @Injectable()
 export class MembersService implements MemberStatus, Service {
   readonly events: EventSource<MembersEventMap>;
   readonly #watch: ListWatch | undefined;
+  readonly #lag: LagWatch | undefined;
 
   constructor(
     @Inject(NODE_CONFIG) config: NodeConfig,
@@ -39,6 +41,16 @@ export class MembersService implements MemberStatus, Service {
     const { list } = config.members;
     this.events = events;
     this.#watch = list && new ListWatch(list, { chain, clock, config, database, events, faults, log }, mempool);
+    const { membership } = this;
+    this.#lag =
+      membership &&
+      new LagWatch({
+        clock,
+        missingFinalBlock: () => membership.parts.voting.missingFinalBlock,
+        hasHeardMembers: () => membership.parts.voting.hasHeardMembers,
+        hasBlock: (hash) => chain.node(hash) !== undefined,
+        onChange: (isBehind) => events.emit('behind', isBehind),
+      });
   }
 
   /** Undefined in a network without members. */
@@ -76,6 +88,10 @@ export class MembersService implements MemberStatus, Service {
 
   get isSplit(): boolean {
     return this.membership?.parts.voting.contradiction !== undefined;
+  }
+
+  get isBehind(): boolean {
+    return this.#lag?.isBehind() ?? false;
   }
 
   get alarms(): readonly string[] {
@@ -142,9 +158,11 @@ export class MembersService implements MemberStatus, Service {
 
   start(): void {
     this.#watch?.start();
+    this.#lag?.start();
   }
 
   stop(): void {
+    this.#lag?.stop();
     this.#watch?.stop();
   }
 

@@ -14,6 +14,8 @@ import { Faults } from '../../base/common/faults.js';
 import { openDatabase, type Database } from '../../base/storage/database.js';
 import { HealthService } from './health.service.js';
 import { StorageWatch } from '../../base/storage/storage-watch.js';
+import type { MemberStatus } from '../../members/member-status.js';
+import type { MembersEvents } from '../../members/members.events.js';
 import { HealthStore } from './health.store.js';
 
 let clock: VirtualClock;
@@ -24,6 +26,7 @@ let faults: Faults;
 let sync: { height: number; targetHeight: number; isCatchingUp: boolean };
 let damagedBlocks: Map<BlockNode, BlockDamagedError>;
 let warnings: Warnings;
+let members: { events: MembersEvents; finalBlock?: BlockNode; isBehind: boolean };
 let health: HealthService;
 
 beforeEach(() => {
@@ -35,6 +38,7 @@ beforeEach(() => {
   sync = { height: 10, targetHeight: 10, isCatchingUp: false };
   damagedBlocks = new Map();
   warnings = new Warnings();
+  members = { events: new EventHub(faults.report), isBehind: false };
   const chain = { events: chainEvents, damagedBlocks } as unknown as ChainService;
   const peers = {
     events: peerEvents,
@@ -44,7 +48,16 @@ beforeEach(() => {
     },
   } as unknown as PeersService;
   const watch = new StorageWatch(database, clock, pino({ level: 'silent' }), faults);
-  health = new HealthService(clock, chain, peers, faults, new HealthStore(database), watch, warnings);
+  health = new HealthService(
+    clock,
+    chain,
+    peers,
+    faults,
+    new HealthStore(database),
+    watch,
+    warnings,
+    members as unknown as MemberStatus,
+  );
   health.start();
 });
 
@@ -90,6 +103,15 @@ describe('HealthService', () => {
     expect(health.reasons()).toEqual(['sync: 25 blocks behind']);
     sync = { height: 10, targetHeight: 35, isCatchingUp: false };
     expect(health.reasons()).toEqual([]);
+  });
+
+  it('ignores headers in a network with members, and is unready while final blocks are missing', () => {
+    health.setReady('listening', true);
+    members.finalBlock = { height: 10 } as BlockNode;
+    sync = { height: 10, targetHeight: 5000, isCatchingUp: true };
+    expect(health.reasons()).toEqual([]);
+    members.isBehind = true;
+    expect(health.reasons()).toEqual(['sync: this node lacks blocks that the members have made final']);
   });
 
   it('is unready after a fault until a later block is stored', () => {

@@ -9,6 +9,7 @@ import { Warnings } from '../../base/common/warnings.js';
 import { PeersService } from '../../core/peers/peers.service.js';
 import { DatabaseBusyError } from '../../base/storage/storage-errors.js';
 import { StorageWatch } from '../../base/storage/storage-watch.js';
+import { MemberStatus } from '../../members/member-status.js';
 import { HealthStore } from './health.store.js';
 
 const PROBE_PERIOD_MS = 5_000;
@@ -18,7 +19,7 @@ const PROBE_PERIOD_MS = 5_000;
  */
 const FAULT_HOLD_MS = 30_000;
 /**
- * The node is unready when it is more than this many blocks behind, because it is then syncing and its responses would
+ * A node without members is unready when it is more than this many blocks behind, because its responses would then
  * mislead. Being a few blocks behind is normal during gossip.
  */
 const MAX_BLOCKS_BEHIND = 24;
@@ -43,6 +44,7 @@ export class HealthService implements Service {
     private readonly store: HealthStore,
     private readonly watch: StorageWatch,
     private readonly moduleWarnings: Warnings,
+    private readonly members: MemberStatus,
   ) {}
 
   start(): void {
@@ -53,8 +55,10 @@ export class HealthService implements Service {
       this.setReady('storage', true);
     });
     this.peers.events.on('catchingUp', () => this.#checkSync());
+    this.members.events.on('behind', () => this.#checkSync());
     for (const name of ['damaged', 'repaired'] as const) this.chain.events.on(name, () => this.#checkBlocks());
     this.#checkBlocks();
+    this.#checkSync();
   }
 
   stop(): void {
@@ -120,6 +124,10 @@ export class HealthService implements Service {
   }
 
   #checkSync(): void {
+    // With members, blocks and headers cost nothing, so any peer could make the node look behind. Only votes count.
+    if (this.members.finalBlock !== undefined) {
+      return this.setReady('sync', !this.members.isBehind, 'this node lacks blocks that the members have made final');
+    }
     const { height, targetHeight } = this.peers.syncStatus();
     // Count the node as behind only while it is catching up. Knowing higher headers is not enough, because they may
     // belong to a branch whose blocks never arrive.

@@ -41,7 +41,7 @@ export class HealthController {
   @ApiOperation({
     summary: 'Check that the node is ready to serve requests',
     description:
-      'A node is ready when it is listening, its database accepts writes, and it is not catching up. Otherwise the response is 503, with all `reasons`. `warnings` lists problems that do not prevent the node from serving requests, such as a wrong clock.',
+      'A node is ready when it is listening, its database accepts writes, and it is not catching up (with members: it does not lack final blocks). Otherwise the response is 503, with all `reasons`. `warnings` lists problems that do not prevent the node from serving requests, such as a wrong clock.',
   })
   @ApiOkResponse({ description: 'The node is ready', standardSchema: healthSchema })
   ready(): Health {

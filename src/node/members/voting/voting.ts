@@ -55,6 +55,7 @@ export class Voting {
   #savedFinal: BlockNode;
   #isContradictionSaved: boolean;
   #isOverdue = false;
+  #hasHeardMembers = false;
   #update: 'idle' | 'running' | 'run again' = 'idle';
   #isStopped = false;
   #scanTimer: Timer | undefined;
@@ -113,6 +114,16 @@ export class Voting {
    */
   get missingBlock(): string | undefined {
     return this.#finality.missing?.hash;
+  }
+
+  /** The newest block that is known to be final, if this node lacks it. It may be the first block of this version. */
+  get missingFinalBlock(): Hash | undefined {
+    return this.#finality.missingFinal;
+  }
+
+  /** Whether a peer has sent votes or a member has responded in this version. */
+  get hasHeardMembers(): boolean {
+    return this.#hasHeardMembers;
   }
 
   /** Whether a list change is pending, which lasts until a block becomes final under the new list. */
@@ -175,6 +186,7 @@ export class Voting {
   /** Accepts votes whose signatures have been verified. Returns the unseen votes, which should be relayed. */
   accept(votes: readonly SignedVote[]): readonly SignedVote[] {
     if (votes.length === 0) return [];
+    this.#hasHeardMembers = true;
     const { chain, gate, pastVotes } = this.#deps;
     const unseen = this.#finality.addVotes(votes);
     if (this.#finality.contradiction !== undefined) {
@@ -192,6 +204,7 @@ export class Voting {
 
   /** Records that another member has sent all the votes that it knows. */
   noteResponse(member: string): void {
+    this.#hasHeardMembers = true;
     this.#deps.rebuild.noteResponse(member);
     this.#tryToCompleteRecord();
   }
