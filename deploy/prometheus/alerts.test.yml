@@ -1086,3 +1086,93 @@ tests:
       - eval_time: 13m
         alertname: MinichainClockOff
         exp_alerts: []
+
+  - name: reports a nearly full disk, but not a small empty one or a large one with space left
+    interval: 1m
+    input_series:
+      - series: minichain_disk_free_bytes{job="minichain",instance="node1:8091",node="node-1"}
+        values: 500000000x10
+      - series: minichain_disk_size_bytes{job="minichain",instance="node1:8091",node="node-1"}
+        values: 10000000000x10
+      - series: minichain_disk_free_bytes{job="minichain",instance="node2:8091",node="node-2"}
+        values: 900000000x10
+      - series: minichain_disk_size_bytes{job="minichain",instance="node2:8091",node="node-2"}
+        values: 1000000000x10
+      - series: minichain_disk_free_bytes{job="minichain",instance="node3:8091",node="node-3"}
+        values: 100000000000x10
+      - series: minichain_disk_size_bytes{job="minichain",instance="node3:8091",node="node-3"}
+        values: 2000000000000x10
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MinichainDiskSpaceLow
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: MinichainDiskSpaceLow
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: minichain
+              instance: node1:8091
+              node: node-1
+            exp_annotations:
+              summary: The disk of node-1 has only 5% free
+              description: When the disk is full, the node refuses posts and its member cannot vote. Enlarge the volume.
+              runbook: docs/alerts.md#minichaindiskspacelow
+
+  - name: reports a disk that will be full within a week despite a brief sync, but not during a download
+    interval: 1m
+    input_series:
+      - series: minichain_disk_full_in_seconds{job="minichain",instance="node1:8091",node="node-1"}
+        values: 302400x70
+      - series: minichain_sync_active{job="minichain",instance="node1:8091",node="node-1"}
+        values: 0x30 1 0x40
+      - series: minichain_disk_full_in_seconds{job="minichain",instance="node2:8091",node="node-2"}
+        values: 864000x70
+      - series: minichain_disk_full_in_seconds{job="minichain",instance="node3:8091",node="node-3"}
+        values: 3600x70
+      - series: minichain_sync_active{job="minichain",instance="node3:8091",node="node-3"}
+        values: 1x70
+    alert_rule_test:
+      - eval_time: 59m
+        alertname: MinichainDiskFillingUp
+        exp_alerts: []
+      - eval_time: 61m
+        alertname: MinichainDiskFillingUp
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: minichain
+              instance: node1:8091
+              node: node-1
+            exp_annotations:
+              summary: The disk of node-1 will be full in 3.5 days
+              description: All nodes store the same blocks, so disks of the same size fill up together. Enlarge the volumes.
+              runbook: docs/alerts.md#minichaindiskfillingup
+
+  - name: reports memory that stays near the limit, but not a short peak
+    interval: 1m
+    input_series:
+      - series: minichain_memory_used_bytes{job="minichain",instance="node1:8091",node="node-1"}
+        values: 900x10
+      - series: minichain_memory_limit_bytes{job="minichain",instance="node1:8091",node="node-1"}
+        values: 1000x10
+      - series: minichain_memory_used_bytes{job="minichain",instance="node2:8091",node="node-2"}
+        values: 300x3 950x2 300x5
+      - series: minichain_memory_limit_bytes{job="minichain",instance="node2:8091",node="node-2"}
+        values: 1000x10
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MinichainMemoryNearLimit
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: MinichainMemoryNearLimit
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: minichain
+              instance: node1:8091
+              node: node-1
+            exp_annotations:
+              summary: node-1 uses 90% of its memory limit
+              description: The kernel kills the node when it reaches the limit. The page cache is not counted.
+              runbook: docs/alerts.md#minichainmemorynearlimit

@@ -234,6 +234,40 @@ spec:
             description: The disk is full or failing, or the database is corrupt. See the node's log for the error.
             runbook: docs/alerts.md#minichaindiskerrors
 
+        # A tenth of a very large disk is still plenty.
+        - alert: MinichainDiskSpaceLow
+          expr: minichain_disk_free_bytes / minichain_disk_size_bytes < 0.1 and minichain_disk_free_bytes < 20e9
+          for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: The disk of {{ $labels.node }} has only {{ $value | humanizePercentage }} free
+            description: When the disk is full, the node refuses posts and its member cannot vote. Enlarge the volume.
+            runbook: docs/alerts.md#minichaindiskspacelow
+
+        # A node that downloads the chain fills its disk much faster than it will afterwards.
+        - alert: MinichainDiskFillingUp
+          expr: |
+            minichain_disk_full_in_seconds / 86400 < 7
+            unless on (job, instance) min_over_time(minichain_sync_active[5m]) == 1
+          for: 1h
+          labels:
+            severity: warning
+          annotations:
+            summary: The disk of {{ $labels.node }} will be full in {{ $value | printf "%.1f" }} days
+            description: All nodes store the same blocks, so disks of the same size fill up together. Enlarge the volumes.
+            runbook: docs/alerts.md#minichaindiskfillingup
+
+        - alert: MinichainMemoryNearLimit
+          expr: minichain_memory_used_bytes / minichain_memory_limit_bytes > 0.85
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: '{{ $labels.node }} uses {{ $value | humanizePercentage }} of its memory limit'
+            description: The kernel kills the node when it reaches the limit. The page cache is not counted.
+            runbook: docs/alerts.md#minichainmemorynearlimit
+
         - alert: MinichainEventLoopLag
           # Uses total stalled time, because a quantile would hide a one-second stall among hundreds of short iterations.
           expr: rate(minichain_event_loop_stalled_seconds_total[1m]) > 0.1

@@ -11,6 +11,7 @@ import { MemberStatus } from '../../members/member-status.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
 import { MinerService } from '../../core/miner/miner.service.js';
 import { PeersService } from '../../core/peers/peers.service.js';
+import { CapacityMetrics } from './capacity.metrics.js';
 import { HealthService } from './health.service.js';
 import { HealthStore } from './health.store.js';
 import { HealthController, MetricsController, StatusController } from './ops.controllers.js';
@@ -38,7 +39,7 @@ const statusQuery = {
 @Module({
   imports: [CoreModule, MembersModule, EventsModule],
   controllers: [HealthController, MetricsController, StatusController],
-  providers: [HealthService, HealthStore, OpsMetrics, statusQuery],
+  providers: [CapacityMetrics, HealthService, HealthStore, OpsMetrics, statusQuery],
   exports: [HealthService, OpsMetrics, StatusQuery],
 })
 export class OpsModule {
