@@ -16,8 +16,7 @@ import { MiningLead } from './mining/mining-lead.js';
 import { openRecord } from './record/open-record.js';
 import type { RecordKeeper } from './record/record-keeper.js';
 import type { RebuildState } from './record/record-rebuild.js';
-import { differsByOneMember, isPinned, pinnedListOf, type PinnedList } from './version-zero/pinned-list.js';
-import { digestOf } from './voting/voters.js';
+import { differsByOneMember, digestOf, isPinned, pinnedListOf, type PinnedList } from './version-zero/pinned-list.js';
 
 /** A member's signed response to this node's request for votes. */
 export interface MemberResponse extends ListStatus {
@@ -52,6 +51,7 @@ export class Membership {
   #parts: MemberParts;
   #wish: MemberFileIntent;
   #uninstalledRecovery: number | undefined;
+  #hasRepairFailed = false;
 
   /** @throws ConfigError if the vote record or the stored versions are corrupt. */
   constructor(
@@ -149,6 +149,7 @@ export class Membership {
   }
 
   start(): void {
+    this.#repairVersions();
     this.#deps.chain.useForkRule(this.#parts.voting.forkRule);
     this.#parts.voting.start();
   }
@@ -157,7 +158,7 @@ export class Membership {
     this.#parts.voting.stop();
   }
 
-  /** Checks members.txt for changes, and retries a handover that could not be saved. */
+  /** Checks members.txt for changes, and retries a handover or a copy of the versions that could not be saved. */
   poll(): void {
     if (this.version.number === 0) this.migration.poll();
     if (this.file.poll()) {
@@ -168,6 +169,7 @@ export class Membership {
       else if (this.version.number === 0) this.#deps.events.emit('version', this.version);
     }
     this.#handOver();
+    this.#repairVersions();
   }
 
   acceptResponse(response: MemberResponse): void {
@@ -241,6 +243,20 @@ export class Membership {
       versions: [...this.versions, versionOf(handover.proposal, handover.block.hash, handover.block.time)],
       commits: { ...this.#kept.commits, [this.version.id]: voting.finalCommits },
     });
+  }
+
+  #repairVersions(): void {
+    if (this.version.number === 0) return;
+    const { log } = this.#deps;
+    try {
+      if (this.#versionKeeper.repair()) log.info('Rewrote a lost or stale copy of the list versions');
+      this.#hasRepairFailed = false;
+    } catch (error) {
+      // The other copy is enough to carry on.
+      if (!this.#hasRepairFailed)
+        log.warn(`A copy of the list versions cannot be written: ${(error as Error).message}`);
+      this.#hasRepairFailed = true;
+    }
   }
 
   #saveAndEnter(kept: KeptVersions): void {

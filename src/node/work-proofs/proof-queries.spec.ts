@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import {
   acceptBatch,
   entry,
@@ -11,6 +11,7 @@ import {
   type TestChain,
 } from '../../../test/support/chain-builders.js';
 import { callerLeft } from '../base/common/caller-signal.js';
+import { LinkedNode } from '../../consensus/block-tree.js';
 import { createParams } from '../../consensus/params.js';
 import { Turns } from '../base/common/turns.js';
 import { AnchorQueries } from './anchors/anchor-queries.js';
@@ -76,6 +77,37 @@ describe('a JSON proof', () => {
     expect(node.chain.hasTransaction(own.id)).toBe(false);
     const text = JSON.stringify({ ...head, headers: read });
     expect(verifyJsonProof(text)).toMatchObject({ confirmations: 599, tip: { hash: blocks.at(-1)!.hash } });
+  });
+
+  it('looks at no later block until the headers are read', async () => {
+    const own = entry('here');
+    node = openChain();
+    acceptBatch(node.chain, mineChain(genesisNode(), 600, (index) => (index === 1 ? [own] : [])).blocks);
+    const [nodeAt, read] = [vi.spyOn(node.chain, 'nodeAt'), vi.spyOn(node.chain, 'getHeaderBytes')];
+    const { headers } = await queriesOf(node).json({ id: own.id, caller: staying });
+    const [first] = headers;
+    expect(first).toHaveLength(160);
+    expect(nodeAt.mock.calls.length).toBeLessThan(5);
+    expect(read.mock.calls).toEqual([[1, 256]]);
+  });
+
+  it('finds the headers by height, without walking down from the tip', async () => {
+    const own = entry('here');
+    node = openChain();
+    acceptBatch(node.chain, mineChain(genesisNode(), 600, (index) => (index === 1 ? [own] : [])).blocks);
+    const { headers } = await queriesOf(node).json({ id: own.id, caller: staying });
+    const walks = vi.spyOn(LinkedNode.prototype, 'towards');
+    expect([[...headers].length, walks.mock.calls.length]).toEqual([600, 0]);
+    walks.mockRestore();
+  });
+
+  it('is refused if it has more headers than verify accepts', async () => {
+    const own = entry('here');
+    node = openChain();
+    acceptBatch(node.chain, [mineOn(genesisNode(), [own])]);
+    vi.spyOn(node.chain, 'tip', 'get').mockReturnValue({ ...node.chain.tip, parent: undefined, height: 4_000_000 });
+    const proof = queriesOf(node).json({ id: own.id, caller: staying });
+    await expect(proof).rejects.toMatchObject({ status: 409, code: 'proof-too-long' });
   });
 
   it('takes several event-loop iterations for a full block, and is refused if the block is undone in between', async () => {

@@ -55,6 +55,7 @@ export class Voting {
   #savedFinal: BlockNode;
   #isContradictionSaved: boolean;
   #isOverdue = false;
+  #hasHeardMembers = false;
   #update: 'idle' | 'running' | 'run again' = 'idle';
   #isStopped = false;
   #scanTimer: Timer | undefined;
@@ -115,6 +116,16 @@ export class Voting {
     return this.#finality.missing?.hash;
   }
 
+  /** The newest block that is known to be final, if this node lacks it. It may be the first block of this version. */
+  get missingFinalBlock(): Hash | undefined {
+    return this.#finality.missingFinal;
+  }
+
+  /** Whether a peer has sent votes or a member has responded in this version. */
+  get hasHeardMembers(): boolean {
+    return this.#hasHeardMembers;
+  }
+
   /** Whether a list change is pending, which lasts until a block becomes final under the new list. */
   get isChangingList(): boolean {
     return this.#finality.lists.length > 1;
@@ -152,8 +163,10 @@ export class Voting {
     const { chain, rebuild } = this.#deps;
     this.#unsubscribe = [
       chain.events.on('tip', () => this.#run()),
-      chain.events.on('block', () => {
-        if (this.missingBlock !== undefined) this.#run();
+      chain.events.on('block', ({ outcome }) => {
+        // `tip` covers the active blocks, once per commit. A node that joins would otherwise run for every block.
+        const isActive = 'node' in outcome && chain.isActive(outcome.node);
+        if (this.missingBlock !== undefined && !isActive) this.#run();
       }),
     ];
     // While the vote record is incomplete, the node may not know all final blocks. It therefore stays on its branch,
@@ -173,6 +186,7 @@ export class Voting {
   /** Accepts votes whose signatures have been verified. Returns the unseen votes, which should be relayed. */
   accept(votes: readonly SignedVote[]): readonly SignedVote[] {
     if (votes.length === 0) return [];
+    this.#hasHeardMembers = true;
     const { chain, gate, pastVotes } = this.#deps;
     const unseen = this.#finality.addVotes(votes);
     if (this.#finality.contradiction !== undefined) {
@@ -190,6 +204,7 @@ export class Voting {
 
   /** Records that another member has sent all the votes that it knows. */
   noteResponse(member: string, hasLostVotes: boolean): void {
+    this.#hasHeardMembers = true;
     this.#deps.rebuild.noteResponse(member, hasLostVotes);
     this.#tryToCompleteRecord();
   }
@@ -226,9 +241,7 @@ export class Voting {
   #onTimeout(): void {
     const { alarms, chain, events, rebuild } = this.#deps;
     if (this.missingBlock !== undefined && chain.pinnedBlockConflict !== undefined) {
-      alarms.raise(
-        `a pinned block of this node (blockchain.checkpoints) contradicts the members: ${chain.pinnedBlockConflict}`,
-      );
+      alarms.raisePinnedBlockConflict(chain.pinnedBlockConflict);
     }
     this.#isOverdue = !this.isTipFinal || this.missingBlock !== undefined;
     events.emit('overdue', undefined);
