@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process';
-import { closeSync, openSync, statSync, writeFileSync, writeSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { overwrittenLeaf } from '../support/damage.js';
 import { LAUNCHER } from '../support/launcher.js';
 import { converged, entriesOf, type NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';
@@ -43,11 +44,8 @@ describe('a data directory', () => {
     expect(await one.kill('SIGTERM')).toBe(0);
 
     const file = join(one.dataDir, 'node.db');
-    const handle = openSync(file, 'r+');
-    // Overwrite enough pages to hit the tree itself. A running node would repair corruption that affects only an entry.
-    const garbage = Buffer.alloc(4096 * 12, 0xab);
-    writeSync(handle, garbage, 0, garbage.length, 4096 * Math.floor(statSync(file).size / 4096 / 2));
-    closeSync(handle);
+    // Corrupt a page of the table itself. A running node would repair corruption that affects only an entry.
+    overwrittenLeaf('blocks')(file);
     const output = await failToStart(one);
     expect(output).toContain(`database ${file} is corrupt`);
     expect(output).toContain('minichain reindex');

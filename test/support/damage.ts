@@ -43,6 +43,18 @@ export function overwrittenPage(text: string): Damage {
   };
 }
 
+/** Overwrites the middle one of the pages that hold the rows of this table. */
+export function overwrittenLeaf(table: string): Damage {
+  return (file) => {
+    const database = new Connection(file);
+    const sql = "SELECT pageno FROM dbstat WHERE name = ? AND pagetype = 'leaf' ORDER BY path";
+    const pages = database.prepare<[string], number>(sql).pluck().all(table);
+    database.close();
+    const end = pages[pages.length >> 1]! * PAGE_BYTES;
+    writeFileSync(file, readFileSync(file).fill(0xab, end - PAGE_BYTES, end));
+  };
+}
+
 /** Breaks the overflow chain of the long row that contains this text, by pointing it at a page that does not exist. */
 export function brokenRow(text: string): Damage {
   return (file) => {
