@@ -11,7 +11,7 @@ const entry = new URL('../dist/bundle/main.js', import.meta.url);
  */
 const LESS_MEMORY = '--max-semi-space-size=4';
 /** These commands run under the node's memory limit, and may work through the whole chain. */
-const LONG_RUNNING = ['start', 'reindex', 'restore'];
+const LONG_RUNNING = ['start', 'check-data', 'reindex', 'restore'];
 
 /** An installation from git is built by an install script, which npm skips with `ignore-scripts`. */
 const NOT_BUILT =
