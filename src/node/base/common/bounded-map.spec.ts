@@ -1,3 +1,5 @@
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { SeededRandom, chooseSeed } from '../../../../test/support/seeded-random.js';
 import { BoundedMap } from './bounded-map.js';
@@ -10,6 +12,20 @@ describe('BoundedMap', () => {
     map.set('a', 3);
     map.set('c', 4);
     expect([map.get('a'), map.has('b'), map.get('c'), map.size]).toEqual([3, false, 4, 2]);
+  });
+
+  it('keeps its memory when the same keys are set again and again', () => {
+    setFlagsFromString('--expose-gc');
+    const collectGarbage = runInNewContext('gc') as () => void;
+    const map = new BoundedMap<number, number>(64);
+    const heapAfter = (count: number) => {
+      for (let step = 0; step < count; step++) map.set(step < 100 ? step : 99 - (step % 8), step);
+      collectGarbage();
+      return process.memoryUsage().heapUsed;
+    };
+    const before = heapAfter(100);
+    expect(heapAfter(1_000_000) - before).toBeLessThan(10_000_000);
+    expect(map.size).toBe(64);
   });
 
   const seed = chooseSeed();

@@ -5,7 +5,8 @@
  */
 export class BoundedMap<K, V> {
   readonly #entries = new Map<K, V>();
-  readonly #oldest = this.#entries.keys();
+  #oldest: MapIterator<K> | undefined;
+  #deletedSinceEviction = 0;
 
   /** @param capacity maximum number of entries, at least 1. */
   constructor(private readonly capacity: number) {}
@@ -24,12 +25,17 @@ export class BoundedMap<K, V> {
 
   /** Sets the value and makes the key the newest, even if the key was already present. */
   set(key: K, value: V): void {
-    this.#entries.delete(key);
-    if (this.#entries.size >= this.capacity) this.#entries.delete(this.#oldest.next().value!);
+    this.delete(key);
+    if (this.#entries.size >= this.capacity) {
+      this.#oldest ??= this.#entries.keys();
+      this.#entries.delete(this.#oldest.next().value!);
+      this.#deletedSinceEviction = 0;
+    }
     this.#entries.set(key, value);
   }
 
   delete(key: K): void {
-    this.#entries.delete(key);
+    // Deletions make the map replace its table, and an iterator keeps every old table alive until it advances.
+    if (this.#entries.delete(key) && ++this.#deletedSinceEviction > this.capacity) this.#oldest = undefined;
   }
 }
