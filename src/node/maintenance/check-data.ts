@@ -6,9 +6,10 @@ import { isEntry } from '../../consensus/transaction.js';
 import { BlockDamagedError } from '../core/chain/store/block-damaged-error.js';
 import { ChainStore } from '../core/chain/store/chain.store.js';
 import { BlockHashStore } from '../core/chain/tree/block-hashes.store.js';
+import { HeaderSearch, type LinkedHeader } from '../core/chain/tree/header-search.js';
 import { PageLinks, keyOfHash } from '../core/chain/tree/page-links.js';
 import { PageLinksStore } from '../core/chain/tree/page-links.store.js';
-import { readLinks, type LinkedHeader } from '../core/chain/tree/read-links.js';
+import { PageSummaryStore } from '../core/chain/tree/page-summary.store.js';
 import { TREE_SIZES } from '../core/chain/tree/tree-sizes.js';
 import { MempoolStore } from '../core/mempool/mempool.store.js';
 import { openToRead } from '../base/storage/backup.js';
@@ -28,7 +29,7 @@ export interface DataCheck {
 
 /**
  * Checks that each stored block matches its header, that each header has a stored parent and valid proof of work, and
- * that the derived data (the tip and the indexes) matches the blocks. The check is read-only, so a node may be
+ * that the derived data (tip, entry index, tree pages and block hashes) matches the blocks. The check is read-only, so a node may be
  * running on the database.
  * @param onProgress called periodically with the number of blocks checked.
  * @throws DatabaseDamagedError if anything other than individual blocks is corrupt; BackupError if the database cannot
@@ -57,15 +58,20 @@ async function checkBlocks(database: Database, onProgress: (done: number, total:
   const [tip, { file, indexedTo, lastId }] = [store.loadTip(), store];
   if (tip === undefined || lastId === 0) throw new DatabaseDamagedError(file, 'it contains no chain');
   const { pageBlocks } = TREE_SIZES;
+  // A database that only an earlier release has used lacks the summaries.
+  const summaries = tableNames(database).includes('tree_heights')
+    ? new PageSummaryStore(database, pageBlocks)
+    : undefined;
+  const search = new HeaderSearch(store, summaries, pageBlocks);
   const tree = new TreeCheck(database, lastId);
   const damaged: BlockDamagedError[] = [];
   let blocks = 0;
   let reportMs = performance.now();
   for (let number = 0; number * pageBlocks <= lastId; number++) {
-    const headers = readLinks(store, number * pageBlocks, (number + 1) * pageBlocks);
+    const headers = search.linkPage(number);
     for (const header of headers) {
       try {
-        checkBlock(header, store, indexedTo);
+        checkBlock(header, store, search, indexedTo);
       } catch (error) {
         if (!(error instanceof BlockDamagedError)) throw error;
         damaged.push(error);
@@ -88,10 +94,10 @@ async function checkBlocks(database: Database, onProgress: (done: number, total:
 }
 
 /** @throws BlockDamagedError */
-function checkBlock(header: LinkedHeader, store: ChainStore, indexedTo: number): void {
+function checkBlock(header: LinkedHeader, store: ChainStore, search: HeaderSearch, indexedTo: number): void {
   const { bits, hash, height, id, parentId } = header;
   // A block comes after its parent, so an earlier copy would lie between the two.
-  if (parentId !== undefined && parentId + 1 < id && store.findId(hash, height, parentId + 1, id) !== undefined) {
+  if (parentId !== undefined && parentId + 1 < id && search.findLikely(hash, height, id) !== undefined) {
     throw new DatabaseDamagedError(store.file, `block ${hash} is stored twice`);
   }
   const node = { ...header, parent: undefined, chainWork: 0n };

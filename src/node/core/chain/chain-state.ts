@@ -6,6 +6,9 @@ import type { BlockIndex } from './tree/block-index.js';
 import type { HashIndex } from './tree/hash-index.js';
 import type { TreePages } from './tree/tree-pages.js';
 
+/** idsContaining() remembers its result for the blocks at the multiples of this height. */
+const VERDICT_SPACING = 256;
+
 export interface ChainStateParts {
   readonly pages: TreePages;
   readonly hashes: HashIndex;
@@ -80,6 +83,26 @@ export class ChainState {
     }
     if (at === undefined || at.height < ancestor.height) return false;
     return at.height === ancestor.height ? at.hash === ancestor.hash : this.isActive(ancestor);
+  }
+
+  /**
+   * Like contains(), for many stored blocks. It creates no nodes, and walks a branch that they share only once.
+   * @returns the ids of the blocks that contain `ancestor`.
+   */
+  idsContaining(ids: readonly number[], ancestor: BlockNode): number[] {
+    const verdicts = new Map<number, boolean>();
+    return ids.filter((startId) => {
+      const passed: number[] = [];
+      let id = startId;
+      let height = this.pages.of(id).heightOf(id);
+      for (; height > ancestor.height && !verdicts.has(id) && this.#active.idAt(height) !== id; height--) {
+        if (height % VERDICT_SPACING === 0) passed.push(id);
+        id = this.pages.of(id).links.parentOf(id);
+      }
+      const verdict = verdicts.get(id) ?? (height > ancestor.height ? this.isActive(ancestor) : id === ancestor.id);
+      for (const each of passed) verdicts.set(each, verdict);
+      return verdict;
+    });
   }
 
   locator(): Hash[] {

@@ -59,6 +59,7 @@ export class ChainWriter {
   readonly #options: ChainWriterOptions;
   /** Background job that writes buffered entry index rows and the unsaved parts of the tree. */
   readonly #catchingUp: SteppedJob;
+  #failure: Error | undefined;
   #indexTimer: Timer | undefined;
 
   constructor(options: ChainWriterOptions) {
@@ -159,12 +160,9 @@ export class ChainWriter {
     const { log, state } = this.#options;
     const parent = first.parent!;
     const final = this.forkRule.final() ?? parent;
-    const tips = state.tree.tipsFrom(final.height < parent.height ? final.chainWork : parent.chainWork);
-    const tip = this.#best(
-      parent,
-      latest,
-      tips.filter((other) => !state.contains(other, first)),
-    );
+    const ids = state.pages.tipsFrom(final.chainWork < parent.chainWork ? final.chainWork : parent.chainWork);
+    const left = new Set(state.idsContaining(ids, first));
+    const tip = this.#best(parent, latest, state.tree.byIds(ids.filter((id) => !left.has(id))));
     log.warn({ height: first.height }, `Blocks from ${first.height} on ${reason}: they leave the chain`);
     this.#moveTo(tip);
   }
@@ -188,11 +186,14 @@ export class ChainWriter {
    */
   #liveTips(final: BlockNode | undefined): BlockNode[] {
     const { state } = this.#options;
-    const tips = state.tree.tipsFrom((final ?? state.tip).chainWork);
-    if (final === undefined) return tips;
-    const dead = tips.filter((tip) => this.#deadTips.has(tip.id) || !state.contains(tip, final));
-    this.#deadTips = new Set(dead.map(({ id }) => id));
-    return tips.filter(({ id }) => !this.#deadTips.has(id));
+    if (final === undefined) return state.tree.tipsFrom(state.tip.chainWork);
+    const ids = state.pages.tipsFrom(final.chainWork);
+    const live = state.idsContaining(
+      ids.filter((id) => !this.#deadTips.has(id)),
+      final,
+    );
+    this.#deadTips = new Set(ids).difference(new Set(live));
+    return state.tree.byIds(live);
   }
 
   /**
@@ -235,9 +236,22 @@ export class ChainWriter {
       store.saveTip(change.tip);
       events.emitOrThrow('committing', change);
     };
-    this.#reporting(() => store.transact(commit, durability));
-    draft.apply();
+    this.#reporting(() => {
+      if (this.#failure !== undefined) throw this.#failure;
+      store.transact(commit, durability);
+      this.#apply(draft);
+    });
     return change;
+  }
+
+  /** A failed read of the index leaves the memory behind the disk. Further writes could then store a block twice. */
+  #apply(draft: Draft): void {
+    try {
+      draft.apply();
+    } catch (cause) {
+      const reason = `the block index could not be updated (${(cause as Error).message}): restart the node`;
+      throw (this.#failure = new Error(reason, { cause }));
+    }
   }
 
   /**

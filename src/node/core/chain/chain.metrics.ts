@@ -141,6 +141,8 @@ function comparisonBlock(chain: ChainGauges, now: number): BlockNode {
   const past = now - PROPAGATION_SECONDS;
   const until = past - (past % COMPARED_EVERY_SECONDS);
   let { height } = chain.tip;
+  // Do not walk the whole chain if the clock is years behind.
+  if (chain.timeAt(0) > until) height = 0;
   while (height > 0 && chain.timeAt(height) > until) height--;
   return chain.nodeAt(height) ?? chain.tip;
 }

@@ -6,12 +6,12 @@ const MAX_WALK = 1_000;
 
 /**
  * Returns the earliest of the recent active blocks whose time is after `latest`. A block is recent if it is among the
- * last `span` blocks, or among the `span` blocks before another such block.
+ * last `span` blocks, or less than `span` blocks before another such block.
  */
 export function firstFromFuture(state: ChainState, latest: number, span: number): BlockNode | undefined {
   const top = state.tip.height;
   let first: number | undefined;
-  for (let height = top; height > 0 && height >= (first ?? top + 1) - span; height--) {
+  for (let height = top; height > 0 && height > (first ?? top) - span; height--) {
     if (state.timeAt(height) <= latest) continue;
     if (top - height >= MAX_WALK) return state.nodeAt(firstHeightAfter(state, latest, height));
     first = height;

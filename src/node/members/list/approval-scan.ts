@@ -9,6 +9,7 @@ import {
 } from '../../../consensus/membership/approvals.js';
 import { PROPOSAL_PREFIX, inForce, type ListVersions, type Proposal } from '../../../consensus/membership/version.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
+import { activeAncestor } from '../../core/chain/views/active-ancestor.js';
 import type { StoredText } from '../../base/storage/stored-text.js';
 
 /** Limits on the blocks and bytes that are read in one event-loop iteration. */
@@ -110,8 +111,7 @@ export class ApprovalScan {
     if (this.#position === undefined || this.chain.isActive(this.#position)) return;
     this.#handover = undefined;
     this.#marks = this.#marks.filter(({ block }) => this.chain.isActive(block));
-    if (this.#marks.length === 0) this.#position = undefined;
-    while (this.#position !== undefined && !this.chain.isActive(this.#position)) this.#position = this.#position.parent;
+    this.#position = this.#marks.length === 0 ? undefined : activeAncestor(this.chain, this.#position);
   }
 
   #begin(): void {

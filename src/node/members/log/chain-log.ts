@@ -5,6 +5,7 @@ import { checkpointText } from '../../../consensus/proofs/log/checkpoint.js';
 import { appendHashes, leafHashes, treeRoot } from '../../../consensus/proofs/log/log-tree.js';
 import { skipTransaction } from '../../../consensus/transaction.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
+import { activeAncestor } from '../../core/chain/views/active-ancestor.js';
 import type { LogStore } from './log.store.js';
 
 /** One call of `grow` appends whole blocks until it has added at least this many bytes of leaves. */
@@ -52,8 +53,7 @@ export class ChainLog {
    */
   grow(to: number): void {
     const { chain, store } = this;
-    let last = this.#last;
-    while (last !== undefined && !chain.isActive(last)) last = last.parent;
+    const last = this.#last && activeAncestor(chain, this.#last);
     const from = last?.height ?? -1;
     store.transact(() => {
       const size = store.sizeAt(from);

@@ -3,6 +3,7 @@ import type { Logger } from '../../../base/common/logger.js';
 import { count, percent } from '../../../../common/words.js';
 import type { ConsensusParams } from '../../../../consensus/params.js';
 import type { Database } from '../../../base/storage/database.js';
+import { translatingCorruption, translatingDiskErrors } from '../../../base/storage/storage-errors.js';
 import type { TreeSizes } from '../tree/tree-sizes.js';
 import { chainLoading, type LoadProgress, type StoredChain } from './load-chain.js';
 
@@ -27,10 +28,11 @@ export async function loadChainIncrementally(
   report: LoadingReport,
   sizes?: TreeSizes,
 ): Promise<StoredChain> {
+  const file = database.name;
   const loading = chainLoading(database, params, nowMs, sizes);
   try {
     for (let endMs = performance.now() + SLICE_MS; ;) {
-      const { done, value } = loading.next();
+      const { done, value } = translatingDiskErrors(file, () => translatingCorruption(file, () => loading.next()));
       if (done === true) return value;
       if (performance.now() < endMs) continue;
       report(describe(value));

@@ -11,7 +11,7 @@ export class BlockIndex {
   #topHeight: number;
   #lastUsedId = 0;
 
-  /** Both parts must be loaded. */
+  /** Call load() on `pages` and `hashes` first. */
   constructor(
     private readonly pages: TreePages,
     private readonly hashes: HashIndex,
@@ -40,14 +40,18 @@ export class BlockIndex {
     return this.#nodes.add(new LinkedNode(fields, undefined));
   }
 
+  byIds(ids: readonly number[]): BlockNode[] {
+    return ids.flatMap((id) => this.byId(id) ?? []);
+  }
+
   /** All blocks at this height, in order of arrival. */
   at(height: number): BlockNode[] {
-    return height < 0 ? [] : this.#nodesOf(this.pages.idsAt(height));
+    return height < 0 ? [] : this.byIds(this.pages.idsAt(height));
   }
 
   /** The tips of the branches with at least this work, including the active one, in order of arrival. */
   tipsFrom(chainWork: bigint): BlockNode[] {
-    return this.#nodesOf(this.pages.tipsFrom(chainWork));
+    return this.byIds(this.pages.tipsFrom(chainWork));
   }
 
   /** Returns the id of the ancestor at `height`, or 0 below the genesis block. Creates no nodes on the way. */
@@ -79,9 +83,5 @@ export class BlockIndex {
       if (links.has(id) && links.keyOf(id) === key && links.hashOf(id) === hash) return id;
     }
     return undefined;
-  }
-
-  #nodesOf(ids: readonly number[]): BlockNode[] {
-    return ids.flatMap((id) => this.byId(id) ?? []);
   }
 }

@@ -1,4 +1,5 @@
 import type { Hash } from '../../../../consensus/codec.js';
+import { finishNow } from '../../../../consensus/steps.js';
 import type { Database } from '../../../base/storage/database.js';
 import type { ChainStore } from '../store/chain.store.js';
 import { WaitingRows } from '../store/entry-rows.js';
@@ -78,14 +79,15 @@ export class HashIndex {
   saveStep(): void {
     const batch = this.#batch;
     if (batch === undefined) {
-      Array.from(this.#readBatch(this.#lastId));
+      finishNow(this.#readBatch(this.#lastId));
       this.#buffer = new WaitingRows();
       return;
     }
     batch.writeStep(STEP_ROWS, (rows, isLast) =>
       this.store.transact(() => {
         this.#table.add(rows);
-        if (isLast) this.#table.saveIndexed(batch.lastId);
+        // Every step saves the progress, because the stored value is stale if the table was emptied.
+        this.#table.saveIndexed(isLast ? batch.lastId : this.#writtenId);
       }, 'soon'),
     );
     if (!batch.isWritten) return;

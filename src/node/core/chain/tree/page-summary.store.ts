@@ -20,9 +20,15 @@ export class PageSummaryStore {
     this.#statements = prepareStatements(database);
   }
 
-  /** Pages are saved in order, so all lower numbers are saved. Returns 0 if one of the three tables has been emptied. */
+  /** Pages are saved in order, so all lower numbers are saved. */
   loadCount(): number {
     return (this.#statements.lastPage.get() ?? -1) + 1;
+  }
+
+  /** Reports whether the tables cover at most `maxCount` pages, and none of them has been emptied on its own. */
+  isPlausible(maxCount: number): boolean {
+    const count = this.loadCount();
+    return count === 0 || (count <= maxCount && this.#statements.hasRows.get() === 1);
   }
 
   /** Returns undefined if the bases are missing or corrupt. */
@@ -38,7 +44,7 @@ export class PageSummaryStore {
     return translatingCorruption(this.database.name, () => this.#statements.pagesOfBand.all(this.#bandOf(height)));
   }
 
-  /** Returns the numbers of the pages among which the highest block is. */
+  /** Returns the numbers of the pages that may contain the highest block. */
   topPages(): number[] {
     return this.#statements.pagesOfBand.all(this.#statements.topBand.get() ?? 0);
   }
@@ -81,10 +87,9 @@ function sortable(chainWork: bigint): string {
 
 function prepareStatements(database: Database) {
   return {
-    lastPage: database
-      .prepare<[], number | null>(
-        'SELECT max(number) FROM tree_bases WHERE EXISTS (SELECT 1 FROM tree_heights) AND EXISTS (SELECT 1 FROM tree_tips)',
-      )
+    lastPage: database.prepare<[], number | null>('SELECT max(number) FROM tree_bases').pluck(),
+    hasRows: database
+      .prepare<[], number>('SELECT EXISTS (SELECT 1 FROM tree_heights) AND EXISTS (SELECT 1 FROM tree_tips)')
       .pluck(),
     bases: database.prepare<[number], { crc: number; bases: string }>(
       'SELECT crc, bases FROM tree_bases WHERE number = ?',

@@ -3,10 +3,10 @@ import { BoundedMap } from '../../../base/common/bounded-map.js';
 import type { Database } from '../../../base/storage/database.js';
 import { DatabaseDamagedError } from '../../../base/storage/storage-errors.js';
 import type { ChainStore } from '../store/chain.store.js';
+import { HeaderSearch } from './header-search.js';
 import { PageLinks, type Link } from './page-links.js';
 import { PageLinksStore } from './page-links.store.js';
 import { PageSummaryStore } from './page-summary.store.js';
-import { readLinks } from './read-links.js';
 import { TreePage, type Bases } from './tree-page.js';
 import type { TreeSizes } from './tree-sizes.js';
 
@@ -45,8 +45,7 @@ export class TreePages {
   *load(): Generator<number, void> {
     const { lastId } = this.store;
     const last = this.#numberOf(lastId);
-    // Summaries of more pages than there are cannot belong to these blocks.
-    if (this.#summaries.loadCount() > last) this.store.transact(() => this.#summaries.clear(), 'soon');
+    if (!this.#summaries.isPlausible(last)) this.store.transact(() => this.#summaries.clear(), 'soon');
     this.#savedCount = this.#summaries.loadCount();
     for (let number = this.#savedCount; number <= last; number++) {
       const links = (number < last ? this.#links.load(number) : undefined) ?? this.#linksFromHeaders(number);
@@ -171,7 +170,7 @@ export class TreePages {
   #linksFromHeaders(number: number): PageLinks {
     const { file } = this.store;
     const page = new PageLinks(number, this.sizes.pageBlocks);
-    const headers = readLinks(this.store, page.firstId, page.endId);
+    const headers = new HeaderSearch(this.store, this.#summaries, this.sizes.pageBlocks).linkPage(number);
     const parents = new Set(headers.map(({ parentId }) => parentId));
     for (const { id, hash, parentId, time, bits } of headers) {
       if (parentId === undefined) throw new DatabaseDamagedError(file, `the parent of block ${hash} is missing`);

@@ -27,6 +27,7 @@ import { ChainState } from '../chain-state.js';
 import { ChainStore } from '../store/chain.store.js';
 import { loadChain } from '../store/load-chain.js';
 import { PageLinksStore } from './page-links.store.js';
+import { TreePages } from './tree-pages.js';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -82,7 +83,8 @@ class Rig {
   }
 }
 
-function expectSameTree(rig: Rig, { chain }: TestChain = rig.node): void {
+function expectSameTree(rig: Rig): void {
+  const { chain } = rig.node;
   const { nodes, tips } = rig.tree;
   const { tip } = rig;
   expect(fieldsOf(chain.tip)).toBe(fieldsOf(tip));
@@ -116,6 +118,16 @@ function expectSameTips(rig: Rig): void {
   for (const work of [0n, rig.tip.chainWork / 2n]) {
     const expected = rig.tree.tips.filter(({ chainWork }) => chainWork >= work);
     expect(state.tree.tipsFrom(work).map(fieldsOf)).toEqual(expected.map(fieldsOf));
+  }
+  const tips = state.tree.tipsFrom(0n);
+  for (const ancestor of rig.tree.nodes.map(({ hash }) => state.node(hash)!)) {
+    const expected = tips.filter((tip) => ancestorAt(tip, ancestor.height) === ancestor).map(({ id }) => id);
+    expect(
+      state.idsContaining(
+        tips.map(({ id }) => id),
+        ancestor,
+      ),
+    ).toEqual(expected);
   }
 }
 
@@ -191,6 +203,37 @@ describe('the block index with a tiny cache', () => {
     expect(load.mock.calls.length).toBeLessThan(8);
   });
 
+  it('leaves the newest hashes of released data to the background', async () => {
+    const rig = new Rig();
+    rig.grow(rig.tip, 70);
+    rig.restart(AS_RELEASED);
+    expect(rig.count('SELECT count(*) FROM block_hashes')).toBe(71 - TINY_TREE.migratedHashes);
+    await rig.clock.advance(1_000);
+    expect(rig.count('SELECT count(*) FROM block_hashes')).toBe(71);
+  });
+
+  it('does not scan the chain for the distant parents of the last blocks', async () => {
+    const rig = new Rig();
+    rig.grow(rig.tip, 100);
+    for (const height of [5, 30]) rig.grow(rig.tree.nodes[height]!, 1);
+    await rig.clock.advance(100_000);
+    const findId = vi.spyOn(ChainStore.prototype, 'findId');
+    onTestFinished(() => findId.mockRestore());
+    rig.restart();
+    expect(Math.max(...findId.mock.calls.map(([, , firstId, endId]) => endId - firstId))).toBe(TINY_TREE.pageBlocks);
+  });
+
+  it('stores nothing more after it could not update its memory, until a restart', () => {
+    const rig = new Rig();
+    vi.spyOn(TreePages.prototype, 'add').mockImplementationOnce(() => {
+      throw new Error('read error');
+    });
+    expect(() => rig.grow(rig.tip, 3)).toThrow('restart the node');
+    expect(() => acceptBatch(rig.node.chain, [mineOn(rig.tree.genesis, [], { params })])).toThrow('restart the node');
+    rig.restart();
+    expectSameTree(rig);
+  });
+
   it('writes corrupt pages again', async () => {
     const rig = new Rig();
     rig.grow(rig.tip, 60);
@@ -213,13 +256,14 @@ describe('the block index with a tiny cache', () => {
     expect(() => expectSameTree(rig)).toThrow(/parent of block \w+ is missing/);
   });
 
-  it('survives a kill after any commit of a migration', async () => {
+  it.each([AS_RELEASED, ...DAMAGE])('survives a kill after any commit of the start after: %s', async (sql) => {
     const rig = new Rig();
     rig.grow(rig.tip, 20);
     rig.grow(rig.tree.nodes[5]!, 50);
+    await rig.clock.advance(1_000);
     rig.node.close();
     const copies: string[] = [];
-    new Sqlite(join(rig.dataDir, DATABASE_FILE)).exec(AS_RELEASED).close();
+    new Sqlite(join(rig.dataDir, DATABASE_FILE)).exec(sql).close();
     const transact = Reflect.get(ChainStore.prototype, 'transact');
     const spy = vi.spyOn(ChainStore.prototype, 'transact').mockImplementation(function (this: ChainStore, ...args) {
       transact.apply(this, args);
@@ -227,13 +271,16 @@ describe('the block index with a tiny cache', () => {
       cpSync(rig.dataDir, copies.at(-1)!, { recursive: true });
     });
     rig.node = rig.open();
-    expect(rig.count('SELECT count(*) FROM block_hashes')).toBe(71 - TINY_TREE.migratedHashes);
     expectSameTree(rig);
     await rig.clock.advance(1_000);
     spy.mockRestore();
     expect(rig.count('SELECT count(*) FROM block_hashes')).toBe(71);
-    expect(copies.length).toBeGreaterThan(10);
-    for (const copy of copies) expectSameTree(rig, rig.open(copy));
+    expect(copies).not.toEqual([]);
+    for (const copy of copies) {
+      rig.node = rig.open(copy);
+      expectSameTree(rig);
+      expectSameTips(rig);
+    }
   });
 
   it('follows a reorganisation that an earlier release made without updating the index', async () => {
@@ -262,13 +309,13 @@ describe('the block index with a tiny cache', () => {
     rig.grow(trunk[10]!, 40);
     const rival = rig.grow(trunk[27]!, 1);
     chain.follow();
-    const contains = vi.spyOn(ChainState.prototype, 'contains');
+    const contains = vi.spyOn(ChainState.prototype, 'idsContaining');
     onTestFinished(() => contains.mockRestore());
     isBetter.mockClear();
     chain.follow();
     const hashesIn = (calls: unknown[][]) => calls.map(([node]) => (node as BlockNode).hash);
     expect(hashesIn(isBetter.mock.calls)).toEqual([chain.tip.hash, rival.hash, final.hash]);
-    expect(hashesIn(contains.mock.calls)).toEqual([chain.tip.hash, rival.hash]);
+    expect(contains.mock.calls).toEqual([[[chain.tip.id, chain.node(rival.hash)?.id], final]]);
   });
 
   it('finds the first block from the future when the clock is years behind', () => {
