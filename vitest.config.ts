@@ -77,7 +77,8 @@ export default defineConfig({
       }),
       ordinary('fast-processes', { include: [...ISOLATED_UNITS, ...FAST_PROCESSES], exclude: EXECUTED_MANUALS }),
 
-      // `npm run test:all` adds these three projects.
+      // `npm run test:all` adds these four projects.
+      ordinary('slow-safety', { include: ['test/safety/**/*.spec.ts'] }),
       ordinary('slow-simulations', { include: SLOW_SIMULATIONS, isolate: false }),
       ordinary('slow-processes', {
         include: [...EXECUTED_MANUALS, 'test/integration/**/*.spec.ts'],
