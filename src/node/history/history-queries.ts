@@ -124,7 +124,7 @@ export class HistoryQueries {
   #firstHeightAt(seconds: number): number {
     let low = 0;
     for (let high = this.chain.tip.height + 1; low < high;) {
-      const middle = (low + high) >>> 1;
+      const middle = Math.floor((low + high) / 2);
       if (this.timeAt(middle) < seconds) low = middle + 1;
       else high = middle;
     }

@@ -22,7 +22,8 @@ interface WorkRun {
 
 /** A range of block ids, with the links and totals of its blocks. */
 export class TreePage {
-  readonly #heights: Int32Array;
+  /** No 32-bit type has room for every height and for -1, which marks an unused id. */
+  readonly #heights: Float64Array;
   readonly #maxTimes: Uint32Array;
   /** 1 for a block without a child in this page. */
   readonly #isLeaf: Uint8Array;
@@ -33,7 +34,7 @@ export class TreePage {
     readonly bases: Bases,
   ) {
     const { firstId, endId, size } = links;
-    this.#heights = new Int32Array(size).fill(-1);
+    this.#heights = new Float64Array(size).fill(-1);
     this.#maxTimes = new Uint32Array(size);
     this.#isLeaf = new Uint8Array(size);
     this.#runs = Array<WorkRun | undefined>(size);
@@ -96,7 +97,7 @@ export class TreePage {
     if (isInner) this.#isLeaf[parentId - links.firstId] = 0;
   }
 
-  #idsWith(column: Int32Array | Uint8Array, value: number): number[] {
+  #idsWith(column: Float64Array | Uint8Array, value: number): number[] {
     const ids: number[] = [];
     for (let at = column.indexOf(value); at >= 0; at = column.indexOf(value, at + 1)) ids.push(this.links.firstId + at);
     return ids;
