@@ -4,6 +4,7 @@ import { linkHeader, type BlockNode } from './block-tree.js';
 import type { Hash } from './codec.js';
 import {
   Finality,
+  MAX_ROUND,
   provesEquivocation,
   quorumOf,
   type FinalityOptions,
@@ -381,5 +382,22 @@ describe('evidence of equivocation', () => {
     core.addVotes([one]);
     core.addVotes([other]);
     expect([...core.evidence.keys()]).toEqual(isProof ? ['bob'] : []);
+  });
+});
+
+describe('the last round', () => {
+  const lastPrepares = ['bob', 'cyd'].map((member) => vote(member, 'prepare', MAX_ROUND, 1));
+
+  it('gets a commit, but no round follows it', () => {
+    const core = ann(linearChain(2));
+    core.addVotes(lastPrepares);
+    expect(core.next(sign, OVERDUE)).toEqual([vote('ann', 'commit', MAX_ROUND, 1)]);
+  });
+
+  it('is the highest that a member with a lost record skips', () => {
+    const core = ann(linearChain(2));
+    core.addVotes(lastPrepares);
+    core.assumeLostVotes();
+    expect([core.record.forgotten, core.next(sign, OVERDUE)]).toEqual([MAX_ROUND, []]);
   });
 });

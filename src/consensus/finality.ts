@@ -90,6 +90,9 @@ export function provesEquivocation(one: Vote, other: Vote): boolean {
  */
 const MAX_ROUNDS_AHEAD = 1_000;
 
+/** A vote's round has 32 bits in the signed bytes and on the wire. */
+export const MAX_ROUND = 0xffff_ffff;
+
 export class Finality<V extends Vote> {
   readonly #options: FinalityOptions<V>;
   #lists: FinalityOptions<V>['lists'];
@@ -226,6 +229,7 @@ export class Finality<V extends Vote> {
   assumeLostVotes(): void {
     const rounds = [...this.#last.values()].map(({ round }) => round);
     this.#forgotten = Math.max(0, ...rounds.filter((round) => this.#isPlausibleRound(round))) + 1;
+    this.#forgotten = Math.min(this.#forgotten, MAX_ROUND);
   }
 
   /**
@@ -373,6 +377,7 @@ export class Finality<V extends Vote> {
   #vote(kind: Vote['kind'], round: number, hash: Hash): Vote | undefined {
     const { self } = this.#options;
     if (self === undefined || !this.#lists[0]!.includes(self)) return undefined;
+    if (round > MAX_ROUND) return undefined;
     return {
       member: self,
       kind,

@@ -43,6 +43,7 @@ export const OBSTACLE_REASONS = [
   'contradiction',
   'disk',
   'record',
+  'rounds',
   'future-block',
   'missing-block',
   'unreachable',

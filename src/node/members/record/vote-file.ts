@@ -2,14 +2,14 @@ import { closeSync, fdatasyncSync, openSync, readFileSync, statSync, writeSync }
 import { z } from 'zod';
 import { checkSync, replacePrivateFile } from '../../../common/sync-file.js';
 import type { Hash } from '../../../consensus/codec.js';
-import type { VoteRecord } from '../../../consensus/finality.js';
+import { MAX_ROUND, type VoteRecord } from '../../../consensus/finality.js';
 import type { SignedVote } from '../../../consensus/vote.js';
 import { EMPTY_VOTES } from '../../base/config/member-files.js';
 import { ConfigError } from '../../base/config/node-config.js';
 import { whyUnreadable } from '../../base/config/wording.js';
 
 const hex = (digits: number): z.ZodString => z.string().regex(new RegExp(`^[0-9a-f]{${digits}}$`));
-const round = z.int().min(0).max(0xffff_ffff);
+const round = z.int().min(0).max(MAX_ROUND);
 export const voteSchema = z.object({
   member: z.string(),
   kind: z.enum(['prepare', 'commit']),

@@ -4,6 +4,7 @@ import { nowSeconds, type Clock } from '../../base/common/clock.js';
 import type { Obstacle } from '../members-schemas.js';
 import type { RecordRebuild } from '../record/record-rebuild.js';
 import type { RollCall } from './roll-call.js';
+import { ROUND_PROBLEMS } from './round-supply.js';
 import type { SigningGate } from '../record/signing-gate.js';
 import type { Voting } from './voting.js';
 
@@ -70,6 +71,8 @@ export class Obstacles {
     }
     const gap = rebuild.problem;
     if (gap !== undefined) obstacles.push({ reason: 'record', text: gap });
+    const { roundSupply } = voting;
+    if (roundSupply !== 'available') obstacles.push({ reason: 'rounds', text: ROUND_PROBLEMS[roundSupply] });
     return obstacles;
   }
 

@@ -15,6 +15,7 @@ import { barredBlocks, earlierFinalBlock, forkRuleOf, votablePartOf } from './fo
 import type { MembersEvents } from '../members.events.js';
 import type { PastVotes } from './past-votes.store.js';
 import type { RecordRebuild } from '../record/record-rebuild.js';
+import { roundSupplyOf, type RoundSupply } from './round-supply.js';
 import { RoundTimer } from './round-timer.js';
 import type { SigningGate, VotingState } from '../record/signing-gate.js';
 import type { KeptVotes } from '../record/vote-file.js';
@@ -87,6 +88,16 @@ export class Voting {
 
   get certifiedRound(): number {
     return this.#finality.certified.round;
+  }
+
+  /** The highest round that is certified, or in which this member may have voted. */
+  get round(): number {
+    const { certified, forgotten, own } = this.#finality.record;
+    return Math.max(certified.round, forgotten, ...own.map(({ round }) => round));
+  }
+
+  get roundSupply(): RoundSupply {
+    return roundSupplyOf(this.round, this.#deps.scan.handover !== undefined);
   }
 
   /** The commits that made the highest block final. */
@@ -304,6 +315,7 @@ export class Voting {
   }
 
   #vote(isOverdue: boolean): readonly SignedVote[] {
+    if (this.roundSupply === 'reserved') return [];
     return this.#deps.gate.vote({
       state: () => this.state,
       cast: (sign) => {
