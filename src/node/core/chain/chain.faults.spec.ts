@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   accept,
   acceptBatch,
@@ -12,6 +12,7 @@ import {
 } from '../../../../test/support/chain-builders.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { RuleError } from '../../../consensus/rule-error.js';
+import { ChainStore, MAX_BLOCK_ID } from './store/chain.store.js';
 
 function open(options: TestChainOptions = {}): TestChain {
   const node = openChain(options);
@@ -138,5 +139,19 @@ describe('a full disk', () => {
     expect(imageOf(node)).toEqual(image);
     database.pragma('max_page_count = 1000000');
     expect(accept(chain, winning)).toMatchObject({ kind: 'reorganised', depth: 30 });
+  });
+});
+
+describe('the last block id', () => {
+  it('is used, and the next block is refused as a fault of this node that changes nothing', () => {
+    const node = open();
+    const [first, second] = mineChain(genesisNode(), 2, (index) => [`entry ${index}`]).blocks;
+    const lastId = vi.spyOn(ChainStore.prototype, 'lastId', 'get').mockReturnValue(MAX_BLOCK_ID - 1);
+    onTestFinished(() => lastId.mockRestore());
+    expect(accept(node.chain, first!).kind).toBe('extended');
+    lastId.mockReturnValue(MAX_BLOCK_ID);
+    const before = imageOf(node);
+    expect(faultOf(() => accept(node.chain, second!)).message).toContain('the block ids are used up');
+    expect(imageOf(node)).toEqual(before);
   });
 });

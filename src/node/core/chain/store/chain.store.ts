@@ -35,6 +35,12 @@ export type StoredTip = Pick<BlockNode, 'id' | 'hash'>;
 const MAX_CHECKED = 32_768;
 
 /**
+ * The pages of the block tree store ids in 32 bits. A block's id is greater than its height, so this limit also keeps
+ * heights and chain lengths within the 32 bits that they have in a coinbase and on the wire.
+ */
+export const MAX_BLOCK_ID = 0xffff_ffff;
+
+/**
  * Stores blocks, the tip and the entry index in SQLite. All calls are synchronous, and writes must run inside
  * transact(). Blocks are identified by BlockNode.id, and BlockIndex finds that id for a hash.
  */
@@ -95,8 +101,14 @@ export class ChainStore {
     return this.#lastId;
   }
 
-  /** Allocates the id of the next block to be stored. Ids increase in order of arrival and may have gaps. */
+  /**
+   * Allocates the id of the next block to be stored. Ids increase in order of arrival and may have gaps.
+   * @throws if no id is left. That is a fault of this node, and says nothing about the block.
+   */
   nextId(): number {
+    if (this.lastId >= MAX_BLOCK_ID) {
+      throw new Error('the block ids are used up, so no block can be stored: see "Counters" in docs/operations.md');
+    }
     return ++this.#lastId;
   }
 
