@@ -1,5 +1,7 @@
 import { Module, type DynamicModule, type Type } from '@nestjs/common';
 import type { Addition } from './addition.js';
+import { CounterWatch } from './api/counters/counter-watch.js';
+import { CountersModule } from './api/counters/counters.module.js';
 import { EntriesModule } from './api/entries/entries.module.js';
 import { WaitingService } from './api/entries/waiting.service.js';
 import { EventFeed } from './api/events/event-feed.js';
@@ -43,6 +45,7 @@ const SERVICES: readonly Type<Service>[] = [
   WitnessService,
   AnchorService,
   QuotasService,
+  CounterWatch,
   EventFeed,
   Reporters,
   WaitingService,
@@ -59,6 +62,7 @@ const SERVICES: readonly Type<Service>[] = [
     EventsModule,
     OpsModule,
     TokensModule,
+    CountersModule,
   ],
   providers: [RestServer, ...restEnhancers, rpcServerProvider, NodeServers],
 })

@@ -350,6 +350,19 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     submit('dora', 'without corp');
   });
 
+  it('a key that nobody uses restarts the rounds, and the members stay the same', async () => {
+    run('acme', block('--folder unused-key').join('\n'));
+    send('acme', 'unused.txt', REMAINING);
+    const lists = REMAINING.map((company) => readFileSync(machine(company, 'etc/members.txt')));
+    for (const company of REMAINING) run(company, line('cat unused.txt'));
+    await waitForVersion(5, REMAINING);
+    for (const [at, company] of REMAINING.entries()) writeFileSync(machine(company, 'etc/members.txt'), lists[at]!);
+    expect(run('dora', 'minichain status')).toContain('acme, bolt and dora; a final block needs 2');
+    run('acme', line('acme-audit.txt'));
+    expect(run('acme', line('minichain verify'))).toMatch(/contract\.txt existed by/);
+    submit('dora', 'in the new rounds');
+  });
+
   it('all companies export the same file for an auditor', () => {
     const exports = REMAINING.map((company) => {
       runAs(company, line('acme-audit.txt'));

@@ -10,6 +10,8 @@ import type { MembersEventMap } from './members.events.js';
 export abstract class MemberStatus {
   abstract readonly events: EventSource<MembersEventMap>;
   abstract readonly finalBlock: BlockNode | undefined;
+  /** The voting round that this node has reached in the list version in force. */
+  abstract readonly round: number | undefined;
   abstract readonly memberNames: readonly string[];
   /** One sentence that says whether the tip is final, and which members are missing. */
   abstract readonly summary: string | undefined;

@@ -66,6 +66,10 @@ export class MembersService implements MemberStatus, Service {
     return this.membership?.parts.voting.finalBlock;
   }
 
+  get round(): number | undefined {
+    return this.membership?.parts.voting.round;
+  }
+
   /** Why this node's member does not vote, and what to do. */
   get problem(): string | undefined {
     return this.membership?.parts.obstacles.problem;

@@ -156,6 +156,11 @@ export class ChainService implements Service {
     return this.#state.node(hash);
   }
 
+  /** The highest id that a block has been given. */
+  get lastBlockId(): number {
+    return this.#store.lastId;
+  }
+
   /** The stored block with this id (see BlockNode.id). */
   nodeById(id: number): BlockNode | undefined {
     return this.#state.nodeById(id);
