@@ -817,6 +817,31 @@ tests:
               description: The node spent 40% of the last minute in event-loop stalls longer than 0.1 s, during which it could not respond. Stalls of several seconds make heartbeats fail.
               runbook: docs/alerts.md#minichaineventlooplag
 
+  - name: reports a counter from three quarters of its range until it restarts
+    interval: 1m
+    input_series:
+      - series: minichain_counter_used_ratio{job="minichain",instance="node1:8091",node="node-1",counter="rounds"}
+        values: 0.75x10 0x5
+      - series: minichain_counter_used_ratio{job="minichain",instance="node1:8091",node="node-1",counter="heights"}
+        values: 0.74x15
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: MinichainCounterRunningOut
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: minichain
+              instance: node1:8091
+              node: node-1
+              counter: rounds
+            exp_annotations:
+              summary: node-1 has used 75% of its rounds
+              description: This counter grows with the chain, and the chain stops when the counter reaches its limit.
+              runbook: docs/alerts.md#minichaincounterrunningout
+      - eval_time: 12m
+        alertname: MinichainCounterRunningOut
+        exp_alerts: []
+
   - name: reports frequent rule violations, but not occasional ones
     interval: 5s
     input_series:

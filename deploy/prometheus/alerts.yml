@@ -271,6 +271,16 @@ groups:
           description: The node spent {{ $value | humanizePercentage }} of the last minute in event-loop stalls longer than 0.1 s, during which it could not respond. Stalls of several seconds make heartbeats fail.
           runbook: docs/alerts.md#minichaineventlooplag
 
+      - alert: MinichainCounterRunningOut
+        expr: minichain_counter_used_ratio >= 0.75
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.node }} has used {{ $value | humanizePercentage }} of its {{ $labels.counter }}'
+          description: This counter grows with the chain, and the chain stops when the counter reaches its limit.
+          runbook: docs/alerts.md#minichaincounterrunningout
+
       - alert: MinichainMisbehaviour
         expr: sum without (code) (increase(minichain_peer_misbehaviour_total[5m])) > 20
         labels:
