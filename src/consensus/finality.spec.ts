@@ -335,6 +335,15 @@ describe('a member', () => {
     expect(elsewhere.next(sign)).toEqual([]);
   });
 
+  it('keeps skipping the same rounds after a restart, although it no longer knows the votes in them', () => {
+    const before = ann(linearChain(1));
+    before.addVotes([vote('bob', 'prepare', 5, 1)]);
+    before.assumeLostVotes();
+    const after = ann(linearChain(1), { record: before.record });
+    after.assumeLostVotes();
+    expect(after.record.forgotten).toBe(6);
+  });
+
   it('joins no prepare for an ancestor of the block that it committed to before it lost its record', () => {
     const core = ann(linearChain(3), { lists: [[...THREE, 'dee']] });
     core.addVotes([vote('ann', 'commit', 1, 2)]);

@@ -228,8 +228,8 @@ export class Finality<V extends Vote> {
    */
   assumeLostVotes(): void {
     const rounds = [...this.#last.values()].map(({ round }) => round);
-    this.#forgotten = Math.max(0, ...rounds.filter((round) => this.#isPlausibleRound(round))) + 1;
-    this.#forgotten = Math.min(this.#forgotten, MAX_ROUND);
+    const highest = Math.max(0, ...rounds.filter((round) => this.#isPlausibleRound(round)));
+    this.#forgotten = Math.max(this.#forgotten, Math.min(highest + 1, MAX_ROUND));
   }
 
   /**
