@@ -53,7 +53,7 @@ export class ChainLog {
    */
   grow(to: number): void {
     const { chain, store } = this;
-    const last = this.#last && activeAncestor(chain, this.#last);
+    let last = this.#last && activeAncestor(chain, this.#last);
     const from = last?.height ?? -1;
     store.transact(() => {
       const size = store.sizeAt(from);
