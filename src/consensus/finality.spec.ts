@@ -344,6 +344,16 @@ describe('a member', () => {
     expect(after.record.forgotten).toBe(6);
   });
 
+  it("reports the others' highest round, without its own and implausible ones", () => {
+    const core = ann(linearChain(1));
+    core.addVotes([
+      vote('ann', 'prepare', 9, 1),
+      vote('bob', 'prepare', 4_000_000_000, 1),
+      vote('cyd', 'prepare', 5, 1),
+    ]);
+    expect(core.othersRound).toBe(5);
+  });
+
   it('joins no prepare for an ancestor of the block that it committed to before it lost its record', () => {
     const core = ann(linearChain(3), { lists: [[...THREE, 'dee']] });
     core.addVotes([vote('ann', 'commit', 1, 2)]);

@@ -153,9 +153,10 @@ export class Finality<V extends Vote> {
     return this.#missing;
   }
 
-  /** Whether another member has prepared in a round after the last certified one. */
-  get hasOpenRound(): boolean {
-    return this.#prepared((round) => round > this.#certified.round).some(({ member }) => member !== this.#options.self);
+  /** The highest plausible round in which another member has prepared. */
+  get othersRound(): number {
+    const votes = this.#prepared((round) => this.#isPlausibleRound(round));
+    return Math.max(0, ...votes.filter(({ member }) => member !== this.#options.self).map(({ round }) => round));
   }
 
   /** The newest block that is known to be final, if the node lacks it. */

@@ -26,7 +26,7 @@ export const JOIN_BELOW_OWN_COMMIT = inFinality(
   'isEligible && this.#keepsLocks(node)',
   'isEligible && this.#has(node, this.#certified.hash)',
 );
-export const UNRELIABLE_RESPONSES_COUNT = inRebuild('if (!hasLostVotes) this.#reliable', 'this.#reliable');
+export const UNRELIABLE_RESPONSES_COUNT = inRebuild('if (hasLostVotes) this.#reliable', 'if (false) this.#reliable');
 export const ONE_RESPONSE_FEWER = inRebuild('members - quorumOf(members) + 1', 'members - quorumOf(members)');
 export const NO_SITTING_OUT = inRebuild('hasOpenRound && this.#mustSitOutOpenRound', 'false');
 export const NO_WAIT_FOR_BLOCKS = inRebuild('this.hasGap && lacksBlocks', 'false');

@@ -83,7 +83,8 @@ export class Rebuilder {
     }
     const left = rebuild.tryToComplete({
       lacksBlocks: finality.missing !== undefined,
-      hasOpenRound: finality.hasOpenRound,
+      certifiedRound: finality.certified.round,
+      othersRound: finality.othersRound,
     });
     if (left === undefined || finality.contradiction !== undefined) return undefined;
     finality.assumeLostVotes();

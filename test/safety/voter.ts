@@ -96,9 +96,7 @@ export class Voter {
       chain.storeAllBlocks();
       finality.onBlocks();
       if (finality.contradiction !== undefined) return [];
-      // A running node still has the responses of its rebuild, so its second estimate is never below its first.
-      const forgotten = Math.max(record.forgotten, finality.record.forgotten);
-      return this.#model.save({ ...finality.record, forgotten });
+      return this.#model.save(finality.record);
     });
   }
 

@@ -100,9 +100,7 @@ it('one of three members sits out an open round, and mines a block to close it i
   const { height } = net.node('bob').chain.tip;
   const { certifiedRound } = members('bob').membership!.parts.voting;
   // A prepare that was overtaken by the commits of the round before stays open. The simulator rarely produces one.
-  vi.spyOn(Finality.prototype, 'hasOpenRound', 'get').mockImplementation(function (this: Finality<never>) {
-    return this.certified.round <= certifiedRound;
-  });
+  vi.spyOn(Finality.prototype, 'othersRound', 'get').mockReturnValue(certifiedRound + 1);
   await loseRecords(['ann']);
   await net.restart('ann');
   await net.until('ann waits', () => members('ann').problem?.includes('for bob and cyd to agree on a block') === true);

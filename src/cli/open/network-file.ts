@@ -66,7 +66,7 @@ const WITNESS = `
 const membersSection = (list: string): string => `
 [members]
 # The member list, the same on all nodes. The votes of a quorum of members make
-# blocks final, and final blocks are never undone.
+# blocks final. Only minichain member recover can undo final blocks.
 list = ${JSON.stringify(list)}
 
 # The folder with this node's member key and vote record. Only this node may

@@ -23,8 +23,9 @@ export type RebuildState =
 export interface KnownVotes {
   /** Whether it lacks a certified block. Without that block, the member would ignore its own earlier commit. */
   readonly lacksBlocks: boolean;
-  /** Whether another member has prepared in a round after the last certified one. */
-  readonly hasOpenRound: boolean;
+  readonly certifiedRound: number;
+  /** The highest round in which another member has prepared. */
+  readonly othersRound: number;
 }
 
 /** Decides when a member knows enough of its earlier votes. Until then a new vote could contradict one of them. */
@@ -33,8 +34,10 @@ export class RecordRebuild {
   #waitsFor: 'responses' | 'blocks' | 'certificate' = 'responses';
   /** Members that have sent their votes of this version since this node started. */
   readonly #responded = new Set<string>();
-  /** Those of them that had not lost votes themselves. */
+  /** Those of them that had not lost votes themselves when they last responded. */
   readonly #reliable = new Set<string>();
+  /** The others' round when enough of them had responded. A busy network always has a newer round open. */
+  #lastRoundOfLoss: number | undefined;
 
   /** @param member undefined if this node's key is not in the list. */
   constructor(
@@ -72,30 +75,38 @@ export class RecordRebuild {
   get problem(): string | undefined {
     if (this.#state.name !== 'rebuilding' || this.member === undefined) return undefined;
     const what = `${this.member} does not vote: its vote record is ${this.#state.gap}`;
-    if (this.#others.length === 0) return `${what}, and no other member knows them: run \`minichain member recover\``;
+    if (this.#others.length === 0)
+      return `${what}, and no other member knows its votes: run \`minichain member recover\``;
     return `${what}. It waits ${this.#awaited}${this.hasLostVotes ? ' (see docs/recovery.md)' : ''}`;
   }
 
   /** Records that a peer sent a vote by this member that the record lacks. */
   noteUnknownVote(): void {
     this.#state = { name: 'rebuilding', gap: 'missing or old' };
+    this.#lastRoundOfLoss = undefined;
   }
 
   /** @param hasLostVotes whether the responding member is itself rebuilding a lost record. */
   noteResponse(member: string, hasLostVotes: boolean): void {
     if (this.isComplete) return;
     this.#responded.add(member);
-    if (!hasLostVotes) this.#reliable.add(member);
+    if (hasLostVotes) this.#reliable.delete(member);
+    else this.#reliable.add(member);
   }
 
   /**
    * Moves to `complete` if the member has nothing more to wait for.
    * @returns the previous state, or undefined if the state did not change.
    */
-  tryToComplete({ lacksBlocks, hasOpenRound }: KnownVotes): RebuildState | undefined {
+  tryToComplete({ lacksBlocks, certifiedRound, othersRound }: KnownVotes): RebuildState | undefined {
     if (this.isComplete) return undefined;
-    if (!this.#hasEnoughResponses) this.#waitsFor = 'responses';
-    else if (this.hasGap && lacksBlocks) this.#waitsFor = 'blocks';
+    if (!this.#hasEnoughResponses) {
+      this.#waitsFor = 'responses';
+      return undefined;
+    }
+    this.#lastRoundOfLoss ??= othersRound;
+    const hasOpenRound = certifiedRound < this.#lastRoundOfLoss;
+    if (this.hasGap && lacksBlocks) this.#waitsFor = 'blocks';
     else if (hasOpenRound && this.#mustSitOutOpenRound) this.#waitsFor = 'certificate';
     else {
       const left = this.#state;

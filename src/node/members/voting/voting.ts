@@ -232,13 +232,16 @@ export class Voting {
     }
     rebuild.noteUnknownVote();
     this.#tryToCompleteRecord();
+    // After a restart, an old record that is not marked would look complete again.
+    if (rebuild.hasGap) gate.save(this.state);
   }
 
   #tryToCompleteRecord(): void {
     const { chain, events, gate, log, rebuild } = this.#deps;
     const left = rebuild.tryToComplete({
       lacksBlocks: this.missingBlock !== undefined,
-      hasOpenRound: this.#finality.hasOpenRound,
+      certifiedRound: this.certifiedRound,
+      othersRound: this.#finality.othersRound,
     });
     if (left === undefined || this.#isStopped) return;
     if (left.name === 'rebuilding') this.#finality.assumeLostVotes();
