@@ -6,11 +6,12 @@ import {
   readdirSync,
   readFileSync,
   statSync,
+  writeFileSync,
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import Sqlite from 'better-sqlite3';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import {
   accept,
   acceptBatch,
@@ -24,6 +25,7 @@ import {
   silentLog,
   type TestChain,
 } from '../../../test/support/chain-builders.js';
+import { failCheckpoints } from '../../../test/support/fail-checkpoints.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { hashToBytes } from '../../consensus/codec.js';
 import { createParams, type ConsensusParams } from '../../consensus/params.js';
@@ -123,6 +125,17 @@ function overwrite(file: string, position: number, bytes: Buffer): void {
   closeSync(handle);
 }
 
+/** Finds a row id below 128 in the table page that contains `offset`. A cell starts with its length and its row id. */
+function rowIdPosition(content: Buffer, id: number, offset: number): number {
+  const page = offset - (offset % PAGE_BYTES);
+  for (let index = 0; index < content.readUInt16BE(page + 3); index++) {
+    const cell = page + content.readUInt16BE(page + 8 + 2 * index);
+    const position = cell + (content.readUInt8(cell) < 0x80 ? 1 : 2);
+    if (content[position] === id) return position;
+  }
+  throw new Error(`row ${id} is not in this page`);
+}
+
 describe('reindex', () => {
   it('preserves the content of an intact database, and keeps the old file', async () => {
     const { dataDir, file, image } = await buildNode();
@@ -187,7 +200,7 @@ describe('reindex', () => {
     const reported: ReindexProgress[] = [];
     const summary = await reindex({ dataDir, params: easyParams, onProgress: (one) => void reported.push(one) });
     expect(summary).toMatchObject({ blocks: 2, detached: 597, lostRows: [] });
-    expect(reported).toContainEqual({ part: 'blocks', done: 512, total: 600 });
+    expect(reported).toContainEqual({ part: 'blocks', done: 511, total: 600 });
     expect(reported).toContainEqual({ part: 'rows', done: 5_000, total: 6_000 });
     reopened(dataDir, ({ database }) =>
       expect(database.prepare('SELECT count(*) FROM bans').pluck().get()).toBe(6_000),
@@ -292,6 +305,52 @@ describe('reindex', () => {
     }
     expect(await rebuild(crashed)).toMatchObject({ blocks: 5, height: 5, unreadable: 0 });
     expect(existsSync(`${join(crashed, DATABASE_FILE)}-wal`)).toBe(false);
+  });
+
+  it('keeps the whole active chain whichever bit is flipped in the row id of a side block or its neighbours', async () => {
+    const dataDir = temporaryDirectory();
+    const node = openChain({ dataDir });
+    const trunk = mineChain(node.chain.genesis, 60);
+    acceptBatch(node.chain, trunk.blocks.slice(0, 37));
+    accept(node.chain, mineOn(trunk.nodes[30]!, ['side']));
+    acceptBatch(node.chain, trunk.blocks.slice(37));
+    const rows = node.database
+      .prepare<[], { id: number; header: Buffer }>('SELECT id, header FROM blocks WHERE id BETWEEN 38 AND 40')
+      .all();
+    node.close();
+    const file = join(dataDir, DATABASE_FILE);
+    // This removes stale copies of the row.
+    tamper(file, 'VACUUM');
+    const content = readFileSync(file);
+    for (const { id, header } of rows) {
+      for (let bit = 1; bit < 0x80; bit *= 2) {
+        const copy = temporaryDirectory();
+        const flipped = Buffer.from(content);
+        flipped[rowIdPosition(content, id, content.indexOf(header))] = id ^ bit;
+        writeFileSync(join(copy, DATABASE_FILE), flipped);
+        expect(await rebuild(copy), `row ${id} as ${id ^ bit}`).toMatchObject({ height: 60, detached: 0 });
+      }
+    }
+  });
+
+  it('keeps the old database if the disk fills during the last checkpoint', async () => {
+    const { dataDir, file, image } = await buildNode();
+    const files = readdirSync(dataDir);
+    failCheckpoints(`${file}.reindex`, 'SQLITE_FULL');
+    await expect(rebuild(dataDir)).rejects.toThrow(/cannot be used: .*check the disk/);
+    expect(readdirSync(dataDir)).toEqual(files);
+    reopened(dataDir, (node) => expect(imageOf(node)).toEqual(image));
+  });
+
+  it('keeps the old database if a reader keeps a part of the new one in its WAL', async () => {
+    const { dataDir, file, image } = await buildNode();
+    const onProgress = (): void => {
+      const reader = new Sqlite(`${file}.reindex`, { readonly: true });
+      onTestFinished(() => void reader.close());
+      reader.exec('BEGIN; SELECT count(*) FROM blocks');
+    };
+    await expect(reindex({ dataDir, params: easyParams, onProgress })).rejects.toThrow(/another program holds a lock/);
+    reopened(dataDir, (node) => expect(imageOf(node)).toEqual(image));
   });
 
   it('removes the files left behind by a killed reindex', async () => {

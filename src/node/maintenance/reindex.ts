@@ -25,6 +25,8 @@ import { lockDirectory, openSpareDatabase, type Database } from '../base/storage
 import { IdRanges } from '../base/storage/id-ranges.js';
 import { keepOwner } from '../base/storage/keep-owner.js';
 import { Salvage } from '../base/storage/salvage.js';
+import { checkSelfContained, mergeWal } from '../base/storage/spare-wal.js';
+import { translatingDiskErrors } from '../base/storage/storage-errors.js';
 import { BlockCopier } from './block-copier.js';
 import { offlineChain } from './offline-chain.js';
 
@@ -122,6 +124,7 @@ async function build(file: string, spare: string, options: Options): Promise<Omi
       const leftBehind = await old.copyTables(database, (done, total) =>
         report(options, { part: 'rows', done, total }),
       );
+      translatingDiskErrors(spare, () => mergeWal(database));
       const { tip } = blocks.chain;
       return {
         blocks: blocks.copied,
@@ -165,7 +168,7 @@ async function copyBlocks(old: Salvage, database: Database, options: Options): P
   // The genesis is not counted.
   const total = Math.max(1, old.blockCount - 1);
   const active = new IdRanges(database);
-  await old.findActiveBlocks(active, (done) => report(options, { part: 'headers', done, total }));
+  await old.findActiveBlocks(active, params.genesis.hash, (done) => report(options, { part: 'headers', done, total }));
   const copier = new BlockCopier(chain);
   const flush = (): Promise<void> => {
     copier.flush();
@@ -230,6 +233,7 @@ function validEntry(bytes: Buffer, genesis: Hash): Entry | undefined {
 
 /** Replaces `file` with `spare`. Returns the path under which the old file is kept. */
 function swap(file: string, spare: string): string {
+  checkSelfContained(spare);
   const keptAs = `${file}.before-reindex-${new Date(systemClock.nowMs()).toISOString().replaceAll(/[-:]|\.\d+/g, '')}`;
   keepUnder(file, keptAs);
   // Salvage has already merged what it could of the old WAL. Move the WAL away, or SQLite would apply it to the new

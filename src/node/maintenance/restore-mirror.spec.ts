@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { run } from '../../../test/support/cli-rig.js';
+import { failCheckpoints } from '../../../test/support/fail-checkpoints.js';
 import { memberFolder, writeMembers } from '../../../test/support/members.js';
 import { SimNetwork } from '../../../test/support/sim-network.js';
 import { ownKey } from '../../../test/support/tlog.js';
@@ -71,6 +72,12 @@ it('a mirror whose tiles are ahead of its checkpoint is restored up to the check
   await mirror(260);
   writeFileSync(at('mirror/checkpoint'), older);
   expect((await restore('new')).out).toContain('tip at height 1 ');
+});
+
+it('a restore fails and leaves no database if the disk fills during the last checkpoint', async () => {
+  failCheckpoints(at('new/node.db.restore'), 'SQLITE_FULL');
+  expect(await restore('new')).toMatchObject({ code: 1, err: expect.stringContaining('no space is left') });
+  expect(readdirSync(at('new')).filter((name) => name.startsWith('node.db'))).toEqual([]);
 });
 
 const TILE = 'mirror/tile/entries/000.p/5';

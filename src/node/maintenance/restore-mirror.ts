@@ -13,6 +13,7 @@ import { readMirror } from '../members/log/read-mirror.js';
 import { offlineChain } from './offline-chain.js';
 import { BackupError } from '../base/storage/backup-file.js';
 import { openSpareDatabase } from '../base/storage/database.js';
+import { mergeWal } from '../base/storage/spare-wal.js';
 
 interface MirrorOptions {
   /** Folder that contains a copy of the files that a node serves under /log/. */
@@ -54,6 +55,7 @@ export async function buildFromMirror(
     }
     log.store.saveSigned({ size, lines: signatures.map(({ line }) => line).join('') }, timeSeconds);
     chain.finishIndex();
+    mergeWal(database);
   } catch (error) {
     if (!(error instanceof ProofError || error instanceof RuleError)) throw error;
     throw new BackupError(`${folder} is not a valid mirror of this network's log: ${error.message}`, { cause: error });

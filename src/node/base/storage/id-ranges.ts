@@ -41,6 +41,10 @@ export class IdRanges {
     yield { first, last: Infinity };
   }
 
+  clear(): void {
+    this.database.exec('DELETE FROM scratch_ranges');
+  }
+
   drop(): void {
     this.database.exec('DROP TABLE scratch_ranges');
   }

@@ -9,6 +9,7 @@ import { hasContent, hasDatabase, removeDatabaseFile } from './database-file.js'
 import { DATABASE_FILE } from './data-files.js';
 import { lockDirectory, prepareFiles } from './database.js';
 import { keepOwner } from './keep-owner.js';
+import { checkSelfContained } from './spare-wal.js';
 
 interface RestoreOptions {
   readonly file: string;
@@ -49,6 +50,7 @@ export async function restore(options: RestoreOptions): Promise<BackupSummary> {
     } catch (error) {
       throw plainError(error, spare);
     }
+    checkSelfContained(spare);
     await onCheck?.(statSync(spare).size);
     const summary = checkBackupFile(spare, file);
     if (summary.genesis !== params.genesis.hash) throw otherNetwork(file, summary, params);

@@ -36,12 +36,13 @@ interface BlockRow {
 }
 
 interface Statement<Row> {
-  get(key: number): Row | undefined;
+  iterate(from: number): Iterable<Row>;
 }
 
 /** Lower bound on the size of a block's row: a header plus the smallest body. */
 const SMALLEST_BLOCK_ROW_BYTES = 160;
 const SMALLEST_ENTRY_ROW_BYTES = 50;
+const WHOLE_TABLE: IdRange = { first: -Infinity, last: Infinity };
 const HEADERS_PER_REPORT = 5_000;
 /** The rows are read in key order, so few pages are needed twice. */
 const PAGE_CACHE_KIB = 512;
@@ -88,11 +89,12 @@ export class Salvage {
   }
 
   /**
-   * Adds the ids of the tip and its ancestors to `active`, going down only as far as the headers are readable. A parent
-   * is always stored before its child, so one backward pass over the headers finds them all.
+   * Adds the ids of the tip and its ancestors to `active`. A parent is always stored before its child, so one backward
+   * pass over the headers finds them all. If that pass does not reach `genesis`, `active` is left empty: the blocks at
+   * the top would be copied before their ancestors, which a forward pass may still find.
    * @param onProgress called at intervals with the number of headers read, and awaited.
    */
-  async findActiveBlocks(active: IdRanges, onProgress: (done: number) => Promise<void>): Promise<void> {
+  async findActiveBlocks(active: IdRanges, genesis: Hash, onProgress: (done: number) => Promise<void>): Promise<void> {
     const tip = tryRead(() => this.#database.prepare<[], Buffer>('SELECT hash FROM chain_tip').pluck().get());
     if (tip === undefined) return;
     let wanted = hashFromBytes(tip);
@@ -110,7 +112,9 @@ export class Salvage {
       active.add(found.splice(0));
       await onProgress(done);
     }
-    active.add(found);
+    // The genesis block's own row is not needed.
+    if (wanted === ZERO_HASH || wanted === genesis) active.add(found);
+    else active.clear();
   }
 
   /** Returns the hashes of the blocks that the mempool has not reconciled yet. */
@@ -130,14 +134,12 @@ export class Salvage {
 
   /** Yields the blocks in these ranges of ids, in order of arrival, so parents precede their children. */
   *blocks(ranges: Iterable<IdRange>): Generator<FoundBlock> {
-    const next = this.#prepare<BlockRow>(
-      'SELECT id, received_ms, header, body FROM blocks NOT INDEXED WHERE id >= ? ORDER BY id LIMIT 1',
+    const rows = this.#prepare<BlockRow>(
+      'SELECT id, received_ms, header, body FROM blocks NOT INDEXED WHERE id >= ? ORDER BY id',
     );
     const all = this.#keysOf('blocks', 'id', SMALLEST_BLOCK_ROW_BYTES);
-    for (const { first, last } of ranges) {
-      // A search can find rows beyond the lowest or highest key of a corrupt table, so only open ends are limited.
-      const range = { first: first === -Infinity ? all.first : first, last: last === Infinity ? all.last : last };
-      for (const { received_ms: receivedMs, header, body } of this.#scan(next, range)) {
+    for (const range of ranges) {
+      for (const { received_ms: receivedMs, header, body } of this.#scan(rows, all, range)) {
         if (Buffer.isBuffer(header) && Buffer.isBuffer(body))
           yield { receivedMs, bytes: Buffer.concat([header, body]) };
         else this.#unreadable++;
@@ -147,10 +149,10 @@ export class Salvage {
 
   /** Yields the mempool's entries in order. */
   *entries(): Generator<FoundEntry> {
-    const next = this.#prepare<FoundEntry>(
-      'SELECT sequence AS id, acknowledged, bytes FROM mempool WHERE sequence >= ? ORDER BY sequence LIMIT 1',
+    const rows = this.#prepare<FoundEntry>(
+      'SELECT sequence AS id, acknowledged, bytes FROM mempool WHERE sequence >= ? ORDER BY sequence',
     );
-    for (const entry of this.#scan(next, this.#keysOf('mempool', 'sequence', SMALLEST_ENTRY_ROW_BYTES))) {
+    for (const entry of this.#scan(rows, this.#keysOf('mempool', 'sequence', SMALLEST_ENTRY_ROW_BYTES))) {
       if (Buffer.isBuffer(entry.bytes)) yield entry;
       else this.#unreadable++;
     }
@@ -195,34 +197,44 @@ export class Salvage {
     const statement = tryRead(() => this.#database.prepare<[number], Row>(sql));
     if (statement !== undefined) return statement;
     this.#unreadable++;
-    return { get: () => undefined };
+    return { iterate: () => [] };
   }
 
-  /** Yields a table's rows in key order. Skips corrupt parts one key at a time until a row is readable again. */
-  *#scan<Row extends { readonly id: number }>(next: Statement<Row>, { first, last }: IdRange): Generator<Row> {
+  /**
+   * Yields a table's rows in their stored order. It steps from row to row, because one corrupt key misleads the searches
+   * for its neighbours. It searches only to skip a corrupt part, one key at a time until a row is readable again.
+   * @param keys the table's lowest and highest key, which limit the searches at an open end of the range.
+   */
+  *#scan<Row extends { readonly id: number }>(
+    rows: Statement<Row>,
+    keys: IdRange,
+    { first, last } = WHOLE_TABLE,
+  ): Generator<Row> {
+    const lastSearch = last === Infinity ? keys.last : last;
+    let from = first === -Infinity ? keys.first : first;
     let isReadable = true;
-    for (let from = first; from <= last;) {
-      let row: Row | undefined;
-      let isDamaged: boolean;
+    do {
+      const sought = from;
+      let isMisled = false;
       try {
-        row = next.get(from);
-        // In a corrupt B-tree, a search can return any row. One below `from` would make the scan loop forever.
-        isDamaged = row !== undefined && row.id < from;
+        for (const row of rows.iterate(sought)) {
+          // In a corrupt B-tree, a search can return any row. One below the key would be read again and again.
+          isMisled = from === sought && row.id < sought;
+          if (isMisled) break;
+          isReadable = true;
+          if (row.id > last) return;
+          yield row;
+          if (row.id === last) return;
+          from = Math.max(from, row.id + 1);
+        }
+        if (!isMisled) return;
       } catch (error) {
         if (!isCorruption(error)) throw error;
-        isDamaged = true;
       }
-      if (isDamaged) {
-        if (isReadable) this.#unreadable++;
-        isReadable = false;
-        from++;
-        continue;
-      }
-      isReadable = true;
-      if (row === undefined || row.id > last) return;
-      from = row.id + 1;
-      yield row;
-    }
+      if (isReadable) this.#unreadable++;
+      isReadable = false;
+      if (from === sought) from++;
+    } while (from <= lastSearch);
   }
 
   #keysOf(table: string, key: string, rowBytes: number): IdRange {
