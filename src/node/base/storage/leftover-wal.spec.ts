@@ -1,9 +1,12 @@
-import { readFileSync, statSync } from 'node:fs';
+import { cpSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import Sqlite from 'better-sqlite3';
 import { pino } from 'pino';
 import { expect, it, onTestFinished } from 'vitest';
+import { failCheckpoints } from '../../../../test/support/fail-checkpoints.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { SyncFailedError } from '../../../common/sync-file.js';
+import { DATABASE_FILE } from './data-files.js';
 import { openDatabase, type Database } from './database.js';
 import { openStoredText } from './stored-text.js';
 import { createTransact } from './transact.js';
@@ -45,4 +48,24 @@ it('a reader that outlasts a clean stop does not prevent the next start', () => 
   openStoredText(database, 'member_history').save('kept', 'now');
   database.close();
   expect(openStoredText(open(dataDir), 'member_history').load()).toBe('kept');
+});
+
+/** Returns a data directory as a killed node leaves it, in which checkpoints fail with this code. */
+function killedNode(code: string): string {
+  const [running, dataDir] = [temporaryDirectory(), temporaryDirectory()];
+  openStoredText(open(running), 'member_history').save('kept', 'now');
+  cpSync(running, dataDir, { recursive: true });
+  failCheckpoints(join(dataDir, DATABASE_FILE), code);
+  return dataDir;
+}
+
+it.each([
+  ['the disk is full', 'SQLITE_FULL'],
+  ['the quota is exhausted', 'SQLITE_IOERR_WRITE'],
+])('a killed node starts although %s', (_, code) => {
+  expect(openStoredText(open(killedNode(code)), 'member_history').load()).toBe('kept');
+});
+
+it('a killed node does not start if the sync of its checkpoint fails', () => {
+  expect(() => open(killedNode('SQLITE_IOERR_FSYNC'))).toThrow(/cannot be used/);
 });

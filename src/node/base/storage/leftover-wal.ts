@@ -3,7 +3,13 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { rewriteInPlace, syncFile } from '../../../common/sync-file.js';
 import { Connection, hasContent } from './database-file.js';
-import { DatabaseBusyError, DatabaseUnusableError, isStorageFull, translatingCorruption } from './storage-errors.js';
+import {
+  DatabaseBusyError,
+  DatabaseUnusableError,
+  isFailedWrite,
+  isStorageFull,
+  translatingCorruption,
+} from './storage-errors.js';
 
 const WAIT_FOR_READERS_MS = 5_000;
 
@@ -45,11 +51,14 @@ function checkpointAlone(file: string, timeout: number): void {
     database.pragma('user_version');
     // Fill any hole first. Otherwise a power cut during the checkpoint would replay half of the WAL over newer pages.
     rewriteInPlace(`${file}-wal`);
-    database.pragma('wal_checkpoint(TRUNCATE)');
+    try {
+      database.pragma('wal_checkpoint(TRUNCATE)');
+    } catch (error) {
+      // The database file cannot grow, but the rewritten WAL is durable, so the node can start and serve reads.
+      if (isStorageFull(error) || isFailedWrite(error)) return;
+      throw error;
+    }
     syncFile(`${file}-wal`);
-  } catch (error) {
-    // The database file cannot grow, but the rewritten WAL is durable, so the node can start and serve reads.
-    if (!isStorageFull(error)) throw error;
   } finally {
     database.close();
   }

@@ -122,6 +122,11 @@ export function isStorageFull(error: unknown): boolean {
   return error instanceof Sqlite.SqliteError && error.code === 'SQLITE_FULL';
 }
 
+/** SQLite reports an exhausted quota or a limit on the file size in this way, and not as a full disk. */
+export function isFailedWrite(error: unknown): boolean {
+  return error instanceof Sqlite.SqliteError && error.code === 'SQLITE_IOERR_WRITE';
+}
+
 /** Returns undefined instead of throwing if SQLite finds corruption. Use it for data that can be derived again. */
 export function unlessCorrupt<T>(read: () => T): T | undefined {
   try {
