@@ -48,7 +48,8 @@ it('ignores blocks that are briefly missing all the time', async () => {
 it('stays behind throughout a download while newer blocks become final, and then catches up once', async () => {
   const { node, changes, run } = rig();
   node.finalHeight = 1_000;
-  await run(99, 2);
+  // The download ends after 100 s. In its last seconds, blocks arrive within the grace period.
+  await run(95, 2);
   expect(changes).toEqual([true]);
   await run(30, 2);
   expect(changes).toEqual([true, false]);
@@ -69,4 +70,16 @@ it('stays behind when the old final block of its vote record arrives at once', a
   Object.assign(node, { height: 5, finalHeight: 1_000, hasHeard: true });
   await clock.advance(10_000);
   expect(changes).toEqual([true]);
+});
+
+it.each([
+  [1.5, [true, false]],
+  [4.5, [true, false]],
+  [5.5, [true]],
+])('with blocks that always arrive %d s late, a node that starts behind reports %j', async (seconds, expected) => {
+  const { node, changes, watch, run } = rig({ hasHeard: false });
+  node.finalHeight = seconds * 10;
+  watch.isBehind();
+  await run(120, 1);
+  expect(changes).toEqual(expected);
 });

@@ -6,7 +6,8 @@ const POLL_MS = 1_000;
 const GRACE_MS = 5_000;
 /**
  * On a busy network some block may be missing at every poll. A node has then caught up once the missing block has
- * arrived by the next poll this many times in a row. Once is too few: that block may be an old one from the vote record.
+ * arrived within the grace period this many times in a row. Once is too few: that block may be an old one from the
+ * vote record.
  */
 const PROMPT_ARRIVALS = 2;
 
@@ -26,7 +27,7 @@ type State =
   | { readonly name: 'current' }
   /** Newer certificates do not replace `awaited`, because each would restart the grace period. */
   | { readonly name: 'waiting'; readonly awaited: Hash; readonly sinceMs: number }
-  | { readonly name: 'behind'; readonly awaited: Hash; readonly promptArrivals: number };
+  | { readonly name: 'behind'; readonly awaited: Hash; readonly sinceMs: number; readonly promptArrivals: number };
 
 /**
  * Decides whether the node is behind the members. Only final blocks count. Any peer can make headers, and a block that
@@ -60,15 +61,19 @@ export class LagWatch {
     const state = this.#state;
     const newest = missingFinalBlock();
     if (newest === undefined) return state.name === 'starting' && !hasHeardMembers() ? state : { name: 'current' };
-    const waiting: State = { name: 'waiting', awaited: newest, sinceMs: clock.monotonicMs() };
-    const behind: State = { name: 'behind', awaited: newest, promptArrivals: 0 };
+    const nowMs = clock.monotonicMs();
+    const waiting: State = { name: 'waiting', awaited: newest, sinceMs: nowMs };
+    const behind: State = { name: 'behind', awaited: newest, sinceMs: nowMs, promptArrivals: 0 };
     if (state.name === 'starting') return behind;
     if (state.name === 'current') return waiting;
     if (state.name === 'waiting') {
       if (hasBlock(state.awaited)) return waiting;
-      return clock.monotonicMs() - state.sinceMs < GRACE_MS ? state : behind;
+      return nowMs - state.sinceMs < GRACE_MS ? state : behind;
     }
-    const promptArrivals = hasBlock(state.awaited) ? state.promptArrivals + 1 : 0;
+    if (!hasBlock(state.awaited)) return state;
+    // Count only until the previous poll, so that any delay that a ready node may have also lets a node become ready.
+    const missingMs = nowMs - POLL_MS - state.sinceMs;
+    const promptArrivals = missingMs < GRACE_MS ? state.promptArrivals + 1 : 0;
     return promptArrivals < PROMPT_ARRIVALS ? { ...behind, promptArrivals } : waiting;
   }
 
