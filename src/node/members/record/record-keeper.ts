@@ -1,6 +1,7 @@
 import { SyncFailedError, rewriteInPlace } from '../../../common/sync-file.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Logger } from '../../base/common/logger.js';
+import { ConfigError } from '../../base/config/node-config.js';
 import type { SaveCounter } from './save-counter.store.js';
 import type { KeptVotes, VoteFile } from './vote-file.js';
 
@@ -101,6 +102,23 @@ function makeDurable(file: VoteFile, mayBeUnsynced: boolean): void {
   } catch (error) {
     if (error instanceof SyncFailedError) throw error;
     // A full disk must not prevent the start. The first save writes a new file in any case.
-    if (mayBeUnsynced) rewriteInPlace(file.path);
+    if (mayBeUnsynced) overwrite(file.path);
+  }
+}
+
+/**
+ * Starting without this write would be unsafe even for a node that does not vote. A file system often turns read-only
+ * because a write failed, and a member that relays a vote and then loses it may contradict itself.
+ * @throws ConfigError, SyncFailedError
+ */
+function overwrite(path: string): void {
+  try {
+    rewriteInPlace(path);
+  } catch (error) {
+    if (error instanceof SyncFailedError) throw error;
+    throw new ConfigError([
+      `${path} cannot be written (${(error as Error).message}), and its last votes may not be on disk yet: ` +
+        "make the file and its folder writable for the node's user, then start again",
+    ]);
   }
 }

@@ -1,0 +1,49 @@
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { openChain, silentLog } from '../../../../test/support/chain-builders.js';
+import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
+import { SyncFailedError, replacePrivateFile, rewriteInPlace } from '../../../common/sync-file.js';
+import { ConfigError } from '../../base/config/node-config.js';
+import { RecordKeeper } from './record-keeper.js';
+import { openSaveCounter } from './save-counter.store.js';
+import { VoteFile } from './vote-file.js';
+
+// File permissions do not stop root, so the failures are injected.
+vi.mock('../../../common/sync-file.js', { spy: true });
+
+const READ_ONLY = Object.assign(new Error('EROFS: read-only file system'), { code: 'EROFS' });
+
+/** Loads a record that was saved twice, and that can be neither replaced nor overwritten. */
+function load(databaseSaves: number, overwriteError: Error): RecordKeeper {
+  const node = openChain();
+  onTestFinished(() => node.close());
+  const { chain, database } = node;
+  const genesis = chain.genesis.hash;
+  const final = { round: 0, hash: genesis, votes: [] };
+  const record = { genesis, lists: [['acme']], own: [], certified: final, final, forgotten: 0, saves: 2 };
+  const file = new VoteFile(join(temporaryDirectory(), 'votes.json'));
+  file.save(record);
+  const counter = openSaveCounter(database);
+  counter.save(databaseSaves);
+  vi.mocked(replacePrivateFile).mockThrow(READ_ONLY);
+  vi.mocked(rewriteInPlace).mockThrow(overwriteError);
+  onTestFinished(() => void vi.resetAllMocks());
+  return new RecordKeeper({ chain, counter, file, log: silentLog }, record);
+}
+
+it('loads a read-only record whose last save is known to be complete', () => {
+  expect(load(2, READ_ONLY).record?.saves).toBe(2);
+});
+
+it('says what to do about a read-only record whose last save may not be on disk', () => {
+  expect(() => load(1, READ_ONLY)).toThrow(
+    expect.objectContaining({
+      name: ConfigError.name,
+      message: expect.stringMatching(/votes\.json cannot be written \(EROFS.*make the file and its folder writable/),
+    }),
+  );
+});
+
+it('does not report a failed sync as a problem of the configuration', () => {
+  expect(() => load(1, new SyncFailedError('votes.json', new Error('EIO')))).toThrow(SyncFailedError);
+});
