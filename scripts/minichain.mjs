@@ -12,6 +12,8 @@ const entry = new URL('../dist/bundle/main.js', import.meta.url);
 const LESS_MEMORY = '--max-semi-space-size=4';
 /** These commands run under the node's memory limit, and may work through the whole chain. */
 const LONG_RUNNING = ['start', 'check-data', 'reindex', 'restore'];
+/** Matches a path such as /dev/fd/3, which a shell also passes for `<(command)`. */
+const DESCRIPTOR_PATH = /\/(dev|proc\/(self|\d+))\/fd\//;
 
 /** An installation from git is built by an install script, which npm skips with `ignore-scripts`. */
 const NOT_BUILT =
@@ -22,6 +24,11 @@ function stop(message) {
   process.exitCode = 1;
 }
 
+function namesDescriptor() {
+  const settings = Object.entries(process.env).flatMap(([name, value]) => (name.startsWith('MINICHAIN_') ? value : []));
+  return [...process.argv.slice(2), ...settings].some((text) => DESCRIPTOR_PATH.test(text));
+}
+
 /**
  * Re-executes the process with the memory flag, which Node.js accepts only at start-up. Windows does not support
  * execve.
@@ -29,6 +36,8 @@ function stop(message) {
 function saveMemory() {
   const flags = [...process.execArgv, process.env.NODE_OPTIONS ?? ''].join(' ');
   if (process.platform === 'win32' || process.connected || flags.includes('--max-semi-space-size')) return;
+  // Inherited descriptors other than the standard three would be closed.
+  if (namesDescriptor()) return;
   process.execve(process.execPath, [process.execPath, LESS_MEMORY, ...process.execArgv, ...process.argv.slice(1)]);
 }
 

@@ -112,6 +112,24 @@ describe('scripts', () => {
       expect(await run(join(copy, 'link'), args, env)).toEqual({ code: 0, out, err: '' });
     }
   });
+
+  it.each([
+    ['an argument', 'restore /dev/fd/3', ''],
+    ['an option', 'start --config=/proc/self/fd/3', ''],
+    ['a setting', 'start', '/dev/fd/3'],
+  ])('minichain.mjs keeps an inherited descriptor that %s names', async (_, args, list) => {
+    writeBuild(copy, 'import { readFileSync } from "node:fs"; console.log(readFileSync("/dev/fd/3", "utf8"))');
+    writeFileSync(join(copy, 'input'), 'inherited');
+    const words = [
+      '-c',
+      `"$0" "$1" ${args} 3<"$2"`,
+      process.execPath,
+      join(copy, 'scripts/minichain.mjs'),
+      join(copy, 'input'),
+    ];
+    const env = { ...process.env, NODE_OPTIONS: '', MINICHAIN_MEMBERS_LIST: list };
+    expect(await run('/bin/sh', words, env)).toEqual({ code: 0, out: 'inherited\n', err: '' });
+  });
 });
 
 function writeBuild(copy: string, code: string): void {
