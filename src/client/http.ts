@@ -1,5 +1,6 @@
 import { connectionReason } from './connection-reason.js';
 import { concatBytes } from './bytes.js';
+import { JsonNesting } from './json-nesting.js';
 import { MinichainError, ResponseCutError } from './minichain-error.js';
 
 /** Default request timeout. A node serves reads from memory or SQLite, which takes far less even on a busy machine. */
@@ -131,22 +132,27 @@ export class Http {
     if (reader === undefined) throw this.#notANode();
     const abort = (): void => void reader.cancel().catch(() => undefined);
     signal.addEventListener('abort', abort);
+    const failAsCut = async (cause: unknown): Promise<never> => {
+      signal.throwIfAborted();
+      // If a corrupt block has cut the response, the node refuses a second request and names that block.
+      const again = await open().catch((error: unknown) => {
+        if (error instanceof MinichainError && error.status !== undefined) throw error;
+      });
+      await again?.body?.cancel().catch(() => undefined);
+      throw this.#cut(cause);
+    };
+    const nesting = new JsonNesting();
     try {
       for (let isFirst = true; ; isFirst = false) {
-        const { done, value } = await reader.read().catch(async (cause: unknown) => {
-          signal.throwIfAborted();
-          // If a corrupt block has cut the response, the node refuses a second request and names that block.
-          const again = await open().catch((error: unknown) => {
-            if (error instanceof MinichainError && error.status !== undefined) throw error;
-          });
-          await again?.body?.cancel().catch(() => undefined);
-          throw this.#cut(cause);
-        });
+        const { done, value } = await reader.read().catch(failAsCut);
         signal.throwIfAborted();
         if (isFirst && value?.[0] !== OPENING_BRACE) throw this.#notANode();
-        if (done) return;
+        if (done) break;
+        nesting.add(value);
         yield value;
       }
+      // A proxy may turn a lost connection into a regular end of the response.
+      if (!nesting.isClosed) await failAsCut(new Error('incomplete JSON'));
     } finally {
       left.abort();
     }

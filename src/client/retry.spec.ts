@@ -1,3 +1,4 @@
+import { buffer } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MinichainClient, MinichainError, prepareEntry, type Fetch } from './client.js';
 import { pollDelay, retryDelay } from './retry.js';
@@ -193,4 +194,15 @@ it('repeats a read once if its response ends early, and then reports the failure
     detail: 'the response of the node at http://node ended early (connection lost)',
   });
   expect(fetch).toHaveBeenCalledTimes(2);
+});
+
+it('rejects a streamed proof that ends regularly at any byte before its last', async () => {
+  const whole = Buffer.from(JSON.stringify({ network: { name: 'é"]}\\', list: [] }, headers: ['00', '11'] }));
+  const read = async (length: number): Promise<Buffer> => {
+    const bytes = [...whole.subarray(0, length)].map((byte) => Uint8Array.of(byte));
+    const fetch: Fetch = async () => new Response(ReadableStream.from(bytes));
+    return buffer(new MinichainClient('http://node', { fetch }).proofParts(entry.id));
+  };
+  for (let length = 1; length < whole.length; length++) await expect(read(length)).rejects.toThrow(/ended early/);
+  expect(await read(whole.length)).toEqual(whole);
 });

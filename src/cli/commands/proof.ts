@@ -4,10 +4,11 @@ import { clientCommand, clientOf, type ClientOptions } from '../ask/client-comma
 import { CliError, EXIT } from '../exit.js';
 import type { SignerLine } from '../../consensus/proofs/allowed-signers.js';
 import { readSignersFile } from '../files/signers-file.js';
-import { writeOutParts } from '../files/out-file.js';
+import { isWrittenAtomically, writeOutParts } from '../files/out-file.js';
 import { bytes, printable } from '../output/format.js';
 import { ProgressLine, QUIET_MS } from '../output/progress-line.js';
 import type { MinichainClient } from '../../client/minichain-client.js';
+import { ResponseCutError } from '../../client/minichain-error.js';
 import { resolveHash } from '../ask/resolve-hash.js';
 import { flushStandardOutput } from '../output/standard-output.js';
 import type { Terminal } from '../output/terminal.js';
@@ -89,6 +90,7 @@ export function proofCommand(terminal: Terminal): Command {
         const line = new ProgressLine(terminal, QUIET_MS);
         let length = 0;
         async function* received(api: MinichainClient): AsyncGenerator<Uint8Array> {
+          length = 0;
           for await (const part of read(api, id, { format, from, stamped, anchor, signers })) {
             length += part.length;
             if (terminal.stderr.isTTY && (out !== undefined || !terminal.stdout.isTTY))
@@ -107,7 +109,7 @@ export function proofCommand(terminal: Terminal): Command {
           if (format === 'json' || format === 'merkleblock') terminal.stdout.write('\n');
           return;
         }
-        await line.during(client.call((api) => writeOutParts(out, received(api))));
+        await line.during(client.call((api) => download(out, () => received(api))));
         terminal.stderr.write(`${printable(out)}: ${bytes(length)}\n`);
         const tlog = command.getOptionValueSource('format') === 'cli' ? undefined : tlogPathBeside(out);
         if (tlog !== undefined && (await saveTlogProof(client, id, tlog, terminal))) {
@@ -115,6 +117,16 @@ export function proofCommand(terminal: Terminal): Command {
         }
       },
     );
+}
+
+/** Starts the file again once if the connection is lost. */
+async function download(path: string, request: () => AsyncIterable<Uint8Array>): Promise<void> {
+  try {
+    await writeOutParts(path, request());
+  } catch (error) {
+    if (!(error instanceof ResponseCutError) || !isWrittenAtomically(path)) throw error;
+    await writeOutParts(path, request());
+  }
 }
 
 /**

@@ -21,6 +21,7 @@ import { CliError, EXIT } from '../exit.js';
 import { printable } from '../output/format.js';
 
 const MAX_LINKS = 40;
+const STANDARD_OUTPUT = 1;
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'this user may not write there',
@@ -44,26 +45,12 @@ const OPEN_DESCRIPTOR = /^\/(dev\/(stdout|stderr|fd\/\d+)|proc\/(self|\d+)\/fd\/
  * @throws CliError, in which case an existing file is unchanged.
  */
 export function writeOut(path: string, content: string | Uint8Array): void {
+  const output = openOut(path);
   try {
-    const target = targetOf(path);
-    if (!isReplaced(target)) {
-      writeFileSync(path === '-' && process.platform === 'win32' ? 1 : target, content, {
-        flag: OPEN_DESCRIPTOR.test(target) ? 'a' : 'w',
-      });
-      return;
-    }
-    const { partial, file } = openBeside(target);
-    try {
-      writeFileSync(file, content);
-      renameDurably(partial, target);
-    } catch (error) {
-      rmSync(partial, { force: true });
-      throw error;
-    } finally {
-      closeSync(file);
-    }
-  } catch (error) {
-    throw unwritable(path, error);
+    output.write(content);
+    output.commit();
+  } finally {
+    output.close();
   }
 }
 
@@ -72,35 +59,67 @@ export function writeOut(path: string, content: string | Uint8Array): void {
  * @throws CliError, or the error of `parts`. An existing file is then unchanged.
  */
 export async function writeOutParts(path: string, parts: AsyncIterable<Uint8Array>): Promise<void> {
-  const writing = <T>(step: () => T): T => {
-    try {
-      return step();
-    } catch (error) {
-      throw unwritable(path, error);
-    }
-  };
-  const target = writing(() => targetOf(path));
-  const { partial, file } = writing(() =>
-    isReplaced(target)
-      ? openBeside(target)
-      : { partial: undefined, file: openSync(target, OPEN_DESCRIPTOR.test(target) ? 'a' : 'w') },
-  );
-  const discard = (): void => {
+  const output = openOut(path);
+  const close = (): void => {
     for (const signal of STOP_SIGNALS) process.off(signal, onSignal);
-    if (partial !== undefined) rmSync(partial, { force: true });
+    output.close();
   };
   // An interrupted download would otherwise leave hundreds of megabytes in a hidden file.
   const onSignal = (signal: NodeJS.Signals): void => {
-    discard();
+    close();
     process.kill(process.pid, signal);
   };
-  if (partial !== undefined) for (const signal of STOP_SIGNALS) process.on(signal, onSignal);
+  if (output.isTemporary) for (const signal of STOP_SIGNALS) process.on(signal, onSignal);
   try {
-    for await (const part of parts) writing(() => writeFileSync(file, part));
-    if (partial !== undefined) writing(() => renameDurably(partial, target));
+    for await (const part of parts) output.write(part);
+    output.commit();
   } finally {
-    closeSync(file);
-    discard();
+    close();
+  }
+}
+
+/** Reports whether a failed write to this path leaves no trace. A pipe or a device keeps what it has received. */
+export function isWrittenAtomically(path: string): boolean {
+  return writing(path, () => isReplaced(targetOf(path)));
+}
+
+interface Output {
+  /** Whether the content goes to a temporary file, which `commit` renames. */
+  readonly isTemporary: boolean;
+  write(content: string | Uint8Array): void;
+  commit(): void;
+  /** Removes the temporary file, unless it has been committed. */
+  close(): void;
+}
+
+function openOut(path: string): Output {
+  const target = writing(path, () => targetOf(path));
+  const { partial, file } = writing(path, () => {
+    if (isReplaced(target)) return openBeside(target);
+    if (path === '-' && process.platform === 'win32') return { partial: undefined, file: STANDARD_OUTPUT };
+    return { partial: undefined, file: openSync(target, OPEN_DESCRIPTOR.test(target) ? 'a' : 'w') };
+  });
+  let isOpen = file !== STANDARD_OUTPUT;
+  return {
+    isTemporary: partial !== undefined,
+    write: (content) => writing(path, () => writeFileSync(file, content)),
+    commit() {
+      if (partial !== undefined) writing(path, () => renameDurably(partial, target));
+    },
+    close() {
+      if (partial !== undefined) writing(path, () => rmSync(partial, { force: true }));
+      if (isOpen) writing(path, () => closeSync(file));
+      isOpen = false;
+    },
+  };
+}
+
+/** @throws CliError about `path` if `step` throws. */
+function writing<T>(path: string, step: () => T): T {
+  try {
+    return step();
+  } catch (error) {
+    throw unwritable(path, error);
   }
 }
 
@@ -109,15 +128,7 @@ export async function writeOutParts(path: string, parts: AsyncIterable<Uint8Arra
  * @throws CliError
  */
 export function checkOut(path: string): void {
-  try {
-    const target = targetOf(path);
-    if (!isReplaced(target)) return;
-    const { partial, file } = openBeside(target);
-    closeSync(file);
-    rmSync(partial);
-  } catch (error) {
-    throw unwritable(path, error);
-  }
+  if (isWrittenAtomically(path)) openOut(path).close();
 }
 
 /**
