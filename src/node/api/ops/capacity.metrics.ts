@@ -1,4 +1,4 @@
-import { statfsSync } from 'node:fs';
+import { statfsSync, type StatsFs } from 'node:fs';
 import { Inject, Injectable } from '@nestjs/common';
 import { Gauge, type Registry } from 'prom-client';
 import type { Clock } from '../../base/common/clock.js';
@@ -65,10 +65,12 @@ export class CapacityMetrics {
 }
 
 /** Returns undefined for a database in memory or a lost data directory. Neither may fail the whole scrape. */
-function readDiskSpace(directory: string): DiskSpace | undefined {
+export function readDiskSpace(directory: string): DiskSpace | undefined {
   try {
-    const { bavail, blocks, bsize } = statfsSync(directory);
-    return { sizeBytes: blocks * bsize, freeBytes: bavail * bsize };
+    const stats: Omit<StatsFs, 'frsize'> & { frsize?: number } = statfsSync(directory);
+    // The counts are in units of `frsize`, which older versions of Node.js lack. On some file systems `bsize` is larger.
+    const unitBytes = stats.frsize ?? stats.bsize;
+    return { sizeBytes: stats.blocks * unitBytes, freeBytes: stats.bavail * unitBytes };
   } catch {
     return undefined;
   }

@@ -33,3 +33,10 @@ it.each([
 it('forgets growth that ended over a day ago', () => {
   expect(forecastAfter(DAY + 7_200, (second) => 1e9 - 1_000 * Math.min(second, 7_200))).toBe(Infinity);
 });
+
+it('counts a daily batch only if it lasts over a quarter of an hour', () => {
+  const afterBatch = (minutes: number): number =>
+    forecastAfter(DAY, (second) => 1e9 - 1_000 * Math.min(second, minutes * 60));
+  expect(afterBatch(15)).toBe(Infinity);
+  expect(afterBatch(16)).toBeLessThan(Infinity);
+});

@@ -2,8 +2,8 @@ import { ancestorAt, type BlockNode } from '../../../../consensus/block-tree.js'
 import type { ChainService } from '../chain.service.js';
 
 /**
- * Returns the block itself if it is in the active chain, and otherwise the fork point of its branch. Its strides double, because
- * a recovery can undo millions of blocks.
+ * Returns the block itself if it is in the active chain, and otherwise the fork point of its branch. The search doubles
+ * its step each time, because a recovery can undo millions of blocks.
  */
 export function activeAncestor(chain: Pick<ChainService, 'isActive'>, block: BlockNode): BlockNode {
   if (chain.isActive(block)) return block;
