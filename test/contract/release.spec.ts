@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { accessSync, constants, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
@@ -46,7 +46,14 @@ describe('a release', () => {
   });
 
   it('requires the tag and the changelog to match the version in package.json', () => {
-    expect(release('check', `v${version}`)).toBe('');
+    const copy = temporaryDirectory();
+    for (const path of ['scripts/release.sh', 'package.json']) cpSync(path, join(copy, path));
+    const checkWith = (changelog: string): string => {
+      writeFileSync(join(copy, 'CHANGELOG.md'), changelog);
+      return spawnSync(join(copy, 'scripts/release.sh'), ['check', `v${version}`], { encoding: 'utf8' }).stderr;
+    };
+    expect(checkWith(`## ${version}\n`)).toBe('');
+    expect(checkWith(`## Unreleased\n## ${version}\n`)).toContain('does not begin with version');
     expect(release('check', 'v9.9.9')).toBe(`release.sh: the tag is v9.9.9, package.json has version ${version}\n`);
     expect(release('notes')).toContain('\n- ');
     expect(readFileSync('Dockerfile', 'utf8')).not.toContain(version);
