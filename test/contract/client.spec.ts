@@ -294,6 +294,8 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
   proveHistory: (client) => client.proveHistory({ key: 'k' }),
   receipt: (client) => client.receipt(ID),
   proof: (client) => client.proof(ID, { headers: 'signed', signers: 'SHA256:+/', block: ID }),
+  proofParts: (client) =>
+    Array.fromAsync(client.proofParts(ID, { headers: 'signed', signers: 'SHA256:+/', block: ID })),
   tlogProof: (client) => client.tlogProof(ID),
   otsProof: (client) => client.otsProof(ID, { stamped: 'file', anchor: 'bitcoin', block: ID }),
   merkleBlock: (client) => client.merkleBlock(ID, { block: ID }),
