@@ -295,7 +295,7 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
   receipt: (client) => client.receipt(ID),
   proof: (client) => client.proof(ID, { headers: 'signed', signers: 'SHA256:+/', block: ID }),
   proofParts: (client) =>
-    Array.fromAsync(client.proofParts(ID, { headers: 'signed', signers: 'SHA256:+/', block: ID })),
+    client.proofParts(ID, { headers: 'signed', signers: 'SHA256:+/', block: ID })[Symbol.asyncIterator]().next(),
   tlogProof: (client) => client.tlogProof(ID),
   otsProof: (client) => client.otsProof(ID, { stamped: 'file', anchor: 'bitcoin', block: ID }),
   merkleBlock: (client) => client.merkleBlock(ID, { block: ID }),

@@ -103,7 +103,7 @@ function saveProgress(database: Database, genesis: Hash, id: number, hash: Hash)
   save.run('member_approvals', JSON.stringify({ list, block: hash, approvals: [] }));
 }
 
-/** Turns one block into its successor in place, because encoding each block anew would take most of the time. */
+/** Turns one block into its successor in place, because encoding each block from scratch would take most of the time. */
 class ReusedBlock {
   readonly body: Buffer;
   readonly entryOffset: number;
