@@ -17,7 +17,7 @@ const LIST_START = /"headers"[ \t\r\n]*:[ \t\r\n]*\[[ \t\r\n]*(?=")/;
 /** A header that another string follows. The last one is left to the JSON parser, like anything malformed. */
 const ITEM = /"([0-9a-f]{160})"[ \t\r\n]*,[ \t\r\n]*(?=")/y;
 
-/** A run of headers that was taken out of a JSON list. One placeholder stands for them in the text. */
+/** A run of headers that was taken out of a JSON list. One placeholder replaces them in the text. */
 export class PackedHeaders {
   /** Random, so that no file can contain it. */
   readonly placeholder = randomBytes(HEADER_BYTES);
