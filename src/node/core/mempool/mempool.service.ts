@@ -61,7 +61,7 @@ export type Charge = (bytes: number) => () => void;
 @Injectable()
 export class MempoolService implements Service {
   readonly #events: EventHub<MempoolEventMap>;
-  readonly #pool = new Pool();
+  readonly #pool: Pool;
   readonly #store: MempoolStore;
   readonly #reconciler: Reconciler;
   readonly #follower: TipFollower;
@@ -83,6 +83,7 @@ export class MempoolService implements Service {
   ) {
     this.#events = new EventHub(faults.report);
     this.limits = config.mempool;
+    this.#pool = new Pool(clock);
     this.#store = new MempoolStore(database);
     this.#reconciler = new Reconciler(chain, this.#store, this.#pool);
     this.#follower = new TipFollower({
@@ -138,6 +139,14 @@ export class MempoolService implements Service {
 
   get acknowledgedCount(): number {
     return this.#pool.acknowledgedCount;
+  }
+
+  /**
+   * The monotonic time at which the first entry in mining order entered the mempool, or Infinity if the mempool is
+   * empty. An entry that returned from a disconnected block counts from its return.
+   */
+  get pendingSinceMs(): number {
+    return this.#pool.pendingSinceMs;
   }
 
   has(id: Hash): boolean {

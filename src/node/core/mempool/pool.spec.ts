@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { entry } from '../../../../test/support/chain-builders.js';
+import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import { hasCapacity } from './policy.js';
 import { Pool, type PoolEntry } from './pool.js';
 
@@ -15,7 +16,7 @@ function dataOf(pool: Pool): string[] {
 
 describe('Pool', () => {
   it('keeps the order of arrival, counts bytes and acknowledged entries', () => {
-    const pool = new Pool();
+    const pool = new Pool(new VirtualClock());
     const entries = entriesOf('a', 'posted b', 'c');
     for (const item of entries) pool.append(item);
     expect(dataOf(pool)).toEqual(['a', 'posted b', 'c']);
@@ -28,7 +29,7 @@ describe('Pool', () => {
   });
 
   it('puts returned entries before the rest, keeping their order', () => {
-    const pool = new Pool();
+    const pool = new Pool(new VirtualClock());
     for (const item of entriesOf('c', 'd')) pool.append(item);
     pool.prepend(entriesOf('a', 'b'));
     pool.prepend([]);
@@ -36,8 +37,26 @@ describe('Pool', () => {
     expect(pool.size).toBe(4);
   });
 
+  it('reports since when its first entry has been pending', async () => {
+    const clock = new VirtualClock();
+    const pool = new Pool(clock);
+    const [first, second] = entriesOf('a', 'b');
+    const startMs = clock.monotonicMs();
+    expect(pool.pendingSinceMs).toBe(Infinity);
+    pool.append(first!);
+    await clock.advance(10);
+    pool.append(second!);
+    pool.acknowledge(first!.transaction.id);
+    expect(pool.pendingSinceMs).toBe(startMs);
+    pool.delete(first!.transaction.id);
+    expect(pool.pendingSinceMs).toBe(startMs + 10);
+    await clock.advance(10);
+    pool.prepend([first!]);
+    expect(pool.pendingSinceMs).toBe(startMs + 20);
+  });
+
   it('lists entries in pages', () => {
-    const pool = new Pool();
+    const pool = new Pool(new VirtualClock());
     for (const item of entriesOf('a', 'b', 'c', 'd')) pool.append(item);
     expect(pool.list(1, 2).map(({ data }) => data)).toEqual(['b', 'c']);
     expect(pool.list(3, 5).map(({ data }) => data)).toEqual(['d']);
@@ -46,7 +65,7 @@ describe('Pool', () => {
   });
 
   it('selects entries in order, skipping one that does not fit', () => {
-    const pool = new Pool();
+    const pool = new Pool(new VirtualClock());
     const [small, large, other] = entriesOf('small', 'x'.repeat(500), 'other');
     for (const item of [small!, large!, other!]) pool.append(item);
     const capacity = small!.transaction.bytes.length + other!.transaction.bytes.length;

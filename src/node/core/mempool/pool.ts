@@ -1,3 +1,4 @@
+import type { Clock } from '../../base/common/clock.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { fingerprintOf } from '../../../consensus/ssh-signature.js';
 import type { Entry } from '../../../consensus/transaction.js';
@@ -16,6 +17,8 @@ export interface PoolEntry {
 interface PlacedEntry extends PoolEntry {
   /** The segment of `#order` that contains the entry. */
   readonly list: Set<Hash>;
+  /** Monotonic time. */
+  readonly addedAtMs: number;
 }
 
 /** The in-memory mempool, in mining order. */
@@ -31,6 +34,8 @@ export class Pool {
   #bytes = 0;
   #acknowledged = 0;
 
+  constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
+
   get size(): number {
     return this.#entries.size;
   }
@@ -41,6 +46,12 @@ export class Pool {
 
   get acknowledgedCount(): number {
     return this.#acknowledged;
+  }
+
+  /** See MempoolService.pendingSinceMs. */
+  get pendingSinceMs(): number {
+    const [first] = this.#ids();
+    return first === undefined ? Infinity : this.#entries.get(first)!.addedAtMs;
   }
 
   has(id: Hash): boolean {
@@ -127,7 +138,7 @@ export class Pool {
   }
 
   #add(entry: PoolEntry, list: Set<Hash>): void {
-    this.#entries.set(entry.transaction.id, { ...entry, list });
+    this.#entries.set(entry.transaction.id, { ...entry, list, addedAtMs: this.clock.monotonicMs() });
     list.add(entry.transaction.id);
     this.#countAuthor(entry.transaction, 'add');
     this.#count(entry, 1);
