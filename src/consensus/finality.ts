@@ -3,7 +3,7 @@ import type { Hash } from './codec.js';
 
 /*
  * Finality on top of proof of work, for a network with known members. Members vote in rounds. In each round, a member
- * `prepare`s one block of its active chain. A block that a quorum has prepared in one round is certified: all nodes
+ * `prepare`s one block. A block that a quorum has prepared in one round is certified: all nodes
  * follow its branch, and members `commit` to it. A quorum of commits makes the block and all its ancestors final.
  */
 
@@ -60,6 +60,17 @@ export interface FinalityOptions<V extends Vote> {
   /** The block at which this member list takes effect. It counts as final. */
   readonly genesis: Hash;
   readonly record?: VoteRecord<V> | undefined;
+}
+
+/** What a member needs to know, apart from votes and blocks, to cast its next prepare. */
+export interface Turn {
+  /** Whether the round has timed out. */
+  readonly isOverdue?: boolean;
+  /**
+   * Returns the block to prepare in `round`, or undefined to wait. Without this function, the member prepares a block of
+   * its active chain. Safety does not depend on the choice.
+   */
+  readonly choose?: ((round: number) => Hash | undefined) | undefined;
 }
 
 /**
@@ -233,16 +244,13 @@ export class Finality<V extends Vote> {
     this.#forgotten = Math.max(this.#forgotten, Math.min(highest + 1, MAX_ROUND));
   }
 
-  /**
-   * Casts and counts this member's votes. Call it after any change. `record` must be on disk before the votes are sent.
-   * @param timing `isOverdue` means that the round has timed out.
-   */
-  next(sign: (vote: Vote) => V, { isOverdue = false } = {}): V[] {
-    const unsigned = this.#commit() ?? this.#prepare(isOverdue);
+  /** Casts and counts this member's votes. Call it after any change. `record` must be on disk before the votes are sent. */
+  next(sign: (vote: Vote) => V, { isOverdue = false, choose }: Turn = {}): V[] {
+    const unsigned = this.#commit() ?? this.#prepare(isOverdue, choose);
     if (unsigned === undefined) return [];
     const vote = sign(unsigned);
     this.addVotes([vote]);
-    return [vote, ...this.next(sign)];
+    return [vote, ...this.next(sign, { choose })];
   }
 
   /** Returns a function that restores the current state, to undo votes that could not be saved. */
@@ -271,17 +279,25 @@ export class Finality<V extends Vote> {
    * advance one at a time. A timeout ends a round only if a quorum has reached that round. Without this condition, a
    * disconnected member would run ahead and could not vote with the others later.
    */
-  #prepare(isOverdue: boolean): Vote | undefined {
-    const { tip } = this.#options.chain;
-    if (tip.hash === this.#final.hash || !this.#keepsLocks(tip)) return undefined;
+  #prepare(isOverdue: boolean, choose: Turn['choose']): Vote | undefined {
+    const { chain } = this.#options;
+    if (!this.#follows(this.#certified.hash)) return undefined;
     const last = this.#own('prepare')?.round ?? 0;
     const decided = Math.max(this.#certified.round, this.#forgotten);
     const reached = this.#reached();
     const open = Math.max(reached, this.#firstOpen());
     const isOver = decided >= last || open > last || (isOverdue && reached === last);
-    if (!isOver || (tip.hash === this.#certified.hash && !isOverdue)) return undefined;
+    if (!isOver) return undefined;
     const round = Math.max(last + 1, decided + 1, open);
-    return this.#vote('prepare', round, this.#choice(round, last > decided ? this.#behindTip() : tip));
+    const hash = choose ? choose(round) : this.#chooseByWork(round, { isOverdue, hasFailed: last > decided });
+    const block = hash === undefined ? undefined : chain.node(hash);
+    return block !== undefined && this.#keepsLocks(block) ? this.#vote('prepare', round, block.hash) : undefined;
+  }
+
+  #chooseByWork(round: number, { isOverdue, hasFailed }: { isOverdue: boolean; hasFailed: boolean }): Hash | undefined {
+    const { tip } = this.#options.chain;
+    if (tip.hash === this.#final.hash || (tip.hash === this.#certified.hash && !isOverdue)) return undefined;
+    return this.#choice(round, hasFailed ? this.#behindTip() : tip);
   }
 
   /**

@@ -21,10 +21,17 @@ export interface ForkRule {
   isDecided(candidate: BlockNode, tip: BlockNode): boolean;
   /** The highest block that can never be undone, if this rule has such blocks. */
   final(): BlockNode | undefined;
+  /** Returns the blocks that may become the tip although they have children. */
+  innerCandidates(): BlockNode[];
 }
 
 /** Bitcoin's rule. */
-export const WORK_DECIDES: ForkRule = { isBetter: isBetterTip, isDecided: () => false, final: () => undefined };
+export const WORK_DECIDES: ForkRule = {
+  isBetter: isBetterTip,
+  isDecided: () => false,
+  final: () => undefined,
+  innerCandidates: () => [],
+};
 
 /** Computes the reorganisation from the tip `from` to the tip `to` without applying it. */
 export function planReorg(from: BlockNode, to: BlockNode): ReorgPlan {

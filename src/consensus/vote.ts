@@ -18,6 +18,7 @@ export interface SignedVote extends Vote {
 const DOMAIN = Buffer.from('minichain vote');
 const RESPONSE = Buffer.from('minichain answer');
 const CLAIM = Buffer.from('minichain mining');
+const HEARTBEAT = Buffer.from('minichain heartbeat');
 
 /** Returns the 87 bytes that a member signs for a vote. */
 function bytesOf({ kind, round, source, hash }: Omit<Vote, 'member'>, versionId: string): Buffer {
@@ -91,6 +92,11 @@ export function claimBytes(genesis: Hash, term: number): Buffer {
   const number = Buffer.alloc(8);
   number.writeBigUInt64LE(BigInt(term));
   return Buffer.concat([CLAIM, hashToBytes(genesis), number]);
+}
+
+/** @param state the encoded MemberState of peer.proto. */
+export function heartbeatBytes(genesis: Hash, state: Uint8Array): Buffer {
+  return Buffer.concat([HEARTBEAT, hashToBytes(genesis), state]);
 }
 
 export function signVote(vote: Vote, key: OwnKey, versionId: string): SignedVote {

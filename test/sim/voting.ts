@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { memberFolder, writeMembers } from '../support/members.js';
 import { watchDisk } from './disk-watch.js';
 import { restoreRecord, injectJunkVotes, splitTwins, troubleDisk } from './member-troubles.js';
-import { censor, leadOf } from './mining-faults.js';
+import { censor } from './mining-faults.js';
 import { runRandomEvent } from './random.js';
 import type { Scenario } from './scenario.js';
 import { watchVotes } from './vote-watch.js';
@@ -16,8 +16,7 @@ type Trouble = 'none' | 'twin' | 'junk' | 'lost votes' | 'old record' | 'bad dis
 /**
  * Three to seven members vote during random faults. In some runs one member equivocates, because a second node votes
  * with its key or an attacker signs arbitrary votes with it. In other runs one member loses its vote record or gets an
- * old copy, has a failing disk and power cuts, has a clock that is hours fast for a while, or keeps claiming the mining
- * role and censors entries.
+ * old copy, has a failing disk and power cuts, has a clock that is hours fast for a while, or censors entries.
  */
 export const votingWith = (troubles: readonly Trouble[]): Scenario => ({
   name: 'members',
@@ -61,10 +60,7 @@ export const votingWith = (troubles: readonly Trouble[]): Scenario => ({
       if (disk !== undefined) await troubleDisk(net, dice, first, disk);
       if (trouble === 'twin' && (step === from || step === to)) await splitTwins(net, dice, voters);
       if (trouble === 'junk' && dice.next() < 0.3) injectJunkVotes(net, dice, first);
-      if (trouble === 'censor' && !net.dead.includes(first)) {
-        censor(net.node(first));
-        leadOf(net.node(first)).claimRole();
-      }
+      if (trouble === 'censor' && !net.dead.includes(first)) censor(net.node(first));
       await runRandomEvent({ net, dice, names: all }, step).catch((error: Error) => {
         // A node whose clock was set back refuses to mine on its own blocks from the future.
         if (trouble === 'fast clock' && error.message.includes('ahead of our clock')) return;

@@ -1,6 +1,8 @@
 import type { FileKey } from '../../consensus/membership/member-file.js';
 import { inForce, type ListVersions } from '../../consensus/membership/version.js';
 import type { ChainService } from '../core/chain/chain.service.js';
+import type { MempoolService } from '../core/mempool/mempool.service.js';
+import type { MinerService } from '../core/miner/miner.service.js';
 import type { Clock } from '../base/common/clock.js';
 import type { Faults } from '../base/common/faults.js';
 import type { Logger } from '../base/common/logger.js';
@@ -14,7 +16,9 @@ import { Obstacles } from './voting/obstacles.js';
 import { openPastVotes } from './voting/past-votes.store.js';
 import type { RecordKeeper } from './record/record-keeper.js';
 import { RecordRebuild, type RebuildState } from './record/record-rebuild.js';
-import { RollCall } from './voting/roll-call.js';
+import type { Presence } from './voting/presence.js';
+import type { RoleLosses } from './proposer/role-losses.js';
+import type { RuleSwitch } from './proposer/rule-switch.js';
 import { SigningGate } from './record/signing-gate.js';
 import type { PinnedList } from './version-zero/pinned-list.js';
 import { Voters } from './voting/voters.js';
@@ -28,6 +32,8 @@ export interface MemberDeps {
   readonly events: MembersEvents;
   readonly faults: Faults;
   readonly log: Logger;
+  readonly mempool: MempoolService;
+  readonly miner: MinerService;
 }
 
 /** The components that belong to one version of the member list. They are recreated for each new version. */
@@ -35,7 +41,6 @@ export interface MemberParts {
   readonly gate: SigningGate;
   readonly obstacles: Obstacles;
   readonly rebuild: RecordRebuild;
-  readonly rollCall: RollCall;
   readonly scan: ApprovalScan;
   readonly voters: Voters;
   readonly voting: Voting;
@@ -46,6 +51,9 @@ export interface VersionContext {
   readonly file: readonly FileKey[];
   readonly versions: ListVersions;
   readonly keeper: RecordKeeper;
+  readonly losses: RoleLosses;
+  readonly presence: Presence;
+  readonly ruleSwitch: RuleSwitch;
   /** Called when voting has processed all changes. */
   readonly onIdle: () => void;
   readonly rebuildState: RebuildState;
@@ -55,7 +63,7 @@ export interface VersionContext {
 
 export function assembleMembers(deps: MemberDeps, context: VersionContext): MemberParts {
   const { chain, clock, config, database } = deps;
-  const { alarms, file, versions, keeper, onIdle, rebuildState, zero } = context;
+  const { file, versions, keeper, presence, rebuildState, zero } = context;
   const network = chain.genesis.hash;
   const version = inForce(versions);
   const voters = new Voters(version, file);
@@ -66,11 +74,7 @@ export function assembleMembers(deps: MemberDeps, context: VersionContext): Memb
   const pastVotes = openPastVotes(database, version.id, network);
   const scan = new ApprovalScan(chain, versions, voters.digest, openStoredText(database, 'member_approvals'));
   const record = keeper.record?.genesis === version.id ? keeper.record : undefined;
-  const voting = new Voting({ ...deps, alarms, gate, versions, onIdle, pastVotes, rebuild, scan, voters }, record);
-  const rollCall = new RollCall(voters, member, clock, () => ({
-    hasFinalBlock: !voting.isChangingList && !rebuild.hasGap,
-    hasLostVotes: rebuild.hasLostVotes,
-  }));
-  const obstacles = new Obstacles({ chain, clock, gate, rebuild, rollCall, voting });
-  return { gate, obstacles, rebuild, rollCall, scan, voters, voting };
+  const voting = new Voting({ ...deps, ...context, gate, pastVotes, rebuild, scan, voters }, record);
+  const obstacles = new Obstacles({ chain, clock, gate, presence, rebuild, voting });
+  return { gate, obstacles, rebuild, scan, voters, voting };
 }

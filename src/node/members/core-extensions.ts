@@ -1,14 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { Clock } from '../base/common/clock.js';
-import { CLOCK, LOGGER, RANDOM } from '../base/common/injection-keys.js';
+import { CLOCK, RANDOM } from '../base/common/injection-keys.js';
 import type { Service } from '../base/common/lifecycle.js';
-import type { Logger } from '../base/common/logger.js';
 import type { Random } from '../base/common/random.js';
 import { ChainService } from '../core/chain/chain.service.js';
 import { MempoolService } from '../core/mempool/mempool.service.js';
 import { MinerService } from '../core/miner/miner.service.js';
 import { PeersService } from '../core/peers/peers.service.js';
-import { VoteGossip } from './gossip/vote-gossip.js';
+import { MemberExtension } from './gossip/member-extension.js';
 import { LogService } from './log/log.service.js';
 import { MembersService } from './members.service.js';
 import { MemberMining } from './mining/member-mining.js';
@@ -24,7 +23,6 @@ export class CoreExtensions implements Service {
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
     @Inject(RANDOM) private readonly random: Random,
-    @Inject(LOGGER) private readonly logger: Logger,
     private readonly chain: ChainService,
     private readonly mempool: MempoolService,
     private readonly miner: MinerService,
@@ -38,10 +36,11 @@ export class CoreExtensions implements Service {
     const { events, membership } = this.members;
     const { signedLog } = this.logService;
     if (membership === undefined || signedLog === undefined) return;
-    const log = this.logger.child({ module: 'miner' });
-    miner.usePermission(new MemberMining({ chain, clock, events, log, membership, mempool, miner }));
-    const genesis = chain.genesis.hash;
-    peers.useExtension((host) => new VoteGossip({ ...host, clock, events, genesis, membership, random, signedLog }));
+    miner.usePermission(new MemberMining({ chain, clock, events, membership, mempool, miner }));
+    const nodeKey = peers.key;
+    peers.useExtension(
+      (host) => new MemberExtension({ ...host, chain, clock, events, membership, nodeKey, random, signedLog }),
+    );
     peers.events.on('futureBlock', (time) => membership.parts.obstacles.noteFutureBlock(time));
     events.on('needsBlock', () => void this.#mineBlock());
   }

@@ -1,6 +1,6 @@
 import type { BlockNode } from '../../consensus/block-tree.js';
 import type { EventSource } from '../base/common/event-hub.js';
-import type { ListSummary } from './members-schemas.js';
+import type { ListSummary, MemberView, ProposerRuleView } from './members-schemas.js';
 import type { MembersEventMap } from './members.events.js';
 
 /**
@@ -16,12 +16,15 @@ export abstract class MemberStatus {
   /** One sentence that says whether the tip is final, and which members are missing. */
   abstract readonly summary: string | undefined;
   abstract readonly listSummary: ListSummary | undefined;
+  abstract readonly proposerRule: ProposerRuleView | undefined;
   /** All alarms, obstacles and problems with the list, for health checks. */
   abstract readonly warnings: readonly string[];
   /** Whether two final blocks contradict each other. */
   abstract readonly isSplit: boolean;
   /** Whether this node lacks a final block, and not just for the moment that the block takes to arrive. */
   abstract readonly isBehind: boolean;
+
+  abstract members(): MemberView[];
 
   /** @throws HttpProblem 409 `log-split`, because this node may be on the losing branch. */
   abstract checkNotSplit(): void;

@@ -11,7 +11,21 @@ const voteSchema = z.object({
   signature: z.string().meta({ description: 'The signature over the bytes that peer.proto describes.' }),
 });
 
-const memberSchema = z.object({
+const roleLossSchema = z.object({
+  at: z.iso.datetime(),
+  reason: z.enum(['no-heartbeat', 'cannot-propose', 'no-block', 'wrong-time', 'omitted-entry', 'no-quorum']),
+  text: z.string(),
+});
+
+export const proposerRuleSchema = z.object({
+  isOn: z.boolean().meta({ description: 'While the rule is off, chain work chooses what the members vote for.' }),
+  proposer: z.string().nullable().meta({ description: 'The member that proposes the next block; null while off.' }),
+  summary: z.string().meta({ description: 'Who proposes, or why the rule is off, in words.' }),
+});
+
+const FROM_HEARTBEAT = 'null without a recent heartbeat, which minichain 0.3 does not send.';
+
+export const memberSchema = z.object({
   name: z.string(),
   verifierKey: z
     .string()
@@ -21,7 +35,10 @@ const memberSchema = z.object({
   lastSeen: z.iso
     .datetime()
     .nullable()
-    .meta({ description: "The time of the member's last response; null if there was none since this node started." }),
+    .meta({
+      description:
+        "The time of the member's last heartbeat or response; null if there was none since this node started.",
+    }),
   missingSince: z.iso
     .datetime()
     .nullable()
@@ -33,6 +50,34 @@ const memberSchema = z.object({
   hasFinalBlock: z.boolean().nullable().meta({
     description:
       "Whether the member's node has the same list and a block that became final under it. Only then may the list change again.",
+  }),
+  canVote: z
+    .boolean()
+    .nullable()
+    .optional()
+    .meta({ description: `Whether the member can vote; ${FROM_HEARTBEAT}` }),
+  finalHeight: z
+    .int()
+    .nullable()
+    .optional()
+    .meta({ description: `The member's final height; ${FROM_HEARTBEAT}` }),
+  clockAheadSeconds: z
+    .int()
+    .nullable()
+    .optional()
+    .meta({
+      description: `How far the member's clock is ahead of this node's, negative if behind; ${FROM_HEARTBEAT}`,
+    }),
+  release: z
+    .string()
+    .nullable()
+    .optional()
+    .meta({ description: `The member's version of minichain; ${FROM_HEARTBEAT}` }),
+  lastVoteRound: z.int().nullable().optional().meta({
+    description: "The round of the member's last vote that this node knows, under the list version in force.",
+  }),
+  lostRole: roleLossSchema.nullable().optional().meta({
+    description: "When the member last lost the proposer's role since this node started, and what this node saw.",
   }),
   evidence: z.array(voteSchema).nullable().meta({
     description: 'Two conflicting votes by the member, with their signatures. An honest member never signs both.',
@@ -125,6 +170,7 @@ export const membersSchema = z
     miner: z.string().nullable().optional().meta({
       description: "The member that mines everybody's entries; null if this node knows of none.",
     }),
+    proposerRule: proposerRuleSchema.optional().meta({ description: 'Absent in a network without members.' }),
     versions: z.array(versionSchema).optional().meta({
       description: 'All versions of the member list that this node knows. The last one is in force.',
     }),
@@ -151,6 +197,9 @@ export const membersSchema = z
   .meta({ id: 'Members' });
 
 export type Members = z.infer<typeof membersSchema>;
+export type ProposerRuleView = z.infer<typeof proposerRuleSchema>;
+export type RoleLoss = z.infer<typeof roleLossSchema>;
+export type LossReason = RoleLoss['reason'];
 export type Obstacle = z.infer<typeof obstacleSchema>;
 export type ListSummary = z.infer<typeof listSummarySchema>;
 export type VersionView = z.infer<typeof versionSchema>;

@@ -6,7 +6,7 @@ import type { EventHub } from '../base/common/event-hub.js';
 export interface MembersEventMap {
   /** This node's member has cast these votes, and they are on disk. */
   readonly votes: readonly SignedVote[];
-  /** The tip has not become final in time, or the periodic request for all members' votes (the roll call) is due. */
+  /** The tip has not become final in time, or an idle node's periodic request for all votes is due. */
   readonly overdue: undefined;
   /** This block and all its ancestors are now final. */
   readonly final: BlockNode;
@@ -19,10 +19,12 @@ export interface MembersEventMap {
    * request its peers' votes again.
    */
   readonly version: Version;
-  /** This node's member has signed a new claim to be the mining member. */
+  /** This node's member has signed a new mining claim. */
   readonly claim: MiningClaim;
-  /** The member with this name is now the mining member. */
-  readonly miner: string;
+  /** The proposer rule has turned on or off. */
+  readonly rule: boolean;
+  /** Voting has processed all changes. */
+  readonly stepped: undefined;
   /** See MemberStatus.isBehind. */
   readonly behind: boolean;
   /** The text of a new alarm. */

@@ -33,6 +33,8 @@ export class MembersMetrics {
     gauge('minichain_members_list_version', version, () => membership.version.number);
     const quorum = 'Number of members whose votes make a block final.';
     gauge('minichain_members_quorum', quorum, () => quorumOf(membership.version.members.length));
+    const ruleOn = "1 while members prepare only the proposer's block; 0 while chain work decides what they vote for.";
+    gauge('minichain_proposer_rule_on', ruleOn, () => Number(membership.ruleSwitch.isOn));
     new Gauge({
       name: 'minichain_member_voting',
       help: "1 while this node's member can vote, otherwise 0. A follower has no such series.",
@@ -46,7 +48,7 @@ export class MembersMetrics {
     });
     new Gauge({
       name: 'minichain_member_missing',
-      help: '1 while this node gets no response from the member.',
+      help: '1 while this node hears nothing from the member.',
       labelNames: ['member'],
       registers: [registry],
       collect() {
@@ -64,7 +66,7 @@ export class MembersMetrics {
       collect() {
         this.reset();
         for (const member of membership.parts.voters.names) {
-          this.set({ member }, Number(member === membership.lead.member));
+          this.set({ member }, Number(member === members.miningMember));
         }
       },
     });

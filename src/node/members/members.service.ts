@@ -12,12 +12,14 @@ import type { Logger } from '../base/common/logger.js';
 import { CLOCK, DATABASE, LOGGER, NODE_CONFIG } from '../base/common/injection-keys.js';
 import type { NodeConfig } from '../base/config/node-config.js';
 import { MempoolService } from '../core/mempool/mempool.service.js';
+import { MinerService } from '../core/miner/miner.service.js';
 import type { Database } from '../base/storage/database.js';
 import { ListWatch } from './list/list-watch.js';
-import type { ListSummary, MemberView, Members } from './members-schemas.js';
+import type { ListSummary, MemberView, Members, ProposerRuleView } from './members-schemas.js';
 import type { MembersEventMap } from './members.events.js';
 import type { MemberStatus } from './member-status.js';
 import type { Membership } from './membership.js';
+import { clockWarningOf, ruleViewOf } from './proposer/rule-view.js';
 import { LagWatch } from './voting/lag-watch.js';
 
 /** Runs the members' part of a node. Without a member list nobody votes, and chain work alone selects the chain. */
@@ -35,12 +37,13 @@ export class MembersService implements MemberStatus, Service {
     chain: ChainService,
     @Inject(DATABASE) database: Database,
     mempool: MempoolService,
+    miner: MinerService,
   ) {
     const events = new EventHub<MembersEventMap>(faults.report);
     const log = logger.child({ module: 'members' });
     const { list } = config.members;
     this.events = events;
-    this.#watch = list && new ListWatch(list, { chain, clock, config, database, events, faults, log }, mempool);
+    this.#watch = list && new ListWatch(list, { chain, clock, config, database, events, faults, log, mempool, miner });
     const { membership } = this;
     this.#lag =
       membership &&
@@ -90,6 +93,17 @@ export class MembersService implements MemberStatus, Service {
     };
   }
 
+  get proposerRule(): ProposerRuleView | undefined {
+    return this.membership && ruleViewOf(this.membership);
+  }
+
+  /** The member that mines everybody's entries, as far as this node knows. */
+  get miningMember(): string | undefined {
+    if (this.membership === undefined) return undefined;
+    const { claims, parts, ruleSwitch } = this.membership;
+    return ruleSwitch.isOn ? parts.voting.rule.proposer : (ruleSwitch.miners[0] ?? claims.member);
+  }
+
   get isSplit(): boolean {
     return this.membership?.parts.voting.contradiction !== undefined;
   }
@@ -104,28 +118,35 @@ export class MembersService implements MemberStatus, Service {
 
   get warnings(): string[] {
     const obstacles = this.membership?.parts.obstacles.all.map(({ text }) => text) ?? [];
-    return [...this.alarms, ...obstacles, ...(this.#watch?.report.warnings ?? [])].map((text) => `members: ${text}`);
+    const clocks = (this.membership && clockWarningOf(this.membership)) ?? [];
+    return [this.alarms, obstacles, clocks, this.#watch?.report.warnings ?? []]
+      .flat()
+      .map((text) => `members: ${text}`);
   }
 
   members(): MemberView[] {
     if (this.membership === undefined) return [];
-    const { rollCall, voting } = this.membership.parts;
-    return rollCall.members().map((member) => ({
+    const { losses, parts, presence } = this.membership;
+    const { voting } = parts;
+    return presence.members().map((member) => ({
       ...member,
+      lastVoteRound: voting.lastVoteRoundOf(member.name) ?? null,
+      lostRole: losses.of(member.name) ?? null,
       evidence: voting.evidenceAgainst(member.name)?.slice() ?? null,
     }));
   }
 
   /** Returns the response of GET /members. */
   view(): Members {
-    const { finalBlock, problem = null, summary = null } = this;
+    const { finalBlock, proposerRule, problem = null, summary = null } = this;
     const report = this.#watch?.report;
     return {
       summary,
       final: finalBlock === undefined ? null : heightAndHashOf(finalBlock),
       list: this.membership?.parts.voters.digest ?? null,
       members: this.members(),
-      miner: this.membership?.lead.member ?? null,
+      miner: this.miningMember ?? null,
+      ...(proposerRule && { proposerRule }),
       ...(report && { versions: report.versions, pending: report.pending, file: report.file, notes: report.notes }),
       problem,
       obstacles: this.membership?.parts.obstacles.all ?? [],

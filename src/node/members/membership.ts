@@ -1,3 +1,4 @@
+import { VERSION } from '../../common/version.js';
 import { confirmersOf, type Endorsement } from '../../consensus/membership/endorsement.js';
 import { votersIn } from '../../consensus/membership/member-file.js';
 import { rosterOfFile, rosterOfVersions, type Roster } from '../../consensus/membership/roster.js';
@@ -5,26 +6,27 @@ import { hasKey, inForce, lastRecoveryTime, readVersions } from '../../consensus
 import { versionOf, versionZero } from '../../consensus/membership/version.js';
 import type { ListVersions, MemberKey, Version } from '../../consensus/membership/version.js';
 import { intentOf, type MemberFileIntent } from '../../consensus/membership/intent.js';
-import type { ListStatus, SignedVote } from '../../consensus/vote.js';
+import type { SignedVote } from '../../consensus/vote.js';
 import { Alarms } from './alarms.js';
 import { assembleMembers, type MemberDeps, type MemberParts } from './assemble-members.js';
 import { Endorsements } from './list/endorsements.js';
 import { VersionKeeper, type KeptVersions } from './list/version-keeper.js';
 import type { ListFile } from './list/list-file.js';
 import { Migration } from './version-zero/migration.js';
-import { MiningLead } from './mining/mining-lead.js';
+import { MiningClaims } from './mining/mining-claims.js';
+import { RoleLosses } from './proposer/role-losses.js';
+import { RuleSwitch } from './proposer/rule-switch.js';
+import { Presence, type MemberState, type ReportedList } from './voting/presence.js';
 import { openRecord } from './record/open-record.js';
 import type { RecordKeeper } from './record/record-keeper.js';
 import type { RebuildState } from './record/record-rebuild.js';
 import { differsByOneMember, digestOf, isPinned, pinnedListOf, type PinnedList } from './version-zero/pinned-list.js';
 
 /** A member's signed response to this node's request for votes. */
-export interface MemberResponse extends ListStatus {
+export interface MemberResponse extends ReportedList {
   readonly key: MemberKey;
   /** The id of the list version in force on the member's node. */
   readonly versionId: string;
-  /** The fingerprint of the member's members.txt. Minichain 0.2 does not send it. */
-  readonly fileFingerprint: string | undefined;
 }
 
 /**
@@ -34,7 +36,10 @@ export interface MemberResponse extends ListStatus {
 export class Membership {
   readonly alarms: Alarms;
   readonly migration: Migration;
-  readonly lead: MiningLead;
+  readonly claims: MiningClaims;
+  readonly losses: RoleLosses;
+  readonly presence: Presence;
+  readonly ruleSwitch: RuleSwitch;
   readonly #deps: MemberDeps;
   readonly #versionKeeper: VersionKeeper;
   readonly #keeper: RecordKeeper;
@@ -62,7 +67,13 @@ export class Membership {
     const { chain, clock, config, database, events, log } = deps;
     this.alarms = new Alarms(log, events);
     this.migration = new Migration(clock);
-    this.lead = new MiningLead({ clock, events, network: chain.genesis.hash, parts: () => this.#parts });
+    this.claims = new MiningClaims({ clock, events, network: chain.genesis.hash, parts: () => this.#parts });
+    this.losses = new RoleLosses(clock, log);
+    this.presence = new Presence({ clock, parts: () => this.#parts, ownState: () => this.ownState });
+    this.ruleSwitch = new RuleSwitch(clock, (isOn) => {
+      log.info(`The proposer rule is ${isOn ? 'on' : 'off'}`);
+      events.emit('rule', isOn);
+    });
     this.#versionKeeper = new VersionKeeper(database, chain.genesis.hash, config.members.votesPath);
     const stored = this.#versionKeeper.load();
     const { keeper, state } = openRecord(deps, stored?.versions);
@@ -72,7 +83,6 @@ export class Membership {
     this.#kept = stored ?? this.#versionZero(pinned?.members ?? votersIn(file.keys));
     this.#wish = intentOf(this.versions, file.keys);
     this.#parts = this.#assemble(state);
-    events.on('overdue', () => this.#parts.rollCall.noteRequest());
   }
 
   get parts(): MemberParts {
@@ -85,6 +95,26 @@ export class Membership {
 
   get version(): Version {
     return inForce(this.versions);
+  }
+
+  /** What this node's member says about itself in heartbeats and responses. */
+  get ownState(): MemberState {
+    const { chain, clock, miner } = this.#deps;
+    const { gate, rebuild, voters, voting } = this.#parts;
+    return {
+      digest: voters.digest,
+      hasFinalBlock: !voting.isChangingList && !rebuild.hasGap,
+      hasLostVotes: rebuild.hasLostVotes,
+      fileFingerprint: this.file.fingerprint,
+      clockMs: Math.floor(clock.nowMs()),
+      release: VERSION,
+      finalHeight: voting.finalBlock.height,
+      lastVoteRound: voting.lastVoteRoundOf(gate.member ?? '') ?? 0,
+      canVote: voting.canVote,
+      mines: miner.settings.autoMine,
+      isRuleOn: this.ruleSwitch.isOn,
+      hasBacklog: chain.tip.height > (chain.node(voting.certifiedHash)?.height ?? Infinity) + 1,
+    };
   }
 
   /** The list that members.txt asks for, and how it relates to the list in force. */
@@ -173,10 +203,10 @@ export class Membership {
   }
 
   acceptResponse(response: MemberResponse): void {
-    const { rollCall, voters, voting } = this.#parts;
+    const { voters, voting } = this.#parts;
     const member = voters.voterOf(response.key);
     if (member === undefined) return;
-    rollCall.noteResponse(member, response);
+    this.presence.noteReport(response.key, response);
     if (response.versionId !== this.version.id || response.key === this.#parts.gate.key) return;
     if (this.isProvisional && this.#hasSeenLaterVersion) return;
     const hasSameList = response.digest === voters.digest;
@@ -278,6 +308,7 @@ export class Membership {
     this.#uninstalledRecovery = undefined;
     this.#wish = intentOf(this.versions, this.file.keys);
     this.#parts = this.#assemble(rebuild.state);
+    this.presence.onVersion();
     const { voters, voting: next } = this.#parts;
     log.info(`Version ${this.version.number} of the member list is in force: ${voters.names.join(', ')}`);
     chain.useForkRule(next.forkRule);
@@ -297,6 +328,9 @@ export class Membership {
       file: this.file.keys,
       versions: this.versions,
       keeper: this.#keeper,
+      losses: this.losses,
+      presence: this.presence,
+      ruleSwitch: this.ruleSwitch,
       onIdle: () => this.#handOver(),
       rebuildState,
       zero,

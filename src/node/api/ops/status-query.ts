@@ -20,7 +20,7 @@ export interface StatusDeps {
   readonly clock: Clock;
   readonly chain: Pick<ChainService, 'tip' | 'genesis' | 'finalBlock'>;
   readonly health: Pick<HealthService, 'problems'>;
-  readonly members: Pick<MemberStatus, 'listSummary' | 'summary' | 'memberNames'>;
+  readonly members: Pick<MemberStatus, 'listSummary' | 'summary' | 'memberNames' | 'members' | 'proposerRule'>;
   readonly mempool: Pick<MempoolService, 'size' | 'bytes'>;
   readonly miner: Pick<MinerService, 'status'>;
   readonly peers: Pick<PeersService, 'key' | 'summary' | 'syncStatus'>;
@@ -39,7 +39,7 @@ export class StatusQuery {
   status(): Status {
     const { config, clock, chain, health, members, mempool, miner, peers } = this.#deps;
     const { tip, genesis, finalBlock } = chain;
-    const { listSummary, summary, memberNames } = members;
+    const { listSummary, proposerRule, summary, memberNames } = members;
     const { connected, known, problem } = peers.summary();
     return {
       nodeId: config.node.nodeId,
@@ -59,6 +59,7 @@ export class StatusQuery {
       problems: health.problems(),
       ...(summary === undefined ? {} : { members: summary, voters: [...memberNames] }),
       ...(listSummary && { memberList: listSummary }),
+      ...(proposerRule && { proposerRule, memberStates: members.members() }),
       class: config.class.port !== undefined,
       version: VERSION,
       uptimeSeconds: Math.floor((clock.monotonicMs() - this.#startedMs) / 1000),

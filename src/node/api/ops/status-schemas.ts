@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { finalBlockSchema, hashSchema } from '../../core/chain/views/chain-schemas.js';
-import { listSummarySchema } from '../../members/members-schemas.js';
+import { listSummarySchema, memberSchema, proposerRuleSchema } from '../../members/members-schemas.js';
 import { syncSchema } from '../../core/peers/peers-schemas.js';
 
 /** GET /status */
@@ -49,6 +49,8 @@ export const statusSchema = z
     }),
     voters: z.array(z.string()).optional().meta({ description: 'In a network with members: their names.' }),
     memberList: listSummarySchema.optional().meta({ description: 'Absent in a network without members.' }),
+    proposerRule: proposerRuleSchema.optional().meta({ description: 'Absent in a network without members.' }),
+    memberStates: z.array(memberSchema).optional().meta({ description: 'As `members` in GET /members.' }),
     class: z.boolean().optional().meta({ description: 'Whether a class is running, so that GET /class is available.' }),
     version: z.string(),
     uptimeSeconds: z.int(),

@@ -173,10 +173,8 @@ export class ChainWriter {
    */
   follow(latest: number): void {
     const { tip } = this.#options.state;
-    const final = this.forkRule.final();
-    // Include the highest final block as a candidate, even if it is not a tip. After a recovery, the fork rule may
-    // forbid the only branch that extends that block.
-    const best = this.#best(tip, latest, [...this.#liveTips(final), final ?? tip]);
+    const { forkRule } = this;
+    const best = this.#best(tip, latest, [...this.#liveTips(forkRule.final()), ...forkRule.innerCandidates()]);
     if (best !== tip) this.#moveTo(best);
   }
 

@@ -4,6 +4,7 @@ import type { Clock } from '../../base/common/clock.js';
 import { TransientFault } from '../../base/common/faults.js';
 import type { Block } from '../../../consensus/block.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
+import type { Hash } from '../../../consensus/codec.js';
 import { RuleError } from '../../../consensus/rule-error.js';
 import { SteppedWork } from '../../../consensus/steps.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';
@@ -49,6 +50,8 @@ export class FoundBlocks {
    */
   #isStoring = true;
   #isStopped = false;
+  /** The last block that this node has tried to store. It is set before the chain announces that block. */
+  lastHash: Hash | undefined;
 
   constructor(deps: FoundBlocksDeps) {
     this.#deps = deps;
@@ -118,6 +121,7 @@ export class FoundBlocks {
   #store(found: KeptBlock): 'found' | 'stale' {
     const { chain, metrics, stored } = this.#deps;
     const { block, foundMs, search } = found;
+    this.lastHash = block.hash;
     try {
       // A peer may already have sent the block back, which counts as success.
       chain.accept(block, { receivedMs: [foundMs] });

@@ -186,6 +186,11 @@ export class MinerService implements Service {
     return mined;
   }
 
+  /** Reports whether this is the last block that this node has mined. */
+  isLastFound({ hash }: BlockNode): boolean {
+    return hash === this.#found.lastHash;
+  }
+
   /** The settings for automatic mining. */
   get settings(): MiningSettings {
     return this.#policy.settings;

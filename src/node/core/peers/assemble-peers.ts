@@ -13,6 +13,7 @@ import { RuleError } from '../../../consensus/rule-error.js';
 import type { MempoolService } from '../mempool/mempool.service.js';
 import { advertise } from './link/address.js';
 import { AloneReport } from './connections/alone-report.js';
+import type { BlockPolicy } from './block-policy.js';
 import { BlockAnnouncer } from './relay/block-announcer.js';
 import { BlockReceiver } from './relay/block-receiver.js';
 import { BlockRebuilder } from './relay/block-rebuild.js';
@@ -86,6 +87,8 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
   const store = new PeerStore(database, faults.report);
   const peers = (): readonly Peer[] => connections.peers.all;
 
+  const policy = (): BlockPolicy => extension().blocks;
+
   const clockWatch = new ClockWatch(log, new LogLimiter(log, clock), peers);
   const tooNew = (peer: Peer, { data }: RuleError): void => {
     const time = Number(data['time']);
@@ -108,7 +111,7 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
     peers,
     blame,
     tooNew,
-    isWanted: (peer) => extension().wantsChainOf(peer),
+    policy,
     stateChanged: (state) => {
       events.emit('sync', state);
       if (state === 'idle') announcer.announceTip();
@@ -127,6 +130,7 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
     rebuilder: new BlockRebuilder({ entries, turns }),
     ports: {
       blame,
+      policy,
       mayRepeat: (peer, bytes) => connections.mayRepeat(peer, bytes),
       clockAgreed: (peer) => clockWatch.agreed(peer),
       considerSync: (peer) => sync.consider(peer),
@@ -137,6 +141,7 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
     ...{ chain, clock, log, compactBlocks },
     ports: {
       peers,
+      policy,
       clockAgreed: (peer) => clockWatch.agreed(peer),
       refusedAsTooNew: (peer) => clockWatch.refusedAsTooNew(peer),
       delivered: (tookMs) => metrics.delivered(tookMs),
@@ -180,7 +185,10 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
         firstExchange.begin(peer);
         repair.connected();
       },
-      disconnected: ({ nodeId }, reason) => events.emit('disconnected', { nodeId, reason }),
+      disconnected: ({ nodeId }, reason) => {
+        events.emit('disconnected', { nodeId, reason });
+        extension().disconnected();
+      },
       sawTip: (peer) => sync.consider(peer),
     },
   });

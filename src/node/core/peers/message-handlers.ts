@@ -36,7 +36,7 @@ type Unhandled =
   | 'mempool'
   | 'verdict';
 /** Messages that Connections or a PeerExtension handles. */
-type HandledElsewhere = 'ping' | 'goodbye' | 'votes';
+type HandledElsewhere = 'ping' | 'goodbye' | 'votes' | 'presence';
 /**
  * This type makes the compiler require a handler for every message that is not excluded here. A forgotten handler would
  * harm honest peers, because a peer is penalised for sending a message that has no handler.

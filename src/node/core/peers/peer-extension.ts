@@ -1,11 +1,14 @@
+import { ALL_BLOCKS, type BlockPolicy } from './block-policy.js';
 import type { Feature } from './link/features.js';
 import type { Peer } from './link/peer.js';
 import type { HandlerTable } from './link/session.js';
+import type { BlockRequest } from './relay/block-receiver.js';
 
 /** Handles the messages of peer.proto that the core has no use for. */
 export interface PeerExtension {
   /** Announced in this node's Hello, in addition to the core's own features. */
   readonly features: readonly Feature[];
+  readonly blocks: BlockPolicy;
   /** Called before the first session opens. */
   start(): void;
   /** Called before the sessions end, so it can still send. */
@@ -13,8 +16,7 @@ export interface PeerExtension {
   /** A peer is penalised for a message that has no handler. */
   handlersFor(peer: Peer): HandlerTable;
   connected(peer: Peer): void;
-  /** Reports whether to fetch the peer's chain even if it has less work than ours. */
-  wantsChainOf(peer: Peer): boolean;
+  disconnected(): void;
 }
 
 /** What the core offers to an extension. */
@@ -22,13 +24,18 @@ export interface ExtensionHost {
   readonly peers: () => Iterable<Peer>;
   /** Starts a sync with the peer if its chain is worth fetching. */
   readonly considerSync: (peer: Peer) => void;
+  /** Ends the running syncs, so that a changed BlockPolicy applies to the rest of their blocks. */
+  readonly interruptSyncs: () => void;
+  /** Fetches a few blocks without a sync, and treats them like announced blocks. Never rejects. */
+  readonly fetchBlocks: (peer: Peer, request: BlockRequest) => Promise<void>;
 }
 
 export const NO_EXTENSION: PeerExtension = {
   features: [],
+  blocks: ALL_BLOCKS,
   start: () => {},
   stop: () => {},
   handlersFor: () => ({}),
   connected: () => {},
-  wantsChainOf: () => false,
+  disconnected: () => {},
 };

@@ -78,8 +78,13 @@ export class PeersService implements Service {
 
   /** Call this before the service starts. */
   useExtension(create: (host: ExtensionHost) => PeerExtension): void {
-    const { connections, sync } = this.#components;
-    this.#extension = create({ peers: () => connections.peers.all, considerSync: (peer) => sync.consider(peer) });
+    const { connections, receiver, sync } = this.#components;
+    this.#extension = create({
+      peers: () => connections.peers.all,
+      considerSync: (peer) => sync.consider(peer),
+      interruptSyncs: () => sync.interrupt(),
+      fetchBlocks: (peer, request) => receiver.fetch(peer, request),
+    });
   }
 
   start(): void {

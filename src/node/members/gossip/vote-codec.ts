@@ -1,10 +1,18 @@
 import { Buffer } from 'node:buffer';
 import { hashToBytes, type Hash } from '../../../consensus/codec.js';
 import type { Endorsement } from '../../../consensus/membership/endorsement.js';
-import type { SignedVote } from '../../../consensus/vote.js';
-import type { Endorsement as WireEndorsement, Vote } from '../../core/peers/generated/minichain/v1/peer.js';
+import type { MiningClaim, SignedVote } from '../../../consensus/vote.js';
+import type {
+  Endorsement as WireEndorsement,
+  MiningClaim as WireClaim,
+  Vote,
+} from '../../core/peers/generated/minichain/v1/peer.js';
+import { costOf } from '../../core/peers/link/budget.js';
 import { WireError } from '../../core/peers/link/messages.js';
 import { decodeHash } from '../../core/peers/link/wire.js';
+
+/** Budget cost of checking and relaying one signature, or of one response: the same as for 16 entries. */
+export const SIGNATURE_COST = costOf(0, 16);
 
 export const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
@@ -26,6 +34,15 @@ export function encodeSigned({ key, signature }: Endorsement): WireEndorsement {
 export function decodeSigned({ key, signature }: WireEndorsement): Endorsement {
   if (key.length === 32 && signature.length === 64) return { key: hexOf(key), signature: hexOf(signature) };
   throw new WireError('malformed-message', 'a key or signature of the wrong length');
+}
+
+export function encodeClaim({ key, term, signature }: MiningClaim): WireClaim {
+  return { key: Buffer.from(key, 'hex'), term: BigInt(term), signature: Buffer.from(signature) };
+}
+
+/** @throws WireError */
+export function decodeClaim(claim: WireClaim): MiningClaim {
+  return { key: decodeSigned(claim).key, term: Number(claim.term), signature: claim.signature };
 }
 
 /**

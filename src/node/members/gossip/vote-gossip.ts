@@ -12,7 +12,6 @@ import {
   type SignedVote,
 } from '../../../consensus/vote.js';
 import { BoundedMap } from '../../base/common/bounded-map.js';
-import type { Clock } from '../../base/common/clock.js';
 import type { EventSource } from '../../base/common/event-hub.js';
 import type { Random } from '../../base/common/random.js';
 import type { SignedLog } from '../log/signed-log.js';
@@ -22,20 +21,21 @@ import type { MemberAnswer, Vote } from '../../core/peers/generated/minichain/v1
 import { costOf } from '../../core/peers/link/budget.js';
 import { WireError, type BodyOf } from '../../core/peers/link/messages.js';
 import type { Peer } from '../../core/peers/link/peer.js';
-import type { HandlerTable } from '../../core/peers/link/session.js';
-import type { ExtensionHost, PeerExtension } from '../../core/peers/peer-extension.js';
+import type { ExtensionHost } from '../../core/peers/peer-extension.js';
 import { checkCount } from '../../core/peers/link/wire.js';
-import { encodeClaim, acceptClaim } from './mining-claims.js';
+import type { Links } from './links.js';
 import {
+  SIGNATURE_COST,
+  decodeClaim,
   decodeSigned,
   decodeVersionId,
   decodeVote,
+  encodeClaim,
   encodeSigned,
   encodeVersionId,
   encodeVote,
   hexOf,
 } from './vote-codec.js';
-import { VoteOutbox, type Signatures } from './vote-outbox.js';
 
 type Message = BodyOf<'votes'>;
 
@@ -44,10 +44,8 @@ type Message = BodyOf<'votes'>;
  * certificates.
  */
 const VOTES_PER_MEMBER = 4;
-/** Budget cost of checking and relaying one vote, or of one response: the same as for 16 entries. */
-const COST = costOf(0, 16);
 /** Number of recent requests whose responses are still accepted. */
-const MAX_OPEN_REQUESTS = 8;
+const MAX_OPEN_REQUESTS = 64;
 /** Maximum number of cosignatures or endorsements in one message. All are checked in one event-loop iteration. */
 const MAX_SIGNATURES = 200;
 /**
@@ -61,8 +59,8 @@ const MAX_NOTE_CHARS = 32_768;
  */
 const MAX_VERSIONS_CHARS = 1_500_000;
 
-export interface VoteGossipDeps extends ExtensionHost {
-  readonly clock: Clock;
+export interface VoteGossipDeps extends Pick<ExtensionHost, 'considerSync' | 'peers'> {
+  readonly links: Links;
   readonly membership: Membership;
   readonly events: EventSource<MembersEventMap>;
   readonly signedLog: SignedLog;
@@ -71,76 +69,57 @@ export interface VoteGossipDeps extends ExtensionHost {
 }
 
 /** Exchanges the members' votes, their signatures of the log, and versions of the member list with other nodes. */
-export class VoteGossip implements PeerExtension {
-  readonly features = ['finality', 'member-versions'] as const;
+export class VoteGossip {
   readonly #deps: VoteGossipDeps;
   readonly #nonces: bigint[] = [];
   /** For each peer, the id of the unknown member-list version about which we have already sent that peer a request. */
   readonly #requestedFor = new WeakMap<Peer, string>();
   /** Verified votes, keyed by version id and signature. */
   readonly #checked = new BoundedMap<string, SignedVote>(MAX_CHECKED_VOTES);
-  readonly #outbox: VoteOutbox;
   #unsubscribe: (() => void)[] = [];
 
   constructor(deps: VoteGossipDeps) {
     this.#deps = deps;
-    this.#outbox = new VoteOutbox({
-      clock: deps.clock,
-      maxCount: () => Math.min(this.#maxVotes / 2, MAX_SIGNATURES),
-      send: (peer, { versionId, votes, checkpoints }) =>
-        this.#send(peer, { ...this.#messageOf(versionId, votes), checkpoints: [...checkpoints] }),
-    });
   }
 
   start(): void {
     const { events, membership, peers, signedLog } = this.#deps;
-    signedLog.onSigned = (note) =>
-      this.#broadcast({ versionId: membership.version.id, votes: [], checkpoints: [note] });
+    signedLog.onSigned = (note) => this.#sendAll(peers(), { ...this.#emptyMessage, checkpoints: [note] });
     membership.migration.oldPeers = () => [...peers()].filter(isOld).map(({ nodeId }) => nodeId);
     this.#unsubscribe = [
-      events.on('votes', (votes) => this.#broadcast({ versionId: membership.version.id, votes, checkpoints: [] })),
-      events.on('claim', (claim) => this.#relayClaim(encodeClaim(claim))),
-      events.on('overdue', () => this.#request(peers())),
+      events.on('votes', (votes) => this.#sendAll(peers(), this.#messageOf(membership.version.id, votes))),
+      events.on('claim', (claim) => this.#sendAll(peers(), { ...this.#emptyMessage, claim: encodeClaim(claim) })),
+      events.on('overdue', () => this.request(peers())),
       events.on('version', ({ after }) => {
         const commits = membership.commitsThatEnded(after);
-        this.#outbox.flushAll();
-        if (commits.length > 0) this.#broadcast({ versionId: after, votes: commits, checkpoints: [] });
-        this.#request(peers());
+        if (commits.length > 0) this.#sendAll(peers(), this.#messageOf(after, commits));
+        this.request(peers());
       }),
     ];
   }
 
   stop(): void {
     for (const unsubscribe of this.#unsubscribe) unsubscribe();
-    this.#outbox.flushAll();
   }
 
   /** Both sides of a new session send the votes that they know, and request the other side's. */
   connected(peer: Peer): void {
     if (isOld(peer)) this.#deps.membership.migration.poll();
-    this.#request([peer]);
-  }
-
-  handlersFor(peer: Peer): HandlerTable {
-    return peer.supports('finality') ? { votes: (message) => this.#receive(peer, message) } : {};
-  }
-
-  /** The members may have voted for a block that this node lacks, on a branch with less work. */
-  wantsChainOf(peer: Peer): boolean {
-    return this.#deps.membership.parts.voting.missingBlock !== undefined && peer.supports('finality');
+    this.request([peer]);
   }
 
   /** @throws WireError if the message contains something that an honest node never sends. */
-  #receive(peer: Peer, message: Message): void {
-    const { considerSync, genesis, membership } = this.#deps;
+  receive(peer: Peer, message: Message): void {
+    const { considerSync, genesis, links, membership } = this.#deps;
     if (!this.#isPartner(peer)) return;
     const versionId = decodeVersionId(message.version, genesis);
     this.#acceptOffer(peer, versionId, message);
     const unseen = versionId === membership.version.id ? this.#acceptVotes(peer, message.votes) : [];
-    const notes = this.#acceptSignatures(peer, message.checkpoints);
-    if (unseen.length + notes.length > 0) this.#relay({ versionId, votes: unseen, checkpoints: notes }, peer);
-    const { claim } = message;
-    if (claim && acceptClaim(membership.lead, claim, () => peer.budget.charge(COST))) this.#relayClaim(claim, peer);
+    const checkpoints = this.#acceptSignatures(peer, message.checkpoints);
+    const claim = this.#isNewClaim(peer, message) ? message.claim : undefined;
+    if (unseen.length + checkpoints.length > 0 || claim !== undefined) {
+      this.#sendAll(links.beyond(peer), { ...this.#messageOf(versionId, unseen), checkpoints, claim });
+    }
     if (message.answer !== undefined) this.#acceptResponse(message.answer, versionId, message.votes);
     if (membership.parts.voting.missingBlock !== undefined) considerSync(peer);
     if (message.asks !== 0n) this.#respond(peer, versionId, message.asks);
@@ -149,17 +128,17 @@ export class VoteGossip implements PeerExtension {
     const isUnknown = !membership.versions.some(({ id }) => id === versionId);
     if (!isUnknown || this.#requestedFor.get(peer) === versionId) return;
     this.#requestedFor.set(peer, versionId);
-    peer.budget.charge(COST);
-    this.#request([peer]);
+    peer.budget.charge(SIGNATURE_COST);
+    this.request([peer]);
   }
 
   #acceptOffer(peer: Peer, versionId: string, { endorsements, history }: Message): void {
     if (endorsements.length === 0) return;
     checkCount(endorsements.length, MAX_SIGNATURES, 'endorsements');
     checkCount(charsOf(history), MAX_VERSIONS_CHARS, 'characters of the member list');
-    peer.budget.charge(COST * history.length);
+    peer.budget.charge(SIGNATURE_COST * history.length);
     this.#deps.membership.acceptOffer(versionId, history, endorsements.map(decodeSigned), () =>
-      peer.budget.charge(COST),
+      peer.budget.charge(SIGNATURE_COST),
     );
   }
 
@@ -179,7 +158,7 @@ export class VoteGossip implements PeerExtension {
     const unseen = voting.accept(votes.flatMap((vote) => this.#check(peer, vote) ?? []));
     // Refund only votes up to one round past the last certified round. A member can sign any number of votes for later
     // rounds, so refunding those would let it flood us for free.
-    peer.budget.refund(COST * unseen.filter(({ round }) => round <= voting.certifiedRound + 1).length);
+    peer.budget.refund(SIGNATURE_COST * unseen.filter(({ round }) => round <= voting.certifiedRound + 1).length);
     return unseen;
   }
 
@@ -195,7 +174,7 @@ export class VoteGossip implements PeerExtension {
     const vote = { member, ...decoded };
     const id = version.id + vote.signature;
     if (parts.voting.isKnown(vote) || isDeepStrictEqual(this.#checked.get(id), vote)) return vote;
-    peer.budget.charge(COST);
+    peer.budget.charge(SIGNATURE_COST);
     if (!isGenuine(vote, version.id)) throw new WireError('wrong-proof', `a vote that ${member} has not signed`);
     this.#checked.set(id, vote);
     return vote;
@@ -213,11 +192,19 @@ export class VoteGossip implements PeerExtension {
         const checkpoint = readCheckpoint(note.slice(0, MAX_NOTE_CHARS));
         checkCount((count += checkpoint.signatures.length), MAX_SIGNATURES, 'signatures');
         peer.budget.charge(costOf(0, 1 + checkpoint.signatures.length));
-        return this.#deps.signedLog.accept(checkpoint, () => peer.budget.charge(COST)) ?? [];
+        return this.#deps.signedLog.accept(checkpoint, () => peer.budget.charge(SIGNATURE_COST)) ?? [];
       } catch (error) {
         throw error instanceof ProofError ? new WireError('malformed-message', 'a malformed checkpoint') : error;
       }
     });
+  }
+
+  /** @throws WireError */
+  #isNewClaim(peer: Peer, { claim }: Message): boolean {
+    if (claim === undefined) return false;
+    const outcome = this.#deps.membership.claims.accept(decodeClaim(claim), () => peer.budget.charge(SIGNATURE_COST));
+    if (outcome === 'forged') throw new WireError('wrong-proof', 'a mining claim that its member has not signed');
+    return outcome === 'relay';
   }
 
   /** @param votes the votes in the same message as the response. */
@@ -236,26 +223,26 @@ export class VoteGossip implements PeerExtension {
     });
   }
 
-  #request(peers: Iterable<Peer>): void {
+  /** Sends the votes that this node knows, and requests those of the peers. */
+  request(peers: Iterable<Peer>): void {
     const asks = Buffer.from(this.#deps.random.bytes(8)).readBigUInt64LE() | 1n;
     this.#nonces.push(asks);
     if (this.#nonces.length > MAX_OPEN_REQUESTS) this.#nonces.shift();
-    const message = { ...this.#messageOf(this.#deps.membership.version.id, this.#view), asks };
-    for (const peer of peers) this.#send(peer, message);
+    this.#sendAll(peers, { ...this.#messageOf(this.#deps.membership.version.id, this.#view), asks });
   }
 
   #respond(peer: Peer, peerVersionId: string, asked: bigint): void {
     const { genesis, membership, signedLog } = this.#deps;
-    const { gate, rollCall } = membership.parts;
+    const { gate } = membership.parts;
     const own = this.#messageOf(membership.version.id, this.#view);
-    const list = encodeListStatus(rollCall.ownStatus);
+    const list = encodeListStatus(membership.ownState);
     const signed = gate.signResponse(asked, list, signaturesOf(own.votes));
     const response: Message = {
       ...own,
       checkpoints: signedLog.view,
       history: peerVersionId === membership.version.id ? [] : membership.versions.slice(1).map(versionText),
       endorsements: membership.endorsements.map(encodeSigned),
-      claim: membership.lead.claim && encodeClaim(membership.lead.claim),
+      claim: membership.claims.latest && encodeClaim(membership.claims.latest),
       answer: signed && {
         asked,
         list,
@@ -264,7 +251,7 @@ export class VoteGossip implements PeerExtension {
         fileFingerprint: membership.file.fingerprint,
       },
     };
-    peer.budget.charge(COST * (1 + response.checkpoints.length) + costOf(charsOf(response.history)));
+    peer.budget.charge(SIGNATURE_COST * (1 + response.checkpoints.length) + costOf(charsOf(response.history)));
     const commits = membership.commitsThatEnded(peerVersionId);
     const handover = commits.length === 0 ? [] : [this.#messageOf(peerVersionId, commits)];
     // A peer on version 0 of the member list may be a new node, which should adopt the current list rather than start
@@ -274,24 +261,8 @@ export class VoteGossip implements PeerExtension {
     for (const message of messages) this.#send(peer, message);
   }
 
-  #broadcast(signatures: Signatures): void {
-    for (const peer of this.#deps.peers()) this.#outbox.sendNow(peer, signatures);
-  }
-
-  #relay(signatures: Signatures, from: Peer): void {
-    const { membership, peers } = this.#deps;
-    // Only a member holds back relayed votes, because other nodes send no votes of their own to combine them with.
-    const mayWait = membership.parts.gate.member !== undefined && signatures.versionId === membership.version.id;
-    for (const peer of peers()) {
-      if (peer === from) continue;
-      if (mayWait) this.#outbox.sendLater(peer, signatures);
-      else this.#outbox.sendNow(peer, signatures);
-    }
-  }
-
-  #relayClaim(claim: Message['claim'], from?: Peer): void {
-    const message = { ...this.#messageOf(this.#deps.membership.version.id, []), claim };
-    for (const peer of this.#deps.peers()) if (peer !== from) this.#send(peer, message);
+  #sendAll(peers: Iterable<Peer>, message: Message): void {
+    for (const peer of peers) this.#send(peer, message);
   }
 
   #send(peer: Peer, value: Message): void {
@@ -304,6 +275,10 @@ export class VoteGossip implements PeerExtension {
    */
   #isPartner(peer: Peer): boolean {
     return peer.supports('finality') && (this.#deps.membership.version.number === 0 || !isOld(peer));
+  }
+
+  get #emptyMessage(): Message {
+    return this.#messageOf(this.#deps.membership.version.id, []);
   }
 
   #messageOf(versionId: string, votes: readonly SignedVote[]): Message {

@@ -110,15 +110,15 @@ export class ListReport {
   }
 
   #otherFiles(): string | undefined {
-    const { file, parts, version } = this.membership;
-    const others = version.number === 0 ? parts.rollCall.withOtherFile(file.fingerprint) : [];
+    const { file, version } = this.membership;
+    const others = version.number === 0 ? this.membership.presence.withOtherFile(file.fingerprint) : [];
     if (others.length === 0) return undefined;
     return `the members.txt of ${list(others)} differs from this one; until version 1 all need the same file, dates included`;
   }
 
   #unconfirmed(): string | undefined {
     const { file, isProvisional, needsConfirmation, parts } = this.membership;
-    const hasOtherList = parts.rollCall.members().some(({ hasSameList }) => hasSameList === false);
+    const hasOtherList = this.membership.presence.members().some(({ hasSameList }) => hasSameList === false);
     if (!isProvisional || !(needsConfirmation || hasOtherList)) return undefined;
     const { needed } = confirmersOf(file.keys, parts.gate.key);
     const advice =

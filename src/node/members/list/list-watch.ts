@@ -1,6 +1,5 @@
 import { every, type Timer } from '../../base/common/clock.js';
 import type { MembersSection } from '../../base/config/node-config.js';
-import type { MempoolService } from '../../core/mempool/mempool.service.js';
 import { Approver } from './approver.js';
 import type { MemberDeps } from '../assemble-members.js';
 import { ListFile } from './list-file.js';
@@ -21,10 +20,9 @@ export class ListWatch {
   constructor(
     { path, file }: NonNullable<MembersSection['list']>,
     private readonly deps: MemberDeps,
-    mempool: MempoolService,
   ) {
     this.membership = new Membership(deps, new ListFile(path, file, deps.chain.genesis.hash));
-    this.#approver = new Approver({ ...deps, membership: this.membership, mempool });
+    this.#approver = new Approver({ ...deps, membership: this.membership });
     this.report = new ListReport(this.membership, this.#approver);
   }
 

@@ -17,7 +17,7 @@ const SLOW_AHEAD_MS = MAX_AHEAD_MS - 3_000;
 const STEADY_SPACING_MS = 167;
 /**
  * Block spacing while block time is more than MAX_AHEAD_MS ahead. It is long enough for the clock to catch up, and
- * short enough that no other member takes over the mining.
+ * short enough that the proposer keeps its role.
  */
 const CATCH_UP_SPACING_MS = 400;
 

@@ -1,13 +1,12 @@
 import { MAX_BLOCK_TRANSACTIONS } from '../../../consensus/block.js';
-import { workOf } from '../../../consensus/target.js';
 import type { TipChange } from '../../core/chain/chain.events.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock, Timer } from '../../base/common/clock.js';
-import type { Logger } from '../../base/common/logger.js';
+import { Deadline } from '../../base/common/deadline.js';
 import type { Membership } from '../membership.js';
 import type { MempoolService } from '../../core/mempool/mempool.service.js';
 import { forcedBlockTimeMs, spacingMs } from './block-time-pace.js';
-import { LeadWatch, type LeadFailure } from './lead-watch.js';
+import { blockTimeoutMs, expectedMiningMs } from './mining-time.js';
 import type { MinerService } from '../../core/miner/miner.service.js';
 import type { MiningPermission, MiningRole } from '../../core/miner/mining-permission.js';
 import type { EventSource } from '../../base/common/event-hub.js';
@@ -20,19 +19,14 @@ const MAX_COLLECTING_MS = 200;
  * entries, all at about the same time. The miner waits this long per writer for those entries.
  */
 const RETURN_MS_PER_WRITER = 1;
-/** The hash rate of a modest machine, assumed because the mining member's rate is unknown. */
-const ASSUMED_HASHES_PER_SECOND = 2_000_000;
-/** The measured rate is used only for searches of at least this many hashes. Shorter ones measure mostly overhead. */
-const MIN_MEASURED_HASHES = 200_000;
 
 export interface MemberMiningOptions {
   readonly membership: Membership;
   readonly chain: ChainService;
   readonly mempool: MempoolService;
   readonly clock: Clock;
-  readonly log: Logger;
   readonly events: EventSource<MembersEventMap>;
-  readonly miner: Pick<MinerService, 'status' | 'wake'>;
+  readonly miner: MinerService;
 }
 
 /** The pacing state for the next block: undecided, pausing until `untilMs` (monotonic), or free to mine. */
@@ -40,10 +34,12 @@ type Pace =
   | { readonly name: 'undecided' | 'free' }
   | { readonly name: 'pausing'; readonly untilMs: number; readonly timer: Timer };
 
-/** Decides which member of a network mines automatically, and how soon after the previous block (proto/README.md). */
+/** Decides which node of a network with members mines automatically, and how soon after the previous block (proto/README.md). */
 export class MemberMining implements MiningPermission {
   readonly #options: MemberMiningOptions;
-  readonly #watch: LeadWatch;
+  readonly #takeover: Deadline;
+  /** The permission that the miner has seen last. */
+  #seen: { readonly role: MiningRole; readonly mustWait: boolean } | undefined;
   #pace: Pace = { name: 'undecided' };
   /** When the tip arrived (monotonic), and how many entries it has. */
   #tip = { atMs: -Infinity, entries: 0 };
@@ -57,39 +53,34 @@ export class MemberMining implements MiningPermission {
 
   constructor(options: MemberMiningOptions) {
     this.#options = options;
-    const { clock, events, log, membership, mempool, miner } = options;
-    this.#watch = new LeadWatch({
-      clock,
-      mempool,
-      hasBacklog: () => this.#hasBacklog,
-      rank: () => membership.lead.rank,
-      expectedMiningMs: () => this.#expectedMiningMs,
-      onFailure: (failure) => this.#takeOver(failure),
-    });
+    const { clock, events, miner } = options;
+    this.#takeover = new Deadline(clock, miner.wake);
     events.on('final', () => {
       this.#onFinal();
       miner.wake();
     });
-    events.on('version', miner.wake);
-    events.on('miner', (member) => {
-      log.info({ member }, `${member} mines the entries of all nodes`);
-      this.#watch.onNewLead();
-      miner.wake();
+    events.on('stepped', () => {
+      if (this.role !== this.#seen?.role || this.#mustWait !== this.#seen.mustWait) miner.wake();
     });
   }
 
   get role(): MiningRole {
-    const { lead } = this.#options.membership;
-    if (lead.member === undefined) return 'alone';
-    return lead.isOwn ? 'lead' : 'standby';
+    const { clock, membership } = this.#options;
+    const { claims, parts, ruleSwitch } = membership;
+    const hasMiner = ruleSwitch.miners.length > 0 || (!ruleSwitch.isOn && claims.member !== undefined);
+    if (!hasMiner) return 'alone';
+    const isDue = ruleSwitch.isOn ? parts.voting.rule.needsOwnBlock : clock.monotonicMs() >= this.#takeoverMs;
+    return isDue ? 'lead' : 'standby';
   }
 
   get isPausing(): boolean {
-    return this.#pace.name === 'pausing';
+    return this.#pace.name === 'pausing' || this.#mustWait;
   }
 
-  update(mayMine: boolean, hasReason: boolean): void {
-    this.#watch.update(mayMine && this.role === 'standby' && this.#options.mempool.size > 0);
+  update(hasReason: boolean): void {
+    const { role } = this;
+    this.#seen = { role, mustWait: this.#mustWait };
+    this.#takeover.set(role === 'standby' && !this.#options.membership.ruleSwitch.isOn ? this.#takeoverMs : Infinity);
     if (!hasReason) return this.#setPace({ name: 'undecided' });
     // A search that has started is not interrupted.
     if (this.#pace.name === 'free') return;
@@ -111,7 +102,6 @@ export class MemberMining implements MiningPermission {
     this.#forcedTimeMs = undefined;
     this.#expected = undefined;
     this.#setPace({ name: 'undecided' });
-    this.#watch.onTip();
   }
 
   #onFinal(): void {
@@ -123,16 +113,28 @@ export class MemberMining implements MiningPermission {
   }
 
   onMiningEntries(): void {
-    this.#options.membership.lead.claimRole();
+    this.#options.membership.claims.claim();
   }
 
-  #takeOver(failure: LeadFailure): void {
-    const { log, membership, miner } = this.#options;
-    const { member } = membership.lead;
-    log.info({ member }, `The mining member ${member} ${failure}, so this node mines`);
-    membership.lead.noteFailure();
-    membership.lead.claimRole();
-    miner.wake();
+  /**
+   * While the rule is on, a block can only be proposed if its parent is certified, and the proposer's entries come before
+   * empty blocks.
+   */
+  get #mustWait(): boolean {
+    const { chain, membership, mempool } = this.#options;
+    if (!membership.ruleSwitch.isOn) return false;
+    return chain.tip.hash !== membership.parts.voting.certifiedHash || (this.role === 'standby' && mempool.size > 0);
+  }
+
+  /**
+   * The monotonic time at which this node mines while the rule is off. The first live member that mines does so at once,
+   * each further one a timeout later, and the other nodes after all members.
+   */
+  get #takeoverMs(): number {
+    const { chain, membership, mempool, miner } = this.#options;
+    const place = membership.ruleSwitch.miners.indexOf(membership.parts.gate.member ?? '');
+    const timeouts = place < 0 ? membership.version.members.length : place;
+    return mempool.pendingSinceMs + timeouts * blockTimeoutMs(chain, miner);
   }
 
   #setPace(pace: Pace): void {
@@ -152,10 +154,10 @@ export class MemberMining implements MiningPermission {
    * waiting for the tip's finality are about to submit their next entries.
    */
   get #collectingMs(): number {
-    const { membership, mempool } = this.#options;
+    const { chain, membership, mempool, miner } = this.#options;
     const isUnderLoad = mempool.size > 1 || this.#tip.entries > 1;
     // There is no need to pause before a long search, because entries accumulate during the search anyway.
-    const isSearchLong = this.#expectedMiningMs >= MAX_COLLECTING_MS;
+    const isSearchLong = expectedMiningMs(chain, miner) >= MAX_COLLECTING_MS;
     if (this.role !== 'lead' || this.#hasBacklog || !isUnderLoad || isSearchLong) return 0;
     if (!membership.parts.voting.isTipFinal) return MAX_COLLECTING_MS;
     const expected = this.#expected;
@@ -167,12 +169,5 @@ export class MemberMining implements MiningPermission {
   get #hasBacklog(): boolean {
     const { chain, mempool } = this.#options;
     return mempool.bytes >= chain.params.maxBlockBytes || mempool.size >= MAX_BLOCK_TRANSACTIONS;
-  }
-
-  get #expectedMiningMs(): number {
-    const { hashRate: measured, maxHashRate: limit } = this.#options.miner.status;
-    const hashes = Number(workOf(this.#options.chain.tip.bits));
-    const hashesPerSecond = measured > 0 && hashes >= MIN_MEASURED_HASHES ? measured : ASSUMED_HASHES_PER_SECOND;
-    return (hashes / Math.min(hashesPerSecond, limit || Infinity)) * 1000;
   }
 }

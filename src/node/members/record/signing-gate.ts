@@ -11,7 +11,7 @@ import type { MemberKey } from '../../../consensus/membership/version.js';
 import type { OwnKey } from '../../../consensus/private-key.js';
 import { cosign } from '../../../consensus/proofs/log/checkpoint.js';
 import { bytesToSign, signatureNamespace, type KeyAndSignature } from '../../../consensus/ssh-signature.js';
-import { responseBytes, claimBytes, signVote, type SignedVote } from '../../../consensus/vote.js';
+import { responseBytes, claimBytes, heartbeatBytes, signVote, type SignedVote } from '../../../consensus/vote.js';
 import type { RecordKeeper } from './record-keeper.js';
 import type { RecordRebuild } from './record-rebuild.js';
 import { isPinned, type PinnedList } from '../version-zero/pinned-list.js';
@@ -145,6 +145,14 @@ export class SigningGate {
    */
   signMiningClaim(term: number): KeyAndSignature | undefined {
     return this.member === undefined ? undefined : this.#sign(claimBytes(this.#options.network, term));
+  }
+
+  /**
+   * Signs a heartbeat. The conditions in the class comment are not checked, because a member that cannot vote says so
+   * in its heartbeat.
+   */
+  signHeartbeat(state: Uint8Array): KeyAndSignature | undefined {
+    return this.member === undefined ? undefined : this.#sign(heartbeatBytes(this.#options.network, state));
   }
 
   /**

@@ -5,6 +5,7 @@ import type { ListVersions } from '../../../consensus/membership/version.js';
 import type { SignedVote } from '../../../consensus/vote.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { ApprovalScan } from '../list/approval-scan.js';
+import type { ProposerRule } from '../proposer/proposer-rule.js';
 import type { PastVotes } from './past-votes.store.js';
 
 /** Returns the stored blocks that a recovery has barred. Nodes must not follow a branch that contains one of them. */
@@ -26,13 +27,15 @@ export function earlierFinalBlock(chain: ChainService, versions: ListVersions, p
 
 /**
  * Returns the fork choice rule for a network with members. A branch that a recovery has barred always loses. Between
- * other branches the votes decide, and if they do not, chain work does.
+ * other branches the certificates decide, then the proposer rule, and then chain work.
+ * @param rule returns the proposer rule while it is on.
  */
 export function forkRuleOf(
   chain: ChainService,
   versions: ListVersions,
   finality: Finality<SignedVote>,
   final: () => BlockNode,
+  rule: () => ProposerRule | undefined,
 ): ForkRule {
   const isBarred = (tip: BlockNode): boolean =>
     barredBlocks(chain, versions).some((block) => chain.contains(tip, block));
@@ -43,12 +46,16 @@ export function forkRuleOf(
       const keepsFinal = chain.contains(candidate, final());
       if (keepsFinal !== chain.contains(tip, final())) return keepsFinal;
     }
-    return finality.isBetter(candidate, tip);
+    const ranking = finality.decides(candidate, tip) === undefined ? rule() : undefined;
+    const lead = ranking === undefined ? 0 : ranking.rankOf(candidate) - ranking.rankOf(tip);
+    return lead === 0 ? finality.isBetter(candidate, tip) : lead > 0;
   };
   return {
     isBetter: (candidate, tip) => !isBarred(candidate) && (isBarred(tip) || isBetter(candidate, tip)),
     isDecided: (candidate, tip) => finality.decides(candidate, tip) === 'one',
     final,
+    // A recovery may bar the only branch on the final block, and the proposer rule all those on the certified block.
+    innerCandidates: () => [final(), chain.node(finality.certified.hash) ?? []].flat(),
   };
 }
 

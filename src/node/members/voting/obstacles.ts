@@ -3,7 +3,7 @@ import type { ChainService } from '../../core/chain/chain.service.js';
 import { nowSeconds, type Clock } from '../../base/common/clock.js';
 import type { Obstacle } from '../members-schemas.js';
 import type { RecordRebuild } from '../record/record-rebuild.js';
-import type { RollCall } from './roll-call.js';
+import type { Presence } from './presence.js';
 import { ROUND_PROBLEMS } from './round-supply.js';
 import type { SigningGate } from '../record/signing-gate.js';
 import type { Voting } from './voting.js';
@@ -13,7 +13,7 @@ export interface ObstaclesDeps {
   readonly clock: Clock;
   readonly gate: SigningGate;
   readonly rebuild: RecordRebuild;
-  readonly rollCall: RollCall;
+  readonly presence: Presence;
   readonly voting: Voting;
 }
 
@@ -48,9 +48,9 @@ export class Obstacles {
 
   /** One sentence that says whether the tip is final, and which members are missing. */
   get summary(): string {
-    const { chain, rollCall, voting } = this.#deps;
+    const { chain, presence, voting } = this.#deps;
     if (voting.contradiction !== undefined) return 'the log is split: two final blocks contradict each other';
-    const obstacles = [...this.all, ...this.#missingBlock(), ...rollCall.obstacles()];
+    const obstacles = [...this.all, ...this.#missingBlock(), ...presence.obstacles()];
     const reasons = [...new Set(obstacles.map(({ text }) => text))].join('; ');
     const block = `block ${count(chain.tip.height)}`;
     if (voting.isTipFinal) return reasons === '' ? `${block} is final` : `${block} is final; ${reasons}`;
@@ -109,14 +109,14 @@ export class Obstacles {
 
   /** @param isExplained whether an obstacle on this node already explains the delay. */
   #whyOverdue(isExplained: boolean): Obstacle[] {
-    const { gate, rebuild, rollCall, voting } = this.#deps;
+    const { gate, rebuild, presence, voting } = this.#deps;
     const missing = this.#missingBlock();
-    const obstacles = [...missing, ...rollCall.obstacles()];
+    const obstacles = [...missing, ...presence.obstacles()];
     if (isExplained || missing.length > 0) return obstacles;
     if (!rebuild.isComplete && gate.member !== undefined) {
       return [{ reason: 'record', text: `${gate.member} votes once another member has responded` }, ...obstacles];
     }
-    const silent = rollCall
+    const silent = presence
       .members()
       .filter(({ name, missingSince }) => missingSince === null && !voting.hasVotedSinceFinal(name))
       .map(({ name }) => name);

@@ -1,12 +1,12 @@
 import type { Clock, Timer } from '../../base/common/clock.js';
 
 /** A round times out after this long. Each further timeout is longer, until a block becomes final. */
-const FIRST_TIMEOUT_MS = 2_000;
+export const FIRST_TIMEOUT_MS = 2_000;
 const TIMEOUT_GROWTH = 1.5;
-/** Upper limit of the round timeout. An idle node also polls the members at this interval, to detect missing ones. */
+/** Upper limit of the round timeout. An idle node also polls its peers at this interval, for signatures that it has missed. */
 const MAX_TIMEOUT_MS = 60_000;
 
-/** The timeout of a voting round. */
+/** The timeout after which a node requests votes. While the proposer rule is off, it also ends a round. */
 export class RoundTimer {
   #timeout: { readonly timer: Timer; readonly isIdle: boolean } | undefined;
   #timeoutMs = FIRST_TIMEOUT_MS;

@@ -1,22 +1,31 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
-import { Finality, quorumOf, type Vote } from '../../../consensus/finality.js';
+import { Finality, quorumOf, type Turn, type Vote } from '../../../consensus/finality.js';
 import type { ForkRule } from '../../../consensus/fork-choice.js';
 import type { ListVersions } from '../../../consensus/membership/version.js';
 import type { SignedVote } from '../../../consensus/vote.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
+import type { MempoolService } from '../../core/mempool/mempool.service.js';
+import type { MinerService } from '../../core/miner/miner.service.js';
 import type { Clock, Timer } from '../../base/common/clock.js';
+import { Deadline } from '../../base/common/deadline.js';
 import type { Faults } from '../../base/common/faults.js';
 import type { Logger } from '../../base/common/logger.js';
 import type { Alarms } from '../alarms.js';
 import type { ApprovalScan } from '../list/approval-scan.js';
 import { barredBlocks, earlierFinalBlock, forkRuleOf, votablePartOf } from './fork-rule.js';
 import type { MembersEvents } from '../members.events.js';
+import { blockTimeoutMs } from '../mining/mining-time.js';
+import { ProposerRule } from '../proposer/proposer-rule.js';
+import type { RoleLosses } from '../proposer/role-losses.js';
+import type { RuleSwitch } from '../proposer/rule-switch.js';
+import { WaitingEntries } from '../proposer/waiting-entries.js';
+import type { Presence } from './presence.js';
 import type { PastVotes } from './past-votes.store.js';
 import type { RecordRebuild } from '../record/record-rebuild.js';
 import { roundSupplyOf, type RoundSupply } from './round-supply.js';
-import { RoundTimer } from './round-timer.js';
+import { FIRST_TIMEOUT_MS, RoundTimer } from './round-timer.js';
 import type { SigningGate, VotingState } from '../record/signing-gate.js';
 import type { KeptVotes } from '../record/vote-file.js';
 import type { Voters } from './voters.js';
@@ -30,10 +39,15 @@ export interface VotingDeps {
   readonly gate: SigningGate;
   readonly versions: ListVersions;
   readonly log: Logger;
+  readonly losses: RoleLosses;
+  readonly mempool: MempoolService;
+  readonly miner: MinerService;
   /** Called when all changes are processed. It may stop and replace this object, so it is the last step of a run. */
   readonly onIdle: () => void;
   readonly pastVotes: PastVotes;
+  readonly presence: Presence;
   readonly rebuild: RecordRebuild;
+  readonly ruleSwitch: RuleSwitch;
   readonly scan: ApprovalScan;
   readonly voters: Voters;
 }
@@ -41,7 +55,10 @@ export interface VotingDeps {
 /** Runs `Finality` for one version of the member list: passes it blocks, votes and timeouts, and emits the resulting votes and final blocks. */
 export class Voting {
   readonly forkRule: ForkRule;
+  readonly rule: ProposerRule;
   readonly #deps: VotingDeps;
+  readonly #entries: WaitingEntries;
+  readonly #ruleDeadline: Deadline;
   readonly #finality: Finality<SignedVote>;
   readonly #timer: RoundTimer;
   /**
@@ -56,6 +73,7 @@ export class Voting {
   #savedFinal: BlockNode;
   #isContradictionSaved: boolean;
   #isOverdue = false;
+  #finalAtMs = -Infinity;
   #hasHeardMembers = false;
   #update: 'idle' | 'running' | 'run again' = 'idle';
   #isStopped = false;
@@ -64,7 +82,7 @@ export class Voting {
 
   constructor(deps: VotingDeps, record: KeptVotes | undefined) {
     this.#deps = deps;
-    const { chain, gate, versions, pastVotes, scan, voters } = deps;
+    const { chain, clock, gate, mempool, miner, versions, pastVotes, ruleSwitch, scan, voters } = deps;
     const finality = new Finality<SignedVote>({
       lists: listsOf(voters.names, record),
       self: gate.member,
@@ -78,12 +96,41 @@ export class Voting {
     this.#savedFinal = this.#latestFinal;
     this.#isContradictionSaved = finality.contradiction !== undefined;
     this.#firstRound = finality.final.round;
-    this.#timer = new RoundTimer(deps.clock, () => this.#onTimeout());
-    this.forkRule = forkRuleOf(chain, versions, finality, () => this.finalBlock);
+    this.#timer = new RoundTimer(clock, () => this.#onTimeout());
+    this.#ruleDeadline = new Deadline(clock, () => this.#run());
+    this.#entries = new WaitingEntries(chain, mempool, clock);
+    this.rule = new ProposerRule({
+      ...deps,
+      entries: this.#entries,
+      finality,
+      names: voters.names,
+      self: gate.member,
+      handover: () => scan.handover?.block,
+      isBarred: (block) => barredBlocks(chain, versions).some(({ hash }) => hash === block.hash),
+      isOwnBlock: (block) => miner.isLastFound(block),
+      timeoutMs: () => blockTimeoutMs(chain, miner),
+    });
+    const ruleIfOn = (): ProposerRule | undefined => (ruleSwitch.isOn ? this.rule : undefined);
+    this.forkRule = forkRuleOf(chain, versions, finality, () => this.finalBlock, ruleIfOn);
   }
 
   get finalBlock(): BlockNode {
     return this.#savedFinal;
+  }
+
+  get finalRound(): number {
+    return this.#finality.final.round;
+  }
+
+  get certifiedHash(): Hash {
+    return this.#finality.certified.hash;
+  }
+
+  /** Whether this node's member takes part in ordinary rounds. The reserved rounds go by chain work. */
+  get canVote(): boolean {
+    const { gate, rebuild } = this.#deps;
+    const isGateOpen = rebuild.isComplete && this.contradiction === undefined && gate.diskFailure === undefined;
+    return isGateOpen && roundSupplyOf(this.round, false) === 'available';
   }
 
   get certifiedRound(): number {
@@ -155,7 +202,12 @@ export class Voting {
   }
 
   hasVotedSinceFinal(member: string): boolean {
-    return this.#finality.votesOf(member).some(({ round }) => round > this.#finality.final.round);
+    return (this.lastVoteRoundOf(member) ?? 0) > this.finalRound;
+  }
+
+  lastVoteRoundOf(member: string): number | undefined {
+    const rounds = this.#finality.votesOf(member).map(({ round }) => round);
+    return rounds.length === 0 ? undefined : Math.max(...rounds);
   }
 
   /** Returns two votes that prove that the member equivocated, if any. */
@@ -171,13 +223,18 @@ export class Voting {
   }
 
   start(): void {
-    const { chain, rebuild } = this.#deps;
+    const { chain, mempool, rebuild, ruleSwitch } = this.#deps;
     this.#unsubscribe = [
       chain.events.on('tip', () => this.#run()),
       chain.events.on('block', ({ outcome }) => {
         // `tip` covers the active blocks, once per commit. A node that joins would otherwise run for every block.
         const isActive = 'node' in outcome && chain.isActive(outcome.node);
-        if (this.missingBlock !== undefined && !isActive) this.#run();
+        if (!isActive && (this.missingBlock !== undefined || ruleSwitch.isOn)) this.#run();
+      }),
+      mempool.events.on('added', ({ transactions, isReturned }) => {
+        if (isReturned) this.#entries.noteReturned(transactions);
+        // Entries that join others change no decision.
+        if (ruleSwitch.isOn && mempool.size <= transactions.length) this.#run();
       }),
     ];
     // While the vote record is incomplete, the node may not know all final blocks. It therefore stays on its branch,
@@ -192,6 +249,18 @@ export class Voting {
     this.#scanTimer?.cancel();
     for (const unsubscribe of this.#unsubscribe) unsubscribe();
     this.#timer.stop();
+    this.#ruleDeadline.cancel();
+  }
+
+  /** Call this when a heartbeat has arrived. */
+  wake(): void {
+    this.#run();
+  }
+
+  /** Call this periodically, because heartbeats expire, and time changes which blocks the proposer rule accepts. */
+  review(): void {
+    this.#run();
+    if (!this.#isStopped && this.#deps.ruleSwitch.isOn && !this.#deps.rebuild.hasGap) this.#deps.chain.follow();
   }
 
   /** Accepts votes whose signatures have been verified. Returns the unseen votes, which should be relayed. */
@@ -253,11 +322,12 @@ export class Voting {
   }
 
   #onTimeout(): void {
-    const { alarms, chain, events, rebuild } = this.#deps;
+    const { alarms, chain, clock, events, rebuild } = this.#deps;
     if (this.missingBlock !== undefined && chain.pinnedBlockConflict !== undefined) {
       alarms.raisePinnedBlockConflict(chain.pinnedBlockConflict);
     }
-    this.#isOverdue = !this.isTipFinal || this.missingBlock !== undefined;
+    const isStalled = clock.monotonicMs() - this.#finalAtMs >= FIRST_TIMEOUT_MS;
+    this.#isOverdue = isStalled && (!this.isTipFinal || this.missingBlock !== undefined);
     events.emit('overdue', undefined);
     if (rebuild.awaitsCertificate && this.isTipFinal) events.emit('needsBlock', undefined);
     this.#run(true);
@@ -268,7 +338,7 @@ export class Voting {
    * Such a nested call only requests one more step.
    */
   #run(isOverdue = false): void {
-    const { clock, faults, gate, onIdle, rebuild, scan } = this.#deps;
+    const { clock, events, faults, gate, onIdle, rebuild, scan } = this.#deps;
     if (this.#isStopped) return;
     const isNested = this.#update !== 'idle';
     this.#update = 'run again';
@@ -289,11 +359,17 @@ export class Voting {
     if (gate.diskFailure !== undefined) this.#timer.resetTimeout();
     const isDone = this.isTipFinal && this.missingBlock === undefined;
     this.#timer.watch(isDone && rebuild.isComplete && gate.diskFailure === undefined);
+    this.#ruleDeadline.set(this.rule.dueMs);
+    events.emit('stepped', undefined);
     onIdle();
   }
 
   #step(isOverdue: boolean): void {
-    const { chain, events, gate, rebuild, versions, scan } = this.#deps;
+    const { chain, events, gate, presence, rebuild, ruleSwitch, versions, scan, voters } = this.#deps;
+    const wasOn = ruleSwitch.isOn;
+    ruleSwitch.update(voters.version, presence.live());
+    this.rule.begin();
+    if (wasOn && !ruleSwitch.isOn && !rebuild.hasGap) chain.follow();
     for (const block of barredBlocks(chain, versions))
       chain.leaveBranch(block, 'were dropped by `minichain member recover`');
     if (this.missingBlock !== undefined) {
@@ -303,8 +379,12 @@ export class Voting {
     if (!rebuild.isComplete) this.#tryToCompleteRecord();
     this.#raiseAlarms();
     scan.step();
-    const votes = this.#vote(isOverdue);
+    this.#entries.update();
+    const votes = this.#vote(
+      ruleSwitch.isOn ? { isOverdue: this.rule.isOverdue, choose: this.rule.choose } : { isOverdue },
+    );
     if (votes.length > 0) events.emit('votes', votes);
+    if (ruleSwitch.isOn) this.#followRule(votes);
     const isListFinal = this.isChangingList && this.#isFinalByNewList();
     if (isListFinal) this.#finality.dropPreviousList();
     const isSaved = !isListFinal && (votes.length > 0 || !this.#hasUnsavedState());
@@ -317,13 +397,21 @@ export class Voting {
     scan.noteFinal(this.finalBlock);
   }
 
-  #vote(isOverdue: boolean): readonly SignedVote[] {
+  #followRule(cast: readonly Vote[]): void {
+    const { chain, gate, rebuild } = this.#deps;
+    if (gate.member === undefined) this.rule.observe();
+    if (!rebuild.hasGap && this.rule.prefersOtherTip) chain.follow();
+    // This member's own vote may have completed a quorum, which starts a timeout.
+    if (cast.length > 0) this.#update = 'run again';
+  }
+
+  #vote(turn: Turn): readonly SignedVote[] {
     if (this.roundSupply === 'reserved') return [];
     return this.#deps.gate.vote({
       state: () => this.state,
       cast: (sign) => {
         const undo = this.#finality.savepoint();
-        return { undo, votes: this.#finality.next(sign, { isOverdue }) };
+        return { undo, votes: this.#finality.next(sign, turn) };
       },
     });
   }
@@ -340,6 +428,7 @@ export class Voting {
     const final = this.#latestFinal;
     if (final.height <= this.#savedFinal.height) return;
     this.#savedFinal = final;
+    this.#finalAtMs = this.#deps.clock.monotonicMs();
     this.#isOverdue = false;
     this.#timer.resetTimeout();
     this.#deps.events.emit('final', final);

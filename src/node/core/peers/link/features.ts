@@ -9,8 +9,9 @@ export const FEATURE_NAMES = ['unsupported', 'compact-blocks'] as const;
  * The other features are announced by a PeerExtension.
  * `finality`: the node follows final blocks, even to a chain with less work.
  * `member-versions`: the node follows the versions of the member list in the log.
+ * `proposer`: the node exchanges heartbeats and links, and follows the proposer rule.
  */
-export type Feature = (typeof FEATURE_NAMES)[number] | 'finality' | 'member-versions';
+export type Feature = (typeof FEATURE_NAMES)[number] | 'finality' | 'member-versions' | 'proposer';
 
 const MAX_FEATURES = 64;
 const FEATURE_PATTERN = /^[a-z0-9.-]{1,32}$/;

@@ -8,6 +8,7 @@ import type { Block } from '../../../../consensus/block.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { VerifiedBlock } from '../../../../consensus/verify-block.js';
 import { Verdict_Result } from '../generated/minichain/v1/peer.js';
+import type { BlockPolicy } from '../block-policy.js';
 import { isFresh } from './block-receiver.js';
 import type { CompactBlocks } from './compact-blocks.js';
 import type { Body } from '../link/messages.js';
@@ -30,6 +31,7 @@ const MAX_LOGGED_CHARS = 200;
 
 export interface BlockAnnouncerPorts {
   peers(): Iterable<Peer>;
+  policy(): BlockPolicy;
   /** Called when the peer accepts a recently mined block from us. */
   clockAgreed(peer: Peer): void;
   /** Called when the peer rejects our block because its time is in the peer's future. */
@@ -138,9 +140,12 @@ export class BlockAnnouncer {
       (peer.tip.chainWork <= chainWork || peer.supports('finality')) &&
       !peer.known.has(node.hash) &&
       !this.#isBelowTipOf(peer, node);
-    const all = [...this.#ports.peers()].filter(isLacking);
-    const lacking = all.filter(({ session }) => !session.isBehind);
-    // A peer with a congested link gets only the tip, and requests the blocks at its own pace.
+    const peers = [...this.#ports.peers()];
+    const senders = peers.filter(({ announced }) => announced.has(node.hash));
+    const isServed = (peer: Peer): boolean => senders.some((sender) => this.#ports.policy().isServedBy(peer, sender));
+    const all = peers.filter(isLacking);
+    const lacking = all.filter((peer) => !peer.session.isBehind && !isServed(peer));
+    // The other peers get only the tip. A peer with a congested link then requests the blocks at its own pace.
     if (lacking.length < all.length) this.#scheduleTip();
     const raw = lacking.length === 0 ? undefined : (block?.bytes ?? intactBlock(this.#chain, node.hash));
     if (raw === undefined) return;

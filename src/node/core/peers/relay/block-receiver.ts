@@ -11,10 +11,12 @@ import { RuleError } from '../../../../consensus/rule-error.js';
 import { SteppedWork, IterationBudget } from '../../../../consensus/steps.js';
 import type { VerifiedBlock } from '../../../../consensus/verify-block.js';
 import { Verdict_Result } from '../generated/minichain/v1/peer.js';
+import type { BlockPolicy } from '../block-policy.js';
 import { costOf } from '../link/budget.js';
 import { WireError, type BodyOf } from '../link/messages.js';
+import { RequestFailedError } from '../link/open-requests.js';
 import type { Peer } from '../link/peer.js';
-import { decodeTip, verifyWireBlock } from '../link/wire.js';
+import { checkCount, decodeTip, encodeHashes, verifyWireBlock } from '../link/wire.js';
 import { BlockDraft } from './block-draft.js';
 import { BlockOrder } from './block-order.js';
 import type { BlockRebuilder, Rebuild } from './block-rebuild.js';
@@ -30,6 +32,7 @@ const FAR_BEHIND = {
 };
 /** If one node accepts another's block within this time of the block's timestamp, their clocks are taken to agree. */
 const FRESH_SECONDS = 600;
+const FETCH_TIMEOUT_MS = 10_000;
 
 const [ACCEPTED, DUPLICATE, ORPHAN, REJECTED] = [
   Verdict_Result.RESULT_ACCEPTED,
@@ -47,6 +50,9 @@ interface Announcement {
   readonly body: { readonly raw: Uint8Array } | { readonly compact: BodyOf<'newCompactBlock'> };
 }
 
+/** Blocks by hash, or a range of the peer's active chain. */
+export type BlockRequest = { readonly hashes: readonly Hash[] } | { readonly height: number; readonly limit: number };
+
 /** An announced block whose header is valid. */
 interface NewBlock {
   readonly peer: Peer;
@@ -54,7 +60,7 @@ interface NewBlock {
   readonly header: BlockHeader;
 }
 
-/** 'busy' means that the block was not processed. A sync fetches it later if the peer has more work. */
+/** 'busy' means that the block was declined or not processed. A sync fetches it later if the peer has more work. */
 type Received = AcceptOutcome | { readonly kind: 'busy' };
 
 const BUSY: Received = { kind: 'busy' };
@@ -70,6 +76,7 @@ export interface BlockReceiverPorts {
   clockAgreed(peer: Peer): void;
   /** Called when the peer has blocks that we lack. */
   considerSync(peer: Peer): void;
+  policy(): BlockPolicy;
   rebuilt(from: Rebuild): void;
 }
 
@@ -118,6 +125,28 @@ export class BlockReceiver {
     return this.#receive(peer, { tip: message.tip, header: message.header.raw, body: { compact: message } });
   }
 
+  /** Requests blocks from the peer, and processes them in order until one is not stored. */
+  async fetch(peer: Peer, request: BlockRequest): Promise<void> {
+    const value =
+      'hashes' in request
+        ? { hashes: encodeHashes(request.hashes), startIndex: 0, limit: request.hashes.length }
+        : { hashes: [], startIndex: request.height, limit: request.limit };
+    try {
+      const { blocks } = await peer.session.request({ $case: 'getBlocks', value }, 'blocks', FETCH_TIMEOUT_MS);
+      checkCount(blocks.length, value.limit, 'blocks');
+      for (const body of blocks) {
+        const header = decodeHeader(body.raw.subarray(0, HEADER_BYTES));
+        const block = { peer, hash: hashHeader(header), header };
+        peer.known.add(block.hash);
+        if (this.#verdictFor(block, await this.#accept(block, body)) === ORPHAN) return;
+      }
+    } catch (error) {
+      if (error instanceof RuleError || error instanceof WireError) this.#deps.ports.blame(peer, error);
+      else if (!(error instanceof RequestFailedError))
+        this.#deps.log.debug({ err: error }, 'Fetched blocks not stored');
+    }
+  }
+
   async #receive(peer: Peer, { tip: theirTip, header: rawHeader, body }: Announcement): Promise<Verdict> {
     const tip = decodeTip(theirTip);
     try {
@@ -129,16 +158,22 @@ export class BlockReceiver {
       const bytes = 'raw' in body ? body.raw.length : DEFAULT_MAX_BLOCK_BYTES;
       if (!peer.announced.add(hash) && !this.#deps.ports.mayRepeat(peer, bytes)) return DUPLICATE;
       const block = { peer, hash, header };
-      const outcome =
-        this.#deps.chain.validateHeader(hash, header) ??
-        (await ('raw' in body ? this.#acceptFull(block, body.raw) : this.#acceptCompact(block, body.compact)));
-      return this.#verdictFor(block, outcome);
+      return this.#verdictFor(block, await this.#accept(block, body));
     } catch (error) {
       if (!(error instanceof RuleError)) throw error;
       // Penalise only after the verdict has been sent, because a ban ends the session.
       this.#deps.clock.after(0, () => this.#deps.ports.blame(peer, error));
       return { ...REJECTED, code: error.code, detail: error.message };
     }
+  }
+
+  /** @throws RuleError, WireError */
+  async #accept(block: NewBlock, body: Announcement['body']): Promise<Received> {
+    const { chain, ports } = this.#deps;
+    const known = chain.validateHeader(block.hash, block.header);
+    if (known !== undefined) return known;
+    if (!ports.policy().admits(block.peer, block.hash, block.header)) return BUSY;
+    return 'raw' in body ? this.#acceptFull(block, body.raw) : this.#acceptCompact(block, body.compact);
   }
 
   /**
@@ -148,7 +183,9 @@ export class BlockReceiver {
    */
   #isFarBehind(hash: Hash, header: BlockHeader): boolean {
     const { chain } = this.#deps;
-    const { tip } = chain;
+    const { finalBlock, tip } = chain;
+    // Votes can choose a branch with little work, and the block policy declines the rivals of final blocks.
+    if (finalBlock !== null && finalBlock.height > 0) return false;
     const parent = chain.node(header.previousHash);
     if (parent === undefined || tip.parent === undefined || chain.node(hash) !== undefined) return false;
     return parent.chainWork + FAR_BEHIND_BLOCKS * (tip.chainWork - tip.parent.chainWork) < tip.chainWork;
@@ -229,8 +266,12 @@ export class BlockReceiver {
     return chain.validateHeader(hash, header) ?? (chain.node(header.previousHash) === undefined ? BUSY : undefined);
   }
 
-  #store(peer: Peer, block: VerifiedBlock): AcceptOutcome {
+  #store(peer: Peer, block: VerifiedBlock): Received {
+    const policy = this.#deps.ports.policy();
     peer.budget.charge(costOf(0, block.transactions.length));
+    // Blocks that were admitted together may have used up the peer's allowance while this one waited.
+    if (!policy.admits(peer, block.hash, block.header)) return BUSY;
+    policy.charge(peer, block.hash, block.bytes.length);
     const outcome = this.#deps.chain.accept(block, { durability: 'soon' });
     const isNew = outcome.kind !== 'orphan' && outcome.kind !== 'duplicate';
     if (isNew) peer.budget.refund(costOf(block.bytes.length, block.transactions.length));

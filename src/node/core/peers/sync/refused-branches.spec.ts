@@ -29,6 +29,7 @@ import { PeerStore } from '../connections/peer.store.js';
 import type { Peer } from '../link/peer.js';
 import { Scoring } from '../connections/scoring.js';
 import type { HandlerTable } from '../link/session.js';
+import { ALL_BLOCKS } from '../block-policy.js';
 import { Sync } from './sync.js';
 import { LIMITS, decodeTip, encodeTip } from '../link/wire.js';
 
@@ -74,7 +75,7 @@ describe('Sync with a peer whose branch we reject', () => {
       peers: () => links.map(({ peer }) => peer),
       blame: (peer: Peer, { code }) => void blamed.push(code),
       tooNew: () => {},
-      isWanted: () => false,
+      policy: () => ALL_BLOCKS,
       stateChanged: () => {},
       catchingUpChanged: () => {},
     });

@@ -14,6 +14,7 @@ import { SeededRandom } from '../../../../../test/support/seeded-random.js';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import type { Body } from '../link/messages.js';
 import type { HandlerTable } from '../link/session.js';
+import { ALL_BLOCKS } from '../block-policy.js';
 import { Sync } from './sync.js';
 import { LIMITS, decodeHashes, decodeTip, encodeTip } from '../link/wire.js';
 import { decodeBlock } from '../../../../consensus/block.js';
@@ -39,7 +40,7 @@ describe('Sync without progress', () => {
       peers: () => links.map(({ peer }) => peer).filter(({ session }) => !session.isClosed),
       blame: (peer, { code }) => void blamed.push(`${peer.nodeId} ${code}`),
       tooNew: () => {},
-      isWanted: () => false,
+      policy: () => ALL_BLOCKS,
       stateChanged: () => {},
       catchingUpChanged: (isCatchingUp) => void catchingUp.push(isCatchingUp),
     });

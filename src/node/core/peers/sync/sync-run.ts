@@ -4,6 +4,7 @@ import type { LogLimiter } from '../../../base/common/log-limiter.js';
 import type { Logger } from '../../../base/common/logger.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { RuleError } from '../../../../consensus/rule-error.js';
+import type { BlockPolicy } from '../block-policy.js';
 import { BlockDownload, type DownloadResult, type StopReason } from './block-download.js';
 import { fetchHeaders, type HeaderBranch } from './header-sync.js';
 import { WireError } from '../link/messages.js';
@@ -23,14 +24,13 @@ const NOTEWORTHY_BLOCKS = 10;
 const GIVE_WAY_MS = 10_000;
 const GIVE_WAY_BLOCKS = 320;
 
+/** `declined` means that the peer's headers were valid, but the block policy wants none of their blocks. */
+export type SyncResult = 'advanced' | 'declined' | 'failed';
+
 export interface SyncRunPorts {
   peers(): Iterable<Peer>;
   blame(peer: Peer, error: RuleError | WireError): void;
-  /**
-   * Reports whether the peer may have blocks that the members have voted for and that we lack. Its chain is then worth
-   * syncing regardless of its work.
-   */
-  isWanted(peer: Peer): boolean;
+  policy(): BlockPolicy;
   /** Called if a header from the peer is too far in the future. The header will be requested again. */
   tooNew(peer: Peer, error: RuleError): void;
   /** Asks for permission to download the blocks of `branch`. Returns false if another run is already downloading. */
@@ -108,11 +108,11 @@ export class SyncRun {
 
   /**
    * Performs the sync.
-   * @returns whether at least the first block of the branch is now stored. Also true if another run was already
+   * @returns `advanced` if at least the first block of the branch is now stored, or another run was already
    * downloading.
    * @throws RuleError or WireError if the peer broke a rule; RequestFailedError; or an internal error.
    */
-  async run(): Promise<boolean> {
+  async run(): Promise<SyncResult> {
     const { peer, chain, clock, lines, timeoutMs, ports } = this.#deps;
     const line = { level: 'info', kind: 'syncs', host: peer.session.remoteHost, perHost: MAX_SYNC_LOG_LINES } as const;
     const claimed = peer.tip;
@@ -125,11 +125,12 @@ export class SyncRun {
       tooNew: (error) => ports.tooNew(peer, error),
     });
     this.#checkClaim(claimed, headers);
-    const branch = headers.nodes;
+    if (headers.nodes.length === 0 || this.#stopped) return 'failed';
+    const branch = headers.nodes.slice(0, ports.policy().wantedLength(headers.nodes));
     const [first, end] = [branch[0], branch.at(-1)];
-    if (first === undefined || end === undefined || this.#stopped) return false;
-    if (end.chainWork < chain.tip.chainWork && !ports.isWanted(peer)) return false;
-    if (!ports.enterBlocks(branch)) return true;
+    if (first === undefined || end === undefined) return 'declined';
+    if (end.chainWork < chain.tip.chainWork && ports.policy().syncWith(peer) !== 'whatever its work') return 'failed';
+    if (!ports.enterBlocks(branch)) return 'advanced';
     this.#end = end;
     this.#total = branch.length;
     this.#targetHeight = end.height;
@@ -147,7 +148,7 @@ export class SyncRun {
       const facts = { blocks: this.#done, seconds, blocksPerSecond: this.blocksPerSecond };
       lines.write(line, facts, `Synced to height ${chain.tip.height}`);
     }
-    return chain.node(first.hash) !== undefined;
+    return chain.node(first.hash) === undefined ? 'failed' : 'advanced';
   }
 
   /** Reports whether the peer is known to have all blocks of this run, and therefore serves as a source for them. */

@@ -18,6 +18,7 @@ import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { createBlock } from '../../../../consensus/block.js';
 import type { Peer } from '../link/peer.js';
 import type { HandlerTable } from '../link/session.js';
+import { ALL_BLOCKS } from '../block-policy.js';
 import { Sync, type SyncState } from './sync.js';
 import { LIMITS, decodeHashes, decodeTip, encodeTip } from '../link/wire.js';
 
@@ -43,7 +44,7 @@ describe('Sync', () => {
       peers: () => links.map(({ peer }) => peer).filter(({ session }) => !session.isClosed),
       blame: (peer: Peer, { code }) => void blamed.push(`${peer.nodeId} ${code}`),
       tooNew: (peer, { code }) => void tooNew.push(`${peer.nodeId} ${code}`),
-      isWanted: () => false,
+      policy: () => ALL_BLOCKS,
       stateChanged: (state) => void states.push(state),
       catchingUpChanged: () => {},
     });
@@ -229,7 +230,7 @@ describe('Sync', () => {
       peers: () => links.map(({ peer }) => peer),
       blame: () => {},
       tooNew: () => {},
-      isWanted: () => false,
+      policy: () => ALL_BLOCKS,
       stateChanged: () => {},
       catchingUpChanged: () => {},
     });

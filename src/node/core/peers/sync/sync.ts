@@ -10,7 +10,7 @@ import { WireError } from '../link/messages.js';
 import type { Peer } from '../link/peer.js';
 import { RequestPace } from './request-pace.js';
 import { RequestFailedError } from '../link/open-requests.js';
-import { SyncRun, type SyncRunPorts } from './sync-run.js';
+import { SyncRun, type SyncResult, type SyncRunPorts } from './sync-run.js';
 import { SyncQueue } from './sync-queue.js';
 
 /**
@@ -21,12 +21,6 @@ const MAX_HEADER_RUNS = 3;
 const EXTRA_RUN_DELAY_MS = 2_000;
 /** A peer that advertises a better tip and then leaves a request for headers unanswered for this long is penalised. */
 const STALLING_MS = 8_000;
-
-/**
- * A peer's claim to a better chain is disregarded after this many failed runs, which take more than a minute. Several
- * failures are allowed because on a slow link the first headers may need several attempts.
- */
-const MAX_FAILURES = 5;
 
 export type SyncState = 'idle' | 'headers' | 'blocks';
 
@@ -44,7 +38,7 @@ export interface SyncStatus {
   readonly peer: string | null;
 }
 
-export interface SyncPorts extends Pick<SyncRunPorts, 'peers' | 'blame' | 'tooNew' | 'isWanted'> {
+export interface SyncPorts extends Pick<SyncRunPorts, 'peers' | 'blame' | 'tooNew' | 'policy'> {
   stateChanged(state: SyncState): void;
   catchingUpChanged(isCatchingUp: boolean): void;
 }
@@ -90,12 +84,13 @@ export class Sync {
   }
 
   /**
-   * Whether a peer advertises a better chain than ours. A peer does not count if syncing with it has failed repeatedly.
+   * Whether a peer advertises a better chain than ours. A peer does not count if syncing with it has failed repeatedly,
+   * or its chain was declined.
    */
   get isBehind(): boolean {
     for (const peer of this.ports.peers()) {
       const isBetter = peer.tip.chainWork > this.chain.tip.chainWork;
-      if (isBetter && this.#isWorthwhile(peer) && this.#queue.failures(peer) < MAX_FAILURES) return true;
+      if (isBetter && this.#isWorthwhile(peer) && this.#queue.isPromising(peer)) return true;
     }
     return false;
   }
@@ -133,6 +128,12 @@ export class Sync {
     this.#considerAll();
   }
 
+  /** Ends the downloads. Their peers are considered again. */
+  interrupt(): void {
+    this.#main?.stop();
+    this.#background?.stop();
+  }
+
   stop(): void {
     this.#stopped = true;
     this.#retry?.cancel();
@@ -155,13 +156,14 @@ export class Sync {
 
   /**
    * Reports whether the peer is worth syncing with. Its tip must be unknown to us. It must also have at least as much
-   * work as ours, unless the peer may have blocks that the members have voted for. Equal work is enough because we
+   * work as ours, unless the block policy says otherwise. Equal work is enough because we
    * would otherwise never notice a tie.
    */
   #isWorthwhile(peer: Peer): boolean {
     const { chainWork, hash } = peer.tip;
     if (this.#stopped || peer.session.isClosed) return false;
-    if (chainWork < this.chain.tip.chainWork && !this.ports.isWanted(peer)) return false;
+    const condition = this.ports.policy().syncWith(peer);
+    if (condition === 'never' || (condition === 'if not behind' && chainWork < this.chain.tip.chainWork)) return false;
     return this.chain.node(hash) === undefined && this.chain.invalidCode(hash) === undefined;
   }
 
@@ -215,14 +217,14 @@ export class Sync {
     this.#stateChanged();
     run
       .run()
-      .catch((error: unknown): boolean => {
+      .catch((error: unknown): SyncResult => {
         this.#failed(peer, error, timeoutMs);
-        return false;
+        return 'failed';
       })
-      .then((isAdvanced) => {
-        const isSuccess = isAdvanced || this.chain.node(target) !== undefined;
-        if (!isSuccess) this.#failedRuns++;
-        this.#queue.record(peer, isSuccess, this.clock.monotonicMs());
+      .then((ofRun) => {
+        const result = this.chain.node(target) === undefined ? ofRun : 'advanced';
+        if (result === 'failed') this.#failedRuns++;
+        this.#queue.record(peer, result, this.clock.monotonicMs());
         this.#finish(run);
       })
       .catch((error: unknown) => this.log.error({ err: error }, 'Failed to finish a sync'));

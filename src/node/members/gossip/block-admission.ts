@@ -1,0 +1,126 @@
+import type { BlockNode } from '../../../consensus/block-tree.js';
+import type { Hash } from '../../../consensus/codec.js';
+import type { BlockHeader } from '../../../consensus/header.js';
+import { BoundedMap } from '../../base/common/bounded-map.js';
+import type { Clock } from '../../base/common/clock.js';
+import type { ChainService } from '../../core/chain/chain.service.js';
+import type { BlockPolicy } from '../../core/peers/block-policy.js';
+import type { Peer } from '../../core/peers/link/peer.js';
+import type { Membership } from '../membership.js';
+import { timelinessOf } from '../proposer/timeliness.js';
+import { BlockAllowance } from './block-allowance.js';
+import type { Links } from './links.js';
+
+/** On a busy network, newer certificates arrive while the headers that lead to an older one are being fetched. */
+const REMEMBERED_CERTIFICATES = 256;
+const REMEMBERED_DECLINES = 64;
+
+export interface BlockAdmissionDeps {
+  readonly chain: ChainService;
+  readonly clock: Clock;
+  readonly links: Links;
+  readonly membership: Membership;
+}
+
+/**
+ * The block policy of a node with a member list. A block that a certificate, a list version or a recovery names is always
+ * wanted, with its ancestors. Rivals of the final block are not. While the proposer rule is on, the other blocks count
+ * against the allowance of the peer that sent them, unless they are proposals.
+ */
+export class BlockAdmission implements BlockPolicy {
+  readonly #deps: BlockAdmissionDeps;
+  readonly #allowance: BlockAllowance;
+  readonly #named = new BoundedMap<Hash, true>(REMEMBERED_CERTIFICATES);
+  /** The peers that sent the blocks which were declined last. */
+  readonly #declined = new BoundedMap<Hash, Peer>(REMEMBERED_DECLINES);
+
+  constructor(deps: BlockAdmissionDeps) {
+    this.#deps = deps;
+    this.#allowance = new BlockAllowance(deps.clock);
+  }
+
+  syncWith(peer: Peer): ReturnType<BlockPolicy['syncWith']> {
+    const { parts, ruleSwitch } = this.#deps.membership;
+    this.#noteNamed();
+    if (parts.voting.missingBlock === undefined) return ruleSwitch.isOn ? 'never' : 'if not behind';
+    return peer.supports('finality') ? 'whatever its work' : 'if not behind';
+  }
+
+  wantedLength(branch: readonly BlockNode[]): number {
+    const [first] = branch;
+    this.#noteNamed();
+    const toNamed = branch.findLastIndex(({ hash }) => this.#named.has(hash)) + 1;
+    if (first?.parent === undefined || this.#isRival(first.parent)) return toNamed;
+    if (!this.#deps.membership.ruleSwitch.isOn) return branch.length;
+    // One sync fetches a limited number of headers, so a node that is far behind does not reach the named block.
+    return Math.max(toNamed, this.#vouchedHeight - first.height + 1);
+  }
+
+  admits(peer: Peer, hash: Hash, header: BlockHeader): boolean {
+    const isAdmitted = this.#isWanted(hash, header) || this.#isTolerated(peer, header);
+    if (!isAdmitted) this.#declined.set(hash, peer);
+    return isAdmitted;
+  }
+
+  charge(peer: Peer, hash: Hash, bytes: number): void {
+    if (this.#deps.membership.ruleSwitch.isOn) this.#allowance.charge(peer, hash, bytes);
+  }
+
+  isServedBy(to: Peer, sender: Peer): boolean {
+    // While the rule is off, no vote tells a node that a sender has left it out.
+    return this.#deps.membership.ruleSwitch.isOn && this.#deps.links.areLinked(to, sender);
+  }
+
+  hasAllowance(peer: Peer): boolean {
+    return this.#allowance.isLeft(peer);
+  }
+
+  /** Returns the peer whose copy of the block was declined, and forgets it. */
+  takeDeclined(hash: Hash): Peer | undefined {
+    const peer = this.#declined.get(hash);
+    this.#declined.delete(hash);
+    return peer;
+  }
+
+  onFinal(final: BlockNode): void {
+    this.#allowance.refundUpTo(final);
+  }
+
+  #isWanted(hash: Hash, { previousHash }: BlockHeader): boolean {
+    const { parts, ruleSwitch } = this.#deps.membership;
+    const { certifiedHash, rule } = parts.voting;
+    this.#noteNamed();
+    // Votes other than the proposal justify nothing, because a faulty member can sign any number of them.
+    return (
+      this.#named.has(hash) || (ruleSwitch.isOn && previousHash === certifiedHash && rule.proposals.includes(hash))
+    );
+  }
+
+  #isTolerated(peer: Peer, header: BlockHeader): boolean {
+    const { chain, clock, membership } = this.#deps;
+    const parent = chain.node(header.previousHash);
+    if (parent !== undefined && this.#isRival(parent)) return false;
+    if (!membership.ruleSwitch.isOn) return true;
+    if (parent !== undefined && timelinessOf(header, parent, chain.params, clock.nowMs()) === 'wrong') return false;
+    return this.#allowance.isLeft(peer);
+  }
+
+  /** Reports whether a new child of `parent` conflicts with the final block. */
+  #isRival(parent: BlockNode): boolean {
+    const { chain, membership } = this.#deps;
+    return !chain.contains(parent, membership.parts.voting.finalBlock);
+  }
+
+  #noteNamed(): void {
+    const { missingBlock, missingFinalBlock } = this.#deps.membership.parts.voting;
+    for (const hash of [missingFinalBlock, missingBlock]) if (hash !== undefined) this.#named.set(hash, true);
+  }
+
+  /** The height that is final according to two members, so that one faulty member cannot raise it. */
+  get #vouchedHeight(): number {
+    const heights = this.#deps.membership.ruleSwitch.live.map(({ finalHeight }) => finalHeight);
+    // With at most three members, one other member may be all that this node hears.
+    const trusted = this.#deps.membership.version.members.length > 3 ? 1 : 0;
+    return heights.sort((one, other) => other - one)[trusted] ?? 0;
+  }
+}

@@ -1,0 +1,119 @@
+import type { Hash } from '../../../consensus/codec.js';
+import type { Clock, Timer } from '../../base/common/clock.js';
+import type { ChainService } from '../../core/chain/chain.service.js';
+import type { Peer } from '../../core/peers/link/peer.js';
+import type { ExtensionHost } from '../../core/peers/peer-extension.js';
+import type { BlockRequest } from '../../core/peers/relay/block-receiver.js';
+import type { Membership } from '../membership.js';
+import type { BlockAdmission } from './block-admission.js';
+
+const FIRST_WAIT_MS = 150;
+const WAIT_GROWTH = 1.5;
+const MAX_WAIT_MS = 2_000;
+/** Number of a peer's unproposed blocks that one request fetches. */
+const UNPROPOSED_BLOCKS = 16;
+
+export interface GapRepairDeps extends Pick<ExtensionHost, 'fetchBlocks' | 'peers'> {
+  readonly admission: BlockAdmission;
+  readonly chain: ChainService;
+  readonly clock: Clock;
+  readonly membership: Membership;
+  readonly requestVotes: (peer: Peer) => void;
+}
+
+/**
+ * Fetches what a sender has left out. Votes and blocks travel only once, so a node that knows of a round beyond its final
+ * block, and makes no progress, asks one peer after another.
+ */
+export class GapRepair {
+  readonly #deps: GapRepairDeps;
+  #timer: Timer | undefined;
+  /** The round of the final block when the wait began. */
+  #round = 0;
+  #waitMs = FIRST_WAIT_MS;
+  #turn = 0;
+  /** Peers with an open request for blocks. */
+  readonly #busy = new WeakSet<Peer>();
+  /** For each peer, its tip and ours when its unproposed blocks were last requested. */
+  readonly #requestedAt = new WeakMap<Peer, string>();
+
+  constructor(deps: GapRepairDeps) {
+    this.#deps = deps;
+  }
+
+  /** Call this after each voting step. */
+  update(): void {
+    const { admission, clock, membership } = this.#deps;
+    // A block arrives before the vote that proposes it, so it may have been declined a moment ago.
+    for (const hash of this.#wantedBlocks) {
+      const sender = admission.takeDeclined(hash);
+      if (sender !== undefined) this.#fetch(sender, { hashes: [hash] });
+    }
+    this.#fetchUnproposed();
+    const { finalRound } = membership.parts.voting;
+    if (finalRound !== this.#round) {
+      this.stop();
+      this.#round = finalRound;
+      this.#waitMs = FIRST_WAIT_MS;
+    }
+    if (this.#hasGap) this.#timer ??= clock.after(this.#waitMs, () => this.#askNextPeer());
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  #askNextPeer(): void {
+    const peers = [...this.#deps.peers()].filter((peer) => peer.supports('finality'));
+    const peer = peers[this.#turn++ % peers.length];
+    if (peer !== undefined && this.#hasGap) {
+      this.#deps.requestVotes(peer);
+      // A large block that was just announced is probably still being verified.
+      const isArriving = (hash: Hash): boolean =>
+        this.#waitMs === FIRST_WAIT_MS && peers.some(({ announced }) => announced.has(hash));
+      const hashes = this.#wantedBlocks.filter((hash) => !isArriving(hash));
+      if (hashes.length > 0) this.#fetch(peer, { hashes });
+    }
+    this.#timer = undefined;
+    this.#waitMs = Math.min(MAX_WAIT_MS, Math.round(this.#waitMs * WAIT_GROWTH));
+    this.update();
+  }
+
+  /** While the rule is on, no sync fetches the rest of a long `POST /mine`, so an idle node requests it in parts. */
+  #fetchUnproposed(): void {
+    const { admission, chain, membership, peers } = this.#deps;
+    const { tip } = chain;
+    if (!membership.ruleSwitch.isOn || !membership.parts.voting.isTipFinal) return;
+    for (const peer of peers()) {
+      // A tip that is one block ahead is usually the next proposal, which is on its way.
+      if (peer.tip.length <= tip.height + 1 || this.#busy.has(peer) || !admission.hasAllowance(peer)) continue;
+      const tips = `${peer.tip.hash} ${tip.hash}`;
+      if (this.#requestedAt.get(peer) === tips || chain.node(peer.tip.hash) !== undefined) continue;
+      this.#requestedAt.set(peer, tips);
+      this.#fetch(peer, { height: tip.height + 1, limit: UNPROPOSED_BLOCKS });
+    }
+  }
+
+  #fetch(peer: Peer, request: BlockRequest): void {
+    if (this.#busy.has(peer)) return;
+    this.#busy.add(peer);
+    void this.#deps.fetchBlocks(peer, request).then(() => this.#busy.delete(peer));
+  }
+
+  get #wantedBlocks(): Hash[] {
+    const { chain, membership } = this.#deps;
+    const { missingBlock, rule } = membership.parts.voting;
+    const proposals = membership.ruleSwitch.isOn ? rule.proposals : [];
+    return [...new Set([missingBlock ?? [], proposals].flat())].filter((hash) => chain.node(hash) === undefined);
+  }
+
+  get #hasGap(): boolean {
+    const { parts, ruleSwitch } = this.#deps.membership;
+    const { voters, voting } = parts;
+    if (voting.missingBlock !== undefined || voters.names.some((name) => voting.hasVotedSinceFinal(name))) return true;
+    const isAhead = ({ digest, lastVoteRound }: (typeof ruleSwitch.live)[number]): boolean =>
+      digest === voters.digest && lastVoteRound > voting.finalRound;
+    return ruleSwitch.live.some(isAhead);
+  }
+}

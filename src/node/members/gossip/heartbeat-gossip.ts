@@ -1,0 +1,97 @@
+import { Buffer } from 'node:buffer';
+import type { Hash } from '../../../consensus/codec.js';
+import { isSignedBy } from '../../../consensus/ed25519.js';
+import { heartbeatBytes } from '../../../consensus/vote.js';
+import type { Clock } from '../../base/common/clock.js';
+import { RateLimiter } from '../../base/common/token-bucket.js';
+import type { Heartbeat } from '../../core/peers/generated/minichain/v1/peer.js';
+import { costOf } from '../../core/peers/link/budget.js';
+import { WireError, type BodyOf } from '../../core/peers/link/messages.js';
+import type { KeyId } from '../../core/peers/link/node-key.js';
+import type { Peer } from '../../core/peers/link/peer.js';
+import type { Membership } from '../membership.js';
+import { HEARTBEAT_MS, type MemberState } from '../voting/presence.js';
+import { decodeState, encodeState } from './heartbeat-codec.js';
+import type { Links } from './links.js';
+import { SIGNATURE_COST, decodeSigned } from './vote-codec.js';
+
+/** How many heartbeats of one member are relayed. Its node could otherwise use up this node's budget at other peers. */
+const RELAYS_PER_SECOND = 10;
+
+export interface HeartbeatGossipDeps {
+  readonly clock: Clock;
+  readonly genesis: Hash;
+  readonly links: Links;
+  readonly membership: Membership;
+  readonly nodeKey: KeyId;
+  readonly peers: () => Iterable<Peer>;
+}
+
+/** Exchanges the members' heartbeats and the nodes' links. */
+export class HeartbeatGossip {
+  readonly #deps: HeartbeatGossipDeps;
+  readonly #relays = new RateLimiter(RELAYS_PER_SECOND);
+  #sent: MemberState | undefined;
+
+  constructor(deps: HeartbeatGossipDeps) {
+    this.#deps = deps;
+  }
+
+  /** Sends a heartbeat, if this node has a member. */
+  beat(peers: Iterable<Peer> = this.#deps.peers()): void {
+    const { membership, nodeKey } = this.#deps;
+    const own = membership.ownState;
+    // Nodes recognise a new heartbeat by its time, so two within a millisecond must differ.
+    const behindMs = (this.#sent?.clockMs ?? 0) + 1 - own.clockMs;
+    this.#sent = { ...own, clockMs: own.clockMs + (behindMs > 0 && behindMs < HEARTBEAT_MS ? behindMs : 0) };
+    const state = encodeState(this.#sent, nodeKey);
+    const signed = membership.parts.gate.signHeartbeat(state);
+    if (signed === undefined) return;
+    const heartbeat = { key: Buffer.from(signed.publicKey), state, signature: Buffer.from(signed.signature) };
+    send(peers, { heartbeat });
+  }
+
+  /** Sends a heartbeat early if the other nodes' decisions depend on what has changed. */
+  beatIfChanged(): void {
+    const own = this.#deps.membership.ownState;
+    const isSame = (field: keyof MemberState): boolean => own[field] === this.#sent?.[field];
+    if (!(['digest', 'canVote', 'mines', 'isRuleOn'] as const).every(isSame)) this.beat();
+    else if (!own.isRuleOn && !own.hasBacklog && !isSame('hasBacklog')) this.beat();
+  }
+
+  sendLinks(): void {
+    send(this.#deps.peers(), { links: this.#deps.links.own });
+  }
+
+  /** @throws WireError */
+  receive(peer: Peer, { heartbeat, links }: BodyOf<'presence'>): void {
+    if (links !== undefined) {
+      peer.budget.charge(costOf(0, links.nodes.length));
+      this.#deps.links.accept(peer, links);
+    }
+    if (heartbeat !== undefined) this.#accept(peer, heartbeat);
+  }
+
+  #accept(peer: Peer, heartbeat: Heartbeat): void {
+    const { clock, genesis, links, membership } = this.#deps;
+    const { key } = decodeSigned(heartbeat);
+    const { gate, voters, voting } = membership.parts;
+    const member = voters.voterOf(key);
+    if (member === undefined || key === gate.key) return;
+    const { state, node } = decodeState(heartbeat.state);
+    const isDirect = node === peer.key;
+    if (!membership.presence.isNews(key, state, isDirect)) return;
+    peer.budget.charge(SIGNATURE_COST);
+    if (!isSignedBy(heartbeatBytes(genesis, heartbeat.state), heartbeat.key, heartbeat.signature)) {
+      throw new WireError('wrong-proof', `a heartbeat that ${member} has not signed`);
+    }
+    membership.presence.noteHeartbeat(key, state, isDirect);
+    if (this.#relays.take(key, clock.monotonicMs()) === 0) send(links.beyond(peer), { heartbeat });
+    voting.wake();
+  }
+}
+
+function send(peers: Iterable<Peer>, content: Partial<BodyOf<'presence'>>): void {
+  const value = { heartbeat: undefined, links: undefined, ...content };
+  for (const peer of peers) if (peer.supports('proposer')) peer.session.notify({ $case: 'presence', value });
+}

@@ -1,0 +1,99 @@
+import { every, type Clock, type Timer } from '../../base/common/clock.js';
+import type { EventSource } from '../../base/common/event-hub.js';
+import type { Random } from '../../base/common/random.js';
+import type { ChainService } from '../../core/chain/chain.service.js';
+import type { KeyId } from '../../core/peers/link/node-key.js';
+import type { Peer } from '../../core/peers/link/peer.js';
+import type { HandlerTable } from '../../core/peers/link/session.js';
+import type { ExtensionHost, PeerExtension } from '../../core/peers/peer-extension.js';
+import type { SignedLog } from '../log/signed-log.js';
+import type { MembersEventMap } from '../members.events.js';
+import type { Membership } from '../membership.js';
+import { HEARTBEAT_MS } from '../voting/presence.js';
+import { BlockAdmission } from './block-admission.js';
+import { GapRepair } from './gap-repair.js';
+import { HeartbeatGossip } from './heartbeat-gossip.js';
+import { Links } from './links.js';
+import { VoteGossip } from './vote-gossip.js';
+
+export interface MemberExtensionDeps extends ExtensionHost {
+  readonly chain: ChainService;
+  readonly clock: Clock;
+  readonly events: EventSource<MembersEventMap>;
+  readonly membership: Membership;
+  readonly nodeKey: KeyId;
+  readonly random: Random;
+  readonly signedLog: SignedLog;
+}
+
+/** Everything that a node with a member list adds to the peer protocol. */
+export class MemberExtension implements PeerExtension {
+  readonly features = ['finality', 'member-versions', 'proposer'] as const;
+  readonly blocks: BlockAdmission;
+  readonly #deps: MemberExtensionDeps;
+  readonly #votes: VoteGossip;
+  readonly #heartbeats: HeartbeatGossip;
+  readonly #repair: GapRepair;
+  #timer: Timer | undefined;
+  #unsubscribe: (() => void)[] = [];
+
+  constructor(deps: MemberExtensionDeps) {
+    this.#deps = deps;
+    const shared = { ...deps, genesis: deps.chain.genesis.hash, links: new Links(deps.peers) };
+    this.blocks = new BlockAdmission(shared);
+    this.#votes = new VoteGossip(shared);
+    this.#heartbeats = new HeartbeatGossip(shared);
+    this.#repair = new GapRepair({
+      ...deps,
+      admission: this.blocks,
+      requestVotes: (peer) => this.#votes.request([peer]),
+    });
+  }
+
+  start(): void {
+    const { clock, considerSync, events, interruptSyncs, peers } = this.#deps;
+    this.#votes.start();
+    this.#timer = every(clock, HEARTBEAT_MS, () => this.#onInterval());
+    this.#unsubscribe = [
+      events.on('stepped', () => {
+        this.#heartbeats.beatIfChanged();
+        this.#repair.update();
+      }),
+      events.on('final', (block) => this.blocks.onFinal(block)),
+      events.on('rule', (isOn) => (isOn ? interruptSyncs() : [...peers()].forEach(considerSync))),
+    ];
+  }
+
+  stop(): void {
+    for (const unsubscribe of this.#unsubscribe) unsubscribe();
+    this.#timer?.cancel();
+    this.#repair.stop();
+    this.#votes.stop();
+  }
+
+  connected(peer: Peer): void {
+    this.#heartbeats.sendLinks();
+    this.#heartbeats.beat([peer]);
+    this.#votes.connected(peer);
+  }
+
+  disconnected(): void {
+    this.#heartbeats.sendLinks();
+  }
+
+  handlersFor(peer: Peer): HandlerTable {
+    return {
+      ...(peer.supports('finality') && { votes: (message) => this.#votes.receive(peer, message) }),
+      ...(peer.supports('proposer') && { presence: (message) => this.#heartbeats.receive(peer, message) }),
+    };
+  }
+
+  #onInterval(): void {
+    const { membership, peers } = this.#deps;
+    membership.parts.voting.review();
+    this.#heartbeats.beat();
+    // Older releases send no heartbeats, so their responses show whether they are there.
+    const older = [...peers()].filter((peer) => peer.supports('finality') && !peer.supports('proposer'));
+    if (older.length > 0) this.#votes.request(older);
+  }
+}

@@ -1,0 +1,78 @@
+import { quorumOf } from '../../../consensus/finality.js';
+import type { Version } from '../../../consensus/membership/version.js';
+import type { Clock } from '../../base/common/clock.js';
+import { HEARTBEAT_LIFE_MS, type LiveMember } from '../voting/presence.js';
+
+/** The rule is on only if the clocks of some quorum are at most this far apart. */
+export const CLOCK_SPREAD_MS = 8 * 60_000;
+/** When a quorum appears, chain work gets at most this long to make the blocks final that already exist. */
+const MAX_WARM_UP_MS = 15_000;
+
+/** `on`, or the reason why the rule is off. */
+export type RuleState = 'on' | 'version-zero' | 'no-quorum' | 'clocks' | 'warming-up';
+
+/**
+ * Decides from the heartbeats whether the proposer rule is on. While it is off, chain work chooses the block that
+ * members vote for, as in minichain 0.3. The result does not depend on this node's own clock, so that nodes agree.
+ */
+export class RuleSwitch {
+  #state: RuleState = 'no-quorum';
+  #live: readonly LiveMember[] = [];
+  #quorumSinceMs = Infinity;
+  #clocksAgreedAtMs = -Infinity;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly onChange: (isOn: boolean) => void,
+  ) {}
+
+  get state(): RuleState {
+    return this.#state;
+  }
+
+  get isOn(): boolean {
+    return this.#state === 'on';
+  }
+
+  /** The live members at the last update. */
+  get live(): readonly LiveMember[] {
+    return this.#live;
+  }
+
+  /** The names of the members that can vote and that mine pending entries, in the order of the list. */
+  get miners(): string[] {
+    return this.#live.filter(({ canVote, mines }) => canVote && mines).map(({ name }) => name);
+  }
+
+  update(version: Version, live: readonly LiveMember[]): void {
+    const wasOn = this.isOn;
+    this.#live = live;
+    this.#state = this.#obstacle(version) ?? this.#warmUp();
+    if (this.#state !== 'on' && this.#state !== 'warming-up') this.#quorumSinceMs = Infinity;
+    if (this.isOn !== wasOn) this.onChange(this.isOn);
+  }
+
+  #obstacle({ members, number }: Version): RuleState | undefined {
+    // Until version 1, members may have different lists. They may also be making a long existing chain final, which
+    // the rule would drop because its blocks are old.
+    if (number === 0) return 'version-zero';
+    const quorum = quorumOf(members.length);
+    const clocks = this.#live.flatMap(({ canVote, clockAheadMs }) => (canVote ? clockAheadMs : []));
+    if (clocks.length < quorum) return 'no-quorum';
+    const agreesWith = (lowest: number): number =>
+      clocks.filter((ms) => ms >= lowest && ms <= lowest + CLOCK_SPREAD_MS).length;
+    const nowMs = this.clock.monotonicMs();
+    if (clocks.some((lowest) => agreesWith(lowest) >= quorum)) this.#clocksAgreedAtMs = nowMs;
+    // When several clocks are corrected together, their heartbeats disagree until all have been renewed.
+    return nowMs - this.#clocksAgreedAtMs < HEARTBEAT_LIFE_MS ? undefined : 'clocks';
+  }
+
+  #warmUp(): RuleState {
+    const nowMs = this.clock.monotonicMs();
+    this.#quorumSinceMs = Math.min(this.#quorumSinceMs, nowMs);
+    // Members that follow different rules fail their rounds, so a warm-up ends as soon as one member's has ended.
+    if (this.isOn || this.#live.some(({ isRuleOn }) => isRuleOn)) return 'on';
+    const hasBacklog = this.#live.some((member) => member.hasBacklog);
+    return hasBacklog && nowMs - this.#quorumSinceMs < MAX_WARM_UP_MS ? 'warming-up' : 'on';
+  }
+}

@@ -1,0 +1,34 @@
+import { list } from '../../../common/words.js';
+import { quorumOf } from '../../../consensus/finality.js';
+import type { ProposerRuleView } from '../members-schemas.js';
+import type { Membership } from '../membership.js';
+import { CLOCK_SPREAD_MS, type RuleState } from './rule-switch.js';
+
+/** Says who proposes, or why the proposer rule is off. */
+export function ruleViewOf(membership: Membership): ProposerRuleView {
+  const { state } = membership.ruleSwitch;
+  if (state !== 'on') return { isOn: false, proposer: null, summary: `the rule is off: ${whyOff(state, membership)}` };
+  const { proposer = null } = membership.parts.voting.rule;
+  return { isOn: true, proposer, summary: proposer ?? 'unknown until this node has the certified block' };
+}
+
+/** Returns a warning if the clocks of other members differ from this node's by more than the rule tolerates. */
+export function clockWarningOf({ ruleSwitch }: Membership): string | undefined {
+  const wrong = ruleSwitch.live.filter(({ clockAheadMs }) => Math.abs(clockAheadMs) > CLOCK_SPREAD_MS);
+  if (wrong.length === 0) return undefined;
+  const clocks = wrong.map(({ name, clockAheadMs }) => {
+    const minutes = Math.round(Math.abs(clockAheadMs) / 60_000);
+    return `${name} is ${minutes} min ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;
+  });
+  return `compared with the clock of this node, ${list(clocks)}: set the clock that is wrong`;
+}
+
+function whyOff(state: Exclude<RuleState, 'on'>, { parts, ruleSwitch }: Membership): string {
+  if (state === 'version-zero') return 'the member list is not in the log yet';
+  if (state === 'warming-up') return 'existing blocks are becoming final first';
+  if (state === 'clocks') return `no quorum has clocks within ${CLOCK_SPREAD_MS / 60_000} minutes of each other`;
+  const { names } = parts.voters;
+  const others = names.filter((name) => !ruleSwitch.live.some((member) => member.name === name && member.canVote));
+  const verbs = others.length === 1 ? 'is unreachable, cannot vote or runs' : 'are unreachable, cannot vote or run';
+  return `it needs ${quorumOf(names.length)} members, and ${list(others)} ${verbs} an older release`;
+}

@@ -1,0 +1,102 @@
+import { MAX_BLOCK_TRANSACTIONS } from '../../../consensus/block.js';
+import type { BlockNode } from '../../../consensus/block-tree.js';
+import { ByteReader, type Hash } from '../../../consensus/codec.js';
+import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
+import { HEADER_BYTES } from '../../../consensus/header.js';
+import type { Entry } from '../../../consensus/transaction.js';
+import { BoundedMap } from '../../base/common/bounded-map.js';
+import type { Clock } from '../../base/common/clock.js';
+import type { ChainService } from '../../core/chain/chain.service.js';
+import type { MempoolService } from '../../core/mempool/mempool.service.js';
+
+/** Number of uncertified blocks that are searched for entries. One peer cannot add this many at a time. */
+const SEARCHED_BLOCKS = 64;
+/** More than the size of any entry. */
+const ENTRY_BYTES = MAX_DATA_BYTES + 1_024;
+
+/** A block is `full` if the next entry may not have fitted. */
+export type BlockLoad = 'empty' | 'some' | 'full';
+
+interface Waiting {
+  readonly id: Hash;
+  /** Monotonic. */
+  readonly sinceMs: number;
+}
+
+/** Tracks the entries that no certified block contains: those in the mempool, and those in uncertified blocks. */
+export class WaitingEntries {
+  readonly #loads = new BoundedMap<Hash, BlockLoad>(2 * SEARCHED_BLOCKS);
+  /**
+   * When entries were first seen waiting. The mempool forgets this when an uncertified block takes an entry, so a
+   * proposer could otherwise restart an entry's wait with blocks that it never proposes.
+   */
+  readonly #sinceMs = new BoundedMap<Hash, number>(MAX_BLOCK_TRANSACTIONS);
+  /** The entry that has waited longest. It may be in a block by now, which is checked only once it seems overdue. */
+  #watched: Waiting | undefined;
+
+  constructor(
+    private readonly chain: ChainService,
+    private readonly mempool: MempoolService,
+    private readonly clock: Clock,
+  ) {}
+
+  /** Reports whether entries wait for a block after `block`, which must be on the active chain. */
+  existAfter(block: BlockNode): boolean {
+    const { chain, mempool } = this;
+    if (mempool.size > 0 || mempool.isReconciling) return true;
+    for (let height = block.height + 1; height <= block.height + SEARCHED_BLOCKS; height++) {
+      const later = chain.nodeAt(height);
+      if (later === undefined) break;
+      if (this.loadOf(later) !== 'empty') return true;
+    }
+    return false;
+  }
+
+  /** @throws BlockDamagedError */
+  loadOf({ hash }: BlockNode): BlockLoad {
+    const load = this.#loads.get(hash) ?? this.#readLoad(hash);
+    this.#loads.set(hash, load);
+    return load;
+  }
+
+  /** Call this after the mempool may have changed. */
+  update(): void {
+    const [first] = this.mempool.list(0, 1);
+    if (first !== undefined) this.#note(first.id, this.mempool.pendingSinceMs);
+  }
+
+  /** Call this with the entries of a block that has left the active chain. */
+  noteReturned(entries: readonly Entry[]): void {
+    for (const { id } of entries) this.#note(id, this.clock.monotonicMs());
+  }
+
+  /** Reports whether the branch that ends at `block` lacks an entry that was already waiting at `cutoffMs`. */
+  isOneOmitted(block: BlockNode, cutoffMs: number): boolean {
+    if (!this.#isWatchedOmitted(block, cutoffMs)) this.update();
+    return this.#isWatchedOmitted(block, cutoffMs);
+  }
+
+  #isWatchedOmitted(block: BlockNode, cutoffMs: number): boolean {
+    const { chain } = this;
+    if (this.#watched === undefined || this.#watched.sinceMs > cutoffMs) return false;
+    if (chain.findStoredTransaction(this.#watched.id, (node) => chain.contains(block, node)) === undefined) return true;
+    this.#watched = undefined;
+    return false;
+  }
+
+  #note(id: Hash, latestMs: number): void {
+    const sinceMs = this.#sinceMs.get(id) ?? latestMs;
+    this.#sinceMs.set(id, sinceMs);
+    if (sinceMs < (this.#watched?.sinceMs ?? Infinity)) this.#watched = { id, sinceMs };
+  }
+
+  #readLoad(hash: Hash): BlockLoad {
+    const bytes = this.chain.getBlockBytes(hash);
+    if (bytes === undefined) return 'empty';
+    const transactions = new ByteReader(bytes.subarray(HEADER_BYTES), 'bad-blk-encoding').varint();
+    if (transactions === 1) return 'empty';
+    const hasRoom =
+      transactions < MAX_BLOCK_TRANSACTIONS && bytes.length + ENTRY_BYTES < this.chain.params.maxBlockBytes;
+    return hasRoom ? 'some' : 'full';
+  }
+}

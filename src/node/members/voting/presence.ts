@@ -1,0 +1,187 @@
+import { list } from '../../../common/words.js';
+import type { MemberKey } from '../../../consensus/membership/version.js';
+import type { ListStatus } from '../../../consensus/vote.js';
+import type { Clock } from '../../base/common/clock.js';
+import type { MemberView, Obstacle } from '../members-schemas.js';
+import type { SigningGate } from '../record/signing-gate.js';
+import { Voters } from './voters.js';
+
+export const HEARTBEAT_MS = 2_000;
+/** A member counts as present for this long after its last heartbeat. */
+export const HEARTBEAT_LIFE_MS = 5_000;
+
+export interface ReportedList extends ListStatus {
+  /** The fingerprint of the member's members.txt. Minichain 0.2 does not send it. */
+  readonly fileFingerprint: string | undefined;
+}
+
+/** What a member says about itself in a heartbeat. MemberState in peer.proto describes the fields. */
+export interface MemberState extends ReportedList {
+  readonly clockMs: number;
+  readonly release: string;
+  readonly finalHeight: number;
+  readonly lastVoteRound: number;
+  readonly canVote: boolean;
+  readonly mines: boolean;
+  readonly isRuleOn: boolean;
+  readonly hasBacklog: boolean;
+}
+
+/** A member whose last heartbeat is recent, and is for the list in force. */
+export interface LiveMember extends MemberState {
+  readonly name: string;
+  /** How far the member's clock is ahead of this node's. It includes the delay of the heartbeat. */
+  readonly clockAheadMs: number;
+}
+
+interface Heard<Report> {
+  readonly report: Report;
+  /** Monotonic. */
+  readonly atMs: number;
+  /** The digest of this node's list when the report arrived. */
+  readonly ownDigest: string;
+}
+
+export interface PresenceDeps {
+  readonly clock: Clock;
+  /** Returns the components of the list version in force. */
+  readonly parts: () => { readonly gate: Pick<SigningGate, 'key'>; readonly voters: Voters };
+  readonly ownState: () => MemberState;
+}
+
+/**
+ * Tracks which members are there. Members on minichain 0.3 and older send no heartbeats, so a response to a request for
+ * votes also counts, but not for the proposer rule. The maps hold only keys of the list in force.
+ */
+export class Presence {
+  readonly #deps: PresenceDeps;
+  readonly #heartbeats = new Map<MemberKey, Heard<MemberState> & { readonly isDirect: boolean }>();
+  readonly #reports = new Map<MemberKey, Heard<ReportedList> & { readonly wallMs: number }>();
+  #since: { readonly atMs: number; readonly wallMs: number };
+
+  constructor(deps: PresenceDeps) {
+    this.#deps = deps;
+    this.#since = this.#now;
+  }
+
+  /** Call this when the list changes. */
+  onVersion(): void {
+    this.#since = this.#now;
+    for (const known of [this.#heartbeats, this.#reports]) {
+      for (const key of known.keys()) if (this.#deps.parts().voters.voterOf(key) === undefined) known.delete(key);
+    }
+  }
+
+  /**
+   * Reports whether a heartbeat is worth verifying. Any peer can replay an old heartbeat, so those that come from the
+   * member's own node take precedence. A relayed one with an earlier time counts only after a silence, which lets a
+   * member set its clock back.
+   */
+  isNews(key: MemberKey, { clockMs }: MemberState, isDirect: boolean): boolean {
+    const known = this.#heartbeats.get(key);
+    if (known === undefined) return true;
+    if (clockMs === known.report.clockMs) return false;
+    const ageMs = this.#ageMs(known);
+    if (isDirect || ageMs >= HEARTBEAT_LIFE_MS) return true;
+    return clockMs > known.report.clockMs && (!known.isDirect || ageMs > 1.5 * HEARTBEAT_MS);
+  }
+
+  noteHeartbeat(key: MemberKey, state: MemberState, isDirect: boolean): void {
+    this.#heartbeats.set(key, { ...this.#heard(state), isDirect });
+    this.noteReport(key, state);
+  }
+
+  noteReport(key: MemberKey, report: ReportedList): void {
+    this.#reports.set(key, this.#heard(report));
+  }
+
+  /** The live members in the order of the list, including this node's own. */
+  live(): LiveMember[] {
+    const { clock, ownState, parts } = this.#deps;
+    const { gate, voters } = parts();
+    return voters.version.members.flatMap(({ key, name }): LiveMember | [] => {
+      if (key === gate.key) return { ...ownState(), name, clockAheadMs: 0 };
+      const heard = this.#heartbeats.get(key);
+      if (heard === undefined || this.#ageMs(heard) >= HEARTBEAT_LIFE_MS) return [];
+      // A heartbeat outlasts a handover, so that the rule stays on while the members switch one after another.
+      if (heard.report.digest !== voters.digest && heard.report.digest !== heard.ownDigest) return [];
+      return { ...heard.report, name, clockAheadMs: heard.report.clockMs + this.#ageMs(heard) - clock.nowMs() };
+    });
+  }
+
+  members(): Omit<MemberView, 'evidence' | 'lastVoteRound' | 'lostRole'>[] {
+    const { gate } = this.#deps.parts();
+    if (gate.key !== undefined) this.noteReport(gate.key, this.#deps.ownState());
+    const live = this.live();
+    return this.#deps.parts().voters.version.members.map((member) => {
+      const { key, name } = member;
+      const heard = this.#reports.get(key);
+      const seen = new Date((heard ?? this.#since).wallMs).toISOString();
+      const hasSameList = heard === undefined ? null : this.#hasSameList(heard);
+      const state = live.find((other) => other.name === name);
+      return {
+        name,
+        verifierKey: Voters.verifierKeyOf(member),
+        isOwn: key === gate.key,
+        lastSeen: heard === undefined ? null : seen,
+        missingSince: this.#ageMs(heard ?? this.#since) >= HEARTBEAT_LIFE_MS ? seen : null,
+        hasSameList,
+        hasFinalBlock: hasSameList && heard?.report.hasFinalBlock === true,
+        canVote: state?.canVote ?? null,
+        finalHeight: state?.finalHeight ?? null,
+        clockAheadSeconds: state === undefined ? null : Math.round(state.clockAheadMs / 1000) || 0,
+        release: state?.release ?? null,
+      };
+    });
+  }
+
+  withOtherFile(fingerprint: string): string[] {
+    const differs = (key: MemberKey): boolean =>
+      (this.#reports.get(key)?.report.fileFingerprint ?? fingerprint) !== fingerprint;
+    return this.#deps.parts().voters.version.members.flatMap(({ key, name }) => (differs(key) ? name : []));
+  }
+
+  /** Returns an obstacle for unreachable members and one for members with a different list. */
+  obstacles(): Obstacle[] {
+    const members = this.members();
+    const missing = members.filter(({ missingSince }) => missingSince !== null);
+    const since = missing
+      .flatMap(({ missingSince }) => missingSince ?? [])
+      .sort()
+      .at(-1);
+    const others = members.filter(({ hasSameList }) => hasSameList === false).map(({ name }) => name);
+    const obstacles: Obstacle[] = [];
+    if (since !== undefined) {
+      const text = `${list(missing.map(({ name }) => name))} cannot be reached since ${this.#timeOf(since)}`;
+      obstacles.push({ reason: 'unreachable', text });
+    }
+    if (others.length > 0) {
+      const text = `${list(others)} ${others.length === 1 ? 'has' : 'have'} a different member list`;
+      obstacles.push({ reason: 'other-list', text });
+    }
+    return obstacles;
+  }
+
+  /** Returns null if the report is older than this node's list, because the member may have switched too. */
+  #hasSameList({ report, ownDigest }: Heard<ReportedList>): boolean | null {
+    const { digest } = this.#deps.parts().voters;
+    return report.digest === digest || (ownDigest === digest ? false : null);
+  }
+
+  #heard<Report>(report: Report): Heard<Report> & { readonly wallMs: number } {
+    return { report, ...this.#now, ownDigest: this.#deps.parts().voters.digest };
+  }
+
+  get #now(): { readonly atMs: number; readonly wallMs: number } {
+    return { atMs: this.#deps.clock.monotonicMs(), wallMs: this.#deps.clock.nowMs() };
+  }
+
+  #ageMs({ atMs }: { readonly atMs: number }): number {
+    return this.#deps.clock.monotonicMs() - atMs;
+  }
+
+  #timeOf(iso: string): string {
+    const today = new Date(this.#deps.clock.nowMs()).toISOString().slice(0, 11);
+    return `${iso.slice(0, 16).replace(today, '').replace('T', ' ')} UTC`;
+  }
+}
