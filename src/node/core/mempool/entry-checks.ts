@@ -12,11 +12,9 @@ import {
 } from '../../../consensus/transaction.js';
 import type { MempoolMetrics } from './mempool.metrics.js';
 
-/** A peer's transactions, classified by the result of checking them. */
+/** A peer's transactions, classified by the result of checking them. Unchecked ones are in neither collection. */
 export interface SortedTransactions {
   readonly valid: readonly Entry[];
-  /** Ids of transactions that were not checked because the mempool has no capacity for them. */
-  readonly unwanted: ReadonlySet<Hash>;
   readonly broken: ReadonlyMap<Hash, RuleCode>;
 }
 
@@ -63,18 +61,19 @@ export class EntryChecks {
     }
   }
 
-  /** Checks a peer's transactions synchronously. Use sliceEnd() to limit how many are passed. */
+  /**
+   * Checks a peer's transactions synchronously, up to the first signed entry for which the mempool has no capacity. Use
+   * sliceEnd() to limit how many are passed.
+   */
   sort(transactions: readonly Transaction[]): SortedTransactions {
     const { hasCapacity, metrics } = this.#deps;
     const valid: Entry[] = [];
-    const unwanted = new Set<Hash>();
     const broken = new Map<Hash, RuleCode>();
-    for (const transaction of transactions) {
+    for (const [index, transaction] of transactions.entries()) {
       // Verifying a signature costs more than all other checks, so skip it if the entry would not fit anyway.
       if (hasSignature(transaction) && isEntry(transaction) && !hasCapacity(transaction)) {
-        unwanted.add(transaction.id);
-        metrics.refused.inc({ reason: 'full-for-gossip' });
-        continue;
+        metrics.refused.inc({ reason: 'full-for-gossip' }, transactions.length - index);
+        break;
       }
       const code = this.#ruleBrokenBy(transaction);
       if (code === undefined) valid.push(transaction as Entry);
@@ -83,7 +82,7 @@ export class EntryChecks {
         metrics.refused.inc({ reason: code });
       }
     }
-    return { valid, unwanted, broken };
+    return { valid, broken };
   }
 
   /** Returns the code of the rule that a transaction relayed outside a block violates, if any. */

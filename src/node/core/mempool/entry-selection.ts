@@ -15,13 +15,16 @@ export interface Selection {
 export interface EntrySelectionDeps {
   readonly chain: Pick<ChainService, 'tip' | 'lookUpIncrementally'>;
   readonly pool: Pick<Pool, 'select'>;
-  readonly reconciler: Pick<Reconciler, 'isOpen'>;
+  readonly reconciler: Pick<Reconciler, 'isOpen' | 'isReturning'>;
+  /** See TipFollower.nextStep. */
+  readonly nextStep: () => Promise<void>;
   readonly turns: Turns;
 }
 
 /**
  * Selects the entries for a new block. During reconciliation after a reorganisation, the mempool may contain entries
- * that are already in the chain. Those are looked up and left out, over as many event-loop iterations as needed.
+ * that are already in the chain. Those are looked up and left out, over as many event-loop iterations as needed. It may also
+ * lack the entries of disconnected blocks. Those must be mined first, so the selection waits for them.
  */
 export class EntrySelection {
   readonly #deps: EntrySelectionDeps;
@@ -31,22 +34,24 @@ export class EntrySelection {
   }
 
   async select(maxBytes: number, maxEntries: number): Promise<Selection> {
-    const { chain, pool, reconciler, turns } = this.#deps;
+    const { chain, pool, reconciler, nextStep, turns } = this.#deps;
     let parent = chain.tip;
     const free = new Set<Hash>();
     const inChain = new Set<Hash>();
     for (;;) {
+      while (reconciler.isReturning) await nextStep();
+      // The lookup results are valid for only one tip, so discard them if the tip has moved.
+      if (parent !== chain.tip) {
+        parent = chain.tip;
+        free.clear();
+        inChain.clear();
+      }
       const entries = pool.select(maxBytes, maxEntries, ({ id }) => !inChain.has(id));
       const unknown = reconciler.isOpen ? entries.map(({ id }) => id).filter((id) => !free.has(id)) : [];
-      if (unknown.length === 0) return { parent: chain.tip, entries };
+      if (unknown.length === 0) return { parent, entries };
       const found = await chain.lookUpIncrementally(unknown, turns);
       for (const id of unknown) (found.has(id) ? inChain : free).add(id);
       await turns.next();
-      // The lookup results are valid for only one tip, so discard them if the tip has moved.
-      if (parent === chain.tip) continue;
-      parent = chain.tip;
-      free.clear();
-      inChain.clear();
     }
   }
 }

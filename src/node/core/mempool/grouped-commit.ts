@@ -36,7 +36,8 @@ export class GroupedCommit {
   }
 
   /**
-   * Accepts or refuses each transaction of one submission, in order, and writes the accepted ones.
+   * Accepts or refuses each transaction of one submission, in order, and writes the accepted ones. Once a transaction
+   * does not fit, the later ones are refused too, so that they cannot overtake it.
    * @param mined contains the ids of the submitted transactions that are already on the active chain. It may contain
    * other ids too.
    */
@@ -45,13 +46,13 @@ export class GroupedCommit {
     const isKnown = (id: Hash): boolean => mined.has(id) || this.#added.has(id) || this.pool.has(id);
     const known = new Set(transactions.map(({ id }) => id).filter(isKnown));
     const fresh = new Map(transactions.filter(({ id }) => !known.has(id)).map((item) => [item.id, item]));
-    const hasCapacityForAll = !isAtomic || this.#hasCapacity([...fresh.values()], limits);
+    let isFull = isAtomic && !this.#hasCapacity([...fresh.values()], limits);
     return transactions.map((transaction) => {
       if (known.has(transaction.id)) return this.#acceptDuplicate(transaction.id, origin);
       // The transaction appears twice in this submission.
       if (this.#added.has(transaction.id)) return 'duplicate';
-      if (hasCapacityForAll && (isAtomic || this.#hasCapacity([transaction], limits)))
-        return this.#accept(transaction, origin);
+      isFull ||= !this.#hasCapacity([transaction], limits);
+      if (!isFull) return this.#accept(transaction, origin);
       this.#refusals.push(origin === undefined ? 'full' : 'full-for-gossip');
       return 'full';
     });

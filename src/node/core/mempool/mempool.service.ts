@@ -79,7 +79,7 @@ export class MempoolService implements Service {
     @Inject(LOGGER) log: Logger,
     private readonly chain: ChainService,
     faults: Faults,
-    metrics: MempoolMetrics,
+    private readonly metrics: MempoolMetrics,
   ) {
     this.#events = new EventHub(faults.report);
     this.limits = config.mempool;
@@ -99,7 +99,13 @@ export class MempoolService implements Service {
       reconciled: () => this.#events.emit('reconciled', undefined),
     });
     this.#turns = new Turns((task) => void clock.after(0, task));
-    this.#selection = new EntrySelection({ chain, pool: this.#pool, reconciler: this.#reconciler, turns: this.#turns });
+    this.#selection = new EntrySelection({
+      chain,
+      pool: this.#pool,
+      reconciler: this.#reconciler,
+      turns: this.#turns,
+      nextStep: () => this.#follower.nextStep(),
+    });
     const gossipLimits = limitsForGossip(this.limits);
     this.#checks = new EntryChecks({
       chain,
@@ -170,6 +176,11 @@ export class MempoolService implements Service {
     return this.#pool.list(offset, limit, author);
   }
 
+  /** Returns these entries in mining order, skipping ids that are not pending. */
+  inOrder(ids: Iterable<Hash>): Entry[] {
+    return this.#pool.inOrder(ids);
+  }
+
   ids(): Hash[] {
     return this.#pool.ids();
   }
@@ -183,8 +194,16 @@ export class MempoolService implements Service {
   }
 
   /**
+   * Whether entries of disconnected blocks have yet to return. They precede the pending entries, so the mempool has a
+   * gap until then.
+   */
+  get isReturning(): boolean {
+    return this.#reconciler.isReturning;
+  }
+
+  /**
    * Selects entries, in mining order, for a block within these limits. Also returns the tip for which the selection is
-   * valid.
+   * valid. Waits while entries are returning.
    */
   select(maxBytes: number, maxEntries: number): Promise<Selection> {
     return this.#selection.select(maxBytes, maxEntries);
@@ -250,8 +269,8 @@ export class MempoolService implements Service {
   }
 
   /**
-   * Accepts or refuses each of a peer's transactions individually and returns the results. The promise rejects only on
-   * an internal fault.
+   * Accepts a peer's transactions in order and returns the results. After the first one that does not fit, no more are
+   * accepted. The promise rejects only on an internal fault.
    */
   async acceptFromPeer(transactions: readonly Transaction[], origin: string): Promise<PeerTransactionResult[]> {
     const results: PeerTransactionResult[] = [];
@@ -260,10 +279,14 @@ export class MempoolService implements Service {
       // transactions, it does not wait for a commit and so never yields.
       if (start > 0) await this.#turns.next();
       const end = sliceEnd(transactions, start);
-      results.push(...(await this.#acceptSlice(transactions.slice(start, end), origin)));
+      const slice = await this.#acceptSlice(transactions.slice(start, end), origin);
+      results.push(...slice);
+      if (slice.some(({ result }) => result === 'full')) break;
       start = end;
     }
-    return results;
+    const refused = transactions.slice(results.length).map(({ id }) => ({ id, result: 'full' }) as const);
+    this.metrics.refused.inc({ reason: 'full-for-gossip' }, refused.length);
+    return [...results, ...refused];
   }
 
   stop(): void {
@@ -289,13 +312,13 @@ export class MempoolService implements Service {
   }
 
   async #acceptSlice(transactions: readonly Transaction[], origin: string): Promise<PeerTransactionResult[]> {
-    const { valid, unwanted, broken } = this.#checks.sort(transactions);
+    const { valid, broken } = this.#checks.sort(transactions);
     const outcomes = valid.length > 0 ? await this.#queue.submit({ transactions: valid, origin }) : [];
     const admissions = new Map<Hash, Admission>();
     for (const [index, { id }] of valid.entries()) if (!admissions.has(id)) admissions.set(id, outcomes[index]!);
     return transactions.map(({ id }) => ({
       id,
-      result: broken.get(id) ?? (unwanted.has(id) ? 'full' : admissions.get(id)!),
+      result: broken.get(id) ?? admissions.get(id) ?? 'full',
     }));
   }
 

@@ -64,13 +64,16 @@ describe('Pool', () => {
     expect(pool.list(0, 0)).toEqual([]);
   });
 
-  it('selects entries in order, skipping one that does not fit', () => {
+  it('selects entries in order, up to the first one that does not fit', () => {
     const pool = new Pool(new VirtualClock());
     const [small, large, other] = entriesOf('small', 'x'.repeat(500), 'other');
     for (const item of [small!, large!, other!]) pool.append(item);
     const capacity = small!.transaction.bytes.length + other!.transaction.bytes.length;
-    expect(pool.select(capacity, 10)).toEqual([small!.transaction, other!.transaction]);
-    expect(pool.select(capacity - 1, 10)).toEqual([small!.transaction]);
+    expect(pool.select(capacity, 10)).toEqual([small!.transaction]);
+    expect(pool.select(capacity, 10, ({ data }) => data.length < 500)).toEqual([
+      small!.transaction,
+      other!.transaction,
+    ]);
     expect(pool.select(pool.bytes, 10)).toHaveLength(3);
     expect(pool.select(0, 10)).toEqual([]);
     expect(pool.select(pool.bytes, 2)).toEqual([small!.transaction, large!.transaction]);

@@ -10,7 +10,7 @@ import type { Entry } from '../../../consensus/transaction.js';
 export interface PoolEntry {
   readonly transaction: Entry;
   readonly isAcknowledged: boolean;
-  /** The primary key of its database row. */
+  /** The primary key of its database row. Sequence numbers ascend in mining order. */
   readonly sequence: number;
 }
 
@@ -71,6 +71,12 @@ export class Pool {
     return [...this.#ids()];
   }
 
+  /** Returns these entries in mining order, skipping ids that are not in the pool. */
+  inOrder(ids: Iterable<Hash>): Entry[] {
+    const entries = [...ids].flatMap((id) => this.#entries.get(id) ?? []);
+    return entries.sort((a, b) => a.sequence - b.sequence).map(({ transaction }) => transaction);
+  }
+
   /** @param author if given, lists only entries signed by the key with this fingerprint. */
   list(offset: number, limit: number, author?: string): Entry[] {
     const listed: Entry[] = [];
@@ -85,16 +91,16 @@ export class Pool {
   }
 
   /**
-   * Selects, in order, the first entries that `isWanted` accepts and that together fit into `maxBytes`. An entry that
-   * is too large is skipped, so a later one may use the remaining space.
+   * Selects, in order, the first entries that `isWanted` accepts. The selection ends at the first entry that does not
+   * fit, because no later entry may overtake it.
    */
   select(maxBytes: number, maxEntries: number, isWanted: (entry: Entry) => boolean = () => true): Entry[] {
     const selected: Entry[] = [];
     let remainingBytes = maxBytes;
     for (const id of this.#ids()) {
-      if (remainingBytes < SMALLEST_TRANSACTION_BYTES || selected.length >= maxEntries) break;
       const transaction = this.get(id)!;
-      if (transaction.bytes.length > remainingBytes || !isWanted(transaction)) continue;
+      if (!isWanted(transaction)) continue;
+      if (transaction.bytes.length > remainingBytes || selected.length >= maxEntries) break;
       remainingBytes -= transaction.bytes.length;
       selected.push(transaction);
     }
@@ -158,6 +164,3 @@ export class Pool {
     if (isAcknowledged) this.#acknowledged += sign;
   }
 }
-
-/** Size of a transaction with a kind, a timestamp, no salt and one byte of data. */
-const SMALLEST_TRANSACTION_BYTES = 12;

@@ -58,7 +58,7 @@ export class Reconciler {
   #unread: BlockNode[] | undefined;
 
   constructor(
-    private readonly chain: Pick<ChainService, 'transactionsOf' | 'findStoredTransaction' | 'lookUp'>,
+    private readonly chain: Pick<ChainService, 'transactionsOf' | 'findStoredTransaction' | 'lookUp' | 'isActive'>,
     private readonly store: MempoolStore,
     private readonly pool: Pool,
   ) {}
@@ -69,6 +69,11 @@ export class Reconciler {
 
   get isDue(): boolean {
     return this.#blocks.size > this.#damaged.size;
+  }
+
+  /** Whether entries of disconnected blocks have yet to return. */
+  get isReturning(): boolean {
+    return this.#blocks.values().some((node) => !this.chain.isActive(node) && !this.#damaged.has(node));
   }
 
   /** Finds an entry in the unreconciled blocks. */
@@ -121,23 +126,20 @@ export class Reconciler {
     const entries = next.slice(0, count).toReversed();
     const done = this.#finish(count);
     const mined = entries.filter(({ id }) => isMined.has(id) && this.pool.has(id)).map(({ id }) => id);
-    const unmined = entries.filter(({ id }) => !isMined.has(id));
     // Remove duplicates, because two disconnected branches may contain the same entry.
-    const missing = unmined.filter(({ id }) => !this.pool.has(id)).map((entry) => [entry.id, entry] as const);
-    const returned = [...new Map(missing).values()];
+    const unmined = [...new Map(entries.filter(({ id }) => !isMined.has(id)).map((item) => [item.id, item])).values()];
+    const returned = unmined.filter(({ id }) => !this.pool.has(id));
+    // An unmined entry may already be in the pool, for example because a peer sent it in the meantime. It is then
+    // behind entries that it must precede, so it moves to the front too.
+    const outdated = [...mined, ...unmined.map(({ id }) => id)];
     let stored: readonly PoolEntry[] = [];
     this.store.transact(() => {
-      this.store.delete(this.pool.sequencesOf(mined));
-      // Some unmined entries are already in the pool, because a peer sent them in the meantime. Mark those as
-      // acknowledged, like the returned ones. A client may have seen them confirmed, so this node must keep them even
-      // if they were posted to another node.
-      this.store.acknowledge(this.pool.sequencesOf(unmined.map(({ id }) => id)));
-      stored = this.store.prepend(returned);
+      this.store.delete(this.pool.sequencesOf(outdated));
+      stored = this.store.prepend(unmined);
       for (const node of done) this.store.deleteUnreconciled(node.id);
     });
     for (const node of done) this.#blocks.delete(node);
-    for (const id of mined) this.pool.delete(id);
-    for (const { id } of unmined) this.pool.acknowledge(id);
+    for (const id of outdated) this.pool.delete(id);
     this.pool.prepend(stored);
     return { mined, returned };
   }

@@ -52,6 +52,7 @@ export class TipFollower {
    * the `committed` event.
    */
   readonly #effects = new WeakMap<TipChange, TipEffect>();
+  #nextStep = Promise.withResolvers<void>();
 
   constructor(options: TipFollowerOptions) {
     this.#options = options;
@@ -76,6 +77,11 @@ export class TipFollower {
     const { chain, reconciler, store } = this.#options;
     reconciler.add(store.loadUnreconciled().map((blockId) => chain.nodeById(blockId)!));
     this.#reconciling.soon();
+  }
+
+  /** Resolves after the next successful step of the reconciliation. */
+  nextStep(): Promise<void> {
+    return this.#nextStep.promise;
   }
 
   stop(): void {
@@ -104,6 +110,8 @@ export class TipFollower {
   #reconcile(): void {
     const { metrics, reconciler } = this.#options;
     const { mined, returned } = reconciler.step();
+    this.#nextStep.resolve();
+    this.#nextStep = Promise.withResolvers();
     metrics.added.inc({ source: 'reorg' }, returned.length);
     this.#reportMined(mined);
     if (returned.length > 0) this.#options.returned(returned);

@@ -80,13 +80,11 @@ describe('buildTemplate', () => {
     }
   });
 
-  it('skips a transaction that does not fit, and includes smaller ones after it', () => {
+  it('ends the block at the first transaction that does not fit', () => {
     const small = createParams({ network: 'test', difficulty: 0, maxBlockBytes: 2000 });
-    const [big, first, second] = [entryOf(5000), entryOf(100), entryOf(200)];
-    expect(template({ transactions: [big, first, second], params: small }).transactions.slice(1)).toEqual([
-      first,
-      second,
-    ]);
+    const [first, big, last] = [entryOf(100), entryOf(5000), entryOf(200)];
+    const { transactions } = template({ transactions: [first, big, last], params: small });
+    expect(transactions.slice(1).map(({ id }) => id)).toEqual([first.id]);
   });
 
   it("uses the clock's time, rounded down", () => {

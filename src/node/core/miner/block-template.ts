@@ -39,8 +39,8 @@ export interface TemplateOptions {
 }
 
 /**
- * Builds the block to mine on `parent`: a coinbase, followed by every transaction that still fits into maxBlockBytes. A
- * transaction that does not fit is left for a later block, and does not delay the smaller ones after it.
+ * Builds the block to mine on `parent`: a coinbase, followed by the first transactions that fit into maxBlockBytes. The
+ * first one that does not fit ends the block, because no later transaction may overtake it.
  */
 export function buildTemplate(options: TemplateOptions): BlockTemplate {
   const { parent, params } = options;
@@ -49,7 +49,7 @@ export function buildTemplate(options: TemplateOptions): BlockTemplate {
   const countBytes = varintLength(options.transactions.length + 1);
   let freeBytes = params.maxBlockBytes - HEADER_BYTES - countBytes - coinbase.bytes.length;
   for (const transaction of options.transactions) {
-    if (transaction.bytes.length > freeBytes) continue;
+    if (transaction.bytes.length > freeBytes) break;
     chosen.push(transaction);
     freeBytes -= transaction.bytes.length;
   }
