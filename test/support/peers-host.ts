@@ -2,6 +2,7 @@ import type { Logger } from '../../src/node/base/common/logger.js';
 import type { NodeConfig } from '../../src/node/base/config/node-config.js';
 import { PRIVATE_RANGES } from '../../src/node/base/config/schema.js';
 import type { ConsensusParams } from '../../src/consensus/params.js';
+import type { MempoolLimits } from '../../src/node/core/mempool/policy.js';
 import { PeersMetrics } from '../../src/node/core/peers/peers.metrics.js';
 import { PeersService } from '../../src/node/core/peers/peers.service.js';
 import { openChain, silentLog, type TestChain } from './chain-builders.js';
@@ -28,6 +29,7 @@ export interface HostOptions {
   readonly isCertified?: boolean;
   /** Consensus parameters, to put the host on a different network from the others. */
   readonly params?: ConsensusParams;
+  readonly limits?: MempoolLimits;
 }
 
 /** Chain, mempool and peers of one node on a memory network, without Nest and without a miner. */
@@ -41,9 +43,9 @@ export interface PeersHost extends TestChain {
 
 export function openHost(net: MemoryNetwork, name: string, options: HostOptions = {}): PeersHost {
   const { bootstrap = [], maxPeers = 32, heartbeatSeconds = 5, dataDir = ':memory:', log = silentLog } = options;
-  const { trustedRanges = PRIVATE_RANGES, params } = options;
+  const { trustedRanges = PRIVATE_RANGES, params, limits } = options;
   const address = `${name}:9000`;
-  const test = openChain({ clock: net.clock, dataDir, ...(params && { params }) });
+  const test = openChain({ clock: net.clock, dataDir, ...(params && { params }), ...(limits && { limits }) });
   const config = {
     node: {
       nodeId: options.nodeId ?? name,

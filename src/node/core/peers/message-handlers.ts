@@ -72,7 +72,7 @@ export function messageHandlers(peer: Peer, deps: MessageHandlersDeps): Handlers
     newTransactions: (message) => entries.receiveTransactions(peer, message),
     getTransactions: (message) => peer.budget.answer(() => entriesFor(peer, entries, message), none),
     getMempool: async () => {
-      const bytes = entries.pendingCount * ID_BYTES;
+      const bytes = entries.listedCount * ID_BYTES;
       const isAllowed = await peer.budget.answer(() => ({ answer: true, bytes }), none);
       return isAllowed === undefined ? undefined : { $case: 'mempool', value: await entries.serveMempool() };
     },

@@ -29,6 +29,7 @@ export const LIMITS = {
   transactions: 2_000,
   transactionsBytes: 2 * 1024 * 1024,
   mempoolIds: 50_000,
+  ancestors: 512,
   addresses: 100,
   addressBytes: 261,
 } as const;

@@ -8,8 +8,6 @@ import { WireError } from '../link/messages.js';
 import type { Peer } from '../link/peer.js';
 import { RequestFailedError } from '../link/open-requests.js';
 
-const RETRY_MS = 20_000;
-
 export interface FirstExchangeDeps {
   readonly discovery: Discovery;
   readonly entries: EntryGossip;
@@ -18,7 +16,7 @@ export interface FirstExchangeDeps {
   readonly blame: (peer: Peer, error: RuleError | WireError) => void;
 }
 
-/** Requests the known addresses and the pending entries of each new peer. */
+/** Starts the exchange of addresses and entries with each new peer, and reports its failures. */
 export class FirstExchange {
   readonly #deps: FirstExchangeDeps;
   readonly #logLimiter: LogLimiter;
@@ -30,18 +28,7 @@ export class FirstExchange {
 
   begin(peer: Peer): void {
     this.#deps.discovery.introduce(peer).catch((error: unknown) => this.#failed(peer, error));
-    this.#fetchMempool(peer);
-  }
-
-  #fetchMempool(peer: Peer): void {
-    const { clock, entries } = this.#deps;
-    entries.fetchMempool(peer).catch((error: unknown) => {
-      this.#failed(peer, error);
-      // Retry after a timeout, because the peer will not announce its current entries again.
-      if (error instanceof RequestFailedError && error.reason === 'timeout') {
-        clock.after(RETRY_MS, () => this.#fetchMempool(peer));
-      }
-    });
+    this.#deps.entries.follow(peer, (error) => this.#failed(peer, error));
   }
 
   #failed(peer: Peer, error: unknown): void {
@@ -49,10 +36,10 @@ export class FirstExchange {
     const { nodeId } = peer;
     if (error instanceof RuleError || error instanceof WireError) blame(peer, error);
     else if (error instanceof RequestFailedError) {
-      log.debug({ peer: nodeId, reason: error.message }, `First exchange with ${nodeId} stopped: ${error.message}`);
+      log.debug({ peer: nodeId, reason: error.message }, `Exchange with ${nodeId} stopped: ${error.message}`);
     } else {
-      const line = { level: 'error', kind: 'failed first exchanges', host: peer.session.remoteHost } as const;
-      this.#logLimiter.write(line, { err: error, peer: nodeId }, `First exchange with ${nodeId} failed on our side`);
+      const line = { level: 'error', kind: 'failed exchanges', host: peer.session.remoteHost } as const;
+      this.#logLimiter.write(line, { err: error, peer: nodeId }, `Exchange with ${nodeId} failed on our side`);
     }
   }
 }

@@ -406,7 +406,8 @@ describe('Gossip', () => {
         ),
       ];
       await clock.advance(60_000);
-      expect([other, none, one].map((peer) => peer.count('getTransactions'))).toEqual([1, 1, 2]);
+      // The list has two pages, and each is requested at most once.
+      expect([other, none, one].map((peer) => peer.count('getTransactions'))).toEqual([1, 2, 2]);
       expect(host.mempool.size).toBe(2);
       const scores = new Map(host.peers.list().map(({ id, score }) => [id, score]));
       expect([...scores.values()].filter((score) => score > 0)).toHaveLength(1);

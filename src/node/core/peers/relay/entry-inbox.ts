@@ -1,0 +1,145 @@
+import type { Clock } from '../../../base/common/clock.js';
+import { RuleError } from '../../../../consensus/rule-error.js';
+import { costOf } from '../link/budget.js';
+import { WireError, type BodyOf } from '../link/messages.js';
+import { RequestFailedError } from '../link/open-requests.js';
+import type { Peer } from '../link/peer.js';
+import { decodeTransactions, type PeerTip } from '../link/wire.js';
+import { EntryFetch, type EntryFetchDeps } from './entry-fetch.js';
+import type { Batch } from './entry-intake.js';
+
+/** Limit on the memory for one peer's queued messages. A single message always fits. */
+const MAX_QUEUED_BYTES = 4 * 1024 * 1024;
+/** Estimated memory for a message or a decoded entry, apart from its bytes. */
+const OVERHEAD_BYTES = 512;
+/** Minimum interval between two fetches from a peer. It is longer after a long list, and after a failure. */
+const FETCH_INTERVAL_MS = 250;
+const LISTED_IDS_PER_MS = 50;
+const RETRY_MS = 1_000;
+/** Looking up this many ids takes about as long as decoding one entry. */
+const IDS_PER_DECODED = 8;
+
+export interface EntryInboxDeps extends EntryFetchDeps {
+  readonly clock: Clock;
+  readonly failed: (error: unknown) => void;
+}
+
+interface Announcement {
+  readonly tip: PeerTip;
+  readonly batch: Promise<Batch>;
+}
+
+/**
+ * Accepts one peer's entries in the peer's order, and without gaps. It first fetches the peer's pending entries, and
+ * then accepts the announced ones. If it cannot accept or queue an announcement, it drops all of them and fetches again.
+ */
+export class EntryInbox {
+  readonly #peer: Peer;
+  readonly #deps: EntryInboxDeps;
+  readonly #fetch: EntryFetch;
+  #queue: Announcement[] = [];
+  #queuedBytes = 0;
+  /** Whether a fetch is due. Its list will include whatever the peer announces until then. */
+  #hasGap = true;
+  #hasDropped = false;
+  #isRunning = false;
+  /** Earliest monotonic time for the next fetch. */
+  #fetchDueMs = -Infinity;
+
+  constructor(peer: Peer, deps: EntryInboxDeps) {
+    this.#peer = peer;
+    this.#deps = deps;
+    this.#fetch = new EntryFetch(peer, deps);
+  }
+
+  start(): void {
+    if (!this.#isRunning) void this.#run();
+  }
+
+  /** @throws WireError `oversized-message` */
+  receive(message: BodyOf<'newTransactions'>, tip: PeerTip): void {
+    const transactions = decodeTransactions(message);
+    const bytes = message.transactions.reduce((sum, { raw }) => sum + raw.length + OVERHEAD_BYTES, OVERHEAD_BYTES);
+    if (this.#queue.length > 0 && this.#queuedBytes + bytes > MAX_QUEUED_BYTES) this.#drop();
+    if (this.#hasGap) return;
+    this.#peer.budget.charge(costOf(0, message.transactions.length));
+    // Read the entries now, because the peer's next block may have to be rebuilt from them.
+    this.#queue.push({ tip, batch: this.#deps.intake.read(this.#peer, transactions) });
+    this.#queuedBytes += bytes;
+    this.start();
+  }
+
+  async #run(): Promise<void> {
+    const { clock, failed } = this.#deps;
+    this.#isRunning = true;
+    while (!this.#peer.session.isClosed && (this.#hasGap || this.#queue.length > 0)) {
+      try {
+        if (!(await (this.#hasGap ? this.#fetchAll() : this.#acceptQueued()))) this.#drop();
+      } catch (error) {
+        failed(error);
+        this.#fetchDueMs = clock.monotonicMs() + RETRY_MS;
+        if (isTransient(error)) this.#drop();
+      }
+    }
+    if (this.#peer.session.isClosed) this.#drop();
+    this.#isRunning = false;
+  }
+
+  /** @returns false if a gap remains. */
+  async #fetchAll(): Promise<boolean> {
+    const { clock } = this.#deps;
+    const waitMs = this.#fetchDueMs - clock.monotonicMs();
+    if (waitMs > 0) await new Promise<void>((resolve) => void clock.after(waitMs, resolve));
+    this.#hasGap = false;
+    const list = await this.#fetch.list();
+    this.#fetchDueMs = clock.monotonicMs() + FETCH_INTERVAL_MS + list.ids.length / LISTED_IDS_PER_MS;
+    // A peer can cause any number of fetches, so it pays for all but the first.
+    if (this.#hasDropped) this.#peer.budget.charge(costOf(0, list.ids.length / IDS_PER_DECODED));
+    return this.#fetch.entriesOf(list, this.#hasDropped);
+  }
+
+  /**
+   * Accepts the queued announcements, in as few commits as possible.
+   * @returns false if one of them would leave a gap.
+   */
+  async #acceptQueued(): Promise<boolean> {
+    const { covered, intake } = this.#deps;
+    const announcements = this.#takeQueue();
+    try {
+      const ready: Batch[] = [];
+      for (const { tip, batch: reading } of announcements) {
+        const batch = await reading;
+        if (batch.fresh.length > 0 && !covered.has(tip.hash)) {
+          await intake.store(this.#peer, ready.splice(0), 'wait');
+          if (!(await covered.reach(this.#peer, tip))) return false;
+        }
+        ready.push(batch);
+      }
+      await intake.store(this.#peer, ready, 'wait');
+      return true;
+    } finally {
+      this.#release(announcements);
+    }
+  }
+
+  #drop(): void {
+    this.#release(this.#takeQueue());
+    this.#hasGap = true;
+    this.#hasDropped = true;
+  }
+
+  #takeQueue(): Announcement[] {
+    this.#queuedBytes = 0;
+    return this.#queue.splice(0);
+  }
+
+  #release(announcements: readonly Announcement[]): void {
+    for (const { batch } of announcements) void batch.then((read) => this.#deps.intake.release(read));
+  }
+}
+
+/** Reports whether another fetch may succeed. A peer that breaks the protocol is not asked again. */
+function isTransient(error: unknown): boolean {
+  if (error instanceof RequestFailedError) return error.reason === 'timeout' || error.reason === 'slow';
+  return !(error instanceof RuleError || error instanceof WireError);
+}

@@ -1,0 +1,206 @@
+import { describe, expect, it } from 'vitest';
+import { accept, acceptBatch, entry, mineChain, mineOn, nodeOf } from '../../../../../test/support/chain-builders.js';
+import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
+import type { MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import { greet, type PeersHost } from '../../../../../test/support/peers-host.js';
+import type { ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
+import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import type { Block } from '../../../../consensus/block.js';
+import type { BlockNode } from '../../../../consensus/block-tree.js';
+import { hashFromBytes } from '../../../../consensus/codec.js';
+import type { Entry } from '../../../../consensus/transaction.js';
+import type { BodyOf } from '../link/messages.js';
+import type { HandlerTable } from '../link/session.js';
+import { decodeTransactions, encodeHashes, encodeTip } from '../link/wire.js';
+
+/** What a scripted peer reports. Tests change it while the session is open. */
+interface Source {
+  tip: BlockNode;
+  pending: readonly Entry[];
+  blocks?: readonly Block[];
+  isReturning?: boolean;
+}
+
+const lines = (count: number): Entry[] => Array.from({ length: count }, (_, n) => entry(`line ${n}`));
+const dataOf = (entries: readonly Entry[]): string[] => entries.map(({ data }) => data);
+const pendingAt = ({ mempool }: PeersHost): string[] => dataOf(mempool.list(0, Infinity));
+
+function messageOf(entries: readonly Entry[], tip: BlockNode): BodyOf<'newTransactions'> {
+  return { transactions: entries.map(({ bytes }) => ({ raw: bytes })), tip: encodeTip(tip) };
+}
+
+function handlersOf(source: Source): HandlerTable {
+  return {
+    getMempool: () => {
+      const { tip, pending, isReturning } = source;
+      const ids = encodeHashes(pending.map(({ id }) => id));
+      const ancestors = Buffer.concat(encodeHashes(tip.parent === undefined ? [] : [tip.parent.hash]));
+      return { $case: 'mempool', value: { ids, tip: encodeTip(tip), ancestors, isReturning } };
+    },
+    getTransactions: ({ ids }) => {
+      const wanted = new Set(ids.map((id) => hashFromBytes(id)));
+      const found = source.pending.filter(({ id }) => wanted.has(id));
+      return { $case: 'transactions', value: { ...messageOf(found, source.tip), isReturning: source.isReturning } };
+    },
+    getBlocks: ({ hashes }) => {
+      const found = source.blocks?.filter(({ hash }) => hash === hashFromBytes(hashes[0]!)) ?? [];
+      return { $case: 'blocks', value: { blocks: found.map(({ bytes }) => ({ raw: bytes })) } };
+    },
+  };
+}
+
+describe('The order of entries between peers', () => {
+  let clock: VirtualClock;
+  let net: MemoryNetwork;
+  let open: HostNetwork['open'];
+  onHostNetwork((network) => ({ clock, net, open } = network));
+
+  const announce = (peer: ScriptedPeer, entries: readonly Entry[], tip: BlockNode): void =>
+    peer.session.notify({ $case: 'newTransactions', value: messageOf(entries, tip) });
+  const expectPending = async (host: PeersHost, entries: readonly Entry[]): Promise<void> => {
+    await clock.until('the entries are pending', () => host.mempool.size >= entries.length, 10_000);
+    expect(pendingAt(host)).toEqual(dataOf(entries));
+  };
+  /** Connects a peer with an empty mempool, and lets the first fetch finish. */
+  const connect = async (host: PeersHost): Promise<{ peer: ScriptedPeer; source: Source }> => {
+    const source: Source = { tip: host.chain.genesis, pending: [] };
+    const peer = await greet(net, host, 'x', handlersOf(source));
+    await clock.advance(1_000);
+    return { peer, source };
+  };
+
+  it("accepts a new peer's pending entries before those that it announces", async () => {
+    const host = open('a');
+    const all = lines(3);
+    const handlers = handlersOf({ tip: host.chain.genesis, pending: all.slice(0, 2) });
+    const getTransactions: HandlerTable['getTransactions'] = (message) =>
+      new Promise((resolve) => void clock.after(500, () => resolve(handlers.getTransactions!(message))));
+    const peer = await greet(net, host, 'x', { ...handlers, getTransactions });
+    announce(peer, all.slice(2), host.chain.genesis);
+    await expectPending(host, all);
+  });
+
+  it('accepts a short message after the long one before it', async () => {
+    const host = open('a');
+    const { peer, source } = await connect(host);
+    const all = lines(1_501);
+    announce(peer, all.slice(0, -1), source.tip);
+    announce(peer, all.slice(-1), source.tip);
+    await expectPending(host, all);
+    expect(peer.count('getMempool')).toBe(1);
+  });
+
+  it("holds entries back until the block at the sender's tip arrives", async () => {
+    const host = open('a');
+    const { peer } = await connect(host);
+    const [mined, pending] = lines(2) as [Entry, Entry];
+    const block = mineOn(host.chain.genesis, [mined]);
+    announce(peer, [pending], nodeOf(block, host.chain.genesis));
+    await clock.advance(200);
+    expect(host.mempool.size).toBe(0);
+    accept(host.chain, block);
+    await expectPending(host, [pending]);
+    expect([peer.count('getMempool'), peer.count('getBlocks')]).toEqual([1, 0]);
+  });
+
+  it('takes the entries of a block that it does not get, without storing the block', async () => {
+    const host = open('a');
+    const { peer, source } = await connect(host);
+    const all = lines(3);
+    const block = mineOn(host.chain.genesis, all.slice(0, 2));
+    Object.assign(source, { tip: nodeOf(block, host.chain.genesis), pending: all.slice(2), blocks: [block] });
+    announce(peer, source.pending, source.tip);
+    await expectPending(host, all);
+    expect(host.chain.node(block.hash)).toBeUndefined();
+  });
+
+  it('recovers a dropped entry that the sender has mined since', async () => {
+    const host = open('a');
+    const { peer, source } = await connect(host);
+    const all = lines(2);
+    const block = mineOn(host.chain.genesis, all);
+    Object.assign(source, { tip: nodeOf(block, host.chain.genesis), blocks: [block] });
+    announce(peer, all.slice(1), nodeOf(mineOn(host.chain.genesis, all.slice(0, 1)), host.chain.genesis));
+    await expectPending(host, all);
+  });
+
+  it('leaves no gap if the sender mines an entry between listing and serving it', async () => {
+    const host = open('a');
+    const all = lines(2);
+    const block = mineOn(host.chain.genesis, all.slice(0, 1));
+    const source: Source = { tip: host.chain.genesis, pending: all, blocks: [block] };
+    const handlers = handlersOf(source);
+    const getTransactions: HandlerTable['getTransactions'] = (message) => {
+      Object.assign(source, { tip: nodeOf(block, host.chain.genesis), pending: all.slice(1) });
+      return handlers.getTransactions!(message);
+    };
+    await greet(net, host, 'x', { ...handlers, getTransactions });
+    await expectPending(host, all);
+  });
+
+  it("asks again while entries are returning to the sender's mempool", async () => {
+    const host = open('a');
+    const all = lines(2);
+    const source: Source = { tip: host.chain.genesis, pending: all.slice(1), isReturning: true };
+    const peer = await greet(net, host, 'x', handlersOf(source));
+    await clock.until('a second request', () => peer.count('getMempool') === 2);
+    Object.assign(source, { pending: all, isReturning: false });
+    await expectPending(host, all);
+  });
+
+  it('gets all entries in order although its mempool is full and its queue overflows', async () => {
+    const host = open('a', { limits: { maxTransactions: 2_500, maxBytes: 10_000_000 } });
+    const { peer, source } = await connect(host);
+    const all = lines(16_000);
+    source.pending = all;
+    for (let start = 0; start < all.length; start += 2_000) announce(peer, all.slice(start, start + 2_000), source.tip);
+    await clock.advance(5_000);
+    const mined: Entry[] = [];
+    while (mined.length < all.length) {
+      await clock.until('the mempool is full', () => !host.mempool.isReconciling && host.mempool.size === 2_000);
+      const entries = host.mempool.list(0, 2_000);
+      mined.push(...entries);
+      accept(host.chain, mineOn(host.chain.tip, entries));
+    }
+    expect(dataOf(mined)).toEqual(dataOf(all));
+    expect(peer.count('getMempool')).toBe(2);
+    expect(host.peers.list()[0]).toMatchObject({ connected: true, score: 0 });
+  });
+
+  it('relays the entries of several disconnected blocks in order', async () => {
+    const host = open('a');
+    const all = lines(2_700);
+    const { genesis } = host.chain;
+    acceptBatch(host.chain, mineChain(genesis, 3, (index) => all.slice(index * 900, (index + 1) * 900)).blocks);
+    const peer = await greet(net, host, 'x');
+    acceptBatch(host.chain, mineChain(genesis, 4).blocks);
+    const received = (): string[] =>
+      peer.received.flatMap(({ $case, value }) =>
+        $case === 'newTransactions' ? [...decodeTransactions(value)].map(({ id }) => id) : [],
+      );
+    await clock.until('all entries are relayed', () => received().length === all.length, 10_000);
+    expect(received()).toEqual(all.map(({ id }) => id));
+  });
+
+  it("takes the entries of a real peer's rival branch before its pending ones", async () => {
+    net.partition(['a'], ['b']);
+    const [a, b] = [open('a'), open('b', { bootstrap: ['a:9000'] })];
+    const all = lines(4);
+    acceptBatch(a.chain, mineChain(a.chain.genesis, 3, (index) => [all[index]!]).blocks);
+    acceptBatch(b.chain, mineChain(b.chain.genesis, 3).blocks);
+    await clock.during('the entry is stored', a.mempool.acceptFromPeer(all.slice(3), 'c'));
+    net.heal();
+    await clock.until('the nodes are connected', () => b.connected().length === 1);
+    await expectPending(b, all);
+  });
+
+  it('penalises a peer that responds with another block', async () => {
+    const host = open('a');
+    const { genesis } = host.chain;
+    const source: Source = { tip: nodeOf(mineOn(genesis, ['named']), genesis), pending: lines(1) };
+    const blocks = [{ raw: mineOn(genesis, ['other']).bytes }];
+    await greet(net, host, 'x', { ...handlersOf(source), getBlocks: () => ({ $case: 'blocks', value: { blocks } }) });
+    await clock.until('the peer is penalised', () => host.peers.list()[0]!.score > 0, 10_000);
+    expect(host.mempool.size).toBe(0);
+  });
+});
