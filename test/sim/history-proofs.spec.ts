@@ -3,14 +3,27 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { readStatement, requestText, statementText } from '../../src/consensus/history/statement.js';
+import { fingerprintOfKey } from '../../src/consensus/membership/version.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import type { HistoryProof } from '../../src/node/members/history-proofs/history-proof-schemas.js';
-import { ANSWER_RATE, REQUEST_RATE } from '../../src/node/members/history-proofs/limits.js';
+import {
+  ANSWER_RATE,
+  MAX_OPEN_REQUESTS,
+  MAX_REQUEST_AGE_BLOCKS,
+  REQUEST_RATE,
+} from '../../src/node/members/history-proofs/limits.js';
 import { HistoryQueries } from '../../src/node/history/history-queries.js';
 import { memberFolder, partsOf } from '../support/members.js';
 import { armourOf, signedEntry, testKey } from '../support/signing.js';
 import { SimNetwork } from '../support/sim-network.js';
 
+// The real limit takes too long to mine.
+vi.mock('../../src/node/members/history-proofs/limits.js', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  MAX_REQUEST_AGE_BLOCKS: 100,
+}));
+
+const HOUR_MS = 3_600_000;
 const MEMBERS = ['acme', 'bolt', 'corp'];
 const QUERY = { key: 'shipment/4711' };
 let net: SimNetwork;
@@ -23,6 +36,8 @@ const genesis = (): string => net.nodes[0]!.chain.genesis.hash;
 const indexOf = (node: string): HistoryQueries => net.node(node).app.get(HistoryQueries);
 const signersOf = ({ signatures }: Response): string[] => signatures.map(({ member }) => member);
 const request = (number: number): string => requestText({ query: QUERY, nonce: String(number).padStart(32, '0') });
+const requests = (first: number, length: number): string[] => Array.from({ length }, (_, n) => request(first + n));
+const nowSeconds = (): number => Math.floor(net.clock.nowMs() / 1000);
 
 async function call(node: string, url: string, payload?: object): Promise<Response> {
   const sent = net.node(node).app.inject(payload ? { method: 'POST', url, payload } : { method: 'GET', url });
@@ -44,6 +59,18 @@ async function postAs(key: string, ...texts: string[]): Promise<string[]> {
 async function statementsInLog(): Promise<number> {
   await net.pass(10_000);
   return [...indexOf('acme').entries({})].filter((entry) => entry && readStatement(entry.data)).length;
+}
+
+function jumpClocks(byMs: number): void {
+  for (const name of MEMBERS) net.jumpClock(name, byMs);
+}
+
+/** Finalises a block that is dated ahead and then corrects the clocks. The time of later entries stands still. */
+async function dateChainAhead(byMs: number): Promise<void> {
+  jumpClocks(byMs);
+  await net.post('acme', 'dated ahead');
+  await net.final();
+  jumpClocks(-byMs);
 }
 
 /** Makes a node's index omit the first event of the shipment. */
@@ -99,6 +126,10 @@ it('a member with a tampered index is outvoted, and named in the response and by
   expect(signersOf(proof)).toEqual(['acme', 'bolt']);
   await net.pass(5_000);
   expect(net.log.filter((text) => text.includes('corp was outvoted'))).toHaveLength(3);
+  await net.stop('bolt');
+  await net.restart('bolt');
+  await net.pass(10_000);
+  expect(net.log.filter((text) => text.includes('corp was outvoted'))).toHaveLength(3);
   expect(await prove('corp')).toMatchObject({ status: 409, code: 'history-disputed', dissenters: ['corp'] });
 });
 
@@ -144,10 +175,94 @@ it('a node limits its requests, and stops posting them while none becomes final'
   expect((await prove('acme')).detail).toContain('are not final yet');
 });
 
-it('members answer only a limited number of requests by one member', async () => {
-  await postAs('corp', ...Array.from({ length: ANSWER_RATE.burst + 20 }, (_, number) => request(number)));
-  expect(await statementsInLog()).toBe(3 * ANSWER_RATE.burst);
-  expect((await prove('bolt')).status).toBe(200);
+it('members answer only the latest requests of a flood, also after a restart', async () => {
+  const ids = await postAs('corp', ...requests(0, MAX_OPEN_REQUESTS + 20));
+  expect(await statementsInLog()).toBe(3 * MAX_OPEN_REQUESTS);
+  expect((await resume('acme', ids.at(-1)!)).status).toBe(200);
+  expect((await resume('acme', ids[0]!)).detail).toContain('no longer answer');
+  await net.kill('bolt');
+  await net.restart('bolt');
+  expect(await statementsInLog()).toBe(3 * MAX_OPEN_REQUESTS);
+});
+
+it('a flood gains nothing from block times that race ahead, and does not delay other members', async () => {
+  const startMs = net.clock.monotonicMs();
+  for (let batch = 0; batch < 3; batch++) {
+    jumpClocks(HOUR_MS);
+    await postAs('corp', ...requests(batch * ANSWER_RATE.burst, ANSWER_RATE.burst));
+    await net.pass(3_000);
+  }
+  expect((await prove('bolt', QUERY, 3_000)).status).toBe(200);
+  const perMember = (await statementsInLog()) / 3 - 1;
+  const refilled = ((net.clock.monotonicMs() - startMs) / 1000) * ANSWER_RATE.perSecond;
+  expect(perMember).toBeGreaterThan(ANSWER_RATE.burst);
+  expect(perMember).toBeLessThanOrEqual(ANSWER_RATE.burst + refilled);
+  expect(net.log.filter((text) => text.includes('Requests by corp for history proofs'))).toHaveLength(3);
+});
+
+it('members keep answering while block time stands still', async () => {
+  await dateChainAhead(1.5 * HOUR_MS);
+  await postAs('corp', ...requests(0, ANSWER_RATE.burst));
+  await net.pass(30_000);
+  expect(await prove('corp')).toMatchObject({ status: 200, missing: [] });
+});
+
+it('members answer a request whose block is dated hours behind, also after a restart', async () => {
+  const gates = MEMBERS.map((name) => vi.spyOn(partsOf(net.node(name)).gate, 'isOpen').mockReturnValue(false));
+  const { id, status } = await prove('acme');
+  expect(status).toBe(202);
+  await net.kill('corp');
+  jumpClocks(5 * HOUR_MS);
+  await net.post('acme', 'dated correctly');
+  await net.final();
+  expect((await resume('acme', id)).detail).not.toContain('no longer answer');
+  for (const gate of gates) gate.mockRestore();
+  await net.restart('corp');
+  await net.pass(30_000);
+  expect(signersOf(await resume('acme', id))).toEqual(MEMBERS);
+});
+
+it('a member whose clock is hours ahead still answers', async () => {
+  net.jumpClock('corp', 3 * HOUR_MS);
+  expect(await prove('acme')).toMatchObject({ status: 200, missing: [] });
+});
+
+it('a member that syncs the chain answers only the latest requests, although its index trails', async () => {
+  await net.kill('corp');
+  const ids: string[] = [];
+  for (let batch = 0; batch < 3; batch++) {
+    ids.push(...(await postAs('acme', ...requests(batch * MAX_OPEN_REQUESTS, MAX_OPEN_REQUESTS))));
+    await net.final();
+  }
+  await net.restart('corp');
+  const { chain } = net.node('corp');
+  let indexedHeight = chain.tip.height;
+  const index = vi.spyOn(indexOf('corp'), 'indexedHeight', 'get').mockImplementation(() => indexedHeight);
+  await net.final();
+  indexedHeight = chain.findTransaction(ids[0]!)!.node.height;
+  await net.post('acme', 'another block');
+  await net.pass(10_000);
+  index.mockRestore();
+  await net.pass(20_000);
+  const answered = [
+    ...indexOf('acme').entries({ authors: [fingerprintOfKey(partsOf(net.node('corp')).gate.key!)] }),
+  ].flatMap((entry) => (entry && readStatement(entry.data)?.requestId) ?? []);
+  expect(answered).toEqual(ids.slice(-MAX_OPEN_REQUESTS).reverse());
+});
+
+it('while blocks are dated ahead, members sign for a period only when it has ended by their clocks', async () => {
+  await dateChainAhead(1.5 * HOUR_MS);
+  const query = { ...QUERY, until: nowSeconds() + 3_600 };
+  expect(await prove('acme', query)).toMatchObject({ status: 503, code: 'not-signing' });
+  const [id] = await postAs('corp', requestText({ query, nonce: '0'.repeat(32) }));
+  expect(await statementsInLog()).toBe(0);
+  expect((await resume('acme', id!)).detail).toContain('ends in the future');
+  // The first range has ended, within the tolerance for clocks. The second reaches beyond the cut-off, and omits nothing.
+  for (const until of [nowSeconds() + 60, nowSeconds() + 86_400]) {
+    expect((await prove('corp', { ...QUERY, until })).status).toBe(200);
+  }
+  jumpClocks(HOUR_MS);
+  expect((await resume('acme', id!)).status).toBe(200);
 });
 
 it('a follower refuses to request a proof and names the members, but serves their proofs', async () => {
@@ -158,15 +273,20 @@ it('a follower refuses to request a proof and names the members, but serves thei
   expect(await resume('dora', proof.id)).toEqual(proof);
 });
 
-it('a member answers recent requests after a restart, but not old ones', async () => {
+it('a member answers recent requests after a restart, but not those that are too many blocks old', async () => {
+  const gate = vi.spyOn(partsOf(net.node('bolt')).gate, 'isOpen').mockReturnValue(false);
   await net.kill('corp');
   const old = await prove('acme');
-  for (const name of MEMBERS) net.jumpClock(name, 2 * 3_600_000);
+  for (let block = 0; block < MAX_REQUEST_AGE_BLOCKS; block++) {
+    await net.post('acme', `block ${block}`);
+    await net.final();
+  }
+  gate.mockRestore();
   const recent = await prove('acme');
   await net.restart('corp');
   await net.pass(30_000);
   expect(signersOf(await resume('acme', recent.id))).toEqual(MEMBERS);
-  expect(signersOf(await resume('acme', old.id))).toEqual(['acme', 'bolt']);
+  expect((await resume('acme', old.id)).detail).toMatch(/no valid statement by bolt and corp.*no longer answer/);
 });
 
 it('members sign nothing while their gate is closed or their index is behind, and the 202 names them', async () => {

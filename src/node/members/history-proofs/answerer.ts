@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { BlockNode } from '../../../consensus/block-tree.js';
+import { comparePositions } from '../../../consensus/history/line.js';
 import { statementText } from '../../../consensus/history/statement.js';
 import {
   fingerprintOfKey,
@@ -13,21 +13,17 @@ import type { Service } from '../../base/common/lifecycle.js';
 import { Faults } from '../../base/common/faults.js';
 import type { Logger } from '../../base/common/logger.js';
 import { CLOCK, LOGGER } from '../../base/common/injection-keys.js';
+import { RateLimiter } from '../../base/common/token-bucket.js';
 import { HistoryQueries } from '../../history/history-queries.js';
 import { MembersService } from '../members.service.js';
 import type { Membership } from '../membership.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
-import { oldestAnsweredTime, statementFor, trustedMembers, type FinalRequest } from './final-request.js';
+import { secondsUntilProvable, statementFor, trustedMembers, versionAt, type FinalRequest } from './final-request.js';
 import { HistoryReader, endOfBlock } from './history-reader.js';
-import { OpenRequests } from './open-requests.js';
+import { ANSWER_RATE, MAX_REQUEST_AGE_BLOCKS } from './limits.js';
+import { OpenRequests, type Dissent, type OpenRequest } from './open-requests.js';
 
 const RETRY_MS = 5_000;
-
-interface DueRequest {
-  readonly request: FinalRequest;
-  /** The fingerprint of the key that signed the request. */
-  readonly author: string | null;
-}
 
 /**
  * Reads the entries that members have signed as those entries become final. For each recent history request among them,
@@ -37,16 +33,20 @@ interface DueRequest {
 export class Answerer implements Service {
   readonly #log: Logger;
   readonly #open: OpenRequests;
-  /** Requests that this node has not handled yet, oldest first. */
-  #due: DueRequest[] = [];
+  readonly #rate = new RateLimiter(ANSWER_RATE.perSecond, undefined, ANSWER_RATE.burst);
+  /** Names of the members whose requests the rate limit has delayed since all requests were last handled. */
+  readonly #delayed = new Set<string>();
   /** The position of the last entry that was read, or the start of the first unread block. */
-  #cursor = { height: 0, index: 0 };
+  #cursor = { height: 1, index: 0 };
   #state: 'idle' | 'running' | 'run again' = 'idle';
   /**
-   * Whether the history index has caught up with the chain at least once. The flag is never reset, because under steady
-   * load the index may be a block behind at every check.
+   * The final height that the index must reach before the next run, so that a node that catches up does not mistake old
+   * requests for the latest. It does not move until then, because under steady load the index may be a block behind at
+   * every check.
    */
-  #isIndexBuilt = false;
+  #targetHeight = 0;
+  /** Dissents up to this height were final before the node started, and are not logged again. */
+  #startHeight = 0;
   #retry: Timer | undefined;
   /** Set from a failed attempt until `#retry` fires, because each attempt hashes a history and saves the vote record. */
   #isBackingOff = false;
@@ -62,12 +62,13 @@ export class Answerer implements Service {
     private readonly reader: HistoryReader,
   ) {
     this.#log = logger.child({ module: 'history' });
-    this.#open = new OpenRequests(chain, this.#log);
+    this.#open = new OpenRequests(chain);
   }
 
   start(): void {
     const { membership, events } = this.members;
     if (membership === undefined) return;
+    this.#startHeight = membership.parts.voting.finalBlock.height;
     const wake = (): void => void this.#run(membership);
     for (const event of ['final', 'recordComplete', 'version'] as const) events.on(event, wake);
     this.queries.events.on('indexed', wake);
@@ -76,6 +77,11 @@ export class Answerer implements Service {
 
   stop(): void {
     this.#retry?.cancel();
+  }
+
+  /** Reports whether members that run this release have stopped answering a request. */
+  isClosed({ id, position }: FinalRequest): boolean {
+    return comparePositions(position, this.#cursor) <= 0 && !this.#open.has(id);
   }
 
   async #run(membership: Membership): Promise<void> {
@@ -89,7 +95,7 @@ export class Answerer implements Service {
         this.#state = 'running';
         if (!this.#hasWork(membership)) break;
         await this.#readFinalEntries(membership);
-        await this.#answerDue(membership);
+        await this.#answerOpenRequests(membership);
       }
     } catch (error) {
       this.#isBackingOff = true;
@@ -97,7 +103,8 @@ export class Answerer implements Service {
     } finally {
       this.#state = 'idle';
     }
-    // Retry on a timer, because no event announces that a full mempool or a failed disk has recovered.
+    // Retry on a timer, because no event announces that a full mempool or a failed disk has recovered, or that a
+    // delayed request is due.
     if (!this.#hasWork(membership)) return;
     this.#retry ??= this.clock.after(RETRY_MS, () => {
       this.#retry = undefined;
@@ -110,12 +117,10 @@ export class Answerer implements Service {
     const { finalBlock, contradiction } = parts.voting;
     if (this.reader.stopped.aborted || version.number === 0 || contradiction !== undefined) return false;
     if (!this.chain.isActive(finalBlock)) return false;
-    this.#isIndexBuilt ||= this.queries.indexedHeight >= finalBlock.height;
-    return this.#isIndexBuilt && (this.#cursor.height <= this.#readableHeight(finalBlock) || this.#due.length > 0);
-  }
-
-  #readableHeight(finalBlock: BlockNode): number {
-    return Math.min(finalBlock.height, this.queries.indexedHeight);
+    const isTargetRead = this.#cursor.height > this.#targetHeight;
+    if (isTargetRead || finalBlock.height < this.#targetHeight) this.#targetHeight = finalBlock.height;
+    if (this.queries.indexedHeight < this.#targetHeight) return false;
+    return this.#cursor.height <= this.#targetHeight || this.#open.unhandled.length > 0;
   }
 
   /**
@@ -123,42 +128,60 @@ export class Answerer implements Service {
    * reserved keys are never read.
    */
   async #readFinalEntries({ versions, parts }: Membership): Promise<void> {
-    const since = oldestAnsweredTime(this.clock);
-    this.#open.dropOlderThan(since);
-    this.#due = this.#due.filter(({ request }) => request.time >= since);
-    const before = endOfBlock(this.#readableHeight(parts.voting.finalBlock));
+    const finalHeight = parts.voting.finalBlock.height;
+    const lowestHeight = finalHeight - MAX_REQUEST_AGE_BLOCKS;
+    this.#open.dropBelow(lowestHeight);
+    if (this.#cursor.height < lowestHeight) this.#cursor = { height: lowestHeight, index: 0 };
+    const before = endOfBlock(Math.min(finalHeight, this.queries.indexedHeight));
     if (this.#cursor.height > before.height) return;
-    const authors = this.#keysInForceSince(since, versions).map(fingerprintOfKey);
-    for await (const entry of this.reader.entries({ authors, since }, { after: this.#cursor, before })) {
-      const request = this.#open.accept(entry, versions);
-      if (request !== undefined) this.#due.push({ request, author: entry.author });
+    const authors = this.#keysInForceFrom(lowestHeight, versions).map(fingerprintOfKey);
+    for await (const entry of this.reader.entries({ authors }, { after: this.#cursor, before })) {
+      for (const dissent of this.#open.accept(entry, versions)) {
+        if (entry.height > this.#startHeight) this.#warnOf(dissent);
+      }
       this.#cursor = { height: entry.height, index: entry.index };
     }
     this.#cursor = { height: before.height + 1, index: 0 };
   }
 
-  #keysInForceSince(time: number, versions: ListVersions): MemberKey[] {
-    const recent = versions.filter(({ number }) => number > 0 && (versions[number + 1]?.time ?? Infinity) >= time);
+  #keysInForceFrom(height: number, versions: ListVersions): MemberKey[] {
+    const recent = versions.slice(versionAt(height, versions, this.chain)?.number ?? 1);
     return [...new Set(recent.flatMap((version) => trustedMembers(version, versions).map(({ key }) => key)))];
   }
 
-  async #answerDue(membership: Membership): Promise<void> {
-    for (let due = this.#due[0]; due !== undefined; due = this.#due[0]) {
-      if (this.#owesStatement(due, membership)) {
-        const { gate, voting } = membership.parts;
-        if (this.#isBackingOff || !gate.isOpen(voting.state)) return;
-        this.#isBackingOff = !(await this.#answer(due.request, membership));
-        if (this.#isBackingOff) return;
-      }
-      this.#due.shift();
-      await this.reader.pause();
-    }
+  #warnOf({ member, requestId }: Dissent): void {
+    this.#log.warn(
+      `${member} was outvoted: it signed a different history from the quorum's for request ${requestId}; its operator should run \`minichain reindex\``,
+    );
   }
 
-  #owesStatement({ request, author }: DueRequest, { versions, parts }: Membership): boolean {
+  async #answerOpenRequests(membership: Membership): Promise<void> {
+    for (const open of this.#open.unhandled) {
+      if (this.#owesStatement(open, membership)) {
+        const { gate, voting } = membership.parts;
+        if (this.#isBackingOff || !gate.isOpen(voting.state)) return;
+        if (secondsUntilProvable(open.request, this.clock) > 0 || !this.#takeToken(open.requester.name)) continue;
+        this.#isBackingOff = !(await this.#answer(open.request, membership));
+        if (this.#isBackingOff) return;
+      }
+      open.isHandled = true;
+      await this.reader.pause();
+    }
+    if (this.#open.unhandled.length === 0) this.#delayed.clear();
+  }
+
+  #owesStatement({ request, requester, texts }: OpenRequest, { versions, parts }: Membership): boolean {
     const own = trustedMembers(request.version, versions).find(({ key }) => key === parts.gate.key);
-    if (own === undefined || stolenIn(versions).some((key) => fingerprintOfKey(key) === author)) return false;
-    return this.#open.lacksStatementBy(own.name, request.id);
+    return own !== undefined && !texts.has(own.name) && !stolenIn(versions).includes(requester.key);
+  }
+
+  #takeToken(requester: string): boolean {
+    if (this.#rate.take(requester, this.clock.monotonicMs()) === 0) return true;
+    if (!this.#delayed.has(requester)) {
+      this.#log.warn(`Requests by ${requester} for history proofs arrive faster than the limit, and have to wait`);
+    }
+    this.#delayed.add(requester);
+    return false;
   }
 
   /** Signs and posts the statement for a request. Returns false if the request must be tried again. */

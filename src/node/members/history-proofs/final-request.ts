@@ -3,10 +3,10 @@ import type { Position } from '../../../consensus/history/line.js';
 import type { HistoryQuery } from '../../../consensus/history/query.js';
 import type { HistoryStatement } from '../../../consensus/history/statement.js';
 import { stolenIn, type ListVersions, type ListedMember, type Version } from '../../../consensus/membership/version.js';
+import { CLOCK_TOLERANCE_SECONDS } from '../../../consensus/proofs/log/verdict.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import { nowSeconds, type Clock } from '../../base/common/clock.js';
 import type { HistoryDigest } from './history-reader.js';
-import { MAX_REQUEST_AGE_SECONDS } from './limits.js';
 
 /** A member's request in a final block. */
 export interface FinalRequest {
@@ -37,9 +37,14 @@ export function trustedMembers({ members }: Version, versions: ListVersions): Li
   return members.filter(({ key }) => !stolen.includes(key));
 }
 
-/** Returns the oldest block time that a request may have for members to still answer it. */
-export function oldestAnsweredTime(clock: Clock): number {
-  return Math.max(0, nowSeconds(clock) - MAX_REQUEST_AGE_SECONDS);
+/**
+ * Returns how long this member must wait before it signs for a query whose cut-off has this block time, or 0. If blocks
+ * are dated ahead, a statement could otherwise show a period as complete while that period is still running, and omit
+ * the entries that were posted in it.
+ */
+export function secondsUntilProvable({ query, time }: Pick<FinalRequest, 'query' | 'time'>, clock: Clock): number {
+  if (query.until === undefined || query.until > time) return 0;
+  return Math.max(0, query.until - CLOCK_TOLERANCE_SECONDS - nowSeconds(clock));
 }
 
 export function statementFor(request: FinalRequest, digest: HistoryDigest): HistoryStatement {

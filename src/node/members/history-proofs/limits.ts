@@ -1,4 +1,5 @@
-// The limits of completeness proofs (src/consensus/history/README.md).
+// The limits of completeness proofs (src/consensus/history/README.md). None of them uses block time, which is only
+// the miner's claim.
 import type { Rate } from '../../base/common/token-bucket.js';
 
 export const MAX_HISTORY_ENTRIES = 10_000;
@@ -6,11 +7,16 @@ export const MAX_HISTORY_MIB = 8;
 /** Rate at which a node posts requests, across all callers. */
 export const REQUEST_RATE: Rate = { burst: 30, perSecond: 1 / 5 };
 /**
- * Rate at which one member's requests are answered, measured by their block times. It exceeds REQUEST_RATE because
- * requests that were posted at different times can be delayed and end up in the same block.
+ * Rate at which a node answers one member's requests. It exceeds REQUEST_RATE because requests that were posted at
+ * different times can be delayed and become final together.
  */
 export const ANSWER_RATE: Rate = { burst: 2 * REQUEST_RATE.burst, perSecond: 2 * REQUEST_RATE.perSecond };
 /** Maximum number of this node's requests that are not final yet. */
 export const MAX_UNFINAL_REQUESTS = REQUEST_RATE.burst;
-/** Requests older than this get no new statements. */
-export const MAX_REQUEST_AGE_SECONDS = 3_600;
+/** Only this many of a member's latest requests get new statements. */
+export const MAX_OPEN_REQUESTS = ANSWER_RATE.burst;
+/**
+ * Requests that are further below the final block get no new statements. This bounds what a node reads after a restart.
+ * At the highest sustained rate of six blocks per second, it is one hour.
+ */
+export const MAX_REQUEST_AGE_BLOCKS = 21_600;

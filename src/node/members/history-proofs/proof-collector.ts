@@ -11,10 +11,11 @@ import { HttpProblem } from '../../base/common/http-problem.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
 import { HistoryQueries, RangeUndoneError } from '../../history/history-queries.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
-import { oldestAnsweredTime, statementFor, trustedMembers, versionAt, type FinalRequest } from './final-request.js';
+import { Answerer } from './answerer.js';
+import { secondsUntilProvable, statementFor, trustedMembers, versionAt, type FinalRequest } from './final-request.js';
 import type { HistoryProof } from './history-proof-schemas.js';
 import { HistoryReader } from './history-reader.js';
-import { historyTooLarge } from './refusals.js';
+import { describeDatedAhead, historyTooLarge } from './refusals.js';
 import { describeShortfall, tallyOf, type Tally } from './tally.js';
 
 interface SignedStatement {
@@ -40,6 +41,7 @@ export class ProofCollector {
     private readonly mempool: MempoolService,
     private readonly queries: HistoryQueries,
     private readonly reader: HistoryReader,
+    private readonly answerer: Answerer,
   ) {}
 
   /**
@@ -108,8 +110,11 @@ export class ProofCollector {
     if (request.version.number < versions.length - 1) {
       return `${shortfall}; the member list has changed since this request, so request a new proof`;
     }
-    if (request.time >= oldestAnsweredTime(this.clock)) return shortfall;
-    return `${shortfall}; members no longer answer a request whose block time is this old, so request a new proof`;
+    if (this.answerer.isClosed(request)) {
+      return `${shortfall}; members no longer answer a request this old, so request a new proof`;
+    }
+    if (secondsUntilProvable(request, this.clock) === 0) return shortfall;
+    return `${shortfall}; ${describeDatedAhead(request.time)}`;
   }
 
   async #assemble(

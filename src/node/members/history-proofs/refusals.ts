@@ -1,4 +1,5 @@
 import { count } from '../../../common/words.js';
+import { momentInWords } from '../../../consensus/proofs/log/sentence.js';
 import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
 import type { MembersService } from '../members.service.js';
 import type { Membership } from '../membership.js';
@@ -25,6 +26,10 @@ export function provingMembership(members: MembersService): Membership {
 export function stillIndexing(indexedHeight: number, height: number): HttpProblem {
   const reason = `this node is building its history index, and has reached block ${count(indexedHeight)} of ${count(height)}`;
   return tryAgainLater(503, 'history-indexing', reason, RETRY_AFTER_SECONDS);
+}
+
+export function describeDatedAhead(blockTime: number): string {
+  return `the time range ends in the future by this node's clock, but blocks are already dated ${momentInWords(blockTime)}, so the history could omit entries of that period`;
 }
 
 export function queryTooBroad(advice: string): HttpProblem {

@@ -12,9 +12,16 @@ import { CLOCK, RANDOM } from '../../base/common/injection-keys.js';
 import { MembersService } from '../members.service.js';
 import type { Membership } from '../membership.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
+import { secondsUntilProvable } from './final-request.js';
 import { HistoryReader, endOfBlock } from './history-reader.js';
 import { MAX_UNFINAL_REQUESTS, REQUEST_RATE } from './limits.js';
-import { RETRY_AFTER_SECONDS, historyTooLarge, provingMembership, queryTooBroad } from './refusals.js';
+import {
+  RETRY_AFTER_SECONDS,
+  describeDatedAhead,
+  historyTooLarge,
+  provingMembership,
+  queryTooBroad,
+} from './refusals.js';
 
 const NONCE_BYTES = 16;
 
@@ -44,6 +51,9 @@ export class Requester {
     const query = canonicalQuery(validQuery);
     const before = endOfBlock(this.#checkedMembership().parts.voting.finalBlock.height);
     if (query.key === undefined && query.authors === undefined) throw queryTooBroad('name a key or an author');
+    const time = this.chain.monotonicTimeAt(before.height);
+    const waitSeconds = secondsUntilProvable({ query, time }, this.clock);
+    if (waitSeconds > 0) throw tryAgainLater(503, 'not-signing', describeDatedAhead(time), waitSeconds);
     await this.#forgetFinalRequests(caller);
     // Check the rate before reading the history to measure its size, so that the limit also bounds that work.
     this.#checkRate();
