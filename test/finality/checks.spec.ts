@@ -6,7 +6,14 @@ import { writeTlogProof } from '../../src/consensus/proofs/log/tlog-proof.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import { testKey } from '../support/signing.js';
 import { findViolations, idOf, type Violations } from './checks.js';
-import { emptyRecording, type Block, type EndState, type FinalClaim, type Recording } from './recording.js';
+import {
+  emptyRecording,
+  type Acknowledgement,
+  type Block,
+  type EndState,
+  type FinalClaim,
+  type Recording,
+} from './recording.js';
 import { prefixRoots } from './merkle-root.js';
 
 const MEMBERS = ['acme', 'bolt', 'corp'];
@@ -64,13 +71,17 @@ function claim(node: string, source: 'status' | 'event' | 'block', height: numbe
   return { node, source, height, hash: idOf(header(height)) };
 }
 
+function ackOf(data: string, postedBefore: number, change: Partial<Acknowledgement> = {}): Acknowledgement {
+  return { node: 'acme', id: entryId(data), data, postedBefore, wasSentElsewhere: false, ...change };
+}
+
 /** Entries "a" and "b" are final on all nodes. The post of "unanswered" failed, and that entry was never stored. */
 function correctRecording(): Recording {
   return {
     ...emptyRecording(),
     memberList: MEMBER_LIST,
     posted: ['a', 'b', 'unanswered'],
-    acknowledged: ['a', 'b'].map((data) => ({ node: 'acme', id: entryId(data), data })),
+    acknowledged: [ackOf('a', 1), ackOf('b', 2)],
     finals: [
       { ...claim('acme', 'block', 1), source: 'entry', id: entryId('a') },
       claim('acme', 'status', 2),
@@ -99,7 +110,7 @@ const CASES: Case[] = [
     'a lost entry',
     'lostEntries',
     'bolt acknowledged "unanswered"',
-    ({ acknowledged }) => acknowledged.push({ node: 'bolt', id: entryId('unanswered'), data: 'unanswered' }),
+    ({ acknowledged }) => acknowledged.push(ackOf('unanswered', 3, { node: 'bolt' })),
   ],
   ['a duplicate', 'duplicatedEntries', '"a" more than once', changeEndState(endStateOf('corp', 'a', 'b', 'a'))],
   ['an invented entry', 'inventedEntries', '"c", which nobody', changeEndState(endStateOf('corp', 'a', 'b', 'c'))],
@@ -187,5 +198,41 @@ describe('the finality checks', () => {
     const recording = correctRecording();
     tamper(recording);
     expect(findViolations(recording)[check]).toContainEqual(expect.stringContaining(message));
+  });
+});
+
+describe('the check of order', () => {
+  /** The entries were first sent in the order a, b, c. */
+  function reorderings(acknowledged: Acknowledgement[], end: EndState): string[] | undefined {
+    const recording = { ...emptyRecording(), memberList: MEMBER_LIST, posted: ['a', 'b', 'c'] };
+    return findViolations({ ...recording, acknowledged, endStates: [end] }).reorderedEntries;
+  }
+  const reversed = endStateOf('corp', 'b', 'a');
+  const violation = (first: string, second: string): unknown =>
+    expect.stringContaining(`acme acknowledged "${first}" before it was sent "${second}"`);
+
+  it('detects entries that are reversed across blocks or within one', () => {
+    const acknowledged = [ackOf('a', 1), ackOf('b', 2)];
+    const entries = reversed.blocks.flatMap((block) => block.entries);
+    const blocks = reversed.blocks.map((block) => ({ ...block, entries: block.height === 1 ? entries : [] }));
+    expect(reorderings(acknowledged, reversed)).toEqual([violation('a', 'b')]);
+    expect(reorderings(acknowledged, { ...reversed, blocks })).toEqual([violation('a', 'b')]);
+  });
+
+  it.each<[string, Acknowledgement[]]>([
+    ['an entry that overlaps both', [ackOf('a', 2), ackOf('b', 3), ackOf('c', 3)]],
+    ['an entry of another node', [ackOf('a', 1), ackOf('b', 2, { node: 'bolt' }), ackOf('c', 3)]],
+  ])('detects a reversal with %s in between', (_title, acknowledged) => {
+    expect(reorderings(acknowledged, endStateOf('corp', 'c', 'b', 'a'))).toEqual([violation('a', 'c')]);
+  });
+
+  it.each<[string, Acknowledgement[]]>([
+    ['the posts overlapped', [ackOf('a', 2), ackOf('b', 2)]],
+    ['they went to different nodes', [ackOf('a', 1), ackOf('b', 2, { node: 'bolt' })]],
+    ['the first also went to another node', [ackOf('a', 1, { wasSentElsewhere: true }), ackOf('b', 2)]],
+    ['the second also went to another node', [ackOf('a', 1), ackOf('b', 2, { wasSentElsewhere: true })]],
+    ['the first was never acknowledged', [ackOf('b', 2)]],
+  ])('allows any order if %s', (_title, acknowledged) => {
+    expect(reorderings(acknowledged, reversed)).toBeUndefined();
   });
 });

@@ -4,7 +4,7 @@ import { readCheckpoint, type Checkpoint } from '../../src/consensus/proofs/log/
 import { checkCosignatures } from '../../src/consensus/proofs/log/cosignatures.js';
 import { ProofError } from '../../src/consensus/proofs/proof-error.js';
 import { readTlogProof } from '../../src/consensus/proofs/log/tlog-proof.js';
-import type { Block, BlockId, Entry, From, Recording } from './recording.js';
+import type { Acknowledgement, Block, BlockId, Entry, From, Recording } from './recording.js';
 import { prefixRoots, sha256 } from './merkle-root.js';
 
 const HEADER_BYTES = 80;
@@ -14,6 +14,7 @@ const CHECKS = {
   lostEntries,
   duplicatedEntries,
   inventedEntries,
+  reorderedEntries,
   conflictingFinalBlocks,
   misplacedFinalEntries,
   finalHeightRegressions,
@@ -70,6 +71,26 @@ function* inventedEntries({ posted, endStates }: Recording): Iterable<string> {
 /** Reports whether an entry approves a member list. The nodes post approvals themselves. */
 function isApproval({ data, isSigned }: Entry): boolean {
   return isSigned === true && data.startsWith('minichain members:');
+}
+
+/**
+ * If a node acknowledged one entry before another was first sent, and both went to that node only, they must be in the
+ * chain in that order. Posts that overlap in time may end up in any order.
+ */
+function* reorderedEntries(recording: Recording): Iterable<string> {
+  const postIndexes = new Map(recording.posted.map((data, index) => [data, index]));
+  const ordered = new Map(recording.acknowledged.filter((ack) => !ack.wasSentElsewhere).map((ack) => [ack.id, ack]));
+  // For each node, the entry that was sent last among those seen in the chain so far.
+  const latestByNode = new Map<string, { ack: Acknowledgement; postIndex: number }>();
+  for (const { id, data } of referenceOf(recording).blocks.flatMap(({ entries }) => entries)) {
+    const [ack, postIndex] = [ordered.get(id), postIndexes.get(data)];
+    if (ack === undefined || postIndex === undefined) continue;
+    const latest = latestByNode.get(ack.node);
+    if (latest === undefined || postIndex > latest.postIndex) latestByNode.set(ack.node, { ack, postIndex });
+    else if (latest.postIndex >= ack.postedBefore) {
+      yield `${ack.node} acknowledged "${data}" before it was sent "${latest.ack.data}", but the chain has them in reverse order`;
+    }
+  }
 }
 
 function* conflictingFinalBlocks({ finals, endStates }: Recording): Iterable<string> {

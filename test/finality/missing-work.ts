@@ -5,7 +5,8 @@ export function missingWorkOf(name: string, recording: Recording): string[] {
   const ownOf = <T extends { node: string }>(items: readonly T[]): T[] => items.filter(({ node }) => node === name);
   const sources = new Set(ownOf(recording.finals).map(({ source }) => source));
   const isPresent = {
-    'acknowledged entries': ownOf(recording.acknowledged).length > 5,
+    'acknowledged entries that went to no other node':
+      ownOf(recording.acknowledged).filter((ack) => !ack.wasSentElsewhere).length > 5,
     checkpoints: ownOf(recording.checkpoints).length > 1,
     proofs: ownOf(recording.proofs).length > 5,
     'final blocks from its status': sources.has('status'),

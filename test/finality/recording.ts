@@ -19,6 +19,13 @@ export interface Block extends BlockId {
 /** A value together with the node that reported it. */
 export type From<T> = T & { readonly node: string };
 
+export interface Acknowledgement extends From<Entry> {
+  /** Length of `Recording.posted` when the response arrived. Entries from that index on were first sent after it. */
+  readonly postedBefore: number;
+  /** Whether an earlier attempt went to another node, which may have stored the entry too. */
+  readonly wasSentElsewhere: boolean;
+}
+
 /**
  * A node called a block final. `status` and `event` name its highest final block; `block` and `entry` name any final block.
  * A `status` claim was requested after all earlier claims of the same node had arrived. Events can arrive late.
@@ -53,7 +60,7 @@ export interface Recording {
   memberList: string;
   /** The data of every entry that was sent, acknowledged or not, in the order of the first attempts. */
   readonly posted: string[];
-  readonly acknowledged: From<Entry>[];
+  readonly acknowledged: Acknowledgement[];
   readonly finals: FinalClaim[];
   readonly checkpoints: From<{ readonly note: string }>[];
   readonly proofs: From<{ readonly id: string; readonly text: string }>[];

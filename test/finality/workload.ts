@@ -7,17 +7,24 @@ import type { Member } from './member.js';
 const POST_INTERVAL_MS = 40;
 /** A paused or slow node blocks only this many posts, and the other nodes get the rest. */
 const MAX_OPEN_POSTS_PER_MEMBER = 4;
+/** One turn in this many is a burst: a run of entries to one member, each sent as soon as the last is acknowledged. */
+const TURNS_PER_BURST = 25;
+const BURST_ENTRIES = 10;
 
 /** The timestamp and salt fix the id, so a post can be repeated without creating a second entry. */
 interface Post {
   readonly data: string;
   readonly timestamp: string;
   readonly salt: string;
+  readonly sentTo: Set<Member>;
 }
 
-/** Posts entries to random members and records each 202. A failed post is retried, usually on another member. */
+/**
+ * Posts entries to random members and records each 202, without waiting for finality. A failed post is retried, usually
+ * on another member.
+ */
 export class Workload {
-  /** Number of posts sent so far, including retries. */
+  /** Number of posts sent so far, including retries. A burst counts once, so the number grows at a steady rate. */
   attempts = 0;
   /** One element for each response other than 202. */
   readonly refusals: { readonly member: Member; readonly status: number }[] = [];
@@ -52,7 +59,9 @@ export class Workload {
     );
     if (available.length === 0) return;
     const member = this.random.pick(available);
-    const sending = this.#send(this.#failed.shift() ?? this.#newPost(), member).finally(() => {
+    const length = this.random.below(TURNS_PER_BURST) === 0 ? BURST_ENTRIES : 1;
+    this.attempts += 1;
+    const sending = this.#sendInOrder(length, member).finally(() => {
       this.#open.delete(sending);
     });
     this.#open.set(sending, member);
@@ -61,18 +70,35 @@ export class Workload {
   #newPost(): Post {
     const data = `entry ${this.recording.posted.length}`;
     this.recording.posted.push(data);
-    return { data, timestamp: new Date().toISOString(), salt: Buffer.from(this.random.bytes(8)).toString('hex') };
+    const salt = Buffer.from(this.random.bytes(8)).toString('hex');
+    return { data, timestamp: new Date().toISOString(), salt, sentTo: new Set() };
   }
 
-  async #send(post: Post, member: Member): Promise<void> {
-    this.attempts += 1;
-    const reply = await member.request('/blocks', { method: 'POST', body: JSON.stringify(post) });
-    if (reply?.status === 202) {
-      const { id } = JSON.parse(reply.body.toString()) as { id: string };
-      this.recording.acknowledged.push({ node: member.name, id, data: post.data });
+  async #sendInOrder(length: number, member: Member): Promise<void> {
+    for (let sent = 0; sent < length; sent++) {
+      const post = this.#failed.shift() ?? this.#newPost();
+      if (await this.#send(post, member)) continue;
+      this.#failed.push(post);
       return;
     }
-    if (reply !== undefined) this.refusals.push({ member, status: reply.status });
-    this.#failed.push(post);
+  }
+
+  /** Reports whether the member acknowledged the post. */
+  async #send({ sentTo, ...fields }: Post, member: Member): Promise<boolean> {
+    sentTo.add(member);
+    const reply = await member.request('/blocks', { method: 'POST', body: JSON.stringify(fields) });
+    if (reply?.status !== 202) {
+      if (reply !== undefined) this.refusals.push({ member, status: reply.status });
+      return false;
+    }
+    const { id } = JSON.parse(reply.body.toString()) as { id: string };
+    this.recording.acknowledged.push({
+      node: member.name,
+      id,
+      data: fields.data,
+      postedBefore: this.recording.posted.length,
+      wasSentElsewhere: sentTo.size > 1,
+    });
+    return true;
   }
 }
