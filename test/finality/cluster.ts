@@ -56,16 +56,19 @@ export class Cluster {
     writeFileSync(member.listPath, [...this.#lines.values()].join(''));
   }
 
-  /** Waits until the next version is in force on all members and matches their member files. */
-  async awaitNextVersion(): Promise<void> {
-    const next = ++this.#version;
-    for (const member of this.members) {
+  awaitNextVersion(): Promise<void> {
+    return this.awaitVersion(++this.#version, this.members);
+  }
+
+  /** Waits until a version is in force on these members and matches their member files. */
+  async awaitVersion(number: number, members: readonly Member[]): Promise<void> {
+    for (const member of members) {
       const isInForce = async (): Promise<boolean> => {
         const status = await member.getJson<Members>('/members');
-        if (status?.versions?.at(-1)?.number === next && status.file?.state === 'same') return true;
+        if (status?.versions?.at(-1)?.number === number && status.file?.state === 'same') return true;
         throw new Error(`it reports ${JSON.stringify(status)}`);
       };
-      await waitFor(`version ${next} is in force on ${member.name}`, isInForce, TIMEOUT_MS);
+      await waitFor(`version ${number} is in force on ${member.name}`, isInForce, TIMEOUT_MS);
     }
   }
 

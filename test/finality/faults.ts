@@ -18,7 +18,10 @@ const killOne: Fault = {
 
 const killAll: Fault = {
   kind: 'kill-all',
-  run: (nemesis) => killAndRestart(nemesis, nemesis.cluster.members),
+  async run(nemesis) {
+    await nemesis.beginChange();
+    return killAndRestart(nemesis, nemesis.cluster.members);
+  },
 };
 
 const pause: Fault = {
@@ -30,7 +33,7 @@ const pause: Fault = {
       await nemesis.hold(1);
       let hasAnswered = false;
       void victim.request('/health/live').then((reply) => (hasAnswered = reply !== undefined));
-      await nemesis.hold();
+      await nemesis.holdWithout([victim]);
       if (hasAnswered) throw new Error(`${victim.name} answered while it was paused`);
     } finally {
       victim.signal('SIGCONT');
@@ -46,7 +49,9 @@ const partition: Fault = {
     const side = nemesis.shuffled(members).slice(0, 1 + nemesis.random.below(Math.floor(members.length / 2)));
     const effect = `${namesOf(side)} had no link to the others`;
     const hasQuorum = members.length - side.length >= quorum;
-    await whileSeparated(nemesis, side, () => (hasQuorum ? nemesis.hold() : nemesis.holdWithoutQuorum(effect)));
+    await whileSeparated(nemesis, side, () =>
+      hasQuorum ? nemesis.holdWithout(side) : nemesis.holdWithoutQuorum(side, effect),
+    );
     return effect;
   },
 };
@@ -59,7 +64,7 @@ const fullDataDirectory: Fault = {
     const seen = refusals.length;
     const hasRefusedPost = (): boolean =>
       refusals.slice(seen).some(({ member, status }) => member === victim && status === DISK_FULL_STATUS);
-    await whileFull(nemesis, victim, victim.node.dataDir, hasRefusedPost, () => nemesis.hold());
+    await whileFull(nemesis, victim, victim.node.dataDir, hasRefusedPost, () => nemesis.holdWithout([victim]));
     return `${victim.name} refused a post with ${DISK_FULL_STATUS}`;
   },
 };
@@ -69,7 +74,9 @@ const fullMemberFolder: Fault = {
   kind: 'full-member-folder',
   async run(nemesis) {
     const victim = nemesis.random.pick(nemesis.cluster.members);
-    await whileVotesCannotBeSaved(nemesis, victim, () => nemesis.hold());
+    await whileVotesCannotBeSaved(nemesis, victim, () => nemesis.holdWithout([victim]));
+    await nemesis.finishChange();
+    if (!nemesis.cluster.members.includes(victim)) return `${victim.name} could not save its votes, and left`;
     // Without the spare members, finality shows that the victim votes again.
     await whileSeparated(nemesis, spareMembers(nemesis, victim), () => awaitNewFinalBlock(nemesis, victim));
     return `${victim.name} could not save its votes, and voted again without a restart`;
@@ -88,7 +95,7 @@ const fullMemberFolderInQuorum: Fault = {
     const effect = `${victim.name} could not save its votes and ${namesOf(spare)} had no link to the others`;
     await whileVotesCannotBeSaved(nemesis, victim, async () => {
       await whileSeparated(nemesis, spare, async () => {
-        await nemesis.holdWithoutQuorum(effect, MIN_POSTS_UNTIL_VOTES_ARE_REQUESTED);
+        await nemesis.holdWithoutQuorum([victim, ...spare], effect, MIN_POSTS_UNTIL_VOTES_ARE_REQUESTED);
         await victim.kill();
       });
     });
@@ -100,7 +107,7 @@ const fullMemberFolderInQuorum: Fault = {
 async function killAndRestart(nemesis: Nemesis, victims: readonly Member[]): Promise<string> {
   await Promise.all(victims.map((victim) => victim.kill()));
   try {
-    await nemesis.hold();
+    await nemesis.holdWithout(victims);
   } finally {
     await Promise.all(victims.map((victim) => nemesis.cluster.start(victim)));
   }

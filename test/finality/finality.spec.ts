@@ -18,13 +18,13 @@ const ROUNDS = scaled(1, 5);
 describe('finality in a cluster of real processes', () => {
   it.skipIf(smallDisks.isMissing).each(SIZES)(
     `is correct for %i members through changes of members, kills, pauses, partitions and full disks${smallDisks.note}`,
-    (size) => expectCorrectRecording(size, [...MEMBER_CHANGES, ...PORTABLE_FAULTS, ...DISK_FAULTS]),
+    (size) => expectCorrectRecording(size, [...PORTABLE_FAULTS, ...DISK_FAULTS]),
   );
 
   // Replaces the test above on machines that have to skip it.
   it.each(smallDisks.isMissing ? SIZES : [])(
     'is correct for %i members through changes of members, kills, pauses and partitions',
-    (size) => expectCorrectRecording(size, [...MEMBER_CHANGES, ...PORTABLE_FAULTS]),
+    (size) => expectCorrectRecording(size, PORTABLE_FAULTS),
   );
 });
 
@@ -34,11 +34,11 @@ async function expectCorrectRecording(size: number, faults: readonly Fault[]): P
   onTestFinished(() => cluster.close());
   await cluster.found(NAMES.slice(0, size));
 
-  const recording = await recordRun(cluster, { seed, faults, rounds: ROUNDS });
+  const recording = await recordRun(cluster, { seed, faults, changes: MEMBER_CHANGES, rounds: ROUNDS });
 
   const schedule = recording.faults.map(({ kind, effect }) => `${kind}: ${effect}`).join('\n');
   expect(findViolations(recording), `violations after these faults:\n${schedule}\n`).toEqual({});
-  for (const { kind } of faults) {
+  for (const { kind } of [...faults, ...MEMBER_CHANGES]) {
     const occurrences = recording.faults.filter((fault) => fault.kind === kind);
     expect(occurrences, kind).toHaveLength(ROUNDS);
   }

@@ -1,58 +1,97 @@
-// Changes of the member list under load. No node restarts, and unlike other faults they are not undone.
+// Changes of the member list, which the nemesis makes under load and during other faults.
+import { quorumOf } from '../../src/consensus/finality.js';
+import type { Members } from '../../src/node/members/members-schemas.js';
 import type { Member } from './member.js';
 import { missingWorkOf } from './missing-work.js';
-import type { Fault, Nemesis } from './nemesis.js';
+import type { MemberChange, Nemesis, PreparedChange } from './nemesis.js';
 
 const POSTS_BETWEEN_COPIES = 3;
 
-const add: Fault = {
+const add: MemberChange = {
   kind: 'add-member',
-  async run(nemesis) {
+  async prepare(nemesis) {
     const { cluster } = nemesis;
     const joining = await cluster.createMember(`firm${cluster.version + 1}`);
-    await change(nemesis, { joining });
-    return `${joining.name} joined in version ${cluster.version}`;
+    return new ListChange(nemesis, `${joining.name} joined`, { joining });
   },
 };
 
-const remove: Fault = {
+const remove: MemberChange = {
   kind: 'remove-member',
-  async run(nemesis) {
+  prepare(nemesis) {
     const leaving = nemesis.random.pick(nemesis.cluster.members);
-    await change(nemesis, { leaving });
-    return `${leaving.name} left in version ${nemesis.cluster.version}`;
+    return Promise.resolve(new ListChange(nemesis, `${leaving.name} left`, { leaving }));
   },
 };
 
 /** A node reads its key only when it starts, so the new key gets a new machine. */
-const rekey: Fault = {
+const rekey: MemberChange = {
   kind: 'replace-key',
-  async run(nemesis) {
+  async prepare(nemesis) {
     const { cluster } = nemesis;
     const leaving = nemesis.random.pick(cluster.members);
     const joining = await cluster.createMember(`${leaving.company}.${cluster.version + 1}`);
-    await change(nemesis, { joining, leaving });
-    return `${joining.name} replaced ${leaving.name} in version ${cluster.version}`;
+    return new ListChange(nemesis, `${joining.name} replaced ${leaving.name}`, { joining, leaving });
   },
 };
 
-/** Copies the new list to the machines in random order. The new machine starts when it gets the list. */
-async function change(nemesis: Nemesis, { joining, leaving }: { joining?: Member; leaving?: Member }): Promise<void> {
-  const { cluster } = nemesis;
-  if (leaving !== undefined) cluster.retireKey(leaving);
-  for (const member of nemesis.shuffled(cluster.members.concat(joining ?? []))) {
-    cluster.giveList(member);
-    if (member === joining) {
-      await cluster.start(joining);
-      cluster.members.push(joining);
+class ListChange implements PreparedChange {
+  #hasBegun = false;
+
+  constructor(
+    private readonly nemesis: Nemesis,
+    private readonly description: string,
+    private readonly machines: { readonly joining?: Member; readonly leaving?: Member },
+  ) {}
+
+  /** Copies the new list to the machines in random order. The new machine starts when it gets the list. */
+  async begin(absent: readonly Member[]): Promise<void> {
+    if (this.#hasBegun) return;
+    this.#hasBegun = true;
+    const { nemesis } = this;
+    const { cluster } = nemesis;
+    const { joining, leaving } = this.machines;
+    const readers = cluster.except(...absent);
+    if (leaving !== undefined) cluster.retireKey(leaving);
+    for (const member of nemesis.shuffled(cluster.members.concat(joining ?? []))) {
+      cluster.giveList(member);
+      if (member === joining) {
+        await cluster.start(joining);
+        cluster.members.push(joining);
+      }
+      await nemesis.hold(POSTS_BETWEEN_COPIES);
     }
-    await nemesis.hold(POSTS_BETWEEN_COPIES);
+    await nemesis.until(`a member has read the list in which ${this.description}`, async () => {
+      const statuses = await Promise.all(readers.map((member) => member.getJson<Members>('/members')));
+      return statuses.some(
+        (status) => status?.file?.state === 'change' || status?.versions?.at(-1)?.number === cluster.version + 1,
+      );
+    });
   }
-  await cluster.awaitNextVersion();
-  for (const { name } of cluster.members) {
-    await nemesis.until(`the recording has work of ${name}`, () => missingWorkOf(name, nemesis.recording).length === 0);
+
+  async advance(absent: readonly Member[]): Promise<void> {
+    const { cluster } = this.nemesis;
+    const { joining, leaving } = this.machines;
+    const hasQuorumWithout = (outsider: Member | undefined): boolean => {
+      const list = cluster.members.filter((member) => member !== outsider);
+      return list.filter((member) => !absent.includes(member)).length >= quorumOf(list.length);
+    };
+    if (hasQuorumWithout(joining) && hasQuorumWithout(leaving)) {
+      await cluster.awaitVersion(cluster.version + 1, cluster.except(...absent));
+    }
   }
-  if (leaving !== undefined) await shutDown(nemesis, leaving);
+
+  async finish(): Promise<string> {
+    if (!this.#hasBegun) throw new Error(`the fault did not begin the change in which ${this.description}`);
+    const { nemesis } = this;
+    const { cluster, recording } = nemesis;
+    await cluster.awaitNextVersion();
+    for (const { name } of cluster.members) {
+      await nemesis.until(`the recording has work of ${name}`, () => missingWorkOf(name, recording).length === 0);
+    }
+    if (this.machines.leaving !== undefined) await shutDown(nemesis, this.machines.leaving);
+    return `${this.description} in version ${cluster.version}`;
+  }
 }
 
 /** Shuts a machine down permanently, once the entries that it acknowledged no longer depend on it. */
@@ -69,4 +108,4 @@ async function shutDown(nemesis: Nemesis, leaving: Member): Promise<void> {
   await leaving.kill();
 }
 
-export const MEMBER_CHANGES: readonly Fault[] = [add, remove, rekey];
+export const MEMBER_CHANGES: readonly MemberChange[] = [add, remove, rekey];

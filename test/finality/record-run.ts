@@ -5,19 +5,21 @@ import type { Cluster } from './cluster.js';
 import { readEndState } from './end-state.js';
 import { emptyRecording, type Recording } from './recording.js';
 import { TIMEOUT_MS, type Member } from './member.js';
-import { Nemesis, type Fault } from './nemesis.js';
+import { Nemesis, type Fault, type MemberChange } from './nemesis.js';
 import { Recorder } from './recorder.js';
 import { Workload } from './workload.js';
 
 export interface Plan {
   readonly seed: number;
   readonly faults: readonly Fault[];
-  /** How often each fault occurs. */
+  /** Each change needs a fault of its own to accompany. */
+  readonly changes: readonly MemberChange[];
+  /** How often each fault and each change occurs. */
   readonly rounds: number;
 }
 
 /** Runs the plan's faults against a running cluster under load, waits for it to converge, and returns the recording. */
-export async function recordRun(cluster: Cluster, { seed, faults, rounds }: Plan): Promise<Recording> {
+export async function recordRun(cluster: Cluster, { seed, faults, changes, rounds }: Plan): Promise<Recording> {
   const recording = emptyRecording();
   const random = new SeededRandom(seed);
   const workload = new Workload(cluster, recording, random.fork());
@@ -30,7 +32,7 @@ export async function recordRun(cluster: Cluster, { seed, faults, rounds }: Plan
 
   recorder.start();
   workload.start();
-  await nemesis.run(faults, rounds).catch(recordError);
+  await nemesis.run(faults, changes, rounds).catch(recordError);
   await workload.stop();
   await waitFor('every block is final and signed', () => hasConverged(cluster), TIMEOUT_MS).catch(recordError);
   await recorder.stop();
