@@ -86,7 +86,7 @@ export class ScriptedPeer {
       {},
       {
         get: (_, kind: BodyCase) => (value: never) => {
-          this.received.push({ $case: kind, value });
+          this.received.push({ $case: kind, value } as Body);
           if (kind === 'hello') this.#onHello(value);
           return this.handlers[kind]?.(value);
         },

@@ -39,9 +39,10 @@ export class RuleSwitch {
     return this.#live;
   }
 
-  /** The names of the members that can vote and that mine pending entries, in the order of the list. */
+  /** The members that mine pending entries, in the order of the list. Those that cannot vote count only if none can. */
   get miners(): string[] {
-    return this.#live.filter(({ canVote, mines }) => canVote && mines).map(({ name }) => name);
+    const voting = this.#live.filter(({ canVote }) => canVote);
+    return (voting.length > 0 ? voting : this.#live).filter(({ mines }) => mines).map(({ name }) => name);
   }
 
   update(version: Version, live: readonly LiveMember[]): void {

@@ -74,6 +74,8 @@ export class Voting {
   #isContradictionSaved: boolean;
   #isOverdue = false;
   #finalAtMs = -Infinity;
+  /** Whether the next step must choose the tip again. */
+  #isTipDue = false;
   #hasHeardMembers = false;
   #update: 'idle' | 'running' | 'run again' = 'idle';
   #isStopped = false;
@@ -259,8 +261,8 @@ export class Voting {
 
   /** Call this periodically, because heartbeats expire, and time changes which blocks the proposer rule accepts. */
   review(): void {
+    this.#isTipDue = this.#deps.ruleSwitch.isOn;
     this.#run();
-    if (!this.#isStopped && this.#deps.ruleSwitch.isOn && !this.#deps.rebuild.hasGap) this.#deps.chain.follow();
   }
 
   /** Accepts votes whose signatures have been verified. Returns the unseen votes, which should be relayed. */
@@ -369,7 +371,9 @@ export class Voting {
     const wasOn = ruleSwitch.isOn;
     ruleSwitch.update(voters.version, presence.live());
     this.rule.begin();
-    if (wasOn && !ruleSwitch.isOn && !rebuild.hasGap) chain.follow();
+    const isTipDue = this.#isTipDue || wasOn !== ruleSwitch.isOn;
+    this.#isTipDue = false;
+    if (isTipDue && !rebuild.hasGap) chain.follow();
     for (const block of barredBlocks(chain, versions))
       chain.leaveBranch(block, 'were dropped by `minichain member recover`');
     if (this.missingBlock !== undefined) {
@@ -411,7 +415,13 @@ export class Voting {
       state: () => this.state,
       cast: (sign) => {
         const undo = this.#finality.savepoint();
-        return { undo, votes: this.#finality.next(sign, turn) };
+        try {
+          return { undo, votes: this.#finality.next(sign, turn) };
+        } catch (error) {
+          // The proposer rule reads blocks, which can fail after a first vote has been counted but not saved.
+          undo();
+          throw error;
+        }
       },
     });
   }

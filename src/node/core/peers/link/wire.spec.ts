@@ -204,6 +204,7 @@ describe('messages', () => {
         claim: { key: raw, term: 2n ** 64n - 1n, signature: raw },
       },
     },
+    { $case: 'presence', value: { heartbeat: { key: raw, state: raw, signature: raw }, links: { nodes: ['ab12'] } } },
   ];
 
   it.each(bodies.map((body) => [body.$case, body] as const))('%s survives a round trip', (_, body) => {
