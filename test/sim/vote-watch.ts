@@ -74,6 +74,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean): void {
       const certified = certifiedOf(node);
       if (!isPlain || certified === undefined) return;
       if (!chain.isActive(certified)) report('does not follow the certified block');
+      if (membership.ruleSwitch.isOn) return;
       const rivals = chain.nodesAt(chain.tip.height).filter((other) => chain.contains(other, certified));
       if (rivals.some(({ hash }) => hash < chain.tip.hash)) report('keeps the greater hash of a tie');
     });
@@ -101,6 +102,14 @@ function* faultsOf(node: Node, { member, round, hash }: Vote): Generator<string,
   const certified = certifiedOf(node);
   if (certified === undefined) return;
   if (!chain.contains(chain.node(hash)!, certified)) yield 'prepared a block that does not extend the certified block';
+  if (members.membership!.ruleSwitch.isOn) {
+    if (hash === certified.hash) return;
+    if (chain.node(hash)!.parent?.hash !== certified.hash) yield 'prepared more than one block';
+    const proposer = members.memberNames.toSorted().at((round - certified.height) % members.memberNames.length);
+    const isProposed = proposer === member || others.some((vote) => vote.member === proposer && vote.hash === hash);
+    if (!isProposed) yield `prepared a block that ${proposer} did not propose`;
+    return;
+  }
   const offered = others
     .flatMap((vote) => chain.node(vote.hash) ?? [])
     .filter((block) => chain.isActive(block) && block.height > certified.height);
