@@ -77,8 +77,8 @@ export const REMOVED_RULES: readonly RemovedRule[] = [
   conflict('a certificate is from one round', ONE_FAULTY, edits.ANY_ROUND_COUNTS),
   conflict('prepares make nothing final', ONE_FAULTY, edits.PREPARES_MAKE_FINAL),
   conflict('a later prepare rules out a commit', ONE_FAULTY, edits.COMMIT_AFTER_LATER_PREPARE),
-  conflict('the tip must extend the certified block', ONE_FAULTY, edits.PREPARE_ON_ANY_BRANCH),
-  conflict('a member joins no prepare below the certified block', RETREAT_TO_TRUNK, edits.JOIN_ANY_ANCESTOR),
+  conflict('the chosen block must extend the certified block', ONE_FAULTY, edits.PREPARE_ON_ANY_BRANCH),
+  conflict('a member prepares nothing below the certified block', RETREAT_TO_TRUNK, edits.CHOOSE_ANY_ANCESTOR),
   // The next three cases remove two rules each, because either rule covers for the other in these scenarios.
   conflict(
     'the certificate survives a restart, and the own commit binds',
@@ -103,8 +103,8 @@ export const REMOVED_RULES: readonly RemovedRule[] = [
   conflict('a rebuild does not rely on members with lost votes', WITHOUT_LATE_VOTES, edits.UNRELIABLE_RESPONSES_COUNT),
   conflict('a rebuild waits for the certified block', WITHOUT_LATE_VOTES, edits.NO_WAIT_FOR_BLOCKS),
   {
-    rule: 'a member joins no prepare below its own commit',
-    edits: edits.JOIN_BELOW_OWN_COMMIT,
+    rule: 'a member prepares nothing below its own commit',
+    edits: edits.CHOOSE_BELOW_OWN_COMMIT,
     scenario: TRUNK_AFTER_LOSS,
     violation: 'abandoned commit',
   },

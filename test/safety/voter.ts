@@ -1,4 +1,4 @@
-import type { Vote } from '../../src/consensus/finality.js';
+import type { Turn as Options, Vote } from '../../src/consensus/finality.js';
 import { has, NO_BALLOTS, setOf, union, type Ballot, type BallotSet } from './ballots.js';
 import { Chain, extendsBlock, fullChain, partialAndFullChains, type Block } from './blocks.js';
 import { ascending, combinations, Interner, Memo, type Interned } from './memo.js';
@@ -115,7 +115,7 @@ export class Voter {
     return [...new Set(turns)];
   }
 
-  /** Lets the member vote with any tip, before or after a timeout. */
+  /** Lets the member vote with any tip, before or after a timeout, with the proposer rule on or off. */
   #vote(record: SavedRecord, seen: readonly Ballot[]): Turn[] {
     const model = this.#model;
     const prepares = model.others.flatMap((name, at) => (seen[at] ? voteOf(name, 'prepare', seen[at]) : []));
@@ -125,20 +125,32 @@ export class Voter {
     const certifies = probe.certified.round !== (record.certified?.round ?? 0);
     const stores = certifies ? (['all blocks', 'own branch'] as const) : (['all blocks'] as const);
     const chains = stores.flatMap((stored) => this.#tips.map((tip) => new Chain(tip, stored)));
-    return chains.flatMap((chain) =>
-      [false, true].flatMap((isOverdue) => this.#cast(record, chain, prepares, isOverdue) ?? []),
-    );
+    return chains.flatMap((chain) => {
+      const cast = (options: Options): Turn | [] => this.#cast(record, chain, prepares, options) ?? [];
+      return [cast({ isOverdue: false }), cast({ isOverdue: true }), ...this.#withAnyChoice(cast)].flat();
+    });
+  }
+
+  /**
+   * Lets the proposer rule choose any block, or wait. It chooses once, because a second prepare can be a step of its own.
+   * The round has always timed out, because a timeout only permits a prepare, and waiting is among the choices.
+   */
+  #withAnyChoice(cast: (options: Options) => Turn | []): (Turn | [])[] {
+    let isAsked = false;
+    const waiting = cast({ isOverdue: true, choose: () => void (isAsked = true) });
+    const choices = (isAsked ? this.#tips : []).map((block) => [block]);
+    return [waiting, ...choices.map((choice) => cast({ isOverdue: true, choose: () => choice.pop() }))];
   }
 
   /** Returns undefined if the member casts no vote, or one that the scenario does not allow. */
-  #cast(record: SavedRecord, chain: Chain, prepares: readonly Vote[], isOverdue: boolean): Turn | undefined {
+  #cast(record: SavedRecord, chain: Chain, prepares: readonly Vote[], options: Options): Turn | undefined {
     const model = this.#model;
     const finality = model.start(SELF, record, chain);
     finality.addVotes(prepares);
     if (finality.contradiction !== undefined) return undefined;
     const { commit } = record;
     const lock = commit !== undefined && commit.round > finality.certified.round ? commit.hash : undefined;
-    const votes = finality.next((vote) => vote, { isOverdue });
+    const votes = finality.next((vote) => vote, options);
     if (votes.length === 0) return undefined;
     const cast = { prepare: NO_BALLOTS, commit: NO_BALLOTS };
     let leavesCommit = false;
