@@ -22,7 +22,7 @@ interface Role {
 }
 
 /** A peer that keeps a session with each of its victims, redialling whenever it is disconnected. */
-class Attacker {
+export class Attacker {
   #isActive = true;
 
   constructor(

@@ -43,6 +43,9 @@ export interface PlayResult {
   readonly counts: ReadonlyMap<string, number>;
 }
 
+/** Counts whose names start with this word are maximums. The others are added up over all runs. */
+export const LONGEST = 'longest';
+
 const CONVERGENCE_MS = 240_000;
 
 /**

@@ -32,6 +32,7 @@ const PLAYS: Readonly<Record<string, { readonly nodes: number; readonly seeds: r
   random: { nodes: 6, seeds: [18] },
   members: { nodes: 5, seeds: [27, 28, 29] },
   membership: { nodes: 7, seeds: [1, 8, 13, 35, 504] },
+  proposer: { nodes: 4, seeds: [1] },
 };
 const NEW_SEEDS = [chooseSeed(), chooseSeed()];
 

@@ -4,6 +4,7 @@ import { eclipse } from './eclipse.js';
 import { drip, silentHeavyBranch } from './hold-back.js';
 import { members } from './voting.js';
 import { membership } from './membership/scenario.js';
+import { proposer } from './proposer/scenario.js';
 import { random } from './random.js';
 import { squatting } from './squatter.js';
 
@@ -250,4 +251,5 @@ export const SCENARIOS: readonly Scenario[] = [
   random,
   members,
   membership,
+  proposer,
 ];

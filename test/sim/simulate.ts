@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { playScenario, type Scenario } from './scenario.js';
+import { LONGEST, playScenario, type Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios.js';
 
 const USAGE = `npm run sim [-- options]
@@ -50,7 +50,10 @@ export async function main(args: string[]): Promise<number> {
         );
         virtualMs += result.virtualMs;
         runs += 1;
-        for (const [what, times] of result.counts) counts.set(what, (counts.get(what) ?? 0) + times);
+        for (const [what, times] of result.counts) {
+          const before = counts.get(what) ?? 0;
+          counts.set(what, what.startsWith(LONGEST) ? Math.max(before, times) : before + times);
+        }
       } catch (error) {
         console.error(error);
         console.error(

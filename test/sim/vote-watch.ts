@@ -21,8 +21,9 @@ const QUORUMS = [0, 1, 2, 2, 3, 4, 4, 5];
  * this check detects the first violation.
  * @param isPlain whether no member equivocates, loses its record or has a wrong clock. If so, the liveness rules are
  * checked too.
+ * @param faulty the nodes that may break the rules. Names can be added during the run.
  */
-export function watchVotes(net: SimNetwork, isPlain: boolean): void {
+export function watchVotes(net: SimNetwork, isPlain: boolean, faulty: ReadonlySet<string> = new Set()): void {
   /** Votes cast, indexed by key and then by version id, because rounds restart with each version. */
   const castByKey = new Map<string | undefined, Map<string, Vote[]>>();
   /** Blocks for which some node has seen a quorum of commits. */
@@ -38,7 +39,9 @@ export function watchVotes(net: SimNetwork, isPlain: boolean): void {
       if (hasCommits(hash)) committed.add(hash);
     });
     if (net.equivocators.has(member ?? name) || name === 'twin') return;
-    const report = (what: string): void => void net.violations.push(`${name} ${what}`);
+    const report = (what: string): void => {
+      if (!faulty.has(name)) net.violations.push(`${name} ${what}`);
+    };
     // A recovering member gets back the votes that others know. Votes that never arrived anywhere are not binding.
     if (members.problem !== undefined || !castByKey.has(key)) castByKey.set(key, new Map());
     const castByVersion = castByKey.get(key)!;

@@ -1,0 +1,187 @@
+import assert from 'node:assert/strict';
+import { HEADER_BYTES } from '../../../src/consensus/header.js';
+import { hexOf } from '../../../src/node/members/gossip/vote-codec.js';
+import type { Scenario } from '../scenario.js';
+import { MemberNetwork, membersOf, nameOf } from './network.js';
+import { checkIdle, checkNoPenalty } from './scenario.js';
+
+const MINUTE_MS = 60_000;
+/** Shorter than the wait after which a node asks its peers for what it lacks. */
+const DIRECT_MS = 120;
+
+function stopMining({ net }: MemberNetwork, names: readonly string[]): void {
+  for (const { miner } of names.map((name) => net.node(name)))
+    miner.setSettings({ ...miner.settings, autoMine: false });
+}
+
+/** Situations in which all nodes are honest. */
+export const CASES = {
+  async 'members in a line'(network) {
+    const { net, members, follower } = network;
+    const line = [...members, follower];
+    for (const [at, name] of line.entries()) {
+      for (const other of line.filter((_, place) => Math.abs(place - at) > 1)) net.node(name).peers.refuse(other);
+    }
+    // The direct heartbeats expire meanwhile.
+    await net.pass(6_000);
+    assert.deepEqual(
+      net.nodes.map(({ peers }) => peers.summary().connected),
+      [1, 2, 2, 2, 1],
+    );
+    assert.ok(
+      net.nodes.every((node) => membersOf(node).proposerRule!.isOn),
+      'the rule is off',
+    );
+    for (const name of line) await network.write(name, DIRECT_MS);
+  },
+
+  async 'votes and blocks travel once'(network) {
+    const { net } = network;
+    const copies = new Map<string, number>();
+    const count = (what: string): unknown => copies.set(what, (copies.get(what) ?? 0) + 1);
+    network.tap = (body, _, to) => {
+      if (body.$case === 'votes') for (const { signature } of body.value.votes) count(`vote ${hexOf(signature)} ${to}`);
+      const blocks = [
+        body.$case === 'blocks' ? body.value.blocks : [],
+        body.$case === 'newBlock' ? body.value.block! : [],
+        body.$case === 'newCompactBlock' ? body.value.header! : [],
+      ];
+      for (const { raw } of blocks.flat()) count(`block ${hexOf(raw.subarray(0, HEADER_BYTES))} ${to}`);
+      return body;
+    };
+    for (const node of net.nodes) await network.write(nameOf(node), DIRECT_MS);
+    network.tap = undefined;
+    const repeated = [...copies].filter(([, times]) => times > 1).map(([what]) => what.split(' ')[0]);
+    assert.ok(repeated.length === 0, `arrived more than once: ${repeated.join(', ')}`);
+    assert.equal([...copies.keys()].filter((what) => what.startsWith('block')).length, 5 * 4);
+    assert.ok(copies.size > 5 * 4 * 6, 'too few votes were counted');
+  },
+
+  async 'a follower mines 100 blocks on request'(network) {
+    const { net, follower, proposer } = network;
+    const blocks = await net.mine(follower, 100);
+    await net.final(undefined, 30_000);
+    assert.equal(net.node(proposer).chain.tip.hash, blocks.at(-1)!.hash);
+    assert.equal(network.proposer, proposer);
+  },
+
+  async 'a proposer without auto_mine is skipped at once'(network) {
+    const { net, follower, proposer, successors } = network;
+    stopMining(network, [proposer, successors[0]!]);
+    await net.pass(2_100);
+    await network.write(follower, 300);
+    assert.equal(network.proposer, successors[1]);
+    const { lostRole } = membersOf(net.node(follower))
+      .members()
+      .find(({ name }) => name === proposer)!;
+    assert.equal(lostRole?.reason, 'cannot-propose');
+  },
+
+  async 'without auto_mine, entries wait for a request'(network) {
+    const { net, follower, members, successors } = network;
+    stopMining(network, [...members, follower]);
+    await net.pass(2_100);
+    const before = [...network.votes];
+    await net.post(follower, 'waits');
+    await net.pass(5_000);
+    assert.deepEqual([...network.votes], before);
+    assert.ok(net.nodes.every(({ mempool }) => mempool.size === 1));
+    await net.mine(successors[0]!, 1);
+    await net.final(undefined, DIRECT_MS);
+  },
+
+  async 'a follower mines if no member does'(network) {
+    stopMining(network, network.members);
+    await network.net.pass(2_100);
+    await network.write(network.follower, DIRECT_MS);
+    await network.write(network.members[0]!, 5_000);
+  },
+
+  async 'blocks from a time without a quorum become final'(network) {
+    const { net, members, follower } = network;
+    net.partition([...members.slice(0, 2), follower], members.slice(2));
+    await network.ruleIs('no-quorum');
+    const blocks = await net.mine(members[0]!, 20);
+    // The rule would not accept blocks that are this old.
+    net.clock.jumpWall(60 * MINUTE_MS);
+    net.heal();
+    await net.meshed();
+    await network.ruleIs('on');
+    await net.final();
+    assert.ok(net.node(follower).chain.isActive(blocks.at(-1)!), 'the blocks were dropped');
+    await network.write(follower, 1_500);
+  },
+
+  async 'a new node does not warm up while the rule is on'(network) {
+    const { net, proposer } = network;
+    // The proposer needs 4 s for these blocks, and reports a backlog meanwhile.
+    await net.mine(proposer, 20);
+    const newcomer = await network.add('newcomer');
+    await net.until('the rule is on', () => membersOf(newcomer).proposerRule!.isOn, 2_500);
+  },
+
+  async 'a node that was cut off catches up at full speed'(network) {
+    const { net, follower, proposer, successors } = network;
+    const others = net.nodes.filter((node) => nameOf(node) !== successors[0]);
+    net.partition(others.map(nameOf));
+    await net.post(successors[0]!, 'written alone');
+    await net.mine(successors[0]!, 60);
+    for (let block = 0; block < 40; block++) await network.write(proposer, 300, others);
+    net.heal();
+    await net.meshed();
+    await net.final(undefined, 2_000);
+    await network.write(follower, 300);
+  },
+
+  async 'clocks 30 minutes apart turn the rule off'(network) {
+    const { net, members, follower } = network;
+    for (const name of members.slice(2)) net.jumpClock(name, 30 * MINUTE_MS);
+    await network.ruleIs('clocks');
+    const { members: seen, proposerRule } = membersOf(net.node(follower)).view();
+    assert.deepEqual(
+      seen.map(({ clockAheadSeconds }) => clockAheadSeconds),
+      [0, 0, 1_800, 1_800],
+    );
+    assert.match(proposerRule!.summary, /no quorum has clocks within 8 minutes/);
+    await network.write(follower, 1_500);
+    for (const name of members.slice(2)) net.jumpClock(name, -30 * MINUTE_MS);
+    await network.ruleIs('on');
+    await network.write(follower, 1_500);
+  },
+
+  async 'a chain that is dated far ahead keeps growing'(network) {
+    const { net, follower } = network;
+    net.clock.jumpWall(90 * MINUTE_MS);
+    await net.pass(2_500);
+    for (let block = 0; block < 11; block++) await network.write(follower, 300);
+    net.clock.jumpWall(-90 * MINUTE_MS);
+    await net.pass(2_500);
+    const [{ proposer }, { chain }, startMs] = [network, net.node(follower), net.clock.monotonicMs()];
+    const { time } = chain.tip;
+    for (let block = 0; block < 18; block++) await network.write(follower, 600);
+    assert.equal(network.proposer, proposer);
+    assert.ok((chain.tip.time - time) * 1000 < net.clock.monotonicMs() - startMs, 'the clock cannot catch up');
+  },
+
+  async 'links of one second'(network) {
+    const { net, follower } = network;
+    net.setConditions({ latencyMs: [900, 1_000] });
+    for (let entry = 0; entry < 3; entry++) await network.write(follower, 45_000);
+    net.setConditions();
+    await net.pass(3_000);
+  },
+} satisfies Record<string, (network: MemberNetwork) => Promise<void>>;
+
+export type CaseName = keyof typeof CASES;
+
+export const proposerCase = (name: CaseName): Scenario => ({
+  name,
+  nodes: 5,
+  settings: { NETWORK_NAME: 'members' },
+  async run(stage) {
+    const network = await MemberNetwork.start(stage);
+    await CASES[name](network);
+    for (const node of stage.net.nodes) await checkNoPenalty(node);
+    await checkIdle(network, stage.net.nodes);
+  },
+});
