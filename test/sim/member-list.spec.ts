@@ -213,7 +213,11 @@ it('approvals are remembered across a restart and a long chain', async () => {
   const file = lines('acme', 'bolt') + ended('corp');
   give(file, 'acme');
   await net.pass(5_000);
+  // Without a quorum the proposer rule is off, so that the blocks later become final together.
+  net.partition(...THREE.map((name) => [name]));
+  await net.pass(10_000);
   await net.mine('acme', 700);
+  net.heal();
   await net.final();
   for (const node of THREE) await net.stop(node);
   give(file, 'bolt');

@@ -51,6 +51,9 @@ it('checkpoints keep advancing during a minute of posts, with skewed clocks and 
 it("the proof of an entry backdated by a week shows the members' time, which later checkpoints do not change", async () => {
   for (const name of ['bolt', 'corp']) net.jumpClock(name, WEEK_MS);
   await net.pass(30_000);
+  // Members prepare a backdated block only while the proposer rule is off.
+  for (const { app } of net.nodes) app.get(MembersService).membership!.presence.live = () => [];
+  await net.pass(2_000);
   const now = Math.floor((net.clock.nowMs() + WEEK_MS) / 1000);
   const id = await net.post('acme', 'backdated');
   const { timeSeconds } = await proven('bolt', id);

@@ -32,13 +32,9 @@ export const memberSchema = z.object({
     .optional()
     .meta({ description: "The member's key in the format that monitors of transparency logs accept." }),
   isOwn: z.boolean().meta({ description: 'Whether this is the member that runs this node.' }),
-  lastSeen: z.iso
-    .datetime()
-    .nullable()
-    .meta({
-      description:
-        "The time of the member's last heartbeat or response; null if there was none since this node started.",
-    }),
+  lastSeen: z.iso.datetime().nullable().meta({
+    description: "The time of the member's last heartbeat or response; null if there was none since this node started.",
+  }),
   missingSince: z.iso
     .datetime()
     .nullable()

@@ -34,7 +34,13 @@ it("combines the state of the node's services, and reports uptime in whole secon
     chain,
     mempool,
     miner: idle,
-    members: { listSummary: undefined, summary: undefined, memberNames: [], proposerRule: undefined, members: () => [] },
+    members: {
+      listSummary: undefined,
+      summary: undefined,
+      memberNames: [],
+      proposerRule: undefined,
+      members: () => [],
+    },
     peers: alone,
     health: { problems: () => ['clock: ahead'] },
   });

@@ -5,6 +5,7 @@ import type { Peer } from '../../core/peers/link/peer.js';
 import type { ExtensionHost } from '../../core/peers/peer-extension.js';
 import type { BlockRequest } from '../../core/peers/relay/block-receiver.js';
 import type { Membership } from '../membership.js';
+import type { LiveMember } from '../voting/presence.js';
 import type { BlockAdmission } from './block-admission.js';
 
 const FIRST_WAIT_MS = 150;
@@ -111,9 +112,13 @@ export class GapRepair {
   get #hasGap(): boolean {
     const { parts, ruleSwitch } = this.#deps.membership;
     const { voters, voting } = parts;
-    if (voting.missingBlock !== undefined || voters.names.some((name) => voting.hasVotedSinceFinal(name))) return true;
-    const isAhead = ({ digest, lastVoteRound }: (typeof ruleSwitch.live)[number]): boolean =>
-      digest === voters.digest && lastVoteRound > voting.finalRound;
+    if (voting.missingBlock !== undefined) return true;
+    // While the rule is off, an open round is normal, and its timeout requests votes.
+    if (ruleSwitch.isOn && voters.names.some((name) => voting.hasVotedSinceFinal(name))) return true;
+    const isAhead = ({ digest, finalHeight, lastVoteRound, name }: LiveMember): boolean =>
+      digest === voters.digest &&
+      (finalHeight > voting.finalBlock.height ||
+        lastVoteRound > Math.max(voting.finalRound, voting.lastVoteRoundOf(name) ?? 0));
     return ruleSwitch.live.some(isAhead);
   }
 }

@@ -54,9 +54,7 @@ export class HeartbeatGossip {
   /** Sends a heartbeat early if the other nodes' decisions depend on what has changed. */
   beatIfChanged(): void {
     const own = this.#deps.membership.ownState;
-    const isSame = (field: keyof MemberState): boolean => own[field] === this.#sent?.[field];
-    if (!(['digest', 'canVote', 'mines', 'isRuleOn'] as const).every(isSame)) this.beat();
-    else if (!own.isRuleOn && !own.hasBacklog && !isSame('hasBacklog')) this.beat();
+    if (isUrgent(own, this.#sent)) this.beat();
   }
 
   sendLinks(): void {
@@ -87,8 +85,18 @@ export class HeartbeatGossip {
     }
     membership.presence.noteHeartbeat(key, state, isDirect);
     if (this.#relays.take(key, clock.monotonicMs()) === 0) send(links.beyond(peer), { heartbeat });
-    voting.wake();
+    const previous = membership.ruleSwitch.live.find(({ name }) => name === member);
+    if (isUrgent(state, previous)) voting.wake();
   }
+}
+
+/** Reports whether a member's new state can turn the rule on or off, or change who mines. */
+function isUrgent(state: MemberState, previous: MemberState | undefined): boolean {
+  if (previous === undefined) return true;
+  const endsWarmUp = !state.isRuleOn && previous.hasBacklog && !state.hasBacklog;
+  return (
+    endsWarmUp || (['digest', 'canVote', 'mines', 'isRuleOn'] as const).some((key) => state[key] !== previous[key])
+  );
 }
 
 function send(peers: Iterable<Peer>, content: Partial<BodyOf<'presence'>>): void {
