@@ -95,7 +95,7 @@ export class Culprit {
       if (parent === undefined || voting.rule.proposer !== this.name || proposal?.parent.hash === parent.hash) return;
       if (this.pendingAfter(parent).length === 0) return;
       proposal = { parent, hash: make(parent).hash };
-      voting.wake();
+      voting.review();
     });
   }
 

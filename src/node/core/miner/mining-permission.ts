@@ -11,8 +11,11 @@ export interface MiningPermission {
   readonly role: MiningRole;
   /** Whether it is too soon after the previous block for automatic mining. */
   readonly isPausing: boolean;
-  /** @param hasReason whether automatic mining would run if it were not pausing. */
-  update(hasReason: boolean): void;
+  /**
+   * @param mayMine whether the settings allow automatic mining.
+   * @param hasReason whether automatic mining would run if it were not pausing.
+   */
+  update(mayMine: boolean, hasReason: boolean): void;
   onTip(change: TipChange): void;
   /** Called when this node starts to mine entries automatically. */
   onMiningEntries(): void;

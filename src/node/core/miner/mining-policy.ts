@@ -115,7 +115,7 @@ export class MiningPolicy {
     this.#tie.update();
     this.#settling.update();
     this.#othersEntries.update();
-    this.permission.update(this.#automaticReason !== undefined);
+    this.permission.update(this.#mayMineAutomatically(), this.#automaticReason !== undefined);
   }
 
   /** Resets the delays for a new tip. A condition that still applies at the next update starts a new delay. */

@@ -7,8 +7,11 @@ import type { Peer } from './link/peer.js';
 export interface BlockPolicy {
   /** Returns the condition under which the peer's chain is worth a sync. */
   syncWith(peer: Peer): 'never' | 'if not behind' | 'whatever its work';
-  /** Returns how many blocks to fetch from the start of a branch of valid headers. */
-  wantedLength(branch: readonly BlockNode[]): number;
+  /**
+   * Returns how many blocks to fetch from the start of a branch of valid headers.
+   * @param isWhole whether the branch reaches the peer's tip.
+   */
+  wantedLength(branch: readonly BlockNode[], isWhole: boolean): number;
   /** Reports whether to process a block that arrived outside a sync. Its header is valid. */
   admits(peer: Peer, hash: Hash, header: BlockHeader): boolean;
   /** Called before an admitted block is stored, or kept as an orphan. */

@@ -7,7 +7,6 @@ import type { ChainService } from '../../core/chain/chain.service.js';
 import type { BlockPolicy } from '../../core/peers/block-policy.js';
 import type { Peer } from '../../core/peers/link/peer.js';
 import type { Membership } from '../membership.js';
-import { timelinessOf } from '../proposer/timeliness.js';
 import { BlockAllowance } from './block-allowance.js';
 import type { Links } from './links.js';
 
@@ -46,14 +45,14 @@ export class BlockAdmission implements BlockPolicy {
     return peer.supports('finality') ? 'whatever its work' : 'if not behind';
   }
 
-  wantedLength(branch: readonly BlockNode[]): number {
+  wantedLength(branch: readonly BlockNode[], isWhole: boolean): number {
     const [first] = branch;
     this.#noteNamed();
     const toNamed = branch.findLastIndex(({ hash }) => this.#named.has(hash)) + 1;
     if (first?.parent === undefined || this.#isRival(first.parent)) return toNamed;
     if (!this.#deps.membership.ruleSwitch.isOn) return branch.length;
     // One sync fetches a limited number of headers, so a node that is far behind does not reach the named block.
-    return Math.max(toNamed, this.#vouchedHeight - first.height + 1);
+    return isWhole ? toNamed : Math.max(toNamed, this.#vouchedHeight - first.height + 1);
   }
 
   admits(peer: Peer, hash: Hash, header: BlockHeader): boolean {
@@ -97,12 +96,10 @@ export class BlockAdmission implements BlockPolicy {
   }
 
   #isTolerated(peer: Peer, header: BlockHeader): boolean {
-    const { chain, clock, membership } = this.#deps;
+    const { chain, membership } = this.#deps;
     const parent = chain.node(header.previousHash);
     if (parent !== undefined && this.#isRival(parent)) return false;
-    if (!membership.ruleSwitch.isOn) return true;
-    if (parent !== undefined && timelinessOf(header, parent, chain.params, clock.nowMs()) === 'wrong') return false;
-    return this.#allowance.isLeft(peer);
+    return !membership.ruleSwitch.isOn || this.#allowance.isLeft(peer);
   }
 
   /** Reports whether a new child of `parent` conflicts with the final block. */

@@ -19,7 +19,7 @@ export interface GapRepairDeps extends Pick<ExtensionHost, 'fetchBlocks' | 'peer
   readonly chain: ChainService;
   readonly clock: Clock;
   readonly membership: Membership;
-  readonly requestVotes: (peer: Peer) => void;
+  readonly requestVotes: (peers: readonly Peer[]) => void;
 }
 
 /**
@@ -69,7 +69,8 @@ export class GapRepair {
     const peers = [...this.#deps.peers()].filter((peer) => peer.supports('finality'));
     const peer = peers[this.#turn++ % peers.length];
     if (peer !== undefined && this.#hasGap) {
-      this.#deps.requestVotes(peer);
+      // Once the wait is long, each silent peer in the rotation would add too much to it.
+      this.#deps.requestVotes(this.#waitMs < MAX_WAIT_MS ? [peer] : peers);
       // A large block that was just announced is probably still being verified.
       const isArriving = (hash: Hash): boolean =>
         this.#waitMs === FIRST_WAIT_MS && peers.some(({ announced }) => announced.has(hash));
@@ -87,7 +88,6 @@ export class GapRepair {
     const { tip } = chain;
     if (!membership.ruleSwitch.isOn || !membership.parts.voting.isTipFinal) return;
     for (const peer of peers()) {
-      // A tip that is one block ahead is usually the next proposal, which is on its way.
       if (peer.tip.length <= tip.height + 1 || this.#busy.has(peer) || !admission.hasAllowance(peer)) continue;
       const tips = `${peer.tip.hash} ${tip.hash}`;
       if (this.#requestedAt.get(peer) === tips || chain.node(peer.tip.hash) !== undefined) continue;

@@ -86,7 +86,7 @@ export class HeartbeatGossip {
     membership.presence.noteHeartbeat(key, state, isDirect);
     if (this.#relays.take(key, clock.monotonicMs()) === 0) send(links.beyond(peer), { heartbeat });
     const previous = membership.ruleSwitch.live.find(({ name }) => name === member);
-    if (isUrgent(state, previous)) voting.wake();
+    if (isUrgent(state, previous)) voting.review();
   }
 }
 

@@ -46,7 +46,7 @@ export class MemberExtension implements PeerExtension {
     this.#repair = new GapRepair({
       ...deps,
       admission: this.blocks,
-      requestVotes: (peer) => this.#votes.request([peer]),
+      requestVotes: (peers) => this.#votes.request(peers),
     });
   }
 

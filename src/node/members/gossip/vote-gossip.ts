@@ -12,8 +12,10 @@ import {
   type SignedVote,
 } from '../../../consensus/vote.js';
 import { BoundedMap } from '../../base/common/bounded-map.js';
+import type { Clock } from '../../base/common/clock.js';
 import type { EventSource } from '../../base/common/event-hub.js';
 import type { Random } from '../../base/common/random.js';
+import { RateLimiter } from '../../base/common/token-bucket.js';
 import type { SignedLog } from '../log/signed-log.js';
 import type { MembersEventMap } from '../members.events.js';
 import type { Membership } from '../membership.js';
@@ -53,6 +55,11 @@ const MAX_SIGNATURES = 200;
  * the same member's next vote has replaced the original.
  */
 const MAX_CHECKED_VOTES = 1_000;
+/**
+ * How many votes of one member for distant rounds are relayed. A faulty member can sign any number of them, and would
+ * otherwise use up this node's budget at other peers.
+ */
+const DISTANT_VOTES_PER_SECOND = 10;
 const MAX_NOTE_CHARS = 32_768;
 /**
  * Limit on the combined text of all member-list versions in one message: about 2,000 versions with five members each.
@@ -60,6 +67,7 @@ const MAX_NOTE_CHARS = 32_768;
 const MAX_VERSIONS_CHARS = 1_500_000;
 
 export interface VoteGossipDeps extends Pick<ExtensionHost, 'considerSync' | 'peers'> {
+  readonly clock: Clock;
   readonly links: Links;
   readonly membership: Membership;
   readonly events: EventSource<MembersEventMap>;
@@ -76,6 +84,7 @@ export class VoteGossip {
   readonly #requestedFor = new WeakMap<Peer, string>();
   /** Verified votes, keyed by version id and signature. */
   readonly #checked = new BoundedMap<string, SignedVote>(MAX_CHECKED_VOTES);
+  readonly #distantVotes = new RateLimiter(DISTANT_VOTES_PER_SECOND);
   #unsubscribe: (() => void)[] = [];
 
   constructor(deps: VoteGossipDeps) {
@@ -87,7 +96,10 @@ export class VoteGossip {
     signedLog.onSigned = (note) => this.#sendAll(peers(), { ...this.#emptyMessage, checkpoints: [note] });
     membership.migration.oldPeers = () => [...peers()].filter(isOld).map(({ nodeId }) => nodeId);
     this.#unsubscribe = [
-      events.on('votes', (votes) => this.#sendAll(peers(), this.#messageOf(membership.version.id, votes))),
+      // A sole member can make many blocks final in one step, but peers need only its latest votes.
+      events.on('votes', (votes) =>
+        this.#sendAll(peers(), this.#messageOf(membership.version.id, votes.slice(-this.#maxVotes))),
+      ),
       events.on('claim', (claim) => this.#sendAll(peers(), { ...this.#emptyMessage, claim: encodeClaim(claim) })),
       events.on('overdue', () => this.request(peers())),
       events.on('version', ({ after }) => {
@@ -143,11 +155,11 @@ export class VoteGossip {
   }
 
   /**
-   * Returns the votes that are new to this node.
+   * Returns the new votes that should be relayed.
    * @throws WireError
    */
   #acceptVotes(peer: Peer, votes: readonly Vote[]): readonly SignedVote[] {
-    const { membership } = this.#deps;
+    const { clock, membership } = this.#deps;
     if (membership.needsConfirmation) return [];
     // While we are on version 0 of the member list, an honest peer may have a longer list and hence more votes than we
     // allow. Ignore such a message instead of penalising the peer.
@@ -158,8 +170,9 @@ export class VoteGossip {
     const unseen = voting.accept(votes.flatMap((vote) => this.#check(peer, vote) ?? []));
     // Refund only votes up to one round past the last certified round. A member can sign any number of votes for later
     // rounds, so refunding those would let it flood us for free.
-    peer.budget.refund(SIGNATURE_COST * unseen.filter(({ round }) => round <= voting.certifiedRound + 1).length);
-    return unseen;
+    const isNear = ({ round }: SignedVote): boolean => round <= voting.certifiedRound + 1;
+    peer.budget.refund(SIGNATURE_COST * unseen.filter(isNear).length);
+    return unseen.filter((vote) => isNear(vote) || this.#distantVotes.take(vote.member, clock.monotonicMs()) === 0);
   }
 
   /**

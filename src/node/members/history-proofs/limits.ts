@@ -17,6 +17,6 @@ export const MAX_UNFINAL_REQUESTS = REQUEST_RATE.burst;
 export const MAX_OPEN_REQUESTS = ANSWER_RATE.burst;
 /**
  * Requests that are further below the final block get no new statements. This bounds what a node reads after a restart.
- * At the highest sustained rate of six blocks per second, it is one hour.
+ * It is one hour at six blocks per second, and four and a half minutes at 80 fast blocks per second.
  */
 export const MAX_REQUEST_AGE_BLOCKS = 21_600;

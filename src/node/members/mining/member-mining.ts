@@ -77,10 +77,12 @@ export class MemberMining implements MiningPermission {
     return this.#pace.name === 'pausing' || this.#mustWait;
   }
 
-  update(hasReason: boolean): void {
+  update(mayMine: boolean, hasReason: boolean): void {
     const { role } = this;
     this.#seen = { role, mustWait: this.#mustWait };
-    this.#takeover.set(role === 'standby' && !this.#options.membership.ruleSwitch.isOn ? this.#takeoverMs : Infinity);
+    this.#takeover.set(
+      mayMine && role === 'standby' && !this.#options.membership.ruleSwitch.isOn ? this.#takeoverMs : Infinity,
+    );
     if (!hasReason) return this.#setPace({ name: 'undecided' });
     // A search that has started is not interrupted.
     if (this.#pace.name === 'free') return;

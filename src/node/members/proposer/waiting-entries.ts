@@ -42,14 +42,7 @@ export class WaitingEntries {
 
   /** Reports whether entries wait for a block after `block`, which must be on the active chain. */
   existAfter(block: BlockNode): boolean {
-    const { chain, mempool } = this;
-    if (mempool.size > 0 || mempool.isReconciling) return true;
-    for (let height = block.height + 1; height <= block.height + SEARCHED_BLOCKS; height++) {
-      const later = chain.nodeAt(height);
-      if (later === undefined) break;
-      if (this.loadOf(later) !== 'empty') return true;
-    }
-    return false;
+    return this.mempool.size > 0 || this.mempool.isReconciling || this.#lastWithEntries(block) !== undefined;
   }
 
   /** @throws BlockDamagedError */
@@ -72,8 +65,24 @@ export class WaitingEntries {
 
   /** Reports whether the branch that ends at `block` lacks an entry that was already waiting at `cutoffMs`. */
   isOneOmitted(block: BlockNode, cutoffMs: number): boolean {
-    if (!this.#isWatchedOmitted(block, cutoffMs)) this.update();
+    if (this.#isWatchedOmitted(block, cutoffMs)) return true;
+    this.update();
+    // A proposer can put an entry at the end of a long branch, and propose that branch slowly.
+    const later = this.#lastWithEntries(block);
+    const transactions = later && this.chain.transactionsOf(later);
+    const [, first] = [transactions?.next(), transactions?.next()];
+    if (first?.done === false) this.#note(first.value.id, this.clock.monotonicMs());
     return this.#isWatchedOmitted(block, cutoffMs);
+  }
+
+  /** Returns the highest block with entries among the active blocks that are higher than `block`. */
+  #lastWithEntries(block: BlockNode): BlockNode | undefined {
+    const { chain } = this;
+    for (let height = Math.min(chain.tip.height, block.height + SEARCHED_BLOCKS); height > block.height; height--) {
+      const later = chain.nodeAt(height);
+      if (later !== undefined && this.loadOf(later) !== 'empty') return later;
+    }
+    return undefined;
   }
 
   #isWatchedOmitted(block: BlockNode, cutoffMs: number): boolean {

@@ -254,12 +254,7 @@ export class Voting {
     this.#ruleDeadline.cancel();
   }
 
-  /** Call this when a heartbeat has arrived. */
-  wake(): void {
-    this.#run();
-  }
-
-  /** Call this periodically, because heartbeats expire, and time changes which blocks the proposer rule accepts. */
+  /** Call this after news in a heartbeat. Also call it periodically, because heartbeats expire and blocks grow too old. */
   review(): void {
     this.#isTipDue = this.#deps.ruleSwitch.isOn;
     this.#run();

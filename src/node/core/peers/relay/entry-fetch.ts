@@ -80,7 +80,8 @@ export class EntryFetch {
       const response = await peer.session.request(request, 'transactions', RESPONSE_TIMEOUT_MS);
       const { transactions, tip, isReturning } = response;
       // The response omits entries that the peer has mined since it listed them.
-      if (isReturning === true || (tip !== undefined && !(await covered.reach(peer, decodeTip(tip))))) return false;
+      const mayLeaveGap = transactions.length < wanted.length && tip !== undefined;
+      if (isReturning === true || (mayLeaveGap && !(await covered.reach(peer, decodeTip(tip))))) return false;
       const unanswered = new Set(wanted);
       await intake.accept(peer, requestedIn(response, unanswered), tip === undefined ? 'drop' : 'wait');
       const bytes = transactions.reduce((sum, { raw }) => sum + raw.length, 0);

@@ -126,7 +126,7 @@ export class SyncRun {
     });
     this.#checkClaim(claimed, headers);
     if (headers.nodes.length === 0 || this.#stopped) return 'failed';
-    const branch = headers.nodes.slice(0, ports.policy().wantedLength(headers.nodes));
+    const branch = headers.nodes.slice(0, ports.policy().wantedLength(headers.nodes, headers.end === 'whole'));
     const [first, end] = [branch[0], branch.at(-1)];
     if (first === undefined || end === undefined) return 'declined';
     if (end.chainWork < chain.tip.chainWork && ports.policy().syncWith(peer) !== 'whatever its work') return 'failed';
