@@ -4,7 +4,7 @@ import { json } from 'node:stream/consumers';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import './verify-once.mjs';
 
-const { output, trouble, variant, seeds, sources } = await json(process.stdin);
+const { output, trouble, variant, proposer, isRuleOff, seeds, sources } = await json(process.stdin);
 
 // The fault exists only in this process, so all mutants can run from one compiled copy at the same time.
 registerHooks({
@@ -18,7 +18,16 @@ const load = (file) => import(pathToFileURL(`${output}/test/sim/${file}`).href);
 const { playScenario } = await load('scenario.js');
 const { votingWith } = await load('voting.js');
 const { membershipWith } = await load('membership/scenario.js');
-const scenario = variant === undefined ? votingWith([trouble]) : membershipWith([variant]);
+const { CASES, proposerCase } = await load('proposer/cases.js');
+const { withRuleOff } = await load('proposer/rule-off.js');
+const { proposerWith } = await load('proposer/scenario.js');
+
+function chooseScenario() {
+  if (proposer !== undefined) return proposer in CASES ? proposerCase(proposer) : proposerWith([proposer]);
+  return variant === undefined ? votingWith([trouble]) : membershipWith([variant]);
+}
+
+const scenario = isRuleOff ? withRuleOff(chooseScenario()) : chooseScenario();
 
 for (const seed of seeds) {
   try {

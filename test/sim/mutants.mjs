@@ -1,4 +1,4 @@
-// Breaks one voting or membership rule at a time, and checks that the simulator notices.
+// Breaks one rule of voting, membership or proposing at a time, and checks that the simulator notices.
 import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -20,7 +20,8 @@ const GOSSIP = 'src/node/members/gossip/vote-gossip.js';
 const ONLY_FINAL = [/this.#final,\s+this.#certified\s+\]/, 'this.#final]'];
 const QUORUM = /members > 3 && .* \? 2 : 1/;
 
-// `trouble` selects a variant of the scenario `members`, and `variant` one of `membership`. A change may name its own file.
+// `trouble` selects a variant of the scenario `members`, `variant` one of `membership`, and `proposer` a fault or case in
+// the folder proposer. `isRuleOff` keeps the proposer rule off. A change may name its own file.
 const MUTANTS = [
   {
     fault: 'commits after it has prepared in a later round',
@@ -28,16 +29,25 @@ const MUTANTS = [
   },
   {
     fault: 'prepares a block that does not extend the certified block',
-    changes: [ONLY_FINAL, ['|| !this.#keepsLocks(tip)', '']],
+    isRuleOff: true,
+    changes: [ONLY_FINAL, ['!this.#follows(this.#certified.hash)', 'false'], [' && this.#keepsLocks(block)', '']],
   },
-  { fault: 'ignores the certified block in fork choice', changes: [ONLY_FINAL] },
+  { fault: 'ignores the certified block in fork choice', isRuleOff: true, changes: [ONLY_FINAL] },
   { fault: 'prepares twice in a round', changes: [['Math.max(last + 1, decided + 1, open)', 'decided + 1']] },
   { fault: 'treats a prepared block as final', changes: [["if (kind === 'commit')", '']] },
   { fault: 'half of the members are a quorum', changes: [[QUORUM, 'members % 2']] },
   { fault: 'more than half of 5 or 7 are a quorum', changes: [[QUORUM, '1']] },
-  { fault: 'an isolated member advances rounds alone', changes: [['isOverdue && reached === last', 'isOverdue']] },
-  { fault: 'first seen wins a tie', changes: [['one.hash < other.hash', 'false']] },
-  { fault: 'each member votes for its own tip', changes: [['return choice.hash', 'return chain.tip.hash']] },
+  {
+    fault: 'an isolated member advances rounds alone',
+    isRuleOff: true,
+    changes: [['isOverdue && reached === last', 'isOverdue']],
+  },
+  { fault: 'first seen wins a tie', isRuleOff: true, changes: [['one.hash < other.hash', 'false']] },
+  {
+    fault: 'each member votes for its own tip',
+    isRuleOff: true,
+    changes: [['return choice.hash', 'return chain.tip.hash']],
+  },
   {
     fault: 'sends votes before saving them',
     file: `${MEMBERS}/record/signing-gate.js`,
@@ -143,6 +153,152 @@ const MUTANTS = [
     variant: 'mixed releases',
     changes: [['this.#isOvertakenBy(response)', 'false']],
   },
+  {
+    fault: 'work chooses the tip although the rule is on',
+    file: `${MEMBERS}/voting/fork-rule.js`,
+    proposer: 'outmining without a key',
+    changes: [['lead === 0 ?', 'true ?']],
+  },
+  {
+    fault: 'stores rivals of the final block',
+    file: `${MEMBERS}/gossip/block-admission.js`,
+    proposer: 'outmining without a key',
+    changes: [['parent !== undefined && this.#isRival(parent)', 'false']],
+  },
+  {
+    fault: 'no allowance for unproposed blocks',
+    file: `${MEMBERS}/gossip/block-allowance.js`,
+    proposer: 'outmining without a key',
+    changes: [['.debt < MAX_DEBT', '.debt < Infinity']],
+  },
+  {
+    fault: 'no refund for final blocks',
+    file: `${MEMBERS}/gossip/block-allowance.js`,
+    proposer: 'a follower mines 100 blocks on request',
+    changes: [['charge === undefined', 'true']],
+  },
+  {
+    fault: 'nobody asks for what a sender left out',
+    file: `${MEMBERS}/gossip/gap-repair.js`,
+    proposer: 'a node asks for what a sender left out',
+    changes: [['if (this.#hasGap) this.#timer', 'if (false) this.#timer']],
+  },
+  {
+    fault: 'a proposer may leave an entry out for ever',
+    file: `${MEMBERS}/proposer/proposer-rule.js`,
+    proposer: 'censoring',
+    changes: [['this.#omitsEntry(block, round, base);', 'false;']],
+  },
+  {
+    fault: 'the time for an omission restarts without a certificate',
+    file: `${MEMBERS}/proposer/proposer-rule.js`,
+    proposer: 'censoring with hidden votes',
+    changes: [
+      [
+        'if (round !== this.#waiting.value)',
+        'if (base && termOf(round, base) !== this.#term.value) this.#term = { ...this.#term, sinceMs: this.#deps.clock.monotonicMs() }; $&',
+      ],
+    ],
+  },
+  {
+    fault: 'an unproposed block restarts the wait of an entry',
+    file: `${MEMBERS}/proposer/waiting-entries.js`,
+    proposer: 'censoring with unproposed blocks',
+    changes: [
+      ['this.#sinceMs.get(id) ?? latestMs', 'latestMs'],
+      ['sinceMs < (this.#watched?.sinceMs ?? Infinity)', 'true'],
+    ],
+  },
+  {
+    fault: 'waits for a proposal for ever',
+    file: `${MEMBERS}/proposer/proposer-rule.js`,
+    proposer: 'silent',
+    changes: [['excuse === undefined ? this.#timeoutMs : 0', 'Infinity']],
+  },
+  {
+    fault: 'no upper limit for block time',
+    file: `${MEMBERS}/proposer/timeliness.js`,
+    proposer: 'postdating',
+    changes: [['Math.abs(aheadMs)', '-aheadMs']],
+  },
+  {
+    fault: 'no lower limit for block time',
+    file: `${MEMBERS}/proposer/timeliness.js`,
+    proposer: 'backdating',
+    changes: [['Math.abs(aheadMs)', 'aheadMs']],
+  },
+  {
+    fault: 'refuses the earliest valid time',
+    file: `${MEMBERS}/proposer/timeliness.js`,
+    proposer: 'a chain that is dated far ahead keeps growing',
+    changes: [["? 'forced'", "? 'wrong'"]],
+  },
+  {
+    fault: 'accepts a proposal of several blocks',
+    file: `${MEMBERS}/proposer/proposer-rule.js`,
+    proposer: 'forcing timeouts',
+    changes: [['block.parent?.hash !== base.block.hash ||', 'block.height <= base.block.height ||']],
+  },
+  {
+    fault: 'the role moves in every round',
+    file: `${MEMBERS}/proposer/terms.js`,
+    proposer: 'none',
+    changes: [['round - base.block.height', 'round']],
+  },
+  {
+    fault: 'the timer runs in an idle network',
+    file: `${MEMBERS}/proposer/proposer-rule.js`,
+    proposer: 'none',
+    changes: [['!hasEntries && this.#isIdle(round, base)', 'false']],
+  },
+  {
+    fault: 'the rule needs all members',
+    file: `${MEMBERS}/proposer/rule-switch.js`,
+    proposer: 'killed',
+    changes: [['clocks.length < quorum', 'clocks.length < members.length']],
+  },
+  {
+    fault: 'clocks are not compared',
+    file: `${MEMBERS}/proposer/rule-switch.js`,
+    proposer: 'clocks 30 minutes apart turn the rule off',
+    changes: [['lowest + CLOCK_SPREAD_MS', 'Infinity']],
+  },
+  {
+    fault: 'no warm-up',
+    file: `${MEMBERS}/proposer/rule-switch.js`,
+    proposer: 'blocks from a time without a quorum become final',
+    changes: [['return hasBacklog &&', 'return false &&']],
+  },
+  {
+    fault: 'every node warms up alone',
+    file: `${MEMBERS}/proposer/rule-switch.js`,
+    proposer: 'a new node does not warm up while the rule is on',
+    changes: [['this.isOn || this.#live.some(', 'this.isOn || [].some(']],
+  },
+  {
+    fault: 'heartbeats never expire',
+    file: `${MEMBERS}/voting/presence.js`,
+    proposer: 'blocks from a time without a quorum become final',
+    changes: [['heard === undefined || this.#ageMs(heard) >= HEARTBEAT_LIFE_MS', 'heard === undefined']],
+  },
+  {
+    fault: 'relays to nobody',
+    file: `${MEMBERS}/gossip/links.js`,
+    proposer: 'members in a line',
+    changes: [['!this.areLinked(peer, sender)', 'false']],
+  },
+  {
+    fault: 'relays votes to everybody',
+    file: `${MEMBERS}/gossip/links.js`,
+    proposer: 'votes and blocks travel once',
+    changes: [['!this.areLinked(peer, sender)', 'true']],
+  },
+  {
+    fault: 'relays blocks to everybody',
+    file: `${MEMBERS}/gossip/block-admission.js`,
+    proposer: 'votes and blocks travel once',
+    changes: [['this.#deps.links.areLinked(to, sender)', 'false']],
+  },
 ];
 
 /** Returns the compiled files that a mutant changes, as a map from path to new text. */
@@ -158,16 +314,16 @@ function mutate({ fault, changes, file = CORE }) {
 }
 
 /** Plays the seeds in a new process. Resolves with the `seed` and `message` of the first failure, or with undefined. */
-async function play({ trouble = 'none', variant }, seeds, sources) {
+async function play({ trouble = 'none', variant, proposer, isRuleOff }, seeds, sources) {
   const running = promisify(execFile)(process.execPath, [join(import.meta.dirname, 'mutants-play.mjs')]);
-  running.child.stdin.end(JSON.stringify({ output, trouble, variant, seeds, sources }));
+  running.child.stdin.end(JSON.stringify({ output, trouble, variant, proposer, isRuleOff, seeds, sources }));
   const { stdout } = await running;
   return stdout === '' ? undefined : JSON.parse(stdout);
 }
 
 /** Plays a seed without any fault. Mutants with the same scenario and seed share the run. */
 function playUnchanged(mutant, seed) {
-  const key = [mutant.trouble, mutant.variant, seed].join();
+  const key = [mutant.trouble, mutant.variant, mutant.proposer, mutant.isRuleOff, seed].join();
   if (!unchangedRuns.has(key)) unchangedRuns.set(key, play(mutant, [seed], {}));
   return unchangedRuns.get(key);
 }

@@ -11,7 +11,7 @@ it.each(FAULT_NAMES)('entries become final in time despite one faulty party: %s'
   await expect(playScenario(proposerWith([fault]), { seed: 1 })).resolves.toMatchObject({ entries: 10 });
 });
 
-it.each(Object.keys(CASES) as CaseName[])('with honest members: %s', async (name) => {
+it.each(Object.keys(CASES) as CaseName[])('special case: %s', async (name) => {
   await expect(playScenario(proposerCase(name), { seed: 1 })).resolves.toBeDefined();
 });
 

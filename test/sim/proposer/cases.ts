@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { HEADER_BYTES } from '../../../src/consensus/header.js';
 import { hexOf } from '../../../src/node/members/gossip/vote-codec.js';
 import type { Scenario } from '../scenario.js';
+import { isVoteOrBlock } from './faults.js';
 import { MemberNetwork, membersOf, nameOf } from './network.js';
 import { checkIdle, checkNoPenalty } from './scenario.js';
 
@@ -14,7 +15,7 @@ function stopMining({ net }: MemberNetwork, names: readonly string[]): void {
     miner.setSettings({ ...miner.settings, autoMine: false });
 }
 
-/** Situations in which all nodes are honest. */
+/** Situations other than the faults in faults.ts. */
 export const CASES = {
   async 'members in a line'(network) {
     const { net, members, follower } = network;
@@ -55,6 +56,15 @@ export const CASES = {
     assert.ok(repeated.length === 0, `arrived more than once: ${repeated.join(', ')}`);
     assert.equal([...copies.keys()].filter((what) => what.startsWith('block')).length, 5 * 4);
     assert.ok(copies.size > 5 * 4 * 6, 'too few votes were counted');
+  },
+
+  async 'a node asks for what a sender left out'(network) {
+    const { net, follower, proposer, successors } = network;
+    await net.remove(successors[0]!);
+    const isLeftOut = (from: string, to: string): boolean => from === proposer && to === follower;
+    network.tap = (body, from, to) => (isLeftOut(from, to) && isVoteOrBlock(body) ? undefined : body);
+    for (const name of successors.slice(1)) await network.write(name, 900);
+    network.tap = undefined;
   },
 
   async 'a follower mines 100 blocks on request'(network) {

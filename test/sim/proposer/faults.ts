@@ -29,7 +29,8 @@ export interface Fault {
   start(culprit: Culprit): unknown;
 }
 
-const isVoteOrBlock = ({ $case }: Body): boolean => ['votes', 'newBlock', 'newCompactBlock', 'blocks'].includes($case);
+export const isVoteOrBlock = ({ $case }: Body): boolean =>
+  ['votes', 'newBlock', 'newCompactBlock', 'blocks'].includes($case);
 
 /** Announces empty blocks faster than any honest miner, on the certified block and on a rival of the final block. */
 function outmine(culprit: Culprit): void {
@@ -80,8 +81,8 @@ function serveSlowly(culprit: Culprit): void {
   culprit.onRemove(() => attacker.end());
 }
 
-function censor(culprit: Culprit): void {
-  culprit.propose(200, (parent) => culprit.publish(parent, [culprit.newEntry()]));
+function censor(culprit: Culprit, intervalMs = 200): void {
+  culprit.propose(intervalMs, (parent) => culprit.publish(parent, [culprit.newEntry()]));
 }
 
 /** Proposes one block to some nodes and another to the rest, and commits accordingly. */
@@ -160,7 +161,7 @@ export const FAULTS = {
   'censoring with hidden votes': {
     start: (culprit) => {
       const others = culprit.network.members.filter((member) => member !== culprit.name);
-      censor(culprit);
+      censor(culprit, 50);
       // A member that misses a round takes another member for the proposer for a moment.
       culprit.tamper((body, to) => {
         const round = (body.$case === 'votes' && body.value.votes.at(-1)?.round) || 1;
