@@ -4,7 +4,7 @@ import { json } from 'node:stream/consumers';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import './verify-once.mjs';
 
-const { output, trouble, variant, proposer, isRuleOff, seeds, sources } = await json(process.stdin);
+const { output, trouble, variant, proposer, isRuleOff, nodes, seeds, sources } = await json(process.stdin);
 
 // The fault exists only in this process, so all mutants can run from one compiled copy at the same time.
 registerHooks({
@@ -31,7 +31,7 @@ const scenario = isRuleOff ? withRuleOff(chooseScenario()) : chooseScenario();
 
 for (const seed of seeds) {
   try {
-    await playScenario(scenario, { seed, nodes: 5 });
+    await playScenario(scenario, { seed, nodes });
   } catch (error) {
     console.log(JSON.stringify({ seed, message: error.message.split('\n', 2).join(' ').slice(0, 200) }));
     break;

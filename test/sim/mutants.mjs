@@ -87,6 +87,8 @@ const MUTANTS = [
     fault: 'gate 4: votes after a contradiction',
     file: `${MEMBERS}/record/signing-gate.js`,
     trouble: 'twin',
+    // Only three members can be split by one that equivocates.
+    nodes: 3,
     changes: [[' && contradiction === undefined', '']],
   },
   {
@@ -99,6 +101,7 @@ const MUTANTS = [
     fault: 'no handover: votes past the handover block',
     file: `${MEMBERS}/voting/fork-rule.js`,
     variant: 'none',
+    isRuleOff: true,
     changes: [
       ['scan.position ?? chain.genesis', 'chain.tip'],
       [
@@ -314,16 +317,16 @@ function mutate({ fault, changes, file = CORE }) {
 }
 
 /** Plays the seeds in a new process. Resolves with the `seed` and `message` of the first failure, or with undefined. */
-async function play({ trouble = 'none', variant, proposer, isRuleOff }, seeds, sources) {
+async function play({ trouble = 'none', variant, proposer, isRuleOff, nodes = 5 }, seeds, sources) {
   const running = promisify(execFile)(process.execPath, [join(import.meta.dirname, 'mutants-play.mjs')]);
-  running.child.stdin.end(JSON.stringify({ output, trouble, variant, proposer, isRuleOff, seeds, sources }));
+  running.child.stdin.end(JSON.stringify({ output, trouble, variant, proposer, isRuleOff, nodes, seeds, sources }));
   const { stdout } = await running;
   return stdout === '' ? undefined : JSON.parse(stdout);
 }
 
 /** Plays a seed without any fault. Mutants with the same scenario and seed share the run. */
 function playUnchanged(mutant, seed) {
-  const key = [mutant.trouble, mutant.variant, mutant.proposer, mutant.isRuleOff, seed].join();
+  const key = [mutant.trouble, mutant.variant, mutant.proposer, mutant.isRuleOff, mutant.nodes, seed].join();
   if (!unchangedRuns.has(key)) unchangedRuns.set(key, play(mutant, [seed], {}));
   return unchangedRuns.get(key);
 }
