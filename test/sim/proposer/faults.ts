@@ -91,7 +91,7 @@ function equivocate(culprit: Culprit): void {
   const key = readOwnKey(keyFileOf(testKey(name))) as OwnKey;
   const twins = new Map<Hash, Hash>();
   const others = network.members.filter((member) => member !== name);
-  const misled = others.slice(0, 1 + dice.below(others.length - 1));
+  const misled = new Set(others.slice(0, 1 + dice.below(others.length - 1)));
   network.net.equivocators.add(name);
   culprit.propose(50, (parent) => {
     const block = culprit.publish(parent, culprit.pendingAfter(parent));
@@ -99,7 +99,7 @@ function equivocate(culprit: Culprit): void {
     return block;
   });
   culprit.tamper((body, to) => {
-    if (body.$case !== 'votes' || !misled.includes(to)) return body;
+    if (body.$case !== 'votes' || !misled.has(to)) return body;
     const votes = body.value.votes.map((encoded) => {
       const vote = decodeVote(encoded);
       const hash = vote.key === hexOf(testKey(name).publicKey) ? twins.get(vote.hash) : undefined;
@@ -173,8 +173,8 @@ export const FAULTS = {
   'partial sends': {
     start: (culprit) => {
       const others = culprit.network.members.filter((member) => member !== culprit.name);
-      const reached = others.slice(culprit.dice.below(others.length - 1) + 1);
-      culprit.tamper((body, to) => (isVoteOrBlock(body) && !reached.includes(to) ? undefined : body));
+      const reached = new Set(others.slice(culprit.dice.below(others.length - 1) + 1));
+      culprit.tamper((body, to) => (isVoteOrBlock(body) && !reached.has(to) ? undefined : body));
     },
   },
   'fast clock': {

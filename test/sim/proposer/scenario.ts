@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { Registry } from 'prom-client';
 import { REGISTRY } from '../../../src/node/base/common/injection-keys.js';
 import type { Node } from '../../../src/node/node.js';
 import type { SimNetwork } from '../../support/sim-network.js';
@@ -95,7 +96,7 @@ function watchBlocks(net: SimNetwork, node: Node): void {
     if (Math.abs(time * 1000 - net.clock.nowMs()) > MAX_MISDATING_MS) report(`made the misdated block ${height} final`);
   });
   chain.events.on('block', ({ outcome }) => {
-    if (!('node' in outcome) || outcome.kind === 'duplicate' || chain.isActive(outcome.node)) return;
+    if (!('node' in outcome) || chain.isActive(outcome.node)) return;
     if (!chain.contains(outcome.node, chain.finalBlock!)) report('stored a rival of its final block');
   });
 }
@@ -129,7 +130,7 @@ async function checkNode(node: Node): Promise<void> {
 
 /** None of the faults breaks a rule of the peer protocol, so any penalty is unjust. */
 export async function checkNoPenalty(node: Node): Promise<void> {
-  const { values } = await node.app.get(REGISTRY).getSingleMetric('minichain_peer_misbehaviour_total')!.get();
+  const { values } = await node.app.get<Registry>(REGISTRY).getSingleMetric('minichain_peer_misbehaviour_total')!.get();
   const codes = values.filter(({ value }) => value > 0).map(({ labels }) => labels.code);
   assert.ok(codes.length === 0, `${nameOf(node)} penalised a peer for ${codes.join(', ')}`);
 }
