@@ -108,3 +108,97 @@ describe('status --wait while the node starts', () => {
     expect(await run(['status', '--wait', '--url', url])).toMatchObject({ code: 1, out: '' });
   });
 });
+
+describe('status in a network with a proposer', () => {
+  type Member = NonNullable<Status['memberStates']>[number];
+  const AT = '2026-12-01T14:02:03.456Z';
+  const SILENT = { canVote: null, finalHeight: null, clockAheadSeconds: null, release: null };
+  const ON = { isOn: true, proposer: 'bolt', summary: 'bolt' };
+
+  const member = (name: string, fields: Partial<Member> = {}): Member => ({
+    name,
+    isOwn: false,
+    lastSeen: AT,
+    missingSince: null,
+    hasSameList: true,
+    hasFinalBlock: true,
+    canVote: true,
+    finalHeight: 9,
+    clockAheadSeconds: 0,
+    release: '0.4.0',
+    lastVoteRound: 1204,
+    lostRole: null,
+    evidence: null,
+    ...fields,
+  });
+
+  async function show(fields: Partial<Status>): Promise<string> {
+    const url = await serve({ 'GET /status': () => ({ body: { ...STATUS, ...fields } }) });
+    const { code, out } = await run(['status', '--url', url], { width: 80 });
+    expect(code).toBe(0);
+    expect(out.split('\n').filter((line) => line.length > 80)).toEqual([]);
+    return out;
+  }
+
+  it('shows the proposer, and the state, last vote and clock of each member', async () => {
+    const memberStates = [
+      member('acme', { isOwn: true }),
+      member('bolt', { clockAheadSeconds: -1 }),
+      member('corp', { clockAheadSeconds: 5400 }),
+      member('dora', { canVote: false, clockAheadSeconds: -7, lastVoteRound: null }),
+      member('echo', { ...SILENT, missingSince: AT, lastVoteRound: 17 }),
+      member('fern', SILENT),
+      member('gale', { ...SILENT, hasSameList: false }),
+      member('hill', { ...SILENT, lastSeen: null, hasSameList: null, lastVoteRound: null }),
+    ];
+    const out = await show({ proposerRule: ON, memberStates });
+    expect(out).toMatch(/^proposer +bolt$/m);
+    expect(out.split('\n\n').slice(1)).toEqual([
+      [
+        'member            state          last vote    clock             release',
+        'acme (this node)  votes          round 1,204  -                 0.4.0',
+        'bolt              proposes       round 1,204  agrees            0.4.0',
+        'corp              votes          round 1,204  1 h 30 min ahead  0.4.0',
+        'dora              cannot vote    -            7 s behind        0.4.0',
+        'echo              unreachable    round 17     -                 -',
+        'fern              older release  round 1,204  -                 -',
+        'gale              another list   round 1,204  -                 -',
+        'hill              not heard yet  -            -                 -\n',
+      ].join('\n'),
+    ]);
+  });
+
+  it('says who lost the role and why, the latest first', async () => {
+    const lost = (name: string, at: string): Member =>
+      member(name, { lostRole: { at, reason: 'no-block', text: `${name} lost the role` } });
+    const out = await show({
+      proposerRule: ON,
+      memberStates: [lost('acme', AT), lost('corp', '2026-12-02T08:00:00Z')],
+    });
+    expect(out).toContain('\n\n2026-12-02 08:00:00Z corp lost the role\n2026-12-01 14:02:03Z acme lost the role\n');
+  });
+
+  it('shows the whole reason why the rule is off', async () => {
+    const summary =
+      'the rule is off: it needs 3 members, and corp and dora are unreachable, cannot vote or run an older release';
+    const out = await show({ proposerRule: { isOn: false, proposer: null, summary }, memberStates: [member('acme')] });
+    expect(out.replaceAll('\n', ' ')).toContain(`Proposer: ${summary}`);
+    expect(out).not.toContain('proposes');
+  });
+
+  it('escapes the texts of the node, and shortens long names before it drops the clock', async () => {
+    const text = '\u001b[2J\n';
+    const fields = { release: text.repeat(9), lastVoteRound: 4_000_000_000, clockAheadSeconds: -3599 };
+    const out = await show({
+      proposerRule: { ...ON, summary: text },
+      memberStates: [member(text + 'x'.repeat(99), { ...fields, lostRole: { at: text, reason: 'no-block', text } })],
+    });
+    expect(out).not.toContain('\u001b');
+    expect(out).toMatch(/^\\u\{1b\}\[2J\\nx*… +votes +round 4,000,000,000 +59 min 59 s behind/m);
+  });
+
+  it('shows neither for a node on minichain 0.3', async () => {
+    const out = await show({ voters: ['acme', 'bolt'], members: 'block 9 is final' });
+    expect(out).not.toMatch(/proposer|last vote/i);
+  });
+});

@@ -2,7 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import type { Status } from '../../client/answers.js';
 import { clientCommand, clientOf } from '../ask/client-command.js';
-import { THREE_MEMBERS, describeChanges, describeVoters } from '../output/describe-members.js';
+import {
+  THREE_MEMBERS,
+  describeChanges,
+  describeRoleLosses,
+  describeVoters,
+  memberTable,
+} from '../output/describe-members.js';
 import { describeSync } from '../output/describe-sync.js';
 import { bytes, count, duration, hashRate, pairs, plural, printable, wrapped } from '../output/format.js';
 import { showAnswer, withWatch, type WatchOptions } from '../live/watch-answer.js';
@@ -34,7 +40,8 @@ export function statusCommand(terminal: Terminal): Command {
 }
 
 function showStatus(status: Status, width: number): string {
-  const { peers, mempool, mining, voters, memberList } = status;
+  const { peers, mempool, mining, voters, memberList, proposerRule, memberStates = [] } = status;
+  const proposer = proposerRule && printable(proposerRule.summary, MAX_PROBLEM);
   const upFor = `version ${printable(status.version, 20)}, up ${duration(status.uptimeSeconds * 1000)}`;
   const table = pairs(
     [
@@ -43,6 +50,7 @@ function showStatus(status: Status, width: number): string {
       ['tip', printable(status.tip)],
       ...(status.members === undefined ? [] : [['final', finalText(status)] as const]),
       ...(voters === undefined ? [] : [['members', describeVoters(voters)] as const]),
+      ...(proposer === undefined ? [] : [['proposer', proposer] as const]),
       ...(memberList === undefined ? [] : [['list', listText(memberList)] as const]),
       ['difficulty', String(status.difficulty)],
       ['peers', `${count(peers.connected)} connected, ${count(peers.known)} known`],
@@ -57,14 +65,19 @@ function showStatus(status: Status, width: number): string {
   const problems = (status.problems ?? [])
     .filter((problem) => !isInFinalRow(problem))
     .map((problem) => `Problem: ${printable(problem, MAX_PROBLEM)}`);
-  // A narrow table cuts off the reason why a block is not final, so repeat the whole sentence below it.
+  // A narrow table cuts off the reasons why the rule is off or a block is not final, so repeat them below it.
+  if (proposer !== undefined && !table.includes(`  ${proposer}\n`)) problems.unshift(`Proposer: ${proposer}`);
   if (status.members !== undefined && !table.includes(finalText(status)))
     problems.unshift(`Final: ${finalText(status)}`);
   if (peers.problem) problems.push(`No peers. ${printable(peers.problem, MAX_PROBLEM)}`);
   const changes = describeChanges(memberList?.pending ?? [], memberList?.notes ?? []);
   problems.push(...changes.map((change) => printable(change, MAX_PROBLEM)));
   if (voters?.length === 3) problems.push(THREE_MEMBERS);
-  return [table, ...problems.map((problem) => wrapped(problem, width))].join('\n');
+  const members = memberStates.length === 0 ? '' : memberTable(memberStates, proposerRule?.proposer ?? null, width);
+  const losses = describeRoleLosses(memberStates).map((loss) => wrapped(loss, width));
+  return [table, members, losses.join(''), ...problems.map((problem) => wrapped(problem, width))]
+    .filter(Boolean)
+    .join('\n');
 }
 
 /** Formats the node's summary of finality. If the tip is not final, appends the height of the last final block. */

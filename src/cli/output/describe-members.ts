@@ -1,6 +1,14 @@
+import type { Status } from '../../client/answers.js';
 import { quorumOf } from '../../consensus/finality.js';
 import { list } from '../../common/words.js';
-import { printable, wrapped } from './format.js';
+import { count, duration, moment, nodeName, printable, table, wrapped } from './format.js';
+
+type MemberState = NonNullable<Status['memberStates']>[number];
+
+/** The measured difference includes the delay of a heartbeat, so a smaller one says nothing about the clock. */
+const MIN_CLOCK_DIFFERENCE_SECONDS = 2;
+const MAX_RELEASE_CHARS = 32;
+const MAX_LOSS_CHARS = 200;
 
 /** Warning about the weakness of a network with three members. */
 export const THREE_MEMBERS =
@@ -16,6 +24,44 @@ export function describeVoters(names: readonly string[]): string {
  */
 export function describeChanges(pending: readonly string[], notes: readonly string[]): string[] {
   return [...pending.map((summary) => `Pending: ${summary}`), ...notes.map((note) => `Note: ${note}`)];
+}
+
+/** Formats one row for each member, as the asked node sees it. */
+export function memberTable(members: readonly MemberState[], proposer: string | null, width: number): string {
+  const rows = members.map((member) => [
+    nodeName(member.name) + (member.isOwn ? ' (this node)' : ''),
+    stateOf(member, proposer),
+    typeof member.lastVoteRound === 'number' ? `round ${count(member.lastVoteRound)}` : '-',
+    clockOf(member),
+    printable(member.release ?? '-', MAX_RELEASE_CHARS),
+  ]);
+  const heading = ['member', 'state', 'last vote', 'clock', 'release'];
+  return table([heading, ...rows], { width, cuts: { release: 'end', member: 'end' }, drops: ['release'] });
+}
+
+/** Returns one escaped sentence for each member that has lost the proposer's role, the latest first. */
+export function describeRoleLosses(members: readonly MemberState[]): string[] {
+  return members
+    .flatMap(({ lostRole }) => lostRole ?? [])
+    .sort((one, other) => other.at.localeCompare(one.at))
+    .map(({ at, text }) => printable(`${moment(at)} ${text}`, MAX_LOSS_CHARS));
+}
+
+function stateOf({ name, missingSince, hasSameList, canVote }: MemberState, proposer: string | null): string {
+  if (missingSince !== null) return 'unreachable';
+  if (hasSameList === null && typeof canVote !== 'boolean') return 'not heard yet';
+  if (hasSameList === false) return 'another list';
+  // A member that responds but sends no heartbeats runs minichain 0.3 or older.
+  if (typeof canVote !== 'boolean') return 'older release';
+  if (!canVote) return 'cannot vote';
+  return name === proposer ? 'proposes' : 'votes';
+}
+
+function clockOf({ isOwn, clockAheadSeconds: seconds }: MemberState): string {
+  if (isOwn || typeof seconds !== 'number') return '-';
+  if (Math.abs(seconds) < MIN_CLOCK_DIFFERENCE_SECONDS) return 'agrees';
+  const amount = Math.abs(seconds) < 60 ? `${Math.abs(seconds)} s` : duration(Math.abs(seconds) * 1000);
+  return `${amount} ${seconds > 0 ? 'ahead' : 'behind'}`;
 }
 
 /** Escapes and wraps each text as a paragraph. The texts may contain untrusted names. */
