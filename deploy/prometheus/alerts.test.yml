@@ -494,8 +494,32 @@ tests:
               member: bolt
             exp_annotations:
               summary: Member bolt cannot be reached
-              description: The member's node has not responded to another member for more than 5 minutes. If more members go missing, blocks may stop becoming final.
+              description: A node has heard nothing from the member for more than 5 minutes. If more members go missing, blocks may stop becoming final.
               runbook: docs/alerts.md#minichainmembermissing
+
+  - name: reports a proposer rule that stays off, but not one that comes back
+    interval: 5s
+    input_series:
+      - series: minichain_proposer_rule_on{job="minichain",instance="node-1:8091",node="node-1"}
+        values: 1x12 0x240
+      - series: minichain_proposer_rule_on{job="minichain",instance="node-2:8091",node="node-2"}
+        values: 0x132 1x12 0x108
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: MinichainProposerRuleOff
+        exp_alerts: []
+      - eval_time: 17m
+        alertname: MinichainProposerRuleOff
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: minichain
+              instance: node-1:8091
+              node: node-1
+            exp_annotations:
+              summary: The proposer rule is off on node-1
+              description: For 15 minutes, chain work has chosen the blocks that members vote for. Final blocks are safe, but any peer can delay or misdate entries.
+              runbook: docs/alerts.md#minichainproposerruleoff
 
   - name: reports a split log on one node and a full disk on another
     interval: 5s

@@ -163,8 +163,19 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.member }} cannot be reached
-          description: The member's node has not responded to another member for more than 5 minutes. If more members go missing, blocks may stop becoming final.
+          description: A node has heard nothing from the member for more than 5 minutes. If more members go missing, blocks may stop becoming final.
           runbook: docs/alerts.md#minichainmembermissing
+
+      # The rule may be off for a while during an upgrade, and for ten minutes before the member list enters the log.
+      - alert: MinichainProposerRuleOff
+        expr: minichain_proposer_rule_on == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The proposer rule is off on {{ $labels.node }}
+          description: For 15 minutes, chain work has chosen the blocks that members vote for. Final blocks are safe, but any peer can delay or misdate entries.
+          runbook: docs/alerts.md#minichainproposerruleoff
 
       - alert: MinichainMembersAlarm
         expr: minichain_members_alarms > 0
