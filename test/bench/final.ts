@@ -27,13 +27,13 @@ export async function run(): Promise<Report> {
       const many = await compare(network, etcd, 63);
       const crowd = await compare(network, etcd, 1_000);
       const separate = await compare(withClientPerWriter(network), etcd, 63);
-      const takeover = { label: 'a write after the mining member was killed', unit: 'ms', limit: 1_500 };
+      const afterKill = { label: 'a write after the mining member was killed', unit: 'ms', limit: 1_500 };
       return [
         ...latencyRows(one),
         ...rateRows('63 writers', many),
         ...rateRows('63 writers, a client each', separate),
         ...rateRows('1,000 writers', crowd),
-        { ...takeover, value: await writeAfterKill(network) },
+        { ...afterKill, value: await writeAfterKill(network) },
       ];
     });
     return { name: `write and wait for final, three nodes; medians of ${ROUNDS} rounds of ${SECONDS} s`, rows };

@@ -20,6 +20,8 @@ export interface NetworkOptions {
   readonly hasMembers?: boolean;
   /** scripts/minichain.mjs of another built version. */
   readonly launcher?: string;
+  /** A command that runs each node by exec. */
+  readonly prefix?: readonly string[];
 }
 
 /** Fully connected nodes, each in its own process. A write is `client.submit(text, { final: true })`. */
@@ -29,6 +31,8 @@ export class MemberNetwork implements ReplicatedLog {
   private constructor(
     readonly nodes: readonly NodeProcess[],
     private readonly links: readonly SlowLink[],
+    /** The settings that each node reads when it starts. */
+    private readonly settings: readonly Record<string, string>[],
   ) {
     this.clients = nodes.map(({ url }) => new MinichainClient(url));
   }
@@ -42,18 +46,23 @@ export class MemberNetwork implements ReplicatedLog {
     const started = await Promise.all(
       names.map(async (name, n) => {
         const address = await links[n]?.reserveAddress();
-        const node = await NodeProcess.create(name, join(directory, `${name}-data`), {
+        const own = {
           NETWORK_NAME: 'bench',
           ...(hasMembers && { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(directory, name) }),
           ...settings,
           ...address?.settings,
-        });
+        };
+        const node = await NodeProcess.create(name, join(directory, `${name}-data`), own, options.prefix);
         node.launcher = options.launcher ?? node.launcher;
-        return { node, p2pAddress: address?.p2pAddress ?? node.p2pAddress };
+        return { node, own, p2pAddress: address?.p2pAddress ?? node.p2pAddress };
       }),
     );
     const nodes = started.map(({ node }) => node.spawn(started.filter((other) => other.node !== node)));
-    const network = new MemberNetwork(nodes, links);
+    const network = new MemberNetwork(
+      nodes,
+      links,
+      started.map(({ own }) => own),
+    );
     try {
       await Promise.all(nodes.map((node) => node.ready()));
       for (const node of nodes) await node.connectedTo(...nodes.filter((other) => other !== node));
@@ -73,6 +82,15 @@ export class MemberNetwork implements ReplicatedLog {
 
   write(writer: number, text: string): Promise<unknown> {
     return this.clients[writer % this.clients.length]!.submit(text, { final: true, timeoutMs: 120_000 });
+  }
+
+  /** Restarts a node with further settings, and waits until it is connected again. */
+  async restart(node: NodeProcess, settings: Readonly<Record<string, string>>): Promise<void> {
+    const others = this.nodes.filter((other) => other !== node);
+    await node.kill();
+    Object.assign(this.settings[this.nodes.indexOf(node)]!, settings);
+    await node.spawn(others).ready();
+    await node.connectedTo(...others);
   }
 
   idle(): Promise<void> {
