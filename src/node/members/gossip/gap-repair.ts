@@ -5,6 +5,7 @@ import type { Peer } from '../../core/peers/link/peer.js';
 import type { ExtensionHost } from '../../core/peers/peer-extension.js';
 import type { BlockRequest } from '../../core/peers/relay/block-receiver.js';
 import type { Membership } from '../membership.js';
+import type { LiveMember } from '../voting/presence.js';
 import type { BlockAdmission } from './block-admission.js';
 
 const FIRST_WAIT_MS = 150;
@@ -18,7 +19,7 @@ export interface GapRepairDeps extends Pick<ExtensionHost, 'fetchBlocks' | 'peer
   readonly chain: ChainService;
   readonly clock: Clock;
   readonly membership: Membership;
-  readonly requestVotes: (peer: Peer) => void;
+  readonly requestVotes: (peers: readonly Peer[]) => void;
 }
 
 /**
@@ -68,7 +69,8 @@ export class GapRepair {
     const peers = [...this.#deps.peers()].filter((peer) => peer.supports('finality'));
     const peer = peers[this.#turn++ % peers.length];
     if (peer !== undefined && this.#hasGap) {
-      this.#deps.requestVotes(peer);
+      // Once the wait is long, each silent peer in the rotation would add too much to it.
+      this.#deps.requestVotes(this.#waitMs < MAX_WAIT_MS ? [peer] : peers);
       // A large block that was just announced is probably still being verified.
       const isArriving = (hash: Hash): boolean =>
         this.#waitMs === FIRST_WAIT_MS && peers.some(({ announced }) => announced.has(hash));
@@ -86,7 +88,6 @@ export class GapRepair {
     const { tip } = chain;
     if (!membership.ruleSwitch.isOn || !membership.parts.voting.isTipFinal) return;
     for (const peer of peers()) {
-      // A tip that is one block ahead is usually the next proposal, which is on its way.
       if (peer.tip.length <= tip.height + 1 || this.#busy.has(peer) || !admission.hasAllowance(peer)) continue;
       const tips = `${peer.tip.hash} ${tip.hash}`;
       if (this.#requestedAt.get(peer) === tips || chain.node(peer.tip.hash) !== undefined) continue;
@@ -111,9 +112,13 @@ export class GapRepair {
   get #hasGap(): boolean {
     const { parts, ruleSwitch } = this.#deps.membership;
     const { voters, voting } = parts;
-    if (voting.missingBlock !== undefined || voters.names.some((name) => voting.hasVotedSinceFinal(name))) return true;
-    const isAhead = ({ digest, lastVoteRound }: (typeof ruleSwitch.live)[number]): boolean =>
-      digest === voters.digest && lastVoteRound > voting.finalRound;
+    if (voting.missingBlock !== undefined) return true;
+    // While the rule is off, an open round is normal, and its timeout requests votes.
+    if (ruleSwitch.isOn && voters.names.some((name) => voting.hasVotedSinceFinal(name))) return true;
+    const isAhead = ({ digest, finalHeight, lastVoteRound, name }: LiveMember): boolean =>
+      digest === voters.digest &&
+      (finalHeight > voting.finalBlock.height ||
+        lastVoteRound > Math.max(voting.finalRound, voting.lastVoteRoundOf(name) ?? 0));
     return ruleSwitch.live.some(isAhead);
   }
 }
