@@ -3,53 +3,29 @@ import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { Finality, quorumOf, type Turn, type Vote } from '../../../consensus/finality.js';
 import type { ForkRule } from '../../../consensus/fork-choice.js';
-import type { ListVersions } from '../../../consensus/membership/version.js';
 import type { SignedVote } from '../../../consensus/vote.js';
-import type { ChainService } from '../../core/chain/chain.service.js';
-import type { MempoolService } from '../../core/mempool/mempool.service.js';
-import type { MinerService } from '../../core/miner/miner.service.js';
-import type { Clock, Timer } from '../../base/common/clock.js';
-import { Deadline } from '../../base/common/deadline.js';
+import type { Timer } from '../../base/common/clock.js';
 import type { Faults } from '../../base/common/faults.js';
 import type { Logger } from '../../base/common/logger.js';
 import type { Alarms } from '../alarms.js';
-import type { ApprovalScan } from '../list/approval-scan.js';
 import { barredBlocks, earlierFinalBlock, forkRuleOf, votablePartOf } from './fork-rule.js';
 import type { MembersEvents } from '../members.events.js';
-import { blockTimeoutMs } from '../mining/mining-time.js';
-import { ProposerRule } from '../proposer/proposer-rule.js';
-import type { RoleLosses } from '../proposer/role-losses.js';
-import type { RuleSwitch } from '../proposer/rule-switch.js';
-import { WaitingEntries } from '../proposer/waiting-entries.js';
-import type { Presence } from './presence.js';
+import type { ProposerRule } from '../proposer/proposer-rule.js';
+import { RuleDriver, type RuleDriverDeps } from '../proposer/rule-driver.js';
 import type { PastVotes } from './past-votes.store.js';
-import type { RecordRebuild } from '../record/record-rebuild.js';
 import { roundSupplyOf, type RoundSupply } from './round-supply.js';
 import { FIRST_TIMEOUT_MS, RoundTimer } from './round-timer.js';
-import type { SigningGate, VotingState } from '../record/signing-gate.js';
+import type { VotingState } from '../record/signing-gate.js';
 import type { KeptVotes } from '../record/vote-file.js';
-import type { Voters } from './voters.js';
 
-export interface VotingDeps {
+export interface VotingDeps extends RuleDriverDeps {
   readonly alarms: Alarms;
-  readonly chain: ChainService;
-  readonly clock: Clock;
   readonly events: MembersEvents;
   readonly faults: Pick<Faults, 'report'>;
-  readonly gate: SigningGate;
-  readonly versions: ListVersions;
   readonly log: Logger;
-  readonly losses: RoleLosses;
-  readonly mempool: MempoolService;
-  readonly miner: MinerService;
   /** Called when all changes are processed. It may stop and replace this object, so it is the last step of a run. */
   readonly onIdle: () => void;
   readonly pastVotes: PastVotes;
-  readonly presence: Presence;
-  readonly rebuild: RecordRebuild;
-  readonly ruleSwitch: RuleSwitch;
-  readonly scan: ApprovalScan;
-  readonly voters: Voters;
 }
 
 /** Runs `Finality` for one version of the member list: passes it blocks, votes and timeouts, and emits the resulting votes and final blocks. */
@@ -57,8 +33,7 @@ export class Voting {
   readonly forkRule: ForkRule;
   readonly rule: ProposerRule;
   readonly #deps: VotingDeps;
-  readonly #entries: WaitingEntries;
-  readonly #ruleDeadline: Deadline;
+  readonly #driver: RuleDriver;
   readonly #finality: Finality<SignedVote>;
   readonly #timer: RoundTimer;
   /**
@@ -74,8 +49,6 @@ export class Voting {
   #isContradictionSaved: boolean;
   #isOverdue = false;
   #finalAtMs = -Infinity;
-  /** Whether the next step must choose the tip again. */
-  #isTipDue = false;
   #hasHeardMembers = false;
   #update: 'idle' | 'running' | 'run again' = 'idle';
   #isStopped = false;
@@ -84,7 +57,7 @@ export class Voting {
 
   constructor(deps: VotingDeps, record: KeptVotes | undefined) {
     this.#deps = deps;
-    const { chain, clock, gate, mempool, miner, versions, pastVotes, ruleSwitch, scan, voters } = deps;
+    const { chain, clock, gate, versions, pastVotes, ruleSwitch, scan, voters } = deps;
     const finality = new Finality<SignedVote>({
       lists: listsOf(voters.names, record),
       self: gate.member,
@@ -99,19 +72,8 @@ export class Voting {
     this.#isContradictionSaved = finality.contradiction !== undefined;
     this.#firstRound = finality.final.round;
     this.#timer = new RoundTimer(clock, () => this.#onTimeout());
-    this.#ruleDeadline = new Deadline(clock, () => this.#run());
-    this.#entries = new WaitingEntries(chain, mempool, clock);
-    this.rule = new ProposerRule({
-      ...deps,
-      entries: this.#entries,
-      finality,
-      names: voters.names,
-      self: gate.member,
-      handover: () => scan.handover?.block,
-      isBarred: (block) => barredBlocks(chain, versions).some(({ hash }) => hash === block.hash),
-      isOwnBlock: (block) => miner.isLastFound(block),
-      timeoutMs: () => blockTimeoutMs(chain, miner),
-    });
+    this.#driver = new RuleDriver(deps, finality, () => this.#run());
+    this.rule = this.#driver.rule;
     const ruleIfOn = (): ProposerRule | undefined => (ruleSwitch.isOn ? this.rule : undefined);
     this.forkRule = forkRuleOf(chain, versions, finality, () => this.finalBlock, ruleIfOn);
   }
@@ -225,7 +187,7 @@ export class Voting {
   }
 
   start(): void {
-    const { chain, mempool, rebuild, ruleSwitch } = this.#deps;
+    const { chain, rebuild, ruleSwitch } = this.#deps;
     this.#unsubscribe = [
       chain.events.on('tip', () => this.#run()),
       chain.events.on('block', ({ outcome }) => {
@@ -233,12 +195,8 @@ export class Voting {
         const isActive = 'node' in outcome && chain.isActive(outcome.node);
         if (!isActive && (this.missingBlock !== undefined || ruleSwitch.isOn)) this.#run();
       }),
-      mempool.events.on('added', ({ transactions, isReturned }) => {
-        if (isReturned) this.#entries.noteReturned(transactions);
-        // Entries that join others change no decision.
-        if (ruleSwitch.isOn && mempool.size <= transactions.length) this.#run();
-      }),
     ];
+    this.#driver.start();
     // While the vote record is incomplete, the node may not know all final blocks. It therefore stays on its branch,
     // instead of switching to one with more work and possibly leaving a final block.
     if (!rebuild.hasGap || !chain.isActive(this.finalBlock)) chain.follow();
@@ -251,13 +209,12 @@ export class Voting {
     this.#scanTimer?.cancel();
     for (const unsubscribe of this.#unsubscribe) unsubscribe();
     this.#timer.stop();
-    this.#ruleDeadline.cancel();
+    this.#driver.stop();
   }
 
   /** Call this after news in a heartbeat. Also call it periodically, because heartbeats expire and blocks grow too old. */
   review(): void {
-    this.#isTipDue = this.#deps.ruleSwitch.isOn;
-    this.#run();
+    this.#driver.review();
   }
 
   /** Accepts votes whose signatures have been verified. Returns the unseen votes, which should be relayed. */
@@ -356,19 +313,13 @@ export class Voting {
     if (gate.diskFailure !== undefined) this.#timer.resetTimeout();
     const isDone = this.isTipFinal && this.missingBlock === undefined;
     this.#timer.watch(isDone && rebuild.isComplete && gate.diskFailure === undefined);
-    this.#ruleDeadline.set(this.rule.dueMs);
     events.emit('stepped', undefined);
     onIdle();
   }
 
   #step(isOverdue: boolean): void {
-    const { chain, events, gate, presence, rebuild, ruleSwitch, versions, scan, voters } = this.#deps;
-    const wasOn = ruleSwitch.isOn;
-    ruleSwitch.update(voters.version, presence.live());
-    this.rule.begin();
-    const isTipDue = this.#isTipDue || wasOn !== ruleSwitch.isOn;
-    this.#isTipDue = false;
-    if (isTipDue && !rebuild.hasGap) chain.follow();
+    const { chain, events, gate, rebuild, versions, scan } = this.#deps;
+    this.#driver.beginStep();
     for (const block of barredBlocks(chain, versions))
       chain.leaveBranch(block, 'were dropped by `minichain member recover`');
     if (this.missingBlock !== undefined) {
@@ -378,12 +329,9 @@ export class Voting {
     if (!rebuild.isComplete) this.#tryToCompleteRecord();
     this.#raiseAlarms();
     scan.step();
-    this.#entries.update();
-    const votes = this.#vote(
-      ruleSwitch.isOn ? { isOverdue: this.rule.isOverdue, choose: this.rule.choose } : { isOverdue },
-    );
+    const votes = this.#vote(this.#driver.turn ?? { isOverdue });
     if (votes.length > 0) events.emit('votes', votes);
-    if (ruleSwitch.isOn) this.#followRule(votes);
+    this.#driver.afterVotes(votes);
     const isListFinal = this.isChangingList && this.#isFinalByNewList();
     if (isListFinal) this.#finality.dropPreviousList();
     const isSaved = !isListFinal && (votes.length > 0 || !this.#hasUnsavedState());
@@ -394,14 +342,6 @@ export class Voting {
     this.#announceFinal();
     this.#keepCertificates();
     scan.noteFinal(this.finalBlock);
-  }
-
-  #followRule(cast: readonly Vote[]): void {
-    const { chain, gate, rebuild } = this.#deps;
-    if (gate.member === undefined) this.rule.observe();
-    if (!rebuild.hasGap && this.rule.prefersOtherTip) chain.follow();
-    // This member's own vote may have completed a quorum, which starts a timeout.
-    if (cast.length > 0) this.#update = 'run again';
   }
 
   #vote(turn: Turn): readonly SignedVote[] {

@@ -1,0 +1,111 @@
+import type { Finality, Turn, Vote } from '../../../consensus/finality.js';
+import type { ListVersions } from '../../../consensus/membership/version.js';
+import type { Clock } from '../../base/common/clock.js';
+import { Deadline } from '../../base/common/deadline.js';
+import type { ChainService } from '../../core/chain/chain.service.js';
+import type { MempoolService } from '../../core/mempool/mempool.service.js';
+import type { MinerService } from '../../core/miner/miner.service.js';
+import type { ApprovalScan } from '../list/approval-scan.js';
+import { blockTimeoutMs } from '../mining/mining-time.js';
+import type { RecordRebuild } from '../record/record-rebuild.js';
+import type { SigningGate } from '../record/signing-gate.js';
+import { barredBlocks } from '../voting/fork-rule.js';
+import type { Presence } from '../voting/presence.js';
+import type { Voters } from '../voting/voters.js';
+import { ProposerRule } from './proposer-rule.js';
+import type { RoleLosses } from './role-losses.js';
+import type { RuleSwitch } from './rule-switch.js';
+import { WaitingEntries } from './waiting-entries.js';
+
+export interface RuleDriverDeps {
+  readonly chain: ChainService;
+  readonly clock: Clock;
+  readonly gate: SigningGate;
+  readonly losses: RoleLosses;
+  readonly mempool: MempoolService;
+  readonly miner: MinerService;
+  readonly presence: Presence;
+  readonly rebuild: RecordRebuild;
+  readonly ruleSwitch: RuleSwitch;
+  readonly scan: ApprovalScan;
+  readonly versions: ListVersions;
+  readonly voters: Voters;
+}
+
+/** The part of each voting step that belongs to the proposer rule. It also requests the steps that only the rule needs. */
+export class RuleDriver {
+  readonly rule: ProposerRule;
+  readonly #deps: RuleDriverDeps;
+  readonly #entries: WaitingEntries;
+  readonly #deadline: Deadline;
+  readonly #requestStep: () => void;
+  /** Whether the next step must choose the tip again. */
+  #isTipDue = false;
+  #unsubscribe: (() => void) | undefined;
+
+  constructor(deps: RuleDriverDeps, finality: Finality<Vote>, requestStep: () => void) {
+    const { chain, clock, gate, mempool, miner, scan, versions, voters } = deps;
+    this.#deps = deps;
+    this.#requestStep = requestStep;
+    this.#deadline = new Deadline(clock, requestStep);
+    this.#entries = new WaitingEntries(chain, mempool, clock);
+    this.rule = new ProposerRule({
+      ...deps,
+      entries: this.#entries,
+      finality,
+      names: voters.names,
+      self: gate.member,
+      handover: () => scan.handover?.block,
+      isBarred: (block) => barredBlocks(chain, versions).some(({ hash }) => hash === block.hash),
+      isOwnBlock: (block) => miner.isLastFound(block),
+      timeoutMs: () => blockTimeoutMs(chain, miner),
+    });
+  }
+
+  start(): void {
+    const { mempool, ruleSwitch } = this.#deps;
+    this.#unsubscribe = mempool.events.on('added', ({ transactions, isReturned }) => {
+      if (isReturned) this.#entries.noteReturned(transactions);
+      // Entries that join others change no decision.
+      if (ruleSwitch.isOn && mempool.size <= transactions.length) this.#requestStep();
+    });
+  }
+
+  stop(): void {
+    this.#unsubscribe?.();
+    this.#deadline.cancel();
+  }
+
+  /** Requests a step that also chooses the tip again. */
+  review(): void {
+    this.#isTipDue = this.#deps.ruleSwitch.isOn;
+    this.#requestStep();
+  }
+
+  /** Turns the rule on or off. Call this first in each step. */
+  beginStep(): void {
+    const { chain, presence, rebuild, ruleSwitch, voters } = this.#deps;
+    const wasOn = ruleSwitch.isOn;
+    ruleSwitch.update(voters.version, presence.live());
+    this.rule.begin();
+    const isTipDue = this.#isTipDue || wasOn !== ruleSwitch.isOn;
+    this.#isTipDue = false;
+    if (isTipDue && !rebuild.hasGap) chain.follow();
+    this.#entries.update();
+  }
+
+  /** The argument for `Finality.next`, or undefined while the rule is off. */
+  get turn(): Turn | undefined {
+    return this.#deps.ruleSwitch.isOn ? { isOverdue: this.rule.isOverdue, choose: this.rule.choose } : undefined;
+  }
+
+  afterVotes(cast: readonly Vote[]): void {
+    const { chain, gate, rebuild, ruleSwitch } = this.#deps;
+    if (ruleSwitch.isOn && gate.member === undefined) this.rule.observe();
+    this.#deadline.set(this.rule.dueMs);
+    if (!ruleSwitch.isOn) return;
+    if (!rebuild.hasGap && this.rule.prefersOtherTip) chain.follow();
+    // This member's own vote may have completed a quorum, which starts a timeout.
+    if (cast.length > 0) this.#requestStep();
+  }
+}
