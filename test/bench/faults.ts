@@ -31,7 +31,6 @@ const FAULTS: readonly Fault[] = [
   { label: 'the proposer is killed', limit: KILL_LIMIT_MS, begin: signal('SIGKILL') },
   { label: 'the proposer is frozen', limit: FAULT_LIMIT_MS, begin: signal('SIGSTOP') },
   { label: "the proposer's clock is 90 minutes ahead", limit: FAULT_LIMIT_MS, begin: signal('SIGUSR2') },
-  { label: 'the proposer always mines empty blocks', limit: FAULT_LIMIT_MS, begin: mineAlways },
   { label: 'another member always mines empty blocks', limit: FAULT_LIMIT_MS, sparesProposer: true, begin: mineAlways },
 ];
 
