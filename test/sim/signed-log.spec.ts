@@ -56,6 +56,7 @@ it("the proof of an entry backdated by a week shows the members' time, which lat
   await net.pass(2_000);
   const now = Math.floor((net.clock.nowMs() + WEEK_MS) / 1000);
   const id = await net.post('acme', 'backdated');
+  await net.mine('acme', 1);
   const { timeSeconds } = await proven('bolt', id);
   expect(now - net.node('bolt').chain.findTransaction(id)!.node.time).toBeGreaterThan(6 * 86_400);
   expect(timeSeconds - now).toBeOneOf([0, 1]);
