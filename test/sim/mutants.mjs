@@ -213,7 +213,7 @@ const MUTANTS = [
     fault: 'waits for a proposal for ever',
     file: `${MEMBERS}/proposer/proposer-rule.js`,
     proposer: 'silent',
-    changes: [['excuse === undefined ? this.#timeoutMs : 0', 'Infinity']],
+    changes: [['excuse === undefined ? this.#timeoutMs + entries.processingMs : 0', 'Infinity']],
   },
   {
     fault: 'no upper limit for block time',

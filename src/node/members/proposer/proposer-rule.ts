@@ -166,7 +166,7 @@ export class ProposerRule {
     const excuse = this.#whyNot(proposer, hasEntries);
     const isMisdated = block && block.parent?.hash === base.block.hash && this.#timelinessOf(block, base) === 'wrong';
     this.#suspicions.set(proposer, excuse ?? (isMisdated ? 'wrong-time' : 'no-block'));
-    return this.#passAfter(excuse === undefined ? this.#timeoutMs : 0, base);
+    return this.#passAfter(excuse === undefined ? this.#timeoutMs + entries.processingMs : 0, base);
   }
 
   /** Entries come first. Without any, or without `auto_mine`, the proposer takes a block from `POST /mine`. */

@@ -13,6 +13,7 @@ import type { MempoolService } from '../../core/mempool/mempool.service.js';
 const SEARCHED_BLOCKS = 64;
 /** More than the size of any entry. */
 const ENTRY_BYTES = MAX_DATA_BYTES + 1_024;
+const PROCESSING_MS_PER_ENTRY = 0.1;
 
 /** A block is `full` if the next entry may not have fitted. */
 export type BlockLoad = 'empty' | 'some' | 'full';
@@ -43,6 +44,11 @@ export class WaitingEntries {
   /** Reports whether entries wait for a block after `block`, which must be on the active chain. */
   existAfter(block: BlockNode): boolean {
     return this.mempool.size > 0 || this.mempool.isReconciling || this.#lastWithEntries(block) !== undefined;
+  }
+
+  /** The time that a busy machine may need to build, send and verify a block of the pending entries. */
+  get processingMs(): number {
+    return Math.min(this.mempool.size, MAX_BLOCK_TRANSACTIONS) * PROCESSING_MS_PER_ENTRY;
   }
 
   /** @throws BlockDamagedError */
