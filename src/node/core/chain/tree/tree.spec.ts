@@ -305,7 +305,7 @@ describe('the block index with a tiny cache', () => {
     const { chain } = rig.node;
     const final = chain.nodeAt(25)!;
     const isBetter = vi.fn<() => boolean>(() => false);
-    chain.useForkRule({ ...WORK_DECIDES, isBetter, final: () => final });
+    chain.useForkRule({ ...WORK_DECIDES, isBetter, final: () => final, innerCandidates: () => [final] });
     rig.grow(trunk[10]!, 40);
     const rival = rig.grow(trunk[27]!, 1);
     chain.follow();
