@@ -17,7 +17,7 @@ const UNITS = [
 const ISOLATED_UNITS = globSync(UNITS).filter((path) => /\bvi\.mock\(|\bneedOf\w*\(/.test(readFileSync(path, 'utf8')));
 /** The process tests in `npm test`. They include clusters of three nodes, with and without members. */
 const FAST_PROCESSES = ['test/integration/{anchors,class,cluster,completion,environment,ssh-keygen,tlog}.spec.ts'];
-const SLOW_SIMULATIONS = ['test/sim/{bad-votes,scenarios,small-network,versions}.spec.ts'];
+const SLOW_SIMULATIONS = ['test/sim/{bad-votes,proposer,scenarios,small-network,versions}.spec.ts'];
 const EXECUTED_MANUALS = ['test/contract/{commands,members-guide,readme}.spec.ts'];
 /** Tests that attack or kill processes, or put them under load. */
 const STRESS = [
