@@ -141,9 +141,11 @@ export class PeerViews {
     };
   }
 
-  #isElsewhere({ tip }: Peer): boolean {
+  #isElsewhere(peer: Peer): boolean {
     const { chain } = this.#deps;
-    const [final, end] = [chain.finalBlock, chain.node(tip.hash)];
-    return final !== null && end !== undefined && !chain.contains(end, final) && !chain.contains(final, end);
+    const [final, end] = [chain.finalBlock, chain.node(peer.tip.hash)];
+    // Rivals of the final block are not stored. A peer with the member list leaves such a branch by itself.
+    if (end === undefined) return peer.hasDiverged && !peer.supports('finality');
+    return final !== null && !chain.contains(end, final) && !chain.contains(final, end);
   }
 }

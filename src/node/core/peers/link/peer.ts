@@ -66,6 +66,8 @@ export class Peer {
   /** Wall time, for display. */
   lastSeenMs: number;
   rival: Rival | undefined;
+  /** Whether the peer's chain conflicted with the final block when this node last looked at it. */
+  hasDiverged = false;
   /** The reason that the peer gave for closing the session. */
   farewell: string | undefined;
   /** Called when a message from the peer reports a different tip. */

@@ -50,7 +50,7 @@ interface Announcement {
   readonly body: { readonly raw: Uint8Array } | { readonly compact: BodyOf<'newCompactBlock'> };
 }
 
-/** Blocks by hash, or a range of the peer's active chain. */
+/** Blocks by hash, or a range of the peer's active chain that starts after the final block. */
 export type BlockRequest = { readonly hashes: readonly Hash[] } | { readonly height: number; readonly limit: number };
 
 /** An announced block whose header is valid. */
@@ -138,6 +138,9 @@ export class BlockReceiver {
         const header = decodeHeader(body.raw.subarray(0, HEADER_BYTES));
         const block = { peer, hash: hashHeader(header), header };
         peer.known.add(block.hash);
+        if ('height' in request && body === blocks[0]) {
+          peer.hasDiverged = header.previousHash !== this.#deps.chain.nodeAt(request.height - 1)?.hash;
+        }
         if (this.#verdictFor(block, await this.#accept(block, body)) === ORPHAN) return;
       }
     } catch (error) {

@@ -125,7 +125,9 @@ export class SyncRun {
       tooNew: (error) => ports.tooNew(peer, error),
     });
     this.#checkClaim(claimed, headers);
-    if (headers.nodes.length === 0 || this.#stopped) return 'failed';
+    const fork = headers.nodes[0]?.parent;
+    if (fork === undefined || this.#stopped) return 'failed';
+    peer.hasDiverged = chain.finalBlock !== null && !chain.contains(fork, chain.finalBlock);
     const branch = headers.nodes.slice(0, ports.policy().wantedLength(headers.nodes, headers.end === 'whole'));
     const [first, end] = [branch[0], branch.at(-1)];
     if (first === undefined || end === undefined) return 'declined';
