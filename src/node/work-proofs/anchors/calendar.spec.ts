@@ -72,7 +72,8 @@ describe('a calendar', () => {
         response.end(encodeTimestamp([{ steps: [STEP], attestation: { kind: 'bitcoin', height: 900_000 } }])),
     ],
   ])('that %s is rejected', async (_, reason, answer) => {
-    const own = await calendar(answer, 200);
+    // A busy machine may need longer than the short limit to deliver a response.
+    const own = await calendar(answer, reason.startsWith('did not respond') ? 200 : 60_000);
     await expect(own.submit(ROOT, signal)).rejects.toMatchObject({
       name: 'CalendarError',
       message: expect.stringContaining(reason),
