@@ -176,6 +176,8 @@ describe('the recovery runbooks', () => {
     setClocks(`const { now } = Date; Date.now = () => now() + ${MONTH_MS};`);
     await start('acme', 'bolt');
     await company('acme').node.post('/mine', { blocks: 7 });
+    // An entry would take the place of the empty blocks that are not final yet.
+    await waitFor('the blocks are final', async () => (await finalHeight('acme')) >= height + 7);
     const dropped = await prove('future', 'acme', 'bolt');
     await stop('acme', 'bolt', 'corp');
     setClocks('');
