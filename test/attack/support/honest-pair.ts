@@ -35,12 +35,12 @@ export class HonestPair {
       [this.other, this.victim],
     ] as const) {
       const id = await from.submit(`honest entry ${++this.#entries}`);
-      await from.post('/mine', { blocks: 1 });
-      await waitFor(
-        `${to.nodeId} has the entry of ${from.nodeId}`,
-        async () => (await to.get<{ status: string }>(`/transactions/${id}`)).status === 'confirmed',
-        LIMIT_MS,
-      );
+      const isConfirmedOn = async (node: NodeProcess): Promise<boolean> =>
+        (await node.get<{ status: string }>(`/transactions/${id}`)).status === 'confirmed';
+      // Earlier entries come first, and may fill more than one block.
+      do await from.post('/mine', { blocks: 1 });
+      while (!(await isConfirmedOn(from)));
+      await waitFor(`${to.nodeId} has the entry of ${from.nodeId}`, () => isConfirmedOn(to), LIMIT_MS);
     }
   }
 }
