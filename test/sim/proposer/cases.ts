@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { HEADER_BYTES } from '../../../src/consensus/header.js';
 import { hexOf } from '../../../src/node/members/gossip/vote-codec.js';
 import type { Scenario } from '../scenario.js';
+import { Culprit } from './culprit.js';
 import { isVoteOrBlock } from './faults.js';
 import { MemberNetwork, membersOf, nameOf } from './network.js';
 import { checkIdle, checkNoPenalty } from './scenario.js';
@@ -65,6 +66,22 @@ export const CASES = {
     network.tap = (body, from, to) => (isLeftOut(from, to) && isVoteOrBlock(body) ? undefined : body);
     for (const name of successors.slice(1)) await network.write(name, 900);
     network.tap = undefined;
+  },
+
+  async 'a proposer puts an entry at the end of a long branch'(network) {
+    const { net, proposer, successors } = network;
+    await network.write(successors[0]!, 1_000);
+    const culprit = new Culprit(network, proposer, net.random.fork());
+    culprit.propose(900, (parent) => {
+      const { chain } = culprit.node;
+      if (chain.tip.hash === parent.hash) {
+        for (let length = 0; length < 20; length++) culprit.publish(chain.tip);
+        culprit.publish(chain.tip, culprit.pendingAfter(parent));
+      }
+      return chain.nodeAt(parent.height + 1)!;
+    });
+    await network.write(successors[0]!, 5_000);
+    await culprit.remove();
   },
 
   async 'a follower mines 100 blocks on request'(network) {

@@ -42,9 +42,9 @@ export class Culprit {
     return [...this.#entries.values()].filter(({ id }) => chain.findStoredTransaction(id, isOnBranch) === undefined);
   }
 
-  newEntry(): Entry {
+  newEntry(data = 'filler'): Entry {
     const nowMs = this.network.net.clock.nowMs();
-    return createDataTransaction('filler', nowMs, (length) => Buffer.from(this.dice.bytes(length)));
+    return createDataTransaction(data, nowMs, (length) => Buffer.from(this.dice.bytes(length)));
   }
 
   /** Mines a block without storing it. Its time is `aheadMs` ahead of the clock, or the earliest valid time. */

@@ -4,6 +4,7 @@ import type { Hash } from '../../../src/consensus/codec.js';
 import { HEADER_BYTES } from '../../../src/consensus/header.js';
 import { readOwnKey, type OwnKey } from '../../../src/consensus/private-key.js';
 import { signVote } from '../../../src/consensus/vote.js';
+import type { Entry } from '../../../src/consensus/transaction.js';
 import type { Body } from '../../../src/node/core/peers/link/messages.js';
 import { LIMITS, decodeHashes } from '../../../src/node/core/peers/link/wire.js';
 import { decodeVote, encodeVote, hexOf } from '../../../src/node/members/gossip/vote-codec.js';
@@ -167,6 +168,14 @@ export const FAULTS = {
         const round = (body.$case === 'votes' && body.value.votes.at(-1)?.round) || 1;
         return round % 2 === 0 && to === others[(round / 2) % others.length] ? undefined : body;
       });
+    },
+  },
+  'censoring with full blocks': {
+    limitMs: 15_000,
+    losesRole: ['omitted-entry', 'no-quorum'],
+    start: (culprit) => {
+      const filler = (): Entry[] => Array.from({ length: 64 }, () => culprit.newEntry('x'.repeat(16_300)));
+      culprit.propose(900, (parent) => culprit.publish(parent, filler()));
     },
   },
   equivocating: { start: equivocate },
