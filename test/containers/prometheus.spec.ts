@@ -21,6 +21,7 @@ const MEMBER_METRICS = [
   'minichain_member',
   'minichain_not_final_seconds',
   'minichain_post_to_final_seconds',
+  'minichain_proposer_rule_on',
 ];
 /** Prefixes of the metrics that plain nodes lack. Queries for these metrics return no data. */
 const DISABLED_METRICS = [
