@@ -84,6 +84,16 @@ export const CASES = {
     await culprit.remove();
   },
 
+  async 'entries from two peers reach the proposer in one commit'(network) {
+    const { net, proposer, successors } = network;
+    const source = new Culprit(network, proposer, net.random.fork());
+    const { mempool } = source.node;
+    await net.pass(1_000);
+    const accepted = Promise.all(successors.map((peer) => mempool.acceptFromPeer([source.newEntry()], peer)));
+    await net.clock.during('the entries are stored', accepted);
+    await net.final(undefined, DIRECT_MS);
+  },
+
   async 'a follower mines 100 blocks on request'(network) {
     const { net, follower, proposer } = network;
     const blocks = await net.mine(follower, 100);

@@ -41,7 +41,9 @@ export class RuleDriver {
   readonly #requestStep: () => void;
   /** Whether the next step must choose the tip again. */
   #isTipDue = false;
-  #unsubscribe: (() => void) | undefined;
+  /** Whether the mempool had entries in the last step. */
+  #sawEntries = false;
+  #unsubscribe: (() => void)[] = [];
 
   constructor(deps: RuleDriverDeps, finality: Finality<Vote>, requestStep: () => void) {
     const { chain, clock, gate, mempool, miner, scan, versions, voters } = deps;
@@ -64,15 +66,16 @@ export class RuleDriver {
 
   start(): void {
     const { mempool, ruleSwitch } = this.#deps;
-    this.#unsubscribe = mempool.events.on('added', ({ transactions, isReturned }) => {
+    const unsubscribe = mempool.events.on('added', ({ transactions, isReturned }) => {
       if (isReturned) this.#entries.noteReturned(transactions);
       // Entries that join others change no decision.
-      if (ruleSwitch.isOn && mempool.size <= transactions.length) this.#requestStep();
+      if (ruleSwitch.isOn && !this.#sawEntries) this.#requestStep();
     });
+    this.#unsubscribe = [unsubscribe, mempool.events.on('removed', () => (this.#sawEntries &&= mempool.size > 0))];
   }
 
   stop(): void {
-    this.#unsubscribe?.();
+    for (const unsubscribe of this.#unsubscribe) unsubscribe();
     this.#deadline.cancel();
   }
 
@@ -92,6 +95,7 @@ export class RuleDriver {
     this.#isTipDue = false;
     if (isTipDue && !rebuild.hasGap) chain.follow();
     this.#entries.update();
+    this.#sawEntries = this.#deps.mempool.size > 0;
   }
 
   /** The argument for `Finality.next`, or undefined while the rule is off. */
