@@ -65,7 +65,7 @@ function jumpClocks(byMs: number): void {
   for (const name of MEMBERS) net.jumpClock(name, byMs);
 }
 
-/** Finalises a block that is dated ahead and then corrects the clocks. The time of later entries stands still. */
+/** Finalises a block that is dated ahead and then corrects the clocks. The time of later entries does not advance. */
 async function dateChainAhead(byMs: number): Promise<void> {
   jumpClocks(byMs);
   await net.post('acme', 'dated ahead');
@@ -200,7 +200,7 @@ it('a flood gains nothing from block times that race ahead, and does not delay o
   expect(net.log.filter((text) => text.includes('Requests by corp for history proofs'))).toHaveLength(3);
 });
 
-it('members keep answering while block time stands still', async () => {
+it('members keep answering while block time does not advance', async () => {
   await dateChainAhead(1.5 * HOUR_MS);
   await postAs('corp', ...requests(0, ANSWER_RATE.burst));
   await net.pass(30_000);
