@@ -323,7 +323,7 @@ export class Finality<V extends Vote> {
     const { chain } = this.#options;
     const { height } = chain.tip;
     const lockedHeight = Math.max(...this.#locks().map((hash) => chain.node(hash)?.height ?? height));
-    const step = 2 ** Math.floor(Math.log2((height - lockedHeight) / 4));
+    const step = 2 ** Math.floor(Math.log2(Math.max(0, height - lockedHeight) / 4));
     return step < 1 ? chain.tip : ancestorAt(chain.tip, height - (height % step) - step)!;
   }
 
