@@ -9,6 +9,8 @@ import { nextEvent } from './next-event.js';
 const REMEMBERED_BLOCKS = 1_024;
 /** How long to wait for the next block on the way to a peer's tip. */
 const BLOCK_WAIT_MS = 500;
+/** Limit on the whole wait. The chain may be growing on another branch, and a block may never be verified. */
+const MAX_WAIT_MS = 2_000;
 
 /**
  * A block is covered if this node has all entries of the block and of its ancestors, in the active chain or in the
@@ -23,6 +25,7 @@ export class CoveredBlocks {
   constructor(
     private readonly chain: Pick<ChainService, 'events' | 'isActive' | 'node' | 'tip'>,
     private readonly clock: Clock,
+    private readonly peers: () => Iterable<Peer>,
   ) {
     chain.events.on('tip', ({ disconnected }) => {
       for (const { hash } of disconnected.slice(0, REMEMBERED_BLOCKS)) this.add(hash);
@@ -39,9 +42,10 @@ export class CoveredBlocks {
     this.#others.add(hash);
   }
 
-  /** Waits while the active chain is growing towards the peer's tip, and reports whether that tip is covered. */
+  /** Waits while the active chain is growing or the peer's tip is arriving, and reports whether that tip is covered. */
   async reach(peer: Peer, tip: PeerTip): Promise<boolean> {
     const { chain, clock } = this;
+    const latestMs = clock.monotonicMs() + MAX_WAIT_MS;
     let highest = -1;
     let endMs = 0;
     while (!peer.session.isClosed) {
@@ -51,7 +55,9 @@ export class CoveredBlocks {
         endMs = clock.monotonicMs() + BLOCK_WAIT_MS;
       }
       if (highest + 1 >= tip.length || this.#overdue.get(peer) === tip.hash) break;
-      if (!(await nextEvent(chain.events, 'tip', clock, endMs - clock.monotonicMs()))) break;
+      const isArriving = [...this.peers()].some(({ announced }) => announced.has(tip.hash));
+      const leftMs = (isArriving ? latestMs : Math.min(latestMs, endMs)) - clock.monotonicMs();
+      if (leftMs <= 0 || !(await nextEvent(chain.events, 'tip', clock, leftMs))) break;
     }
     this.#overdue.set(peer, tip.hash);
     return false;

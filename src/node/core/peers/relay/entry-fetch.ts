@@ -1,3 +1,4 @@
+import type { ChainService } from '../../chain/chain.service.js';
 import type { Turns } from '../../../base/common/turns.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { SteppedWork } from '../../../../consensus/steps.js';
@@ -13,7 +14,7 @@ import {
   decodeTip,
   decodeTransactions,
   encodeHashes,
-  readWireBlock,
+  verifyWireBlock,
 } from '../link/wire.js';
 import type { CoveredBlocks } from './covered-blocks.js';
 import type { EntryIntake } from './entry-intake.js';
@@ -22,6 +23,7 @@ const RESPONSE_TIMEOUT_MS = 10_000;
 const HASH_BYTES = 32;
 
 export interface EntryFetchDeps {
+  readonly chain: Pick<ChainService, 'verifyInSteps'>;
   readonly covered: CoveredBlocks;
   readonly intake: EntryIntake;
   readonly turns: Turns;
@@ -111,14 +113,15 @@ export class EntryFetch {
 
   /** Adds the entries of a block to the mempool, without storing the block. */
   async #fetchMined(hash: Hash): Promise<boolean> {
-    const { covered, intake, turns } = this.#deps;
+    const { chain, covered, intake, turns } = this.#deps;
     const { session } = this.#peer;
     const request = { $case: 'getBlocks', value: { hashes: encodeHashes([hash]), startIndex: 0, limit: 0 } } as const;
     const [found] = (await session.request(request, 'blocks', RESPONSE_TIMEOUT_MS)).blocks;
     if (found === undefined) return false;
-    const block = await new SteppedWork(readWireBlock(found.raw)).finish(() => turns.next());
+    const block = await new SteppedWork(verifyWireBlock(found.raw, chain)).finish(() => turns.next());
     if (block.hash !== hash) throw new WireError('unrequested-data', `block ${block.hash} was not requested`);
     this.#peer.budget.charge(costOf(found.raw.length, block.transactions.length));
+    if (!covered.has(block.header.previousHash)) return false;
     await intake.accept(this.#peer, block.transactions.filter(isEntry), 'wait');
     if (session.isClosed) return false;
     covered.add(hash);

@@ -39,7 +39,7 @@ export class EntryGossip {
     this.#deps = deps;
     this.#sender = new EntrySender(deps);
     this.#intake = new EntryIntake(deps);
-    this.#covered = new CoveredBlocks(deps.chain, deps.clock);
+    this.#covered = new CoveredBlocks(deps.chain, deps.clock, deps.peers);
   }
 
   start(): void {
@@ -55,8 +55,7 @@ export class EntryGossip {
    * @param failed receives each WireError, RuleError, RequestFailedError and internal error.
    */
   follow(peer: Peer, failed: (error: unknown) => void): void {
-    const { clock, turns } = this.#deps;
-    const inbox = new EntryInbox(peer, { covered: this.#covered, intake: this.#intake, clock, turns, failed });
+    const inbox = new EntryInbox(peer, { ...this.#deps, covered: this.#covered, intake: this.#intake, failed });
     this.#inboxes.set(peer, inbox);
     inbox.start();
   }
@@ -76,7 +75,7 @@ export class EntryGossip {
    * because a block can arrive right after its last entries.
    */
   availableIds(): Hash[] {
-    return [...this.#intake.arriving.keys(), ...this.#deps.mempool.ids()];
+    return [...this.#deps.mempool.ids(), ...this.#intake.arriving.keys()];
   }
 
   /** Returns an available entry, or undefined if it has since left the mempool. */

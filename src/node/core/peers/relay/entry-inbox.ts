@@ -9,11 +9,12 @@ import { EntryFetch, type EntryFetchDeps } from './entry-fetch.js';
 import type { Batch } from './entry-intake.js';
 
 /** Limit on the memory for one peer's queued messages. A single message always fits. */
-const MAX_QUEUED_BYTES = 4 * 1024 * 1024;
+const MAX_QUEUED_BYTES = 8 * 1024 * 1024;
 /** Estimated memory for a message or a decoded entry, apart from its bytes. */
 const OVERHEAD_BYTES = 512;
-/** Minimum interval between two fetches from a peer. It is longer after a long list, and after a failure. */
+/** Minimum interval between two fetches from a peer. It is longer after a long list, and doubles while gaps remain. */
 const FETCH_INTERVAL_MS = 250;
+const MAX_FETCH_INTERVAL_MS = 1_000;
 const LISTED_IDS_PER_MS = 50;
 const RETRY_MS = 1_000;
 /** Looking up this many ids takes about as long as decoding one entry. */
@@ -31,7 +32,7 @@ interface Announcement {
 
 /**
  * Accepts one peer's entries in the peer's order, and without gaps. It first fetches the peer's pending entries, and
- * then accepts the announced ones. If it cannot accept or queue an announcement, it drops all of them and fetches again.
+ * then accepts the announced ones. If it cannot accept or queue an announcement, it ignores the later ones and fetches again.
  */
 export class EntryInbox {
   readonly #peer: Peer;
@@ -39,12 +40,13 @@ export class EntryInbox {
   readonly #fetch: EntryFetch;
   #queue: Announcement[] = [];
   #queuedBytes = 0;
-  /** Whether a fetch is due. Its list will include whatever the peer announces until then. */
+  /** Whether a fetch is due once the queue is empty. Its list will include whatever the peer announces until then. */
   #hasGap = true;
   #hasDropped = false;
   #isRunning = false;
   /** Earliest monotonic time for the next fetch. */
   #fetchDueMs = -Infinity;
+  #fetchIntervalMs = FETCH_INTERVAL_MS;
 
   constructor(peer: Peer, deps: EntryInboxDeps) {
     this.#peer = peer;
@@ -60,7 +62,7 @@ export class EntryInbox {
   receive(message: BodyOf<'newTransactions'>, tip: PeerTip): void {
     const transactions = decodeTransactions(message);
     const bytes = message.transactions.reduce((sum, { raw }) => sum + raw.length + OVERHEAD_BYTES, OVERHEAD_BYTES);
-    if (this.#queue.length > 0 && this.#queuedBytes + bytes > MAX_QUEUED_BYTES) this.#drop();
+    if (this.#queue.length > 0 && this.#queuedBytes + bytes > MAX_QUEUED_BYTES) this.#noteGap();
     if (this.#hasGap) return;
     this.#peer.budget.charge(costOf(0, message.transactions.length));
     // Read the entries now, because the peer's next block may have to be rebuilt from them.
@@ -74,7 +76,7 @@ export class EntryInbox {
     this.#isRunning = true;
     while (!this.#peer.session.isClosed && (this.#hasGap || this.#queue.length > 0)) {
       try {
-        if (!(await (this.#hasGap ? this.#fetchAll() : this.#acceptQueued()))) this.#drop();
+        if (!(await (this.#queue.length > 0 ? this.#acceptQueued() : this.#fetchAll()))) this.#drop();
       } catch (error) {
         failed(error);
         this.#fetchDueMs = clock.monotonicMs() + RETRY_MS;
@@ -92,10 +94,12 @@ export class EntryInbox {
     if (waitMs > 0) await new Promise<void>((resolve) => void clock.after(waitMs, resolve));
     this.#hasGap = false;
     const list = await this.#fetch.list();
-    this.#fetchDueMs = clock.monotonicMs() + FETCH_INTERVAL_MS + list.ids.length / LISTED_IDS_PER_MS;
+    this.#fetchDueMs = clock.monotonicMs() + this.#fetchIntervalMs + list.ids.length / LISTED_IDS_PER_MS;
     // A peer can cause any number of fetches, so it pays for all but the first.
     if (this.#hasDropped) this.#peer.budget.charge(costOf(0, list.ids.length / IDS_PER_DECODED));
-    return this.#fetch.entriesOf(list, this.#hasDropped);
+    const isComplete = await this.#fetch.entriesOf(list, this.#hasDropped);
+    this.#fetchIntervalMs = isComplete ? FETCH_INTERVAL_MS : Math.min(MAX_FETCH_INTERVAL_MS, 2 * this.#fetchIntervalMs);
+    return isComplete;
   }
 
   /**
@@ -124,6 +128,10 @@ export class EntryInbox {
 
   #drop(): void {
     this.#release(this.#takeQueue());
+    this.#noteGap();
+  }
+
+  #noteGap(): void {
     this.#hasGap = true;
     this.#hasDropped = true;
   }

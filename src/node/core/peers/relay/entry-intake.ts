@@ -84,11 +84,14 @@ export class EntryIntake {
    * transactions before the faulty one are still accepted.
    */
   async store(peer: Peer, batches: readonly Batch[], whenFull: 'wait' | 'drop'): Promise<void> {
+    const failed = batches.find(({ failure }) => failure !== undefined);
+    // Later batches would overtake the unread part of a failed one.
+    const usable = failed === undefined ? batches : batches.slice(0, batches.indexOf(failed) + 1);
     let rest = await this.#offer(
       peer,
-      batches.flatMap(({ fresh }) => fresh),
+      usable.flatMap(({ fresh }) => fresh),
     );
-    for (const { failure } of batches) if (failure !== undefined) throw failure.error;
+    if (failed?.failure !== undefined) throw failed.failure.error;
     if (whenFull === 'drop') return;
     const { clock, mempool } = this.#deps;
     while (rest.length > 0 && !peer.session.isClosed) {

@@ -8,6 +8,7 @@ import type { VirtualClock } from '../../../../../test/support/virtual-clock.js'
 import type { Block } from '../../../../consensus/block.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { hashFromBytes } from '../../../../consensus/codec.js';
+import { HEADER_BYTES } from '../../../../consensus/header.js';
 import type { Entry } from '../../../../consensus/transaction.js';
 import type { BodyOf } from '../link/messages.js';
 import type { HandlerTable } from '../link/session.js';
@@ -114,6 +115,35 @@ describe('The order of entries between peers', () => {
     expect(host.chain.node(block.hash)).toBeUndefined();
   });
 
+  it('stops waiting for a tip that the sender has left, although the chain keeps growing', async () => {
+    const host = open('a');
+    const { peer, source } = await connect(host);
+    const all = lines(1);
+    source.pending = all;
+    announce(peer, all, mineChain(host.chain.genesis, 100).nodes.at(-1)!);
+    for (let block = 0; block < 10; block++) {
+      await clock.advance(300);
+      accept(host.chain, mineOn(host.chain.tip, [`other ${block}`]));
+    }
+    expect(pendingAt(host)).toEqual(dataOf(all));
+  });
+
+  it('takes no entries from a block whose body does not match its header', async () => {
+    const host = open('a');
+    const { genesis } = host.chain;
+    const block = mineOn(genesis, ['named']);
+    const raw = Buffer.concat([
+      block.bytes.subarray(0, HEADER_BYTES),
+      mineOn(genesis, []).bytes.subarray(HEADER_BYTES),
+    ]);
+    const handlers = handlersOf({ tip: nodeOf(block, genesis), pending: lines(1) });
+    const getBlocks = () => ({ $case: 'blocks', value: { blocks: [{ raw }] } }) as const;
+    const peer = await greet(net, host, 'x', { ...handlers, getBlocks });
+    await clock.until('the block is requested', () => peer.count('getBlocks') > 0, 10_000);
+    await clock.advance(5_000);
+    expect(host.mempool.size).toBe(0);
+  });
+
   it('recovers a dropped entry that the sender has mined since', async () => {
     const host = open('a');
     const { peer, source } = await connect(host);
@@ -151,10 +181,11 @@ describe('The order of entries between peers', () => {
   it('gets all entries in order although its mempool is full and its queue overflows', async () => {
     const host = open('a', { limits: { maxTransactions: 2_500, maxBytes: 10_000_000 } });
     const { peer, source } = await connect(host);
-    const all = lines(16_000);
+    const all = lines(20_000);
     source.pending = all;
     for (let start = 0; start < all.length; start += 2_000) announce(peer, all.slice(start, start + 2_000), source.tip);
     await clock.advance(5_000);
+    expect(peer.count('getTransactions')).toBe(0);
     const mined: Entry[] = [];
     while (mined.length < all.length) {
       await clock.until('the mempool is full', () => !host.mempool.isReconciling && host.mempool.size === 2_000);
