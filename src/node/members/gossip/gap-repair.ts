@@ -31,6 +31,8 @@ export class GapRepair {
   #timer: Timer | undefined;
   /** The round of the final block when the wait began. */
   #round = 0;
+  /** The certified round and the wanted blocks at the last update. */
+  #gap = '';
   #waitMs = FIRST_WAIT_MS;
   #turn = 0;
   /** Peers with an open request for blocks. */
@@ -46,13 +48,18 @@ export class GapRepair {
   update(): void {
     const { admission, clock, membership } = this.#deps;
     // A block arrives before the vote that proposes it, so it may have been declined a moment ago.
-    for (const hash of this.#wantedBlocks) {
+    const wanted = this.#wantedBlocks;
+    for (const hash of wanted) {
       const sender = admission.takeDeclined(hash);
       if (sender !== undefined) this.#fetch(sender, { hashes: [hash] });
     }
     this.#fetchUnproposed();
-    const { finalRound } = membership.parts.voting;
-    if (finalRound !== this.#round) {
+    const { certifiedRound, finalRound } = membership.parts.voting;
+    // A faulty member can report a gap that never closes. The resulting long wait must not delay the repair of a real one.
+    const gap = [certifiedRound, ...wanted].join();
+    const isNewGap = gap !== this.#gap && this.#waitMs > FIRST_WAIT_MS;
+    this.#gap = gap;
+    if (finalRound !== this.#round || isNewGap) {
       this.stop();
       this.#round = finalRound;
       this.#waitMs = FIRST_WAIT_MS;
@@ -89,6 +96,7 @@ export class GapRepair {
     if (!membership.ruleSwitch.isOn || !membership.parts.voting.isTipFinal) return;
     for (const peer of peers()) {
       if (peer.tip.length <= tip.height + 1 || this.#busy.has(peer) || !admission.hasAllowance(peer)) continue;
+      if (membership.parts.voting.rule.proposals.includes(peer.tip.hash)) continue;
       const tips = `${peer.tip.hash} ${tip.hash}`;
       if (this.#requestedAt.get(peer) === tips || chain.node(peer.tip.hash) !== undefined) continue;
       this.#requestedAt.set(peer, tips);

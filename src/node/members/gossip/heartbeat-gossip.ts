@@ -71,7 +71,7 @@ export class HeartbeatGossip {
   }
 
   #accept(peer: Peer, heartbeat: Heartbeat): void {
-    const { clock, genesis, links, membership } = this.#deps;
+    const { clock, genesis, membership, peers } = this.#deps;
     const { key } = decodeSigned(heartbeat);
     const { gate, voters, voting } = membership.parts;
     const member = voters.voterOf(key);
@@ -84,7 +84,9 @@ export class HeartbeatGossip {
       throw new WireError('wrong-proof', `a heartbeat that ${member} has not signed`);
     }
     membership.presence.noteHeartbeat(key, state, isDirect);
-    if (this.#relays.take(key, clock.monotonicMs()) === 0) send(links.beyond(peer), { heartbeat });
+    // Linked peers get it too. Their link may be silently broken, and nothing else would repair the loss.
+    const others = [...peers()].filter((other) => other !== peer);
+    if (this.#relays.take(key, clock.monotonicMs()) === 0) send(others, { heartbeat });
     const previous = membership.ruleSwitch.live.find(({ name }) => name === member);
     if (isUrgent(state, previous)) voting.review();
   }

@@ -71,7 +71,12 @@ export class RuleDriver {
       // Entries that join others change no decision.
       if (ruleSwitch.isOn && !this.#sawEntries) this.#requestStep();
     });
-    this.#unsubscribe = [unsubscribe, mempool.events.on('removed', () => (this.#sawEntries &&= mempool.size > 0))];
+    this.#unsubscribe = [
+      unsubscribe,
+      mempool.events.on('removed', () => (this.#sawEntries &&= mempool.size > 0)),
+      // The mempool may have turned out to be empty, which ends the wait for a proposal.
+      mempool.events.on('reconciled', this.#requestStep),
+    ];
   }
 
   stop(): void {

@@ -10,7 +10,7 @@ const TIME_TOLERANCE_MS = 10 * 60_000;
  * time. Such a block must be accepted, because the final block may already be dated far ahead.
  */
 export function timelinessOf(
-  { time }: Pick<BlockNode, 'time'>,
+  { time }: BlockNode,
   parent: BlockNode,
   params: ConsensusParams,
   nowMs: number,
