@@ -71,8 +71,41 @@ describe('the proposer of three members', () => {
     expect(view().proposerRule).toEqual({
       isOn: false,
       proposer: null,
-      summary: expect.stringContaining('it needs 2 members'),
+      summary: expect.stringMatching(/it needs 2 members, but \w+ is unreachable and \w+ is unreachable$/),
     });
+  });
+
+  it('is not reported missing by a member whose link to it is silently broken', async () => {
+    await start();
+    const { proposer, successors } = network;
+    network.tap = (body, from, to) => (from === proposer && to === successors[0] ? undefined : body);
+    await net.pass(8_000);
+    const seen = membersOf(net.node(successors[0]!)).members();
+    expect(seen.map(({ missingSince }) => missingSince)).toEqual([null, null, null]);
+  });
+
+  it('is shown as about to lose the role if it dies while the network is idle', async () => {
+    await start();
+    const { proposer } = network;
+    await net.kill(proposer);
+    await net.pass(8_000);
+    const { summary } = membersOf(net.node('follower')).proposerRule!;
+    expect(summary).toBe(`${proposer}, which loses the role with the next entry`);
+  });
+
+  it("ends another member's clock warning once that clock is corrected", async () => {
+    await start();
+    const { proposer, successors } = network;
+    const slow = successors[0]!;
+    const others = net.nodes.filter((node) => nameOf(node) !== slow);
+    net.jumpClock(slow, -3 * 3_600_000);
+    await network.write(proposer, 1_500, others);
+    await net.pass(5_000);
+    expect(net.node(slow).peers.clockProblem).toContain('behind most peers');
+    net.jumpClock(slow, 3 * 3_600_000);
+    await network.write(proposer, 5_000);
+    await net.pass(2_000);
+    expect(net.node(slow).peers.clockProblem).toBeUndefined();
   });
 
   it('does not get the role back when it returns', async () => {

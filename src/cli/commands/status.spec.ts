@@ -179,8 +179,7 @@ describe('status in a network with a proposer', () => {
   });
 
   it('shows the whole reason why the rule is off', async () => {
-    const summary =
-      'the rule is off: it needs 3 members, and corp and dora are unreachable, cannot vote or run an older release';
+    const summary = 'the rule is off: it needs 3 members, but corp is unreachable and dora runs an older release';
     const out = await show({ proposerRule: { isOn: false, proposer: null, summary }, memberStates: [member('acme')] });
     expect(out.replaceAll('\n', ' ')).toContain(`Proposer: ${summary}`);
     expect(out).not.toContain('proposes');

@@ -15,7 +15,7 @@ import { advertise } from './link/address.js';
 import { AloneReport } from './connections/alone-report.js';
 import type { BlockPolicy } from './block-policy.js';
 import { BlockAnnouncer } from './relay/block-announcer.js';
-import { BlockReceiver } from './relay/block-receiver.js';
+import { BlockReceiver, isFresh } from './relay/block-receiver.js';
 import { BlockRebuilder } from './relay/block-rebuild.js';
 import { BlockRepair } from './sync/block-repair.js';
 import type { ChannelWrapper, Dialer } from './link/channel.js';
@@ -189,7 +189,12 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
         events.emit('disconnected', { nodeId, reason });
         extension().disconnected();
       },
-      sawTip: (peer) => sync.consider(peer),
+      sawTip: (peer) => {
+        // Two nodes that both get their blocks from a third one exchange only tips.
+        const tip = chain.node(peer.tip.hash);
+        if (tip !== undefined && isFresh(tip, clock)) clockWatch.agreed(peer);
+        sync.consider(peer);
+      },
     },
   });
   const woke = (): void => {

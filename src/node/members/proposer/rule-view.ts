@@ -1,6 +1,6 @@
 import { list } from '../../../common/words.js';
 import { quorumOf } from '../../../consensus/finality.js';
-import type { ProposerRuleView } from '../members-schemas.js';
+import type { MemberView, ProposerRuleView } from '../members-schemas.js';
 import type { Membership } from '../membership.js';
 import { CLOCK_SPREAD_MS, type RuleState } from './rule-switch.js';
 
@@ -9,7 +9,10 @@ export function ruleViewOf(membership: Membership): ProposerRuleView {
   const { state } = membership.ruleSwitch;
   if (state !== 'on') return { isOn: false, proposer: null, summary: `the rule is off: ${whyOff(state, membership)}` };
   const { proposer = null } = membership.parts.voting.rule;
-  return { isOn: true, proposer, summary: proposer ?? 'unknown until this node has the certified block' };
+  if (proposer === null) return { isOn: true, proposer, summary: 'unknown until this node has the certified block' };
+  const isLive = membership.ruleSwitch.live.some(({ name }) => name === proposer);
+  const summary = isLive ? proposer : `${proposer}, which loses the role with the next entry`;
+  return { isOn: true, proposer, summary };
 }
 
 /** Returns a warning if the clocks of other members differ from this node's by more than the rule tolerates. */
@@ -23,12 +26,17 @@ export function clockWarningOf({ ruleSwitch }: Membership): string | undefined {
   return `compared with the clock of this node, ${list(clocks)}: set the clock that is wrong`;
 }
 
-function whyOff(state: Exclude<RuleState, 'on'>, { parts, ruleSwitch }: Membership): string {
+function whyOff(state: Exclude<RuleState, 'on'>, { presence }: Membership): string {
   if (state === 'version-zero') return 'the member list is not in the log yet';
   if (state === 'warming-up') return 'existing blocks are becoming final first';
   if (state === 'clocks') return `no quorum has clocks within ${CLOCK_SPREAD_MS / 60_000} minutes of each other`;
-  const { names } = parts.voters;
-  const others = names.filter((name) => !ruleSwitch.live.some((member) => member.name === name && member.canVote));
-  const verbs = others.length === 1 ? 'is unreachable, cannot vote or runs' : 'are unreachable, cannot vote or run';
-  return `it needs ${quorumOf(names.length)} members, and ${list(others)} ${verbs} an older release`;
+  const members = presence.members();
+  const reasons = members.flatMap((member) => (member.canVote ? [] : `${member.name} ${whyNotCounted(member)}`));
+  return `it needs ${quorumOf(members.length)} members, but ${list(reasons)}`;
+}
+
+function whyNotCounted(member: Pick<MemberView, 'canVote' | 'hasSameList' | 'missingSince'>): string {
+  if (member.canVote === false) return 'cannot vote';
+  if (member.missingSince !== null || member.hasSameList === null) return 'is unreachable';
+  return member.hasSameList ? 'runs an older release' : 'has another member list';
 }

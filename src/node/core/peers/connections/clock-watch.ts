@@ -56,7 +56,7 @@ export class ClockWatch {
     this.#evaluate();
   }
 
-  /** Records that a recently mined block passed between us and the peer, in either direction, and was accepted. */
+  /** Records that both this node and the peer have accepted a recently mined block. */
   agreed(peer: Peer): void {
     if (this.#ahead.delete(peer) || this.#behind.delete(peer)) this.#evaluate();
   }
