@@ -63,7 +63,7 @@ export class GrpcChannel implements Channel {
       events.closed(reason);
     };
     this.stream.on('data', (bytes: Uint8Array) => {
-      this.link.received();
+      this.link.received(bytes.length);
       if (!this.#closed) events.message(bytes);
     });
     this.#drained = () => {

@@ -21,6 +21,8 @@ const MIN_SPEEDUP = 1.25;
 const SLOW_BYTES_PER_MS = FIRST_WINDOW_BYTES / 1_000;
 /** Minimum interval between measurements, except while the window is growing. */
 const MEASURE_EVERY_MS = 50;
+/** A measurement also waits until this part of the window has arrived, so that small messages cause hardly any pings. */
+const MEASURE_EVERY_PART = 1 / 4;
 
 /** The diagnostics channel on which Node publishes each inbound HTTP/2 stream. */
 export const STREAM_CREATED = 'http2.server.stream.created';
@@ -44,6 +46,7 @@ export class GrpcLink {
   #bytesPerMs = SLOW_BYTES_PER_MS;
   #isMeasuring = false;
   #measuredAtMs = -Infinity;
+  #unmeasuredBytes = 0;
 
   /** Bytes received on the connection, or undefined if the connection is not available. */
   get receivedBytes(): number | undefined {
@@ -64,14 +67,17 @@ export class GrpcLink {
    * Call this after a message has arrived. It measures the link and may grow the window: if one round trip delivers
    * half the window or more, the window may be the bottleneck.
    */
-  received(): void {
-    if (this.#windowBytes < this.#maxWindowBytes && performance.now() - this.#measuredAtMs >= MEASURE_EVERY_MS)
-      this.#measure();
+  received(bytes: number): void {
+    this.#unmeasuredBytes += bytes;
+    const isBusy = this.#unmeasuredBytes >= this.#windowBytes * MEASURE_EVERY_PART;
+    if (!isBusy || this.#windowBytes >= this.#maxWindowBytes) return;
+    if (performance.now() - this.#measuredAtMs >= MEASURE_EVERY_MS) this.#measure();
   }
 
   #measure(): void {
     const http2 = this.#http2;
     if (this.#isMeasuring || http2 === undefined || http2.destroyed || http2.closed) return;
+    this.#unmeasuredBytes = 0;
     const before = http2.socket.bytesRead;
     this.#isMeasuring = http2.ping((error, roundTripMs) => {
       this.#isMeasuring = false;

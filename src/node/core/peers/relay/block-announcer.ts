@@ -1,6 +1,7 @@
 import type { TipChange } from '../../chain/chain.events.js';
 import type { ChainService } from '../../chain/chain.service.js';
-import type { Clock, Timer } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/clock.js';
+import { Deadline } from '../../../base/common/deadline.js';
 import { LogLimiter } from '../../../base/common/log-limiter.js';
 import type { Logger } from '../../../base/common/logger.js';
 import { linkHeader, type BlockNode } from '../../../../consensus/block-tree.js';
@@ -26,6 +27,8 @@ const VERDICT_TIMEOUT_MS = 30_000;
  * the peers' rate limit.
  */
 const TIP_INTERVAL_MS = 200;
+/** The interval for peers that get the blocks from their sender. They need our tip only for their reports. */
+const SERVED_TIP_INTERVAL_MS = 1_000;
 /** Text from a peer is truncated to this length in the log. */
 const MAX_LOGGED_CHARS = 200;
 
@@ -63,9 +66,10 @@ export class BlockAnnouncer {
   readonly #ports: BlockAnnouncerPorts;
   #unsubscribe: (() => void) | undefined;
   #sentEarly: Hash | undefined;
-  #tipTimer: Timer | undefined;
-  /** Earliest monotonic time at which the tip may be sent again. */
-  #tipDueMs = 0;
+  readonly #tipDeadline: Deadline;
+  /** Monotonic times at which the tip was last sent, and at which it is due. */
+  #tipSentMs = -Infinity;
+  #tipDueMs = Infinity;
   readonly #logLimiter: LogLimiter;
 
   constructor({ chain, clock, log, compactBlocks, ports }: BlockAnnouncerDeps) {
@@ -75,6 +79,7 @@ export class BlockAnnouncer {
     this.#compactBlocks = compactBlocks;
     this.#ports = ports;
     this.#logLimiter = new LogLimiter(log, clock);
+    this.#tipDeadline = new Deadline(clock, () => this.#sendTip());
   }
 
   start(): void {
@@ -83,7 +88,7 @@ export class BlockAnnouncer {
 
   stop(): void {
     this.#unsubscribe?.();
-    this.#tipTimer?.cancel();
+    this.#tipDeadline.cancel();
   }
 
   /** Announces an existing block to the peers that are not known to have it. */
@@ -111,16 +116,18 @@ export class BlockAnnouncer {
   readonly #onTip = ({ connected, arrived, tip }: TipChange): void => {
     if (this.#ports.isCatchingUp()) return;
     this.#announceBlocks(connected, arrived);
-    if (tip.hash === this.#sentEarly) this.#scheduleTip();
+    if (tip.hash === this.#sentEarly) this.#scheduleTip(TIP_INTERVAL_MS);
   };
 
-  #scheduleTip(): void {
-    const nowMs = this.#clock.monotonicMs();
-    this.#tipTimer ??= this.#clock.after(Math.max(0, this.#tipDueMs - nowMs), () => {
-      this.#tipTimer = undefined;
-      this.#tipDueMs = this.#clock.monotonicMs() + TIP_INTERVAL_MS;
-      this.#ports.broadcastTip();
-    });
+  #scheduleTip(intervalMs: number): void {
+    this.#tipDueMs = Math.min(this.#tipDueMs, this.#tipSentMs + intervalMs);
+    this.#tipDeadline.set(this.#tipDueMs);
+  }
+
+  #sendTip(): void {
+    this.#tipSentMs = this.#clock.monotonicMs();
+    this.#tipDueMs = Infinity;
+    this.#ports.broadcastTip();
   }
 
   /** @param arrived the blocks that are still in memory. The others are read from disk. */
@@ -144,9 +151,11 @@ export class BlockAnnouncer {
     const senders = peers.filter(({ announced }) => announced.has(node.hash));
     const isServed = (peer: Peer): boolean => senders.some((sender) => this.#ports.policy().isServedBy(peer, sender));
     const all = peers.filter(isLacking);
-    const lacking = all.filter((peer) => !peer.session.isBehind && !isServed(peer));
+    const unserved = all.filter((peer) => !isServed(peer));
+    const lacking = unserved.filter((peer) => !peer.session.isBehind);
     // The other peers get only the tip. A peer with a congested link then requests the blocks at its own pace.
-    if (lacking.length < all.length) this.#scheduleTip();
+    if (lacking.length < unserved.length) this.#scheduleTip(TIP_INTERVAL_MS);
+    if (unserved.length < all.length) this.#scheduleTip(SERVED_TIP_INTERVAL_MS);
     const raw = lacking.length === 0 ? undefined : (block?.bytes ?? intactBlock(this.#chain, node.hash));
     if (raw === undefined) return;
     for (const peer of lacking) {
