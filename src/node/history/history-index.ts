@@ -56,6 +56,7 @@ export class HistoryIndex implements Service {
   #indexed: BlockNode;
   /** The block after `#indexed`, if a step ended in the middle of it. */
   #partial: { readonly block: BlockNode; readonly rest: Iterator<number> } | undefined;
+  #lastSignedHeight: number;
   #isRunning = false;
 
   constructor({ chain, database, clock, fault, limits }: HistoryIndexDeps) {
@@ -64,6 +65,7 @@ export class HistoryIndex implements Service {
     this.#buffer = new RowBuffer(this.#store, limits);
     this.#events = new EventHub(fault);
     this.#indexed = this.#loadProgress();
+    this.#lastSignedHeight = this.#indexed.height;
     const job = { clock, fault, retryMs: RETRY_MS };
     this.#reading = new SteppedJob({ ...job, isDue: () => this.#isReadDue, step: () => this.#readStep() });
     this.#writing = new SteppedJob({
@@ -88,6 +90,11 @@ export class HistoryIndex implements Service {
     // each row records which block it belongs to.
     this.#indexed = activeAncestor(this.#chain, this.#indexed);
     return this.#indexed;
+  }
+
+  /** No indexed block above this height has a signed entry. */
+  get lastSignedHeight(): number {
+    return this.#lastSignedHeight;
   }
 
   /**
@@ -189,6 +196,7 @@ export class HistoryIndex implements Service {
     const { height, id: blockId } = block;
     let offset = varintLength(transactions.length);
     for (const [index, transaction] of transactions.entries()) {
+      if (transaction.kind === 'signed') this.#lastSignedHeight = Math.max(this.#lastSignedHeight, height);
       const terms = isEntry(transaction) ? termsOf(transaction) : [];
       for (const term of terms) {
         this.#buffer.add({ term, height, index, blockId, offset, idPrefix: prefixOf(transaction.id) });

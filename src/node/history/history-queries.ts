@@ -45,6 +45,11 @@ export class HistoryQueries {
     return this.index.indexed.height;
   }
 
+  /** See HistoryIndex.lastSignedHeight. */
+  get lastSignedHeight(): number {
+    return this.index.lastSignedHeight;
+  }
+
   /** Returns the latest block time in the active chain up to this height, in seconds since the epoch. */
   timeAt(height: number): number {
     return this.chain.monotonicTimeAt(height);

@@ -322,6 +322,12 @@ export interface Table extends TableDeclaration {
 
 export const TABLES: readonly Table[] = Object.entries(DECLARATIONS).map(([name, table]) => ({ name, ...table }));
 
+/**
+ * Sets a key of the `meta` table. It writes one page, whereas REPLACE also writes the index. If the value stays the same,
+ * it writes nothing, and a 'now' commit would then skip its sync.
+ */
+export const SET_META = 'INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value';
+
 type KeyMaintenance = Extract<Maintenance, 'copy' | 'rebuild'>;
 
 /**

@@ -161,6 +161,11 @@ export class ChainService implements Service {
     return this.#store.lastId;
   }
 
+  /** See ChainStore.syncedId. */
+  get syncedBlockId(): number {
+    return this.#store.syncedId;
+  }
+
   /** The stored block with this id (see BlockNode.id). */
   nodeById(id: number): BlockNode | undefined {
     return this.#state.nodeById(id);

@@ -134,12 +134,14 @@ export class Answerer implements Service {
     if (this.#cursor.height < lowestHeight) this.#cursor = { height: lowestHeight, index: 0 };
     const before = endOfBlock(Math.min(finalHeight, this.queries.indexedHeight));
     if (this.#cursor.height > before.height) return;
-    const authors = this.#keysInForceFrom(lowestHeight, versions).map(fingerprintOfKey);
-    for await (const entry of this.reader.entries({ authors }, { after: this.#cursor, before })) {
-      for (const dissent of this.#open.accept(entry, versions)) {
-        if (entry.height > this.#startHeight) this.#warnOf(dissent);
+    if (this.#cursor.height <= this.queries.lastSignedHeight) {
+      const authors = this.#keysInForceFrom(lowestHeight, versions).map(fingerprintOfKey);
+      for await (const entry of this.reader.entries({ authors }, { after: this.#cursor, before })) {
+        for (const dissent of this.#open.accept(entry, versions)) {
+          if (entry.height > this.#startHeight) this.#warnOf(dissent);
+        }
+        this.#cursor = { height: entry.height, index: entry.index };
       }
-      this.#cursor = { height: entry.height, index: entry.index };
     }
     this.#cursor = { height: before.height + 1, index: 0 };
   }

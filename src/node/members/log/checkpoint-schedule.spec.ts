@@ -1,6 +1,6 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
-import { BURST_GAP_MS, BURST_STRIDE, CheckpointSchedule, type LogSizes } from './checkpoint-schedule.js';
+import { SIGNING_INTERVAL_MS, BURST_STRIDE, CheckpointSchedule, type LogSizes } from './checkpoint-schedule.js';
 
 /** Each block has ten leaves. */
 const sizeAt = (height: number) => 10 * (height + 1);
@@ -15,26 +15,55 @@ beforeEach(() => {
   clock = new VirtualClock();
   schedule = new CheckpointSchedule(clock, onDue);
   schedule.noteFinal();
+  schedule.takeDueSize(logOf(1), 1, 0);
 });
 
 it('signs every block when blocks are far apart', async () => {
-  await clock.advance(BURST_GAP_MS);
+  await clock.advance(SIGNING_INTERVAL_MS);
   schedule.noteFinal();
-  expect(schedule.takeDueSize(log, 0)).toBe(sizeAt(log.height));
+  expect(schedule.takeDueSize(log, log.height, 0)).toBe(sizeAt(log.height));
 });
 
 it('signs a block at the common stride during a burst, and the last block when the burst ends', async () => {
   schedule.noteFinal();
-  expect(schedule.takeDueSize(log, 0)).toBe(sizeAt(BURST_STRIDE));
-  await clock.advance(BURST_GAP_MS);
+  expect(schedule.takeDueSize(log, log.height, 0)).toBe(sizeAt(BURST_STRIDE));
+  await clock.advance(SIGNING_INTERVAL_MS);
   expect(onDue).toHaveBeenCalledOnce();
-  expect(schedule.takeDueSize(log, 0)).toBe(sizeAt(log.height));
+  expect(schedule.takeDueSize(log, log.height, 0)).toBe(sizeAt(log.height));
+});
+
+it('signs once per interval during a burst that never ends', async () => {
+  const signed: number[] = [];
+  for (let height = 2; height < 12; height++) {
+    await clock.advance(SIGNING_INTERVAL_MS / 4);
+    schedule.noteFinal();
+    if (schedule.takeDueSize(logOf(height), height, 0) > 0) signed.push(height);
+  }
+  expect(signed).toEqual([5, 9]);
 });
 
 it('signs the last block during a burst if a caller is waiting', () => {
   schedule.noteFinal();
   schedule.hurry();
-  expect(schedule.takeDueSize(log, 0)).toBe(sizeAt(log.height));
+  expect(schedule.takeDueSize(log, log.height, 0)).toBe(sizeAt(log.height));
+});
+
+it.each<[string, () => unknown]>([
+  ['the burst ends', () => clock.advance(SIGNING_INTERVAL_MS)],
+  ['a caller is waiting', () => schedule.hurry()],
+  ['another member has signed more', () => schedule.noteSignature('bolt', sizeAt(log.height + 1))],
+])('leaves the log behind during a burst, until %s', async (_, act) => {
+  schedule.noteFinal();
+  schedule.noteSignature('bolt', sizeAt(log.height));
+  expect(schedule.isAppendDue(log, log.height + 2)).toBe(false);
+  await act();
+  expect(schedule.isAppendDue(log, log.height + 2)).toBe(true);
+});
+
+it('extends the log at each stride of a burst', () => {
+  schedule.noteFinal();
+  expect(schedule.isAppendDue(log, 2 * BURST_STRIDE - 1)).toBe(false);
+  expect(schedule.isAppendDue(log, 2 * BURST_STRIDE)).toBe(true);
 });
 
 it("cosigns another member's checkpoint only if it ends at a block boundary of this log", () => {
@@ -42,5 +71,5 @@ it("cosigns another member's checkpoint only if it ends at a block boundary of t
   schedule.noteSignature('bolt', sizeAt(BURST_STRIDE + 2));
   schedule.noteSignature('corp', sizeAt(BURST_STRIDE + 3) + 1);
   schedule.noteSignature('dyna', sizeAt(log.height + 1));
-  expect(schedule.takeDueSize(log, 0)).toBe(sizeAt(BURST_STRIDE + 2));
+  expect(schedule.takeDueSize(log, log.height, 0)).toBe(sizeAt(BURST_STRIDE + 2));
 });

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../base/common/clock.js';
 
-/** Blocks that become final less than this far apart form a burst. */
-export const BURST_GAP_MS = 100;
+/** Blocks that become final within this time of the last signature form a burst, which ends when the time is up. */
+export const SIGNING_INTERVAL_MS = 500;
 /** During a burst of final blocks, members sign checkpoints only for blocks whose height is a multiple of this. */
 export const BURST_STRIDE = 16;
 
@@ -15,11 +15,13 @@ export interface LogSizes {
 /**
  * Chooses the checkpoints that a member signs. A proof needs a quorum of signatures on the same checkpoint, so members
  * normally sign one for every final block. Doing so takes a fifth of the CPU time of a voting round. When blocks become
- * final in a rapid burst, members therefore sign only for every BURST_STRIDE-th block, for the last block of the burst,
+ * final in a rapid burst, members therefore sign only for every BURST_STRIDE-th block, once per SIGNING_INTERVAL_MS,
  * and for blocks that a caller waits for.
  */
 export class CheckpointSchedule {
   #lastFinalMs = -Infinity;
+  /** When the log's last block was last chosen for signing. */
+  #signedMs = -Infinity;
   /** The timer that ends the current burst, or undefined outside a burst. */
   #burstEnd: Timer | undefined;
   #isTipWanted = false;
@@ -36,14 +38,13 @@ export class CheckpointSchedule {
   }
 
   noteFinal(): void {
-    this.stop();
-    if (this.msSinceFinal < BURST_GAP_MS) {
-      this.#burstEnd = this.clock.after(BURST_GAP_MS, () => {
-        this.#burstEnd = undefined;
-        this.onDue();
-      });
-    }
     this.#lastFinalMs = this.clock.monotonicMs();
+    const waitMs = this.#signedMs + SIGNING_INTERVAL_MS - this.#lastFinalMs;
+    if (waitMs <= 0) return this.stop();
+    this.#burstEnd ??= this.clock.after(waitMs, () => {
+      this.#burstEnd = undefined;
+      this.onDue();
+    });
   }
 
   /**
@@ -64,15 +65,36 @@ export class CheckpointSchedule {
   }
 
   /**
+   * Reports whether the log should be extended to the final block now. During a burst it is extended only when there is
+   * something to sign or to store, which saves a commit per block.
+   */
+  isAppendDue(log: LogSizes, finalHeight: number): boolean {
+    if (this.#isTipDue || log.height < lastStrideUpTo(finalHeight)) return true;
+    return Math.max(...this.#othersSizes.values()) > log.sizeAt(log.height);
+  }
+
+  /**
    * Returns the size of the largest checkpoint that this member should sign now, or 0 if there is none. The member may
    * have signed that checkpoint already.
    */
-  takeDueSize(log: LogSizes, signedSize: number): number {
+  takeDueSize(log: LogSizes, finalHeight: number, signedSize: number): number {
     const end = log.sizeAt(log.height);
-    const isTipDue = this.#burstEnd === undefined || this.#isTipWanted;
+    const size = this.#isTipDue ? end : this.#dueInBurst(log, end, signedSize);
     this.#isTipWanted = false;
-    if (isTipDue) return end;
-    const stride = log.height < BURST_STRIDE ? 0 : log.sizeAt(log.height - (log.height % BURST_STRIDE));
+    if (size > signedSize && size === end && log.height === finalHeight) {
+      this.#signedMs = this.clock.monotonicMs();
+      this.stop();
+    }
+    return size;
+  }
+
+  stop(): void {
+    this.#burstEnd?.cancel();
+    this.#burstEnd = undefined;
+  }
+
+  #dueInBurst(log: LogSizes, end: number, signedSize: number): number {
+    const stride = log.height < BURST_STRIDE ? 0 : log.sizeAt(lastStrideUpTo(log.height));
     const endsBlock = (size: number): boolean => log.sizeAt(log.heightOf(size - 1)) === size;
     const joined = [...this.#othersSizes.values()].filter(
       (size) => size > Math.max(stride, signedSize) && size <= end && endsBlock(size),
@@ -80,8 +102,11 @@ export class CheckpointSchedule {
     return Math.max(stride, ...joined);
   }
 
-  stop(): void {
-    this.#burstEnd?.cancel();
-    this.#burstEnd = undefined;
+  get #isTipDue(): boolean {
+    return this.#burstEnd === undefined || this.#isTipWanted;
   }
+}
+
+function lastStrideUpTo(height: number): number {
+  return height - (height % BURST_STRIDE);
 }

@@ -1,7 +1,7 @@
 import type { Hash } from '../../../consensus/codec.js';
 import type { Tiles } from '../../../consensus/proofs/log/log-tree.js';
 import type { Database } from '../../base/storage/database.js';
-import type { MetaKey } from '../../base/storage/tables.js';
+import { SET_META, type MetaKey } from '../../base/storage/tables.js';
 import { createTransact, type Transact } from '../../base/storage/transact.js';
 
 /** A stored checkpoint: the log size and its signature lines. */
@@ -92,7 +92,7 @@ function prepareStatements(database: Database) {
     readTile: database.prepare<[id: number], Buffer>('SELECT hashes FROM log_tiles WHERE id = ?').pluck(),
     writeTile: database.prepare<[id: number, hashes: Buffer]>('REPLACE INTO log_tiles (id, hashes) VALUES (?, ?)'),
     lastBlock: database.prepare<[MetaKey], Hash>('SELECT value FROM meta WHERE key = ?').pluck(),
-    setLastBlock: database.prepare<[MetaKey, Hash]>('REPLACE INTO meta (key, value) VALUES (?, ?)'),
+    setLastBlock: database.prepare<[MetaKey, Hash]>(SET_META),
     sizeAt: database.prepare<[height: number], number>('SELECT size FROM log_sizes WHERE height = ?').pluck(),
     setSize: database.prepare<[height: number, size: number]>('REPLACE INTO log_sizes (height, size) VALUES (?, ?)'),
     signedFrom: database.prepare<[size: number, limit: number], Signed>(

@@ -152,9 +152,10 @@ export class SignedLog {
     if (this.chain.isActive(final)) {
       // The log is about to be rewound, so the checkpoint that this member signed last may no longer match it.
       if (log.isOffActiveChain) this.#signedText = undefined;
-      if (log.isOffActiveChain || log.height < final.height) log.grow(final.height);
-      if (log.height < final.height) return;
-      if (log.height === final.height && final.height > 0) this.#sign();
+      const isAppendDue = (): boolean => log.height < final.height && this.schedule.isAppendDue(log, final.height);
+      if (log.isOffActiveChain || isAppendDue()) log.grow(final.height);
+      if (isAppendDue()) return;
+      if (log.height <= final.height && log.height > 0) this.#sign();
       this.#storeQuorums();
     }
     this.#isDue = false;
@@ -164,7 +165,7 @@ export class SignedLog {
     const { log, membership } = this;
     const { gate, voting } = membership.parts;
     const { key, member, lastCheckpoint: last } = gate;
-    const size = this.schedule.takeDueSize(log, this.#signedSize);
+    const size = this.schedule.takeDueSize(log, voting.finalBlock.height, this.#signedSize);
     if (key === undefined || member === undefined || size <= this.#signedSize || size < (last?.size ?? 0)) return;
     if (last !== undefined && log.textAt(last.size) !== last.text) {
       membership.alarms.raise(

@@ -36,6 +36,7 @@ export interface RuleDriverDeps {
 export class RuleDriver {
   readonly rule: ProposerRule;
   readonly #deps: RuleDriverDeps;
+  readonly #finality: Finality<Vote>;
   readonly #entries: WaitingEntries;
   readonly #deadline: Deadline;
   readonly #requestStep: () => void;
@@ -48,6 +49,7 @@ export class RuleDriver {
   constructor(deps: RuleDriverDeps, finality: Finality<Vote>, requestStep: () => void) {
     const { chain, clock, gate, mempool, miner, scan, versions, voters } = deps;
     this.#deps = deps;
+    this.#finality = finality;
     this.#requestStep = requestStep;
     this.#deadline = new Deadline(clock, requestStep);
     this.#entries = new WaitingEntries(chain, mempool, clock);
@@ -114,6 +116,9 @@ export class RuleDriver {
     this.#deadline.set(this.rule.dueMs);
     if (!ruleSwitch.isOn) return;
     if (!rebuild.hasGap && this.rule.prefersOtherTip) chain.follow();
+    // A block arrives while its proposer is still saving the proposal, so this sync costs the round no time.
+    const isNext = chain.tip.parent?.hash === this.#finality.certified.hash;
+    if (isNext && gate.member !== undefined && gate.diskFailure === undefined) gate.syncBlocks();
     // This member's own vote may have completed a quorum, which starts a timeout.
     if (cast.length > 0) this.#requestStep();
   }

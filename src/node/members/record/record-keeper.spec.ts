@@ -1,9 +1,11 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { openChain, silentLog } from '../../../../test/support/chain-builders.js';
+import { mineOn, openChain, silentLog } from '../../../../test/support/chain-builders.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { SyncFailedError, replacePrivateFile, rewriteInPlace } from '../../../common/sync-file.js';
+import type { BlockNode } from '../../../consensus/block-tree.js';
 import { ConfigError } from '../../base/config/node-config.js';
+import type { Durability } from '../../base/storage/transact.js';
 import { RecordKeeper } from './record-keeper.js';
 import { openSaveCounter } from './save-counter.store.js';
 import { VoteFile } from './vote-file.js';
@@ -30,6 +32,24 @@ function load(databaseSaves: number, overwriteError: Error): RecordKeeper {
   onTestFinished(() => void vi.resetAllMocks());
   return new RecordKeeper({ chain, counter, file, log: silentLog }, record);
 }
+
+it('syncs the database only if a block may not be on disk yet', () => {
+  const node = openChain();
+  onTestFinished(() => node.close());
+  const { chain, database } = node;
+  const counter = openSaveCounter(database);
+  const sync = vi.spyOn(counter, 'syncDatabase');
+  const keeper = new RecordKeeper({ chain, counter, file: undefined, log: silentLog }, undefined);
+  const syncsAfter = (parent: BlockNode, durability: Durability): number => {
+    chain.accept(chain.verify(mineOn(parent, [`entry ${chain.lastBlockId}`])), { durability });
+    keeper.syncBlocks();
+    keeper.syncBlocks();
+    return sync.mock.calls.length;
+  };
+  expect(syncsAfter(chain.tip, 'now')).toBe(0);
+  expect(syncsAfter(chain.tip, 'soon')).toBe(1);
+  expect(syncsAfter(chain.genesis, 'soon')).toBe(2);
+});
 
 it('loads a read-only record whose last save is known to be complete', () => {
   expect(load(2, READ_ONLY).record?.saves).toBe(2);

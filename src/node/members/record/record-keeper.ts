@@ -6,7 +6,7 @@ import type { SaveCounter } from './save-counter.store.js';
 import type { KeptVotes, VoteFile } from './vote-file.js';
 
 export interface RecordKeeperDeps {
-  readonly chain: Pick<ChainService, 'tip'>;
+  readonly chain: Pick<ChainService, 'lastBlockId' | 'syncedBlockId'>;
   readonly counter: SaveCounter;
   /** Undefined on a follower without a data directory. */
   readonly file: VoteFile | undefined;
@@ -55,7 +55,7 @@ export class RecordKeeper {
     // The database's save counter is written last. If a crash left it higher than the count in the record, the record
     // would look like an old copy.
     const isSaved =
-      this.#attempt('the database', () => this.#syncBlocks()) &&
+      this.syncBlocks() &&
       this.#attempt(file?.path, () => file?.save({ ...record, saves })) &&
       this.#attempt('the database', () => counter.save(saves));
     this.#isLastSaveComplete = isSaved;
@@ -67,15 +67,15 @@ export class RecordKeeper {
     return isSaved;
   }
 
-  /**
-   * Syncs the database if the tip was stored after the last sync. Checking the tip is enough: members vote only for
-   * blocks of the active chain, and none of those arrived later than the tip.
-   */
-  #syncBlocks(): void {
+  /** Syncs the database if a block was stored after the last sync, and reports whether all blocks are on disk. */
+  syncBlocks(): boolean {
     const { chain, counter } = this.#deps;
-    if (chain.tip.id <= this.#syncedBlockId) return;
-    counter.syncDatabase();
-    this.#syncedBlockId = chain.tip.id;
+    if (chain.lastBlockId <= Math.max(this.#syncedBlockId, chain.syncedBlockId)) return true;
+    const isSynced = this.#attempt('the database', () => counter.syncDatabase());
+    if (isSynced) this.#syncedBlockId = chain.lastBlockId;
+    // Only a save ends a failure, so one must become due.
+    else this.#isLastSaveComplete = false;
+    return isSynced;
   }
 
   #attempt(target: string | undefined, write: () => void): boolean {

@@ -1,4 +1,5 @@
 import type { Database } from '../../base/storage/database.js';
+import { SET_META, type MetaKey } from '../../base/storage/tables.js';
 import { createTransact } from '../../base/storage/transact.js';
 
 /** The database's copy of the vote record's save counter. A record with a lower count is an old copy. */
@@ -15,11 +16,11 @@ export interface SaveCounter {
 
 export function openSaveCounter(database: Database): SaveCounter {
   const select = database.prepare<[], number>("SELECT value FROM meta WHERE key = 'member_saves'").pluck();
-  const replace = database.prepare<[number]>("REPLACE INTO meta (key, value) VALUES ('member_saves', ?)");
+  const set = database.prepare<[MetaKey, number]>(SET_META);
   const transact = createTransact(database);
   return {
     load: () => select.get() ?? 0,
-    save: (count) => transact(() => replace.run(count), 'soon'),
+    save: (count) => transact(() => set.run('member_saves', count), 'soon'),
     syncDatabase: () => transact(() => {}, 'now'),
   };
 }

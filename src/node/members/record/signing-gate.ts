@@ -165,6 +165,11 @@ export class SigningGate {
     return { key: this.key, signature: Buffer.from(signed.signature).toString('hex') };
   }
 
+  /** Establishes condition 1 of the class comment ahead of time. */
+  syncBlocks(): void {
+    this.#options.keeper.syncBlocks();
+  }
+
   /** Saves the vote record, and reports whether it is on disk. */
   save(state: VotingState): boolean {
     return this.#save(state, this.lastCheckpoint);

@@ -6,6 +6,8 @@ import { createTransact } from '../../base/storage/transact.js';
 
 /** Number of rounds whose certificates are kept, which takes about 15 MB with three members. */
 const KEPT_ROUNDS = 10_000;
+/** Old certificates are deleted in groups of this many rounds, so that most commits write only the table's last page. */
+const DROPPED_ROUNDS = 100;
 
 /** The stored format: each round has two consecutive ids, the first for its prepares and the second for its commits. */
 const IDS_PER_ROUND = 2;
@@ -17,6 +19,7 @@ const ID_OFFSETS: Readonly<Record<SignedVote['kind'], number>> = { prepare: 0, c
  * certificate.
  */
 export interface PastVotes {
+  /** Prepares are written only with the next certificate, which saves a commit per round. */
   keep(certificate: Certificate<SignedVote>): void;
   /** Returns the votes of the first two certificates at or after this round. */
   from(round: number): SignedVote[];
@@ -35,6 +38,18 @@ export function openPastVotes(database: Database, versionId: string, genesis: Ha
   const transact = createTransact(database);
   const seen = new WeakSet<Certificate<SignedVote>>();
   const isOfThisVersion = (): boolean => (statements.version.get() ?? genesis) === versionId;
+  /** At most one certificate of prepares. */
+  let unwritten: Certificate<SignedVote>[] = [];
+  const write = (certificates: readonly Certificate<SignedVote>[]): void => {
+    if (!isOfThisVersion()) {
+      statements.dropAll.run();
+      statements.saveVersion.run(versionId);
+    }
+    for (const { round, votes } of certificates) {
+      statements.save.run(certificateId(round, votes[0]!.kind), JSON.stringify(votes));
+      statements.dropBefore.run(firstIdOf(round - (round % DROPPED_ROUNDS) - KEPT_ROUNDS));
+    }
+  };
   return {
     keep(certificate) {
       const { round, votes } = certificate;
@@ -43,14 +58,9 @@ export function openPastVotes(database: Database, versionId: string, genesis: Ha
       // Mark the certificate before writing it, so that a failed write is not retried and an unwritable database does
       // not stop the voting.
       seen.add(certificate);
-      transact(() => {
-        if (!isOfThisVersion()) {
-          statements.dropAll.run();
-          statements.saveVersion.run(versionId);
-        }
-        statements.save.run(certificateId(round, vote.kind), JSON.stringify(votes));
-        statements.dropBefore.run(firstIdOf(round - KEPT_ROUNDS));
-      }, 'soon');
+      const due = vote.kind === 'prepare' ? unwritten : [...unwritten, certificate];
+      unwritten = vote.kind === 'prepare' ? [certificate] : [];
+      if (due.length > 0) transact(() => write(due), 'soon');
     },
     lastFinal() {
       const json = isOfThisVersion() ? statements.lastCommits.get() : undefined;
@@ -60,7 +70,11 @@ export function openPastVotes(database: Database, versionId: string, genesis: Ha
       const json = versionIds.includes(statements.version.get() ?? genesis) ? statements.lastCommits.get() : undefined;
       return json === undefined ? undefined : parseVotes(json)[0]?.hash;
     },
-    from: (round) => (isOfThisVersion() ? statements.firstTwoFrom.all(firstIdOf(round)).flatMap(parseVotes) : []),
+    from(round) {
+      const stored = isOfThisVersion() ? statements.firstTwoFrom.all(firstIdOf(round)).map(parseVotes) : [];
+      const latest = unwritten.flatMap((certificate) => (certificate.round >= round ? [certificate.votes] : []));
+      return [...stored, ...latest].slice(0, 2).flat();
+    },
   };
 }
 

@@ -55,6 +55,9 @@ export class ChainStore {
   readonly #index: EntryIndex;
   readonly verdicts: VerdictStore;
   #lastId: number;
+  /** The last block that the open transaction has saved. */
+  #savedId: number | undefined;
+  #syncedId = -1;
 
   constructor(database: Database) {
     this.#database = database;
@@ -75,7 +78,8 @@ export class ChainStore {
   }
 
   /** See Transact. */
-  transact(work: () => void, durability?: Durability): void {
+  transact(work: () => void, durability: Durability = 'now'): void {
+    this.#savedId = undefined;
     try {
       this.#transact(work, durability);
     } catch (error) {
@@ -83,6 +87,12 @@ export class ChainStore {
       throw error;
     }
     this.#index.committed();
+    if (durability === 'now') this.#syncedId = this.#savedId ?? this.#syncedId;
+  }
+
+  /** The blocks up to this id are known to be safe from a power cut. Later ones may be safe too. */
+  get syncedId(): number {
+    return this.#syncedId;
   }
 
   /** Whether a transaction is open, in which case transact() must not be called. */
@@ -152,6 +162,7 @@ export class ChainStore {
   saveBlock({ bytes, transactions }: Block, { id, height }: BlockNode, receivedMs: number): void {
     const body = bytes.subarray(HEADER_BYTES);
     this.#statements.insertBlock.run(id, height, receivedMs, crc32(body), bytes.subarray(0, HEADER_BYTES), body);
+    this.#savedId = id;
     this.#index.add(id, transactions);
     this.#checked.set(id, true);
   }

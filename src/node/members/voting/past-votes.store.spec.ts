@@ -1,0 +1,38 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { silentLog } from '../../../../test/support/chain-builders.js';
+import type { SignedVote } from '../../../consensus/vote.js';
+import { openDatabase } from '../../base/storage/database.js';
+import { openPastVotes, type PastVotes } from './past-votes.store.js';
+
+const GENESIS = '0'.repeat(64);
+
+function open(): { store: PastVotes; keep: (kind: SignedVote['kind'], round: number) => void } {
+  const database = openDatabase(':memory:', silentLog);
+  onTestFinished(() => void database.close());
+  const store = openPastVotes(database, GENESIS, GENESIS);
+  const keep = (kind: SignedVote['kind'], round: number): void => {
+    const vote = { member: 'acme', kind, round, source: 0, hash: GENESIS, key: '', signature: '' };
+    store.keep({ round, hash: GENESIS, votes: [vote] });
+  };
+  return { store, keep };
+}
+
+const named = (votes: readonly SignedVote[]): string[] => votes.map(({ kind, round }) => `${kind} ${round}`);
+
+it('writes commits at once, and loses no prepares of a round that ended without commits', () => {
+  const { store, keep } = open();
+  keep('prepare', 1);
+  keep('prepare', 2);
+  expect(named(store.from(1))).toEqual(['prepare 1', 'prepare 2']);
+  keep('commit', 2);
+  expect(named(store.from(2))).toEqual(['prepare 2', 'commit 2']);
+  expect(named(store.lastFinal())).toEqual(['commit 2']);
+});
+
+it('keeps the last 10,000 rounds, and drops older ones in groups', () => {
+  const { store, keep } = open();
+  for (const round of [99, 100, 10_099]) keep('commit', round);
+  expect(named(store.from(0))).toEqual(['commit 99', 'commit 100']);
+  keep('commit', 10_100);
+  expect(named(store.from(0))).toEqual(['commit 100', 'commit 10099']);
+});
