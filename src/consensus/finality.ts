@@ -107,8 +107,11 @@ export const MAX_ROUND = 0xffff_ffff;
 export class Finality<V extends Vote> {
   readonly #options: FinalityOptions<V>;
   #lists: FinalityOptions<V>['lists'];
-  /** The last vote of each member and kind. No other votes are kept, except in certificates. */
-  #last = new Map<string, V>();
+  /** The last vote of each kind and member. No other votes are kept, except in certificates. */
+  #last = { prepare: new Map<string, V>(), commit: new Map<string, V>() };
+  /** The round of each member's last prepare, highest first. It is read far more often than it changes, as is `#reached`. */
+  #preparedRounds: readonly number[] = [];
+  #reached = 0;
   #certified: Certificate<V>;
   #final: Certificate<V>;
   #forgotten: number;
@@ -134,6 +137,7 @@ export class Finality<V extends Vote> {
     // The node's chain may lack the certified block, because the chain may be older than the vote record or may have
     // been deleted.
     if (options.chain.node(this.#certified.hash) === undefined) this.#missing = this.#certified;
+    this.#updateRounds();
   }
 
   get record(): VoteRecord<V> {
@@ -150,6 +154,7 @@ export class Finality<V extends Vote> {
   /** Call this once a block is final under the current list. */
   dropPreviousList(): void {
     this.#lists = this.#lists.slice(0, 1);
+    this.#updateRounds();
   }
 
   get final(): Certificate<V> {
@@ -170,6 +175,11 @@ export class Finality<V extends Vote> {
     return Math.max(0, ...votes.filter(({ member }) => member !== this.#options.self).map(({ round }) => round));
   }
 
+  /** The highest round r for which a quorum has prepared in round r or later. */
+  get reachedRound(): number {
+    return this.#reached;
+  }
+
   /** The newest block that is known to be final, if the node lacks it. */
   get missingFinal(): Hash | undefined {
     const { hash } = this.#committed && this.#committed.round > this.#final.round ? this.#committed : this.#final;
@@ -178,12 +188,12 @@ export class Finality<V extends Vote> {
 
   /** The votes that bring another node up to date. Sent on a new connection and to a peer that is behind. */
   get view(): V[] {
-    return [...new Set([...this.#final.votes, ...this.#certified.votes, ...this.#last.values()])];
+    return [...new Set([...this.#final.votes, ...this.#certified.votes, ...this.#lastVotes()])];
   }
 
   /** Returns the member's last vote of each kind. */
   votesOf(member: string): V[] {
-    return (['prepare', 'commit'] as const).flatMap((kind) => this.#last.get(`${kind} ${member}`) ?? []);
+    return [this.#last.prepare.get(member), this.#last.commit.get(member)].filter((vote) => vote !== undefined);
   }
 
   /**
@@ -217,7 +227,8 @@ export class Finality<V extends Vote> {
     const members = new Set(this.#lists.flat());
     const known = votes.filter(({ member }) => members.has(member));
     const unseen = known.filter((vote) => this.#recordVote(vote));
-    for (const vote of known) this.#count(vote, [...known, ...this.#last.values()]);
+    for (const vote of known) this.#count(vote, [...known, ...this.#last[vote.kind].values()]);
+    this.#updateRounds();
     return unseen;
   }
 
@@ -239,7 +250,7 @@ export class Finality<V extends Vote> {
    * have sent their `view`. The member cannot have voted more than one round beyond the highest round in those views.
    */
   assumeLostVotes(): void {
-    const rounds = [...this.#last.values()].map(({ round }) => round);
+    const rounds = this.#lastVotes().map(({ round }) => round);
     const highest = Math.max(0, ...rounds.filter((round) => this.#isPlausibleRound(round)));
     this.#forgotten = Math.max(this.#forgotten, Math.min(highest + 1, MAX_ROUND));
   }
@@ -255,13 +266,14 @@ export class Finality<V extends Vote> {
 
   /** Returns a function that restores the current state, to undo votes that could not be saved. */
   savepoint(): () => void {
-    const last = new Map(this.#last);
+    const last = { prepare: new Map(this.#last.prepare), commit: new Map(this.#last.commit) };
     const { certified, final, missing } = this;
     return () => {
       this.#last = last;
       this.#certified = certified;
       this.#final = final;
       this.#missing = missing;
+      this.#updateRounds();
     };
   }
 
@@ -284,7 +296,7 @@ export class Finality<V extends Vote> {
     if (!this.#follows(this.#certified.hash)) return undefined;
     const last = this.#own('prepare')?.round ?? 0;
     const decided = Math.max(this.#certified.round, this.#forgotten);
-    const reached = this.#reached();
+    const reached = this.reachedRound;
     const open = Math.max(reached, this.#firstOpen());
     const isOver = decided >= last || open > last || (isOverdue && reached === last);
     if (!isOver) return undefined;
@@ -327,35 +339,31 @@ export class Finality<V extends Vote> {
     return step < 1 ? chain.tip : ancestorAt(chain.tip, height - (height % step) - step)!;
   }
 
-  /** Returns the highest round r for which a quorum has prepared in round r or later. */
-  #reached(): number {
-    const votes = this.#prepared((round) => this.#isPlausibleRound(round));
-    const isShared = (from: number): boolean => this.#isQuorum(votes.filter(({ round }) => round >= from));
-    return Math.max(0, ...votes.map(({ round }) => round).filter(isShared));
-  }
-
   /**
    * Returns the first round that can still succeed. In every earlier round, so many members have moved on that the rest
    * cannot form a quorum.
    */
   #firstOpen(): number {
     const { length } = this.#lists[0]!;
-    const round = this.#preparedRounds()[length - quorumOf(length)] ?? 0;
+    const round = this.#preparedRounds[length - quorumOf(length)] ?? 0;
     return this.#isPlausibleRound(round) ? round : 0;
   }
 
   #isPlausibleRound(round: number): boolean {
     // Measure from the second highest round that a member has prepared in. One faulty member could raise the highest
     // round, but not the second highest. Honest members raise both with each failed round.
-    const [, secondHighest = 0] = this.#preparedRounds();
+    const secondHighest = this.#preparedRounds[1] ?? 0;
     return round <= Math.max(this.#certified.round, this.#missing?.round ?? 0, secondHighest) + MAX_ROUNDS_AHEAD;
   }
 
-  /** Returns the round of each member's last prepare, highest first. */
-  #preparedRounds(): number[] {
-    return this.#prepared(() => true)
-      .map(({ round }) => round)
-      .sort((one, other) => other - one);
+  #updateRounds(): void {
+    const { prepare } = this.#last;
+    const roundsOf = (members: readonly string[]): number[] =>
+      members.map((member) => prepare.get(member)?.round ?? 0).sort((one, other) => other - one);
+    this.#preparedRounds = roundsOf([...prepare.keys()]);
+    const reachedBy = (list: readonly string[]): number =>
+      roundsOf(list).filter((round) => this.#isPlausibleRound(round))[quorumOf(list.length) - 1] ?? 0;
+    this.#reached = Math.max(...this.#lists.map(reachedBy));
   }
 
   /**
@@ -384,11 +392,16 @@ export class Finality<V extends Vote> {
   }
 
   #prepared(isWanted: (round: number) => boolean): V[] {
-    return [...this.#last.values()].filter(({ kind, round }) => kind === 'prepare' && isWanted(round));
+    return [...this.#last.prepare.values()].filter(({ round }) => isWanted(round));
+  }
+
+  #lastVotes(): V[] {
+    return [...this.#last.prepare.values(), ...this.#last.commit.values()];
   }
 
   #own(kind: Vote['kind']): V | undefined {
-    return this.#last.get(`${kind} ${this.#options.self}`);
+    const { self } = this.#options;
+    return self === undefined ? undefined : this.#last[kind].get(self);
   }
 
   #vote(kind: Vote['kind'], round: number, hash: Hash): Vote | undefined {
@@ -422,9 +435,9 @@ export class Finality<V extends Vote> {
 
   #recordVote(vote: V): boolean {
     const { kind, member, round } = vote;
-    this.compare(vote, this.#last.values());
-    if (round <= (this.#last.get(`${kind} ${member}`)?.round ?? 0)) return false;
-    this.#last.set(`${kind} ${member}`, vote);
+    this.compare(vote, this.votesOf(member));
+    if (round <= (this.#last[kind].get(member)?.round ?? 0)) return false;
+    this.#last[kind].set(member, vote);
     return true;
   }
 

@@ -21,7 +21,7 @@ export interface ProposerRuleDeps {
   readonly chain: ChainService;
   readonly clock: Clock;
   readonly entries: WaitingEntries;
-  readonly finality: Pick<Finality<Vote>, 'certified' | 'final' | 'missing' | 'votesOf'>;
+  readonly finality: Pick<Finality<Vote>, 'certified' | 'final' | 'missing' | 'reachedRound' | 'votesOf'>;
   readonly losses: RoleLosses;
   readonly ruleSwitch: RuleSwitch;
   readonly names: readonly string[];
@@ -166,7 +166,8 @@ export class ProposerRule {
     const excuse = this.#whyNot(proposer, hasEntries);
     const isMisdated = block && block.parent?.hash === base.block.hash && this.#timelinessOf(block, base) === 'wrong';
     this.#suspicions.set(proposer, excuse ?? (isMisdated ? 'wrong-time' : 'no-block'));
-    return this.#passAfter(excuse === undefined ? this.#timeoutMs + entries.processingMs : 0, base);
+    const processingMs = entries.processingMs(hash !== undefined && block === undefined && !this.#isOmissionNear(base));
+    return this.#passAfter(excuse === undefined ? this.#timeoutMs + processingMs : 0, base);
   }
 
   /** Entries come first. Without any, or without `auto_mine`, the proposer takes a block from `POST /mine`. */
@@ -184,7 +185,7 @@ export class ProposerRule {
     const { chain, finality } = this.#deps;
     const next = chain.nodeAt(base.block.height + 1);
     if (finality.final.hash !== base.block.hash || (next && this.#isAcceptable(next, base))) return false;
-    const voters = this.#preparedRounds.filter((prepared) => prepared >= round).length;
+    const voters = this.#names.filter((name) => (this.#prepareOf(name)?.round ?? 0) >= round).length;
     return voters <= this.#names.length - quorumOf(this.#names.length);
   }
 
@@ -217,6 +218,12 @@ export class ProposerRule {
     const timeouts = entries.loadOf(block) === 'full' ? BACKLOG_TIMEOUTS : OMISSION_TIMEOUTS;
     const cutoffMs = clock.monotonicMs() - timeouts * this.#timeoutMs;
     return this.#term.sinceMs <= cutoffMs && entries.isOneOmitted(block, cutoffMs);
+  }
+
+  /** A proposer that has used up most of its time for an entry gets no extra time for a block that it may never send. */
+  #isOmissionNear(base: Base): boolean {
+    const { clock, entries } = this.#deps;
+    return entries.isOneOmitted(base.block, clock.monotonicMs() - (OMISSION_TIMEOUTS - 1) * this.#timeoutMs);
   }
 
   #needsPause(block: BlockNode, base: Base): boolean {
@@ -281,14 +288,10 @@ export class ProposerRule {
     return block && { block, round };
   }
 
-  get #preparedRounds(): number[] {
-    return this.#names.map((name) => this.#prepareOf(name)?.round ?? 0);
-  }
-
   /** The highest round that is certified, or that a quorum has prepared in or passed. */
   get #reachedRound(): number {
-    const rounds = this.#preparedRounds.sort((one, other) => other - one);
-    return Math.max(this.#deps.finality.certified.round, rounds[quorumOf(rounds.length) - 1] ?? 0);
+    const { certified, reachedRound } = this.#deps.finality;
+    return Math.max(certified.round, reachedRound);
   }
 
   /** Doubles whenever all members have had a turn without a new block, so that slow links still succeed. */

@@ -18,6 +18,7 @@ export type RuleState = 'on' | 'version-zero' | 'no-quorum' | 'clocks' | 'warmin
 export class RuleSwitch {
   #state: RuleState = 'no-quorum';
   #live: readonly LiveMember[] = [];
+  #miners: readonly string[] = [];
   #quorumSinceMs = Infinity;
   #clocksAgreedAtMs = -Infinity;
 
@@ -40,14 +41,15 @@ export class RuleSwitch {
   }
 
   /** The members that mine pending entries, in the order of the list. Those that cannot vote count only if none can. */
-  get miners(): string[] {
-    const voting = this.#live.filter(({ canVote }) => canVote);
-    return (voting.length > 0 ? voting : this.#live).filter(({ mines }) => mines).map(({ name }) => name);
+  get miners(): readonly string[] {
+    return this.#miners;
   }
 
   update(version: Version, live: readonly LiveMember[]): void {
     const wasOn = this.isOn;
+    const voting = live.filter(({ canVote }) => canVote);
     this.#live = live;
+    this.#miners = (voting.length > 0 ? voting : live).filter(({ mines }) => mines).map(({ name }) => name);
     this.#state = this.#obstacle(version) ?? this.#warmUp();
     if (this.#state !== 'on' && this.#state !== 'warming-up') this.#quorumSinceMs = Infinity;
     if (this.isOn !== wasOn) this.onChange(this.isOn);

@@ -46,9 +46,12 @@ export class WaitingEntries {
     return this.mempool.size > 0 || this.mempool.isReconciling || this.#lastWithEntries(block) !== undefined;
   }
 
-  /** The time that a busy machine may need to build, send and verify a block of the pending entries. */
-  get processingMs(): number {
-    return Math.min(this.mempool.size, MAX_BLOCK_TRANSACTIONS) * PROCESSING_MS_PER_ENTRY;
+  /**
+   * Returns the time that a busy machine may need to build, send and verify the next block.
+   * @param isProposed whether the block exists already. It may then have any number of entries that this node lacks.
+   */
+  processingMs(isProposed: boolean): number {
+    return Math.min(isProposed ? Infinity : this.mempool.size, MAX_BLOCK_TRANSACTIONS) * PROCESSING_MS_PER_ENTRY;
   }
 
   /** @throws BlockDamagedError */

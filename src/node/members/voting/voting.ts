@@ -222,6 +222,7 @@ export class Voting {
     if (votes.length === 0) return [];
     this.#hasHeardMembers = true;
     const { chain, gate, pastVotes } = this.#deps;
+    const before = this.#outcome;
     const unseen = this.#finality.addVotes(votes);
     if (this.#finality.contradiction !== undefined) {
       for (const vote of votes) this.#finality.compare(vote, [...votes, ...pastVotes.from(vote.round)]);
@@ -231,7 +232,10 @@ export class Voting {
     // Any remaining votes in `own` were signed with this member's previous key. Skip the rounds in which that key may
     // have voted.
     else if (own.length > 0) this.#finality.assumeLostVotes();
-    chain.follow();
+    const isSameOutcome = own.length === 0 && this.#outcome.every((part, at) => part === before[at]);
+    const isRoutine = isSameOutcome && unseen.length > 0 && this.canVote && !this.isChangingList;
+    if (isRoutine && unseen.every((vote) => this.#isMerelyCounted(vote))) return unseen;
+    if (!isRoutine || unseen.some(({ hash }) => hash !== chain.tip.hash)) chain.follow();
     this.#run();
     return unseen;
   }
@@ -246,6 +250,21 @@ export class Voting {
   get #latestFinal(): BlockNode {
     const { chain, versions, pastVotes } = this.#deps;
     return chain.node(this.#finality.final.hash) ?? earlierFinalBlock(chain, versions, pastVotes);
+  }
+
+  /** What the votes so far have established. */
+  get #outcome(): readonly unknown[] {
+    const { certified, contradiction, evidence, final, missing, reachedRound } = this.#finality;
+    return [certified, contradiction, evidence.size, final, missing, reachedRound];
+  }
+
+  /**
+   * Reports whether a vote matters only as a part of a quorum, and so needs no step of its own. Most votes are of this
+   * kind: they are for a round that is already certified, or they agree with this member's prepare.
+   */
+  #isMerelyCounted({ hash, round }: Vote): boolean {
+    const [own] = this.#finality.votesOf(this.#deps.gate.member ?? '');
+    return round <= this.certifiedRound || (own?.round === round && own.hash === hash);
   }
 
   #onUnknownOwnVote(): void {
