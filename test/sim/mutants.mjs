@@ -17,6 +17,7 @@ const CORE = 'src/consensus/finality.js';
 const MEMBERS = 'src/node/members';
 const LIST = 'src/consensus/membership';
 const GOSSIP = 'src/node/members/gossip/vote-gossip.js';
+const HOLD = 'src/node/core/peers/relay/entry-hold.js';
 const ONLY_FINAL = [/this.#final,\s+this.#certified\s+\]/, 'this.#final]'];
 const QUORUM = /members > 3 && .* \? 2 : 1/;
 
@@ -57,7 +58,7 @@ const MUTANTS = [
     fault: 'gate 1: votes for a block that is not synced',
     file: `${MEMBERS}/record/record-keeper.js`,
     trouble: 'bad disk',
-    changes: [['counter.syncDatabase();', '']],
+    changes: [['counter.syncDatabase()', '{}']],
   },
   {
     fault: 'gate 2: keeps votes that it could not save',
@@ -216,7 +217,7 @@ const MUTANTS = [
     fault: 'waits for a proposal for ever',
     file: `${MEMBERS}/proposer/proposer-rule.js`,
     proposer: 'silent',
-    changes: [['excuse === undefined ? this.#timeoutMs + entries.processingMs : 0', 'Infinity']],
+    changes: [['excuse === undefined ? this.#timeoutMs + processingMs : 0', 'Infinity']],
   },
   {
     fault: 'no upper limit for block time',
@@ -301,6 +302,24 @@ const MUTANTS = [
     file: `${MEMBERS}/gossip/block-admission.js`,
     proposer: 'votes and blocks travel once',
     changes: [['this.#deps.links.areLinked(to, sender)', 'false']],
+  },
+  {
+    fault: 'holds entries back for ever',
+    file: HOLD,
+    proposer: 'censoring',
+    changes: [['mempool.pendingSinceMs + holdMs', 'Infinity']],
+  },
+  {
+    fault: 'holds returned entries back',
+    file: HOLD,
+    proposer: "a proposer shows an entry's block only to the member that accepted the entry",
+    changes: [['!this.isSuspended && ', '']],
+  },
+  {
+    fault: 'trusts any block with a held entry',
+    file: HOLD,
+    proposer: 'a member reveals an entry whose block does not become final',
+    changes: [['this.reveal(last.entry)', '{}']],
   },
 ];
 

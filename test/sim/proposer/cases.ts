@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { decodeBlock } from '../../../src/consensus/block.js';
+import type { BlockNode } from '../../../src/consensus/block-tree.js';
 import { HEADER_BYTES } from '../../../src/consensus/header.js';
 import { hexOf } from '../../../src/node/members/gossip/vote-codec.js';
+import { accept } from '../../support/chain-builders.js';
 import type { Scenario } from '../scenario.js';
 import { Culprit } from './culprit.js';
 import { isVoteOrBlock } from './faults.js';
-import { MemberNetwork, membersOf, nameOf } from './network.js';
+import { MemberNetwork, isFinalAt, membersOf, nameOf } from './network.js';
 import { checkIdle, checkNoPenalty } from './scenario.js';
 
 const MINUTE_MS = 60_000;
@@ -59,6 +62,33 @@ export const CASES = {
     assert.ok(copies.size > 5 * 4 * 6, 'too few votes were counted');
   },
 
+  async "a member's entries go only to the proposer, which sends them on in its block"(network) {
+    const { proposer, successors } = network;
+    const sent: string[] = [];
+    network.tap = (body, from, to) => {
+      if (body.$case === 'newTransactions') sent.push(`${from} to ${to}`);
+      return body;
+    };
+    for (const name of [successors[0]!, proposer]) await network.write(name, DIRECT_MS);
+    await network.net.pass(1_000);
+    network.tap = undefined;
+    assert.deepEqual(sent, [`${successors[0]} to ${proposer}`]);
+  },
+
+  async 'a proposer keeps the role while its block takes longer than the timeout to arrive'(network) {
+    const { net, members, proposer, successors } = network;
+    const { chain } = net.node(proposer);
+    const { height } = chain.tip;
+    network.tap = (body, from) => (from === proposer && ['newBlock', 'blocks'].includes(body.$case) ? undefined : body);
+    for (const name of members) await net.post(name, `written by ${name}`);
+    await net.pass(1_600);
+    network.tap = undefined;
+    const block = decodeBlock(chain.getBlockBytes(chain.nodeAt(height + 1)!.hash)!);
+    for (const name of successors) accept(net.node(name).chain, block);
+    await net.final();
+    assert.equal(network.proposer, proposer);
+  },
+
   async 'a node asks for what a sender left out'(network) {
     const { net, follower, proposer, successors } = network;
     await net.remove(successors[0]!);
@@ -81,6 +111,70 @@ export const CASES = {
       return chain.nodeAt(parent.height + 1)!;
     });
     await network.write(successors[0]!, 5_000);
+    await culprit.remove();
+  },
+
+  async "a proposer shows an entry's block only to the member that accepted the entry"(network) {
+    const { net, proposer, successors } = network;
+    const origin = successors[0]!;
+    const culprit = new Culprit(network, proposer, net.random.fork());
+    const hidden = new Set<string>();
+    const headerOf = (raw: Uint8Array): string => hexOf(raw.subarray(0, HEADER_BYTES));
+    culprit.tamper((body, to) => {
+      const isHidden = body.$case === 'newBlock' && hidden.has(headerOf(body.value.block!.raw));
+      return to !== origin && (isHidden || ['blocks', 'newTransactions'].includes(body.$case)) ? undefined : body;
+    });
+    const hide = (parent: BlockNode): void => {
+      const { chain, peers } = culprit.node;
+      const block = chain.verify(culprit.build(parent, culprit.pendingAfter(parent)));
+      hidden.add(headerOf(block.bytes));
+      peers.announce(block);
+      chain.accept(block);
+    };
+    // The entry leaves the origin's mempool at once, and returns whenever the next proposal replaces the hidden block.
+    culprit.propose(150, (parent) => {
+      const proposal = culprit.publish(parent, [culprit.newEntry()]);
+      hide(proposal);
+      return proposal;
+    });
+    await network.write(
+      origin,
+      5_000,
+      successors.map((name) => net.node(name)),
+    );
+    await culprit.remove();
+  },
+
+  async 'a member reveals an entry whose block does not become final'(network) {
+    const { net, proposer, successors } = network;
+    const [origin, other] = successors as [string, string];
+    // Nobody else gets the block, and no node learns of it from the origin's tip.
+    network.tap = (body, from, to) => {
+      const isBlocked = from === proposer ? to !== origin || body.$case === 'votes' : body.$case === 'ping';
+      return isBlocked ? undefined : body;
+    };
+    const id = await net.post(origin, 'mined at once');
+    await net.until('another member has the entry', () => net.node(other).mempool.has(id), 950);
+    network.tap = undefined;
+  },
+
+  async 'a proposer that stops hands over its entries'(network) {
+    const { net, proposer, successors } = network;
+    net.node(proposer).miner.setPaused('test', true);
+    const id = await net.post(proposer, 'not mined yet');
+    await net.stop(proposer);
+    await net.until('the entry is final', () => isFinalAt(net.node(successors[0]!), id), 1_500);
+    await net.remove(proposer);
+  },
+
+  async 'a proposer censors a burst of entries'(network) {
+    const { net, proposer, successors } = network;
+    const culprit = new Culprit(network, proposer, net.random.fork());
+    culprit.propose(900, (parent) => culprit.publish(parent, [culprit.newEntry()]));
+    const origin = net.node(successors[0]!);
+    const lines = Array.from({ length: 1_000 }, (_, n) => `line ${n}`);
+    await net.clock.during('the lines are stored', origin.mempool.submitAll(lines));
+    await network.write(successors[0]!, 5_000, [origin]);
     await culprit.remove();
   },
 

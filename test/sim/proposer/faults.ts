@@ -172,7 +172,8 @@ export const FAULTS = {
   },
   'censoring with full blocks': {
     limitMs: 15_000,
-    losesRole: ['omitted-entry', 'no-quorum'],
+    // The votes that end the round can reach a node before the large block does.
+    losesRole: ['omitted-entry', 'no-quorum', 'no-block'],
     start: (culprit) => {
       const filler = (): Entry[] => Array.from({ length: 64 }, () => culprit.newEntry('x'.repeat(16_300)));
       culprit.propose(900, (parent) => culprit.publish(parent, filler()));

@@ -123,7 +123,11 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
   });
 
   const turns = new Turns((task) => void clock.after(0, task));
-  const entries = new EntryGossip({ chain, mempool, clock, turns, peers });
+  const entries: EntryGossip = new EntryGossip({
+    ...{ chain, mempool, clock, turns, peers },
+    canWait: (peer) => extension().canWaitForEntries(peer),
+    isVerifying: (hash) => receiver.isVerifying(hash),
+  });
   const compactBlocks = new CompactBlocks(mempool);
   const receiver = new BlockReceiver({
     ...{ chain, clock, log, turns },
@@ -191,8 +195,7 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
       },
       sawTip: (peer) => {
         // Two nodes that both get their blocks from a third one exchange only tips.
-        const tip = chain.node(peer.tip.hash);
-        if (tip !== undefined && isFresh(tip, clock)) clockWatch.agreed(peer);
+        if (peer.tip.hash === chain.tip.hash && isFresh(chain.tip, clock)) clockWatch.agreed(peer);
         sync.consider(peer);
       },
     },

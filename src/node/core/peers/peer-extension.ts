@@ -1,3 +1,4 @@
+import type { Hash } from '../../../consensus/codec.js';
 import { ALL_BLOCKS, type BlockPolicy } from './block-policy.js';
 import type { Feature } from './link/features.js';
 import type { Peer } from './link/peer.js';
@@ -9,6 +10,8 @@ export interface PeerExtension {
   /** Announced in this node's Hello, in addition to the core's own features. */
   readonly features: readonly Feature[];
   readonly blocks: BlockPolicy;
+  /** Reports whether the peer can wait for new entries, because another node is about to mine them. */
+  canWaitForEntries(peer: Peer): boolean;
   /** Called before the first session opens. */
   start(): void;
   /** Called before the sessions end, so it can still send. */
@@ -26,6 +29,8 @@ export interface ExtensionHost {
   readonly considerSync: (peer: Peer) => void;
   /** Ends the running syncs, so that a changed BlockPolicy applies to the rest of their blocks. */
   readonly interruptSyncs: () => void;
+  /** Reports whether a block has arrived, and is about to be stored or rejected. */
+  readonly isVerifying: (hash: Hash) => boolean;
   /** Fetches a few blocks without a sync, and treats them like announced blocks. Never rejects. */
   readonly fetchBlocks: (peer: Peer, request: BlockRequest) => Promise<void>;
 }
@@ -33,6 +38,7 @@ export interface ExtensionHost {
 export const NO_EXTENSION: PeerExtension = {
   features: [],
   blocks: ALL_BLOCKS,
+  canWaitForEntries: () => false,
   start: () => {},
   stop: () => {},
   handlersFor: () => ({}),

@@ -83,6 +83,7 @@ export class PeersService implements Service {
       peers: () => connections.peers.all,
       considerSync: (peer) => sync.consider(peer),
       interruptSyncs: () => sync.interrupt(),
+      isVerifying: (hash) => receiver.isVerifying(hash),
       fetchBlocks: (peer, request) => receiver.fetch(peer, request),
     });
   }

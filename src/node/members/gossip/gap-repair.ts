@@ -14,7 +14,7 @@ const MAX_WAIT_MS = 2_000;
 /** Number of a peer's unproposed blocks that one request fetches. */
 const UNPROPOSED_BLOCKS = 16;
 
-export interface GapRepairDeps extends Pick<ExtensionHost, 'fetchBlocks' | 'peers'> {
+export interface GapRepairDeps extends Pick<ExtensionHost, 'fetchBlocks' | 'isVerifying' | 'peers'> {
   readonly admission: BlockAdmission;
   readonly chain: ChainService;
   readonly clock: Clock;
@@ -29,10 +29,8 @@ export interface GapRepairDeps extends Pick<ExtensionHost, 'fetchBlocks' | 'peer
 export class GapRepair {
   readonly #deps: GapRepairDeps;
   #timer: Timer | undefined;
-  /** The round of the final block when the wait began. */
-  #round = 0;
-  /** The certified round and the wanted blocks at the last update. */
-  #gap = '';
+  /** The rounds of the certificates, and the wanted blocks, when the wait began. */
+  #progress = '';
   #waitMs = FIRST_WAIT_MS;
   #turn = 0;
   /** Peers with an open request for blocks. */
@@ -55,13 +53,10 @@ export class GapRepair {
     }
     this.#fetchUnproposed();
     const { certifiedRound, finalRound } = membership.parts.voting;
-    // A faulty member can report a gap that never closes. The resulting long wait must not delay the repair of a real one.
-    const gap = [certifiedRound, ...wanted].join();
-    const isNewGap = gap !== this.#gap && this.#waitMs > FIRST_WAIT_MS;
-    this.#gap = gap;
-    if (finalRound !== this.#round || isNewGap) {
+    const progress = [finalRound, certifiedRound, ...wanted].join();
+    if (progress !== this.#progress) {
       this.stop();
-      this.#round = finalRound;
+      this.#progress = progress;
       this.#waitMs = FIRST_WAIT_MS;
     }
     if (this.#hasGap) this.#timer ??= clock.after(this.#waitMs, () => this.#askNextPeer());
@@ -78,9 +73,10 @@ export class GapRepair {
     if (peer !== undefined && this.#hasGap) {
       // Once the wait is long, each silent peer in the rotation would add too much to it.
       this.#deps.requestVotes(this.#waitMs < MAX_WAIT_MS ? [peer] : peers);
-      // A large block that was just announced is probably still being verified.
+      // A compact block that was just announced is probably still being rebuilt.
       const isArriving = (hash: Hash): boolean =>
-        this.#waitMs === FIRST_WAIT_MS && peers.some(({ announced }) => announced.has(hash));
+        this.#deps.isVerifying(hash) ||
+        (this.#waitMs === FIRST_WAIT_MS && peers.some(({ announced }) => announced.has(hash)));
       const hashes = this.#wantedBlocks.filter((hash) => !isArriving(hash));
       if (hashes.length > 0) this.#fetch(peer, { hashes });
     }

@@ -31,10 +31,16 @@ export interface HeartbeatGossipDeps {
 export class HeartbeatGossip {
   readonly #deps: HeartbeatGossipDeps;
   readonly #relays = new RateLimiter(RELAYS_PER_SECOND);
+  readonly #members = new WeakMap<Peer, string>();
   #sent: MemberState | undefined;
 
   constructor(deps: HeartbeatGossipDeps) {
     this.#deps = deps;
+  }
+
+  /** Returns the member whose heartbeat has named the peer as its node. */
+  memberOf(peer: Peer): string | undefined {
+    return this.#members.get(peer);
   }
 
   /** Sends a heartbeat, if this node has a member. */
@@ -83,6 +89,7 @@ export class HeartbeatGossip {
     if (!isSignedBy(heartbeatBytes(genesis, heartbeat.state), heartbeat.key, heartbeat.signature)) {
       throw new WireError('wrong-proof', `a heartbeat that ${member} has not signed`);
     }
+    if (isDirect) this.#members.set(peer, member);
     membership.presence.noteHeartbeat(key, state, isDirect);
     // Linked peers get it too. Their link may be silently broken, and nothing else would repair the loss.
     const others = [...peers()].filter((other) => other !== peer);

@@ -71,6 +71,17 @@ export class MemberExtension implements PeerExtension {
     this.#votes.stop();
   }
 
+  /** Only members hold entries back. A chain of followers would otherwise add up their delays while a proposer censors. */
+  canWaitForEntries(peer: Peer): boolean {
+    const { membership, peers } = this.#deps;
+    const { gate, voting } = membership.parts;
+    if (!membership.ruleSwitch.isOn || gate.member === undefined) return false;
+    const { proposer } = voting.rule;
+    if (proposer === undefined || !membership.ruleSwitch.miners.includes(proposer)) return false;
+    const isProposer = (other: Peer): boolean => this.#heartbeats.memberOf(other) === proposer;
+    return !isProposer(peer) && (proposer === gate.member || [...peers()].some(isProposer));
+  }
+
   connected(peer: Peer): void {
     this.#heartbeats.sendLinks();
     this.#heartbeats.beat([peer]);

@@ -36,6 +36,10 @@ export class BlockOrder {
     return waitingBytes > 0 && waitingBytes + bytes > MAX_WAITING_BYTES;
   }
 
+  isInProgress(hash: Hash): boolean {
+    return this.#inProgress.has(hash);
+  }
+
   /**
    * Runs `work` after the peer's earlier blocks have been processed. Blocks from other peers are not delayed.
    * @throws whatever `work` throws.

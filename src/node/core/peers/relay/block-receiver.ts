@@ -107,6 +107,11 @@ export class BlockReceiver {
     this.#blockLog.flush();
   }
 
+  /** Reports whether the whole block has arrived, and is being verified in steps. */
+  isVerifying(hash: Hash): boolean {
+    return this.#order.isInProgress(hash);
+  }
+
   /**
    * Handles a NewBlock message.
    * @throws WireError, or an internal error.

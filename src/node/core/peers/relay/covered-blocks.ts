@@ -9,7 +9,7 @@ import { nextEvent } from './next-event.js';
 const REMEMBERED_BLOCKS = 1_024;
 /** How long to wait for the next block on the way to a peer's tip. */
 const BLOCK_WAIT_MS = 500;
-/** Limit on the whole wait. The chain may be growing on another branch, and a block may never be verified. */
+/** Limit on the whole wait. The chain may be growing on another branch. */
 const MAX_WAIT_MS = 2_000;
 
 /**
@@ -25,7 +25,7 @@ export class CoveredBlocks {
   constructor(
     private readonly chain: Pick<ChainService, 'events' | 'isActive' | 'node' | 'tip'>,
     private readonly clock: Clock,
-    private readonly peers: () => Iterable<Peer>,
+    private readonly isVerifying: (hash: Hash) => boolean,
   ) {
     chain.events.on('tip', ({ disconnected }) => {
       for (const { hash } of disconnected.slice(0, REMEMBERED_BLOCKS)) this.add(hash);
@@ -42,7 +42,7 @@ export class CoveredBlocks {
     this.#others.add(hash);
   }
 
-  /** Waits while the active chain is growing or the peer's tip is arriving, and reports whether that tip is covered. */
+  /** Waits while the active chain is growing or the peer's tip is being verified, and reports whether that tip is covered. */
   async reach(peer: Peer, tip: PeerTip): Promise<boolean> {
     const { chain, clock } = this;
     const latestMs = clock.monotonicMs() + MAX_WAIT_MS;
@@ -55,9 +55,10 @@ export class CoveredBlocks {
         endMs = clock.monotonicMs() + BLOCK_WAIT_MS;
       }
       if (highest + 1 >= tip.length || this.#overdue.get(peer) === tip.hash) break;
-      const isArriving = [...this.peers()].some(({ announced }) => announced.has(tip.hash));
-      const leftMs = (isArriving ? latestMs : Math.min(latestMs, endMs)) - clock.monotonicMs();
-      if (leftMs <= 0 || !(await nextEvent(chain.events, 'tip', clock, leftMs))) break;
+      const leftMs = Math.min(latestMs, endMs) - clock.monotonicMs();
+      if (leftMs > 0 && (await nextEvent(chain.events, 'tip', clock, leftMs))) continue;
+      if (endMs >= latestMs || !this.isVerifying(tip.hash)) break;
+      endMs = latestMs;
     }
     this.#overdue.set(peer, tip.hash);
     return false;

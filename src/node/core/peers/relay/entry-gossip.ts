@@ -1,9 +1,7 @@
 import type { ChainService } from '../../chain/chain.service.js';
-import type { Clock } from '../../../base/common/clock.js';
 import type { Turns } from '../../../base/common/turns.js';
 import { hashToBytes, type Hash } from '../../../../consensus/codec.js';
 import type { Transaction } from '../../../../consensus/transaction.js';
-import type { MempoolService } from '../../mempool/mempool.service.js';
 import { costOf } from '../link/budget.js';
 import type { BodyOf } from '../link/messages.js';
 import type { Peer } from '../link/peer.js';
@@ -11,17 +9,15 @@ import { LIMITS, decodeHashes, decodeTip, decodeTransactions, encodeTip, inBatch
 import { CoveredBlocks } from './covered-blocks.js';
 import { EntryInbox } from './entry-inbox.js';
 import { EntryIntake } from './entry-intake.js';
-import { EntrySender } from './entry-sender.js';
+import { EntrySender, type EntrySenderDeps } from './entry-sender.js';
 
 /** Number of ids encoded per event-loop iteration. */
 const SLICE_IDS = 5_000;
 
-export interface EntryGossipDeps {
+export interface EntryGossipDeps extends EntrySenderDeps {
   readonly chain: ChainService;
-  readonly mempool: MempoolService;
-  readonly clock: Clock;
   readonly turns: Turns;
-  readonly peers: () => Iterable<Peer>;
+  readonly isVerifying: (hash: Hash) => boolean;
 }
 
 /**
@@ -39,7 +35,7 @@ export class EntryGossip {
     this.#deps = deps;
     this.#sender = new EntrySender(deps);
     this.#intake = new EntryIntake(deps);
-    this.#covered = new CoveredBlocks(deps.chain, deps.clock, deps.peers);
+    this.#covered = new CoveredBlocks(deps.chain, deps.clock, deps.isVerifying);
   }
 
   start(): void {

@@ -137,7 +137,7 @@ describe('The order of entries between peers', () => {
       mineOn(genesis, []).bytes.subarray(HEADER_BYTES),
     ]);
     const handlers = handlersOf({ tip: nodeOf(block, genesis), pending: lines(1) });
-    const getBlocks = () => ({ $case: 'blocks', value: { blocks: [{ raw }] } }) as const;
+    const getBlocks: HandlerTable['getBlocks'] = () => ({ $case: 'blocks', value: { blocks: [{ raw }] } });
     const peer = await greet(net, host, 'x', { ...handlers, getBlocks });
     await clock.until('the block is requested', () => peer.count('getBlocks') > 0, 10_000);
     await clock.advance(5_000);

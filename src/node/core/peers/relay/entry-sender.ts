@@ -1,10 +1,10 @@
-import type { ChainService } from '../../chain/chain.service.js';
-import type { Clock, Timer } from '../../../base/common/clock.js';
+import type { Timer } from '../../../base/common/clock.js';
 import type { Hash } from '../../../../consensus/codec.js';
-import type { Entry } from '../../../../consensus/transaction.js';
+import type { Entry, Transaction } from '../../../../consensus/transaction.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
 import type { Peer } from '../link/peer.js';
 import { encodeTip, inBatches } from '../link/wire.js';
+import { EntryHold, type EntryHoldDeps } from './entry-hold.js';
 
 /**
  * After each message of entries, sending pauses for this long per entry in that message, up to MAX_WAIT_MS. Outside a
@@ -13,13 +13,11 @@ import { encodeTip, inBatches } from '../link/wire.js';
  */
 const WAIT_PER_ENTRY_MS = 2;
 const MAX_WAIT_MS = 5;
-/** Delay before retrying if a link is congested, or if entries are returning to the mempool. */
+/** Delay before retrying if entries are held back, a link is congested, or entries are returning to the mempool. */
 const RETRY_MS = 100;
 
-export interface EntrySenderDeps {
-  readonly chain: Pick<ChainService, 'tip'>;
-  readonly mempool: Pick<MempoolService, 'events' | 'has' | 'inOrder' | 'isReturning'>;
-  readonly clock: Clock;
+export interface EntrySenderDeps extends EntryHoldDeps {
+  readonly mempool: MempoolService;
   readonly peers: () => Iterable<Peer>;
 }
 
@@ -29,8 +27,9 @@ export interface EntrySenderDeps {
  */
 export class EntrySender {
   readonly #deps: EntrySenderDeps;
-  /** Ids of the pending entries that each peer has yet to be sent. The mempool's limits bound each set. */
-  readonly #unsent = new WeakMap<Peer, Set<Hash>>();
+  readonly #hold: EntryHold;
+  /** The pending entries that each peer has yet to be sent. The mempool's limits bound each map. */
+  readonly #unsent = new WeakMap<Peer, Map<Hash, Entry>>();
   #batchTimer: Timer | undefined;
   #retryTimer: Timer | undefined;
   /** Earliest monotonic time at which the next message may be sent. */
@@ -39,18 +38,25 @@ export class EntrySender {
 
   constructor(deps: EntrySenderDeps) {
     this.#deps = deps;
+    this.#hold = new EntryHold(deps, (entry) => this.#reveal(entry));
   }
 
   start(): void {
     const { events } = this.#deps.mempool;
     this.#subscriptions = [
-      events.on('added', ({ transactions }) => this.#queue(transactions)),
+      events.on('added', ({ transactions, isReturned }) => {
+        this.#hold.isSuspended ||= isReturned;
+        this.#queue(transactions);
+      }),
       events.on('removed', (ids) => this.#forget(ids)),
     ];
   }
 
+  /** Sends the held entries, which would otherwise wait for this node's return. */
   stop(): void {
     for (const unsubscribe of this.#subscriptions) unsubscribe();
+    this.#hold.stop();
+    this.#sendToAll();
     this.#batchTimer?.cancel();
     this.#retryTimer?.cancel();
   }
@@ -58,9 +64,9 @@ export class EntrySender {
   #queue(entries: readonly Entry[]): void {
     const { clock, peers } = this.#deps;
     for (const peer of peers()) {
-      const unsent = this.#unsent.get(peer) ?? new Set();
+      const unsent = this.#unsent.get(peer) ?? new Map<Hash, Entry>();
       this.#unsent.set(peer, unsent);
-      for (const { id } of entries) if (!peer.known.has(id)) unsent.add(id);
+      for (const entry of entries) if (!peer.known.has(entry.id)) unsent.set(entry.id, entry);
     }
     this.#batchTimer ??= clock.after(Math.max(0, this.#dueMs - clock.monotonicMs()), () => {
       this.#batchTimer = undefined;
@@ -69,9 +75,16 @@ export class EntrySender {
   }
 
   #forget(mined: readonly Hash[]): void {
-    for (const peer of this.#deps.peers()) {
+    const { canWait, peers } = this.#deps;
+    for (const peer of peers()) {
       const unsent = this.#unsent.get(peer);
-      if (unsent !== undefined && unsent.size > 0) for (const id of mined) unsent.delete(id);
+      if (unsent === undefined || unsent.size === 0) continue;
+      let last: Entry | undefined;
+      for (const id of mined) {
+        last = unsent.get(id) ?? last;
+        unsent.delete(id);
+      }
+      if (last !== undefined && canWait(peer)) this.#hold.noteMined(last);
     }
   }
 
@@ -79,36 +92,49 @@ export class EntrySender {
     const { clock, mempool, peers } = this.#deps;
     const { isReturning } = mempool;
     let mostSent = 0;
+    let isComplete = true;
     for (const peer of peers()) {
       const unsent = this.#unsent.get(peer);
-      if (unsent === undefined) continue;
-      if (!isReturning && !peer.session.isBehind) mostSent = Math.max(mostSent, this.#send(peer, unsent));
-      if (unsent.size === 0) continue;
+      if (unsent === undefined || unsent.size === 0) continue;
+      const mustWait = isReturning || peer.session.isBehind || this.#hold.appliesTo(peer);
+      if (!mustWait) mostSent = Math.max(mostSent, this.#send(peer, unsent));
+      isComplete &&= unsent.size === 0;
+    }
+    this.#dueMs = clock.monotonicMs() + Math.min(MAX_WAIT_MS, mostSent * WAIT_PER_ENTRY_MS);
+    if (isComplete) this.#hold.isSuspended = false;
+    else {
       this.#retryTimer ??= clock.after(RETRY_MS, () => {
         this.#retryTimer = undefined;
         this.#sendToAll();
       });
     }
-    this.#dueMs = clock.monotonicMs() + Math.min(MAX_WAIT_MS, mostSent * WAIT_PER_ENTRY_MS);
   }
 
   /**
    * Sends entries until the link is congested, and removes them from `unsent`.
    * @returns the number of entries sent.
    */
-  #send(peer: Peer, unsent: Set<Hash>): number {
-    const { chain, mempool } = this.#deps;
-    for (const id of unsent) if (peer.known.has(id) || !mempool.has(id)) unsent.delete(id);
+  #send(peer: Peer, unsent: Map<Hash, Entry>): number {
+    const { mempool } = this.#deps;
+    for (const id of unsent.keys()) if (peer.known.has(id) || !mempool.has(id)) unsent.delete(id);
     const before = unsent.size;
-    for (const batch of inBatches(mempool.inOrder(unsent))) {
+    for (const batch of inBatches(mempool.inOrder(unsent.keys()))) {
       if (peer.session.isBehind) break;
       for (const { id } of batch) {
         unsent.delete(id);
         peer.known.add(id);
       }
-      const transactions = batch.map(({ bytes }) => ({ raw: bytes }));
-      peer.session.notify({ $case: 'newTransactions', value: { transactions, tip: encodeTip(chain.tip) } });
+      this.#notify(peer, batch);
     }
     return before - unsent.size;
+  }
+
+  #reveal(entry: Entry): void {
+    for (const peer of this.#deps.peers()) if (!peer.known.has(entry.id)) this.#notify(peer, [entry]);
+  }
+
+  #notify(peer: Peer, entries: readonly Transaction[]): void {
+    const transactions = entries.map(({ bytes }) => ({ raw: bytes }));
+    peer.session.notify({ $case: 'newTransactions', value: { transactions, tip: encodeTip(this.#deps.chain.tip) } });
   }
 }
