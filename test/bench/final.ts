@@ -66,7 +66,13 @@ async function compare(network: ReplicatedLog, etcd: Etcd, writers: number): Pro
   }
   const mediansOf = (side: keyof Comparison): WriteFigures => {
     const of = (figure: keyof WriteFigures) => median(rounds.map((round) => round[side][figure]));
-    return { perSecond: of('perSecond'), medianMs: of('medianMs'), p99Ms: of('p99Ms'), cpuMs: of('cpuMs') };
+    return {
+      perSecond: of('perSecond'),
+      medianMs: of('medianMs'),
+      p99Ms: of('p99Ms'),
+      cpuMs: of('cpuMs'),
+      bytes: of('bytes'),
+    };
   };
   return { ours: mediansOf('ours'), etcd: mediansOf('etcd') };
 }
@@ -82,6 +88,7 @@ function latencyRows({ ours, etcd }: Comparison): Row[] {
       ratio: ours.p99Ms / ours.medianMs,
     },
     { label: '1 writer, CPU time of all nodes', value: ours.cpuMs, unit: 'ms/write', ratio: ours.cpuMs / etcd.cpuMs },
+    { label: '1 writer, bytes per node', value: ours.bytes / 3_000, unit: 'kB/write', ratio: ours.bytes / etcd.bytes },
   ];
 }
 

@@ -25,7 +25,17 @@ const SUPPORT = new Set([
   'stall-watch',
 ]);
 /** Benchmarks that take minutes and run only when named. */
-const LONG = new Set(['class', 'faults', 'final-networks', 'final-soak', 'growth', 'history', 'scaling', 'soak']);
+const LONG = new Set([
+  'class',
+  'faults',
+  'final-networks',
+  'final-release',
+  'final-soak',
+  'growth',
+  'history',
+  'scaling',
+  'soak',
+]);
 const all = readdirSync(new URL('.', import.meta.url))
   .filter((file) => file.endsWith('.ts') && !file.endsWith('.spec.ts'))
   .map((file) => file.slice(0, -3))

@@ -14,7 +14,7 @@ const KERNEL = 'src/node/core/miner/kernel/generated';
 export function compile(folder, name) {
   const output = fileURLToPath(new URL(`../../${name}`, import.meta.url));
   rmSync(output, { recursive: true, force: true });
-  const sources = ['src', 'test/support', folder];
+  const sources = ['src', 'test/support', 'test/compat/released-program.ts', folder];
   const ignored = IGNORED.flatMap((glob) => ['--ignore', glob]);
   execFileSync('swc', [...sources, '--out-dir', output, '--quiet', ...ignored], { stdio: 'inherit' });
   cpSync('package.json', `${output}/package.json`);

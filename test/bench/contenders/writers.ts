@@ -14,6 +14,8 @@ export interface WriteFigures {
   readonly p99Ms: number;
   /** CPU time per write, summed over all nodes, or 0 on systems without /proc. */
   readonly cpuMs: number;
+  /** Bytes written to files and sockets per write, likewise. */
+  readonly bytes: number;
 }
 
 const MS_PER_TICK = 10;
@@ -22,7 +24,7 @@ let serial = 0;
 /** Runs concurrent writers for `seconds`. Each writer waits for its write to return before it starts the next. */
 export async function measureWrites(log: ReplicatedLog, writers: number, seconds: number): Promise<WriteFigures> {
   const times: number[] = [];
-  const [cpuBeforeMs, startMs] = [cpuMsOf(log.pids), performance.now()];
+  const [cpuBeforeMs, bytesBefore, startMs] = [cpuMsOf(log.pids), bytesOf(log.pids), performance.now()];
   await Promise.all(
     Array.from({ length: writers }, async (_, writer) => {
       while (performance.now() < startMs + seconds * 1_000) {
@@ -37,6 +39,7 @@ export async function measureWrites(log: ReplicatedLog, writers: number, seconds
     medianMs: median(times),
     p99Ms: percentile(times, 0.99),
     cpuMs: (cpuMsOf(log.pids) - cpuBeforeMs) / times.length,
+    bytes: (bytesOf(log.pids) - bytesBefore) / times.length,
   };
 }
 
@@ -44,6 +47,11 @@ export async function measureWrites(log: ReplicatedLog, writers: number, seconds
 export function nextText(): string {
   const n = serial++;
   return JSON.stringify({ n, shipment: n % 997, event: 'loaded', note: 'x'.repeat(50) });
+}
+
+function bytesOf(pids: readonly number[]): number {
+  const paths = pids.map((pid) => `/proc/${pid}/io`).filter((path) => existsSync(path));
+  return paths.reduce((sum, path) => sum + Number(/^wchar: (\d+)/m.exec(readFileSync(path, 'utf8'))![1]), 0);
 }
 
 function cpuMsOf(pids: readonly number[]): number {
