@@ -319,7 +319,7 @@ const MUTANTS = [
     fault: 'trusts any block with a held entry',
     file: HOLD,
     proposer: 'a member reveals an entry whose block does not become final',
-    changes: [['this.reveal(last.entry)', '{}']],
+    changes: [['this.reveal()', 'void 0']],
   },
 ];
 

@@ -220,10 +220,11 @@ export class ProposerRule {
     return this.#term.sinceMs <= cutoffMs && entries.isOneOmitted(block, cutoffMs);
   }
 
-  /** A proposer that has used up most of its time for an entry gets no extra time for a block that it may never send. */
+  /** The extra time for a block that the proposer may never send must not exceed its time for including an entry. */
   #isOmissionNear(base: Base): boolean {
     const { clock, entries } = this.#deps;
-    return entries.isOneOmitted(base.block, clock.monotonicMs() - (OMISSION_TIMEOUTS - 1) * this.#timeoutMs);
+    const waitStartMs = Math.min(this.#waiting.sinceMs, clock.monotonicMs());
+    return entries.isOneOmitted(base.block, waitStartMs - this.#timeoutMs);
   }
 
   #needsPause(block: BlockNode, base: Base): boolean {

@@ -1,5 +1,4 @@
 import type { BlockNode } from '../../../../consensus/block-tree.js';
-import type { Entry } from '../../../../consensus/transaction.js';
 import type { Clock, Timer } from '../../../base/common/clock.js';
 import type { ChainService } from '../../chain/chain.service.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
@@ -11,17 +10,11 @@ const HOLD_MS_PER_ENTRY = 1;
 const MAX_HOLD_MS = 700;
 
 export interface EntryHoldDeps {
-  readonly chain: Pick<ChainService, 'isActive' | 'isFinal' | 'tip'>;
+  readonly chain: Pick<ChainService, 'isFinal' | 'tip'>;
   readonly mempool: Pick<MempoolService, 'pendingSinceMs' | 'size'>;
   readonly clock: Clock;
   /** See PeerExtension.canWaitForEntries. */
   readonly canWait: (peer: Peer) => boolean;
-}
-
-interface Mined {
-  readonly entry: Entry;
-  /** A block whose branch contains the entry. */
-  readonly block: BlockNode;
 }
 
 /**
@@ -31,13 +24,14 @@ interface Mined {
 export class EntryHold {
   /** Set this while returned entries are unsent. Their wait starts anew, so a proposer could renew the hold for ever. */
   isSuspended = false;
-  #lastMined: Mined | undefined;
+  /** The tip when held entries were last mined. */
+  #minedUpTo: BlockNode | undefined;
   #timer: Timer | undefined;
 
-  /** @param reveal sends an entry of the active chain to the peers, which makes them fetch that branch's entries. */
+  /** @param reveal makes the peers fetch the entries of this node's branch, unless they have that branch. */
   constructor(
     private readonly deps: EntryHoldDeps,
-    private readonly reveal: (entry: Entry) => void,
+    private readonly reveal: () => void,
   ) {}
 
   appliesTo(peer: Peer): boolean {
@@ -46,10 +40,10 @@ export class EntryHold {
     return !this.isSuspended && clock.monotonicMs() < mempool.pendingSinceMs + holdMs && canWait(peer);
   }
 
-  /** Call this with the last held entry that a new block contains. A proposer may have shown that block to nobody else. */
-  noteMined(entry: Entry): void {
-    this.#lastMined = { entry, block: this.deps.chain.tip };
-    if (this.#timer === undefined) this.#expectFinal(this.#lastMined);
+  /** Call this when a new block contains held entries. A proposer may have shown that block to nobody else. */
+  noteMined(): void {
+    this.#minedUpTo = this.deps.chain.tip;
+    if (this.#timer === undefined) this.#expectFinal(this.#minedUpTo);
   }
 
   stop(): void {
@@ -57,15 +51,13 @@ export class EntryHold {
     this.#timer?.cancel();
   }
 
-  #expectFinal(watched: Mined): void {
+  #expectFinal(watched: BlockNode): void {
     const { chain, clock } = this.deps;
     this.#timer = clock.after(HOLD_MS, () => {
-      const last = this.#lastMined ?? watched;
+      const last = this.#minedUpTo ?? watched;
       this.#timer = undefined;
-      // The entries of a block that has left the chain are sent as returned entries.
-      if (chain.isFinal(last.block) === true || !chain.isActive(last.block)) return;
-      if (chain.isFinal(watched.block) === true) this.#expectFinal(last);
-      else this.reveal(last.entry);
+      if (chain.isFinal(watched) !== true) this.reveal();
+      else if (chain.isFinal(last) !== true) this.#expectFinal(last);
     });
   }
 }

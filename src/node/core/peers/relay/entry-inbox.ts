@@ -28,6 +28,8 @@ export interface EntryInboxDeps extends EntryFetchDeps {
 interface Announcement {
   readonly tip: PeerTip;
   readonly batch: Promise<Batch>;
+  /** A message without entries asks this node to get those of the peer's branch. */
+  readonly isEmpty: boolean;
 }
 
 /**
@@ -66,7 +68,8 @@ export class EntryInbox {
     if (this.#hasGap) return;
     this.#peer.budget.charge(costOf(0, message.transactions.length));
     // Read the entries now, because the peer's next block may have to be rebuilt from them.
-    this.#queue.push({ tip, batch: this.#deps.intake.read(this.#peer, transactions) });
+    const batch = this.#deps.intake.read(this.#peer, transactions);
+    this.#queue.push({ tip, batch, isEmpty: message.transactions.length === 0 });
     this.#queuedBytes += bytes;
     this.start();
   }
@@ -111,9 +114,9 @@ export class EntryInbox {
     const announcements = this.#takeQueue();
     try {
       const ready: Batch[] = [];
-      for (const { tip, batch: reading } of announcements) {
+      for (const { tip, batch: reading, isEmpty } of announcements) {
         const batch = await reading;
-        if (batch.fresh.length > 0 && !covered.has(tip.hash)) {
+        if ((isEmpty || batch.fresh.length > 0) && !covered.has(tip.hash)) {
           await intake.store(this.#peer, ready.splice(0), 'wait');
           if (!(await covered.reach(this.#peer, tip))) return false;
         }

@@ -28,8 +28,8 @@ export interface EntrySenderDeps extends EntryHoldDeps {
 export class EntrySender {
   readonly #deps: EntrySenderDeps;
   readonly #hold: EntryHold;
-  /** The pending entries that each peer has yet to be sent. The mempool's limits bound each map. */
-  readonly #unsent = new WeakMap<Peer, Map<Hash, Entry>>();
+  /** Ids of the pending entries that each peer has yet to be sent. The mempool's limits bound each set. */
+  readonly #unsent = new WeakMap<Peer, Set<Hash>>();
   #batchTimer: Timer | undefined;
   #retryTimer: Timer | undefined;
   /** Earliest monotonic time at which the next message may be sent. */
@@ -38,7 +38,7 @@ export class EntrySender {
 
   constructor(deps: EntrySenderDeps) {
     this.#deps = deps;
-    this.#hold = new EntryHold(deps, (entry) => this.#reveal(entry));
+    this.#hold = new EntryHold(deps, () => this.#revealTip());
   }
 
   start(): void {
@@ -64,9 +64,9 @@ export class EntrySender {
   #queue(entries: readonly Entry[]): void {
     const { clock, peers } = this.#deps;
     for (const peer of peers()) {
-      const unsent = this.#unsent.get(peer) ?? new Map<Hash, Entry>();
+      const unsent = this.#unsent.get(peer) ?? new Set();
       this.#unsent.set(peer, unsent);
-      for (const entry of entries) if (!peer.known.has(entry.id)) unsent.set(entry.id, entry);
+      for (const { id } of entries) if (!peer.known.has(id)) unsent.add(id);
     }
     this.#batchTimer ??= clock.after(Math.max(0, this.#dueMs - clock.monotonicMs()), () => {
       this.#batchTimer = undefined;
@@ -79,12 +79,9 @@ export class EntrySender {
     for (const peer of peers()) {
       const unsent = this.#unsent.get(peer);
       if (unsent === undefined || unsent.size === 0) continue;
-      let last: Entry | undefined;
-      for (const id of mined) {
-        last = unsent.get(id) ?? last;
-        unsent.delete(id);
-      }
-      if (last !== undefined && canWait(peer)) this.#hold.noteMined(last);
+      const before = unsent.size;
+      for (const id of mined) unsent.delete(id);
+      if (unsent.size < before && canWait(peer)) this.#hold.noteMined();
     }
   }
 
@@ -114,11 +111,11 @@ export class EntrySender {
    * Sends entries until the link is congested, and removes them from `unsent`.
    * @returns the number of entries sent.
    */
-  #send(peer: Peer, unsent: Map<Hash, Entry>): number {
+  #send(peer: Peer, unsent: Set<Hash>): number {
     const { mempool } = this.#deps;
-    for (const id of unsent.keys()) if (peer.known.has(id) || !mempool.has(id)) unsent.delete(id);
+    for (const id of unsent) if (peer.known.has(id) || !mempool.has(id)) unsent.delete(id);
     const before = unsent.size;
-    for (const batch of inBatches(mempool.inOrder(unsent.keys()))) {
+    for (const batch of inBatches(mempool.inOrder(unsent))) {
       if (peer.session.isBehind) break;
       for (const { id } of batch) {
         unsent.delete(id);
@@ -129,8 +126,8 @@ export class EntrySender {
     return before - unsent.size;
   }
 
-  #reveal(entry: Entry): void {
-    for (const peer of this.#deps.peers()) if (!peer.known.has(entry.id)) this.#notify(peer, [entry]);
+  #revealTip(): void {
+    for (const peer of this.#deps.peers()) if (peer.supports('proposer')) this.#notify(peer, []);
   }
 
   #notify(peer: Peer, entries: readonly Transaction[]): void {
