@@ -131,17 +131,23 @@ export const CASES = {
       peers.announce(block);
       chain.accept(block);
     };
-    // The entry leaves the origin's mempool at once, and returns whenever the next proposal replaces the hidden block.
-    culprit.propose(150, (parent) => {
+    // The entry leaves the origin's mempool before its hold ends, and returns whenever the next proposal replaces the hidden block.
+    culprit.propose(100, (parent) => {
       const proposal = culprit.publish(parent, [culprit.newEntry()]);
-      hide(proposal);
+      net.clock.after(50, () => hide(proposal));
       return proposal;
     });
-    await network.write(
-      origin,
-      5_000,
-      successors.map((name) => net.node(name)),
-    );
+    const id = await net.post(origin, 'hidden');
+    const { mempool } = net.node(origin);
+    await net.until('the entry is in the hidden block', () => !mempool.has(id), 250);
+    let isSent = false;
+    const { tap } = network;
+    network.tap = (body, from, to) => {
+      isSent ||= from === origin && body.$case === 'newTransactions' && body.value.transactions.length > 0;
+      return tap!(body, from, to);
+    };
+    await net.until('the returned entry is sent', () => isSent, 100);
+    await net.until('the entry is final', () => successors.every((name) => isFinalAt(net.node(name), id)), 4_500);
     await culprit.remove();
   },
 
