@@ -27,7 +27,7 @@ const VERDICT_TIMEOUT_MS = 30_000;
  * the peers' rate limit.
  */
 const TIP_INTERVAL_MS = 200;
-/** The interval for peers that get the blocks from their sender. They need our tip only for their reports. */
+/** The interval for peers that get the blocks from their sender. A peer that the sender left out learns of them this late. */
 const SERVED_TIP_INTERVAL_MS = 1_000;
 /** Text from a peer is truncated to this length in the log. */
 const MAX_LOGGED_CHARS = 200;

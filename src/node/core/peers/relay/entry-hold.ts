@@ -22,7 +22,7 @@ export interface EntryHoldDeps {
  * which saves them a message and a commit. They must still learn of every entry that the proposer does not make final.
  */
 export class EntryHold {
-  /** Set this while returned entries are unsent. Their wait starts anew, so a proposer could renew the hold for ever. */
+  /** Set this while returned entries are unsent. Their wait restarts, so a proposer could keep renewing the hold. */
   isSuspended = false;
   /** The tip when held entries were last mined. */
   #minedUpTo: BlockNode | undefined;

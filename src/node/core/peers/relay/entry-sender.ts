@@ -1,6 +1,6 @@
 import type { Timer } from '../../../base/common/clock.js';
 import type { Hash } from '../../../../consensus/codec.js';
-import type { Entry, Transaction } from '../../../../consensus/transaction.js';
+import type { Entry } from '../../../../consensus/transaction.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
 import type { Peer } from '../link/peer.js';
 import { encodeTip, inBatches } from '../link/wire.js';
@@ -130,7 +130,7 @@ export class EntrySender {
     for (const peer of this.#deps.peers()) if (peer.supports('proposer')) this.#notify(peer, []);
   }
 
-  #notify(peer: Peer, entries: readonly Transaction[]): void {
+  #notify(peer: Peer, entries: readonly Entry[]): void {
     const transactions = entries.map(({ bytes }) => ({ raw: bytes }));
     peer.session.notify({ $case: 'newTransactions', value: { transactions, tip: encodeTip(this.#deps.chain.tip) } });
   }
