@@ -7,6 +7,7 @@ import { loadingLog, type LoadingReport } from './core/chain/store/load-incremen
 import { systemClock, type Clock } from './base/common/clock.js';
 import { Faults } from './base/common/faults.js';
 import { createLogger, type LogOutput, type Logger } from './base/common/logger.js';
+import { NodeClock } from './base/common/node-clock.js';
 import { systemRandom, type Random } from './base/common/random.js';
 import {
   CLOCK,
@@ -76,7 +77,7 @@ export async function createEnvironment(settings: NodeConfig, overrides: NodeOve
   const providers: Provider[] = [
     { provide: NODE_CONFIG, useValue: config },
     { provide: CONSENSUS_PARAMS, useValue: paramsOf(config) },
-    { provide: CLOCK, useValue: clock },
+    { provide: CLOCK, useValue: new NodeClock(clock) },
     { provide: RANDOM, useValue: random },
     { provide: LOGGER, useValue: logger },
     { provide: LOG_OUTPUT, useValue: log.output },

@@ -1,9 +1,13 @@
+import { randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { silentLog } from '../../test/support/chain-builders.js';
 import { connectGrpcPeer } from '../../test/support/grpc-peer.js';
 import { freePort } from '../../test/support/node-process.js';
 import { waitFor } from '../../test/support/wait.js';
+import { createDataTransaction } from '../consensus/data-transaction.js';
+import { systemClock } from './base/common/clock.js';
+import { Faults } from './base/common/faults.js';
 import { paramsOf } from './base/config/consensus-params.js';
 import { parseConfig } from './base/config/load-config.js';
 import { createNode, type Node, type NodeOverrides } from './node.js';
@@ -89,6 +93,19 @@ describe('createNode', () => {
     await greet(node);
     await nodes.pop()!.close();
     await expect(greet(node)).rejects.toThrow('turned away');
+  });
+
+  it("reports no fault if it closes while it accepts a peer's entries", async () => {
+    const node = await listen({ grpcServer: false, dialer: { dial: () => silentChannel } });
+    const faults: Error[] = [];
+    node.app.get(Faults).on((fault) => faults.push(fault));
+    const entries = Array.from({ length: 40_000 }, (_, n) => createDataTransaction(`entry ${n}`, 0, randomBytes));
+    void node.mempool.acceptFromPeer(entries, 'b').catch((error: Error) => faults.push(error));
+    await nodes.pop()!.close();
+    expect(node.mempool.size).toBeLessThan(entries.length);
+    // Tasks run in order, so the remaining work has had its turns after these.
+    for (let turn = 0; turn < 10; turn++) await new Promise<void>((resolve) => void systemClock.after(0, resolve));
+    expect(faults).toEqual([]);
   });
 
   it('opens no gRPC server if grpcServer is false', async () => {
