@@ -225,7 +225,13 @@ function findConflicts(
         `${retargetInterval} (${originOf('blockchain', 'retargetInterval')}): remove one of the two`,
     );
   }
-  if (lab.enabled === true && (originOf('http', 'writeToken') ?? originOf('http', 'writeTokensFile')) === undefined) {
+  const hasTokens = (originOf('http', 'writeToken') ?? originOf('http', 'writeTokensFile')) !== undefined;
+  if (http.requireReadToken === true && !hasTokens) {
+    problems.push(
+      `${originOf('http', 'requireReadToken')}: nobody could read: set http.write_tokens_file, and run \`minichain token add\``,
+    );
+  }
+  if (lab.enabled === true && !hasTokens) {
     const origin = originOf('lab', 'enabled');
     if (node.httpHost !== undefined && !isLoopback(node.httpHost)) {
       problems.push(

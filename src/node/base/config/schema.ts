@@ -191,14 +191,18 @@ export const SECTIONS = {
     writeToken: optional(
       text('1 to 512 visible ASCII characters', isToken, {
         secret: true,
-        doc: 'Token that write requests must send as "Authorization: Bearer <token>".',
+        doc: 'Token with all rights, sent as "Authorization: Bearer <token>"; if set, writes need a token.',
       }),
     ),
     writeTokensFile: optional(
       path(undefined, {
-        doc: 'Path of a file of named write tokens, one "NAME TOKEN [DAILY QUOTA]" per line; reloaded when it changes.',
+        doc: 'Path of a file of named tokens, which `minichain token` edits; reloaded when it changes. If set, writes need a token.',
       }),
     ),
+    requireReadToken: flag({
+      default: false,
+      doc: "Require a token for reads too, except for health checks and the page's static files.",
+    }),
     corsOrigins: textList('"*" or an origin such as "https://example.org"', isOrigin, {
       default: [],
       shownDefault: 'none',
