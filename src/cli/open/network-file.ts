@@ -16,7 +16,8 @@ export function fileNotes(path: string | undefined, { http, network, rpc }: Node
   const hasToken = http.writeToken !== undefined && env['MINICHAIN_HTTP_WRITE_TOKEN'] === undefined;
   const hasPassword = rpc.password !== undefined && env['MINICHAIN_RPC_PASSWORD'] === undefined;
   const secrets = [
-    network.tls?.keyFile,
+    network.tls?.paths.key,
+    http.tls?.paths.key,
     http.writeTokensFile,
     (hasToken || hasPassword) && path !== '-' ? path : undefined,
   ];

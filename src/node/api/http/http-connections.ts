@@ -1,10 +1,15 @@
 import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
 import { createServer as createTcpServer, isIPv6, type AddressInfo, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { SecureContextOptions } from 'node:tls';
 import type { FastifyInstance } from 'fastify';
 import { tryAgainLater } from '../../base/common/http-problem.js';
 import { OpenConnections, type ConnectionLimits } from '../../base/common/open-connections.js';
+import { TcpSockets } from '../../base/common/tcp-sockets.js';
 import { clientOf } from '../../base/config/client-address.js';
+import type { TlsIdentity } from '../../base/config/node-config.js';
+import { pemOfKey } from '../../base/config/x509.js';
 import { PROBLEM_MEDIA_TYPE, createProblem, type Problem } from './problem.js';
 
 const SERVER_OPTIONS = {
@@ -18,6 +23,7 @@ const SERVER_OPTIONS = {
    */
   keepAliveTimeout: 65_000,
 } as const;
+const HANDSHAKE_MS = 10_000;
 /** A client that neither continues its request nor reads the response for this long is disconnected. */
 const STALLED_MS = 30_000;
 /** Maximum number of requests that a client may send on one connection before it receives the first response. */
@@ -32,24 +38,41 @@ const LINGER_MS = 1_000;
 interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
+  /** The socket that carries HTTP. With HTTPS, this is the TLS socket and not the TCP socket. */
+  readonly stream: Socket;
 }
 
+/** Limits the connections of an HTTP or HTTPS server. It counts TCP sockets, so unfinished TLS handshakes count too. */
 export class HttpConnections {
   readonly open: OpenConnections;
   readonly #host: string;
+  readonly #tls: TlsIdentity | undefined;
+  readonly #tcpSockets = new TcpSockets();
+  /** The latest exchange on each TCP socket. */
   readonly #exchanges = new WeakMap<Socket, Exchange>();
   #isStopping = false;
 
-  /** @param host the host on which the server will listen. */
-  constructor(host: string, limits: ConnectionLimits) {
+  /**
+   * @param host the host on which the server will listen.
+   * @param tls the certificate for HTTPS, or undefined for plain HTTP.
+   */
+  constructor(host: string, limits: ConnectionLimits, tls?: TlsIdentity) {
     this.#host = host;
-    this.open = new OpenConnections({ limits, clientOf, isStalled: (socket) => this.#isStalled(socket), refuse });
+    this.#tls = tls;
+    this.open = new OpenConnections({
+      limits,
+      clientOf,
+      isStalled: (socket) => this.#isStalled(socket),
+      // Over TLS, a 503 would need a handshake on a connection that no limit covers, so the connection is just closed.
+      ...(tls === undefined && { refuse }),
+    });
   }
 
   /** Creates the server. Pass it as Fastify's `serverFactory` option. */
   readonly serverFactory = (answer: RequestListener): Server => {
-    const server = createServer(SERVER_OPTIONS, (request, response) => this.#dispatch({ request, response }, answer));
+    const server = this.#tls === undefined ? createServer(SERVER_OPTIONS) : this.#createHttpsServer(this.#tls);
     server.setTimeout(STALLED_MS);
+    server.on('request', (request, response) => this.#dispatch({ request, response, stream: request.socket }, answer));
     server.on('connection', (socket) => this.open.add(socket));
     if (this.#host === 'localhost') server.once('listening', () => listenOnOtherLoopback(server));
     return server;
@@ -71,6 +94,14 @@ export class HttpConnections {
     this.open.closeIdle();
   }
 
+  #createHttpsServer(tls: TlsIdentity): Server {
+    const server = createHttpsServer({ ...SERVER_OPTIONS, handshakeTimeout: HANDSHAKE_MS, ...contextOf(tls) });
+    server.on('connection', (socket: Socket) => this.#tcpSockets.add(socket));
+    // Node passes a failed handshake on to the handler of malformed requests, which would try to send a response.
+    server.prependListener('tlsClientError', (_error, socket) => socket.destroy());
+    return server;
+  }
+
   /** Gives requests in progress a short time to finish, then closes all connections. */
   async #drain(): Promise<void> {
     this.refuseRequests();
@@ -85,11 +116,16 @@ export class HttpConnections {
    * is checked before Fastify sees the requests, because rejecting them there would cost more.
    */
   #dispatch(exchange: Exchange, answer: RequestListener): void {
-    const { request, response } = exchange;
-    const { socket } = request;
+    const { request, response, stream } = exchange;
+    const socket = this.#tls === undefined ? stream : this.#tcpSockets.beneath(stream);
+    if (socket === undefined) {
+      stream.destroy();
+      return;
+    }
+    const isClosed = (): boolean => socket.destroyed || stream.destroyed;
     const inProgress = this.open.busyOn(socket);
-    if (inProgress >= MAX_PIPELINED) socket.destroy();
-    if (socket.destroyed) {
+    if (inProgress >= MAX_PIPELINED) stream.destroy();
+    if (isClosed()) {
       this.open.dropped(socket);
       return;
     }
@@ -105,15 +141,19 @@ export class HttpConnections {
     if (inProgress === 0) answer(request, response);
     else {
       previous!.response.once('close', () => {
-        if (!socket.destroyed) answer(request, response);
+        if (!isClosed()) answer(request, response);
       });
     }
   }
 
   #isStalled(socket: Socket): boolean {
     const exchange = this.#exchanges.get(socket);
-    return exchange !== undefined && (!exchange.request.complete || socket.writableLength > 0);
+    return exchange !== undefined && (!exchange.request.complete || exchange.stream.writableLength > 0);
   }
+}
+
+function contextOf({ cert, key }: TlsIdentity): SecureContextOptions {
+  return { cert, key: pemOfKey(key) };
 }
 
 /**

@@ -33,7 +33,7 @@ export function createHttpServer(config: NodeConfig, clock: Clock): HttpServer {
   const { bodyLimitBytes, maxConnectionsPerAddress } = config.http;
   tolerateUnlistableInterfaces();
   const limits = { total: connectionsOf(config), perAddress: maxConnectionsPerAddress };
-  const connections = new HttpConnections(config.node.httpHost, limits);
+  const connections = new HttpConnections(config.node.httpHost, limits, config.http.tls);
   const adapter = new FastifyAdapter({
     bodyLimit: bodyLimitBytes,
     serverFactory: connections.serverFactory,

@@ -95,7 +95,7 @@ describe('parseConfig', () => {
       // An invalid value normally causes one problem. A network.tls setting causes two: the other two TLS files are not
       // set, and its own file does not exist. members.list also causes two: its file does not exist, and the network
       // has the default name.
-      const count = key === 'data_dir' ? 0 : section === 'network.tls' || variable === 'MINICHAIN_MEMBERS_LIST' ? 2 : 1;
+      const count = key === 'data_dir' ? 0 : section.endsWith('.tls') || variable === 'MINICHAIN_MEMBERS_LIST' ? 2 : 1;
       expect(problemsOf({ toml: MINIMAL, env: { [variable]: 'ü' } }), `${section}.${key}`).toHaveLength(count);
     }
   });
@@ -215,7 +215,7 @@ describe('parseConfig', () => {
   });
 
   // The mTLS files are tested in key-files.spec.ts.
-  const alone = SETTINGS.filter(({ section }) => section !== 'network.tls').map(({ variable }) => variable);
+  const alone = SETTINGS.filter(({ section }) => !section.endsWith('.tls')).map(({ variable }) => variable);
   it.each(alone)('reports an invalid %s once, even if other settings depend on it', (wrong) => {
     const env = {
       MINICHAIN_NODE_NODE_ID: 'a',

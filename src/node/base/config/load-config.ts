@@ -7,9 +7,10 @@ import { applyJoin, findJoinProblem } from './join-text.js';
 import { ConfigError, type NodeConfig } from './node-config.js';
 import { readEnvironment, readToml, type Environment, type Given, type GivenSettings } from './read-settings.js';
 import { SETTINGS, isName, type ValidValues, type Setting, type SettingValues } from './schema.js';
-import { readTls, readWitnessKey } from './key-files.js';
+import { readWitnessKey } from './key-files.js';
 import { readMembers } from './member-files.js';
 import { shown } from './shown.js';
+import { readHttpTls, readPeerTls, type TlsSource } from './tls-files.js';
 import { readTokenFile } from './token-file.js';
 import { whyUnreadable } from './wording.js';
 import { isLoopback } from './address.js';
@@ -24,8 +25,8 @@ export interface ConfigInput {
   /** Host name of this machine, container or pod. Defaults to the system's host name. */
   readonly hostName?: string | undefined;
   /**
-   * Pass false for commands that do not run the node. The files named by network.tls and witness.key may then be
-   * missing or unreadable.
+   * Pass false for commands that do not run the node. The files named by network.tls, http.tls and witness.key may
+   * then be missing or unreadable.
    */
   readonly needsTls?: boolean | undefined;
   /** Whether to read the files of [members]. Defaults to `needsTls`. */
@@ -104,9 +105,12 @@ export function parseConfig(input: ConfigInput): NodeConfig {
   const originOf = (section: string, property: string): string | undefined =>
     given.get(settingOf(section, property))?.origin;
   problems.push(...findConflicts(valid, originOf));
-  const tls = needsTls
-    ? readTls(valid['network.tls'], valid.node.nodeId, (key) => originOf('network.tls', key), problems)
-    : undefined;
+  const tlsSource = (section: 'network.tls' | 'http.tls'): TlsSource => ({
+    paths: valid[section],
+    origin: (key) => originOf(section, key),
+  });
+  const tls = needsTls ? readPeerTls(tlsSource('network.tls'), valid.node.nodeId, problems) : undefined;
+  const httpTls = needsTls ? readHttpTls(tlsSource('http.tls'), problems) : undefined;
   const witnessKey = needsTls
     ? readWitnessKey(valid.witness.key, valid.network.name, originOf('witness', 'key'), problems)
     : undefined;
@@ -121,8 +125,14 @@ export function parseConfig(input: ConfigInput): NodeConfig {
   if (problems.length > 0) throw new ConfigError(problems);
   const values = config as SettingValues;
   if (values.node.dataDir === '') values.node.dataDir = `data/${values.node.nodeId}`;
-  const { 'network.tls': _files, ...sections } = values;
-  const whole = freeze({ ...sections, network: { ...values.network, tls }, witness: { key: witnessKey }, members });
+  const { 'network.tls': _peerFiles, 'http.tls': _httpFiles, ...sections } = values;
+  const whole = freeze({
+    ...sections,
+    network: { ...values.network, tls },
+    http: { ...values.http, tls: httpTls },
+    witness: { key: witnessKey },
+    members,
+  });
   const joinProblem = join && findJoinProblem(join, whole);
   if (joinProblem !== undefined) throw new ConfigError([joinProblem]);
   return whole;

@@ -2,8 +2,9 @@ import { formatAddress, isWildcardHost } from './address.js';
 import type { NodeConfig } from './node-config.js';
 
 /** Returns the URL at which a client on this machine reaches the node's REST API. */
-export function urlOf({ node }: NodeConfig): string {
-  return `http://${formatAddress({ host: localHost(node.httpHost), port: node.httpPort })}`;
+export function urlOf({ node, http }: NodeConfig): string {
+  const scheme = http.tls === undefined ? 'http' : 'https';
+  return `${scheme}://${formatAddress({ host: localHost(node.httpHost), port: node.httpPort })}`;
 }
 
 export function localHost(host: string): string {

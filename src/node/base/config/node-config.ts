@@ -21,14 +21,21 @@ interface NodeSection {
   readonly logFormat: LogFormat;
 }
 
-/** Credentials for mutual TLS between nodes. The key is an opaque object, so that no log or dump can reveal it. */
-export interface TlsSection {
-  /** One or more PEM certificates of the network's certificate authority. */
-  readonly ca: string;
+export type TlsPaths = Readonly<Partial<Record<'ca' | 'cert' | 'key', string | undefined>>>;
+
+/** A certificate and its key. The key is an opaque object, so that no log or dump can reveal it. */
+export interface TlsIdentity {
   /** The node's own PEM certificate, followed by any intermediate certificates. */
   readonly cert: string;
   readonly key: KeyObject;
-  readonly keyFile?: string;
+  /** The files from which the values were read. */
+  readonly paths: TlsPaths;
+}
+
+/** Credentials for mutual TLS between nodes. */
+export interface TlsSection extends TlsIdentity {
+  /** The PEM certificates of the network's certificate authorities. */
+  readonly ca: string;
 }
 
 interface NetworkSection {
@@ -89,6 +96,8 @@ interface HttpSection {
    * Maximum number of requests, from all clients together, that may be held open with `?wait=` to wait for an entry.
    */
   readonly maxWaitingRequests: number;
+  /** The certificate for HTTPS as it was at start-up. If undefined, REST serves plain HTTP. */
+  readonly tls?: TlsIdentity | undefined;
 }
 
 /** Settings of the lab, which injects faults deliberately. */

@@ -236,6 +236,19 @@ export const SECTIONS = {
       doc: 'Maximum number of requests waiting for an entry (?wait=); capped at two thirds of the connection limit.',
     }),
   },
+  'http.tls': {
+    cert: optional(
+      path(undefined, {
+        doc: "Path of the REST API's certificate (PEM), followed by any intermediates; replaces HTTP with HTTPS.",
+      }),
+    ),
+    key: optional(
+      path(undefined, {
+        secret: true,
+        doc: "Path of the private key of the REST API's certificate (PEM).",
+      }),
+    ),
+  },
   lab: {
     enabled: flag({
       default: false,

@@ -2,6 +2,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 import { every, type Clock, type Timer } from '../../../base/common/clock.js';
 import { OpenConnections } from '../../../base/common/open-connections.js';
+import { TcpSockets } from '../../../base/common/tcp-sockets.js';
 import { clientOf } from '../../../base/config/client-address.js';
 import { PEER_SERVICE } from './grpc-definition.js';
 import { STREAM_CREATED, type CreatedStream } from './grpc-link.js';
@@ -22,11 +23,7 @@ export const MAX_STREAMS_PER_CONNECTION = 8;
  */
 export class GrpcConnections {
   readonly open: OpenConnections;
-  /**
-   * The raw TCP sockets, keyed by `keyOf`. The map is needed to find the socket of a stream, because HTTP/2 and TLS do
-   * not expose their underlying socket.
-   */
-  readonly #sockets = new Map<string, Socket>();
+  readonly #sockets = new TcpSockets();
   /** The number of peer streams on each connection. */
   readonly #peerStreams = new WeakMap<Socket, number>();
   #sweep: Timer | undefined;
@@ -55,11 +52,7 @@ export class GrpcConnections {
   admit(socket: Socket): boolean {
     this.open.add(socket);
     if (socket.destroyed) return false;
-    const key = keyOf(socket);
-    this.#sockets.set(key, socket);
-    socket.once('close', () => {
-      if (this.#sockets.get(key) === socket) this.#sockets.delete(key);
-    });
+    this.#sockets.add(socket);
     return true;
   }
 
@@ -72,7 +65,7 @@ export class GrpcConnections {
 
   readonly #onStream = (message: unknown): void => {
     const { stream, headers } = message as CreatedStream;
-    const socket = stream.session && this.#sockets.get(keyOf(stream.session.socket));
+    const socket = stream.session && this.#sockets.beneath(stream.session.socket);
     if (socket === undefined) return;
     const isPeerStream = String(headers[':path']).startsWith(`/${PEER_SERVICE}/`);
     const count = (change: number): void => {
@@ -85,12 +78,4 @@ export class GrpcConnections {
       this.open.end(socket);
     });
   };
-}
-
-/**
- * Identifies a connection by both of its ends. The local end is included because Node publishes the streams of all
- * servers in this process on one diagnostics channel.
- */
-function keyOf({ localAddress, localPort, remoteAddress, remotePort }: Socket): string {
-  return `${localAddress} ${localPort} ${remoteAddress} ${remotePort}`;
 }
