@@ -1,12 +1,14 @@
 const UNTRUSTED = 'its certificate is from an authority that this machine does not know';
 const NO_TLS = 'no HTTPS there';
+const OTHER_NAME = 'its certificate is for another name';
+const LOST = 'connection lost';
 
 const REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused',
-  ECONNRESET: 'connection lost',
-  EPIPE: 'connection lost',
-  ERR_STREAM_PREMATURE_CLOSE: 'connection lost',
-  UND_ERR_SOCKET: 'connection lost',
+  ECONNRESET: LOST,
+  EPIPE: LOST,
+  ERR_STREAM_PREMATURE_CLOSE: LOST,
+  UND_ERR_SOCKET: LOST,
   ENOTFOUND: 'no such host name',
   EAI_AGAIN: 'no such host name',
   EHOSTUNREACH: 'no route to this host',
@@ -16,11 +18,29 @@ const REASONS: Readonly<Record<string, string>> = {
   UNABLE_TO_GET_ISSUER_CERT: UNTRUSTED,
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: UNTRUSTED,
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNTRUSTED,
+  // The trusted authority has the same name as the issuer, but another key.
+  CERT_SIGNATURE_FAILURE: UNTRUSTED,
   CERT_HAS_EXPIRED: 'its certificate has expired',
   CERT_NOT_YET_VALID: 'its certificate is not valid yet',
-  ERR_TLS_CERT_ALTNAME_INVALID: 'its certificate is for another name',
+  ERR_TLS_CERT_ALTNAME_INVALID: OTHER_NAME,
   EPROTO: 'the TLS handshake failed',
 };
+
+const ADVICE: ReadonlyMap<string, string> = new Map([
+  [UNTRUSTED, "pass that authority's certificate as the option `ca`"],
+  [OTHER_NAME, 'use a host name that the certificate lists'],
+  [NO_TLS, 'use http://'],
+  [LOST, 'if the node serves HTTPS, use https://'],
+]);
+
+export function connectionAdvice(error: unknown): string | undefined {
+  return ADVICE.get(connectionReason(error));
+}
+
+/** Reports whether a connection failed because the client's address or authority does not match the server. */
+export function isTlsFailure(error: unknown): boolean {
+  return [UNTRUSTED, OTHER_NAME, NO_TLS].includes(connectionReason(error));
+}
 
 /**
  * Describes in a few words why a connection failed. `fetch` wraps the real error in `cause`, and a host name with

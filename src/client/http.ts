@@ -1,7 +1,9 @@
-import { connectionReason } from './connection-reason.js';
+import { hideSecrets } from '../common/hide-secrets.js';
+import { connectionAdvice, connectionReason } from './connection-reason.js';
 import { concatBytes } from './bytes.js';
 import { JsonNesting } from './json-nesting.js';
 import { MinichainError, ResponseCutError } from './minichain-error.js';
+import { parseUrl } from './node-url.js';
 
 /** Default request timeout. A node serves reads from memory or SQLite, which takes far less even on a busy machine. */
 const TIMEOUT_MS = 10_000;
@@ -12,6 +14,10 @@ const SHORT_BODY_BYTES = 1_024;
 /** Name of the response header that holds the id of the node's newest event at the time the request arrived. */
 const LAST_EVENT_HEADER = 'x-event-id';
 const OPENING_BRACE = 0x7b;
+const TOKEN_ADVICE: ReadonlyMap<string, string> = new Map([
+  ['unauthorized', 'pass a token of this node as the option `token`'],
+  ['missing-scope', 'pass a token with that scope as the option `token`'],
+]);
 
 export interface FetchInit {
   readonly method: string;
@@ -33,7 +39,7 @@ export interface FetchAnswer {
 export type Fetch = (url: string, init: FetchInit) => Promise<FetchAnswer>;
 
 export interface HttpOptions {
-  /** The node's write token, if it has one. */
+  /** The token to send with every request. A password in a node's URL replaces it for that node. */
   readonly token?: string | undefined;
   /**
    * Replaces the function that sends HTTP requests. The default is the global `fetch`. Under Node.js, requests to a
@@ -68,22 +74,23 @@ export interface Answer<T> {
 
 /** Sends requests to the REST API of one node, and converts every failure to a MinichainError. */
 export class Http {
-  /** The node's address, without a trailing slash. */
+  /** The node's address, without credentials or a trailing slash. */
   readonly url: string;
   readonly #token: string | undefined;
   readonly #fetch: Fetch;
   readonly #timeoutMs: number | undefined;
 
   /** @throws MinichainError `bad-url`, `bad-token` */
-  constructor(url: string, { token: given, fetch, timeoutMs }: HttpOptions = {}) {
+  constructor(address: string, { token: given, fetch, timeoutMs }: HttpOptions = {}) {
+    const { url, password } = parseUrl(address);
     // A token that was read from a secret file often ends with a line break.
-    const token = given?.replace(/\r?\n$/, '');
+    const token = password ?? given?.replace(/\r?\n$/, '');
     if (token !== undefined && !/^[\x20-\x7e\xa0-\xff]*$/.test(token)) {
       throw new MinichainError({ code: 'bad-token', detail: 'the token contains invalid characters' });
     }
-    this.url = parseUrl(url);
+    this.url = url;
     this.#token = token;
-    this.#fetch = fetch ?? ((address, init) => globalThis.fetch(address, init));
+    this.#fetch = fetch ?? ((target, init) => globalThis.fetch(target, init));
     this.#timeoutMs = timeoutMs;
   }
 
@@ -233,7 +240,7 @@ export class Http {
 
   #unreachable(cause: unknown): MinichainError {
     const detail = `no node reachable at ${this.url} (${connectionReason(cause)})`;
-    return new MinichainError({ code: 'unreachable', detail, cause });
+    return new MinichainError({ code: 'unreachable', detail, cause, advice: connectionAdvice(cause) });
   }
 
   #notANode(): MinichainError {
@@ -256,36 +263,6 @@ async function readBytes(answer: FetchAnswer, onPart: () => void): Promise<Uint8
   return concatBytes(parts);
 }
 
-/** Characters outside printable ASCII. A copied address may contain invisible ones, so error messages escape them. */
-const NON_PRINTABLE = /[^\x20-\x7e]/g;
-
-function escaped(character: string): string {
-  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-}
-
-/**
- * Parses an address as users paste it: surrounded by spaces, quotes or angle brackets, or copied from the node's web
- * page.
- */
-function parseUrl(given: string): string {
-  const text = given.trim().replace(/^(["'<])(.*)["'>]$/, '$2');
-  const [, port] = /^(?:https?:\/\/)?:?(\d+)\/?$/.exec(text) ?? [];
-  if (port !== undefined) {
-    throw new MinichainError({ code: 'bad-url', detail: `${port} is a port without a host: write localhost:${port}` });
-  }
-  const address = (text.includes('://') ? text : `http://${text}`).replace(/(\?[^#]*)?#\/.*$/, '');
-  // URL.parse() would be simpler, but older browsers do not have it.
-  const url = URL.canParse(address) ? new URL(address) : null;
-  if (url && /^https?:$/.test(url.protocol) && !url.search && !url.hash && !url.username && !url.password) {
-    return url.href.replace(/\/+$/, '');
-  }
-  const shown = JSON.stringify(given).replace(NON_PRINTABLE, escaped);
-  throw new MinichainError({
-    code: 'bad-url',
-    detail: `a node's address looks like http://127.0.0.1:8091, got ${shown}`,
-  });
-}
-
 function refusal({ status, statusText, headers }: FetchAnswer, body: unknown): MinichainError {
   const problem = (typeof body === 'object' && body !== null ? body : {}) as Record<string, unknown>;
   const isSentence = (text: unknown): text is string => typeof text === 'string' && text !== '';
@@ -294,7 +271,8 @@ function refusal({ status, statusText, headers }: FetchAnswer, body: unknown): M
   const location = headers.get('location');
   return new MinichainError({
     code,
-    detail: location === null ? detail : `${detail}; it points to ${location}`,
+    detail: location === null ? detail : `${detail}; it points to ${hideSecrets(location)}`,
+    advice: TOKEN_ADVICE.get(code),
     status,
     retryAfterMs: retryAfter(headers.get('retry-after')),
     problem,

@@ -165,7 +165,7 @@ describe('waitFor', () => {
 
 describe('a client', () => {
   it('rejects an invalid address or token', () => {
-    for (const url of ['ftp://x', 'http://', 'http://a?b', 'http://a:b@c']) {
+    for (const url of ['ftp://x', 'http://', 'http://a?b', 'http://a@c']) {
       expect(() => new MinichainClient(url)).toThrow("a node's address looks like");
     }
     expect(() => new MinichainClient('http://x', { token: 'caf\uFFFD' })).toThrow(

@@ -37,7 +37,6 @@ import { Http, type Answer, type RequestOptions } from './http.js';
 import { KeyWarnings } from './key-warnings.js';
 import { mineBlocks } from './mine.js';
 import { MinichainError } from './minichain-error.js';
-import { defaultFetch } from './node-fetch.js';
 import { Nodes, type ClientOptions } from './nodes.js';
 import { Poster, type SubmitOptions } from './poster.js';
 import type { PreparedEntries, PreparedEntry } from './prepare-entry.js';
@@ -45,6 +44,7 @@ import { requestHistoryProof, type ProofRoutes } from './prove-history.js';
 import { receiptOf } from './receipt.js';
 import { retry, type RetryOptions } from './retry.js';
 import { queryText, requestOf, type AnswerOf, type InputOf, type QueryOf, type Route } from './routes.js';
+import { transportOf } from './transport.js';
 import { waitForEntry, type Confirmed, type WaitOptions } from './wait-for.js';
 
 /** Timeout of a request that waits for a signed proof. The node holds the request for at most half of this time. */
@@ -83,11 +83,11 @@ export class MinichainClient {
    * @param url a node's address, such as http://127.0.0.1:8091, or a list of addresses. With a list, the client fails
    * over to the next node when one does not respond. Failover never duplicates an entry and never uses a node of
    * another network.
-   * @throws MinichainError `bad-url`, `bad-token`
+   * @throws MinichainError `bad-url`, `bad-token`, `bad-ca`
    */
   constructor(url: string | readonly string[], options: ClientOptions = {}) {
     const isOne = typeof url === 'string' && options.genesis === undefined;
-    const settings = { ...options, fetch: options.fetch ?? defaultFetch };
+    const settings = { ...options, fetch: transportOf(options) };
     this.#http = isOne ? new Http(url, settings) : new Nodes([url].flat(), settings);
     this.#held = new HeldRequests([url].flat().length);
     this.#poster = new Poster({

@@ -3,7 +3,7 @@
  * - `unreachable`: no node responded, or the response ended early. The request may or may not have arrived.
  * - `timeout`: the request timed out. It may or may not have arrived.
  * - `not-a-node`: the server is not a minichain node.
- * - `bad-url`, `bad-token`: the address or token cannot be used in a request.
+ * - `bad-url`, `bad-token`, `bad-ca`: the address, token or authority cannot be used in a request.
  * - `other-id`: the node created a different entry than the one that was posted.
  * - `not-confirmed`: a wait timed out. `cause` is the last failure, if any.
  * - `no-members`: the caller asked for a final entry, but the network has no members to vote.
@@ -23,6 +23,7 @@ export type ClientCode =
   | 'not-a-node'
   | 'bad-url'
   | 'bad-token'
+  | 'bad-ca'
   | 'other-id'
   | 'not-confirmed'
   | 'no-members'
@@ -46,6 +47,7 @@ const BUSY = new Set([429, 502, 503, 504]);
 export interface ErrorFacts {
   readonly code: string;
   readonly detail: string;
+  readonly advice?: string | undefined;
   readonly status?: number | undefined;
   readonly retryAfterMs?: number | undefined;
   readonly problem?: Readonly<Record<string, unknown>> | undefined;
@@ -59,6 +61,8 @@ export class MinichainError extends Error {
   readonly code: string;
   /** A human-readable description. It may contain untrusted text, so escape it before printing it to a terminal. */
   readonly detail: string;
+  /** What to change in the client's address or options, if that may help. The message ends with it. */
+  readonly advice: string | undefined;
   /** The HTTP status of the refusal, or undefined if the error is not a refusal. */
   readonly status: number | undefined;
   /** The delay that the node requested before a retry. */
@@ -66,10 +70,11 @@ export class MinichainError extends Error {
   /** The whole body of the refusal (RFC 9457), with problem-specific fields next to the standard ones. */
   readonly problem: Readonly<Record<string, unknown>>;
 
-  constructor({ code, detail, status, retryAfterMs, problem = {}, cause }: ErrorFacts) {
-    super(`${detail} (${code})`, { cause });
+  constructor({ code, detail, advice, status, retryAfterMs, problem = {}, cause }: ErrorFacts) {
+    super(`${detail} (${code})${advice === undefined ? '' : `: ${advice}`}`, { cause });
     this.code = code;
     this.detail = detail;
+    this.advice = advice;
     this.status = status;
     this.retryAfterMs = retryAfterMs;
     this.problem = problem;
@@ -80,6 +85,11 @@ export class MinichainError extends Error {
     if (this.status !== undefined) return BUSY.has(this.status);
     return this.code === 'unreachable' || this.code === 'timeout';
   }
+}
+
+/** Reports whether the node wants a token, or another token than the one that was sent. */
+export function isTokenRefusal(error: unknown): boolean {
+  return error instanceof MinichainError && (error.status === 401 || error.code === 'missing-scope');
 }
 
 export function noMembers(): MinichainError {

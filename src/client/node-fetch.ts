@@ -1,6 +1,10 @@
-import type { Agent, IncomingMessage, RequestOptions } from 'node:http';
+import type { Agent, IncomingMessage } from 'node:http';
+import type { RequestOptions } from 'node:https';
 import { concatBytes } from './bytes.js';
-import type { Fetch, FetchAnswer } from './http.js';
+import type { Fetch, FetchAnswer, FetchInit } from './http.js';
+
+/** Decides which HTTPS servers are accepted. */
+export type Trust = Pick<RequestOptions, 'ca' | 'allowPartialTrustChain' | 'checkServerIdentity'>;
 
 const LOOPBACK = /^http:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?(\/|$)/;
 /** How long an idle connection is kept. It is shorter than the idle timeouts of servers and proxies. */
@@ -29,13 +33,17 @@ export const defaultFetch: Fetch = (address, init) => {
  * A `fetch` replacement built on node:http. Unlike `fetch`, it does not refuse certain ports, such as 10080, 6000 and
  * 5060.
  */
-export const nodeFetch: Fetch = (address, { method, headers, body, signal }) =>
-  new Promise((resolve, reject) => {
+export function nodeFetch(
+  address: string,
+  { method, headers, body, signal }: FetchInit,
+  trust: Trust = {},
+): Promise<FetchAnswer> {
+  return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     // The module is not imported statically, because this file is also bundled for browsers.
     const http = globalThis.process.getBuiltinModule('node:http');
     const { request } = address.startsWith('https:') ? globalThis.process.getBuiltinModule('node:https') : http;
-    const options: RequestOptions = { method, headers: { accept: 'application/json', ...headers } };
+    const options: RequestOptions = { ...trust, method, headers: { accept: 'application/json', ...headers } };
     if (LOOPBACK.test(address)) {
       options.agent = direct ??= new http.Agent({ keepAlive: true, maxFreeSockets: Infinity, timeout: IDLE_MS });
     }
@@ -47,6 +55,7 @@ export const nodeFetch: Fetch = (address, { method, headers, body, signal }) =>
     outgoing.on('close', () => signal.removeEventListener('abort', abort));
     outgoing.on('error', reject).end(body);
   });
+}
 
 function answerOf(incoming: IncomingMessage): FetchAnswer {
   const { statusCode = 0, statusMessage = '', headers } = incoming;

@@ -12,6 +12,11 @@ const REFUSALS: ReadonlySet<number | undefined> = new Set([400, 409, 413, 422]);
 
 export interface ClientOptions extends HttpOptions {
   /**
+   * The certificates (PEM) of the authorities to trust for HTTPS, instead of the public ones. It needs Node.js, and
+   * cannot be combined with `fetch`.
+   */
+  readonly ca?: string | Uint8Array | undefined;
+  /**
    * The hash of the network's block 0. Nodes of any other network are not used. The default is the network that most
    * nodes serve.
    */
@@ -172,7 +177,7 @@ function combineFailures(failures: readonly MinichainError[]): MinichainError {
   const main = failures.find(({ isTransient }) => isTransient) ?? failures[0]!;
   const isSame = failures.every(({ code }) => code === main.code) && main.status !== undefined;
   if (isSame || failures.length === 1) return main;
-  const { code, status, retryAfterMs, problem } = main;
+  const { code, advice, status, retryAfterMs, problem } = main;
   const detail = `no node can be used: ${failures.map((failure) => failure.detail).join('; ')}`;
-  return new MinichainError({ code, detail, status, retryAfterMs, problem, cause: main });
+  return new MinichainError({ code, detail, advice, status, retryAfterMs, problem, cause: main });
 }

@@ -1,12 +1,17 @@
 import { Command, InvalidArgumentError } from 'commander';
+import type { Trust } from '../../client/node-fetch.js';
 import { readPastedNumber } from '../../common/pasted.js';
 import { CliError, EXIT } from '../exit.js';
 import { DEFAULT_URL, NodeClient, type Answer } from './node-client.js';
 import type { Terminal } from '../output/terminal.js';
+import { trustAuthority, trustOwnNode } from './trust.js';
+
+export const CA_HELP = 'certificate of the private authority to trust for HTTPS (default: $MINICHAIN_CA)';
 
 export interface ClientOptions {
   readonly url?: string;
   readonly token?: string;
+  readonly ca?: string;
   readonly json?: boolean;
 }
 
@@ -19,15 +24,10 @@ export function clientCommand(
   summary: string,
   json = 'print the REST response body unchanged',
 ): Command {
-  return nodeCommand(nameAndArguments, summary)
-    .option('--token <token>', 'write token of the node (default: $MINICHAIN_TOKEN)')
-    .option('--json', json);
+  return nodeCommand(nameAndArguments, summary).option('--json', json);
 }
 
-/**
- * Creates a subcommand that has --url but neither --token nor --json. Use it for commands that only read from a node
- * and do not print the node's response.
- */
+/** Creates a subcommand that calls a running node but does not print its response, and so has no --json. */
 export function nodeCommand(nameAndArguments: string, summary: string): Command {
   return new Command(nameAndArguments)
     .summary(summary)
@@ -35,13 +35,15 @@ export function nodeCommand(nameAndArguments: string, summary: string): Command 
     .option(
       '--url <url>',
       `REST address of the node (default: $MINICHAIN_URL or ${DEFAULT_URL}; in a container, the port of its node)`,
-    );
+    )
+    .option('--token <token>', 'a token of the node (default: $MINICHAIN_TOKEN)')
+    .option('--ca <file>', CA_HELP);
 }
 
 /** @throws CliError (usage) */
 export function clientOf(options: ClientOptions, { env, stderr }: Terminal): NodeClient {
   const lowerCase = Object.keys(env).find(
-    (name) => /^minichain_(url|token)$/i.test(name) && !(name.toUpperCase() in env),
+    (name) => /^minichain_(url|token|ca)$/i.test(name) && !(name.toUpperCase() in env),
   );
   if (lowerCase !== undefined)
     throw new CliError(`${lowerCase} has no effect: write ${lowerCase.toUpperCase()}`, EXIT.usage);
@@ -51,9 +53,17 @@ export function clientOf(options: ClientOptions, { env, stderr }: Terminal): Nod
   const ownToken = url === undefined ? env['MINICHAIN_HTTP_WRITE_TOKEN'] : undefined;
   // Tokens contain no white space, but a token read from a file may end with some.
   const token = (options.token ?? (env['MINICHAIN_TOKEN'] || ownToken || undefined))?.trim();
-  const ownPort = env['MINICHAIN_NODE_HTTP_PORT'];
-  const warn = (warning: string): void => void stderr.write(`minichain: warning: ${warning}\n`);
-  return new NodeClient(url ?? (ownPort ? `http://127.0.0.1:${ownPort}` : DEFAULT_URL), token, warn);
+  const ownCert = (url === undefined && env['MINICHAIN_HTTP_TLS_CERT']) || undefined;
+  const ownPort = env['MINICHAIN_NODE_HTTP_PORT'] || new URL(DEFAULT_URL).port;
+  const ownUrl = `${ownCert === undefined ? 'http' : 'https'}://127.0.0.1:${ownPort}`;
+  const trust = ownCert === undefined || options.ca !== undefined ? trustOf(options, env) : trustOwnNode(ownCert);
+  const onWarning = (warning: string): void => void stderr.write(`minichain: warning: ${warning}\n`);
+  return new NodeClient(url ?? ownUrl, { token, trust, onWarning });
+}
+
+function trustOf({ ca }: ClientOptions, env: Terminal['env']): Trust | undefined {
+  if (ca !== undefined) return trustAuthority(ca, '--ca');
+  return env['MINICHAIN_CA'] ? trustAuthority(env['MINICHAIN_CA'], 'MINICHAIN_CA') : undefined;
 }
 
 /** Prints the raw response body with --json, and otherwise the result of `show`. */

@@ -28,7 +28,7 @@ describe('advice when a node cannot be reached', () => {
     [
       'a private certificate',
       async () => `https://${await https()}`,
-      /authority that this machine .*: set NODE_EXTRA_CA_CERTS to/,
+      /authority that this machine .*: give .* with --ca or in MINICHAIN_CA/,
     ],
     ['http to an HTTPS port', async () => `http://${await https()}`, /connection lost\): try again, or use https:\/\//],
     ['https to an HTTP port', async () => `https://${await http()}`, /\(no HTTPS there\): use http:\/\/ with --url/],

@@ -1,9 +1,10 @@
-import { connectionReason } from '../../client/connection-reason.js';
+import { connectionReason, isTlsFailure } from '../../client/connection-reason.js';
 import type { EventsOptions, ReceivedEvent } from '../../client/events.js';
-import type { Answer, RequestOptions } from '../../client/http.js';
+import type { Answer, Fetch, RequestOptions } from '../../client/http.js';
 import { MinichainClient } from '../../client/minichain-client.js';
 import { MinichainError, ResponseCutError } from '../../client/minichain-error.js';
-import { nodeFetch } from '../../client/node-fetch.js';
+import { nodeFetch, type Trust } from '../../client/node-fetch.js';
+import { isSameHost, parseUrl } from '../../client/node-url.js';
 import type { AnswerOf, InputOf, Route } from '../../client/routes.js';
 import { CliError, EXIT, type ExitCode } from '../exit.js';
 import { printable } from '../output/format.js';
@@ -16,8 +17,9 @@ export const DEFAULT_URL = 'http://127.0.0.1:8091';
 const PROXY_STATUSES: ReadonlySet<number> = new Set([502, 504]);
 const START_HINT = "start nodes with `minichain cluster`, or give a node's address with --url";
 const CUT_HINT = "try again; if it happens again, look for a corrupt block in the node's log";
+const TOKEN_HINT = 'give it with --token or in MINICHAIN_TOKEN';
 const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
-  [/from an authority/, 'set NODE_EXTRA_CA_CERTS to the file with the certificate of that authority (PEM)'],
+  [/from an authority/, "give the file with that authority's certificate with --ca or in MINICHAIN_CA"],
   [/has expired/, 'renew the certificate on that server'],
   [/not valid yet/, 'compare the clocks of both machines'],
   [/for another name/, 'use the name in the certificate with --url'],
@@ -27,6 +29,14 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
 ];
 
 export type { Answer };
+
+interface NodeAccess {
+  readonly token?: string | undefined;
+  readonly trust?: Trust | undefined;
+  readonly onWarning?: (warning: string) => void;
+  /** Replaces the usual advice if the node wants a token. */
+  readonly tokenHint?: string;
+}
 
 /** The node did not respond or is temporarily unavailable. The same request may succeed later. */
 export class NodeBusyError extends CliError {
@@ -43,11 +53,15 @@ export class NodeBusyError extends CliError {
 /** A node's REST API for use by commands. Every failure becomes a CliError that says what to do. */
 export class NodeClient {
   readonly #api: MinichainClient;
+  readonly #access: NodeAccess;
 
   /** @throws CliError (usage) when `url` is not the address of an HTTP server. */
-  constructor(url: string, token: string | undefined, onWarning?: (warning: string) => void) {
+  constructor(url: string, access: NodeAccess = {}) {
+    const { token, trust, onWarning } = access;
+    const fetch: Fetch = (address, init) => nodeFetch(address, init, trust);
     try {
-      this.#api = new MinichainClient(url, { token, fetch: nodeFetch, onWarning });
+      this.#api = new MinichainClient(url, { token, fetch, onWarning });
+      this.#access = { ...access, token: parseUrl(url).password ?? token };
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
       if (error.code === 'bad-token')
@@ -61,6 +75,19 @@ export class NodeClient {
   }
 
   /**
+   * Returns a client for a node that the token was not given for, such as one that this node lists. The token is passed
+   * on only if both nodes are on the same host.
+   * @param howToSend tells the user how to send a token to the other node.
+   * @throws CliError (usage)
+   */
+  forOtherNode(url: string, howToSend: string): NodeClient {
+    const trusted = new NodeClient(url, this.#access);
+    if (isSameHost(this.url, trusted.url)) return trusted;
+    const tokenHint = `${trusted.url} gets only a token that is given for it: ${howToSend}`;
+    return new NodeClient(url, { ...this.#access, token: undefined, tokenHint });
+  }
+
+  /**
    * Calls `use` with the client library and converts its errors.
    * @throws CliError
    */
@@ -68,7 +95,7 @@ export class NodeClient {
     try {
       return await use(this.#api);
     } catch (error) {
-      throw error instanceof MinichainError ? toCliError(error) : error;
+      throw error instanceof MinichainError ? toCliError(error, this.#access.tokenHint) : error;
     }
   }
 
@@ -90,27 +117,31 @@ export function asAnswer<T>(body: T): Answer<T> {
   return { body, text: JSON.stringify(body), eventId: undefined };
 }
 
-export function toCliError(error: MinichainError): CliError {
-  return Object.assign(reportOf(error), { cause: error });
+export function toCliError(error: MinichainError, tokenHint = TOKEN_HINT): CliError {
+  return Object.assign(reportOf(error, tokenHint), { cause: error });
 }
 
-function reportOf(error: MinichainError): CliError {
+function reportOf(error: MinichainError, tokenHint: string): CliError {
   const detail = printable(error.detail, MAX_SHOWN_DETAIL);
-  if (error.status !== undefined) return refusal(error, detail);
+  if (error.status !== undefined) return refusal(error, detail, tokenHint);
   if (error.code === 'not-a-node') return new CliError(`${detail}: check --url`, EXIT.failed);
   if (error instanceof ResponseCutError) return new NodeBusyError(detail, `: ${CUT_HINT}`, EXIT.failed);
   if (error.code === 'timeout') return new NodeBusyError(detail, '', EXIT.unreachable);
   if (error.code !== 'unreachable') return new CliError(`${detail} (${error.code})`, EXIT.failed);
-  return new NodeBusyError(detail, `: ${reachHint(connectionReason(error.cause))}`, EXIT.unreachable);
+  const hint = `: ${reachHint(connectionReason(error.cause))}`;
+  // Waiting rarely helps here, so commands that keep trying show this hint too.
+  if (isTlsFailure(error.cause)) return new NodeBusyError(detail + hint, '', EXIT.unreachable);
+  return new NodeBusyError(detail, hint, EXIT.unreachable);
 }
 
-/** Returns the error message without the advice. */
+/** Returns the error message for a request that is about to be repeated. */
 export function reasonOf(error: MinichainError): string {
   const reported = toCliError(error);
   return reported instanceof NodeBusyError ? reported.reason : reported.message;
 }
 
-function refusal({ status, code, retryAfterMs = 0, isTransient }: MinichainError, detail: string): CliError {
+function refusal(error: MinichainError, detail: string, tokenHint: string): CliError {
+  const { status, code, retryAfterMs = 0, isTransient, problem } = error;
   const facts = [code === `http-${status}` ? '' : printable(code, 64), `HTTP ${status}`].filter(Boolean);
   // A node includes its own error code in every error response. The fallback code `http-<status>` therefore means that
   // something other than a node responded.
@@ -124,7 +155,11 @@ function refusal({ status, code, retryAfterMs = 0, isTransient }: MinichainError
     const hint = retryAfterMs > 0 ? `; try again in ${Math.ceil(retryAfterMs / 1_000)} s` : '';
     return new NodeBusyError(message, hint, EXIT.failed);
   }
-  if (status === 401) return new CliError(`${message}; give it with --token or in MINICHAIN_TOKEN`, EXIT.failed);
+  if (status === 401) return new CliError(`${message}; ${tokenHint}`, EXIT.failed);
+  if (code === 'missing-scope') {
+    const command = `minichain token add NAME --scope ${printable(String(problem['scope']), 16)}`;
+    return new CliError(`${message}; the node's operator creates such a token with \`${command}\``, EXIT.failed);
+  }
   const isRedirect = status! >= 300 && status! <= 399;
   return new CliError(isRedirect ? `${message}: check --url` : message, EXIT.failed);
 }

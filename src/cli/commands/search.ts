@@ -5,6 +5,7 @@ import { matcherOf } from '../../common/search.js';
 import { clientCommand, clientOf, wholeNumberArgument, type ClientOptions } from '../ask/client-command.js';
 import { CliError, EXIT } from '../exit.js';
 import { count, nodeName, plural, printable, table } from '../output/format.js';
+import { isTokenRefusal } from '../../client/minichain-error.js';
 import { NodeBusyError, type NodeClient } from '../ask/node-client.js';
 import { newestEntries } from '../ask/search-texts.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
@@ -130,7 +131,7 @@ async function unlessMissing<T>(answer: Promise<{ readonly body: T }>): Promise<
     return (await answer).body;
   } catch (error) {
     const isAnswer = error instanceof CliError && !(error instanceof NodeBusyError) && error.exitCode === EXIT.failed;
-    if (isAnswer) return undefined;
+    if (isAnswer && !isTokenRefusal(error.cause)) return undefined;
     throw error;
   }
 }

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { FeedEvent } from '../../client/answers.js';
 import { nodeCommand, type ClientOptions } from '../ask/client-command.js';
+import { CliError } from '../exit.js';
 import { padEnd } from '../output/cells.js';
 import { moment, nodeName } from '../output/format.js';
 import { describeEvent } from '../live/describe-event.js';
@@ -66,9 +67,9 @@ async function watchLive(
     change();
     redraw.changed();
   };
-  const feeds = nodes.map(({ client }) => {
+  const follow = ({ client }: WatchedNode): Promise<CliError | undefined> => {
     const { url } = client;
-    return new NodeFeed(client, {
+    const feed = new NodeFeed(client, {
       snapshot: (figures, forks) => changed(() => view.snapshot(url, figures, forks, Date.now())),
       event: (event) => changed(() => view.event(url, event)),
       figures: (figures) => changed(() => view.figures(url, figures, Date.now())),
@@ -76,11 +77,12 @@ async function watchLive(
       lost: (reason) => changed(() => view.lost(url, reason, Date.now())),
       found: () => changed(() => view.found(url, Date.now())),
     });
-  });
+    return refusalOf(feed.run(signal), (reason) => changed(() => view.lost(url, reason, Date.now())));
+  };
   screen.open();
   try {
     redraw.now();
-    await Promise.all(feeds.map((feed) => feed.run(signal)));
+    checkAnyAccepted(await Promise.all(nodes.map(follow)));
   } finally {
     redraw.end();
     screen.close();
@@ -93,7 +95,7 @@ async function watchLines(
   { stdout }: Terminal,
   signal: AbortSignal,
 ): Promise<void> {
-  await Promise.all(
+  const refusals = await Promise.all(
     nodes.map(async ({ client, name }) => {
       const { url } = client;
       let node: string | null = null;
@@ -113,7 +115,7 @@ async function watchLines(
         else printLine(atMs, state === 'up' ? 'responding' : `not responding: ${reason}`);
       };
       await learn();
-      await followEvents(
+      const following = followEvents(
         client,
         {
           opened: () => (node === null ? void learn().then(() => link('up', null)) : link('up', null)),
@@ -125,6 +127,24 @@ async function watchLines(
         },
         signal,
       );
+      return refusalOf(following, (reason) => link('down', reason));
     }),
   );
+  checkAnyAccepted(refusals);
+}
+
+/** Reports and returns a node's refusal of the token, so that the other nodes are still watched. */
+async function refusalOf(following: Promise<void>, report: (reason: string) => void): Promise<CliError | undefined> {
+  try {
+    await following;
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    report(error.message);
+    return error;
+  }
+}
+
+function checkAnyAccepted(refusals: readonly (CliError | undefined)[]): void {
+  if (!refusals.includes(undefined)) throw refusals[0];
 }

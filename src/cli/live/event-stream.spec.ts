@@ -14,7 +14,7 @@ const lab = (text: string): FeedEvent => ({ type: 'lab', atMs: 1, change: 'heal'
 
 function follow(url: string): void {
   following = followEvents(
-    new NodeClient(url, undefined),
+    new NodeClient(url),
     {
       opened: () => received.push('opened'),
       event: (event, id) => received.push(`${id} ${event.type === 'lab' ? event.text : event.type}`),

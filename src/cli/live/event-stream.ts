@@ -1,4 +1,5 @@
 import type { FeedEvent } from '../../client/answers.js';
+import { isTokenRefusal } from '../../client/minichain-error.js';
 import type { NodeClient } from '../ask/node-client.js';
 import { downReason } from './down-reason.js';
 
@@ -12,6 +13,7 @@ interface StreamListener {
 
 /**
  * Delivers a node's events until `signal` is aborted. Keeps reconnecting while the node is down or has not started yet.
+ * @throws CliError if the node refuses the token.
  */
 export async function followEvents(client: NodeClient, listener: StreamListener, signal: AbortSignal): Promise<void> {
   let isLost = false;
@@ -23,9 +25,12 @@ export async function followEvents(client: NodeClient, listener: StreamListener,
       listener.opened();
     },
     onBreak: (error) => {
+      if (isTokenRefusal(error)) throw error;
       if (!isLost) listener.lost(downReason(error));
       isLost = true;
     },
   });
-  for await (const { event, id } of events) listener.event(event, id);
+  await client.call(async () => {
+    for await (const { event, id } of events) listener.event(event, id);
+  });
 }

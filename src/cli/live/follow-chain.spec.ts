@@ -20,7 +20,7 @@ function chain(fork: number, letter: string, to: number): BlockView[] {
 /** Creates a follower whose client serves GET /chain from `active`, and records what the follower emits. */
 function follow(active: () => readonly BlockView[], shown: readonly BlockView[], start: number) {
   const emitted: string[] = [];
-  const client = new NodeClient('http://127.0.0.1:1', undefined);
+  const client = new NodeClient('http://127.0.0.1:1');
   client.ask = (async (_route: string, { query }: { query: { from: number; limit: number } }) => {
     const blocks = active().slice(query.from, query.from + query.limit);
     return { text: '', body: { length: active().length, tip: '', from: query.from, blocks } };

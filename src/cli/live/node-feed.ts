@@ -54,7 +54,10 @@ export class NodeFeed {
     private readonly listener: FeedListener,
   ) {}
 
-  async run(signal: AbortSignal): Promise<void> {
+  /** @throws CliError if the node refuses the token. */
+  async run(stopped: AbortSignal): Promise<void> {
+    const ended = new AbortController();
+    const signal = AbortSignal.any([stopped, ended.signal]);
     const stream = followEvents(
       this.client,
       {
@@ -67,7 +70,7 @@ export class NodeFeed {
       },
       signal,
     );
-    await Promise.all([stream, this.#pollPeriodically(signal)]);
+    await Promise.all([stream, this.#pollPeriodically(signal)]).finally(() => ended.abort());
   }
 
   #receive(event: FeedEvent, id: string, signal: AbortSignal): void {
@@ -115,7 +118,7 @@ export class NodeFeed {
   async #pollPeriodically(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await sleep(FIGURES_EVERY_MS, undefined, { signal }).catch(() => undefined);
-      if (this.#early === undefined) await this.#poll(signal);
+      if (this.#early === undefined && !signal.aborted) await this.#poll(signal);
     }
   }
 

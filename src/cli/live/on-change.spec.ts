@@ -10,7 +10,7 @@ it('reports a corrupt block once while it waits for the repair', async () => {
   const rest = await startRestApp();
   await rest.post('/mine', { blocks: 3 });
   rest.node.app.get<Database>(DATABASE).exec(changedHeader('height = 2'));
-  const client = new NodeClient(`http://127.0.0.1:${rest.port}`, undefined);
+  const client = new NodeClient(`http://127.0.0.1:${rest.port}`);
   const stopped = new AbortController();
   const lines: unknown[] = [];
   let attempts = 0;

@@ -50,7 +50,10 @@ export async function onChange(watch: ChangeWatch): Promise<void> {
       lost: (reason) => terminal.stderr.write(`minichain: ${client.url} is not responding: ${reason}; still waiting\n`),
     },
     until,
-  );
+  ).catch((error: unknown) => {
+    failure = error;
+    failed.abort();
+  });
   until.addEventListener('abort', () => wake());
   while (!until.aborted) {
     isDue = false;

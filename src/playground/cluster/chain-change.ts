@@ -162,7 +162,7 @@ export class ChainChange {
 }
 
 async function isUp(url: string): Promise<boolean> {
-  const client = new NodeClient(url, undefined);
+  const client = new NodeClient(url);
   return client.ask('GET /health/live', {}, { timeoutMs: PROBE_MS }).then(
     () => true,
     () => false,

@@ -13,12 +13,16 @@ import {
   type SourceStart,
   type TrustedHeaders,
 } from '../../../consensus/proofs/work/trusted-headers.js';
-import { NodeClient } from '../../ask/node-client.js';
+import { hideSecrets } from '../../../common/hide-secrets.js';
+import { clientOf, type ClientOptions } from '../../ask/client-command.js';
 import { CliError, EXIT } from '../../exit.js';
 import { isNamedFile, pathExists } from '../../files/files.js';
 import { readPacked } from '../../files/packed-headers.js';
 import { count, printable } from '../../output/format.js';
 import type { ProgressLine } from '../../output/progress-line.js';
+import type { Terminal } from '../../output/terminal.js';
+
+type Access = Pick<ClientOptions, 'token' | 'ca'>;
 
 const PAGE_HEADERS = 2_000;
 const PAGE_BYTES = PAGE_HEADERS * HEADER_BYTES;
@@ -35,14 +39,17 @@ interface Source extends SourceStart {
 export async function readTrustedHeaders(
   locations: readonly string[],
   wanted: WantedBlocks,
-  stdin: Readable,
+  access: Access,
+  terminal: Terminal,
   line: ProgressLine,
 ): Promise<TrustedHeaders> {
   const sources: Source[] = [];
   for (const location of locations) {
     const isUrl = /^https?:\/\//.test(location) || !pathExists(location);
     sources.push(
-      isUrl ? await fromNode(location) : ((await fromRawFile(location)) ?? (await fromFile(location, stdin))),
+      isUrl
+        ? await fromNode(location, access, terminal)
+        : ((await fromRawFile(location)) ?? (await fromFile(location, terminal.stdin))),
     );
   }
   sources.sort((one, other) => one.from - other.from);
@@ -59,11 +66,15 @@ export async function readTrustedHeaders(
   return trusted;
 }
 
-async function fromNode(url: string): Promise<Source> {
+async function fromNode(url: string, access: Access, terminal: Terminal): Promise<Source> {
   if (!/^https?:\/\//.test(url) && !/^([\w.-]+|\[[\da-f:]+\]):\d+\/*$/i.test(url)) {
-    throw new CliError(`${printable(url)} is neither a file nor the address of a node`, EXIT.usage);
+    throw new CliError(`${printable(hideSecrets(url))} is neither a file nor the address of a node`, EXIT.usage);
   }
-  const client = new NodeClient(url, undefined);
+  // Headers often come from another company's node, which must not receive the token in the environment.
+  const client =
+    access.token === undefined
+      ? clientOf(access, terminal).forOtherNode(url, 'use --token, or the password of its URL')
+      : clientOf({ ...access, url }, terminal);
   const network = await client.call(readNetwork);
   const [genesis] = (await client.call((api) => api.headers({ from: 0, limit: 1 }))).headers;
   const pages = headerPages({ headers: (query) => client.call((api) => api.headers(query)) }, 0);

@@ -5,6 +5,8 @@ export interface VerifyOptions {
   readonly data?: string | undefined;
   readonly tip?: Hash | undefined;
   readonly headers?: readonly string[] | undefined;
+  readonly token?: string;
+  readonly ca?: string;
   readonly list?: { readonly bytes: Buffer; readonly lines: readonly SignerLine[] } | undefined;
   readonly network?: string | undefined;
   readonly fingerprint?: string | undefined;

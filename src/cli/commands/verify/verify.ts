@@ -7,7 +7,7 @@ import { PROOF_FORMATS, readProofFile } from '../../../consensus/proofs/formats.
 import { TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import { MAX_PROOF_BYTES } from '../../../consensus/proofs/work/json-proof.js';
-import { wholeNumberArgument } from '../../ask/client-command.js';
+import { CA_HELP, wholeNumberArgument } from '../../ask/client-command.js';
 import { fullHashOf } from '../../ask/resolve-hash.js';
 import { CliError, EXIT } from '../../exit.js';
 import { isFile, isFolder, readInput } from '../../files/files.js';
@@ -63,6 +63,11 @@ export function verifyCommand(terminal: Terminal): Command {
       '--headers <source...>',
       'sources of headers that you trust: nodes (http://host:port) or files with pages of GET /headers; required for .ots and merkleblock',
     )
+    .option(
+      '--token <token>',
+      'token for all nodes of --headers (default: $MINICHAIN_TOKEN, for the host of $MINICHAIN_URL only)',
+    )
+    .option('--ca <file>', CA_HELP)
     .option('--signers <file>', 'the same as --members', singleInput)
     .option(
       '--need <n>',

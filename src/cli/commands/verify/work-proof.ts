@@ -34,8 +34,9 @@ export async function verifyWorkProof(
   proof: WorkProof,
   path: string,
   options: VerifyOptions,
-  { stdin, stdout, stderr }: Terminal,
+  terminal: Terminal,
 ): Promise<void> {
+  const { stdin, stdout, stderr } = terminal;
   const { form } = proof;
   const { list, need, tip } = options;
   for (const name of ['network', 'fingerprint', 'strict'] as const) {
@@ -52,7 +53,8 @@ export async function verifyWorkProof(
   const data = dataPath === undefined ? undefined : await readDataFile(dataPath, stdin);
   const line = new ProgressLine({ stderr }, stderr.isTTY ? QUIET_MS : Infinity);
   const check = async (): Promise<Proven> => {
-    const headers = options.headers && (await readTrustedHeaders(options.headers, wantedBy(proof, tip), stdin, line));
+    const headers =
+      options.headers && (await readTrustedHeaders(options.headers, wantedBy(proof, tip), options, terminal, line));
     return verify(proof, { data, tip, headers, signers: list && { lines: list.lines, need } }, line);
   };
   const proven = await line.during(check());

@@ -13,8 +13,8 @@ export interface Given {
 
 export type GivenSettings = Map<Setting, Given>;
 
-/** Variables that are not node settings: the node URL and token for client commands, and the image for Compose. */
-export const OTHER_VARIABLES = ['MINICHAIN_URL', 'MINICHAIN_TOKEN', 'MINICHAIN_IMAGE'] as const;
+/** Variables that are not node settings: the URL, token and authority for client commands, and the image for Compose. */
+export const OTHER_VARIABLES = ['MINICHAIN_URL', 'MINICHAIN_TOKEN', 'MINICHAIN_CA', 'MINICHAIN_IMAGE'] as const;
 
 /**
  * Matches Kubernetes "service link" variables, which every pod receives for each service in its namespace. A service

@@ -1,3 +1,5 @@
+import { hideSecrets } from '../../../common/hide-secrets.js';
+
 const MAX_SHOWN_CHARS = 80;
 /** Control and format characters, and every kind of space except the ordinary space and the tab. */
 const INVISIBLE = /(?![ \t])[\p{Cc}\p{Cf}\p{Z}\p{Default_Ignorable_Code_Point}]/gu;
@@ -7,11 +9,11 @@ export function shownKey(key: string): string {
   return cut(/^[\w-]+$/.test(key) ? key : quote(key));
 }
 
-/** Formats a user-supplied value for a message, escaped and truncated. */
+/** Formats a user-supplied value for a message: escaped, truncated, and without the password of a URL. */
 export function shown(value: unknown): string {
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
   if (isTable(value)) return 'a table';
-  return cut(typeof value === 'string' ? quote(value) : String(value));
+  return cut(typeof value === 'string' ? quote(hideSecrets(value)) : String(value));
 }
 
 /** Returns the first character that an editor shows as a space or not at all. */
