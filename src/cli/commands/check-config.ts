@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { fileKeysOf, votersIn } from '../../consensus/membership/member-file.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
+import { missingScopeWarnings, openPeerPortWarning } from '../../node/base/config/access-warnings.js';
 import { formatAddress, isLoopback, isWildcardHost } from '../../node/base/config/address.js';
 import { paramsOf } from '../../node/base/config/consensus-params.js';
 import { loadConfig } from '../../node/base/config/load-config.js';
@@ -45,6 +46,8 @@ interface ConfigSummary {
   readonly rpc: string | null;
   /** Whether a post needs a token. */
   readonly writeToken: boolean;
+  /** Whether a read needs a token. */
+  readonly readToken: boolean;
   /** Fingerprint of the key that signs settled blocks, or null if there is none. */
   readonly witness: string | null;
   /** Null if the node has no member key. */
@@ -70,6 +73,7 @@ export function checkConfigCommand(terminal: Terminal): Command {
       const { stdout } = terminal;
       if (json) {
         stdout.write(`${JSON.stringify(summary)}\n`);
+        terminal.stderr.write(accessNotes(config));
         return;
       }
       const what =
@@ -77,8 +81,13 @@ export function checkConfigCommand(terminal: Terminal): Command {
           ? 'The settings from the environment are'
           : `${path === '-' ? 'The configuration' : path} is`;
       stdout.write(`${what} valid.\n\n${pairs(describe(summary, config))}`);
-      terminal.stderr.write(fileNotes(path, config, terminal.env));
+      terminal.stderr.write(fileNotes(path, config, terminal.env) + accessNotes(config));
     });
+}
+
+function accessNotes(config: NodeConfig): string {
+  const warnings = [openPeerPortWarning(config), ...missingScopeWarnings(config)];
+  return warnings.flatMap((text) => (text === undefined ? [] : `Warning: ${text}.\n`)).join('');
 }
 
 function summaryOf(config: NodeConfig): ConfigSummary {
@@ -94,6 +103,7 @@ function summaryOf(config: NodeConfig): ConfigSummary {
     rest: formatAddress({ host: node.httpHost, port: node.httpPort }),
     rpc: rpc.port === undefined ? null : formatAddress({ host: rpc.host, port: rpc.port }),
     writeToken: needsToken(http),
+    readToken: http.requireReadToken,
     witness: witness.key === undefined ? null : fingerprintOf(witness.key.publicKey),
     member: ownMemberOf(config),
     dataDir: node.dataDir === ':memory:' ? node.dataDir : resolve(node.dataDir),
@@ -122,7 +132,7 @@ function describeMember({ name, hasVote }: OwnMember): string {
 function describe(summary: ConfigSummary, { node, rpc }: NodeConfig): [string, string][] {
   const { bootstrapNodes, dataDir, difficulty, genesis, hasData, network, nodeId, tls, writeToken } = summary;
   const certificate = tls ? ', with a certificate' : '';
-  const token = writeToken ? '; posts need the token' : '';
+  const token = writeToken ? `; ${summary.readToken ? 'both need a token' : 'posts need the token'}` : '';
   const rows: [string, string][] = [
     ['node', nodeId],
     ['network', `${network}, difficulty ${difficulty}${summary.fastBlocks ? ', fast blocks' : ''}`],

@@ -1,6 +1,6 @@
 import { Controller, Get, Header, HttpCode, Post, type StreamableFile } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
-import { Reads, Writes } from '../base/common/operation.js';
+import { Administers, Reads } from '../base/common/operation.js';
 import { answerText } from '../base/common/raw-format.js';
 import { membersSchema, type Members } from './members-schemas.js';
 import { MembersService } from './members.service.js';
@@ -36,7 +36,7 @@ export class MembersController {
 
   @Post('migrate')
   @HttpCode(200)
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({
     summary: 'Approve version 1 of the member list without waiting for old peers',
     description: 'Version 1 cannot be undone, and nodes of minichain 0.2 get no finality after it.',

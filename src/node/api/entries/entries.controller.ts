@@ -65,7 +65,7 @@ export class EntriesController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<Acknowledgement | ListAcknowledgement | string> {
     const wait = goal === undefined ? undefined : { goal, timeoutMs };
-    const { body, isReached } = await this.poster.post(entry, { writer: reply.request.writer, caller, wait });
+    const { body, isReached } = await this.poster.post(entry, { holder: reply.request.holder, caller, wait });
     if (isReached) void reply.status(200);
     return body;
   }

@@ -6,12 +6,12 @@ import { MempoolService, type Charge } from '../../core/mempool/mempool.service.
 import { readArmour } from '../../core/mempool/signature-input.js';
 import { TransactionQueries } from '../../core/mempool/transaction-queries.js';
 import { QuotasService } from '../tokens/quotas.service.js';
-import type { Writer } from '../tokens/write-tokens.js';
+import type { Holder } from '../tokens/tokens.js';
 import { WaitingService, type WaitRequest } from './waiting.service.js';
 
 interface PostOptions {
   /** The token whose quota pays for the entries, or undefined if the node needs no token. */
-  readonly writer: Writer | undefined;
+  readonly holder: Holder | undefined;
   readonly caller: AbortSignal;
   readonly wait: Omit<WaitRequest, 'caller'> | undefined;
 }
@@ -33,8 +33,8 @@ export class EntryPoster {
     private readonly quotas: QuotasService,
   ) {}
 
-  async post(entry: EntryInput, { writer, caller, wait }: PostOptions): Promise<PostResult> {
-    const charge: Charge | undefined = writer && ((bytes) => this.quotas.charge(writer, bytes));
+  async post(entry: EntryInput, { holder, caller, wait }: PostOptions): Promise<PostResult> {
+    const charge: Charge | undefined = holder && ((bytes) => this.quotas.charge(holder, bytes));
     const store = (): Promise<Hash[]> => this.#store(entry, caller, charge);
     const isList = typeof entry.data !== 'string';
     if (wait === undefined) {

@@ -2,13 +2,13 @@ import fastify, { type FastifyInstance } from 'fastify';
 import { afterEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import type { Operation } from '../../base/common/operation.js';
-import { WriteTokens } from '../tokens/write-tokens.js';
+import { Tokens } from '../tokens/tokens.js';
 import { limitRate, refuseOtherOrigins } from './guards.js';
 import { refuseUnknownParameters } from './validation.js';
-import { requireWriteToken } from './write-access.js';
+import { AccessGuard } from './access.js';
 
 const READ: Operation = {
-  effect: 'read',
+  access: 'read',
   repeatableParameters: [],
   queryParameters: [],
   isRateLimited: true,
@@ -16,7 +16,7 @@ const READ: Operation = {
   isStream: false,
   isGuarded: false,
 };
-const WRITE: Operation = { ...READ, effect: 'write' };
+const WRITE: Operation = { ...READ, access: 'write' };
 
 let server: FastifyInstance;
 
@@ -53,9 +53,8 @@ function refused(status: number): Record<string, number> {
 
 describe('guards use the declared operation, not the HTTP method:', () => {
   it('the write token is required for writes and for undeclared routes', async () => {
-    serve((instance) =>
-      requireWriteToken(instance, new WriteTokens({ writeToken: 'token', writeTokensFile: undefined })),
-    );
+    const tokens = new Tokens({ writeToken: 'token', writeTokensFile: undefined });
+    serve((instance) => new AccessGuard(tokens, { requireReadToken: false }, new VirtualClock()).protect(instance));
     expect(await statuses()).toEqual({ ...refused(401), 'GET /nowhere': 404 });
     expect(await statuses({ authorization: 'Bearer token' })).toEqual({ ...refused(200), 'GET /nowhere': 404 });
   });

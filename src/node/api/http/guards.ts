@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Clock } from '../../base/common/clock.js';
 import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
-import { operationOf } from '../../base/common/operation.js';
+import { isWrite, operationOf } from '../../base/common/operation.js';
 import { RateLimiter } from '../../base/common/token-bucket.js';
 import { parseAddress, withoutBrackets } from '../../base/config/address.js';
 import { clientOf } from '../../base/config/client-address.js';
@@ -11,8 +11,7 @@ import type { NodeConfig } from '../../base/config/node-config.js';
 /**
  * Rejects (429) requests from one client address above `perSecond`, so that a flood leaves capacity for others. /health
  * and /metrics are exempt. The local machine is exempt too, because benchmarks run there and a local process could
- * starve the node in other ways anyway. The limit applies before the write token is checked, so it also slows down
- * token guessing.
+ * starve the node in other ways anyway.
  */
 export function limitRate(instance: FastifyInstance, perSecond: number, clock: Clock): void {
   const limiter = new RateLimiter(perSecond);
@@ -33,7 +32,7 @@ export function limitRate(instance: FastifyInstance, perSecond: number, clock: C
  */
 export function refuseOtherOrigins(instance: FastifyInstance, trustedOrigins: readonly string[]): void {
   instance.addHook('onRequest', (request, _reply, done) => {
-    if (operationOf(request)?.effect !== 'write' || isTrusted(request.headers, trustedOrigins)) return done();
+    if (!isWrite(operationOf(request)) || isTrusted(request.headers, trustedOrigins)) return done();
     const detail =
       'a page of another origin must not write to this node; to allow it, add its origin to http.cors_origins in the configuration';
     done(new HttpProblem(403, 'cross-origin', detail));
@@ -93,7 +92,7 @@ export function refuseForeignHosts(instance: FastifyInstance, config: NodeConfig
   if (allowedHosts.includes('*')) return;
   const known = new Set([...ownNames(config), ...allowedHosts].map(normalise));
   instance.addHook('onRequest', (request, _reply, done) => {
-    if (operationOf(request)?.effect !== 'write') return done();
+    if (!isWrite(operationOf(request))) return done();
     const { host } = request.headers;
     if (!isForeignHost(host, known)) return done();
     const detail =

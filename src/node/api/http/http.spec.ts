@@ -2,6 +2,7 @@ import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { startRestApp, type Answer, type RestApp } from '../../../../test/support/rest-app.js';
+import { isWrite } from '../../base/common/operation.js';
 
 let rest: RestApp;
 
@@ -64,7 +65,7 @@ describe('write token', () => {
     for (const [route, operation] of rest.operations) {
       const [method, path] = route.split(' ') as [string, string];
       const answer = await rest.fetch(path.replace(/:\w+/, '0'), { method });
-      if (operation?.effect === 'read') {
+      if (!isWrite(operation)) {
         expect([route, answer.status]).not.toEqual([route, 401]);
         continue;
       }
@@ -113,8 +114,7 @@ describe('operations', () => {
     rest = await startRestApp();
     expect(rest.operations.size).toBeGreaterThan(14);
     for (const [route, operation] of rest.operations) {
-      const effect = route.startsWith('GET ') ? 'read' : 'write';
-      expect([route, operation?.effect]).toEqual([route, effect]);
+      expect([route, isWrite(operation)]).toEqual([route, !route.startsWith('GET ')]);
       const isProbe = /^GET \/(health\/|metrics$)/.test(route);
       expect([route, operation?.isRateLimited]).toEqual([route, !isProbe]);
     }

@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { operationOf } from '../../base/common/operation.js';
+import { isWrite, operationOf } from '../../base/common/operation.js';
 import type { EventFeed } from '../events/event-feed.js';
 
 export const LAST_EVENT_HEADER = 'X-Event-Id';
@@ -16,7 +16,8 @@ export const LAST_EVENT_DOC = {
  */
 export function showLastEvent(instance: FastifyInstance, feed: Pick<EventFeed, 'lastId'>): void {
   instance.addHook('onRequest', (request, reply, done) => {
-    if (operationOf(request)?.effect === 'read') void reply.header(LAST_EVENT_HEADER, feed.lastId);
+    const isRead = !request.is404 && !isWrite(operationOf(request));
+    if (isRead && request.isOutsider !== true) void reply.header(LAST_EVENT_HEADER, feed.lastId);
     done();
   });
 }

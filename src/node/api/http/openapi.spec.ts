@@ -82,8 +82,8 @@ describe('the OpenAPI document', () => {
     expect(new Set(ids).size).toBe(ids.length);
     for (const [route, { summary, tags, parameters, responses, security }] of operations()) {
       const [success = ''] = Object.keys(responses);
-      const { effect, isRateLimited } = rest.operations.get(route)!;
-      const isWrite = effect === 'write';
+      const { access, isRateLimited } = rest.operations.get(route)!;
+      const isWrite = access === 'write' || access === 'admin';
       const isDescribed = { 401: '401' in responses, 429: '429' in responses };
       expect({ route, summary, tags, success, security, isDescribed }).toEqual({
         route,

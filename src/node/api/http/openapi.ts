@@ -3,8 +3,10 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { DocumentBuilder, SwaggerModule, type OpenAPIObject } from '@nestjs/swagger';
 import { z } from 'zod';
 import { VERSION } from '../../../common/version.js';
+import { isWrite } from '../../base/common/operation.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { needsToken } from '../../base/config/token-file.js';
+import { neededScope } from './access.js';
 import { LAST_EVENT_DOC, LAST_EVENT_HEADER } from './last-event.js';
 import { NDJSON_CONTENT, NDJSON_MEDIA_TYPE } from './ndjson.js';
 import { PROBLEM_MEDIA_TYPE, problemSchema } from './problem.js';
@@ -62,15 +64,17 @@ function createOpenApi(app: NestFastifyApplication, routes: RouteTable, http: Ht
     const url = path.replace(/\{(\w+)\}/g, ':$1');
     for (const [method, operation] of Object.entries(item) as [string, Operation][]) {
       const declared = routes.operation(method.toUpperCase(), url);
-      if (needsToken(http) && declared?.effect !== 'read') {
+      const scope = declared && neededScope(declared, http);
+      if (needsToken(http) && scope !== undefined) {
         operation.security = [{ write: [] }];
-        operation.responses['401'] = problemResponse('The write token is missing or wrong', {
+        operation.responses['401'] = problemResponse('The token is missing or wrong', {
           'WWW-Authenticate': 'Names the scheme, Bearer.',
         });
+        if (scope !== 'read') operation.responses['403'] = problemResponse(`The token lacks the scope \`${scope}\``);
       }
       if (declared?.acceptsNdjson && operation.requestBody)
         operation.requestBody.content[NDJSON_MEDIA_TYPE] = NDJSON_CONTENT;
-      if (declared?.effect === 'read') {
+      if (!isWrite(declared)) {
         for (const response of [operation.responses['200'], operation.responses['202']]) {
           if (response !== undefined) response.headers = { [LAST_EVENT_HEADER]: LAST_EVENT_DOC };
         }

@@ -6,12 +6,14 @@ import { LogLimiter } from '../../base/common/log-limiter.js';
 import type { Logger } from '../../base/common/logger.js';
 import { operationOf } from '../../base/common/operation.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../../base/common/injection-keys.js';
+import { openPeerPortWarning } from '../../base/config/access-warnings.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { needsToken } from '../../base/config/token-file.js';
 import { EventFeed } from '../events/event-feed.js';
 import { OpsMetrics } from '../ops/ops.metrics.js';
 import { QuotasService } from '../tokens/quotas.service.js';
-import { WriteTokens } from '../tokens/write-tokens.js';
+import { Tokens } from '../tokens/tokens.js';
+import { AccessGuard, chargeOtherWrites } from './access.js';
 import { useJsonBodies } from './body-parser.js';
 import { guardAgainstPages, limitRate, refuseForeignHosts, refuseOtherOrigins } from './guards.js';
 import type { HttpConnections } from './http-connections.js';
@@ -23,7 +25,6 @@ import { labOrigins, shareWithOrigins } from './origins.js';
 import { servePage } from './page.js';
 import { refuseUnknownParameters } from './validation.js';
 import { boundWork, isBoundedRead } from './work-limiter.js';
-import { chargeOtherWrites, requireWriteToken } from './write-access.js';
 
 /**
  * Maximum number of connections waiting to be accepted. When this backlog is full, a new client gets no error; its
@@ -42,7 +43,7 @@ export class RestServer {
     @Inject(HTTP_SERVER) private readonly http: HttpServer,
     @Inject(CLOCK) clock: Clock,
     @Inject(LOGGER) logger: Logger,
-    tokens: WriteTokens,
+    tokens: Tokens,
     quotas: QuotasService,
     feed: EventFeed,
     metrics: OpsMetrics,
@@ -71,6 +72,8 @@ export class RestServer {
   async listen(app: NestFastifyApplication): Promise<void> {
     const { httpPort: port, httpHost: host } = this.config.node;
     await app.listen({ port, host, backlog: LISTEN_BACKLOG });
+    const warning = openPeerPortWarning(this.config);
+    if (warning !== undefined) this.#log.warn(warning);
     const { total } = this.connections.open.limits;
     const { maxConnections } = this.config.http;
     if (total >= maxConnections) return;
@@ -79,7 +82,7 @@ export class RestServer {
   }
 
   /** The guards are Fastify hooks and not Nest guards, so that they reject a request before its body is read. */
-  #addGuards(clock: Clock, tokens: WriteTokens): void {
+  #addGuards(clock: Clock, tokens: Tokens): void {
     const { config } = this;
     const { adapter, queue } = this.http;
     const { bodyLimitBytes, rateLimitPerSecond, corsOrigins } = config.http;
@@ -91,8 +94,8 @@ export class RestServer {
     if (!corsOrigins.includes('*')) refuseOtherOrigins(instance, [...corsOrigins, ...labPageOrigins]);
     guardAgainstPages(instance, labPageOrigins);
     refuseForeignHosts(instance, config);
+    if (needsToken(config.http)) new AccessGuard(tokens, config.http, clock).protect(instance);
     useJsonBodies(adapter, bodyLimitBytes, queue);
-    if (needsToken(config.http)) requireWriteToken(instance, tokens);
     refuseUnknownParameters(instance);
     boundWork(instance, queue, isBoundedRead);
   }

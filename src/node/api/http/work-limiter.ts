@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { callerLeft } from '../../base/common/caller-signal.js';
-import { operationOf } from '../../base/common/operation.js';
+import { isWrite, operationOf } from '../../base/common/operation.js';
 import { clientOf } from '../../base/config/client-address.js';
 import type { RequestQueue } from './request-queue.js';
 
@@ -119,7 +119,7 @@ export function boundWork(
  */
 export function isBoundedRead(request: FastifyRequest): boolean {
   const operation = operationOf(request);
-  if (operation === undefined || operation.effect === 'write') return false;
+  if (operation === undefined || isWrite(operation)) return false;
   return !operation.isUrgent && !operation.isStream && !mustGetThrough(request);
 }
 

@@ -1,9 +1,9 @@
-import { Controller, Get, Inject, Res } from '@nestjs/common';
+import { Controller, Get, Inject, Req, Res } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiProduces, ApiTags } from '@nestjs/swagger';
-import type { FastifyReply } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Registry } from 'prom-client';
 import { HttpProblem } from '../../base/common/http-problem.js';
-import { Reads } from '../../base/common/operation.js';
+import { Public, Reads } from '../../base/common/operation.js';
 import { REGISTRY } from '../../base/common/injection-keys.js';
 import { HealthService } from './health.service.js';
 import { StatusQuery } from './status-query.js';
@@ -29,7 +29,7 @@ export class HealthController {
   constructor(private readonly health: HealthService) {}
 
   @Get('live')
-  @Reads({ isRateLimited: false, isUrgent: true })
+  @Public({ isRateLimited: false, isUrgent: true })
   @ApiOperation({ summary: 'Check that the node responds' })
   @ApiOkResponse({ description: 'The node responds', standardSchema: healthSchema })
   live(): Health {
@@ -37,17 +37,18 @@ export class HealthController {
   }
 
   @Get('ready')
-  @Reads({ isRateLimited: false, isUrgent: true })
+  @Public({ isRateLimited: false, isUrgent: true })
   @ApiOperation({
     summary: 'Check that the node is ready to serve requests',
     description:
-      'A node is ready when it is listening, its database accepts writes, and it is not catching up (with members: it does not lack final blocks). Otherwise the response is 503, with all `reasons`. `warnings` lists problems that do not prevent the node from serving requests, such as a wrong clock.',
+      'A node is ready when it is listening, its database accepts writes, and it is not catching up (with members: it does not lack final blocks). Otherwise the response is 503, with all `reasons`. `warnings` lists problems that do not prevent the node from serving requests, such as a wrong clock. If reads need a token, only callers that send one get reasons and warnings.',
   })
   @ApiOkResponse({ description: 'The node is ready', standardSchema: healthSchema })
-  ready(): Health {
+  ready(@Req() { isOutsider }: FastifyRequest): Health {
     const reasons = this.health.reasons();
-    const warnings = this.health.warnings();
+    const warnings = isOutsider ? [] : this.health.warnings();
     if (reasons.length === 0) return { status: 'ready', ...(warnings.length > 0 && { warnings }) };
+    if (isOutsider) throw new HttpProblem(503, 'not-ready', 'send a token to see the reasons', {}, { reasons: [] });
     throw new HttpProblem(503, 'not-ready', reasons.join('; '), {}, { reasons });
   }
 }

@@ -10,7 +10,7 @@ import type { NodeConfig } from '../../base/config/node-config.js';
 import { needsToken } from '../../base/config/token-file.js';
 import type { Database } from '../../base/storage/database.js';
 import { openTokenUsage, type DailyUsage, type TokenUsageStore } from './token-usage.store.js';
-import { WriteTokens, type Writer } from './write-tokens.js';
+import { Tokens, type Holder } from './tokens.js';
 
 const DAY_MS = 86_400_000;
 /**
@@ -36,12 +36,12 @@ export class QuotasService implements Service {
     @Inject(DATABASE) database: Database,
     @Inject(REGISTRY) registry: Registry,
     private readonly faults: Faults,
-    private readonly tokens: WriteTokens,
+    private readonly tokens: Tokens,
   ) {
     this.#log = logger.child({ module: 'http' });
     this.#store = openTokenUsage(database);
     this.#usage = this.#store.load() ?? { day: 0, bytes: new Map() };
-    const gauge = (name: string, help: string, read: (writer: Writer) => number | undefined): Gauge =>
+    const gauge = (name: string, help: string, read: (holder: Holder) => number | undefined): Gauge =>
       new Gauge({
         name,
         help,
@@ -49,9 +49,9 @@ export class QuotasService implements Service {
         registers: [registry],
         collect() {
           this.reset();
-          for (const writer of tokens.writers) {
-            const value = read(writer);
-            if (value !== undefined) this.set({ token: writer.name }, value);
+          for (const holder of tokens.holders) {
+            const value = read(holder);
+            if (value !== undefined) this.set({ token: holder.name }, value);
           }
         },
       });
@@ -66,7 +66,7 @@ export class QuotasService implements Service {
       collect() {
         // Initialise each token's series to 0. If a series first appeared with a refusal, rate() would miss that
         // refusal.
-        for (const { name } of tokens.writers) this.inc({ token: name }, 0);
+        for (const { name } of tokens.holders) this.inc({ token: name }, 0);
       },
     });
   }
@@ -76,7 +76,7 @@ export class QuotasService implements Service {
    * @returns a function that refunds the charge if the write fails.
    * @throws HttpProblem 429 `quota-exceeded`
    */
-  charge({ name, dailyBytes = Infinity }: Writer, bytes: number): () => void {
+  charge({ name, dailyBytes = Infinity }: Holder, bytes: number): () => void {
     const usage = this.#today;
     const add = (amount: number): void => {
       usage.bytes.set(name, (usage.bytes.get(name) ?? 0) + amount);
@@ -118,14 +118,14 @@ export class QuotasService implements Service {
 
   get fileWarning(): string | undefined {
     const { problem } = this.tokens;
-    return problem && `${problem}; the earlier write tokens stay valid until the file is corrected`;
+    return problem && `${problem}; the earlier tokens stay valid until the file is corrected`;
   }
 
   #reload(): void {
     if (!this.tokens.poll()) return;
     const warning = this.fileWarning;
-    const names = this.tokens.writers.map(({ name }) => name);
-    if (warning === undefined) this.#log.info(`Write tokens: ${names.join(', ') || 'none'}`);
+    const names = this.tokens.holders.map(({ name }) => name);
+    if (warning === undefined) this.#log.info(`Tokens: ${names.join(', ') || 'none'}`);
     else this.#log.warn(warning);
   }
 

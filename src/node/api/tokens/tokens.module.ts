@@ -3,15 +3,15 @@ import { NODE_CONFIG } from '../../base/common/injection-keys.js';
 import { Warnings } from '../../base/common/warnings.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { QuotasService } from './quotas.service.js';
-import { WriteTokens } from './write-tokens.js';
+import { Tokens } from './tokens.js';
 
 const tokens = {
-  provide: WriteTokens,
-  useFactory: ({ http }: NodeConfig) => new WriteTokens(http),
+  provide: Tokens,
+  useFactory: ({ http }: NodeConfig) => new Tokens(http),
   inject: [NODE_CONFIG],
 };
 
-@Module({ providers: [tokens, QuotasService], exports: [WriteTokens, QuotasService] })
+@Module({ providers: [tokens, QuotasService], exports: [Tokens, QuotasService] })
 export class TokensModule {
   constructor(quotas: QuotasService, warnings: Warnings) {
     warnings.register('tokens', () => quotas.fileWarning);

@@ -1,13 +1,14 @@
 import { RouteConfig } from '@nestjs/platform-fastify';
 import type { FastifyRequest } from 'fastify';
+import type { Scope } from './scope.js';
 
 /**
- * Describes what a route does. The write token check, the origin check, the rate limit, the query parameter check and
+ * Describes what a route does. The token check, the origin check, the rate limit, the query parameter check and
  * the OpenAPI document all use this description instead of the HTTP method.
  */
 export interface Operation {
-  /** Anyone may read. A write requires the write token and a trusted origin. */
-  readonly effect: 'read' | 'write';
+  /** The scope that the caller's token needs. A public route reveals nothing about the log, and never needs a token. */
+  readonly access: 'public' | Scope;
   /** The query parameters that the route accepts. Others are rejected. With `any`, the route does its own checking. */
   readonly queryParameters: readonly string[] | 'any';
   readonly repeatableParameters: readonly string[];
@@ -54,18 +55,33 @@ interface Declared {
   readonly acceptsNdjson?: boolean;
 }
 
+export function Public(declared: Declared = {}): MethodDecorator {
+  return declare('public', declared);
+}
+
 /** Declares a route that gives the caller no way to change the node's state. */
 export function Reads(declared: Declared = {}): MethodDecorator {
   return declare('read', declared);
 }
 
+/** Declares a route that adds entries to the log. */
 export function Writes(declared: Declared = {}): MethodDecorator {
   return declare('write', declared);
 }
 
+/** Declares a route that controls the node. */
+export function Administers(declared: Declared = {}): MethodDecorator {
+  return declare('admin', declared);
+}
+
+/** Reports whether the route changes anything, and therefore needs a trusted origin. */
+export function isWrite(operation: Operation | undefined): boolean {
+  return operation?.access === 'write' || operation?.access === 'admin';
+}
+
 /** The operation of routes without a controller, such as static files. */
 export const PLAIN_READ: Operation = {
-  effect: 'read',
+  access: 'public',
   queryParameters: 'any',
   repeatableParameters: [],
   isRateLimited: true,
@@ -75,10 +91,10 @@ export const PLAIN_READ: Operation = {
 };
 
 /**
- * The default for a route without a declaration. It counts as a write, so that a forgotten declaration cannot bypass
+ * The default for a route without a declaration. It needs all rights, so that a forgotten declaration cannot bypass
  * the guards.
  */
-const UNDECLARED: Operation = { ...PLAIN_READ, effect: 'write', queryParameters: [] };
+const UNDECLARED: Operation = { ...PLAIN_READ, access: 'admin', queryParameters: [] };
 
 /** Returns the operation of the request's route, or undefined if no route matches. */
 export function operationOf(request: FastifyRequest): Operation | undefined {
@@ -87,7 +103,7 @@ export function operationOf(request: FastifyRequest): Operation | undefined {
   return (request.operation ??= request.routeOptions.config.operation ?? UNDECLARED);
 }
 
-function declare(effect: Operation['effect'], declared: Declared): MethodDecorator {
+function declare(access: Operation['access'], declared: Declared): MethodDecorator {
   const {
     query,
     repeatableParameters = [],
@@ -99,7 +115,7 @@ function declare(effect: Operation['effect'], declared: Declared): MethodDecorat
   } = declared;
   const queryParameters = Object.keys(query?.shape ?? {});
   const operation: Operation = {
-    effect,
+    access,
     queryParameters,
     repeatableParameters,
     isRateLimited,

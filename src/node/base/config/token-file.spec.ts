@@ -18,12 +18,29 @@ it.each([
   ['UTF-16', (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le')],
 ])('reads names, tokens, quotas and comments in %s', (_, encode) => {
   expect(read(encode(`# ours\r\n\r\nbilling\t${ONE}  1.5 MB # until May\r\nadmin ${TWO}`))).toEqual([
-    { name: 'billing', token: ONE, dailyBytes: 1_500_000 },
-    { name: 'admin', token: TWO, dailyBytes: undefined },
+    { name: 'billing', spellings: [ONE], dailyBytes: 1_500_000 },
+    { name: 'admin', spellings: [TWO], dailyBytes: undefined },
   ]);
 });
 
+it.each(['""', "''", '“”', '„“', '‘’', '«»', '``'])('reads words in the quotes %s', ([open, close]) => {
+  const quoted = (text: string) => `${open}${text}${close}`;
+  expect(read(`${quoted('billing')} ${quoted(ONE)} ${quoted('1 kB')} scope=${quoted('write')}`)).toEqual([
+    { name: 'billing', spellings: [ONE, quoted(ONE)], dailyBytes: 1_000, scope: 'write' },
+  ]);
+});
+
+it('reads a scope before the quota', () => {
+  expect(read(`billing ${ONE} Scope=Read 5`)).toMatchObject([{ scope: 'read', dailyBytes: 5 }]);
+});
+
 it.each([
+  ...['read', 'scope=', 'scope=root', 'scope = read', 'scope=read,write', 'scope=read scope=admin'].map((scope) => [
+    `shop ${TWO} ${scope}`,
+    'one of scope=read',
+  ]),
+  [`shop "${ONE}"`, 'the same token'],
+  [`shop = "${TWO}"`, 'the token comes second'],
   [TWO, 'a name, a token'],
   [`${TWO} admin`, 'the name comes first'],
   ['admin short', '16 to 512'],

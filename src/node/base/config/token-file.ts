@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { plainText } from '../../../consensus/proofs/plain-text.js';
+import { SCOPES, type Scope } from '../common/scope.js';
 import type { NodeConfig } from './node-config.js';
 import { whyUnreadable } from './wording.js';
 
@@ -8,6 +9,8 @@ export const UNNAMED_TOKEN = 'write_token';
 
 const NAME = /^[A-Za-z0-9][\w.-]{0,30}$/;
 const TOKEN = /^[!-~]{16,512}$/;
+const QUOTES = /[\p{Quotation_Mark}`]/gu;
+const OUTER_QUOTES = new RegExp(`^${QUOTES.source}|${QUOTES.source}[,;]?$`, 'gu');
 const QUOTA = /^(\d+(?:\.\d+)?) ?([a-z]*)$/i;
 const UNIT_BYTES = new Map(
   Object.entries({ '': 1, b: 1, kb: 1e3, mb: 1e6, gb: 1e9, kib: 2 ** 10, mib: 2 ** 20, gib: 2 ** 30 }),
@@ -15,9 +18,18 @@ const UNIT_BYTES = new Map(
 
 export interface NamedToken {
   readonly name: string;
-  readonly token: string;
+  /** The token without quotes, and as it was typed. Quotes are valid in a token, so a program may be sending them. */
+  readonly spellings: readonly string[];
+  /** Undefined if the line names no scope. The token then has all rights. */
+  readonly scope: Scope | undefined;
   /** The daily quota in bytes, or undefined if there is none. */
   readonly dailyBytes: number | undefined;
+}
+
+export interface TokenLine {
+  readonly text: string;
+  /** Undefined for a comment or an empty line. */
+  readonly token?: NamedToken | undefined;
 }
 
 export type TokenSettings = Pick<NodeConfig['http'], 'writeToken' | 'writeTokensFile'>;
@@ -28,38 +40,68 @@ export function needsToken({ writeToken, writeTokensFile }: TokenSettings): bool
 }
 
 /**
- * Reads `http.write_tokens_file`, whose lines are `NAME TOKEN [QUOTA]`.
+ * Reads `http.write_tokens_file`, whose lines are `NAME TOKEN [QUOTA] [scope=SCOPE]`.
  * @returns the tokens, or what is wrong. The message quotes nothing from the file, because any word might be a token.
  */
 export function readTokenFile(path: string): NamedToken[] | string {
-  let text: string;
-  try {
-    text = plainText(readFileSync(path)).toString('utf8');
-  } catch (error) {
-    return whyUnreadable(error);
-  }
-  const tokens: NamedToken[] = [];
-  for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
-    const content = line.replace(/(^|\s)#.*/, '').trim();
-    if (content === '') continue;
-    const token = readLine(content, tokens);
-    if (typeof token === 'string') return `has an error in line ${index + 1}: ${token}`;
-    tokens.push(token);
-  }
-  return tokens;
+  const lines = readTokenLines(path);
+  return typeof lines === 'string' ? lines : lines.flatMap(({ token }) => token ?? []);
 }
 
-function readLine(line: string, earlier: readonly NamedToken[]): NamedToken | string {
-  const [name = '', token, ...quota] = line.split(/\s+/);
-  if (token === undefined) return 'write a name, a token and an optional daily quota, separated by spaces';
+/** Like readTokenFile(), but keeps the text of every line, for commands that edit the file. */
+export function readTokenLines(path: string): TokenLine[] | string {
+  let whole: string;
+  try {
+    whole = plainText(readFileSync(path)).toString('utf8').trimEnd();
+  } catch (error) {
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    return `${whyUnreadable(error)}${isMissing ? '; `minichain token add` creates it' : ''}`;
+  }
+  const lines: TokenLine[] = [];
+  for (const text of whole === '' ? [] : whole.split(/\r\n?|\n/)) {
+    const content = text.replace(/(^|\s)#.*/, '').trim();
+    const token = content === '' ? undefined : readTokenWords(content.split(/\s+/), lines);
+    if (typeof token === 'string') return `has an error in line ${lines.length + 1}: ${token}`;
+    lines.push({ text, token });
+  }
+  return lines;
+}
+
+/** @returns the token that the words of one line describe, or what is wrong. */
+export function readTokenWords(words: readonly string[], earlier: readonly TokenLine[] = []): NamedToken | string {
+  const [name = '', bare, ...rest] = words.map(unquoted);
+  const [, typed = ''] = words;
+  if (bare === undefined) return 'write a name, a token, an optional daily quota and a scope, separated by spaces';
   if (!NAME.test(name)) return 'the name comes first, and has up to 31 letters, digits, dots, hyphens or underscores';
   if (name === UNNAMED_TOKEN) return `the name ${UNNAMED_TOKEN} is reserved for http.write_token`;
-  if (!TOKEN.test(token)) return 'a token has 16 to 512 visible ASCII characters; `openssl rand -hex 32` makes one';
-  if (earlier.some((other) => other.token === token)) return 'an earlier line has the same token';
+  if (!TOKEN.test(bare) && !TOKEN.test(typed)) {
+    return 'the token comes second, and has 16 to 512 visible ASCII characters; `minichain token add` makes one';
+  }
+  const limits = readLimits(rest);
+  if (typeof limits === 'string') return limits;
+  const spellings = [...new Set([bare, typed])];
+  for (const { token: other } of earlier) {
+    if (other?.spellings.some((spelling) => spellings.includes(spelling))) return 'an earlier line has the same token';
+    if (other?.name === name && other.dailyBytes !== limits.dailyBytes) {
+      return 'an earlier line gives this name another quota';
+    }
+  }
+  return { name, spellings, ...limits };
+}
+
+function readLimits(words: readonly string[]): Pick<NamedToken, 'dailyBytes' | 'scope'> | string {
+  const isAboutScope = (word: string): boolean => /scope|read|write|admin/i.test(word);
+  const given = words.filter(isAboutScope).join(' ').replaceAll(QUOTES, '').toLowerCase();
+  const scope = SCOPES.find((each) => given === `scope=${each}`);
+  if (given !== '' && scope === undefined) return 'write one of scope=read, scope=write and scope=admin';
+  const quota = words.filter((word) => !isAboutScope(word));
   const dailyBytes = quota.length === 0 ? undefined : bytesOf(quota.join(' '));
   if (Number.isNaN(dailyBytes)) return 'a quota is a number of bytes, such as 500000, 10MB or 1GiB';
-  const isOtherQuota = earlier.some((other) => other.name === name && other.dailyBytes !== dailyBytes);
-  return isOtherQuota ? 'an earlier line gives this name another quota' : { name, token, dailyBytes };
+  return { dailyBytes, scope };
+}
+
+function unquoted(word: string): string {
+  return word.replaceAll(OUTER_QUOTES, '');
 }
 
 /** @returns the number of bytes in a size given as text, or NaN if the text is not a valid size. */

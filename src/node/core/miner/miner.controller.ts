@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { Caller } from '../../base/common/caller-signal.js';
 import type { Clock } from '../../base/common/clock.js';
 import { bodyError, expected } from '../../base/common/http-input.js';
-import { Writes } from '../../base/common/operation.js';
+import { Administers } from '../../base/common/operation.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
 import { minedBlocksSchema, type MinedBlocks } from './miner-schemas.js';
 import { MineRequests } from './mine-requests.js';
@@ -55,7 +55,7 @@ export class MinerController {
 
   @Post()
   @HttpCode(200)
-  @Writes()
+  @Administers()
   @ApiOperation({
     summary: 'Mine now',
     description:

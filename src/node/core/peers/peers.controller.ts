@@ -2,7 +2,7 @@ import { Controller, Delete, Get, HttpCode, Param, Post } from '@nestjs/common';
 import { ApiAcceptedResponse, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
 import { HttpProblem } from '../../base/common/http-problem.js';
-import { Reads, Writes } from '../../base/common/operation.js';
+import { Administers, Reads } from '../../base/common/operation.js';
 import {
   bansSchema,
   liftedBansSchema,
@@ -41,7 +41,7 @@ export class PeersController {
   }
 
   @Post('peers/:id/disconnect')
-  @Writes()
+  @Administers()
   @HttpCode(200)
   @ApiOperation({
     summary: 'End the session with a node, and refuse links with it',
@@ -56,7 +56,7 @@ export class PeersController {
   }
 
   @Post('peers/:id/connect')
-  @Writes()
+  @Administers()
   @HttpCode(202)
   @ApiOperation({
     summary: 'Allow links with a node again, and dial it immediately',
@@ -81,7 +81,7 @@ export class PeersController {
   }
 
   @Delete('peers/bans/:subject')
-  @Writes()
+  @Administers()
   @ApiOperation({
     summary: 'Lift a ban, and reset the misbehaviour score',
     description: '404 if there is no such ban.',
@@ -112,7 +112,7 @@ export class PeersController {
   /** Same as GET, but counts as a write, because every POST requires the write token if one is set. */
   @Post('sync')
   @HttpCode(202)
-  @Writes()
+  @Administers()
   @ApiOperation({ summary: 'Ask the peers for a better chain, as GET does' })
   @ApiAcceptedResponse({ description: 'State of the sync', standardSchema: syncSchema })
   postSync(): SyncView {

@@ -40,7 +40,9 @@ export class LogController {
     const isCompressed = isBundle && acceptsGzip(reply.request.headers['accept-encoding']);
     const body = isCompressed ? await gzipped(tile) : tile;
     // Set the header only after the tile was found. A 404 must not be cached, because the tile may exist later.
-    void reply.header('Cache-Control', 'public, max-age=31536000, immutable');
+    // A shared cache would serve a public response to callers without a token.
+    const audience = reply.request.headers.authorization === undefined ? 'public' : 'private';
+    void reply.header('Cache-Control', `${audience}, max-age=31536000, immutable`);
     if (isBundle) void reply.header('Vary', [reply.getHeader('Vary') ?? [], 'Accept-Encoding'].flat().join(', '));
     if (isCompressed) void reply.header('Content-Encoding', 'gzip');
     return answerBytes(body, 'raw');

@@ -1,6 +1,6 @@
 import { Controller, Get, HttpCode, Post } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
-import { Reads, Writes } from '../../base/common/operation.js';
+import { Administers, Reads } from '../../base/common/operation.js';
 import { AnchorQueries } from './anchor-queries.js';
 import { anchorSchema, anchorsSchema, type AnchorView, type Anchors } from './anchor-schemas.js';
 import { AnchorService } from './anchor.service.js';
@@ -26,7 +26,7 @@ export class AnchorsController {
 
   @Post()
   @HttpCode(200)
-  @Writes()
+  @Administers()
   @ApiOperation({
     summary: 'Anchor all blocks up to the tip now',
     description:

@@ -2,7 +2,7 @@ import { Body, Controller, Get, Header, HttpCode, Param, Post, Res } from '@nest
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 import { renderSVG } from 'uqr';
-import { Reads, Writes } from '../../../node/base/common/operation.js';
+import { Administers, Reads } from '../../../node/base/common/operation.js';
 import {
   classEndSchema,
   classSchema,
@@ -43,7 +43,7 @@ export class ClassController {
 
   @Post('settings')
   @HttpCode(200)
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({ summary: 'Set who may join and how blocks are distributed' })
   @ApiOkResponse(CLASS)
   setClass(@Body({ schema: classSettingsSchema }) settings: ClassSettings): ClassView {
@@ -53,7 +53,7 @@ export class ClassController {
 
   @Post('guests/:number')
   @HttpCode(200)
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({ summary: 'Admit a guest, hide its name, or remove it from the room' })
   @ApiOkResponse(CLASS)
   changeGuest(
@@ -66,7 +66,7 @@ export class ClassController {
 
   @Post('end')
   @HttpCode(200)
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({
     summary: 'End the lesson, and keep or delete its chain',
     description: 'All nodes stop after the response. 409 `no-cluster` if `minichain cluster` does not run this node.',

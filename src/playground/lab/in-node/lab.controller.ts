@@ -2,7 +2,7 @@ import { Body, Controller, Delete, Get, HttpCode, Param, Post, Res } from '@nest
 import { ApiBody, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 import type { z } from 'zod';
-import { Reads, Writes } from '../../../node/base/common/operation.js';
+import { Administers, Reads } from '../../../node/base/common/operation.js';
 import type { ProcessVerb } from './cluster-port.js';
 import {
   chainNameSchema,
@@ -41,7 +41,7 @@ export class LabController {
 
   @Post('partition')
   @HttpCode(200)
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({
     summary: 'Split the network into groups that cannot reach each other',
     description:
@@ -57,7 +57,7 @@ export class LabController {
 
   @Post('links/:id')
   @HttpCode(200)
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({ summary: "Cut this node's link with another one, or make it slow" })
   @ApiOkResponse(LAB)
   disturb(
@@ -71,7 +71,7 @@ export class LabController {
   // This method is called `mend` although it calls LabService.restoreLink. Renaming it would change the name of a
   // released OpenAPI operation.
   @Delete('links/:id')
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({ summary: 'Remove the fault on this link; a partition is not affected' })
   @ApiOkResponse(LAB)
   mend(@Param('id', { schema: nodeIdSchema }) id: string): LabView {
@@ -81,7 +81,7 @@ export class LabController {
 
   @Post('mining')
   @HttpCode(200)
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({
     summary: 'Set when and how fast this node mines',
     description: 'Applies until POST /lab/reset or until the process exits. POST /mine works in every mode.',
@@ -94,7 +94,7 @@ export class LabController {
 
   @Post('shares')
   @HttpCode(200)
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({
     summary: 'Make all nodes mine steadily, each with its share of the hash rate',
     description:
@@ -108,7 +108,7 @@ export class LabController {
 
   @Post('leases/:id')
   @HttpCode(200)
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({ summary: 'Extend the changes made with this lease by about 20 s' })
   @ApiOkResponse(LAB)
   async renew(@Param('id', { schema: leaseId }) id: string): Promise<LabView> {
@@ -118,7 +118,7 @@ export class LabController {
 
   @Post('nodes/:id/:verb')
   @HttpCode(200)
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({
     summary: 'Kill, stop, start, pause or resume the process of a node',
     description:
@@ -144,7 +144,7 @@ export class LabController {
 
   @Post('new-chain')
   @HttpCode(200)
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({
     summary: 'Restart all nodes with an empty chain',
     description:
@@ -162,7 +162,7 @@ export class LabController {
 
   @Post('chains/:name')
   @HttpCode(200)
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({
     summary: 'Switch all nodes to another chain, or back',
     description: 'The nodes stop after the response. 404 `unknown-chain` lists the available chains.',
@@ -183,7 +183,7 @@ export class LabController {
 
   @Post('heal')
   @HttpCode(200)
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({
     summary: 'Restore all links of the network',
     description: 'All links of all nodes are restored and dialled immediately. Processes and mining stay as they are.',
@@ -196,7 +196,7 @@ export class LabController {
 
   @Post('reset')
   @HttpCode(200)
-  @Writes({ isGuarded: true })
+  @Administers({ isGuarded: true })
   @ApiOperation({
     summary: 'Heal, start all nodes, and mine as configured',
   })

@@ -1,0 +1,119 @@
+import { randomBytes } from 'node:crypto';
+import { Command, Option } from 'commander';
+import { SCOPES, type Scope } from '../../../node/base/common/scope.js';
+import { loadConfig } from '../../../node/base/config/load-config.js';
+import type { NodeConfig } from '../../../node/base/config/node-config.js';
+import { readTokenWords, type NamedToken } from '../../../node/base/config/token-file.js';
+import { CliError, EXIT } from '../../exit.js';
+import { plural, table } from '../../output/format.js';
+import type { Terminal } from '../../output/terminal.js';
+import { editTokenFile, loadTokenFile } from './edit-file.js';
+
+const TOKEN_BYTES = 32;
+const WHEN = 'A running node follows the file within two seconds.';
+
+interface Options {
+  readonly config?: string;
+}
+
+interface AddOptions extends Options {
+  readonly scope: Scope;
+  readonly quota?: string;
+}
+
+export function tokenCommand(terminal: Terminal): Command {
+  return new Command('token')
+    .summary('manage the tokens that give access to a node')
+    .description(`Edits the file that http.write_tokens_file names. ${WHEN}`)
+    .addHelpText('after', '\nExample:\n  minichain token add billing --scope write --config minichain.toml')
+    .addCommand(addCommand(terminal))
+    .addCommand(listCommand(terminal))
+    .addCommand(removeCommand(terminal));
+}
+
+function addCommand(terminal: Terminal): Command {
+  const scopes = 'read the log; also write entries; or also control the node';
+  return subcommand('add', 'create a token and print it', 'billing --scope write --quota 10MB')
+    .argument('<name>', 'the program or person that will use it')
+    .addOption(new Option('--scope <scope>', scopes).choices(SCOPES).makeOptionMandatory())
+    .option('--quota <size>', 'bytes that it may store per day, such as 10MB')
+    .action(async (name: string, { scope, quota, ...options }: AddOptions) => {
+      const { path, http } = locate(options, terminal);
+      const token = randomBytes(TOKEN_BYTES).toString('hex');
+      const words = [name, token, ...(quota === undefined ? [] : [quota]), `scope=${scope}`];
+      const added = readTokenWords(words);
+      if (typeof added === 'string') throw new CliError(added, EXIT.usage);
+      await editTokenFile(path, (lines) => {
+        if (!lines.some((line) => line.token?.name === added.name)) return [...lines, { text: words.join(' ') }];
+        throw new CliError(`${path} already has a token with that name: choose another, or remove it`, EXIT.failed);
+      });
+      terminal.stdout.write(`${token}\n`);
+      terminal.stderr.write(`Added ${added.name} to ${path}.\n${WHEN}\n`);
+      if (scope === 'read' && !http.requireReadToken) {
+        terminal.stderr.write('Anyone can read without a token until you set http.require_read_token.\n');
+      }
+    });
+}
+
+function listCommand(terminal: Terminal): Command {
+  return subcommand('list', 'list the names, scopes and quotas, but not the tokens', '--config minichain.toml')
+    .option('--json', 'print the list as JSON')
+    .action((options: Options & { readonly json?: boolean }) => {
+      const { path, http } = locate(options, terminal);
+      const tokens = loadTokenFile(path).flatMap(({ token }) => token ?? []);
+      const views = tokens.map(({ name, scope = null, dailyBytes = null }) => ({ name, scope, dailyBytes }));
+      terminal.stdout.write(options.json ? `${JSON.stringify({ tokens: views })}\n` : showTokens(tokens));
+      if (http.writeToken !== undefined) terminal.stderr.write('The token in http.write_token is valid too.\n');
+    });
+}
+
+function removeCommand(terminal: Terminal): Command {
+  return subcommand('remove', 'revoke the tokens with this name, and end their open requests', 'billing')
+    .argument('<name>', 'a name that `minichain token list` shows')
+    .action(async (name: string, options: Options) => {
+      const { path, http } = locate(options, terminal);
+      await editTokenFile(path, (lines) => {
+        const secrets = lines.flatMap(({ token }) => (token?.name === name ? token.spellings : []));
+        // The argument is not repeated, because it may be the token itself.
+        if (secrets.length === 0) {
+          throw new CliError(`${path} has no token with that name: see \`minichain token list\``, EXIT.failed);
+        }
+        if (secrets.some((secret) => secret === http.writeToken)) {
+          const advice = 'remove that setting and restart the node first';
+          throw new CliError(
+            `http.write_token has the same token, which would keep all rights: ${advice}`,
+            EXIT.failed,
+          );
+        }
+        return lines.filter(({ token }) => token?.name !== name);
+      });
+      terminal.stderr.write(`Removed ${name} from ${path}.\n${WHEN}\n`);
+    });
+}
+
+function subcommand(name: string, summary: string, example: string): Command {
+  return new Command(name)
+    .description(summary)
+    .option('--config <file>', "the node's TOML file; without it, all settings come from the environment")
+    .addHelpText('after', `\nExample:\n  minichain token ${name} ${example}`);
+}
+
+/** @throws ConfigError, CliError */
+function locate(options: Options, { env }: Terminal): { readonly path: string; readonly http: NodeConfig['http'] } {
+  const { http } = loadConfig({ path: options.config, env, needsTls: false });
+  if (http.writeTokensFile !== undefined) return { path: http.writeTokensFile, http };
+  const advice =
+    options.config === undefined
+      ? "name the node's file with --config, or set MINICHAIN_HTTP_WRITE_TOKENS_FILE"
+      : `add write_tokens_file = "tokens.txt" to [http] in ${options.config}, add a token, and restart the node`;
+  throw new CliError(`no token file is configured: ${advice}`, EXIT.usage);
+}
+
+function showTokens(tokens: readonly NamedToken[]): string {
+  const rows = tokens.map(({ name, scope, dailyBytes }) => [
+    name,
+    scope ?? 'not set (all rights)',
+    dailyBytes?.toLocaleString('en') ?? 'unlimited',
+  ]);
+  return `${rows.length > 0 ? table([['name', 'scope', 'bytes a day'], ...rows]) : ''}${plural(rows.length, 'token')}\n`;
+}

@@ -1,0 +1,150 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, expect, it } from 'vitest';
+import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
+import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
+import { waitFor } from '../../../../test/support/wait.js';
+import { systemClock, type Clock } from '../../base/common/clock.js';
+
+const TOKENS = { read: 'r'.repeat(32), write: 'w:'.repeat(16), admin: 'a'.repeat(32), unscoped: 'u'.repeat(16) };
+const LINES = [
+  `auditor ${TOKENS.read} 1 scope=read`,
+  `billing ${TOKENS.write} scope=write`,
+  `operator ${TOKENS.admin} scope=admin`,
+  `old ${TOKENS.unscoped}`,
+];
+const PUBLIC = ['GET /', 'GET /assets/:file', 'GET /health/live', 'GET /health/ready', 'OPTIONS *'];
+const WRITES = ['POST /blocks', 'POST /history/proofs'];
+const LEVELS = ['public', 'read', 'write', 'admin'];
+let rest: RestApp;
+let file: string;
+
+const bearer = (token?: string): Record<string, string> => (token ? { authorization: `Bearer ${token}` } : {});
+
+async function start(settings: Record<string, string> = {}, clock: Clock = systemClock): Promise<void> {
+  file = join(temporaryDirectory(), 'tokens.txt');
+  writeFileSync(file, LINES.join('\n'));
+  const env = { MINICHAIN_HTTP_WRITE_TOKENS_FILE: file, MINICHAIN_HTTP_REQUIRE_READ_TOKEN: 'true', ...settings };
+  rest = await startRestApp(env, { clock });
+}
+
+function expectedAccess(route: string): string {
+  if (PUBLIC.includes(route)) return 'public';
+  if (WRITES.includes(route)) return 'write';
+  return route.startsWith('GET ') ? 'read' : 'admin';
+}
+
+afterEach(() => rest.close());
+
+it.each([true, false])('gives each scope exactly its routes (reads need a token: %s)', async (isClosed) => {
+  await start({
+    MINICHAIN_HTTP_REQUIRE_READ_TOKEN: String(isClosed),
+    MINICHAIN_LAB_ENABLED: 'true',
+    MINICHAIN_CLASS_PORT: '0',
+  });
+  expect(rest.routes).toEqual(expect.arrayContaining(['POST /lab/reset', 'POST /class/end', 'GET /log/tile/*']));
+  const callers = [
+    [undefined, isClosed ? 'public' : 'read', 401],
+    ['wrong', isClosed ? 'public' : 'read', 401],
+    [TOKENS.read, 'read', 403],
+    [TOKENS.write, 'write', 403],
+    [TOKENS.admin, 'admin', 403],
+    [TOKENS.unscoped, 'admin', 403],
+  ] as const;
+  for (const [route, operation] of rest.operations) {
+    const access = expectedAccess(route);
+    expect(operation?.access, `the declaration of ${route}`).toBe(access);
+    const [verb = '', pattern = ''] = route.split(' ');
+    // The unknown parameter is rejected after the token is checked, so no route has any effect.
+    const path = `${pattern.replaceAll(/:\w+|\*/g, '0')}?unknown`;
+    for (const method of verb === 'GET' ? ['GET', 'HEAD'] : [verb]) {
+      for (const [token, level, refusal] of callers) {
+        const { status } = await rest.fetch(path, { method, headers: bearer(token) });
+        const isAllowed = LEVELS.indexOf(level) >= LEVELS.indexOf(access);
+        expect(status, `${method} ${pattern} with ${token}`).toBe(isAllowed ? 400 : refusal);
+      }
+    }
+  }
+});
+
+it('names the missing scope before the body arrives', async () => {
+  await start();
+  const head = `POST /mine HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: 100\r\n`;
+  const response = await rest.raw(`${head}Authorization: Bearer ${TOKENS.write}\r\n\r\n`);
+  expect(response).toMatch(/^HTTP\/1.1 403 [^]*"code":"missing-scope"/);
+  expect(response).toContain('"scope":"admin"');
+  expect(response + JSON.stringify(rest.logged)).not.toContain(TOKENS.write);
+});
+
+it('lets the page of a trusted origin read a refusal', async () => {
+  const origin = 'https://app.example';
+  await start({ MINICHAIN_HTTP_CORS_ORIGINS: origin });
+  const { status, headers } = await rest.get('/chain', { origin });
+  expect([status, headers.get('access-control-allow-origin')]).toEqual([401, origin]);
+  const preflight = { method: 'OPTIONS', headers: { origin, 'access-control-request-method': 'GET' } };
+  expect((await rest.fetch('/chain', preflight)).status).toBe(204);
+});
+
+it('accepts a token as a Basic password, but never asks for one', async () => {
+  await start();
+  const post = (pair: string) => rest.post('/blocks', { data: 'x' }, { authorization: `Basic ${btoa(pair)}` });
+  for (const user of ['', 'anyone']) expect((await post(`${user}:${TOKENS.write}`)).status).toBe(202);
+  for (const pair of ['billing:wrong', 'billing:', TOKENS.admin]) {
+    const { status, headers } = await post(pair);
+    expect(status).toBe(401);
+    expect(headers.get('www-authenticate')).not.toMatch(/basic/i);
+  }
+});
+
+it('serves the page to anyone, and the details of its health only to readers', async () => {
+  await start();
+  expect((await rest.get('/')).status).toBe(200);
+  writeFileSync(file, 'broken');
+  const ready = (token?: string) => rest.get('/health/ready', bearer(token));
+  await waitFor('the node warns', async () => (await ready(TOKENS.read)).text.includes('line 1'));
+  const { json, headers } = await ready('wrong');
+  expect([json, headers.get('x-event-id')]).toEqual([{ status: 'ready' }, null]);
+  rest.health.setReady('listening', false);
+  const [reason] = (await ready(TOKENS.read)).json.reasons;
+  expect(await ready()).toMatchObject({ status: 503, text: expect.not.stringContaining(reason) });
+});
+
+it.each(['/status', '/health/ready'])('limits guesses at %s, but keeps serving long tokens', async (path) => {
+  let nowMs = 0;
+  await start({}, { ...systemClock, monotonicMs: () => nowMs });
+  const statusOf = async (token: string) => (await rest.get('/status', bearer(token))).status;
+  for (let n = 0; n < 30; n++) expect(await statusOf('outdated')).toBe(401);
+  for (let n = 0; n < 19; n++) await rest.get(path, bearer(`guess-${n}`));
+  const refused = await rest.get('/status', bearer('another'));
+  expect([refused.json.code, refused.headers.get('retry-after')]).toEqual(['too-many-wrong-tokens', '1']);
+  expect([await statusOf(TOKENS.unscoped), await statusOf(TOKENS.read)]).toEqual([429, 200]);
+  nowMs += 1_000;
+  expect(await statusOf(TOKENS.unscoped)).toBe(200);
+});
+
+it('ends the streams and waiting requests of a token that loses its scope, and no others', async () => {
+  await start();
+  const send = (path: string, token: string, init = {}) =>
+    fetch(`http://127.0.0.1:${rest.port}${path}`, { ...init, headers: bearer(token) });
+  const [removed, kept] = [await send('/events', TOKENS.read), await send('/events', TOKENS.write)];
+  const waiting = send('/blocks?wait=1&timeoutMs=55000', TOKENS.write, { method: 'POST', body: '{"data":"x"}' });
+  const ended = Promise.allSettled([removed.text(), waiting]);
+  await waitFor('the entry is stored', () => rest.node.mempool.size === 1);
+  writeFileSync(file, `billing ${TOKENS.write} scope=read\noperator ${TOKENS.admin}`);
+  expect(await ended).toMatchObject([{ status: 'rejected' }, { status: 'rejected' }]);
+  await rest.post('/mine', {}, bearer(TOKENS.admin));
+  let events = '';
+  for await (const chunk of kept.body!.pipeThrough(new TextDecoderStream())) {
+    events += chunk;
+    if (events.includes(rest.node.chain.tip.hash)) break;
+  }
+  expect(events).toContain(rest.node.chain.tip.hash);
+});
+
+it.each([
+  ['0.0.0.0', true],
+  ['127.0.0.1', false],
+])('warns that peers at %s can read without mTLS: %s', async (host, isWarned) => {
+  await start({ MINICHAIN_NODE_P2P_HOST: host });
+  expect(JSON.stringify(rest.logged).includes('can read every entry')).toBe(isWarned);
+});

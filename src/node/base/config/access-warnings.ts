@@ -1,0 +1,26 @@
+import { isLoopback } from './address.js';
+import type { NodeConfig } from './node-config.js';
+import { readTokenFile } from './token-file.js';
+
+/** Points out the tokens that can control the node only because they have no scope. */
+export function missingScopeWarnings({ http }: NodeConfig): string[] {
+  const { writeToken, writeTokensFile: path } = http;
+  const tokens = path === undefined ? [] : readTokenFile(path);
+  if (typeof tokens === 'string') return [];
+  const risk = 'has no scope, so it can also control the node';
+  const names = new Set(tokens.filter(({ scope }) => scope === undefined).map(({ name }) => name));
+  const warnings = [...names].map((name) => `the token "${name}" ${risk}: add scope=write to its line in ${path}`);
+  if (writeToken !== undefined && !tokens.some(({ spellings }) => spellings.includes(writeToken))) {
+    warnings.push(`http.write_token ${risk}: give programs their own tokens with \`minichain token add\``);
+  }
+  return warnings;
+}
+
+/** Returns a warning if the peer port gives away what `http.require_read_token` protects. */
+export function openPeerPortWarning({ http, network, node }: NodeConfig): string | undefined {
+  if (!http.requireReadToken || network.tls !== undefined || isLoopback(node.p2pHost)) return undefined;
+  return (
+    `reads need a token, but anyone who reaches the peer port ${node.p2pPort} can read every entry: ` +
+    'turn on mTLS with [network.tls] (see `minichain certs`)'
+  );
+}
