@@ -171,9 +171,12 @@ describe('minichain check-config', () => {
     chmodSync(open, 0o644);
     const check = ['check-config', '--config', file];
     const advice = `${open} contains a secret, but others can read it (permissions 0644): \`chmod 600 ${open}\`\n`;
-    expect(await run(check)).toMatchObject({ code: 0, err: advice });
+    const whileOpen = await run(check);
     chmodSync(open, 0o600);
-    expect(await run(check)).toMatchObject({ code: 0, err: '' });
+    const { code, err } = await run(check);
+    expect(code).toBe(0);
+    expect(err).toMatch(toml.includes('write_token') ? /^Warning: http.write_token has no scope.*\n$/ : /^$/);
+    expect(whileOpen).toMatchObject({ code: 0, err: advice + err });
   });
 
   it('reports all errors together, including those in referenced files, and exits with code 2', async () => {
