@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterChain, ClusterRequest } from '../lab/in-node/cluster-port.js';
-import { NodeClient } from '../../cli/ask/node-client.js';
 import type { Cluster } from './cluster.js';
 import { ClusterRefusal, chainChanging } from './cluster-refusal.js';
 import { KeptChains, type Chain } from './kept-chains.js';
 import type { PlannedNode } from './plan-cluster.js';
+import { ownClient } from './own-client.js';
 
 /**
  * A chain change stops all nodes, so it waits until the node that received the HTTP request reports that it has sent
@@ -150,21 +150,24 @@ export class ChainChange {
     let problem: string | undefined;
     const watch = async (nodeId: string): Promise<void> => {
       while (problem === undefined && !this.#cluster.isStopping && performance.now() < endMs) {
-        const { state, url } = this.#cluster.list().find((node) => node.nodeId === nodeId)!;
+        const { state } = this.#cluster.list().find((node) => node.nodeId === nodeId)!;
         if (state === 'ended') problem = `${nodeId} has ended ${this.#cluster.whyEnded(nodeId)}`;
-        else if (await isUp(url)) return;
+        else if (await this.#isUp(nodeId)) return;
         await sleep(POLL_MS);
       }
     };
     await Promise.all(nodeIds.map(watch));
     return problem;
   }
-}
 
-async function isUp(url: string): Promise<boolean> {
-  const client = new NodeClient(url);
-  return client.ask('GET /health/live', {}, { timeoutMs: PROBE_MS }).then(
-    () => true,
-    () => false,
-  );
+  async #isUp(nodeId: string): Promise<boolean> {
+    const node = this.#cluster.running.find(({ config }) => config.node.nodeId === nodeId);
+    if (node === undefined) return false;
+    return ownClient(node.config)
+      .ask('GET /health/live', {}, { timeoutMs: PROBE_MS })
+      .then(
+        () => true,
+        () => false,
+      );
+  }
 }
