@@ -372,15 +372,15 @@ describe('standalone nodes with a write token', () => {
     const { page, faults } = await visit(browser, network.nodes[0], { bypassCSP: true, details: true });
     const groupsOf = (n: number) => network.nodes[n]!.get<{ groups: unknown }>('/lab').then(({ groups }) => groups);
     await page.getByText('Three nodes, connected.').waitFor();
-    const dialog = page.getByRole('dialog', { name: 'node-1 accepts writes only with its write token' });
-    const field = dialog.getByLabel('The value of http.write_token');
+    const dialog = page.getByRole('dialog', { name: 'node-1 accepts writes only with a token' });
+    const field = dialog.getByLabel('the value of http.write_token');
 
     await button(page, 'Post to node-1').click();
     await field.waitFor();
     expect(await field.evaluate((input) => input === document.activeElement)).toBe(true);
     expect(await seriousFaults(page)).toEqual([]);
     await page.keyboard.press('Escape');
-    await page.locator('.composer').getByText('this node accepts writes only with its write token').waitFor();
+    await page.locator('.composer').getByText('this request needs a token').waitFor();
 
     await button(page, 'Post to node-1').click();
     await field.fill('battery-staple');
@@ -391,7 +391,7 @@ describe('standalone nodes with a write token', () => {
     await waitFor('the entry is in the mempool', async () => (await mempoolOf(network.nodes[0])) === 1);
     await dialog.waitFor({ state: 'detached' });
     const line = await page.locator('.composer .curl code').innerText();
-    expect(line).toContain('-H "Authorization: Bearer $MINICHAIN_HTTP_WRITE_TOKEN"');
+    expect(line).toContain('-H "Authorization: Bearer $MINICHAIN_TOKEN"');
 
     await button(page, 'Cut off node-2').click();
     await page.getByText('The network is cut: node-2 / node-1, node-3.').waitFor();

@@ -1,12 +1,12 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { HistoryRow } from '../../client/answers.js';
 import { readHistory } from '../../client/history.js';
-import { Http } from '../../client/http.js';
+import type { Http } from '../../client/http.js';
 import { pause } from '../../client/retry.js';
 import { MAX_KEY_BYTES } from '../../consensus/history/keys.js';
 import { t } from '../model/format.js';
 import { finalBlock, home, HOME_URL } from '../model/network.js';
-import { MinichainError, reasonOf, retryNoticeOf } from '../model/rest.js';
+import { MinichainError, read, reasonOf, retryNoticeOf } from '../model/rest.js';
 
 /** Minimum time between two reloads of the timeline, no matter how fast blocks arrive. */
 const REFRESH_MS = 500;
@@ -38,7 +38,7 @@ export function useTimeline(key: string, wanted: number): TimelineState {
         if (shownChain !== chain.current) {
           shownChain = chain.current;
           try {
-            const entries = await readEntries(key, wanted + 1, signal, report);
+            const entries = await read(HOME_URL, (http) => readEntries(http, key, wanted + 1, signal, report));
             if (!signal.aborted) setState({ entries: entries.slice(0, wanted), hasMore: entries.length > wanted });
           } catch (error) {
             report(error);
@@ -56,6 +56,7 @@ export function useTimeline(key: string, wanted: number): TimelineState {
 }
 
 async function readEntries(
+  http: Http,
   key: string,
   limit: number,
   signal: AbortSignal,
@@ -63,7 +64,7 @@ async function readEntries(
 ): Promise<HistoryRow[]> {
   let entries: HistoryRow[] = [];
   const pageSize = Math.min(limit, MAX_PAGE_ENTRIES);
-  for await (const item of readHistory(new Http(HOME_URL), { key }, { pageSize, signal, onRetry })) {
+  for await (const item of readHistory(http, { key }, { pageSize, signal, onRetry })) {
     if (item.type === 'undone') entries = entries.filter(({ height }) => height <= item.height);
     else entries.push(item.entry);
     if (entries.length === limit) break;

@@ -1,5 +1,6 @@
 import { followStream, unfollowStream } from '../streams/streams.js';
 import { requestSequenced, sequenceOf } from './rest.js';
+import { readTokens } from './tokens.js';
 import type { NodeEvent, Snapshot } from './wire.js';
 
 const RETRY_MS = 1_500;
@@ -35,7 +36,8 @@ export class NodeFeed {
   }
 
   open(): void {
-    followStream(this.#url, {
+    const token = readTokens.of(this.#url);
+    followStream(this.#url, token, {
       joined: () => void this.#fetch(),
       resumed: () => {
         if (this.#early === undefined) this.#listener.found();
@@ -47,12 +49,19 @@ export class NodeFeed {
         else this.#listener.event(event);
       },
       lost: () => this.#listener.lost(),
+      refused: () => void this.#reopen(token),
     });
   }
 
   close(): void {
     this.#round++;
     unfollowStream(this.#url);
+  }
+
+  async #reopen(token: string | undefined): Promise<void> {
+    this.close();
+    if ((await readTokens.afterRefusal(this.#url, { token })) === undefined) this.#listener.lost();
+    else this.open();
   }
 
   async #fetch(): Promise<void> {

@@ -1,9 +1,9 @@
 import { Http, type Answer, type RequestOptions } from '../../client/http.js';
-import { MinichainError } from '../../client/minichain-error.js';
+import { isTokenRefusal, MinichainError } from '../../client/minichain-error.js';
 import { requestOf, type AnswerOf, type InputOf, type Route } from '../../client/routes.js';
 import { shellWord } from '../../common/shell-quote.js';
 import { t } from './format.js';
-import { tokenAfterRefusal, tokenOf } from './write-token.js';
+import { readTokens, writeTokens } from './tokens.js';
 
 export { MinichainError };
 
@@ -24,6 +24,23 @@ export function retryNoticeOf(error: MinichainError): string {
   return error.code === 'block-damaged' ? reasonOf(error) : t('ui.askingAgain');
 }
 
+/**
+ * Reads from a node, and asks the user for a token if the node wants one.
+ * @throws MinichainError
+ */
+export async function read<T>(node: string, attempt: (http: Http) => Promise<T>): Promise<T> {
+  for (;;) {
+    const token = readTokens.of(node);
+    try {
+      return await attempt(new Http(node, { token }));
+    } catch (error) {
+      // The status is not enough, because a proxy with its own login responds with 401 too.
+      const wantsToken = error instanceof MinichainError && error.code === 'unauthorized';
+      if (!wantsToken || (await readTokens.afterRefusal(node, { token })) === undefined) throw error;
+    }
+  }
+}
+
 /** @throws MinichainError if the node rejects the request, is unreachable or times out. */
 export async function request<R extends Route>(
   node: string,
@@ -36,25 +53,26 @@ export async function request<R extends Route>(
 
 /** @throws MinichainError */
 export async function getJson(url: string): Promise<unknown> {
-  const { http, path } = locate(url);
-  return (await http.json('GET', path)).body;
+  const { origin, path } = locate(url);
+  return (await read(origin, (http) => http.json('GET', path))).body;
 }
 
 /**
- * Sends a write request. If `isInteractive` is true, there is no timeout and the user is prompted for a missing write
- * token.
+ * Sends a write request. If `isInteractive` is true, there is no timeout and the user is prompted for a missing or
+ * stronger token.
  * @throws MinichainError
  */
 export async function send<T>(method: string, url: string, body?: unknown, isInteractive = true): Promise<T> {
-  const { origin } = new URL(url);
+  const { origin, path } = locate(url);
   for (;;) {
-    const token = tokenOf(origin);
-    const { http, path } = locate(url, token);
+    const token = writeTokens.of(origin) ?? readTokens.of(origin);
+    const http = new Http(origin, { token });
     try {
       return (await http.json<T>(method, path, body, { timeoutMs: isInteractive ? Infinity : undefined })).body;
     } catch (error) {
-      const wantsToken = isInteractive && error instanceof MinichainError && error.status === 401;
-      if (!wantsToken || (await tokenAfterRefusal(origin, token)) === undefined) throw error;
+      if (!isInteractive || !(error instanceof MinichainError) || !isTokenRefusal(error)) throw error;
+      const scope = error.status === 403 ? String(error.problem['scope']) : undefined;
+      if ((await writeTokens.afterRefusal(origin, { token, scope })) === undefined) throw error;
     }
   }
 }
@@ -88,8 +106,8 @@ export function sequenceOf(eventId: string): number {
  * @throws MinichainError
  */
 export function getBytes(url: string): Promise<Uint8Array> {
-  const { http, path } = locate(url);
-  return http.bytes(path);
+  const { origin, path } = locate(url);
+  return read(origin, (http) => http.bytes(path));
 }
 
 function responseOf<R extends Route>(
@@ -99,21 +117,19 @@ function responseOf<R extends Route>(
   options?: RequestOptions,
 ): Promise<Answer<AnswerOf<R>>> {
   const { method, path, body } = requestOf(route, input);
-  return new Http(node).json(method, path, body, options);
+  return read(node, (http) => http.json(method, path, body, options));
 }
 
-function locate(url: string, token?: string): { http: Http; path: string } {
+function locate(url: string): { origin: string; path: string } {
   const { origin } = new URL(url);
-  return { http: new Http(origin, { token }), path: url.slice(origin.length) };
+  return { origin, path: url.slice(origin.length) };
 }
 
-/** Returns the equivalent curl command. The write token appears as an environment variable, never as its value. */
+/** Returns the equivalent curl command. A token appears as an environment variable, never as its value. */
 export function curlLine(method: string, url: string, body?: unknown): string {
   const verb = method === 'GET' ? '' : ` -X ${method}`;
   const data = body === undefined ? '' : ` -H 'content-type: application/json' -d ${shellWord(JSON.stringify(body))}`;
-  const token =
-    method !== 'GET' && tokenOf(new URL(url).origin) !== undefined
-      ? ' -H "Authorization: Bearer $MINICHAIN_HTTP_WRITE_TOKEN"'
-      : '';
+  const needsToken = readTokens.of(url) !== undefined || (method !== 'GET' && writeTokens.of(url) !== undefined);
+  const token = needsToken ? ' -H "Authorization: Bearer $MINICHAIN_TOKEN"' : '';
   return `curl -s${verb} ${shellWord(url)}${token}${data}`;
 }

@@ -12,6 +12,7 @@ import { useAnswer } from '../ui/use-answer.js';
 import { EntryText } from './entry-text.jsx';
 import { FinalTag } from './final-tag.jsx';
 import { safetyText } from './safety-text.js';
+import { DownloadLink } from '../ui/download-link.jsx';
 
 function untimed({ kind }: TransactionStatus): string {
   return t(kind === 'signed' ? 'entry.untimed' : 'entry.byMiner');
@@ -56,9 +57,9 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
               <dt>{t('entry.signedBy')}</dt>
               <dd>
                 <code>{value.author}</code>{' '}
-                <a href={`${url}?format=sig`} download={`${value.id}.sig`}>
+                <DownloadLink href={`${url}?format=sig`} download={`${value.id}.sig`}>
                   {t('entry.signature')}
-                </a>
+                </DownloadLink>
               </dd>
             </div>
           )}

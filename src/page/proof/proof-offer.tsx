@@ -6,6 +6,7 @@ import { request as askNode, getBytes, MinichainError, reasonOf, send } from '..
 import { hrefOf } from '../model/route.js';
 import { useAnswer } from '../ui/use-answer.js';
 import { TlogOffer } from './tlog-offer.jsx';
+import { DownloadLink } from '../ui/download-link.jsx';
 
 interface ProofOfferProps {
   readonly id: string;
@@ -106,9 +107,9 @@ interface FormProps {
 function Form({ href, name, title, children }: FormProps): JSX.Element {
   return (
     <li>
-      <a class="button" href={href} download={name}>
+      <DownloadLink class="button" href={href} download={name}>
         {title}
-      </a>
+      </DownloadLink>
       <span class="faint">{children}</span>
     </li>
   );

@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { t } from '../model/format.js';
 import { getBytes, MinichainError } from '../model/rest.js';
 import { useAnswer } from '../ui/use-answer.js';
+import { DownloadLink } from '../ui/download-link.jsx';
 
 /**
  * How often to ask whether the members have signed the block. They sign shortly after it becomes final, but no event
@@ -31,9 +32,9 @@ export function TlogOffer({ url, fileName, onCheck }: TlogOfferProps): JSX.Eleme
     <>
       <p>{t('proof.tlog.offer')}</p>
       <p class="row tlog-offer">
-        <a class="button" href={url} download={fileName}>
+        <DownloadLink class="button" href={url} download={fileName}>
           .tlog-proof
-        </a>
+        </DownloadLink>
         <button type="button" class="primary" onClick={onCheck}>
           {t('proof.tlog.check')}
         </button>

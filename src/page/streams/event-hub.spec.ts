@@ -20,7 +20,7 @@ describe('EventHub', () => {
   beforeEach(async () => {
     silenceMs = undefined;
     server = await EventServer.start();
-    hub = new EventHub((url, options) => readEvents(new Http(url), { ...options, silenceMs }));
+    hub = new EventHub(({ url }, options) => readEvents(new Http(url), { ...options, silenceMs }));
   });
   afterEach(async () => {
     for (const port of ports) port.postMessage({ kind: 'bye' } satisfies TabMessage);
@@ -45,7 +45,7 @@ describe('EventHub', () => {
     port1.start();
     hub.attach(port2);
     const send = (message: TabMessage): void => port1.postMessage(message);
-    const setVisible = (isVisible: boolean): void => send({ kind: 'here', urls: [server.url], isVisible });
+    const setVisible = (isVisible: boolean): void => send({ kind: 'here', sources: [{ url: server.url }], isVisible });
     setVisible(true);
     return { received, send, setVisible };
   }
@@ -103,7 +103,7 @@ describe('EventHub', () => {
     const laterMs = performance.now() + LATER_MS;
     const now = vi.spyOn(performance, 'now').mockReturnValue(laterMs);
     onTestFinished(() => now.mockRestore());
-    tab.send({ kind: 'here', urls: [], isVisible: true });
+    tab.send({ kind: 'here', sources: [], isVisible: true });
     tab.setVisible(true);
     await receives(tab, 'joined', 'joined');
     hub.sweep(laterMs);

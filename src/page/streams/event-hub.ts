@@ -1,5 +1,5 @@
 import type { EventsOptions, ReceivedEvent } from '../../client/events.js';
-import type { HubMessage, TabMessage } from './messages.js';
+import type { HubMessage, Source, TabMessage } from './messages.js';
 
 /** The end of a MessageChannel that leads to a tab. */
 interface TabPort {
@@ -9,7 +9,7 @@ interface TabPort {
   start?(): void;
 }
 
-type OpenStream = (url: string, options: EventsOptions) => AsyncIterable<ReceivedEvent>;
+type OpenStream = (source: Source, options: EventsOptions) => AsyncIterable<ReceivedEvent>;
 
 /**
  * A tab that sends no message for this long is assumed to be closed or suspended. The hub resumes sending it events
@@ -21,9 +21,14 @@ const HIDDEN_GRACE_MS = 30_000;
 
 interface Tab {
   readonly port: TabPort;
-  urls: ReadonlySet<string>;
+  streamKeys: ReadonlySet<string>;
   isVisible: boolean;
   lastMessageMs: number;
+}
+
+/** The key includes the token, so that a tab never receives events through another tab's token. */
+function keyOf({ url, token }: Source): string {
+  return JSON.stringify([url, token]);
 }
 
 class NodeStream {
@@ -35,7 +40,7 @@ class NodeStream {
   #hiddenSinceMs: number | undefined;
 
   constructor(
-    readonly url: string,
+    private readonly source: Source,
     private readonly open: OpenStream,
     private readonly tabs: () => Tab[],
   ) {}
@@ -65,7 +70,7 @@ class NodeStream {
   async #run(): Promise<void> {
     const stop = new AbortController();
     this.#stop = stop;
-    const events = this.open(this.url, {
+    const events = this.open(this.source, {
       lastEventId: this.#lastId,
       signal: stop.signal,
       isPatient: true,
@@ -73,20 +78,21 @@ class NodeStream {
         this.isOpen = true;
         for (const tab of this.tabs()) this.greet(tab);
       },
-      onBreak: () => {
+      onBreak: ({ code }) => {
+        const kind = code === 'unauthorized' ? 'refused' : 'lost';
         this.isOpen = false;
-        for (const { port } of this.tabs()) port.postMessage({ url: this.url, kind: 'lost' });
+        for (const { port } of this.tabs()) port.postMessage({ url: this.source.url, kind });
       },
     });
     for await (const { id, event } of events) {
       if (this.#stop !== stop) return;
       this.#lastId = id;
-      for (const { port } of this.joined) port.postMessage({ url: this.url, kind: 'event', id, event });
+      for (const { port } of this.joined) port.postMessage({ url: this.source.url, kind: 'event', id, event });
     }
   }
 
   greet(tab: Tab): void {
-    tab.port.postMessage({ url: this.url, kind: this.joined.has(tab) ? 'resumed' : 'joined' });
+    tab.port.postMessage({ url: this.source.url, kind: this.joined.has(tab) ? 'resumed' : 'joined' });
     this.joined.add(tab);
   }
 }
@@ -102,7 +108,7 @@ export class EventHub {
   constructor(private readonly open: OpenStream) {}
 
   attach(port: TabPort): void {
-    const tab: Tab = { port, urls: new Set(), isVisible: false, lastMessageMs: performance.now() };
+    const tab: Tab = { port, streamKeys: new Set(), isVisible: false, lastMessageMs: performance.now() };
     port.addEventListener('message', ({ data }) => this.#onMessage(tab, data));
     port.start?.();
     port.postMessage({ kind: 'ready' });
@@ -119,21 +125,23 @@ export class EventHub {
     if (message.kind === 'bye') {
       this.#forget(tab);
     } else {
-      const before = this.#tabs.has(tab) ? tab.urls : new Set<string>();
-      tab.urls = new Set(message.urls);
+      const before = this.#tabs.has(tab) ? tab.streamKeys : new Set<string>();
+      tab.streamKeys = new Set(message.sources.map(keyOf));
       tab.isVisible = message.isVisible;
       tab.lastMessageMs = nowMs;
       this.#tabs.add(tab);
-      for (const url of tab.urls) if (!before.has(url)) this.#join(tab, url);
+      for (const key of before) if (!tab.streamKeys.has(key)) this.#streams.get(key)?.joined.delete(tab);
+      for (const source of message.sources) if (!before.has(keyOf(source))) this.#join(tab, source);
     }
     this.#update(nowMs);
   }
 
-  #join(tab: Tab, url: string): void {
-    let stream = this.#streams.get(url);
+  #join(tab: Tab, source: Source): void {
+    const key = keyOf(source);
+    let stream = this.#streams.get(key);
     if (stream === undefined) {
-      stream = new NodeStream(url, this.open, () => [...this.#tabs].filter(({ urls }) => urls.has(url)));
-      this.#streams.set(url, stream);
+      stream = new NodeStream(source, this.open, () => [...this.#tabs].filter(({ streamKeys }) => streamKeys.has(key)));
+      this.#streams.set(key, stream);
     }
     if (stream.isOpen) stream.greet(tab);
   }
@@ -144,13 +152,13 @@ export class EventHub {
   }
 
   #update(nowMs: number): void {
-    const followed = new Set([...this.#tabs].flatMap(({ urls }) => [...urls]));
-    for (const [url, stream] of this.#streams) {
-      if (followed.has(url)) {
+    const followed = new Set([...this.#tabs].flatMap(({ streamKeys }) => [...streamKeys]));
+    for (const [key, stream] of this.#streams) {
+      if (followed.has(key)) {
         stream.update(nowMs);
       } else {
         stream.close();
-        this.#streams.delete(url);
+        this.#streams.delete(key);
       }
     }
   }

@@ -4,7 +4,7 @@ import { EventHub } from './event-hub.js';
 
 const SWEEP_MS = 10_000;
 
-const hub = new EventHub((url, options) => readEvents(new Http(url), options));
+const hub = new EventHub(({ url, token }, options) => readEvents(new Http(url, { token }), options));
 
 // A shared worker gets one port per tab. In a dedicated worker, the global scope acts as the port.
 if ('onconnect' in globalThis) addEventListener('connect', (event) => hub.attach((event as MessageEvent).ports[0]!));

@@ -9,16 +9,18 @@ interface StreamListener {
   event(event: FeedEvent, id: string): void;
   /** Called when the stream breaks or the node's keep-alives stop. The stream is reopened automatically. */
   lost(): void;
+  /** Called when the node wants another token. */
+  refused(): void;
 }
 
 type Port = Pick<Worker, 'postMessage' | 'addEventListener'>;
 
-const listeners = new Map<string, StreamListener>();
+const followed = new Map<string, { readonly token: string | undefined; readonly listener: StreamListener }>();
 let port: Promise<Port> | undefined;
 
-/** Follows the events of a node; one stream serves all tabs of this browser. */
-export function followStream(url: string, listener: StreamListener): void {
-  listeners.set(url, listener);
+/** Follows the events of a node; one stream serves all tabs of this browser that have the same token. */
+export function followStream(url: string, token: string | undefined, listener: StreamListener): void {
+  followed.set(url, { token, listener });
   if (port === undefined) {
     port = connect();
     document.addEventListener('visibilitychange', sendHeartbeat);
@@ -31,7 +33,7 @@ export function followStream(url: string, listener: StreamListener): void {
 }
 
 export function unfollowStream(url: string): void {
-  listeners.delete(url);
+  followed.delete(url);
   sendHeartbeat();
 }
 
@@ -40,7 +42,8 @@ function send(message: TabMessage): void {
 }
 
 function sendHeartbeat(): void {
-  send({ kind: 'here', urls: [...listeners.keys()], isVisible: !document.hidden });
+  const sources = [...followed].map(([url, { token }]) => ({ url, token }));
+  send({ kind: 'here', sources, isVisible: !document.hidden });
 }
 
 function repeatHeartbeat(): void {
@@ -54,7 +57,7 @@ async function connect(): Promise<Port> {
   const open = (await sharedPort()) ?? new Worker(new URL('./hub-worker.ts', import.meta.url), { type: 'module' });
   open.addEventListener('message', ({ data }: MessageEvent<HubMessage>) => {
     if (data.kind === 'ready') return;
-    const listener = listeners.get(data.url);
+    const listener = followed.get(data.url)?.listener;
     if (data.kind === 'event') listener?.event(data.event, data.id);
     else listener?.[data.kind]();
   });

@@ -2,16 +2,19 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { rich, t } from '../model/format.js';
 import { nodes } from '../model/network.js';
-import { tokenQuestion, type TokenQuestion } from '../model/write-token.js';
+import { tokenQuestion, type TokenQuestion } from '../model/tokens.js';
 
 export function TokenDialog(): JSX.Element | null {
   const question = tokenQuestion.value;
-  return question === undefined ? null : <Question {...question} />;
+  return question === undefined ? null : <Question key={question} {...question} />;
 }
 
-function Question({ origin, isWrong, answer }: TokenQuestion): JSX.Element {
+function Question({ origin, purpose, refusal: { token: refused, scope }, answer }: TokenQuestion): JSX.Element {
   const dialog = useRef<HTMLDialogElement>(null);
-  const name = nodes.value.find(({ url }) => url === origin)?.nodeId || origin;
+  const name = nodes.value.find(({ url }) => url === origin)?.nodeId || new URL(origin).host;
+  // The page has nothing to show unless it may read its own node.
+  const isRequired = purpose === 'read' && origin === location.origin;
+  const command = <code>minichain token add NAME --scope {scope ?? purpose}</code>;
   useLayoutEffect(() => dialog.current!.showModal(), []);
   const end = (token: string | undefined): void => {
     // Close the dialog before it is unmounted, so that the browser restores the previous focus.
@@ -24,13 +27,19 @@ function Question({ origin, isWrong, answer }: TokenQuestion): JSX.Element {
   };
   const cancel = (event: Event): void => {
     event.preventDefault();
-    end(undefined);
+    if (!isRequired) end(undefined);
+  };
+  // Browsers close a dialog on the second Escape, even if the page objects.
+  const onClose = (): void => {
+    if (tokenQuestion.peek()?.answer === answer) dialog.current?.showModal();
   };
   return (
-    <dialog ref={dialog} class="token" aria-labelledby="token-title" onCancel={cancel}>
+    <dialog ref={dialog} class="token" aria-labelledby="token-title" onCancel={cancel} onClose={onClose}>
       <form onSubmit={onSubmit}>
-        <h2 id="token-title">{t('ui.token.title', { name })}</h2>
-        <label for="token">{rich('ui.token.label', { setting: <code>http.write_token</code>, name })}</label>
+        <h2 id="token-title">
+          {scope === undefined ? t(`ui.token.title.${purpose}`, { name }) : t('ui.token.title.scope', { name, scope })}
+        </h2>
+        <label for="token">{rich('ui.token.label', { setting: <code>http.write_token</code>, command })}</label>
         <input
           id="token"
           type="password"
@@ -41,7 +50,7 @@ function Question({ origin, isWrong, answer }: TokenQuestion): JSX.Element {
           autoComplete="off"
           autoFocus
         />
-        {isWrong && (
+        {refused !== undefined && scope === undefined && (
           <p class="error" role="alert">
             {t('ui.token.wrong', { name })}
           </p>
@@ -51,9 +60,11 @@ function Question({ origin, isWrong, answer }: TokenQuestion): JSX.Element {
           <button type="submit" class="primary">
             {t('ui.send')}
           </button>
-          <button type="button" onClick={cancel}>
-            {t('ui.cancel')}
-          </button>
+          {!isRequired && (
+            <button type="button" onClick={cancel}>
+              {t('ui.cancel')}
+            </button>
+          )}
         </div>
       </form>
     </dialog>

@@ -4,9 +4,9 @@ import type { ClassView } from '../../../client/answers.js';
 import { guestLabel } from '../../../common/guest-label.js';
 import { minerName, type Guest } from '../../../page/model/classroom.js';
 import { rich, t } from '../../../page/model/format.js';
-import { HOME_URL } from '../../../page/model/network.js';
 import { lastMiners } from '../../../page/model/last-miners.js';
 import { NodeBadge, NodeName } from '../../../page/ui/node-badge.jsx';
+import { QrCode } from './qr-code.jsx';
 
 /** While guests are joining, the QR code replaces the block tree so that it can be scanned from the back row. */
 const isJoining = signal(true);
@@ -19,7 +19,7 @@ export function ClassBoard({ view }: { readonly view: ClassView }): JSX.Element 
   return (
     <section class={`board ${isJoining.value ? 'joining' : ''}`} aria-label={t('class.title')}>
       <figure>
-        <img src={`${HOME_URL}/class/qr.svg`} alt={t('class.qr')} />
+        <QrCode link={view.url} />
       </figure>
       {isJoining.value ? <Joining view={view} guests={guests} /> : <Results view={view} guests={guests} />}
     </section>

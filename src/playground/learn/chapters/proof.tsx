@@ -7,6 +7,7 @@ import { request, send } from '../../../page/model/rest.js';
 import type { Chapter, Play } from '../chapter.js';
 import { MessageField } from '../message-field.jsx';
 import { blockOf, isMinedEverywhere, liveNodes } from '../world.js';
+import { DownloadLink } from '../../../page/ui/download-link.jsx';
 
 export const proof: Chapter = {
   title: t('learn.proof.title'),
@@ -83,13 +84,13 @@ function play(): Play {
     ],
     more: () => (
       <p>
-        <a
+        <DownloadLink
           class="button"
           href={`${HOME_URL}/transactions/${id.value}/proof`}
           download={`proof-${id.value.slice(0, 12)}.json`}
         >
           {t('learn.proof.keep')}
-        </a>
+        </DownloadLink>
       </p>
     ),
   };
