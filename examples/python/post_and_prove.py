@@ -4,13 +4,14 @@
     python3 examples/python/post_and_prove.py "measured 4.2 bar" [confirmations]
     python3 examples/python/post_and_prove.py --check entry.proof.json
 
-Environment: MINICHAIN_URL (default http://localhost:8091), MINICHAIN_TOKEN (if the node has a write token),
+Environment: MINICHAIN_URL (default http://localhost:8091), MINICHAIN_TOKEN, MINICHAIN_CA,
 MINICHAIN_GENESIS (the genesis hash that a proof must start from; by default any genesis is accepted).
 """
 
 import hashlib
 import json
 import os
+import ssl
 import sys
 import time
 import urllib.error
@@ -18,6 +19,7 @@ import urllib.request
 
 URL = os.environ.get("MINICHAIN_URL", "http://localhost:8091").rstrip("/")
 TOKEN = os.environ.get("MINICHAIN_TOKEN")
+TLS = ssl.create_default_context(cafile=os.environ.get("MINICHAIN_CA") or None)
 # Bypass any HTTP proxy for nodes on this machine.
 os.environ["no_proxy"] = "localhost,127.0.0.1,::1," + os.environ.get("no_proxy", os.environ.get("NO_PROXY", ""))
 GENESIS = os.environ.get("MINICHAIN_GENESIS")
@@ -37,8 +39,8 @@ class InvalidProof(Exception):
 def call(path, body=None):
     """Sends a request, and retries while the node is busy or unreachable. The request must be safe to repeat."""
     headers = {"Content-Type": "application/json"}
-    if TOKEN:
-        headers["Authorization"] = "Bearer " + TOKEN
+    if "@" in URL:
+        raise SystemExit("MINICHAIN_URL must not contain a password: set MINICHAIN_TOKEN")
     data = None if body is None else json.dumps(body).encode()
     end = time.monotonic() + TIMEOUT_SECONDS
     pause = 0.1
@@ -46,7 +48,10 @@ def call(path, body=None):
         retry_after = 0.0
         try:
             request = urllib.request.Request(URL + path, data=data, headers=headers)
-            with urllib.request.urlopen(request, timeout=10) as response:
+            if TOKEN:
+                # An ordinary header would follow a redirect to another host.
+                request.add_unredirected_header("Authorization", "Bearer " + TOKEN.strip())
+            with urllib.request.urlopen(request, timeout=10, context=TLS) as response:
                 return json.load(response)
         except urllib.error.HTTPError as error:
             text = error.read().decode("utf-8", "replace")
@@ -56,6 +61,8 @@ def call(path, body=None):
             retry_after = float(seconds) if seconds.isdigit() else 0.0
             problem = text
         except OSError as error:
+            if isinstance(getattr(error, "reason", None), ssl.SSLCertVerificationError):
+                raise SystemExit("%s: check MINICHAIN_CA and the host name" % error.reason) from error
             problem = str(error)
         pause = min(pause * 2, 5)
         wait = max(pause, retry_after)

@@ -4,7 +4,7 @@
 #
 #   examples/shell/post-and-prove.sh "measured 4.2 bar" [confirmations]
 #
-# Environment: MINICHAIN_URL (default http://localhost:8091), MINICHAIN_TOKEN (if the node has a write token).
+# Environment: MINICHAIN_URL (default http://localhost:8091), MINICHAIN_TOKEN, MINICHAIN_CA.
 set -euo pipefail
 
 text=${1:-Hello from the shell}
@@ -13,6 +13,9 @@ url=${MINICHAIN_URL:-http://localhost:8091}
 url=${url%/}
 # Bypass any HTTP proxy for nodes on this machine.
 export no_proxy="localhost,127.0.0.1,::1,${no_proxy:-${NO_PROXY:-}}"
+curl=(curl -sS)
+[ -n "${MINICHAIN_TOKEN:-}" ] && curl+=(-H "Authorization: Bearer $MINICHAIN_TOKEN")
+[ -n "${MINICHAIN_CA:-}" ] && curl+=(--cacert "$MINICHAIN_CA")
 
 fail() {
   echo "$*" >&2
@@ -55,14 +58,12 @@ echo "entry $id"
 
 # The timestamp and salt fix the entry id, so curl can retry the request without creating a duplicate.
 body=$(jq -cn --arg data "$text" --arg salt "$salt" --argjson timestamp "$timestamp" '{$data, $timestamp, $salt}')
-token=()
-[ -n "${MINICHAIN_TOKEN:-}" ] && token=(-H "Authorization: Bearer $MINICHAIN_TOKEN")
-response=$(curl -sS --retry 8 --retry-all-errors ${token[@]+"${token[@]}"} -d "$body" "$url/blocks")
+response=$("${curl[@]}" --retry 8 --retry-all-errors -d "$body" "$url/blocks")
 # After retries, the output contains one response per attempt. Use the last.
 [ "$(jq -rs 'last.id' <<<"$response")" = "$id" ] || fail "not posted: $response"
 
 tries=240
-until [ "$(curl -fsS --retry 8 --retry-all-errors "$url/transactions/$id" | jq .confirmations)" -ge "$confirmations" ]; do
+until [ "$("${curl[@]}" -f --retry 8 --retry-all-errors "$url/transactions/$id" | jq .confirmations)" -ge "$confirmations" ]; do
   tries=$((tries - 1))
   if [ "$tries" -eq 230 ]; then
     echo "no confirmation yet: nodes may be idle until the next entry; \`minichain mine $confirmations\` mines blocks now" >&2
@@ -71,7 +72,7 @@ until [ "$(curl -fsS --retry 8 --retry-all-errors "$url/transactions/$id" | jq .
   sleep 0.5
 done
 
-proof=$(curl -fsS "$url/transactions/$id/proof?headers=block")
+proof=$("${curl[@]}" -f "$url/transactions/$id/proof?headers=block")
 position=$(jq .pos <<<"$proof")
 for sibling in $(jq -r '.merkle[]' <<<"$proof"); do
   sibling=$(reversed "$sibling")
@@ -83,4 +84,5 @@ header=$(jq -r '.headers[0]' <<<"$proof")
 [ "$hash" = "${header:72:64}" ] || fail 'not proven: the entry is not in the block'
 block=$(reversed "$(sha256d "$header")")
 echo "block $(jq .block_height <<<"$proof") $block"
-echo "proven: the text is in this block; check with a node that you trust that the block is in the chain: $url/blocks/$block"
+shown_url=$(sed -E 's#(^|//)[^/]*@#\1#' <<<"$url") # without a password
+echo "proven: the text is in this block; check with a node that you trust that the block is in the chain: $shown_url/blocks/$block"

@@ -2,6 +2,9 @@
 // It then saves the new checkpoint in that file.
 //
 //	go run monitor.go http://localhost:8091/log STATE-FILE ORIGIN QUORUM VERIFIER-KEY...
+//
+// Give a read token as the URL's password (https://:TOKEN@host:8091/log), and on Linux a private authority in
+// SSL_CERT_FILE.
 package main
 
 import (

@@ -6,15 +6,16 @@
 //   node audit-log.mts check                                    checks all receipts; also works offline
 //
 // Environment: MINICHAIN_URL (comma-separated nodes of one network; default http://localhost:8091), MINICHAIN_TOKEN,
-// PORT (default 8300), AUDIT_DIR (default audit-log), CONFIRMATIONS (default 6). If the nodes mine only when entries
-// are pending, an event gets its confirmations only as further events are posted.
+// MINICHAIN_CA, PORT (default 8300), AUDIT_DIR (default audit-log), CONFIRMATIONS (default 6). If the nodes mine only
+// when entries are pending, an event gets its confirmations only as further events are posted.
 import { mkdir, readFile, readdir, writeFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { MinichainClient, openOutbox, trustHeaders, verifyReceipt } from 'minichain/client';
 
 const { MINICHAIN_URL = 'http://localhost:8091', MINICHAIN_TOKEN: token, AUDIT_DIR = 'audit-log' } = process.env;
-const client = new MinichainClient(MINICHAIN_URL.split(','), { token });
+const ca = process.env['MINICHAIN_CA'] ? await readFile(process.env['MINICHAIN_CA']) : undefined;
+const client = new MinichainClient(MINICHAIN_URL.split(','), { token, ca });
 
 if (process.argv[2] === 'check') await check();
 else await serve();

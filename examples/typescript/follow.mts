@@ -3,12 +3,15 @@
 //
 //   node follow.mts [file]     saves its position in the file (default follow.position)
 //
-// Environment: MINICHAIN_URL (comma-separated nodes of one network; default http://localhost:8091).
+// Environment: MINICHAIN_URL (comma-separated nodes of one network; default http://localhost:8091), MINICHAIN_TOKEN,
+// MINICHAIN_CA.
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { MinichainClient } from 'minichain/client';
 
 const [file = 'follow.position'] = process.argv.slice(2);
-const client = new MinichainClient((process.env['MINICHAIN_URL'] ?? 'http://localhost:8091').split(','));
+const { MINICHAIN_URL: url = 'http://localhost:8091', MINICHAIN_TOKEN: token, MINICHAIN_CA } = process.env;
+const ca = MINICHAIN_CA ? readFileSync(MINICHAIN_CA) : undefined;
+const client = new MinichainClient(url.split(','), { token, ca });
 const stop = new AbortController();
 process.once('SIGINT', () => stop.abort());
 

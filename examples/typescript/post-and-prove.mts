@@ -2,15 +2,17 @@
 //
 //   node post-and-prove.mts "measured 4.2 bar" [confirmations]
 //
-// Environment: MINICHAIN_URL (comma-separated nodes of one network; default http://localhost:8091), MINICHAIN_TOKEN (if
-// the node has a write token).
+// Environment: MINICHAIN_URL (comma-separated nodes of one network; default http://localhost:8091), MINICHAIN_TOKEN,
+// MINICHAIN_CA.
+import { readFileSync } from 'node:fs';
 import { MinichainClient, MinichainError, describeProof, prepareEntry, verifyProof } from 'minichain/client';
 
 const [text = 'Hello from TypeScript', confirmations = '1'] = process.argv.slice(2);
-const { MINICHAIN_URL: url = 'http://localhost:8091', MINICHAIN_TOKEN: token } = process.env;
+const { MINICHAIN_URL: url = 'http://localhost:8091', MINICHAIN_TOKEN: token, MINICHAIN_CA } = process.env;
+const ca = MINICHAIN_CA ? readFileSync(MINICHAIN_CA) : undefined;
 
 try {
-  const client = new MinichainClient(url.split(','), { token });
+  const client = new MinichainClient(url.split(','), { token, ca });
 
   // The id is known before anything is sent. If you store the entry now, you can resend it after a crash.
   const entry = prepareEntry(text);

@@ -8,6 +8,7 @@ import { hashToBytes } from '../../src/consensus/codec.js';
 import { hash256 } from '../../src/consensus/hash.js';
 import { entriesOf, type NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses, useSharedProcesses } from '../support/node-processes.js';
+import { startPrivateNode, TOKENS } from '../support/private-node.js';
 import { needOf } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
@@ -343,5 +344,17 @@ describe.skipIf(hook.isMissing)(`the git hook${hook.note}`, () => {
     expect(log()).toContain(hash);
     const { entries } = await late.get<{ entries: Entry[] }>('/mempool');
     expect(entries.map(({ data }) => data)).toEqual([`git commit ${hash}`]);
+  });
+});
+
+describe.each([
+  ['TypeScript', TYPESCRIPT, needOf()],
+  ['Python', PYTHON, needOf('python3')],
+  ['shell', SHELL, needOf('curl', 'jq')],
+])('the %s example', (_, command, need) => {
+  it.skipIf(need.isMissing)(`works over HTTPS when reads need a token${need.note}`, async () => {
+    const { url, files } = await startPrivateNode(processes);
+    const env = { MINICHAIN_URL: url, MINICHAIN_CA: files.ca, MINICHAIN_TOKEN: TOKENS.write };
+    expect(await run(command, env)).toMatchObject({ code: 0 });
   });
 });
