@@ -44,8 +44,21 @@ EXPOSE 8091 9091
 USER 1000:1000
 # The check prints the response, so that `docker inspect` shows why a node is not ready. It avoids `fetch`, which blocks
 # some ports, and it must bypass any proxy set in the environment.
-HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 CMD ["node", "-e", \
-  "require('node:http').get({ host: '127.0.0.1', port: process.env.MINICHAIN_NODE_HTTP_PORT || 8091, path: '/health/ready', agent: false }, (r) => { process.exitCode = r.statusCode === 200 ? 0 : 1; r.pipe(process.stdout); }).on('error', (e) => { console.log(String(e)); process.exitCode = 1; })"]
+# It falls back to HTTPS, which a configuration file may have turned on. It does not verify the certificate, which need
+# not list the loopback address: the request stays in the container and carries no token.
+HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 CMD ["node", "-e", "\
+  const { MINICHAIN_NODE_HTTP_PORT: port, MINICHAIN_HTTP_TLS_CERT: cert } = process.env; \
+  const request = { host: '127.0.0.1', port: port || 8091, path: '/health/ready', agent: false, rejectUnauthorized: false }; \
+  const check = (scheme) => require('node:' + scheme).get(request, (response) => { \
+    if (scheme === 'http' && response.statusCode === 400) { response.resume(); return check('https'); } \
+    process.exitCode = response.statusCode === 200 ? 0 : 1; \
+    response.pipe(process.stdout); \
+  }).on('error', (error) => { \
+    if (scheme === 'http' && error.code === 'ECONNRESET') return check('https'); \
+    console.log(String(error)); \
+    process.exitCode = 1; \
+  }); \
+  check(cert ? 'https' : 'http');"]
 ENTRYPOINT ["tini", "--", "minichain"]
 CMD ["start"]
 

@@ -3,6 +3,7 @@
 #   docker compose --profile more up -d --scale node=3     three more nodes, which find the others by DNS
 #   deploy/compose.members.yml makes the nodes members, whose votes make blocks final
 #   deploy/compose.tls.yml adds mTLS and a write token
+#   deploy/compose.https.yml adds HTTPS and tokens for reading
 x-node: &node
   image: ${MINICHAIN_IMAGE:-minichain:local}
   pull_policy: ${IMAGE_PULL_POLICY:-never} # set in .env

@@ -107,3 +107,8 @@ describe('deploy/compose.members.yml', () => {
     }
   });
 });
+
+it("Prometheus's configuration for HTTPS includes everything in the plain one", () => {
+  const read = (name: string): object => parse(readFileSync(`deploy/prometheus/${name}.yml`, 'utf8')) as object;
+  expect(read('prometheus.https')).toMatchObject(read('prometheus'));
+});

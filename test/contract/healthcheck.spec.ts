@@ -2,7 +2,10 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { afterEach, expect, it } from 'vitest';
+import { useNodeProcesses } from '../support/node-processes.js';
+import { startPrivateNode } from '../support/private-node.js';
 
+const processes = useNodeProcesses();
 let server: Server | undefined;
 afterEach(() => void server?.close());
 
@@ -50,4 +53,11 @@ it.each([
 it('HEALTHCHECK reports the error if nothing is listening', async () => {
   const { code, out } = await check({ MINICHAIN_NODE_HTTP_PORT: '1' });
   expect([code, out]).toEqual([1, expect.stringContaining('ECONNREFUSED')]);
+});
+
+it('HEALTHCHECK works with HTTPS and read tokens, whether a variable or a file turns HTTPS on', async () => {
+  const { url, files } = await startPrivateNode(processes);
+  const env = { MINICHAIN_NODE_HTTP_PORT: new URL(url).port };
+  expect(await check(env)).toMatchObject({ code: 0 });
+  expect(await check({ ...env, MINICHAIN_HTTP_TLS_CERT: files.cert })).toMatchObject({ code: 0 });
 });

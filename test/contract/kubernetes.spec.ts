@@ -287,6 +287,25 @@ describe.skipIf(kubectl.isMissing)(`the monitoring component${kubectl.note}`, ()
   });
 });
 
+describe.skipIf(kubectl.isMissing)(`the https overlay${kubectl.note}`, () => {
+  const variant = new Variant('overlays/https');
+
+  it('makes the node, its probes and Prometheus agree on HTTPS and the read token', () => {
+    const config = parseConfig({ env: variant.environment('minichain-0'), needsTls: false });
+    expect(config.http.requireReadToken).toBe(true);
+    const probe = { httpGet: { scheme: 'HTTPS', port: 'http' } };
+    expect(variant.container).toMatchObject({ startupProbe: probe, livenessProbe: probe, readinessProbe: probe });
+    expect(variant.only('ServiceMonitor').endpoints).toMatchObject([
+      {
+        path: '/metrics',
+        scheme: 'https',
+        tlsConfig: { ca: { secret: { name: 'minichain-https' } } },
+        authorization: { credentials: { name: 'minichain-tokens' } },
+      },
+    ]);
+  });
+});
+
 describe.skipIf(kubectl.isMissing)(`the members overlay${kubectl.note}`, () => {
   const variant = new Variant('overlays/members');
 

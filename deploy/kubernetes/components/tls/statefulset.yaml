@@ -14,8 +14,8 @@ spec:
               value: /tls/node.crt
             - name: MINICHAIN_NETWORK_TLS_KEY
               value: /tls/node.key
-          # Each pod mounts only its own key. subPath mounts do not receive updates of the secret, which is harmless
-          # because a node reads its certificate only at startup.
+          # Each pod mounts only its own key. subPath mounts do not receive updates of the secret, so a renewed
+          # certificate needs a restart of the pod.
           volumeMounts:
             - name: tls
               mountPath: /tls/ca.crt
