@@ -5,10 +5,20 @@ import * as x509 from '@peculiar/x509';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 const { digitalSignature, keyCertSign, cRLSign } = x509.KeyUsageFlags;
+const { serverAuth, clientAuth } = x509.ExtendedKeyUsage;
+/** The common name of HTTPS certificates. It is not a valid node id, so their holders cannot pose as peers. */
+export const HTTPS_NAME = 'minichain REST';
+const LOOPBACK = ['localhost', '127.0.0.1', '::1'];
 /**
  * Matches the DNS names that are valid in a certificate. Some node ids do not match, such as those with underscores.
  */
 const DNS_NAME = /^(?!\d+$)[A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63})*$/;
+
+interface Subject {
+  readonly commonName: string;
+  readonly hosts: readonly string[];
+  readonly usages: readonly x509.ExtendedKeyUsage[];
+}
 
 export interface Validity {
   readonly notBefore: Date;
@@ -41,18 +51,38 @@ export async function createAuthority(name: string, validity: Validity): Promise
  * Issues a node certificate for both client and server use. The common name is the node id, which other nodes check.
  * `hosts` lists DNS names and IP addresses. Clients that are not nodes compare these with the host that they dialled.
  */
-export async function issueNodeCertificate(
+export function issueNodeCertificate(
   authority: Issued,
   nodeId: string,
   hosts: readonly string[],
   validity: Validity,
 ): Promise<Issued> {
+  const names = [...(DNS_NAME.test(nodeId) ? [nodeId] : []), ...hosts];
+  return issue(authority, { commonName: nodeId, hosts: names, usages: [serverAuth, clientAuth] }, validity);
+}
+
+/** Issues a certificate for REST. It also covers loopback, where health checks and local commands connect. */
+export function issueHttpsCertificate(
+  authority: Issued,
+  hosts: readonly string[],
+  validity: Validity,
+): Promise<Issued> {
+  return issue(authority, { commonName: HTTPS_NAME, hosts: [...hosts, ...LOOPBACK], usages: [serverAuth] }, validity);
+}
+
+/** Returns the DNS names and IP addresses in a PEM certificate. */
+export function hostsOf(cert: string): string[] {
+  const names = new x509.X509Certificate(cert).getExtension(x509.SubjectAlternativeNameExtension)?.names.items ?? [];
+  return names.filter(({ type }) => type === 'dns' || type === 'ip').map(({ value }) => value);
+}
+
+async function issue(authority: Issued, { commonName, hosts, usages }: Subject, validity: Validity): Promise<Issued> {
   const issuer = new x509.X509Certificate(authority.cert);
   const signingKey = await importKey(authority.key);
   const keys = await createKeys();
-  const names = [...new Set([...(DNS_NAME.test(nodeId) ? [nodeId] : []), ...hosts])];
+  const names = [...new Set(hosts)];
   const certificate = await x509.X509CertificateGenerator.create({
-    subject: [{ CN: [nodeId] }],
+    subject: [{ CN: [commonName] }],
     issuer: issuer.subjectName,
     ...validity,
     publicKey: keys.publicKey,
@@ -61,7 +91,7 @@ export async function issueNodeCertificate(
     extensions: [
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(digitalSignature, true),
-      new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
+      new x509.ExtendedKeyUsageExtension([...usages]),
       await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
       await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
       ...(names.length === 0
