@@ -17,6 +17,7 @@ import { QuotasService } from './api/tokens/quotas.service.js';
 import { TokensModule } from './api/tokens/tokens.module.js';
 import { Lifecycle, type Service } from './base/common/lifecycle.js';
 import { StorageWatch } from './base/storage/storage-watch.js';
+import { CertificateWatch } from './base/tls/certificate-watch.js';
 import { ChainService } from './core/chain/chain.service.js';
 import { CoreModule } from './core/core.module.js';
 import { MempoolService } from './core/mempool/mempool.service.js';
@@ -34,6 +35,7 @@ import { WitnessService } from './work-proofs/witness/witness.service.js';
 /** The services start from top to bottom, before any port opens. They stop from bottom to top. */
 const SERVICES: readonly Type<Service>[] = [
   StorageWatch,
+  CertificateWatch,
   ChainService,
   MempoolService,
   HistoryIndex,
@@ -64,7 +66,7 @@ const SERVICES: readonly Type<Service>[] = [
     TokensModule,
     CountersModule,
   ],
-  providers: [RestServer, ...restEnhancers, rpcServerProvider, NodeServers],
+  providers: [CertificateWatch, RestServer, ...restEnhancers, rpcServerProvider, NodeServers],
 })
 export class AppModule {
   static with(environment: DynamicModule, additions: readonly Addition[]): DynamicModule {

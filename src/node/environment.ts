@@ -24,6 +24,7 @@ import {
 import { Warnings } from './base/common/warnings.js';
 import { paramsOf } from './base/config/consensus-params.js';
 import type { NodeConfig } from './base/config/node-config.js';
+import { NodeTls } from './base/tls/live-tls.js';
 import { waitingRequestsOf } from './api/http/descriptors.js';
 import { HTTP_SERVER, createHttpServer } from './api/http/http.js';
 import { TREE_SIZES, type TreeSizes } from './core/chain/tree/tree-sizes.js';
@@ -72,7 +73,8 @@ export async function createEnvironment(settings: NodeConfig, overrides: NodeOve
     ? { logger: overrides.logger, output: overrides.logOutput ?? { linesDropped: 0 } }
     : createLogger(config.node);
   const logger = log.logger.child({ node: config.node.nodeId });
-  const http = createHttpServer(config, clock);
+  const tls = new NodeTls(config);
+  const http = createHttpServer(config, clock, tls);
   const additions = (await overrides.additions?.(config)) ?? [];
   const providers: Provider[] = [
     { provide: NODE_CONFIG, useValue: config },
@@ -86,6 +88,7 @@ export async function createEnvironment(settings: NodeConfig, overrides: NodeOve
     { provide: TREE_SIZES_KEY, useValue: overrides.treeSizes ?? TREE_SIZES },
     { provide: MAX_WAITING_REQUESTS, useValue: waitingRequestsOf(config) },
     { provide: TRANSPORT_OPTIONS, useValue: { dialer, hasServer } satisfies TransportOptions },
+    { provide: NodeTls, useValue: tls },
     { provide: HTTP_SERVER, useValue: http },
     { provide: ADDITIONS, useValue: additions },
     Faults,

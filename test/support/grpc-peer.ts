@@ -4,9 +4,11 @@ import { linkHeader } from '../../src/consensus/block-tree.js';
 import type { TlsSection } from '../../src/node/base/config/node-config.js';
 import type { ConsensusParams } from '../../src/consensus/params.js';
 import { GrpcDialer } from '../../src/node/core/peers/link/grpc-dialer.js';
+import { PeerTrust } from '../../src/node/core/peers/link/peer-trust.js';
 import type { BodyOf } from '../../src/node/core/peers/link/messages.js';
 import { Handshake } from '../../src/node/core/peers/link/handshake.js';
 import { Session, type HandlerTable } from '../../src/node/core/peers/link/session.js';
+import { silentLog } from './chain-builders.js';
 import { identityOf } from './test-identity.js';
 import { waitFor } from './wait.js';
 
@@ -67,6 +69,6 @@ export async function connectGrpcPeer(
   return { session, hello: theirs, closedBecause: () => closed };
 }
 
-function dialerFor(files: TlsSection | undefined): GrpcDialer {
-  return new GrpcDialer(files);
+export function dialerFor(files: TlsSection | undefined): GrpcDialer {
+  return new GrpcDialer(files && new PeerTrust({ current: files, onChange: () => {} }, silentLog));
 }

@@ -10,6 +10,7 @@ import { TcpSockets } from '../../base/common/tcp-sockets.js';
 import { clientOf } from '../../base/config/client-address.js';
 import type { TlsIdentity } from '../../base/config/node-config.js';
 import { pemOfKey } from '../../base/config/x509.js';
+import type { LiveTls } from '../../base/tls/live-tls.js';
 import { PROBLEM_MEDIA_TYPE, createProblem, type Problem } from './problem.js';
 
 const SERVER_OPTIONS = {
@@ -46,7 +47,7 @@ interface Exchange {
 export class HttpConnections {
   readonly open: OpenConnections;
   readonly #host: string;
-  readonly #tls: TlsIdentity | undefined;
+  readonly #tls: LiveTls<TlsIdentity> | undefined;
   readonly #tcpSockets = new TcpSockets();
   /** The latest exchange on each TCP socket. */
   readonly #exchanges = new WeakMap<Socket, Exchange>();
@@ -56,7 +57,7 @@ export class HttpConnections {
    * @param host the host on which the server will listen.
    * @param tls the certificate for HTTPS, or undefined for plain HTTP.
    */
-  constructor(host: string, limits: ConnectionLimits, tls?: TlsIdentity) {
+  constructor(host: string, limits: ConnectionLimits, tls?: LiveTls<TlsIdentity>) {
     this.#host = host;
     this.#tls = tls;
     this.open = new OpenConnections({
@@ -94,8 +95,9 @@ export class HttpConnections {
     this.open.closeIdle();
   }
 
-  #createHttpsServer(tls: TlsIdentity): Server {
-    const server = createHttpsServer({ ...SERVER_OPTIONS, handshakeTimeout: HANDSHAKE_MS, ...contextOf(tls) });
+  #createHttpsServer(tls: LiveTls<TlsIdentity>): Server {
+    const server = createHttpsServer({ ...SERVER_OPTIONS, handshakeTimeout: HANDSHAKE_MS, ...contextOf(tls.current) });
+    tls.onChange(() => server.setSecureContext(contextOf(tls.current)));
     server.on('connection', (socket: Socket) => this.#tcpSockets.add(socket));
     // Node passes a failed handshake on to the handler of malformed requests, which would try to send a response.
     server.prependListener('tlsClientError', (_error, socket) => socket.destroy());

@@ -4,6 +4,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify';
 import type { Clock } from '../../base/common/clock.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
+import type { NodeTls } from '../../base/tls/live-tls.js';
 import type { SlotReadings } from '../ops/ops.metrics.js';
 import { connectionsOf } from './descriptors.js';
 import { HttpConnections, answerAndClose } from './http-connections.js';
@@ -29,11 +30,11 @@ export interface HttpServer {
 export const HTTP_SERVER = Symbol('HttpServer');
 
 /** Creates the HTTP server with the hooks that must run before all others. RestServer adds the remaining hooks. */
-export function createHttpServer(config: NodeConfig, clock: Clock): HttpServer {
+export function createHttpServer(config: NodeConfig, clock: Clock, tls: NodeTls): HttpServer {
   const { bodyLimitBytes, maxConnectionsPerAddress } = config.http;
   tolerateUnlistableInterfaces();
   const limits = { total: connectionsOf(config), perAddress: maxConnectionsPerAddress };
-  const connections = new HttpConnections(config.node.httpHost, limits, config.http.tls);
+  const connections = new HttpConnections(config.node.httpHost, limits, tls.rest);
   const adapter = new FastifyAdapter({
     bodyLimit: bodyLimitBytes,
     serverFactory: connections.serverFactory,

@@ -1,21 +1,24 @@
 import { statSync } from 'node:fs';
 
 /**
- * Detects changes to a file by polling. Editors and Kubernetes do not modify a file in place: they replace the file or
+ * Detects changes to files by polling. Editors and Kubernetes do not modify a file in place: they replace the file or
  * a symbolic link to it. A file system watcher on the original file would therefore miss the change.
  */
 export class FileWatch {
+  readonly #paths: readonly string[];
   #readStamp: string | undefined;
   #lastStamp: string | undefined;
 
-  constructor(private readonly path: string) {}
+  constructor(...paths: readonly string[]) {
+    this.#paths = paths;
+  }
 
   /**
-   * Returns true once per change, but only when two consecutive calls find the file in the same state. A file that is
+   * Returns true once per change, but only when two consecutive calls find the files in the same state. A file that is
    * still changing may be half written.
    */
   hasChanged(): boolean {
-    const stamp = this.#stamp();
+    const stamp = this.#paths.map((path) => this.#stamp(path)).join(' ');
     const isStable = stamp === this.#lastStamp;
     this.#lastStamp = stamp;
     if (!isStable || stamp === this.#readStamp) return false;
@@ -23,9 +26,9 @@ export class FileWatch {
     return true;
   }
 
-  #stamp(): string {
+  #stamp(path: string): string {
     try {
-      const { ino, size, mtimeNs, ctimeNs } = statSync(this.path, { bigint: true });
+      const { ino, size, mtimeNs, ctimeNs } = statSync(path, { bigint: true });
       return [ino, size, mtimeNs, ctimeNs].join();
     } catch (error) {
       return String((error as NodeJS.ErrnoException).code);

@@ -1,10 +1,10 @@
 import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import { isContent } from './key-files.js';
 import type { TlsIdentity, TlsPaths, TlsSection } from './node-config.js';
 import { whyUnreadable } from './wording.js';
-import { isIssuedBy, parseCertificates, pemOfKey, subjectName } from './x509.js';
+import { hasDamagedCertificate, isIssuedBy, parseCertificates, pemOfKey, subjectName } from './x509.js';
 
 type TlsKey = keyof TlsPaths;
 
@@ -13,6 +13,8 @@ export interface TlsSource {
   readonly paths: TlsPaths;
   /** Returns where a setting was given, for use in error messages, or undefined if it was not given. */
   readonly origin: (key: TlsKey) => string | undefined;
+  /** Whether a running node reads the files again. Another program may then be writing them. */
+  readonly isReload?: boolean;
 }
 
 /**
@@ -79,7 +81,7 @@ function readIdentity(
 }
 
 function readFile<T>(
-  { paths, origin }: TlsSource,
+  { paths, origin, isReload }: TlsSource,
   key: TlsKey,
   parse: (pem: string) => T,
   problems: string[],
@@ -88,7 +90,7 @@ function readFile<T>(
   if (path === undefined) return undefined;
   if (isContent(path, origin(key), problems)) return undefined;
   try {
-    return parse(readFileSync(path, 'utf8'));
+    return parse(isReload ? reread(path) : readFileSync(path, 'utf8'));
   } catch (error) {
     const reason = error instanceof UnusableFileError ? error.message : whyUnreadable(error);
     problems.push(`${origin(key)}: ${JSON.stringify(path)} ${reason}`);
@@ -97,6 +99,15 @@ function readFile<T>(
 }
 
 class UnusableFileError extends Error {}
+
+function reread(path: string): string {
+  // Reading a pipe a second time would block the node.
+  if (!statSync(path).isFile()) throw new UnusableFileError('is not a regular file');
+  const pem = readFileSync(path, 'utf8');
+  // In a list of authorities, skipping a damaged certificate would disconnect a company.
+  if (hasDamagedCertificate(pem)) throw new UnusableFileError('contains an incomplete certificate');
+  return pem;
+}
 
 function readCertificates(pem: string): X509Certificate[] {
   let certificates: X509Certificate[];

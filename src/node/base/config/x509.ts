@@ -10,6 +10,11 @@ export function parseCertificates(pem: string): X509Certificate[] {
   return (pem.match(CERTIFICATE) ?? []).map((block) => new X509Certificate(block));
 }
 
+/** Reports whether a PEM text contains a part of a certificate that parseCertificates() would ignore. */
+export function hasDamagedCertificate(pem: string): boolean {
+  return /(BEGIN|END) CERTIFICATE-/.test(pem.replace(CERTIFICATE, ''));
+}
+
 export function pemOfKey(key: KeyObject): Buffer {
   return Buffer.from(key.export({ type: 'pkcs8', format: 'pem' }));
 }
@@ -25,7 +30,9 @@ export function subjectName(certificate: X509Certificate): string | undefined {
  * other certificates in `chain`.
  */
 export function isIssuedBy(chain: readonly X509Certificate[], authorities: readonly X509Certificate[]): boolean {
-  let current = chain[0]!;
+  const [own] = chain;
+  if (own === undefined) return false;
+  let current = own;
   const intermediates = new Set(chain.slice(1).filter(({ ca }) => ca));
   const issues = (issuer: X509Certificate): boolean => current.checkIssued(issuer) && current.verify(issuer.publicKey);
   for (;;) {

@@ -3,7 +3,7 @@ import { ChainModule } from '../chain/chain.module.js';
 import { MempoolModule } from '../mempool/mempool.module.js';
 import { GrpcServerController } from './link/grpc-server.controller.js';
 import { PeerServer } from './link/peer-server.js';
-import { dialerProvider, peerTlsProvider, privateApisProvider } from './link/transport.js';
+import { dialerProvider, peerTrustProvider, privateApisProvider } from './link/transport.js';
 import { PeersController } from './peers.controller.js';
 import { PeersMetrics } from './peers.metrics.js';
 import { PeersService } from './peers.service.js';
@@ -12,7 +12,7 @@ import { PeersService } from './peers.service.js';
 @Module({
   imports: [ChainModule, MempoolModule],
   controllers: [GrpcServerController, PeersController],
-  providers: [PeersService, PeersMetrics, PeerServer, peerTlsProvider, privateApisProvider, dialerProvider],
+  providers: [PeersService, PeersMetrics, PeerServer, peerTrustProvider, privateApisProvider, dialerProvider],
   exports: [PeersService, PeerServer],
 })
 export class PeersModule {}

@@ -1,9 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import type { PeerCertificate } from 'node:tls';
+import type { DetailedPeerCertificate, PeerCertificate } from 'node:tls';
 import { isNodeId } from '../../../base/config/node-id.js';
-
-const EXPIRY_NOTICE_DAYS = 30;
-const DAY_MS = 86_400_000;
 
 /**
  * Returns the node id in a verified certificate, which is the common name of its subject. Returns undefined if the
@@ -15,13 +12,14 @@ export function certifiedNodeId(certificate: PeerCertificate | undefined): strin
   return typeof name === 'string' && isNodeId(name) ? name : undefined;
 }
 
-/** Returns a warning if the certificate has expired, expires soon or is not valid yet. */
-export function expiryWarning(pem: string, nowMs: number): string | undefined {
-  const { validFromDate, validToDate } = new X509Certificate(pem);
-  const date = validToDate.toISOString().slice(0, 10);
-  if (nowMs > validToDate.getTime()) return `our certificate expired on ${date}: other nodes refuse us`;
-  if (nowMs < validFromDate.getTime())
-    return 'our certificate is not valid yet by this clock: other nodes may refuse us';
-  const days = Math.floor((validToDate.getTime() - nowMs) / DAY_MS);
-  return days < EXPIRY_NOTICE_DAYS ? `our certificate expires on ${date}, in ${days} days` : undefined;
+/** Returns a peer's certificate, followed by its issuers. */
+export function chainOf(certificate: Partial<DetailedPeerCertificate>): X509Certificate[] {
+  const chain = new Set<Buffer>();
+  let next: Partial<DetailedPeerCertificate> | undefined = certificate;
+  // A root certificate is its own issuer.
+  while (next?.raw !== undefined && !chain.has(next.raw)) {
+    chain.add(next.raw);
+    next = next.issuerCertificate;
+  }
+  return Array.from(chain, (raw) => new X509Certificate(raw));
 }

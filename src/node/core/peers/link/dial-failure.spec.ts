@@ -4,9 +4,9 @@ import { createServer, type AddressInfo, type Server } from 'node:net';
 import { Server as GrpcServer, ServerCredentials } from '@grpc/grpc-js';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { TestAuthority, validFor } from '../../../../../test/support/certs.js';
+import { dialerFor } from '../../../../../test/support/grpc-peer.js';
 import type { TlsSection } from '../../../base/config/node-config.js';
 import { isForOperators } from './dial-failure.js';
-import { GrpcDialer } from './grpc-dialer.js';
 import { serverCredentials } from '../../../../../test/support/server-credentials.js';
 
 async function listen(server: Server): Promise<number> {
@@ -26,7 +26,7 @@ async function listenGrpc(credentials: ServerCredentials): Promise<number> {
 /** Dials the address and resolves with the reason for the failure. */
 function reasonOf(address: string, tls?: TlsSection): Promise<string> {
   return new Promise((resolve) => {
-    const channel = new GrpcDialer(tls).dial(address);
+    const channel = dialerFor(tls).dial(address);
     channel.open({ message: () => {}, drained: () => {}, closed: resolve });
     channel.send(Buffer.alloc(1));
   });

@@ -32,6 +32,11 @@ export class DialledSockets {
     return this.#all.some(({ bytesRead }) => bytesRead > 0);
   }
 
+  /** The open sockets. There are several only while grpc-js tries the addresses of a host name. */
+  get open(): readonly Socket[] {
+    return this.#all.filter(({ destroyed }) => !destroyed);
+  }
+
   /** Runs `dial` and tracks every socket that it opens, now or asynchronously. */
   collect<T>(dial: () => T): T {
     return current.run(this, dial);

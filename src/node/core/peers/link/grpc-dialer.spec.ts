@@ -2,6 +2,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, it, onTestFinished } from 'vitest';
 import { TestAuthority } from '../../../../../test/support/certs.js';
+import { dialerFor } from '../../../../../test/support/grpc-peer.js';
 import { openSilentPort } from '../../../../../test/support/silent-address.js';
 import { waitFor } from '../../../../../test/support/wait.js';
 import type { TlsSection } from '../../../base/config/node-config.js';
@@ -40,7 +41,7 @@ describe('An abandoned dial leaves no connection open', () => {
   ])('%s', async (_where, listen, tlsOf) => {
     const port = await listen();
     sockets = [];
-    const dialer = new GrpcDialer(await tlsOf?.());
+    const dialer = dialerFor(await tlsOf?.());
     const reasons: string[] = [];
     const channel = dialer.dial(`127.0.0.1:${port}`);
     channel.open({ message: () => {}, drained: () => {}, closed: (reason) => reasons.push(reason) });

@@ -1,12 +1,12 @@
 import { lookup } from 'node:dns/promises';
-import { credentials, type ChannelCredentials, type ClientDuplexStream } from '@grpc/grpc-js';
-import type { TlsSection } from '../../../base/config/node-config.js';
+import { credentials, type ClientDuplexStream } from '@grpc/grpc-js';
 import type { Channel, Dialer } from './channel.js';
 import { explainDialFailure } from './dial-failure.js';
 import { DialledChannel } from './dialled-channel.js';
 import { DialledSockets } from './dialled-sockets.js';
 import { PeerClient } from './grpc-definition.js';
 import { TLS_TARGET_NAME, clientCredentials } from './grpc-tls.js';
+import type { PeerTrust } from './peer-trust.js';
 import { PrivateApis } from './private-apis.js';
 import { LIMITS } from './wire.js';
 
@@ -23,27 +23,24 @@ export const GRPC_OPTIONS = {
 
 /** Opens outbound gRPC channels. Each dial has its own client, and therefore its own TCP connection. */
 export class GrpcDialer implements Dialer {
-  readonly #credentials: ChannelCredentials;
-
-  /** @param tls our certificate, or undefined for unencrypted connections. */
+  /** @param trust our certificate and authorities, or undefined for unencrypted connections. */
   constructor(
-    private readonly tls?: TlsSection,
+    private readonly trust?: PeerTrust,
     private readonly privateApis = new PrivateApis(),
-  ) {
-    this.#credentials = tls === undefined ? credentials.createInsecure() : clientCredentials(tls);
-  }
+  ) {}
 
   dial(address: string): Channel {
+    const sockets = new DialledSockets();
+    const security = this.trust === undefined ? credentials.createInsecure() : clientCredentials(this.trust, sockets);
     // Give this client its own subchannel pool. The pool that grpc-js shares between clients would reuse the back-off
     // and the stale DNS result of an earlier dial.
-    const client = new PeerClient(address, this.#credentials, {
+    const client = new PeerClient(address, security, {
       ...GRPC_OPTIONS,
       'grpc.use_local_subchannel_pool': 1,
       // grpc-js would otherwise tunnel through the environment's http_proxy, which is meant for web traffic.
       'grpc.enable_http_proxy': 0,
-      ...(this.tls === undefined ? {} : { 'grpc.ssl_target_name_override': TLS_TARGET_NAME }),
+      ...(this.trust === undefined ? {} : { 'grpc.ssl_target_name_override': TLS_TARGET_NAME }),
     });
-    const sockets = new DialledSockets();
     const stream = sockets.collect(() =>
       (client as unknown as { connect(): ClientDuplexStream<Uint8Array, Uint8Array> }).connect(),
     );
@@ -52,7 +49,7 @@ export class GrpcDialer implements Dialer {
       sockets,
       privateApis: this.privateApis,
       closeClient: () => client.close(),
-      explain: (details) => explainDialFailure(address, details, this.tls !== undefined),
+      explain: (details) => explainDialFailure(address, details, this.trust !== undefined),
     });
   }
 

@@ -1,8 +1,12 @@
+import { constants } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { createServer, type TLSSocket } from 'node:tls';
+import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { unmapAddress } from '../../../base/config/address.js';
 import type { TlsSection } from '../../../base/config/node-config.js';
+import { pemOfKey } from '../../../base/config/x509.js';
+import type { DialledSockets } from './dialled-sockets.js';
+import type { PeerTrust } from './peer-trust.js';
 import type { PrivateApis } from './private-apis.js';
 import { tlsReason, type TlsRefusals } from './tls-refusals.js';
 
@@ -16,12 +20,22 @@ export const TLS_TARGET_NAME = 'minichain.invalid';
  * is not checked, because node addresses change. Instead, the session compares the node id in the certificate with the
  * Hello (see certificateMismatch).
  */
-export function clientCredentials({ ca, cert, key }: TlsSection): ChannelCredentials {
-  return credentials.createSsl(Buffer.from(ca), pemOf(key), Buffer.from(cert), {
-    checkServerIdentity: () => undefined,
+export function clientCredentials(trust: PeerTrust, sockets: DialledSockets): ChannelCredentials {
+  const { ca, cert, key } = trust.tls.current;
+  const { authorities } = trust;
+  return credentials.createSsl(Buffer.from(ca), pemOfKey(key), Buffer.from(cert), {
+    checkServerIdentity: (_name, certificate) =>
+      sockets.open.every((socket) => trust.admit(socket, certificate, authorities))
+        ? undefined
+        : new Error('unknown ca'),
     // Set this explicitly, so that NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment has no effect.
     rejectUnauthorized: true,
   });
+}
+
+interface AcceptorDeps {
+  readonly refusals: TlsRefusals;
+  readonly privateApis: PrivateApis;
 }
 
 /**
@@ -29,36 +43,44 @@ export function clientCredentials({ ca, cert, key }: TlsSection): ChannelCredent
  * certificate from the network's authority are passed to `accept`. Failed handshakes are reported to `refusals`.
  */
 export function createTlsAcceptor(
-  { ca, cert, key }: TlsSection,
-  { refusals, privateApis }: { readonly refusals: TlsRefusals; readonly privateApis: PrivateApis },
+  trust: PeerTrust,
+  deps: AcceptorDeps,
   accept: (socket: TLSSocket) => void,
 ): (socket: Socket) => void {
-  const server = createServer({
-    ca,
-    cert,
-    key: pemOf(key),
-    requestCert: true,
-    rejectUnauthorized: true,
-    ALPNProtocols: ['h2'],
-    // grpc-js applies this environment variable to outbound connections. Apply it to inbound connections too.
-    ciphers: process.env['GRPC_SSL_CIPHER_SUITES'],
-  });
-  server.on('secureConnection', (socket) => {
-    // An 'error' without a listener would crash the process. The socket closes after an error anyway.
-    socket.on('error', () => {});
-    accept(socket);
-  });
-  server.on('tlsClientError', (error, socket) => {
-    reportFailure(refusals, error, socket, privateApis.tcpSocketOf(socket));
-    // Node does not close the socket after a handshake timeout.
-    socket.destroy();
-  });
+  // Each set of files gets its own server, so that a handshake in progress knows which authorities it began with.
+  let server = createTlsServer(trust, deps, accept);
+  trust.tls.onChange(() => (server = createTlsServer(trust, deps, accept)));
   return (socket) => {
     // Read the address now, for the log. Node remembers the address of a closed socket only if it was read while the
     // socket was open.
     void socket.remoteAddress;
     server.emit('connection', socket);
   };
+}
+
+function createTlsServer(
+  trust: PeerTrust,
+  { refusals, privateApis }: AcceptorDeps,
+  accept: (socket: TLSSocket) => void,
+): Server {
+  const { authorities } = trust;
+  const server = createServer({
+    ...serverContextOf(trust.tls.current),
+    requestCert: true,
+    rejectUnauthorized: true,
+    ALPNProtocols: ['h2'],
+  });
+  server.on('secureConnection', (socket) => {
+    // An 'error' without a listener would crash the process. The socket closes after an error anyway.
+    socket.on('error', () => {});
+    if (trust.admit(socket, socket.getPeerCertificate(true), authorities)) accept(socket);
+  });
+  server.on('tlsClientError', (error, socket) => {
+    reportFailure(refusals, error, socket, privateApis.tcpSocketOf(socket));
+    // Node does not close the socket after a handshake timeout.
+    socket.destroy();
+  });
+  return server;
 }
 
 function reportFailure(refusals: TlsRefusals, error: NodeJS.ErrnoException, socket: TLSSocket, tcp?: Socket): void {
@@ -73,6 +95,14 @@ function reportFailure(refusals: TlsRefusals, error: NodeJS.ErrnoException, sock
   }
 }
 
-function pemOf(key: TlsSection['key']): Buffer {
-  return Buffer.from(key.export({ type: 'pkcs8', format: 'pem' }));
+function serverContextOf({ ca, cert, key }: TlsSection): SecureContextOptions {
+  return {
+    ca,
+    cert,
+    key: pemOfKey(key),
+    // A resumed session would skip the verification of the client's certificate.
+    secureOptions: constants.SSL_OP_NO_TICKET,
+    // grpc-js applies this environment variable to outbound connections. Apply it to inbound connections too.
+    ciphers: process.env['GRPC_SSL_CIPHER_SUITES'],
+  };
 }

@@ -4,17 +4,18 @@ import { Inject, Injectable, type INestApplication } from '@nestjs/common';
 import type { Clock } from '../../../base/common/clock.js';
 import type { Logger } from '../../../base/common/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../../../base/common/injection-keys.js';
-import type { NodeConfig, TlsSection } from '../../../base/config/node-config.js';
+import type { NodeConfig } from '../../../base/config/node-config.js';
 import { GrpcConnections, MAX_STREAMS_PER_CONNECTION } from './grpc-connections.js';
 import { PEER_SERVICE, PEER_SERVICE_DEFINITION } from './grpc-definition.js';
 import { GRPC_OPTIONS } from './grpc-dialer.js';
 import { addGrpcHealth, type Readiness } from './grpc-health.js';
 import { GrpcStrategy } from './grpc-strategy.js';
 import { createTlsAcceptor } from './grpc-tls.js';
+import { PeerTrust } from './peer-trust.js';
 import { PrivateApis } from './private-apis.js';
 import { listenOnHost } from './tcp-listeners.js';
 import { TlsRefusals } from './tls-refusals.js';
-import { PEER_TLS, TRANSPORT_OPTIONS, type TransportOptions } from './transport.js';
+import { TRANSPORT_OPTIONS, type TransportOptions } from './transport.js';
 
 /** The gRPC server that other nodes dial. */
 @Injectable()
@@ -26,7 +27,7 @@ export class PeerServer {
   constructor(
     @Inject(NODE_CONFIG) private readonly config: NodeConfig,
     @Inject(TRANSPORT_OPTIONS) private readonly transport: TransportOptions,
-    @Inject(PEER_TLS) private readonly tls: TlsSection | null,
+    @Inject(PeerTrust) private readonly trust: PeerTrust | null,
     private readonly privateApis: PrivateApis,
     @Inject(CLOCK) clock: Clock,
     @Inject(LOGGER) logger: Logger,
@@ -59,7 +60,7 @@ export class PeerServer {
     const { p2pHost, p2pPort } = this.config.node;
     const inject = (socket: Socket): void => injector.injectConnection(socket);
     const deps = { refusals: this.#refusals, privateApis: this.privateApis };
-    const accept = this.tls === null ? inject : createTlsAcceptor(this.tls, deps, inject);
+    const accept = this.trust === null ? inject : createTlsAcceptor(this.trust, deps, inject);
     this.connections.start();
     const admit = (socket: Socket): void => {
       if (this.connections.admit(socket)) accept(socket);
