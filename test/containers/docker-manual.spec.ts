@@ -56,7 +56,6 @@ describeWithEngine('docs/docker.md', () => {
     const run = (commands: string): Promise<string> =>
       runShell(adapt(commands), directory.path, {
         PATH: `${join(directory.path, 'bin')}:${process.env['PATH']}`,
-        MINICHAIN_URL: `http://127.0.0.1:${httpPort}`,
       });
     /**
      * Runs commands as root in a container, to reach files that containers own even if the tests do not run as root.
@@ -73,19 +72,27 @@ describeWithEngine('docs/docker.md', () => {
     const configuration = fencesOf(GUIDE)
       .find(({ language }) => language === 'toml')!
       .text.replace(/^p2p_host.*/m, `http_port = ${httpPort}\np2p_port = ${peerPort}`)
-      .replace(/^bootstrap_nodes.*/m, '');
+      .replaceAll(/^(bootstrap_nodes|http_host).*/gm, '');
     writeFileSync(join(directory.path, 'etc/node.toml'), adapt(configuration));
     await run(manual('cat > /usr/local/bin/minichain'));
-    await run(`minichain certs --out certs --nodes acme\n${manual('member key acme', GUIDE)}`);
-    await asRoot('cp certs/acme.* certs/ca.crt etc; cp acme.txt etc/members.txt; chown -R 4321 etc lib');
+    await run(`minichain certs --out certs --nodes acme --https 10.0.0.1\n${manual('member key acme', GUIDE)}`);
+    await asRoot(
+      'cp certs/acme.* certs/https.* certs/ca.crt etc; cp certs/ca.crt acme-ca.crt; cp acme.txt etc/members.txt',
+    );
+    await run(manual('token add operator', GUIDE).split('\n')[0]!);
+    await asRoot('chown -R 4321 etc lib');
     await run('minichain check-config --config /etc/minichain/node.toml');
     await run(manual('start --config /etc/minichain/node.toml'));
 
-    await expect.poll(() => run(manual('submit "it works"', GUIDE)), POLL).toContain('final');
-    await run(manual('acme-audit.txt', GUIDE));
+    const variables = manual('export MINICHAIN_URL', GUIDE).replace('8091', String(httpPort));
+    await run(manual('token add billing', GUIDE));
+    await expect.poll(() => run(variables + manual('submit "it works"', GUIDE)), POLL).toContain('final');
+    await run(variables + manual('acme-audit.txt', GUIDE));
     expect(readFileSync(join(directory.path, 'acme-audit.txt'), 'utf8')).toContain('acme');
     // node.toml must override the image's defaults, which are to listen on all addresses and keep the data in /data.
     await asRoot('test -e lib/data/node.db');
-    await expect(fetch(`http://127.0.0.2:${httpPort}/status`)).rejects.toThrow('fetch failed');
+    await expect(fetch(`https://127.0.0.2:${httpPort}/status`)).rejects.toMatchObject({
+      cause: { code: 'ECONNREFUSED' },
+    });
   });
 });

@@ -1,12 +1,14 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import { get as httpsGet } from 'node:https';
 import { join } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import type { Members } from '../../src/node/members/members-schemas.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
-import { runCommand } from '../support/cluster-process.js';
 import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
 import { fencesOf } from '../support/manual.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
@@ -36,6 +38,8 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
   const directory = temporaryDirectory();
   const nodes = new Map<Company, ChildProcess>();
   const urls = new Map<Company, string>();
+  /** The guide's `export` line for each company that has reached it. */
+  const variables = new Map<Company, string>();
   let peerPort: number;
   let output = '';
 
@@ -48,10 +52,9 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
 
   /** Runs commands from the guide on a company's machine. */
   const run = (company: Company, commands: string): string => {
-    const minichain = `minichain() { ${MINICHAIN} "$@"; }`;
+    const minichain = `minichain() { ${MINICHAIN} "$@"; }\n${variables.get(company) ?? ''}`;
     return execFileSync('sh', ['-ec', `${minichain}\n${onMachine(company, commands).replaceAll('/root', '.')}`], {
       cwd: machine(company),
-      env: { ...process.env, MINICHAIN_URL: urls.get(company) },
       encoding: 'utf8',
       stdio: 'pipe',
     });
@@ -79,8 +82,26 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     }
   };
 
+  const request = (
+    company: Company,
+    path: string,
+    tokenFile: string,
+    caFile = `${company}-ca.crt`,
+  ): Promise<IncomingMessage> =>
+    new Promise((resolve, reject) => {
+      const headers = { authorization: `Bearer ${readFileSync(machine(company, tokenFile), 'utf8').trim()}` };
+      const ca = readFileSync(machine(company, caFile));
+      httpsGet(`${urls.get(company)}${path}`, { ca, headers, agent: false }, resolve).on('error', reject);
+    });
   const get = async <T>(company: Company, path: string): Promise<T> =>
-    (await (await fetch(`${urls.get(company)}${path}`)).json()) as T;
+    JSON.parse(await readText(await request(company, path, 'operator.token'))) as T;
+  const addToken = async (company: Company, name: string): Promise<void> => {
+    run(company, line(`token add ${name}`));
+    await waitFor(
+      `${company} accepts the token of ${name}`,
+      async () => (await request(company, '/status', `${name}.token`)).resume().statusCode === 200,
+    );
+  };
   const waitForPeers = (company: Company, peers: number): Promise<unknown> =>
     waitFor(
       `${company} has ${peers} peers`,
@@ -119,20 +140,23 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
 
   const makeCertificate = (company: Company): void => {
     mkdirSync(machine(company, 'etc'), { recursive: true });
-    runAs(company, `${line('minichain certs --out certs --nodes acme')}\n${line('cp certs/acme.crt')}`);
+    runAs(company, `${line('minichain certs --out certs --nodes acme')}\n${line('cp certs/acme.*')}`);
     runAs(company, line('cp certs/ca.crt'));
   };
   const configure = async (company: Company): Promise<void> => {
     const index = COMPANIES.indexOf(company);
     const httpPort = await freePort();
-    urls.set(company, `http://127.0.0.1:${httpPort}`);
+    urls.set(company, `https://127.0.0.1:${httpPort}`);
     const others = FOUNDERS.flatMap((other, at) => (other === company ? [] : `127.0.0.${at + 1}:${peerPort}`));
     const text = configuration
       .replaceAll('acme', company)
       .replace('[node]', `[node]\nhttp_port = ${httpPort}\np2p_port = ${peerPort}`)
+      .replace('http_host = "0.0.0.0"', 'http_host = "127.0.0.1"')
       .replace('0.0.0.0', `127.0.0.${index + 1}`)
       .replace(/(?<=bootstrap_nodes = ).*/, JSON.stringify(others));
     writeFileSync(machine(company, 'etc/node.toml'), onMachine(company, text));
+    run(company, line('token add operator'));
+    variables.set(company, line('export MINICHAIN_URL').replace('8091', String(httpPort)).replace('acme', company));
     // Skip the chown, because the user minichain does not exist here.
     run(company, line('chmod 600').replace(/^chown .* && /, ''));
     const report = run(company, `${line('minichain check-config')} 2>&1`);
@@ -159,6 +183,7 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     }
     for (const company of FOUNDERS) await waitForPeers(company, 2);
     await waitForVersion(1, FOUNDERS);
+    for (const company of FOUNDERS) await addToken(company, 'billing');
   });
 
   afterAll(async () => {
@@ -172,7 +197,15 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
         name.endsWith('key'),
       );
       expect(keys.sort()).toEqual(
-        [`certs/${company}.key`, 'certs/ca.key', 'data/node.key', `etc/${company}.key`, 'member/key'].sort(),
+        [
+          `certs/${company}.key`,
+          'certs/ca.key',
+          'certs/https.key',
+          'etc/https.key',
+          'data/node.key',
+          `etc/${company}.key`,
+          'member/key',
+        ].sort(),
       );
     }
   });
@@ -185,14 +218,10 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
       expect(run(company, line('minichain member list'))).toContain('Four members are better than three');
     }
     expect(run('acme', 'minichain status')).toContain('acme, bolt and corp; a final block needs 2');
-    const { code, text } = await runCommand(
-      urls.get('bolt')!,
-      'submit',
-      'with another token',
-      '--token',
-      'the-token-of-acme',
+    expect(() => run('bolt', 'minichain submit x --token "$(cat ../acme/billing.token)"')).toThrow(
+      /minichain: .*token/,
     );
-    expect([code, text]).toEqual([1, expect.stringContaining('token')]);
+    expect(() => run('acme', 'minichain peers disconnect bolt --token "$(cat billing.token)"')).toThrow('admin');
   });
 
   it('a stamped document verifies with the exported list', () => {
@@ -203,19 +232,31 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
   it('a company renews its certificate, and the others accept it', async () => {
     const certificate = (): string => readFileSync(machine('acme', 'etc/acme.crt'), 'utf8');
     const old = certificate();
-    await runBlock('acme', block('rm certs/acme.crt'));
+    run('acme', block('--renew').join('\n'));
+    for (const section of ['http.tls', 'network.tls']) {
+      await waitFor(`${section} is reloaded`, () => output.includes(`Reloaded the files of ${section}`));
+    }
     expect(certificate()).not.toBe(old);
     await waitForPeers('acme', 2);
     submit('acme', 'with the new certificate');
   });
 
-  it('Prometheus can read the metrics without a token, under the job name that the alerts use', async () => {
+  it('Prometheus can read the metrics with its token, under the job name that the alerts use', async () => {
     const yaml = parseYaml(fences.find(({ language }) => language === 'yaml')!.text) as {
-      readonly scrape_configs: readonly [{ job_name: string; static_configs: readonly [{ targets: string[] }] }];
+      readonly scrape_configs: readonly [
+        {
+          job_name: string;
+          tls_config: { ca_file: string };
+          authorization: { credentials_file: string };
+          static_configs: readonly [{ targets: string[] }];
+        },
+      ];
     };
-    const [{ job_name, static_configs }] = yaml.scrape_configs;
+    const [{ job_name, tls_config, authorization, static_configs }] = yaml.scrape_configs;
     expect([job_name, static_configs[0].targets]).toEqual(['minichain', ['127.0.0.1:8091']]);
-    expect(await (await fetch(`${urls.get('acme')}/metrics`)).text()).toContain('minichain_chain_height');
+    await addToken('acme', 'prometheus');
+    const response = await request('acme', '/metrics', authorization.credentials_file, tls_config.ca_file);
+    expect(await readText(response)).toContain('minichain_chain_height');
   });
 
   it('no member follows a company that forges a log with more work', async () => {
@@ -231,14 +272,7 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     writeFileSync(machine('corp', 'forged.toml'), forged);
     start('corp', 'alone.toml');
     await waitForPeers('corp', 0).catch(() => waitForPeers('corp', 0));
-    const { code, text } = await runCommand(
-      urls.get('corp')!,
-      'mine',
-      String(forgedHeight),
-      '--token',
-      'the-token-of-corp',
-    );
-    expect(code, text).toBe(0);
+    run('corp', `minichain mine ${forgedHeight}`);
     await stop('corp');
     start('corp', 'forged.toml');
     await waitForPeers('corp', 2);
@@ -300,13 +334,14 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     run('dora', line('minichain member key dora'));
     send('dora', 'dora-ca.crt', FOUNDERS);
     send('dora', 'dora.txt', FOUNDERS);
-    for (const company of FOUNDERS) await runBlock(company, block('cat dora-ca.crt'));
+    for (const company of FOUNDERS) run(company, block('cat dora-ca.crt').join('\n'));
     send('acme', 'etc/ca.crt', ['dora']);
     send('acme', 'etc/members.txt', ['dora']);
     await configure('dora');
     start('dora');
     await waitForPeers('dora', 3);
     await waitForVersion(1, COMPANIES);
+    await addToken('dora', 'billing');
     const add = line('member add "$(cat dora.txt)"');
     run('acme', add);
     await waitForPending('bolt', 1);
