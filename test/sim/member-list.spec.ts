@@ -71,6 +71,20 @@ it.each([[['acme']], [['acme', 'bolt']], [THREE]])(
   },
 );
 
+it('a chain that began without members becomes final as a whole, and then gets a proposer', async () => {
+  net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
+  for (const name of THREE) await net.add(name, { bootstrap: THREE, isDurable: true });
+  const { hash } = (await net.mine('acme', 200)).at(-1)!;
+  await net.converged();
+  for (const name of THREE) await net.remove(name);
+  // The proposer rule would not accept blocks that are this old.
+  net.clock.jumpWall(3_600_000);
+  for (const name of THREE) await add(name, lines(...THREE), THREE);
+  await net.until('the rule is on', () => THREE.every((name) => members(name).proposerRule!.isOn));
+  await postUntilFinal(...THREE);
+  for (const { chain } of net.nodes) expect(chain.isFinal(chain.node(hash)!)).toBe(true);
+});
+
 it('a change waits for a quorum and for every new key, lists the missing approvals, and can be withdrawn', async () => {
   await found(THREE);
   give(lines(...THREE, 'dora'), 'acme', 'bolt');

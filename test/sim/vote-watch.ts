@@ -63,7 +63,9 @@ export function watchVotes(net: SimNetwork, isPlain: boolean, faulty: ReadonlySe
       const { version } = membership;
       // A node that adopts a history has no commits of its own for the block at which the last version starts.
       const isStart = hash === version.block;
-      const isOnDisk = isStart ? storedVersionOf(node)?.id === version.id : recordOf(node).final.hash === hash;
+      // A follower whose data is in memory has no record.
+      const isRecorded = (): boolean => voteFileOf(node.config) === undefined || recordOf(node).final.hash === hash;
+      const isOnDisk = isStart ? storedVersionOf(node)?.id === version.id : isRecorded();
       if (!isOnDisk) report(`called block ${height} final before that was on disk`);
       const isCommitted = isStart ? committed.has(hash) || version.recovery !== undefined : hasCommits(hash);
       if (!isCommitted) report(`made block ${height} final without a quorum of commits`);

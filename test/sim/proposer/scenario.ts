@@ -13,6 +13,7 @@ const DEFAULT_LIMIT_MS = 5_000;
 const MAX_MISDATING_MS = 10 * 60_000;
 /** One peer's allowance of 32 empty blocks, what it regains during a run, and a few proposals that failed. */
 const MAX_SIDE_BLOCKS = 45;
+const MISSED_BLOCK = 'honest proposers that lost the role for lack of a block';
 
 /**
  * One party is faulty while the honest nodes receive entries. The seed selects the fault, so that consecutive seeds cover
@@ -38,7 +39,7 @@ export const proposerWith = (faults: readonly FaultName[]): Scenario => ({
     net.note(`fault of ${culprit.name}: ${name}`);
     network.faulty.add(culprit.name);
     for (const node of honest) watchBlocks(net, node);
-    const proposers = watchRole(network);
+    const proposers = watchRole(network, fault);
 
     await fault.start(culprit);
     const longestMs = await writeEntries(stage, honest, fault.limitMs ?? DEFAULT_LIMIT_MS);
@@ -101,11 +102,27 @@ function watchBlocks(net: SimNetwork, node: Node): void {
   });
 }
 
-/** Returns a list that grows with each new proposer. */
-function watchRole(network: MemberNetwork): string[] {
+/**
+ * Returns a list that grows with each new proposer. One known weakness does not count (docs/security.md): an honest
+ * proposer loses the role if it lacks a block that the other members wait for.
+ */
+function watchRole(network: MemberNetwork, { isBusy }: Fault): string[] {
+  const { net, follower, faulty, members } = network;
   const proposers = [network.proposer];
-  membersOf(network.net.node(network.follower)).events.on('stepped', () => {
-    if (network.proposer !== proposers.at(-1)) proposers.push(network.proposer);
+  const lacksNextBlock = (proposer: string): boolean => {
+    const { chain } = net.node(proposer);
+    const others = members.filter((name) => name !== proposer && !faulty.has(name));
+    const next = others.flatMap((name) => net.node(name).chain.nodeAt(chain.finalBlock!.height + 1) ?? []);
+    return next.filter(({ hash }) => chain.node(hash) === undefined).length > 1;
+  };
+  membersOf(net.node(follower)).events.on('stepped', () => {
+    const last = proposers.at(-1)!;
+    if (network.proposer === last) return;
+    if (isBusy && !faulty.has(last) && lacksNextBlock(last)) {
+      net.counts.set(MISSED_BLOCK, (net.counts.get(MISSED_BLOCK) ?? 0) + 1);
+      proposers.pop();
+    }
+    proposers.push(network.proposer);
   });
   return proposers;
 }
