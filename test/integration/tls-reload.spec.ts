@@ -1,6 +1,5 @@
-import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { connect as connectTcp, createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -33,7 +32,7 @@ describe('a running node', () => {
   const waitForPeers = (node: NodeProcess, count: number): Promise<boolean> =>
     waitFor(`${count} peers`, async () => (await node.get<{ connected: number }>('/peers')).connected === count);
 
-  it('renews the certificate of REST, and its warnings and metric follow', async () => {
+  it('renews the certificate of REST, and its warnings follow', async () => {
     const { cert, key } = await ours.hostFiles(processes.path, [], validFor(-1, 5.5));
     const node = (await processes.create('hub', { HTTP_TLS_CERT: cert, HTTP_TLS_KEY: key })).spawn();
     const get = (path: string, options?: ConnectionOptions): Promise<string> => {
@@ -51,8 +50,6 @@ describe('a running node', () => {
     await ours.hostFiles(processes.path, ['new.example']);
     await node.says('Reloaded the files of http.tls');
     expect(await get('/health/ready', { servername: 'new.example' })).toMatch(/200 OK(?!.*certificates)/s);
-    const seconds = new X509Certificate(readFileSync(cert)).validToDate.getTime() / 1000;
-    expect(await get('/metrics')).toContain(`{setting="http.tls.cert",node="hub"} ${seconds}`);
     expect(await node.kill()).toBe(0);
   });
 
@@ -87,7 +84,8 @@ describe('a running node', () => {
     open.on('session', (ticket: Buffer) => (session = ticket));
     expect(await isServed(open)).toBe(true);
 
-    trust('hub', ours.authority.cert);
+    // The operator overlooks the company's intermediate authority.
+    trust('hub', ours.authority.cert + theirs.intermediate!.cert);
     await hub.says('Reloaded the files of network.tls');
     await waitFor('the connection is closed', () => open.closed);
     // On a very slow machine, the node has already closed `early` as idle.

@@ -32,7 +32,7 @@ function write(directory: string, name: string, text: string): string {
 export class TestAuthority {
   private constructor(
     readonly authority: Issued,
-    private readonly intermediate?: Issued,
+    readonly intermediate?: Issued,
   ) {}
 
   static async create(): Promise<TestAuthority> {

@@ -1,8 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { Inject, Injectable } from '@nestjs/common';
-import { Gauge, type Registry } from 'prom-client';
 import { every, type Clock, type Timer } from '../common/clock.js';
-import { CLOCK, LOGGER, REGISTRY } from '../common/injection-keys.js';
+import { CLOCK, LOGGER } from '../common/injection-keys.js';
 import type { Service } from '../common/lifecycle.js';
 import type { Logger } from '../common/logger.js';
 import { Warnings } from '../common/warnings.js';
@@ -17,7 +16,6 @@ const POLL_MS = 1_000;
 export class CertificateWatch implements Service {
   readonly #sections: readonly LiveTls<TlsValues>[];
   readonly #log: Logger;
-  readonly #expiry: Gauge<'setting'>;
   /** For each setting, the certificate in force that expires first. */
   readonly #firstToExpire = new Map<string, X509Certificate>();
   #warnings: readonly string[] = [];
@@ -28,16 +26,9 @@ export class CertificateWatch implements Service {
     warnings: Warnings,
     @Inject(CLOCK) private readonly clock: Clock,
     @Inject(LOGGER) logger: Logger,
-    @Inject(REGISTRY) registry: Registry,
   ) {
     this.#sections = [tls.rest, tls.peers].filter((section) => section !== undefined);
     this.#log = logger.child({ module: 'tls' });
-    this.#expiry = new Gauge({
-      name: 'minichain_certificate_expiry_timestamp_seconds',
-      help: 'Earliest expiry among the certificates in force, by the setting that names their file.',
-      labelNames: ['setting'],
-      registers: this.#sections.length === 0 ? [] : [registry],
-    });
     warnings.register('certificates', () => this.#warnings.map((text) => `certificates: ${text}`));
   }
 
@@ -77,10 +68,7 @@ export class CertificateWatch implements Service {
     for (const key of ['cert', 'ca'] as const) {
       const certificates = parseCertificates(current[key] ?? '');
       const [first] = certificates.sort((a, b) => a.validToDate.getTime() - b.validToDate.getTime());
-      if (first === undefined) continue;
-      const setting = `${section}.${key}`;
-      this.#firstToExpire.set(setting, first);
-      this.#expiry.set({ setting }, first.validToDate.getTime() / 1000);
+      if (first !== undefined) this.#firstToExpire.set(`${section}.${key}`, first);
     }
   }
 }

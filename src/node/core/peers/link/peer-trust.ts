@@ -54,9 +54,12 @@ export class PeerTrust {
 
   #closeIfUntrusted({ socket, nodeId = 'a peer', chain, verifiedWith }: CertifiedPeer): void {
     const areAllKept = verifiedWith.every((old) => this.#authorities.some(({ raw }) => raw.equals(old.raw)));
+    if (areAllKept) return;
+    // As in a handshake, an intermediate authority in the file counts only together with its root.
+    const roots = this.#authorities.filter((authority) => authority.checkIssued(authority));
     // Node.js may hide a client's intermediate certificates from a server. Such a client cannot be traced to its
     // authority, so it must pass a new handshake after any removal.
-    if (areAllKept || isIssuedBy(chain, this.#authorities)) return;
+    if (isIssuedBy([...chain, ...this.#authorities], roots)) return;
     this.log.info(`Disconnecting ${nodeId}: the issuer of its certificate is not in network.tls.ca`);
     socket.destroy();
   }
