@@ -5,6 +5,8 @@ it.each([
   'status --url http://me:hunter2@HOST',
   'status --url me:hunter2@HOST',
   'status --url http://hunter2@HOST',
+  'status --url hunter2@HOST',
+  'status --url http://HOST/hunter2@localhost',
   'status --url ftp://me:hunter2@HOST',
   'status --url http://me:a@b#hunter2@HOST',
   'status --url http://me:/hunter2@HOST',

@@ -6,17 +6,17 @@ import type { Fetch, FetchAnswer, FetchInit } from './http.js';
 /** Decides which HTTPS servers are accepted. */
 export type Trust = Pick<RequestOptions, 'ca' | 'allowPartialTrustChain' | 'checkServerIdentity'>;
 
-const LOOPBACK = /^http:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?(\/|$)/;
+const LOOPBACK = /^https?:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?(\/|$)/;
 /** How long an idle connection is kept. It is shorter than the idle timeouts of servers and proxies. */
 const IDLE_MS = 4_000;
 
 /** Node's own `fetch`; undefined in browsers, and if the program has replaced it before this module was loaded. */
 const builtInFetch = String(globalThis.fetch).includes('undici') ? globalThis.fetch : undefined;
 /**
- * Agent for loopback requests, which bypasses any proxy regardless of NODE_USE_ENV_PROXY. Other hosts use Node's
+ * Agents for loopback requests, which bypass any proxy regardless of NODE_USE_ENV_PROXY. Other hosts use Node's
  * default agents.
  */
-let direct: Agent | undefined;
+const direct: Partial<Record<'node:http' | 'node:https', Agent>> = {};
 
 /**
  * Uses node:http for loopback requests from Node.js, because it takes a fraction of the CPU time of `fetch`. Requests
@@ -25,7 +25,7 @@ let direct: Agent | undefined;
  */
 export const defaultFetch: Fetch = (address, init) => {
   const isNode = globalThis.process?.getBuiltinModule !== undefined;
-  const isDirect = isNode && globalThis.fetch === builtInFetch && LOOPBACK.test(address);
+  const isDirect = isNode && globalThis.fetch === builtInFetch && address.startsWith('http:') && LOOPBACK.test(address);
   return isDirect ? nodeFetch(address, init) : globalThis.fetch(address, init);
 };
 
@@ -41,13 +41,13 @@ export function nodeFetch(
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     // The module is not imported statically, because this file is also bundled for browsers.
-    const http = globalThis.process.getBuiltinModule('node:http');
-    const { request } = address.startsWith('https:') ? globalThis.process.getBuiltinModule('node:https') : http;
+    const name = address.startsWith('https:') ? 'node:https' : 'node:http';
+    const http = globalThis.process.getBuiltinModule(name);
     const options: RequestOptions = { ...trust, method, headers: { accept: 'application/json', ...headers } };
     if (LOOPBACK.test(address)) {
-      options.agent = direct ??= new http.Agent({ keepAlive: true, maxFreeSockets: Infinity, timeout: IDLE_MS });
+      options.agent = direct[name] ??= new http.Agent({ keepAlive: true, maxFreeSockets: Infinity, timeout: IDLE_MS });
     }
-    const outgoing = request(address, options, (incoming) => resolve(answerOf(incoming)));
+    const outgoing = http.request(address, options, (incoming) => resolve(answerOf(incoming)));
     // Use an abort listener instead of the request's `signal` option. That option is more expensive, because it watches
     // the whole stream.
     const abort = (): void => void outgoing.destroy(new Error('the request was aborted'));

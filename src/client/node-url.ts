@@ -29,8 +29,8 @@ export function parseUrl(given: string): NodeUrl {
   const address = (text.includes('://') ? text : `http://${text}`).replace(/(\?[^#]*)?#\/.*$/, '');
   // URL.parse() would be simpler, but older browsers do not have it.
   const url = URL.canParse(address) ? new URL(address) : null;
-  // A password that starts with a slash would pass as a path, and then appear in messages.
-  const hasStrayCredentials = /^\w+:\/\/[^/]*:\/.*@/.test(address) || (url?.username !== '' && url?.password === '');
+  // A password such as `12/secret` would pass as a port and a path, and then appear in messages.
+  const hasStrayCredentials = /^\w+:\/\/[^/]*:\d*\/.+@/.test(address) || (url?.username !== '' && url?.password === '');
   if (url && /^https?:$/.test(url.protocol) && !url.search && !url.hash && !hasStrayCredentials) {
     const password = url.password === '' ? undefined : decodePassword(url.password);
     return { url: (url.origin + url.pathname).replace(/\/+$/, ''), password };

@@ -1,6 +1,6 @@
 const HIDDEN = '***';
 /** Extends to the last "@", because a password that was not percent-encoded may contain any character. */
-const USER_INFO = /^(?:([^:]*:\/\/)|(?=.*:.*@)).*@/s;
+const USER_INFO = /^(?:([^:]*:\/\/)|(?=.*:.*@|.*@.*:\d)).*@/s;
 const SECRET_PARAMETER = /([?&#][\w-]*(?:token|password|secret|api[_-]?key|auth)=)[^&\s'"]+/gi;
 
 /**

@@ -106,6 +106,8 @@ describe('the commands', () => {
     expect(await run(verify, as(TOKENS.read))).toMatchObject({ code: 0 });
     expect((await run(verify, forOtherHost)).err).toContain('gets only a token that is given for it');
     expect(await run([...verify, '--token', TOKENS.read], forOtherHost)).toMatchObject({ code: 0 });
+    const forList = as(TOKENS.read, { ...node, url: `${node.url},${node.url}` });
+    expect((await run(verify, forList)).err).toContain('gets only a token that is given for it');
   });
 
   it('follow a node until their token is removed', async () => {

@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError } from 'commander';
 import type { Trust } from '../../client/node-fetch.js';
+import { isSameHost, parseUrl } from '../../client/node-url.js';
 import { readPastedNumber } from '../../common/pasted.js';
 import { CliError, EXIT } from '../exit.js';
 import { DEFAULT_URL, NodeClient, type Answer } from './node-client.js';
@@ -59,6 +60,26 @@ export function clientOf(options: ClientOptions, { env, stderr }: Terminal): Nod
   const trust = ownCert === undefined || options.ca !== undefined ? trustOf(options, env) : trustOwnNode(ownCert);
   const onWarning = (warning: string): void => void stderr.write(`minichain: warning: ${warning}\n`);
   return new NodeClient(url ?? ownUrl, { token, trust, onWarning });
+}
+
+/**
+ * Creates a client for a node that may belong to another company. That node gets the token in the environment only if it
+ * is on the host of MINICHAIN_URL.
+ * @throws CliError (usage)
+ */
+export function clientOfOther(url: string, options: ClientOptions, { env }: Terminal): NodeClient {
+  const token = (options.token ?? ((isOwnHost(url, env) && env['MINICHAIN_TOKEN']) || undefined))?.trim();
+  const tokenHint = 'that node gets only a token that is given for it: use --token, or the password of its URL';
+  return new NodeClient(url, { token, trust: trustOf(options, env), tokenHint });
+}
+
+function isOwnHost(url: string, env: Terminal['env']): boolean {
+  try {
+    return isSameHost(parseUrl(url).url, parseUrl(env['MINICHAIN_URL'] || DEFAULT_URL).url);
+  } catch {
+    // The variable may hold a list of nodes for another program.
+    return false;
+  }
 }
 
 function trustOf({ ca }: ClientOptions, env: Terminal['env']): Trust | undefined {

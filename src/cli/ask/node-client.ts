@@ -4,7 +4,6 @@ import type { Answer, Fetch, RequestOptions } from '../../client/http.js';
 import { MinichainClient } from '../../client/minichain-client.js';
 import { MinichainError, ResponseCutError } from '../../client/minichain-error.js';
 import { nodeFetch, type Trust } from '../../client/node-fetch.js';
-import { isSameHost, parseUrl } from '../../client/node-url.js';
 import type { AnswerOf, InputOf, Route } from '../../client/routes.js';
 import { CliError, EXIT, type ExitCode } from '../exit.js';
 import { printable } from '../output/format.js';
@@ -53,15 +52,14 @@ export class NodeBusyError extends CliError {
 /** A node's REST API for use by commands. Every failure becomes a CliError that says what to do. */
 export class NodeClient {
   readonly #api: MinichainClient;
-  readonly #access: NodeAccess;
+  readonly #tokenHint: string | undefined;
 
   /** @throws CliError (usage) when `url` is not the address of an HTTP server. */
-  constructor(url: string, access: NodeAccess = {}) {
-    const { token, trust, onWarning } = access;
+  constructor(url: string, { token, trust, onWarning, tokenHint }: NodeAccess = {}) {
+    this.#tokenHint = tokenHint;
     const fetch: Fetch = (address, init) => nodeFetch(address, init, trust);
     try {
       this.#api = new MinichainClient(url, { token, fetch, onWarning });
-      this.#access = { ...access, token: parseUrl(url).password ?? token };
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
       if (error.code === 'bad-token')
@@ -75,19 +73,6 @@ export class NodeClient {
   }
 
   /**
-   * Returns a client for a node that the token was not given for, such as one that this node lists. The token is passed
-   * on only if both nodes are on the same host.
-   * @param howToSend tells the user how to send a token to the other node.
-   * @throws CliError (usage)
-   */
-  forOtherNode(url: string, howToSend: string): NodeClient {
-    const trusted = new NodeClient(url, this.#access);
-    if (isSameHost(this.url, trusted.url)) return trusted;
-    const tokenHint = `${trusted.url} gets only a token that is given for it: ${howToSend}`;
-    return new NodeClient(url, { ...this.#access, token: undefined, tokenHint });
-  }
-
-  /**
    * Calls `use` with the client library and converts its errors.
    * @throws CliError
    */
@@ -95,7 +80,7 @@ export class NodeClient {
     try {
       return await use(this.#api);
     } catch (error) {
-      throw error instanceof MinichainError ? toCliError(error, this.#access.tokenHint) : error;
+      throw error instanceof MinichainError ? toCliError(error, this.#tokenHint) : error;
     }
   }
 

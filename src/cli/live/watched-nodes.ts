@@ -26,7 +26,7 @@ export async function watchedNodes(
   return reachNode(options, terminal, async (client) => {
     const { nodeId } = (await client.ask('GET /status', {})).body;
     const others = othersOf(await labOf(client), client.url).map(({ url, name }) => {
-      const other = client.forOtherNode(url, 'name it with --node');
+      const other = at(url);
       return { client: other, name: name ?? hostOf(other) };
     });
     return [{ client, name: nodeId }, ...others];

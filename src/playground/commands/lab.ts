@@ -2,7 +2,13 @@ import { Argument, type Command } from 'commander';
 import type { LabView, MiningMode } from '../../client/answers.js';
 import { isForEachNode, labCalls } from '../../client/lab-calls.js';
 import { MAX, MINING_MODES } from '../../client/lab-limits.js';
-import { clientCommand, print, wholeNumberArgument, type ClientOptions } from '../../cli/ask/client-command.js';
+import {
+  clientCommand,
+  clientOf,
+  print,
+  wholeNumberArgument,
+  type ClientOptions,
+} from '../../cli/ask/client-command.js';
 import { chainCommands } from './lab-chains.js';
 import { CliError, EXIT } from '../../cli/exit.js';
 import { labPaceCommand } from './lab-pace.js';
@@ -24,8 +30,6 @@ const VERBS = {
   pause: 'pause the process of a node; it resumes by itself after 10 minutes',
   resume: 'resume a paused node',
 } as const;
-
-const REPEAT_HINT = 'repeat the command with that address as --url';
 
 export function labCommand(terminal: Terminal): Command {
   const command = clientCommand('lab', 'break the network on purpose, and repair it')
@@ -61,7 +65,7 @@ export function labCommand(terminal: Terminal): Command {
       show(terminal, options, { answer: await ask(client) });
       if (!isForEachNode(route, answer.body)) return;
       const others = answer.body.nodes.filter((url) => !isSameAddress(url, client.url));
-      const results = await Promise.allSettled(others.map((url) => client.forOtherNode(url, REPEAT_HINT)).map(ask));
+      const results = await Promise.allSettled(others.map((url) => clientOf({ ...options, url }, terminal)).map(ask));
       for (const result of results) if (result.status === 'rejected') throw result.reason;
     });
 
@@ -131,7 +135,7 @@ export function labCommand(terminal: Terminal): Command {
       const options = mining.optsWithGlobals<ClientOptions>();
       const { client, answer } = await read(terminal, options);
       for (const url of urlsOf(answer.body, nodeIds)) {
-        const one = url === undefined ? client : client.forOtherNode(url, REPEAT_HINT);
+        const one = url === undefined ? client : clientOf({ ...options, url }, terminal);
         await labCalls((route, input) => one.ask(route, input)).setMining({ mode, hashRate });
       }
       show(terminal, options, await read(terminal, options));

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { Command, Option } from 'commander';
-import { SCOPES, type Scope } from '../../../node/base/common/scope.js';
+import { SCOPES, type Scope } from '../../../common/scope.js';
 import { loadConfig } from '../../../node/base/config/load-config.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { readTokenWords, type NamedToken } from '../../../node/base/config/token-file.js';

@@ -14,7 +14,7 @@ import {
   type TrustedHeaders,
 } from '../../../consensus/proofs/work/trusted-headers.js';
 import { hideSecrets } from '../../../common/hide-secrets.js';
-import { clientOf, type ClientOptions } from '../../ask/client-command.js';
+import { clientOfOther, type ClientOptions } from '../../ask/client-command.js';
 import { CliError, EXIT } from '../../exit.js';
 import { isNamedFile, pathExists } from '../../files/files.js';
 import { readPacked } from '../../files/packed-headers.js';
@@ -70,11 +70,7 @@ async function fromNode(url: string, access: Access, terminal: Terminal): Promis
   if (!/^https?:\/\//.test(url) && !/^([\w.-]+|\[[\da-f:]+\]):\d+\/*$/i.test(url)) {
     throw new CliError(`${printable(hideSecrets(url))} is neither a file nor the address of a node`, EXIT.usage);
   }
-  // Headers often come from another company's node, which must not receive the token in the environment.
-  const client =
-    access.token === undefined
-      ? clientOf(access, terminal).forOtherNode(url, 'use --token, or the password of its URL')
-      : clientOf({ ...access, url }, terminal);
+  const client = clientOfOther(url, access, terminal);
   const network = await client.call(readNetwork);
   const [genesis] = (await client.call((api) => api.headers({ from: 0, limit: 1 }))).headers;
   const pages = headerPages({ headers: (query) => client.call((api) => api.headers(query)) }, 0);

@@ -13,8 +13,8 @@ const LINES = [
   `operator ${TOKENS.admin} scope=admin`,
   `old ${TOKENS.unscoped}`,
 ];
-const PUBLIC = ['GET /', 'GET /assets/:file', 'GET /health/live', 'GET /health/ready', 'OPTIONS *'];
-const WRITES = ['POST /blocks', 'POST /history/proofs'];
+const PUBLIC = new Set(['GET /', 'GET /assets/:file', 'GET /health/live', 'GET /health/ready', 'OPTIONS *']);
+const WRITES = new Set(['POST /blocks', 'POST /history/proofs']);
 const LEVELS = ['public', 'read', 'write', 'admin'];
 let rest: RestApp;
 let file: string;
@@ -29,8 +29,8 @@ async function start(settings: Record<string, string> = {}, clock: Clock = syste
 }
 
 function expectedAccess(route: string): string {
-  if (PUBLIC.includes(route)) return 'public';
-  if (WRITES.includes(route)) return 'write';
+  if (PUBLIC.has(route)) return 'public';
+  if (WRITES.has(route)) return 'write';
   return route.startsWith('GET ') ? 'read' : 'admin';
 }
 

@@ -3,7 +3,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Clock } from '../../base/common/clock.js';
 import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
 import { isWrite, operationOf, type Operation } from '../../base/common/operation.js';
-import { includesScope, type Scope } from '../../base/common/scope.js';
+import { includesScope, type Scope } from '../../../common/scope.js';
 import { clientOf } from '../../base/config/client-address.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { GuessLimit } from '../tokens/guess-limit.js';

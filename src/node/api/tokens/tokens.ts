@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { FileWatch } from '../../base/common/file-watch.js';
-import type { Scope } from '../../base/common/scope.js';
+import type { Scope } from '../../../common/scope.js';
 import { ConfigError } from '../../base/config/node-config.js';
 import { UNNAMED_TOKEN, readTokenFile, type NamedToken, type TokenSettings } from '../../base/config/token-file.js';
 

@@ -1,6 +1,6 @@
 import { RouteConfig } from '@nestjs/platform-fastify';
 import type { FastifyRequest } from 'fastify';
-import type { Scope } from './scope.js';
+import type { Scope } from '../../../common/scope.js';
 
 /**
  * Describes what a route does. The token check, the origin check, the rate limit, the query parameter check and

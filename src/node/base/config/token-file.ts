@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { plainText } from '../../../consensus/proofs/plain-text.js';
-import { SCOPES, type Scope } from '../common/scope.js';
+import { SCOPES, type Scope } from '../../../common/scope.js';
 import type { NodeConfig } from './node-config.js';
 import { whyUnreadable } from './wording.js';
 

@@ -109,7 +109,7 @@ export class PeersController {
     return this.#sync();
   }
 
-  /** Same as GET, but counts as a write, because every POST requires the write token if one is set. */
+  /** Same as GET, but needs a token like the other POST routes that control the node. */
   @Post('sync')
   @HttpCode(202)
   @Administers()
