@@ -1,4 +1,7 @@
+import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { MinichainClient } from '../../src/client/client.js';
@@ -31,12 +34,22 @@ describe('the client', () => {
     expect(client.url).toBe(node.url);
   });
 
+  it('rejects a certificate for another name', async () => {
+    const authority = await TestAuthority.create();
+    const server = createServer(await authority.issue('other')).listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    await expect(new MinichainClient(url, { ca: authority.authority.cert }).status()).rejects.toThrow(
+      'use a host name',
+    );
+  });
+
   it('says what to change', async () => {
     const ca = readFileSync(node.files.ca);
     const status = (url: string): Promise<unknown> => new MinichainClient(url, { ca }).status();
     await expect(new MinichainClient(node.url).status()).rejects.toThrow('the option `ca`');
     await expect(status(node.url)).rejects.toThrow('the option `token`');
-    await expect(status(node.url.replace('127.0.0.1', 'localhost'))).rejects.toThrow('use a host name');
     await expect(status(node.url.replace('https', 'http'))).rejects.toThrow('https://');
     await expect(new MinichainClient(node.url, { ca, token: TOKENS.read }).submit('x')).rejects.toThrow('that scope');
     expect(() => new MinichainClient(node.url, { ca: node.files.ca })).toThrow('not its name');
