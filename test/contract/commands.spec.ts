@@ -17,7 +17,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/\bkubectl\b|^deploy\/kubernetes\//, 'needs a cluster: test/kubernetes'],
   [/^(useradd|ufw|systemctl) /, 'changes the machine'],
   [/member recover|^# On every node/, 'needs stopped members: test/integration/member-recover.spec.ts runs these'],
-  [/10\.0\.0\.|acme|bolt|dora|^chown |unused\.txt/, 'members-guide.spec.ts runs these'],
+  [/10\.0\.0\.|acme|bolt|dora|^chown |unused\.txt|token add .* \/etc\//, 'members-guide.spec.ts runs these'],
   [/--tls|minichain start|--config config/, 'starts its own node or cluster: test/integration and src/cli run these'],
   [/\.cookie/, 'needs a node with JSON-RPC: opentimestamps.spec.ts and rpc-server.spec.ts run these'],
   [/cluster --members|--wait final/, 'needs members: readme.spec.ts runs these'],

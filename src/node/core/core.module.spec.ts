@@ -11,6 +11,7 @@ import { Lifecycle } from '../base/common/lifecycle.js';
 import { systemRandom } from '../base/common/random.js';
 import { paramsOf } from '../base/config/consensus-params.js';
 import { parseConfig } from '../base/config/load-config.js';
+import { NodeTls } from '../base/tls/live-tls.js';
 import { createNode } from '../node.js';
 import { ChainService } from './chain/chain.service.js';
 import { CoreModule } from './core.module.js';
@@ -47,6 +48,7 @@ async function startCore(peer: string) {
     { provide: keys.REGISTRY, useValue: new Registry() },
     { provide: keys.LOADING_REPORT, useValue: () => {} },
     { provide: TRANSPORT_OPTIONS, useValue: { hasServer: false } },
+    { provide: NodeTls, useValue: new NodeTls(config) },
     Faults,
   ];
   const app = await NestFactory.create(
