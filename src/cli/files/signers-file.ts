@@ -1,24 +1,35 @@
 import type { Readable } from 'node:stream';
-import { MAX_SIGNERS_BYTES, readSigners, type SignerLine } from '../../consensus/proofs/allowed-signers.js';
+import {
+  MAX_SIGNERS_BYTES,
+  readSignerFile,
+  type SignerFile,
+  type SignerLine,
+} from '../../consensus/proofs/allowed-signers.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../exit.js';
 import { printable } from '../output/format.js';
 import { readInput } from './files.js';
 
+export const NAMES_HELP = 'show authors by their names in this allowed_signers file';
+
+export interface ListFile extends SignerFile {
+  readonly bytes: Buffer;
+}
+
 /** @throws CliError (usage) if the file is not a list of signers. */
 export async function readSignersFile(path: string, stdin: Readable): Promise<SignerLine[]> {
-  return (await readListFile(path, stdin)).lines;
+  return [...(await readListFile(path, stdin)).lines];
 }
 
 /**
- * Like `readSignersFile`, but also returns the file's bytes. An exported member list is verified from its full text,
- * not from the parsed lines.
+ * Like `readSignersFile`, but also returns the stolen keys and the file's bytes. An exported member list is verified
+ * from its full text, not from the parsed lines.
  * @throws CliError (usage)
  */
-export async function readListFile(path: string, stdin: Readable): Promise<{ bytes: Buffer; lines: SignerLine[] }> {
+export async function readListFile(path: string, stdin: Readable): Promise<ListFile> {
   const bytes = await readInput({ path, stdin, what: 'the list of signers', maxBytes: MAX_SIGNERS_BYTES });
   try {
-    return { bytes, lines: readSigners(bytes) };
+    return { bytes, ...readSignerFile(bytes) };
   } catch (error) {
     if (!(error instanceof ProofError)) throw error;
     throw new CliError(`${printable(path)}: ${printable(error.message)}`, EXIT.usage);

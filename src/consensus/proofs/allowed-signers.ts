@@ -176,14 +176,17 @@ function readTime(text: string): number | undefined {
  * so that a member with two keys does not count twice.
  */
 export function membersOf(lines: readonly SignerLine[], genesis: Hash): Member[] {
-  const namespace = signatureNamespace(genesis);
   let members: SignerLine[][] = [];
   for (const line of lines) {
-    if (line.namespaces !== undefined && !isInPatterns(namespace, line.namespaces)) continue;
+    if (!isForNetwork(line, genesis)) continue;
     const isSame = (keys: readonly SignerLine[]): boolean => keys.some((other) => isOneMember(line, other));
     members = [...members.filter((keys) => !isSame(keys)), [...members.filter(isSame).flat(), line]];
   }
   return members.map((keys) => ({ name: keys[0]!.names[0]!, keys }));
+}
+
+export function isForNetwork({ namespaces }: SignerLine, genesis: Hash): boolean {
+  return namespaces === undefined || isInPatterns(signatureNamespace(genesis), namespaces);
 }
 
 /** Reports whether `time`, in seconds since the epoch, is within the line's validity dates. */

@@ -23,6 +23,7 @@ import { CliError, EXIT } from '../../exit.js';
 import { isFile, isFolder, readInput } from '../../files/files.js';
 import { wrapped } from '../../output/format.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
+import { authorsOf, showAuthors } from './authors.js';
 import type { VerifyOptions } from './options.js';
 import { framedByList } from './tlog-proof.js';
 
@@ -65,7 +66,12 @@ export async function verifyHistory(folder: string, options: VerifyOptions, { st
   const proof = checkHistoryProof(await readFolder(folder, names), { members: list.bytes, need, network, fingerprint });
   if (options.strict) rejectWeak(proof);
   const ignored = names.filter((name) => !isPartOfHistory(name));
-  stdout.write(options.json ? `${JSON.stringify(viewOf(proof, ignored))}\n` : show(proof, ignored, widthOf(stdout)));
+  const authors = authorsOf(proof.entries, proof.network.genesis, options);
+  stdout.write(
+    options.json
+      ? `${JSON.stringify({ ...viewOf(proof, ignored), authors })}\n`
+      : show(proof, ignored, widthOf(stdout)) + showAuthors(authors),
+  );
 }
 
 async function readFolder(folder: string, names: readonly string[]): Promise<HistoryFiles> {

@@ -11,6 +11,7 @@ import { CliError, EXIT } from '../../exit.js';
 import { isFile, isFolder, pathExists, readDataFile } from '../../files/files.js';
 import { printable, wrapped } from '../../output/format.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
+import { authorsOfTlog, showAuthors } from './authors.js';
 import type { VerifyOptions } from './options.js';
 import { tlogOptionsOf, viewOf } from './tlog-proof.js';
 
@@ -27,20 +28,27 @@ export async function verifyMany(paths: readonly string[], options: VerifyOption
     files.push(await read(path, terminal.stdin));
   }
   const { pairs, ignored } = pairFiles(files);
-  const listHash = sha256(options.list.bytes);
-  const isList = ({ document, proof }: Pair): boolean => proof === undefined && document!.sha256.equals(listHash);
+  const lists = [
+    { hash: sha256(options.list.bytes), reason: 'the member list' },
+    ...(options.names === undefined ? [] : [{ hash: sha256(options.names.bytes), reason: 'the list of names' }]),
+  ];
+  const reasonToIgnore = ({ document, proof }: Pair): string | undefined =>
+    proof === undefined ? lists.find(({ hash }) => document!.sha256.equals(hash))?.reason : undefined;
   const audit: Audit = {
-    rows: pairs.filter((pair) => !isList(pair)).map((pair) => checkPair(pair, checks)),
+    rows: pairs.filter((pair) => reasonToIgnore(pair) === undefined).map((pair) => checkPair(pair, checks)),
     ignored: [
       ...ignored,
-      ...pairs.filter(isList).map(({ document }) => ({ path: document!.path, reason: 'the member list' })),
+      ...pairs.flatMap((pair) => {
+        const reason = reasonToIgnore(pair);
+        return reason === undefined ? [] : { path: pair.document!.path, reason };
+      }),
     ],
   };
   const holds = isAllProven(audit);
   terminal.stdout.write(
     options.json
-      ? `${JSON.stringify({ holds, summary: summaryOf(audit), documents: audit.rows.map(rowView), ignored: audit.ignored })}\n`
-      : show(audit, widthOf(terminal.stdout)),
+      ? `${JSON.stringify({ holds, summary: summaryOf(audit), documents: audit.rows.map((row) => rowView(row, options)), ignored: audit.ignored })}\n`
+      : show(audit, widthOf(terminal.stdout)) + audit.rows.map((row) => authorText(row, options)).join(''),
   );
   if (!holds) throw new CliError('not everything is proven', EXIT.failed);
 }
@@ -85,9 +93,15 @@ async function read(path: string, stdin: Readable): Promise<GivenFile> {
   }
 }
 
-function rowView(row: AuditRow): object {
+function authorText(row: AuditRow, options: VerifyOptions): string {
+  if (!('proven' in row) || row.proven.author === undefined) return '';
+  return showAuthors(authorsOfTlog(row.proven, options), row.document ?? row.proof);
+}
+
+function rowView(row: AuditRow, options: VerifyOptions): object {
   const head = { document: row.document ?? null, proof: row.proof ?? null, result: row.result };
-  if ('proven' in row) return { ...head, ...viewOf(row.proven, row.document) };
+  if ('proven' in row)
+    return { ...head, ...viewOf(row.proven, row.document), authors: authorsOfTlog(row.proven, options) };
   return { ...head, holds: false, ...(row.result === 'failed' && { check: row.check, reason: row.reason }) };
 }
 

@@ -1,5 +1,5 @@
 import type { Hash } from '../../../consensus/codec.js';
-import type { SignerLine } from '../../../consensus/proofs/allowed-signers.js';
+import type { ListFile } from '../../files/signers-file.js';
 
 export interface VerifyOptions {
   readonly data?: string | undefined;
@@ -7,7 +7,8 @@ export interface VerifyOptions {
   readonly headers?: readonly string[] | undefined;
   readonly token?: string;
   readonly ca?: string;
-  readonly list?: { readonly bytes: Buffer; readonly lines: readonly SignerLine[] } | undefined;
+  readonly list?: ListFile | undefined;
+  readonly names?: ListFile | undefined;
   readonly network?: string | undefined;
   readonly fingerprint?: string | undefined;
   readonly need?: number | undefined;

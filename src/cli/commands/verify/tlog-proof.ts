@@ -9,6 +9,7 @@ import { CliError, EXIT } from '../../exit.js';
 import { readDataFile } from '../../files/files.js';
 import { wrapped } from '../../output/format.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
+import { authorsOfTlog, showAuthors } from './authors.js';
 import type { VerifyOptions } from './options.js';
 
 const NO_DOCUMENT = 'No file was compared with it: give --data.';
@@ -33,7 +34,12 @@ export async function verifyTlogProof(
   const data = dataPath === undefined ? undefined : await readDataFile(dataPath, stdin);
   const proof = checkTlogProof(file, { ...checks, data });
   if (options.strict) rejectWeak(proof);
-  stdout.write(options.json ? `${JSON.stringify(viewOf(proof, dataPath))}\n` : show(proof, dataPath, widthOf(stdout)));
+  const authors = authorsOfTlog(proof, options);
+  stdout.write(
+    options.json
+      ? `${JSON.stringify({ ...viewOf(proof, dataPath), authors })}\n`
+      : show(proof, dataPath, widthOf(stdout)) + showAuthors(authors),
+  );
 }
 
 export function viewOf(proof: TlogProven, dataPath: string | undefined): object {

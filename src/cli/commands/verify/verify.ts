@@ -12,7 +12,7 @@ import { fullHashOf } from '../../ask/resolve-hash.js';
 import { CliError, EXIT } from '../../exit.js';
 import { isFile, isFolder, readInput } from '../../files/files.js';
 import { readPacked } from '../../files/packed-headers.js';
-import { readListFile } from '../../files/signers-file.js';
+import { NAMES_HELP, readListFile } from '../../files/signers-file.js';
 import { printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
 import { singleInput } from '../../unused-input.js';
@@ -22,7 +22,8 @@ import type { VerifyOptions } from './options.js';
 import { verifyTlogProof } from './tlog-proof.js';
 import { verifyWorkProof } from './work-proof.js';
 
-interface GivenOptions extends Omit<VerifyOptions, 'list'> {
+interface GivenOptions extends Omit<VerifyOptions, 'list' | 'names'> {
+  readonly names?: string;
   readonly members?: string;
   readonly signers?: string;
 }
@@ -78,6 +79,7 @@ export function verifyCommand(terminal: Terminal): Command {
       '--strict',
       'with a .tlog-proof or a history: reject a weak proof, such as one that only former members signed',
     )
+    .option('--names <file>', `${NAMES_HELP}; it does not affect the verdict`, singleInput)
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
@@ -120,7 +122,11 @@ async function readOptions(given: GivenOptions, stdin: Readable): Promise<Verify
       EXIT.usage,
     );
   }
-  return { ...given, tip, list: listPath === undefined ? undefined : await readListFile(listPath, stdin) };
+  if (given.names === '-' && listPath === '-') {
+    throw new CliError('--names and --members cannot both read standard input', EXIT.usage);
+  }
+  const names = given.names === undefined ? undefined : await readListFile(given.names, stdin);
+  return { ...given, tip, names, list: listPath === undefined ? undefined : await readListFile(listPath, stdin) };
 }
 
 /**

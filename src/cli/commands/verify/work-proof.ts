@@ -22,6 +22,7 @@ import { count, printable } from '../../output/format.js';
 import { ProgressLine, QUIET_MS } from '../../output/progress-line.js';
 import type { Terminal } from '../../output/terminal.js';
 import { readTrustedHeaders } from './header-sources.js';
+import { authorsOf, showAuthors } from './authors.js';
 import type { VerifyOptions } from './options.js';
 
 interface WorkProof extends ProofFile {
@@ -58,7 +59,14 @@ export async function verifyWorkProof(
     return verify(proof, { data, tip, headers, signers: list && { lines: list.lines, need } }, line);
   };
   const proven = await line.during(check());
-  stdout.write(options.json ? `${JSON.stringify(viewOf(proven, form))}\n` : show(proven, form, dataPath));
+  const { author, block, network } = proven;
+  const authors =
+    network && authorsOf(author === undefined ? [] : [{ author, time: block.timeSeconds }], network.genesis, options);
+  stdout.write(
+    options.json
+      ? `${JSON.stringify({ ...viewOf(proven, form), authors })}\n`
+      : show(proven, form, dataPath) + showAuthors(authors),
+  );
 }
 
 /** Returns advice for a user who has no access to a node of the network. */

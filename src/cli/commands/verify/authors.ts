@@ -1,0 +1,50 @@
+// The part of a result that --names adds.
+import type { Hash } from '../../../consensus/codec.js';
+import { AuthorNames, authorLabel, type AuthorName } from '../../../consensus/proofs/author-names.js';
+import { textOf } from '../../../consensus/proofs/log/sentence.js';
+import type { TlogProven } from '../../../consensus/proofs/log/tlog-proof.js';
+import { count } from '../../output/format.js';
+import type { VerifyOptions } from './options.js';
+
+type Naming = AuthorName | { readonly name: null; readonly status: 'unlisted' | 'unsigned' };
+type Author = Naming & { readonly key: string | null; readonly entries: number };
+
+/** Counts the entries of each key and status. Returns undefined without --names. */
+export function authorsOf(
+  entries: readonly { readonly author: string | null; readonly time: number }[],
+  genesis: Hash,
+  options: VerifyOptions,
+): Author[] | undefined {
+  if (options.names === undefined) return undefined;
+  const names = new AuthorNames(options.names, genesis);
+  const authors = new Map<string, Author>();
+  for (const { author: key, time } of entries) {
+    const naming: Naming =
+      key === null
+        ? { name: null, status: 'unsigned' }
+        : (names.nameOf(key, time) ?? { name: null, status: 'unlisted' });
+    const id = JSON.stringify([key, naming]);
+    authors.set(id, { key, ...naming, entries: (authors.get(id)?.entries ?? 0) + 1 });
+  }
+  return [...authors.values()];
+}
+
+export function authorsOfTlog(
+  { author, timeSeconds, network }: TlogProven,
+  options: VerifyOptions,
+): Author[] | undefined {
+  return authorsOf([{ author: author ?? null, time: timeSeconds }], network.genesis, options);
+}
+
+export function showAuthors(authors: readonly Author[] = [], document?: string): string {
+  if (authors.length === 0) return '';
+  const about = document === undefined ? '' : ` of ${textOf([{ name: document }])}`;
+  return `\nAuthors${about}, according to --names:\n${authors.map(lineOf).join('')}`;
+}
+
+function lineOf(author: Author): string {
+  const label =
+    author.name === null ? `(${author.status})` : authorLabel({ ...author, name: textOf([{ name: author.name }]) });
+  const entries = author.entries > 1 ? `, ${count(author.entries)} entries` : '';
+  return `  ${author.key === null ? '' : `${author.key}  `}${label}${entries}\n`;
+}
