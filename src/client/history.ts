@@ -22,6 +22,8 @@ export interface HistoryOptions {
   readonly signal?: AbortSignal | undefined;
   /** Called before a request is repeated. The error's code is `history-indexing` while the node builds its index. */
   readonly onRetry?: ((error: MinichainError) => void) | undefined;
+  /** Called and awaited once the entries of a page have been consumed, for example to commit them. */
+  readonly afterPage?: (() => unknown) | undefined;
 }
 
 export interface HistoryItemEntry {
@@ -77,6 +79,7 @@ export async function* readHistory(
         idlePolls = 0;
         yield { type: 'entry', entry, cursor };
       }
+      await options.afterPage?.();
       if (heldAt < 0) cursor = page.next ?? page.cursor ?? cursor;
       if (heldAt < 0 && page.next !== null) continue;
       if (!follow) return;

@@ -1,6 +1,7 @@
 import { cliTarget } from './cli-target.js';
 import { environmentTarget, tomlTarget } from './config-targets.js';
 import { armourTarget, bitsTarget, blockTarget, headerTarget, transactionTarget } from './consensus-targets.js';
+import { envelopeTarget } from './envelope-target.js';
 import type { TargetMaker } from './fuzz.js';
 import { httpTarget } from './http-target.js';
 import { headersTarget, jsonProofTarget, keyFileTarget, merkleBlockTarget, otsTarget } from './proof-targets.js';
@@ -27,6 +28,7 @@ export const TARGETS: Readonly<Record<string, Listed>> = {
   merkleblock: { make: merkleBlockTarget, share: 10 },
   headers: { make: headersTarget, share: 5 },
   'key-file': { make: keyFileTarget, share: 10 },
+  envelope: { make: envelopeTarget, share: 10 },
   message: { make: messageTarget, share: 20 },
   session: { make: sessionTarget, share: 3 },
   toml: { make: tomlTarget, share: 10 },

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { HIDING_PREFIX, TOOLS } from './programs.js';
 
 /** Common programs that no test may use, because a minimal machine lacks them. */
-const OTHERS = ['make', 'pgrep', 'pkill', 'ps', 'python', 'sqlite3', 'wget'];
+const OTHERS = ['make', 'pgrep', 'pkill', 'ps', 'python', 'wget'];
 
 /** Packages that every Debian installation has. */
 const ESSENTIAL = new Set(['bash', 'bsdutils', 'util-linux']);

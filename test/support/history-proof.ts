@@ -14,13 +14,14 @@ export interface SignedHistory {
 
 interface Choices extends Partial<HistoryStatement> {
   readonly events?: readonly string[];
+  readonly author?: string | null;
   readonly genesis?: string;
 }
 
 /** Returns a history whose statement is signed with the test keys of the named members. */
 export function signedHistory(
   signers: readonly string[],
-  { events = ['packed', 'left Zürich', 'delivered'], genesis = GENESIS, ...fields }: Choices = {},
+  { events = ['packed', 'left Zürich', 'delivered'], author = null, genesis = GENESIS, ...fields }: Choices = {},
 ): SignedHistory {
   const query = fields.query ?? { key: 'shipment/4711' };
   const history = events
@@ -30,7 +31,7 @@ export function signedHistory(
         index: 1,
         time: 900,
         id: String(at).repeat(64),
-        author: null,
+        author,
         data: JSON.stringify({ key: query.key, event }),
       }),
     )

@@ -42,6 +42,7 @@ export const TOOLS = {
   rsyslogd: { package: 'rsyslog', check: '/usr/sbin/rsyslogd -v' },
   script: { package: 'bsdutils', check: 'script -qc true /dev/null' },
   setsid: { package: 'util-linux', check: 'setsid --version' },
+  sqlite3: program('sqlite3', `sqlite3 :memory: "SELECT '{}'->>'a'"`),
   'ssh-keygen': { package: 'openssh-client', check: 'ssh -V' },
   'systemd-journal-remote': program('systemd-journal-remote', '/lib/systemd/systemd-journal-remote --version'),
   'systemd-nspawn': { package: 'systemd-container', check: 'systemd-nspawn --version' },

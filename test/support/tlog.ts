@@ -5,6 +5,7 @@ import { checkpointText, cosign } from '../../src/consensus/proofs/log/checkpoin
 import { appendHashes, leafHashes, pathOf, treeRoot, type Tiles } from '../../src/consensus/proofs/log/log-tree.js';
 import { writeTlogProof } from '../../src/consensus/proofs/log/tlog-proof.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
+import type { Entry } from '../../src/consensus/transaction.js';
 import { entry } from './chain-builders.js';
 import { keyFileOf, testKey } from './signing.js';
 
@@ -26,11 +27,13 @@ export function tilesInMemory(): Tiles {
 /**
  * Returns a .tlog-proof for the network our-log.
  * @param times the time at which each member signs.
- * @param document the content of a stamped document. If omitted, the entry is the text "paid".
+ * @param document the content of a stamped document, or an entry. If omitted, the entry is the text "paid".
  */
-export function proofSignedAt(times: Readonly<Record<string, number>>, document?: string): string {
+export function proofSignedAt(times: Readonly<Record<string, number>>, document?: string | Entry): string {
   const leaves = ['a', 'b', 'paid', 'd', 'e'].map((text) => entry(text).bytes);
-  if (document !== undefined) leaves[2] = encodeDataTransaction('a stamp', 0, sha256(Buffer.from(document))).bytes;
+  if (typeof document === 'object') leaves[2] = document.bytes;
+  if (typeof document === 'string')
+    leaves[2] = encodeDataTransaction('a stamp', 0, sha256(Buffer.from(document))).bytes;
   const tiles = tilesInMemory();
   appendHashes(tiles, 0, leafHashes(leaves));
   const text = checkpointText({ name: 'our-log', genesis: 'ab'.repeat(32) }, 5, treeRoot(tiles, 5));

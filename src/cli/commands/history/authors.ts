@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Readable } from 'node:stream';
+import type { HistoryRow } from '../../../client/answers.js';
+import type { AuthorName, AuthorNames } from '../../../consensus/proofs/author-names.js';
 import type { NodeClient } from '../../ask/node-client.js';
 import { CliError, EXIT } from '../../exit.js';
 import { isFile, readInput } from '../../files/files.js';
@@ -8,7 +10,13 @@ import { printable } from '../../output/format.js';
 const MAX_KEY_FILE_BYTES = 16_384;
 const PUBLIC_KEY = /^ssh-ed25519 (AAAA[A-Za-z0-9+/]+=*)(?:\s|$)/;
 
-export interface NamedKey {
+export interface KnownAuthors {
+  readonly members: readonly NamedKey[];
+  /** From --names. */
+  readonly listed: AuthorNames | undefined;
+}
+
+interface NamedKey {
   readonly name: string;
   /** The key's fingerprint. */
   readonly key: string;
@@ -34,19 +42,34 @@ export async function memberKeys(client: NodeClient): Promise<NamedKey[]> {
   }
 }
 
+/** The reader's own file takes precedence, but cannot clear a key that the members have declared stolen. */
+export function authorOf({ author, time }: HistoryRow, { members, listed }: KnownAuthors): AuthorName | undefined {
+  if (author === null) return undefined;
+  const member = members.findLast(({ key }) => key === author);
+  const named = listed?.nameOf(author, time);
+  if (member === undefined) return named;
+  return { name: (named ?? member).name, status: member.isStolen ? 'stolen' : (named?.status ?? 'valid') };
+}
+
 /**
- * Resolves one --author value (a fingerprint, a member's name or a public key file) to fingerprints.
+ * Resolves one --author value (a fingerprint, a name or a public key file) to fingerprints.
  * @throws CliError (usage)
  */
-export async function fingerprintsOf(author: string, members: readonly NamedKey[], stdin: Readable): Promise<string[]> {
+export async function fingerprintsOf(
+  author: string,
+  { members, listed }: KnownAuthors,
+  stdin: Readable,
+): Promise<string[]> {
   if (author.startsWith('SHA256:')) return [author];
   const keys = members.filter(({ name }) => name === author).map(({ key }) => key);
+  keys.push(...(listed?.keysOf(author) ?? []));
   if (keys.length > 0) return keys;
   if (isFile(author)) return [await fingerprintOfKeyFile(author, stdin)];
   const names = [...new Set(members.map(({ name }) => name))].join(', ');
   const member = names === '' ? "a member's name" : `a member (${printable(names)})`;
+  const inFile = listed === undefined ? '' : ', and --names gives it no Ed25519 key for this network';
   throw new CliError(
-    `--author ${printable(author)} is not a fingerprint (SHA256:...), a public key file or ${member}`,
+    `--author ${printable(author)} is not a fingerprint (SHA256:...), a public key file or ${member}${inFile}`,
     EXIT.usage,
   );
 }

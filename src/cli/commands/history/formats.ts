@@ -1,17 +1,18 @@
-import type { HistoryRow } from '../../../client/answers.js';
+import { authorLabel } from '../../../consensus/proofs/author-names.js';
 import { CliError, EXIT } from '../../exit.js';
 import { cellsOf, cutEnd, padEnd, padStart } from '../../output/cells.js';
 import { CSV_START, csvCell } from '../../output/csv.js';
 import { joinCells } from '../../output/fit-columns.js';
 import { count, printable, shortHash, wrapped } from '../../output/format.js';
 import { widthOf, type Output } from '../../output/terminal.js';
-import type { NamedKey } from './authors.js';
+import { authorOf, type KnownAuthors } from './authors.js';
+import type { JoinedRow } from './joiner.js';
 import { utcTime } from './time-argument.js';
 
 /** Rows are written as they arrive, so no format may depend on later rows. */
 export interface Format {
   readonly heading: string;
-  row(entry: HistoryRow): string;
+  row(entry: JoinedRow): string;
   /** Reports that a reorganisation has undone the rows from blocks higher than `height`. */
   undone(height: number): string;
 }
@@ -28,8 +29,7 @@ const UNSAFE_IN_JSON = /[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu;
 /** Control characters to escape in a CSV cell. Tabs and line breaks are kept. */
 const UNSAFE_IN_CSV = /(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_Control}]/gu;
 
-export function tableFormat(output: Output, members: readonly NamedKey[]): Format {
-  const names = new Map(members.map(({ key, name, isStolen }) => [key, isStolen ? `stolen: ${name}` : name]));
+export function tableFormat(output: Output, authors: KnownAuthors): Format {
   const line = (cells: Record<keyof typeof CELLS, string>, text: string): string => {
     const width = widthOf(output);
     const columns = joinCells([
@@ -45,41 +45,53 @@ export function tableFormat(output: Output, members: readonly NamedKey[]): Forma
   };
   return {
     heading: line({ time: 'time (UTC)', block: 'block', state: 'state', author: 'author', id: 'entry' }, 'text'),
-    row: ({ time, height, final, author, id, data }) =>
+    row: (row) =>
       line(
         {
-          time: utcTime(time),
-          block: count(height),
-          state: stateOf(final),
-          author: author === null ? 'unsigned' : printable(names.get(author) ?? author),
-          id: shortHash(id),
+          time: utcTime(row.time),
+          block: count(row.height),
+          state: stateOf(row),
+          author: printable(labelOf(row, authors) ?? row.author ?? 'unsigned'),
+          id: shortHash(row.id),
         },
-        printable(data),
+        printable(row.data),
       ),
     undone: (height) => wrapped(`UNDONE: ${undoneText(height)}; those still in the chain follow.`, widthOf(output)),
   };
 }
 
-export function jsonLinesFormat(): Format {
+export function jsonLinesFormat(authors: KnownAuthors): Format {
+  const named = (row: JoinedRow): object =>
+    authors.listed === undefined ? row : { ...row, signer: authorOf(row, authors) ?? null };
   const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
   return {
     heading: '',
-    row: (entry) => `${JSON.stringify(entry).replace(UNSAFE_IN_JSON, escaped)}\n`,
+    row: (entry) => `${JSON.stringify(named(entry)).replace(UNSAFE_IN_JSON, escaped)}\n`,
     undone: (height) => `${JSON.stringify({ undoneAbove: height })}\n`,
   };
 }
 
-export function csvFormat({ isTTY = false }: Output): Format {
+export function csvFormat({ isTTY = false }: Output, authors: KnownAuthors): Format {
+  const hasNames = authors.listed !== undefined;
   const cell = (text: string): string => csvCell(text.replace(UNSAFE_IN_CSV, (character) => printable(character)));
   return {
-    heading: `${isTTY ? '' : CSV_START}time_utc,height,index,state,author,id,block,data\r\n`,
-    row: ({ time, height, index, final, author, id, block, data }) =>
-      `${[utcTime(time), height, index, stateOf(final), ...[author ?? '', id, block, data].map(cell)].join()}\r\n`,
+    heading: `${isTTY ? '' : CSV_START}time_utc,height,index,state,author,id,block,data${hasNames ? ',signer' : ''}\r\n`,
+    row: (row) => {
+      const { time, height, index, author, id, block, data } = row;
+      const texts = [author ?? '', id, block, data, ...(hasNames ? [labelOf(row, authors) ?? ''] : [])];
+      return `${[utcTime(time), height, index, stateOf(row), ...texts.map(cell)].join()}\r\n`;
+    },
     undone: (height) => {
-      const advice = 'CSV cannot withdraw rows, so run the command again, with --final if the network has members';
+      const advice =
+        'CSV cannot withdraw rows, so start again (with a new file for any --cursor), with --final if the network has members';
       throw new CliError(`${undoneText(height)}; ${advice}`, EXIT.failed);
     },
   };
+}
+
+function labelOf(row: JoinedRow, authors: KnownAuthors): string | undefined {
+  const author = authorOf(row, authors);
+  return author && authorLabel(author);
 }
 
 function undoneText(height: number): string {
@@ -87,7 +99,8 @@ function undoneText(height: number): string {
 }
 
 /** `final` is null in a network without members, where no entry becomes final. */
-function stateOf(final: boolean | null): string {
+function stateOf({ final, partial }: JoinedRow): string {
+  if (partial) return 'partial';
   if (final === null) return 'mined';
   return final ? 'final' : 'pending';
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { HASH, ID, STATUS, run, serve, type Reply, type Route } from '../../../../test/support/cli-rig.js';
+import { partText } from '../../../../test/support/history-rows.js';
 import { cellsOf } from '../../output/cells.js';
 
 const ACME = `SHA256:${'a'.repeat(43)}`;
@@ -48,6 +49,12 @@ describe('output', () => {
     const { out } = await history(routes, '--json');
     expect(lines(out)[0]).toMatchObject({ data: HOSTILE });
     expect(out.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Cf}]/u);
+  });
+
+  it('marks a part whose record is incomplete', async () => {
+    const { out, err } = await history({ [FIRST]: () => page([row(1, { data: partText(1, 2, 'a') })]) }, '--join');
+    expect(out).toMatch(/ partial .*"parts":2/);
+    expect(err).toContain('could not be joined');
   });
 
   it('writes CSV without formulas', async () => {
@@ -118,6 +125,7 @@ it.each([
   ['an empty history', { [FIRST]: () => page([]) }, [], 1, 'no entry in a block matches'],
   ['an old node', {}, [], 1, 'too old to read histories'],
   ['--final without members', { 'GET /status': () => ({ body: STATUS }) }, ['--final'], 1, 'has no members'],
+  ['a key with --all', {}, ['--all'], 2, 'either a key or --all'],
   ['an unknown author', {}, ['--author', 'nobody'], 2, 'is not a fingerprint'],
   ['a file that is not a key', {}, ['--author', 'LICENSE'], 2, 'not an Ed25519 public key'],
   ['a reversed range', {}, ['--since', 'today', '--until', 'yesterday'], 2, 'since must be earlier'],

@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
-import type { MinichainError } from '../../../client/minichain-error.js';
 import { canonicalQuery, problemOfQuery, type HistoryQuery } from '../../../consensus/history/query.js';
+import { AuthorNames } from '../../../consensus/proofs/author-names.js';
 import {
   clientCommand,
   clientOf,
@@ -8,52 +8,48 @@ import {
   type ClientOptions,
   directoryArgument,
 } from '../../ask/client-command.js';
-import { reasonOf, type NodeClient } from '../../ask/node-client.js';
 import { CliError, EXIT } from '../../exit.js';
+import { NAMES_HELP, readListFile } from '../../files/signers-file.js';
 import { untilStopped } from '../../live/until-stopped.js';
-import { printable, wrapped } from '../../output/format.js';
-import { widthOf, type Terminal } from '../../output/terminal.js';
-import { fingerprintsOf, memberKeys, type NamedKey } from './authors.js';
+import type { Terminal } from '../../output/terminal.js';
+import { singleInput } from '../../unused-input.js';
+import { fingerprintsOf, memberKeys, type KnownAuthors } from './authors.js';
+import { openCursorFile } from './cursor-file.js';
 import { csvFormat, jsonLinesFormat, tableFormat, type Format } from './formats.js';
+import { Listing, type ListOptions } from './list.js';
 import { proveHistory } from './prove.js';
-import { timeArgument, utcTime } from './time-argument.js';
+import { timeArgument } from './time-argument.js';
 
 const MAX_LIMIT = 1_000_000_000;
-const PAGE_ENTRIES = 1_000;
 
-interface Options extends ClientOptions {
+interface Options extends ClientOptions, ListOptions {
   readonly author?: readonly string[];
   readonly since?: number;
   readonly until?: number;
-  readonly follow?: boolean;
-  readonly final?: boolean;
-  readonly limit?: number;
-  readonly csv?: boolean;
+  readonly all?: boolean;
+  readonly cursor?: string;
+  readonly names?: string;
   readonly prove?: string;
   readonly timeout?: number;
-}
-
-interface Listing {
-  readonly client: NodeClient;
-  readonly query: HistoryQuery;
-  readonly format: Format;
-  readonly options: Options;
-  readonly terminal: Terminal;
 }
 
 export function historyCommand(terminal: Terminal): Command {
   const time = (text: string): number => timeArgument(text);
   return clientCommand('history', 'list the entries of a key or an author, oldest first', 'print JSON Lines')
     .argument('[key]', 'the "key" field of the entries; optional with --author')
+    .addOption(new Option('--all', 'list all entries, whatever their key or author').conflicts('author'))
     .option(
       '--author <who>',
-      'only entries signed by this fingerprint, public key file or member; may be repeated',
+      'only entries signed by this fingerprint, public key file, member or name from --names; may be repeated',
       (author: string, earlier: string[] | undefined) => [...(earlier ?? []), author],
     )
+    .option('--names <file>', NAMES_HELP, singleInput)
     .option('--since <time>', 'only entries at or after this time', time)
     .option('--until <time>', 'only entries before this time', time)
     .option('--final', 'only final entries')
     .option('--follow', 'keep printing new entries until Ctrl-C')
+    .option('--join', 'print the records inside envelopes, with their parts joined and decoded')
+    .option('--cursor <file>', 'continue where the last run with this file ended, and update the file', singleInput)
     .option('--limit <n>', 'stop after this many entries', wholeNumberArgument(1, MAX_LIMIT))
     .addOption(new Option('--csv', 'print CSV that is safe to open in a spreadsheet').conflicts('json'))
     .addOption(
@@ -62,7 +58,7 @@ export function historyCommand(terminal: Terminal): Command {
         "write the history into a new folder, with the members' signatures that it is complete; the query becomes permanently public",
       )
         .argParser(directoryArgument)
-        .conflicts(['follow', 'limit', 'csv']),
+        .conflicts(['follow', 'limit', 'csv', 'all', 'join', 'cursor']),
     )
     .option(
       '--timeout <seconds>',
@@ -73,88 +69,58 @@ export function historyCommand(terminal: Terminal): Command {
       'after',
       '\nTimes are block times, in UTC unless they name a zone: 2026-03-01 (at 00:00),\n' +
         '"2026-03-01 14:30", 2026-03-01T14:30+01:00, today, yesterday, 90m, 2h or 7d.\n' +
-        'Exit code 1: no entry matches. With --prove, an empty history is a success.\n\n' +
+        'Exit code 1: no entry matches. With --prove or --cursor, that is a success.\n\n' +
         'Examples:\n  minichain history shipment/4711\n  minichain history shipment/4711 --follow --final --json\n' +
         '  minichain history shipment/4711 --prove shipment-4711\n' +
+        '  minichain history --all --join --json --cursor log.cursor >> log.jsonl\n' +
         '  minichain history --author acme --since 2026-03-01 --csv > acme.csv',
     )
-    .action(async (key: string | undefined, options: Options) => {
-      if (key === undefined && options.author === undefined) {
-        throw new CliError('name a key, or an author with --author', EXIT.usage);
-      }
-      if (options.prove === '') throw new CliError('--prove takes the name of a new folder', EXIT.usage);
-      if (options.timeout !== undefined && options.prove === undefined)
-        throw new CliError('--timeout requires --prove', EXIT.usage);
-      const client = clientOf(options, terminal);
-      const members = await memberKeys(client);
-      const query = await queryOf(key, options, members, terminal);
-      if (options.prove !== undefined) return proveHistory(client, query, options.prove, terminal, options);
-      const listing = { client, query, format: formatOf(options, members, terminal), options, terminal };
-      // Ctrl-C is the normal way to end --follow, so it counts as success there. Without --follow it counts as a
-      // failure, because the output is incomplete.
-      await (options.follow ? untilStopped((signal) => list(listing, signal)) : list(listing));
-    });
+    .action((key: string | undefined, options: Options) => runHistory(key, options, terminal));
+}
+
+async function runHistory(key: string | undefined, options: Options, terminal: Terminal): Promise<void> {
+  checkOptions(key, options);
+  const { names, cursor, join = false } = options;
+  const client = clientOf(options, terminal);
+  const genesis = async (): Promise<string> => (await client.call((api) => api.status())).genesis;
+  const listed =
+    names === undefined ? undefined : new AuthorNames(await readListFile(names, terminal.stdin), await genesis());
+  const authors = { members: await memberKeys(client), listed };
+  const query = await queryOf(key, options, authors, terminal);
+  if (options.prove !== undefined) return proveHistory(client, query, options.prove, terminal, options);
+  const cursorFile = cursor === undefined ? undefined : await openCursorFile(cursor, await genesis(), query, join);
+  const plan = { ...options, query, cursorFile, format: formatOf(options, authors, terminal) };
+  const list = (signal?: AbortSignal): Promise<void> =>
+    client.call((api) => new Listing(api, { ...plan, signal }, terminal).run());
+  // Ctrl-C is the normal way to end --follow, so it counts as success there. Without --follow it counts as a failure,
+  // because the output is incomplete.
+  await (options.follow ? untilStopped(list) : list());
+}
+
+function checkOptions(key: string | undefined, { all, author, cursor, prove, timeout }: Options): void {
+  if (key === undefined && author === undefined && !all) {
+    throw new CliError('name a key, or an author with --author, or give --all', EXIT.usage);
+  }
+  if (key !== undefined && all) throw new CliError('give either a key or --all', EXIT.usage);
+  if (cursor === '') throw new CliError('--cursor takes the name of a file', EXIT.usage);
+  if (prove === '') throw new CliError('--prove takes the name of a new folder', EXIT.usage);
+  if (timeout !== undefined && prove === undefined) throw new CliError('--timeout requires --prove', EXIT.usage);
 }
 
 async function queryOf(
   key: string | undefined,
   { author = [], since, until }: Options,
-  members: readonly NamedKey[],
+  known: KnownAuthors,
   { stdin }: Terminal,
 ): Promise<HistoryQuery> {
-  const authors = await Promise.all(author.map((one) => fingerprintsOf(one, members, stdin)));
+  const authors = await Promise.all(author.map((one) => fingerprintsOf(one, known, stdin)));
   const query = canonicalQuery({ key, authors: authors.flat(), since, until });
   const problem = problemOfQuery(query);
   if (problem !== undefined) throw new CliError(problem, EXIT.usage);
   return query;
 }
 
-function formatOf({ json, csv }: Options, members: readonly NamedKey[], { stdout }: Terminal): Format {
-  if (json) return jsonLinesFormat();
-  return csv ? csvFormat(stdout) : tableFormat(stdout, members);
-}
-
-async function list({ client, query, format, options, terminal }: Listing, signal?: AbortSignal): Promise<void> {
-  const { follow = false, final = false, limit = Infinity } = options;
-  const { stdout, stderr } = terminal;
-  const note = (text: string): unknown => stderr.write(wrapped(text, widthOf(stderr)));
-  let reportedCode: string | undefined;
-  const onRetry = (error: MinichainError): void => {
-    if (error.code === reportedCode) return;
-    reportedCode = error.code;
-    const isIndexing = error.code === 'history-indexing';
-    note(isIndexing ? `Waiting for the node: ${printable(error.detail)}` : `Trying again: ${reasonOf(error)}`);
-  };
-  const range = rangeOf(query);
-  if (range !== '') note(`Entries ${range}.`);
-  if (follow && stderr.isTTY) note('Following the history. Press Ctrl-C to stop.');
-  let rows = 0;
-  await client.call(async (api) => {
-    const pageSize = Math.min(limit, PAGE_ENTRIES);
-    for await (const item of api.history(query, { follow, final, pageSize, signal, onRetry })) {
-      reportedCode = undefined;
-      if (item.type === 'undone') {
-        await stdout.write(format.undone(item.height));
-        continue;
-      }
-      await stdout.write((rows === 0 ? format.heading : '') + format.row(item.entry));
-      if (++rows === limit) return;
-    }
-  });
-  if (rows > 0 || follow) return;
-  if (options.csv) stdout.write(format.heading);
-  throw new CliError(emptyText(query, final), EXIT.failed);
-}
-
-function rangeOf({ since, until }: HistoryQuery): string {
-  return [
-    ...(since === undefined ? [] : [`from ${utcTime(since)} UTC`]),
-    ...(until === undefined ? [] : [`before ${utcTime(until)} UTC`]),
-  ].join(' and ');
-}
-
-function emptyText({ key }: HistoryQuery, isFinalOnly: boolean): string {
-  const none = `no ${isFinalOnly ? 'final entry' : 'entry in a block'} matches`;
-  if (key === undefined) return none;
-  return `${none}; an entry has this key if it is a JSON object with "key":${printable(JSON.stringify(key))}`;
+function formatOf({ json, csv }: Options, authors: KnownAuthors, { stdout }: Terminal): Format {
+  if (json) return jsonLinesFormat(authors);
+  return csv ? csvFormat(stdout, authors) : tableFormat(stdout, authors);
 }
