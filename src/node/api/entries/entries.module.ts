@@ -11,6 +11,6 @@ import { WaitingService } from './waiting.service.js';
   imports: [CoreModule, MembersModule, TokensModule],
   controllers: [EntriesController],
   providers: [EntryPoster, WaitingService],
-  exports: [WaitingService],
+  exports: [EntryPoster, WaitingService],
 })
 export class EntriesModule {}

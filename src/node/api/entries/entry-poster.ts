@@ -7,12 +7,17 @@ import { readArmour } from '../../core/mempool/signature-input.js';
 import { TransactionQueries } from '../../core/mempool/transaction-queries.js';
 import { QuotasService } from '../tokens/quotas.service.js';
 import type { Holder } from '../tokens/tokens.js';
+import type { Retry } from './idempotency.js';
 import { WaitingService, type WaitRequest } from './waiting.service.js';
 
-interface PostOptions {
+interface StoreOptions {
   /** The token whose quota pays for the entries, or undefined if the node needs no token. */
   readonly holder: Holder | undefined;
   readonly caller: AbortSignal;
+  readonly retry?: Retry | undefined;
+}
+
+interface PostOptions extends StoreOptions {
   readonly wait: Omit<WaitRequest, 'caller'> | undefined;
 }
 
@@ -45,6 +50,11 @@ export class EntryPoster {
     const { ids, isReached, progress, proofs } = await this.waiting.wait({ ...wait, caller }, store);
     if (isList) return { body: { ids: [...ids], ...progress, ...(proofs && { proofs: [...proofs] }) }, isReached };
     return { body: proofs?.[0] ?? { id: ids[0]!, ...progress }, isReached };
+  }
+
+  /** Stores all texts in order, or none. */
+  async storeTexts(texts: readonly string[], { holder, caller }: StoreOptions): Promise<void> {
+    await this.mempool.submitAll(texts, {}, caller, holder && ((bytes) => this.quotas.charge(holder, bytes)));
   }
 
   /** Resolves with the ids once the entries are on disk. */
