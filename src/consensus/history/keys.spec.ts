@@ -30,3 +30,13 @@ it.each([
 ])('warns about the key %j', (key, effect) => {
   expect(keyWarningOf(entry(key))).toContain(effect);
 });
+
+it.each([
+  [`\uFEFF${entry('a')}`, 'byte order mark'],
+  [`\0${entry('a')}`, 'invisible character'],
+  ['{"bar": NaN, "key": "a"}', 'not valid JSON'],
+  ["{'key': 'a'}", 'not valid JSON'],
+  [entry('a') + entry('b'), 'not valid JSON'],
+])('warns that %j only looks as if it had a key', (text, cause) => {
+  expect([keysOf(text), keyWarningOf(text)]).toEqual([[], expect.stringContaining(cause)]);
+});
