@@ -3,7 +3,7 @@ import { LineSplitter } from './line-splitter.js';
 
 it('finds the same lines for every chunk size', () => {
   const text = '\uFEFF12345678\r\n\r\né\0€\n123456789\n12345678901234567890\n';
-  const input = Buffer.concat([Buffer.from(text), Buffer.of(0xff, 0x0a), Buffer.from('last')]);
+  const input = Buffer.concat([Buffer.from(text), Buffer.of(0xff, 0x0a), Buffer.alloc(30), Buffer.from('\uFEFFlast')]);
   for (let size = 1; size <= input.length; size++) {
     const splitter = new LineSplitter(8);
     const lines = [];
@@ -14,7 +14,7 @@ it('finds the same lines for every chunk size', () => {
       { kind: 'text', number: 3, text: 'é\0€' },
       { kind: 'too-long', number: 4 },
       { kind: 'too-long', number: 5 },
-      { kind: 'invalid-utf8', number: 6 },
+      { kind: 'invalid-utf8', number: 6, bytes: Buffer.of(0xff) },
       { kind: 'text', number: 7, text: 'last' },
     ]);
   }
@@ -22,6 +22,6 @@ it('finds the same lines for every chunk size', () => {
 
 it('reports an endless line once, without waiting for its end', () => {
   const splitter = new LineSplitter(8);
-  expect([...splitter.push(Buffer.alloc(100))]).toEqual([{ kind: 'too-long', number: 1 }]);
-  expect([...splitter.push(Buffer.alloc(100)), ...splitter.end()]).toEqual([]);
+  expect([...splitter.push(Buffer.alloc(100, 'x'))]).toEqual([{ kind: 'too-long', number: 1 }]);
+  expect([...splitter.push(Buffer.alloc(100, 'x')), ...splitter.end()]).toEqual([]);
 });

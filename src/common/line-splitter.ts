@@ -1,3 +1,5 @@
+import { isJson } from './json-text.js';
+
 const LINE_FEED = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 const BYTE_ORDER_MARK = '\uFEFF';
@@ -7,16 +9,29 @@ const BYTE_ORDER_MARK = '\uFEFF';
  */
 const MAX_FRAMING_BYTES = 4;
 
+// These patterns match bytes that were read as Latin-1.
+const UTF16_MARK = /^(\xff\xfe|\xfe\xff)/;
+/** Every second byte is zero at the start of the line or in all of a short line, or the line ends with a two-byte CR. */
+// oxlint-disable-next-line no-control-regex
+const UTF16_TEXT = /^([\t -~]\0){4}|^([\t -~]\0)+[ -~]\0$|(^|\0)\r\0$/;
+
+/** What to tell the sender of input that is not made of UTF-8 lines. */
+export const FORMAT_ADVICE = {
+  utf16: 'is UTF-16: convert it with `iconv -f UTF-16 -t UTF-8`',
+  'cr-endings': "has CR line endings: convert them with `tr '\\r' '\\n'`",
+} as const;
+
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** One line of input without its line ending. Numbers start at 1. */
 export type Line =
   | { readonly kind: 'text'; readonly number: number; readonly text: string }
-  | { readonly kind: 'empty' | 'too-long' | 'invalid-utf8'; readonly number: number };
+  | { readonly kind: 'invalid-utf8'; readonly number: number; readonly bytes: Buffer }
+  | { readonly kind: 'empty' | 'too-long' | keyof typeof FORMAT_ADVICE; readonly number: number };
 
 /**
- * Splits bytes at LF or CRLF and drops a leading byte order mark. The splitter buffers at most one line of the allowed
- * length.
+ * Splits bytes at LF or CRLF, and buffers at most one line of the allowed length. At the start of each line it drops
+ * zero bytes, which log rotation leaves, and a byte order mark, which joined files have.
  */
 export class LineSplitter {
   readonly #pending: Buffer;
@@ -39,16 +54,18 @@ export class LineSplitter {
    */
   *push(chunk: Buffer): Generator<Line> {
     for (let start = 0; start < chunk.length;) {
+      if (this.#length === 0) while (chunk[start] === 0) start++;
       const feed = chunk.indexOf(LINE_FEED, start);
       const end = feed < 0 ? chunk.length : feed;
       if (!this.#isDiscarding && this.#length + end - start > this.#pending.length) {
         this.#isDiscarding = true;
+        chunk.copy(this.#pending, this.#length, start, end);
         this.#length = 0;
-        yield { kind: 'too-long', number: this.#number };
+        yield { kind: this.#foreignFormat(this.#pending, false) ?? 'too-long', number: this.#number };
       }
       if (!this.#isDiscarding) this.#length += chunk.copy(this.#pending, this.#length, start, end);
       if (feed < 0) return;
-      if (!this.#isDiscarding) yield this.#take();
+      if (!this.#isDiscarding) yield this.#take(true);
       this.#isDiscarding = false;
       this.#number++;
       start = feed + 1;
@@ -57,21 +74,39 @@ export class LineSplitter {
 
   /** Yields the last line if it has no line feed. */
   *end(): Generator<Line> {
-    if (this.hasPartialLine) yield this.#take();
+    if (this.hasPartialLine) yield this.#take(false);
   }
 
-  #take(): Line {
+  #take(hasLineFeed: boolean): Line {
     const number = this.#number;
     const end = this.#pending[this.#length - 1] === CARRIAGE_RETURN ? this.#length - 1 : this.#length;
+    const bytes = this.#pending.subarray(0, end);
     this.#length = 0;
+    const format = this.#foreignFormat(bytes, hasLineFeed);
+    if (format !== undefined) return { kind: format, number };
     let text: string;
     try {
-      text = utf8.decode(this.#pending.subarray(0, end));
+      text = utf8.decode(bytes);
     } catch {
-      return { kind: 'invalid-utf8', number };
+      return { kind: 'invalid-utf8', number, bytes: Buffer.from(bytes) };
     }
-    if (number === 1 && text.startsWith(BYTE_ORDER_MARK)) text = text.slice(1);
+    if (text.startsWith(BYTE_ORDER_MARK)) text = text.slice(1);
     if (text === '') return { kind: 'empty', number };
     return Buffer.byteLength(text) > this.maxBytes ? { kind: 'too-long', number } : { kind: 'text', number, text };
   }
+
+  #foreignFormat(bytes: Buffer, hasLineFeed: boolean): keyof typeof FORMAT_ADVICE | undefined {
+    const isFirst = this.#number === 1;
+    if (!isFirst && !bytes.includes(0)) return undefined;
+    const raw = bytes.toString('latin1');
+    if (UTF16_MARK.test(raw) || UTF16_TEXT.test(raw)) return 'utf16';
+    // In input that has line feeds, a CR is part of its line, as in a progress bar.
+    return isFirst && !hasLineFeed && /\r[^\r]/.test(raw) && !isJson(raw) ? 'cr-endings' : undefined;
+  }
+}
+
+export function* splitLines(input: Buffer, maxBytes: number): Generator<Line> {
+  const splitter = new LineSplitter(maxBytes);
+  yield* splitter.push(input);
+  yield* splitter.end();
 }

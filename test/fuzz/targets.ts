@@ -4,6 +4,7 @@ import { armourTarget, bitsTarget, blockTarget, headerTarget, transactionTarget 
 import { envelopeTarget } from './envelope-target.js';
 import type { TargetMaker } from './fuzz.js';
 import { httpTarget } from './http-target.js';
+import { linesTarget } from './lines-target.js';
 import { headersTarget, jsonProofTarget, keyFileTarget, merkleBlockTarget, otsTarget } from './proof-targets.js';
 import { restTarget } from './rest-target.js';
 import { rpcTarget } from './rpc-target.js';
@@ -29,6 +30,7 @@ export const TARGETS: Readonly<Record<string, Listed>> = {
   headers: { make: headersTarget, share: 5 },
   'key-file': { make: keyFileTarget, share: 10 },
   envelope: { make: envelopeTarget, share: 10 },
+  lines: { make: linesTarget, share: 5 },
   message: { make: messageTarget, share: 20 },
   session: { make: sessionTarget, share: 3 },
   toml: { make: tomlTarget, share: 10 },

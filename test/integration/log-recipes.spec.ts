@@ -1,6 +1,6 @@
 // Runs the recipes of docs/log-pipes.md on files that the test creates. The machine's own logs are never read or written.
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { startChild, type Child } from '../support/child.js';
@@ -42,11 +42,11 @@ beforeEach(async () => {
 });
 
 it('follows a file', async () => {
-  writeFileSync(at('app.log'), 'one\n');
+  writeFileSync(at('app.log'), 'AUDIT one\nnot ours\n');
   shell(recipe('tail -F'));
   await postedLines(1);
-  writeFileSync(at('app.log'), 'two\n', { flag: 'a' });
-  expect(await postedLines(2)).toEqual(['one', 'two']);
+  writeFileSync(at('app.log'), 'AUDIT two\n', { flag: 'a' });
+  expect(await postedLines(2)).toEqual(['AUDIT one', 'AUDIT two']);
 });
 
 describe.skipIf(journald.isMissing)(`journald${journald.note}`, () => {
@@ -65,24 +65,30 @@ describe.skipIf(journald.isMissing)(`journald${journald.note}`, () => {
     });
   }
 
-  it('posts each record once, and keeps its cursor after a failure', async () => {
+  it('posts each record once, and misses none after a failure or rotation', async () => {
     const script = `journalctl() { command journalctl ${shellCommand('--file', at('test.journal'))} "$@"; }\n${recipe('--cursor-file')}`;
     log('app', 'one');
     log('other', 'not ours');
-    log('app', 'x'.repeat(20_000));
-    expect(await succeed(script)).toContain('line 2 skipped');
+    expect(await succeed(script)).toContain('1 line posted');
     expect(await succeed(script)).toContain('0 lines posted');
     log('app', 'two');
     expect(await shell(`minichain() { return 1; }\n${script}`).code).toBe(1);
     await succeed(script);
-    const posted = (await postedLines(2)).map((line): unknown => JSON.parse(line));
-    expect(posted).toMatchObject([{ MESSAGE: 'one' }, { MESSAGE: 'two' }]);
+    rmSync(at('test.journal'));
+    log('app', 'three');
+    await succeed(script);
+    const posted = (await postedLines(3)).map((line): unknown => JSON.parse(line));
+    expect(posted).toMatchObject([{ MESSAGE: 'one' }, { MESSAGE: 'two' }, { MESSAGE: 'three' }]);
   });
 });
 
 describe.skipIf(rsyslog.isMissing)(`rsyslog${rsyslog.note}`, () => {
-  it('posts the messages of one program', async () => {
-    install('log-to-minichain', recipe('#!/bin/sh').replace('exec minichain', `exec ${shellCommand(at('minichain'))}`));
+  it('posts the messages of one program, and loses none when it is stopped during an outage', async () => {
+    const launch = `echo $$ > ${shellCommand(at('child.pid'))}\nexec ${shellCommand(at('minichain'))}`;
+    install(
+      'log-to-minichain',
+      recipe('#!/bin/sh').replace('exec minichain', () => launch),
+    );
     writeFileSync(at('other.log'), 'not ours\n');
     writeFileSync(at('app.log'), 'same\nsame\n');
     const configuration = [
@@ -94,11 +100,27 @@ describe.skipIf(rsyslog.isMissing)(`rsyslog${rsyslog.note}`, () => {
     writeFileSync(at('rsyslog.conf'), configuration.join('\n'));
     // Without this variable and processInternalMessages, rsyslogd sends its own messages to /dev/log.
     const env = { RSYSLOG_DFLT_LOG_INTERNAL: '1' };
-    const daemon = startChild('/usr/sbin/rsyslogd', ['-n', '-f', at('rsyslog.conf'), '-i', at('rsyslog.pid')], { env });
+    const start = (): Child =>
+      startChild('/usr/sbin/rsyslogd', ['-n', '-f', at('rsyslog.conf'), '-i', at('rsyslog.pid')], { env });
+    let daemon = start();
     const line: unknown = expect.stringMatching(/^\d{4}-\S+ \S+ app:same$/);
     expect(await postedLines(2)).toEqual([line, line]);
-    daemon.process.kill();
-    expect(await daemon.code).toBe(0);
+    const stop = async (): Promise<void> => {
+      // systemd signals both processes.
+      process.kill(Number(readFileSync(at('child.pid'), 'utf8')));
+      daemon.process.kill();
+      expect(await daemon.code).toBe(0);
+    };
+    await waitFor('the reply', () => readFileSync(at('minichain-pipe.unsent')).length === 0);
+    await node.kill();
+    writeFileSync(at('app.log'), 'a\nb\nc\n', { flag: 'a' });
+    const log = at('minichain-pipe.log');
+    await waitFor('a retry', () => readFileSync(log, 'utf8').includes('trying again'));
+    await stop();
+    daemon = start();
+    await node.spawn().ready();
+    expect((await postedLines(5)).slice(2).map((text) => text.split('app:')[1])).toEqual(['a', 'b', 'c']);
+    await stop();
   });
 });
 

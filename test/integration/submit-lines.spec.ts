@@ -57,6 +57,13 @@ it('reports after a signal which lines were not posted', async () => {
   expect(stuck.output).toContain('Posted up to line 1; nothing from line 2 on was posted');
 });
 
+it('fails if its input is a folder', async () => {
+  const { url } = await startNode();
+  const command = [process.execPath, LAUNCHER, 'submit', '--lines', '--url', url];
+  const pipe = startChild('sh', ['-c', '"$@" < "$0"', nodes.path, ...command]);
+  expect([await pipe.code, pipe.output]).toEqual([1, expect.stringContaining('not a folder')]);
+});
+
 it('waits until members have made the lines final', async () => {
   const cluster = await ClusterProcess.start(join(nodes.path, 'cluster'), { options: ['--members'] });
   try {

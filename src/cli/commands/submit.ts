@@ -26,6 +26,7 @@ const MAX_SIGNATURE_BYTES = 65_536;
 interface SubmitOptions extends ClientOptions {
   readonly file?: string;
   readonly lines?: boolean;
+  readonly confirm?: string;
   readonly under?: readonly string[];
   readonly key?: string;
   readonly signature?: string;
@@ -45,6 +46,12 @@ export function submitCommand(terminal: Terminal): Command {
       ).conflicts(['file', 'signature', 'mine', 'timeout']),
     )
     .option('--under <key>', 'with --lines: store the entries under this history key; may be repeated', addKey)
+    .addOption(
+      new Option(
+        '--confirm <file>',
+        'with --lines: reply OK to each line, for rsyslog; the file holds the line until it is posted',
+      ).conflicts('json'),
+    )
     .option('--key <file>', 'sign the entry with this OpenSSH Ed25519 key, or the .pub file of a key in the SSH agent')
     .option(
       '--signature <file>',
@@ -65,6 +72,7 @@ export function submitCommand(terminal: Terminal): Command {
       if (!options.wait) warnOfUnused(command, ['--timeout'], 'without --wait', terminal);
       const client = clientOf(options, terminal);
       if (options.lines) return submitLines(client, linesOptionsOf(argument, options), terminal);
+      if (options.confirm !== undefined) throw new CliError('--confirm needs --lines', EXIT.usage);
       if (options.under) {
         throw new CliError('--under needs --lines; a single entry names its key itself: {"key": "..."}', EXIT.usage);
       }
@@ -101,14 +109,15 @@ function addKey(key: string, keys: readonly string[] = []): string[] {
 }
 
 function linesOptionsOf(argument: string | undefined, options: SubmitOptions): LinesOptions {
-  const { under = [], key, wait, json = false } = options;
+  const { under = [], key, wait, json = false, confirm } = options;
   if (argument !== undefined && argument !== '-') {
     throw new CliError('--lines reads stdin and takes no entry: use `< FILE` for a file', EXIT.usage);
   }
   if (key === '-') throw new CliError('--lines reads stdin, so --key must name a file', EXIT.usage);
+  if (confirm === '-') throw new CliError('--confirm must name a file', EXIT.usage);
   const { final } = readWait('-', options);
   const goal = final ? 'final' : wait ? 'confirmed' : 'stored';
-  return { keys: under, signingKey: key, goal, json };
+  return { keys: under, signingKey: key, goal, json, confirm };
 }
 
 /**

@@ -59,14 +59,14 @@ export class BatchPoster {
           detail: 'the node acknowledged different entries from those that were sent',
         });
       }
-      this.report.markPosted(batch.length, lastLine);
+      for (const { line, isLastPart } of batch) this.report.markPosted(line, isLastPart);
       return 'stored';
     } catch (error) {
       if (mayBeStored(error)) this.report.markInDoubt(lastLine);
       if (!(error instanceof MinichainError)) throw error;
       if (batch.length > 1 && (error.status === 413 || CAPACITY_CODES.has(error.code))) return 'split';
       if (error.status !== 413) throw error;
-      this.report.skip(lastLine, reasonOf(error));
+      this.report.markRefused(lastLine, reasonOf(error));
       return 'skipped';
     }
   }

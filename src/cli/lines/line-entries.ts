@@ -1,15 +1,18 @@
 import { randomBytes } from 'node:crypto';
 import { prepareEntry, prepareSigned, type PreparedEntry } from '../../client/prepare-entry.js';
-import type { Line } from '../../common/line-splitter.js';
+import { RUN_ID_BYTES, usableKeys, wrapRecord } from '../../common/envelope.js';
+import { FORMAT_ADVICE, type Line } from '../../common/line-splitter.js';
 import { MAX_DATA_BYTES } from '../../consensus/data-field.js';
-import { keyWarningOf } from '../../consensus/history/keys.js';
+import { MAX_KEYS, RESERVED_KEY_PREFIX, keyWarningOf, keysOf } from '../../consensus/history/keys.js';
 import type { LineReport } from './line-report.js';
 
-const RUN_ID_BYTES = 12;
+const MAX_WRAPPED_BYTES = 8 * 1024 * 1024;
+const KEYS_DROPPED = `some of its own keys are ignored: an entry has at most ${MAX_KEYS} keys, in UTF-8, and ${RESERVED_KEY_PREFIX} is reserved`;
 
 /** An entry whose id has already been computed, and the number of the input line that it came from. */
 export interface LineEntry extends Pick<PreparedEntry, 'id' | 'body'> {
   readonly line: number;
+  readonly isLastPart: boolean;
 }
 
 /**
@@ -27,35 +30,54 @@ export class LineEntries {
     private readonly report: LineReport,
   ) {}
 
-  /** Returns undefined for an empty line, and for a line that it reports as skipped. */
-  async prepare(line: Line): Promise<LineEntry | undefined> {
-    if (line.kind === 'empty') return undefined;
+  get maxLineBytes(): number {
+    return this.#wraps ? MAX_WRAPPED_BYTES : MAX_DATA_BYTES;
+  }
+
+  get #wraps(): boolean {
+    return this.keys.length > 0 || this.sign !== undefined;
+  }
+
+  /** Yields nothing for an empty line, and for a line that it reports as skipped. */
+  async *prepare(line: Line): AsyncGenerator<LineEntry> {
+    const texts = this.#textsOf(line);
+    for (const [index, data] of texts.entries()) {
+      const { id, body } = this.sign ? prepareSigned(data, await this.sign(data)) : prepareEntry(data);
+      yield { id, body, line: line.number, isLastPart: index === texts.length - 1 };
+    }
+  }
+
+  #textsOf(line: Line): string[] {
+    if (line.kind === 'empty') return [];
     // Skipped lines also take a sequence number, so that readers of the log can see the gap.
     this.#sequence++;
-    if (line.kind !== 'text') {
-      const reason = line.kind === 'too-long' ? `it has more than ${MAX_DATA_BYTES} bytes` : 'it is not valid UTF-8';
-      this.report.skip(line.number, reason);
-      return undefined;
+    if (line.kind === 'text') {
+      if (line.text.includes('\r')) this.#warn('a CR without LF does not end a line', line.number);
+      if (this.#wraps) return this.#wrap(line.text, line.number);
+      this.#warn(keyWarningOf(line.text), line.number);
+      return [line.text];
     }
-    const data = this.#wrap(line.text);
-    const bytes = Buffer.byteLength(data);
-    if (bytes > MAX_DATA_BYTES) {
-      this.report.skip(line.number, `wrapped in JSON it has ${bytes} bytes, and the limit is ${MAX_DATA_BYTES}`);
-      return undefined;
-    }
-    this.#warn(data, line.number);
-    const { id, body } = this.sign ? prepareSigned(data, await this.sign(data)) : prepareEntry(data);
-    return { id, body, line: line.number };
+    if (line.kind === 'invalid-utf8' && this.#wraps) return this.#wrap(line.bytes, line.number);
+    const reasons = {
+      ...FORMAT_ADVICE,
+      'invalid-utf8': 'is not valid UTF-8; --under KEY stores such lines encoded',
+      'too-long': `has more than ${this.maxLineBytes} bytes${this.#wraps ? '' : '; --under KEY stores such lines in parts'}`,
+    };
+    this.report.skip(line.number, `it ${reasons[line.kind]}`);
+    return [];
   }
 
-  #wrap(text: string): string {
-    if (this.keys.length === 0 && this.sign === undefined) return text;
-    const key = this.keys.length > 1 ? this.keys : this.keys[0];
-    return JSON.stringify({ key, run: this.#run, seq: this.#sequence, line: text });
+  #wrap(content: string | Buffer, line: number): string[] {
+    const text = content.toString();
+    const own = keysOf(text);
+    const intact = typeof content === 'string' ? own : own.filter((key) => !key.includes('\uFFFD'));
+    const keys = [...new Set([...this.keys, ...usableKeys(intact)])].slice(0, MAX_KEYS);
+    if (own.some((key) => !keys.includes(key))) this.#warn(KEYS_DROPPED, line);
+    this.#warn(keyWarningOf(text, this.keys.length > 0), line);
+    return wrapRecord({ keys, run: this.#run, seq: this.#sequence }, content);
   }
 
-  #warn(data: string, line: number): void {
-    const warning = keyWarningOf(data);
+  #warn(warning: string | undefined, line: number): void {
     if (warning === undefined || this.#warnings.has(warning)) return;
     this.#warnings.add(warning);
     this.report.note(`warning: line ${line}: ${warning} (not repeated for later lines)`);

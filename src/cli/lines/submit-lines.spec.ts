@@ -1,9 +1,13 @@
-import { PassThrough } from 'node:stream';
-import { expect, it, onTestFinished } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PassThrough, Readable } from 'node:stream';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { begin, run, serve, type Reply } from '../../../test/support/cli-rig.js';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { waitFor } from '../../../test/support/wait.js';
 import { prepareEntry } from '../../client/prepare-entry.js';
+import { Confirmations } from './confirmations.js';
 import { readLines } from './read-lines.js';
 
 async function start(env: Record<string, string> = {}): Promise<{ app: RestApp; argv: string[] }> {
@@ -26,14 +30,103 @@ it('posts valid lines, reports invalid ones, and warns once about keys', async (
   expect(await pending(app)).toEqual(['a', 'a', '{"key":1}', '{"key":1}', 'b\0']);
 });
 
-it('wraps keyed lines, and skips one that is too long only when wrapped', async () => {
+async function envelopes(app: RestApp): Promise<{ key: unknown; line: string }[]> {
+  return (await pending(app)).map((data) => JSON.parse(data) as { key: unknown; line: string });
+}
+
+function unsentFile(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'minichain-lines-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return join(folder, 'unsent');
+}
+
+it('wraps long lines in parts and other bytes encoded, up to a limit', async () => {
   const { app, argv } = await start();
-  const { code, err } = await run([...argv, '--under', 'k'], { stdin: `a\n${'"'.repeat(9_000)}\na\n` });
-  expect([code, err]).toEqual([5, expect.stringContaining('line 2 skipped: wrapped in JSON')]);
-  expect((await pending(app)).map((data): unknown => JSON.parse(data))).toMatchObject([
-    { key: 'k', seq: 1, line: 'a' },
-    { key: 'k', seq: 3, line: 'a' },
+  const long = '"'.repeat(9_000);
+  const stdin = Buffer.from(`${long}\n${'x'.repeat(8 * 1024 * 1024 + 1)}\n\xff\n`, 'latin1');
+  const { code, out, err } = await run([...argv, '--under', 'k'], { stdin });
+  expect([code, out, err]).toEqual([5, '2 lines posted\n', expect.stringContaining('line 2 skipped')]);
+  const stored = await envelopes(app);
+  expect(stored).toMatchObject([
+    { key: 'k', seq: 1, part: 1 },
+    { key: 'k', seq: 1, part: 2 },
+    { seq: 3, encoding: 'base64', line: '/w==' },
   ]);
+  expect(stored[0]!.line + stored[1]!.line).toBe(long);
+});
+
+it('counts a line once, as skipped, if the node refuses some of its parts', async () => {
+  const { argv } = await start({ MINICHAIN_HTTP_BODY_LIMIT_BYTES: '2048' });
+  const { code, out } = await run([...argv, '--under', 'k', '--json'], { stdin: 'x'.repeat(33_000) });
+  expect([code, out]).toEqual([5, '{"posted":0,"skipped":1}\n']);
+});
+
+it.each([
+  ['{"key":["a","k"]}', ['k', 'a'], /^$/],
+  ['{"key":"a","name":"\xe9"}', ['k', 'a'], /^$/],
+  ['{"key":"\xe9"}', 'k', /own keys are ignored/],
+  ['{"key":"minichain/x"}', 'k', /own keys are ignored/],
+  [JSON.stringify({ key: 'abcdefgh'.split('') }), 'kabcdefg'.split(''), /own keys are ignored/],
+  ['{"key":1}', 'k', /only some of its keys/],
+  ['{"key":"a","bar":NaN}', 'k', /not valid JSON/],
+])('keeps the keys of %s beside --under, or warns', async (line, key, warning) => {
+  const { app, argv } = await start();
+  expect((await run([...argv, '--under', 'k'], { stdin: Buffer.from(line, 'latin1') })).err).toMatch(warning);
+  expect(await envelopes(app)).toMatchObject([{ key }]);
+});
+
+it.each([
+  ['iconv', Buffer.from('\uFEFF日本\r\nb\r\n', 'utf16le')],
+  ['iconv', Buffer.from('first\nsecond\n', 'utf16le')],
+  ['iconv', Buffer.from('first\nsecond\n', 'utf16le').swap16()],
+  ['CR line endings', Buffer.from('a\rb\r')],
+  ['CR line endings', Buffer.from('event\r'.repeat(9_000))],
+])('refuses input in another format (%s, %#)', async (advice, stdin) => {
+  const { code, err } = await run(['submit', '--lines', '--url', await serve({})], { stdin });
+  expect([code, err]).toEqual([1, expect.stringContaining(advice)]);
+});
+
+it('skips UTF-16 that was appended to a UTF-8 log', async () => {
+  const { app, argv } = await start();
+  const stdin = Buffer.concat([Buffer.from('a\n'), Buffer.from('one\r\n\r\ntwo\r\n', 'utf16le'), Buffer.from('b\n')]);
+  expect((await run(argv, { stdin })).code).toBe(5);
+  expect(await pending(app)).toEqual(['a', 'b']);
+});
+
+it('confirms each line, and starts with the one that the last run could not post', async () => {
+  const token = 'a-long-enough-write-token';
+  const { app, argv } = await start({ MINICHAIN_HTTP_WRITE_TOKEN: token });
+  const file = unsentFile();
+  argv.push('--confirm', file, '--token');
+  expect(await run([...argv, 'wrong'], { stdin: 'a\n' })).toMatchObject({ code: 1, out: 'OK\n' });
+  expect(await run([...argv, 'wrong'], { stdin: '' })).toMatchObject({ code: 1, out: '' });
+  expect(await run([...argv, token], { stdin: '\nb\n' })).toMatchObject({ code: 0, out: 'OK\nOK\nOK\n' });
+  expect([await pending(app), readFileSync(file, 'utf8')]).toEqual([['a', 'b'], '']);
+});
+
+it('leaves a file alone that --confirm names by mistake', async () => {
+  const file = unsentFile();
+  writeFileSync(file, 'private\n');
+  const { err } = await run(['submit', '--lines', '--confirm', file, '--url', await serve({})], { stdin: 'a\n' });
+  expect([err, readFileSync(file, 'utf8')]).toEqual([expect.stringContaining('name a new file'), 'private\n']);
+});
+
+it('writes dots until it can confirm', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const stdout = new PassThrough();
+  const confirmations = new Confirmations(unsentFile(), stdout);
+  await confirmations.confirmAfter(() => vi.advanceTimersByTimeAsync(11_000));
+  confirmations.close();
+  vi.advanceTimersByTime(11_000);
+  expect(String(stdout.read())).toBe('..OK\n');
+});
+
+it('finds waiting input although it was stopped before the first read', async () => {
+  const input: Readable = new Readable({ read: () => void setImmediate(() => input.push('a\n')) });
+  await expect(Readable.from(readLines(input, 100, AbortSignal.abort())).toArray()).rejects.toThrow(
+    'stopped before the end',
+  );
 });
 
 it('splits batches for a node with a small body limit', async () => {
@@ -88,6 +181,8 @@ it.each([
   [['--lines', '--timeout', '5']],
   [['--lines', '--under', '']],
   [['--lines', '--under', 'minichain/x']],
+  [['text', '--confirm', 'file']],
+  [['--lines', '--confirm', 'file', '--json']],
   [['text', '--under', 'k']],
 ])('refuses submit %j', async (options) => {
   expect((await run(['submit', '--url', await serve({}), ...options])).code).toBe(2);
@@ -96,7 +191,7 @@ it.each([
 it('blocks the writer while a batch is in progress, and yields buffered lines after a stop', async () => {
   const input = new PassThrough();
   const stop = new AbortController();
-  const batches = readLines(input, stop.signal);
+  const batches = readLines(input, 100, stop.signal);
   input.write('a\n');
   await batches.next();
   input.write('b\n');

@@ -1,6 +1,6 @@
 import type { MinichainClient } from '../../client/minichain-client.js';
 import { noMembers } from '../../client/minichain-error.js';
-import type { Line } from '../../common/line-splitter.js';
+import { FORMAT_ADVICE, splitLines, type Line } from '../../common/line-splitter.js';
 import type { NodeClient } from '../ask/node-client.js';
 import { CliError, EXIT } from '../exit.js';
 import { untilStopped } from '../live/until-stopped.js';
@@ -8,6 +8,7 @@ import { count } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
 import { openStreamSigner, type StreamSigner } from '../sign/stream-signer.js';
 import { BatchPoster, MAX_BATCH_ENTRIES, type Goal } from './batch-poster.js';
+import { Confirmations } from './confirmations.js';
 import { keepTrying } from './keep-trying.js';
 import { LineEntries, type LineEntry } from './line-entries.js';
 import { LineReport } from './line-report.js';
@@ -27,21 +28,29 @@ export interface LinesOptions {
   readonly signingKey: string | undefined;
   readonly goal: Goal;
   readonly json: boolean;
+  /** Path of the file for the unconfirmed line. If set, stdout carries replies instead of the summary. */
+  readonly confirm: string | undefined;
 }
 
 /** @throws CliError if any line was not posted. */
 export async function submitLines(client: NodeClient, options: LinesOptions, terminal: Terminal): Promise<void> {
-  const { keys, signingKey, goal, json } = options;
+  const { keys, signingKey, goal, json, confirm } = options;
   const signer = signingKey === undefined ? undefined : await openStreamSigner(signingKey, terminal.env);
   const report = new LineReport(terminal.stderr);
-  const run = async (api: MinichainClient, stop: AbortSignal, giveUp: AbortSignal): Promise<void> => {
+  const prepare = async (api: MinichainClient, giveUp: AbortSignal): Promise<LineEntries> => {
     if (goal === 'final') {
       const { final } = await keepTrying(() => api.status({ signal: giveUp }), report, giveUp);
       if (!final) throw noMembers();
     }
-    const entries = new LineEntries(keys, signer && (await forNetwork(signer, api, report, giveUp)), report);
+    return new LineEntries(keys, signer && (await forNetwork(signer, api, report, giveUp)), report);
+  };
+  const run = async (api: MinichainClient, stop: AbortSignal, giveUp: AbortSignal): Promise<void> => {
     const poster = new BatchPoster(api, goal, report, giveUp);
-    for await (const lines of readLines(terminal.stdin, stop)) await postLines(lines, entries, poster);
+    if (confirm !== undefined) return postConfirming(confirm, () => prepare(api, giveUp), poster, terminal, giveUp);
+    const entries = await prepare(api, giveUp);
+    for await (const lines of readLines(terminal.stdin, entries.maxLineBytes, stop)) {
+      await postLines(checkFormat(lines), entries, poster);
+    }
   };
   try {
     await withGracePeriod((stop, giveUp) => client.call((api) => run(api, stop, giveUp)));
@@ -51,22 +60,62 @@ export async function submitLines(client: NodeClient, options: LinesOptions, ter
   } finally {
     if (json) terminal.stdout.write(`${JSON.stringify({ posted: report.posted, skipped: report.skipped })}\n`);
   }
-  if (!json) terminal.stdout.write(`${linesOf(report.posted)} ${goal === 'stored' ? 'posted' : goal}\n`);
+  if (!json && confirm === undefined)
+    terminal.stdout.write(`${linesOf(report.posted)} ${goal === 'stored' ? 'posted' : goal}\n`);
   if (report.skipped > 0) throw new CliError(`${linesOf(report.skipped)} skipped`, EXIT.skipped);
+}
+
+/** Reads on after a signal until `giveUp`, because systemd signals this process while rsyslog is still writing. */
+async function postConfirming(
+  path: string,
+  prepare: () => Promise<LineEntries>,
+  poster: BatchPoster,
+  { stdin, stdout }: Terminal,
+  giveUp: AbortSignal,
+): Promise<void> {
+  const confirmations = new Confirmations(path, stdout);
+  try {
+    const unsent = confirmations.readUnsent();
+    const entries = await confirmations.confirmAfter(async () => {
+      const prepared = await prepare();
+      // Number 0 keeps the saved line apart from this run's input in reports.
+      const lines = Array.from(splitLines(unsent, prepared.maxLineBytes), (line) => ({ ...line, number: 0 }));
+      await postLines(lines, prepared, poster);
+      return prepared;
+    });
+    for await (const lines of readLines(stdin, entries.maxLineBytes, giveUp)) {
+      for (const line of lines) {
+        confirmations.save(line);
+        await confirmations.confirmAfter(() => postLines([line], entries, poster));
+      }
+    }
+  } finally {
+    confirmations.close();
+  }
+}
+
+/** Refuses the whole input if its first line shows another format. One odd line later must not end a running pipe. */
+function* checkFormat(lines: Iterable<Line>): Generator<Line> {
+  for (const line of lines) {
+    if (line.number === 1 && (line.kind === 'utf16' || line.kind === 'cr-endings')) {
+      throw new CliError(`the input ${FORMAT_ADVICE[line.kind]}`, EXIT.failed);
+    }
+    yield line;
+  }
 }
 
 async function postLines(lines: Iterable<Line>, entries: LineEntries, poster: BatchPoster): Promise<void> {
   let batch: LineEntry[] = [];
   let chars = 0;
   for (const line of lines) {
-    const entry = await entries.prepare(line);
-    if (entry === undefined) continue;
-    batch.push(entry);
-    chars += entry.body.data.length;
-    if (batch.length < MAX_BATCH_ENTRIES && chars < MAX_BATCH_CHARS) continue;
-    await poster.post(batch);
-    batch = [];
-    chars = 0;
+    for await (const entry of entries.prepare(line)) {
+      batch.push(entry);
+      chars += entry.body.data.length;
+      if (batch.length < MAX_BATCH_ENTRIES && chars < MAX_BATCH_CHARS) continue;
+      await poster.post(batch);
+      batch = [];
+      chars = 0;
+    }
   }
   await poster.post(batch);
 }

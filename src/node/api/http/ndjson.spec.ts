@@ -22,10 +22,21 @@ it('stores each line unchanged as a separate entry', async () => {
   expect(await pending()).toEqual(['{ "a": 1 }', 'same', 'same']);
 });
 
+it.each(['{"a":"}{"}', '{a}{b}', '{\r"a":1}', '50%\r100%\n', '{"key":"a","b":NaN}', 'a\0b'])(
+  'accepts the unusual line %j',
+  async (body) => {
+    await post(body);
+    expect(await pending()).toEqual([body.trimEnd()]);
+  },
+);
+
 it.each([
   [`a\n\n${'x'.repeat(16_385)}`, 413, 'bad-txn-data-length', 3],
   [Buffer.of(0x61, 0x0a, 0xff), 400, 'invalid-utf8', 2],
   ['a\n'.repeat(1_001), 413, 'too-many-lines', 1_001],
+  [Buffer.from('first\nsecond\n', 'utf16le'), 400, 'invalid-utf8', 1],
+  ['a\rb\r', 400, 'invalid-request', 1],
+  ['a\n{"key":"a"}{"key":"b"}', 400, 'invalid-request', 2],
 ])('names the bad line and stores nothing (%#)', async (body, status, code, line) => {
   expect(JSON.parse((await post(body)).text)).toMatchObject({ status, code, line });
   expect(await pending()).toEqual([]);

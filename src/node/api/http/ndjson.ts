@@ -1,5 +1,6 @@
 import type { FastifyRequest } from 'fastify';
-import { LineSplitter, type Line } from '../../../common/line-splitter.js';
+import { isSeveralObjects } from '../../../common/json-text.js';
+import { FORMAT_ADVICE, splitLines } from '../../../common/line-splitter.js';
 import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import { operationOf } from '../../base/common/operation.js';
@@ -27,7 +28,7 @@ export function isNdjson(request: FastifyRequest): boolean {
  */
 export function parseNdjson(body: Buffer): { readonly data: string[] } {
   const data: string[] = [];
-  for (const line of linesOf(body)) {
+  for (const line of splitLines(body, MAX_DATA_BYTES)) {
     const refusal = (status: number, code: string, reason: string): HttpProblem =>
       new HttpProblem(status, code, `line ${line.number} ${reason}; nothing was stored`, {}, { line: line.number });
     if (line.number > MAX_POSTED_ENTRIES) {
@@ -35,14 +36,18 @@ export function parseNdjson(body: Buffer): { readonly data: string[] } {
     }
     if (line.kind === 'too-long') throw refusal(413, 'bad-txn-data-length', `has more than ${MAX_DATA_BYTES} bytes`);
     if (line.kind === 'invalid-utf8') throw refusal(400, 'invalid-utf8', 'is not valid UTF-8');
-    if (line.kind === 'text') data.push(line.text);
+    if (line.kind === 'utf16') throw refusal(400, 'invalid-utf8', FORMAT_ADVICE[line.kind]);
+    if (line.kind === 'cr-endings') throw refusal(400, 'invalid-request', FORMAT_ADVICE[line.kind]);
+    if (line.kind !== 'text') continue;
+    if (isSeveralObjects(line.text)) {
+      throw refusal(
+        400,
+        'invalid-request',
+        'has several JSON objects: send one per line (with curl, use --data-binary instead of -d)',
+      );
+    }
+    data.push(line.text);
   }
   if (data.length === 0) throw new HttpProblem(400, 'invalid-request', 'the body is empty: send one entry per line');
   return { data };
-}
-
-function* linesOf(body: Buffer): Generator<Line> {
-  const splitter = new LineSplitter(MAX_DATA_BYTES);
-  yield* splitter.push(body);
-  yield* splitter.end();
 }
