@@ -59,7 +59,7 @@ export function readKeyFile(contents: string): KeyFile {
  * Parses a key file for a program that signs unattended, and therefore cannot ask for a passphrase.
  * @returns the key, or a message that says what is wrong with the file and what to do.
  */
-export function readOwnKey(text: string): OwnKey | string {
+export function readOwnKey(text: string, suggestedName: string = 'witness_key'): OwnKey | string {
   const file = readKeyFile(text);
   if (file.kind === 'private') {
     const { publicKey, seed } = file.key;
@@ -67,7 +67,7 @@ export function readOwnKey(text: string): OwnKey | string {
   }
   if (file.kind === 'refused') return file.reason;
   if (file.kind === 'public') return 'it is the public key: name the file without .pub';
-  return 'it has a passphrase, which cannot be typed here: create a dedicated key with `ssh-keygen -t ed25519 -N "" -f witness_key`';
+  return `it has a passphrase, which cannot be typed here: create a dedicated key with \`ssh-keygen -t ed25519 -N "" -f ${suggestedName}\``;
 }
 
 function readPkcs8(der: string): KeyFile {

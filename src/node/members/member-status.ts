@@ -26,6 +26,9 @@ export abstract class MemberStatus {
 
   abstract members(): MemberView[];
 
+  /** Reports whether a key is in the member file, or in any version of the list. */
+  abstract hasListed(publicKey: Uint8Array): boolean;
+
   /** @throws HttpProblem 409 `log-split`, because this node may be on the losing branch. */
   abstract checkNotSplit(): void;
 }

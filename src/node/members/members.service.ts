@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import { writeExport } from '../../consensus/membership/export.js';
+import { hasKey } from '../../consensus/membership/version.js';
 import { ChainService } from '../core/chain/chain.service.js';
 import { heightAndHashOf } from '../core/chain/views/block-view.js';
 import type { Clock } from '../base/common/clock.js';
@@ -134,6 +135,13 @@ export class MembersService implements MemberStatus, Service {
       lostRole: losses.of(member.name) ?? null,
       evidence: voting.evidenceAgainst(member.name)?.slice() ?? null,
     }));
+  }
+
+  hasListed(publicKey: Uint8Array): boolean {
+    if (this.membership === undefined) return false;
+    const { file, versions } = this.membership;
+    const key = Buffer.from(publicKey).toString('hex');
+    return hasKey(file.keys, key) || versions.some(({ members }) => hasKey(members, key));
   }
 
   /** Returns the response of GET /members. */

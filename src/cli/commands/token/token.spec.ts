@@ -2,6 +2,7 @@ import { chmodSync, readFileSync, readdirSync, renameSync, statSync, symlinkSync
 import { join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { run } from '../../../../test/support/cli-rig.js';
+import { memberFolder, writeMembers } from '../../../../test/support/members.js';
 import { startRestApp } from '../../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { waitFor } from '../../../../test/support/wait.js';
@@ -40,8 +41,8 @@ it('keeps comments, permissions and a symbolic link, and lists no secrets', asyn
   symlinkSync(target, file);
   await token('add', 'shop', '--scope', 'read', '--quota', '2 kB');
   expect(JSON.parse((await token('list', '--json')).out).tokens).toEqual([
-    { name: 'old', scope: null, dailyBytes: null },
-    { name: 'shop', scope: 'read', dailyBytes: 2_000 },
+    { name: 'old', scope: null, dailyBytes: null, key: null },
+    { name: 'shop', scope: 'read', dailyBytes: 2_000, key: null },
   ]);
   expect((await token('list')).out).toMatch(/\nold +not set \(all rights\) +unlimited\nshop +read +2,000\n2 tokens\n$/);
   await token('remove', 'shop');
@@ -87,4 +88,31 @@ it('check-config points out tokens without a scope, and an open peer port', asyn
   const { code, err } = await run(['check-config'], { env });
   expect(code).toBe(0);
   expect(err).toMatch(/^Warning: .*can read every entry.*\nWarning: the token "old" has no scope.*\n$/);
+});
+
+it('names a signing key relative to the token file, and lists it', async () => {
+  const key = join(memberFolder(directory, "Bob's #2 write"), 'key');
+  expect((await token('add', 'app', '--scope', 'write', '--key', key)).code).toBe(0);
+  expect(readFileSync(file, 'utf8')).toContain(` key="Bob's #2 write/key"\n`);
+  expect((await token('list')).out).toContain(key);
+});
+
+it.each([
+  [undefined, 'does not exist'],
+  ['ssh-ed25519 AAAA', 'without .pub'],
+  ['-----BEGIN RSA PRIVATE KEY-----', 'type RSA'],
+  ['-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----', 'passphrase'],
+])('adds no token with the key file %j', async (content, reason) => {
+  const key = join(directory, 'key');
+  if (content !== undefined) writeFileSync(key, content, { mode: 0o600 });
+  expect((await token('add', 'app', '--scope', 'write', '--key', key)).err).toContain(reason);
+  expect(readdirSync(directory)).not.toContain('tokens.txt');
+});
+
+it("refuses a member's key, and never shows a pasted key", async () => {
+  env = { ...env, MINICHAIN_NETWORK_NAME: 'members', MINICHAIN_MEMBERS_LIST: writeMembers(directory, ['acme']) };
+  const key = join(memberFolder(directory, 'acme'), 'key');
+  expect((await token('add', 'app', '--scope', 'write', '--key', key)).err).toContain("member's key");
+  const pasted = readFileSync(key, 'utf8');
+  expect((await token('add', 'app', '--scope', 'write', `--key=${pasted}`)).err).not.toContain(pasted.split('\n')[1]);
 });

@@ -1,15 +1,18 @@
 import { randomBytes } from 'node:crypto';
+import { dirname, relative, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { SCOPES, type Scope } from '../../../common/scope.js';
 import { loadConfig } from '../../../node/base/config/load-config.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { readTokenWords, type NamedToken } from '../../../node/base/config/token-file.js';
+import { memberKeysIn, tokenKeyProblem } from '../../../node/base/config/token-key.js';
 import { CliError, EXIT } from '../../exit.js';
-import { plural, table } from '../../output/format.js';
+import { plural, printable, table } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
 import { editTokenFile, loadTokenFile } from './edit-file.js';
 
 const TOKEN_BYTES = 32;
+const MAX_SHOWN_PATH = 300;
 const WHEN = 'A running node follows the file within two seconds.';
 
 interface Options {
@@ -19,6 +22,11 @@ interface Options {
 interface AddOptions extends Options {
   readonly scope: Scope;
   readonly quota?: string;
+  readonly key?: string;
+}
+
+interface Located extends Pick<NodeConfig, 'http' | 'members'> {
+  readonly path: string;
 }
 
 export function tokenCommand(terminal: Terminal): Command {
@@ -37,12 +45,15 @@ function addCommand(terminal: Terminal): Command {
     .argument('<name>', 'the program or person that will use it')
     .addOption(new Option('--scope <scope>', scopes).choices(SCOPES).makeOptionMandatory())
     .option('--quota <size>', 'bytes that it may store per day, such as 10MB')
-    .action(async (name: string, { scope, quota, ...options }: AddOptions) => {
-      const { path, http } = locate(options, terminal);
+    .option('--key <file>', 'private Ed25519 key with which the node signs what it sends to /ingest and /v1/logs')
+    .action(async (name: string, { scope, quota, key, ...options }: AddOptions) => {
+      const located = locate(options, terminal, key !== undefined);
+      const { path, http } = located;
       const token = randomBytes(TOKEN_BYTES).toString('hex');
       const words = [name, token, ...(quota === undefined ? [] : [quota]), `scope=${scope}`];
       const added = readTokenWords(words);
       if (typeof added === 'string') throw new CliError(added, EXIT.usage);
+      if (key !== undefined) words.push(keyWord(key, added, located));
       await editTokenFile(path, (lines) => {
         if (!lines.some((line) => line.token?.name === added.name)) return [...lines, { text: words.join(' ') }];
         throw new CliError(`${path} already has a token with that name: choose another, or remove it`, EXIT.failed);
@@ -55,13 +66,34 @@ function addCommand(terminal: Terminal): Command {
     });
 }
 
+/**
+ * Returns the `key=` word. A key in the token file's folder gets a relative path, so that the folder can be mounted
+ * elsewhere.
+ * @throws CliError if a node would not use the key.
+ */
+function keyWord(file: string, { name, scope }: NamedToken, { path, members }: Located): string {
+  if (scope === 'read') throw new CliError('a read token sends nothing to sign: use --scope write', EXIT.usage);
+  const keyPath = resolve(file);
+  const problem = /["\p{Cc}]|-----BEGIN/u.test(keyPath)
+    ? '--key needs the path of a file, without double quotes or control characters'
+    : tokenKeyProblem({ name, keyPath }, memberKeysIn(members));
+  if (problem !== undefined) throw new CliError(problem, EXIT.usage);
+  const inFolder = relative(dirname(path), keyPath);
+  return `key="${inFolder.startsWith('..') ? keyPath : inFolder}"`;
+}
+
 function listCommand(terminal: Terminal): Command {
-  return subcommand('list', 'list the names, scopes and quotas, but not the tokens', '--config minichain.toml')
+  return subcommand('list', 'list the names, scopes, quotas and keys, but not the tokens', '--config minichain.toml')
     .option('--json', 'print the list as JSON')
     .action((options: Options & { readonly json?: boolean }) => {
       const { path, http } = locate(options, terminal);
       const tokens = loadTokenFile(path).flatMap(({ token }) => token ?? []);
-      const views = tokens.map(({ name, scope = null, dailyBytes = null }) => ({ name, scope, dailyBytes }));
+      const views = tokens.map(({ name, scope = null, dailyBytes = null, keyPath = null }) => ({
+        name,
+        scope,
+        dailyBytes,
+        key: keyPath,
+      }));
       terminal.stdout.write(options.json ? `${JSON.stringify({ tokens: views })}\n` : showTokens(tokens));
       if (http.writeToken !== undefined) terminal.stderr.write('The token in http.write_token is valid too.\n');
     });
@@ -99,9 +131,9 @@ function subcommand(name: string, summary: string, example: string): Command {
 }
 
 /** @throws ConfigError, CliError */
-function locate(options: Options, { env }: Terminal): { readonly path: string; readonly http: NodeConfig['http'] } {
-  const { http } = loadConfig({ path: options.config, env, needsTls: false });
-  if (http.writeTokensFile !== undefined) return { path: http.writeTokensFile, http };
+function locate(options: Options, { env }: Terminal, needsMembers: boolean = false): Located {
+  const { http, members } = loadConfig({ path: options.config, env, needsTls: false, needsMembers });
+  if (http.writeTokensFile !== undefined) return { path: http.writeTokensFile, http, members };
   const advice =
     options.config === undefined
       ? "name the node's file with --config, or set MINICHAIN_HTTP_WRITE_TOKENS_FILE"
@@ -110,10 +142,13 @@ function locate(options: Options, { env }: Terminal): { readonly path: string; r
 }
 
 function showTokens(tokens: readonly NamedToken[]): string {
-  const rows = tokens.map(({ name, scope, dailyBytes }) => [
+  const hasKeys = tokens.some(({ keyPath }) => keyPath !== undefined);
+  const head = ['name', 'scope', 'bytes a day', ...(hasKeys ? ['signing key'] : [])];
+  const rows = tokens.map(({ name, scope, dailyBytes, keyPath = 'none' }) => [
     name,
     scope ?? 'not set (all rights)',
     dailyBytes?.toLocaleString('en') ?? 'unlimited',
+    ...(hasKeys ? [printable(keyPath, MAX_SHOWN_PATH)] : []),
   ]);
-  return `${rows.length > 0 ? table([['name', 'scope', 'bytes a day'], ...rows]) : ''}${plural(rows.length, 'token')}\n`;
+  return `${rows.length > 0 ? table([head, ...rows]) : ''}${plural(rows.length, 'token')}\n`;
 }

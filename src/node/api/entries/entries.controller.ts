@@ -1,5 +1,5 @@
 import { Body, Controller, Get, HttpCode, Param, Post, Query, Res, type StreamableFile } from '@nestjs/common';
-import { ApiAcceptedResponse, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
+import { ApiAcceptedResponse, ApiHeader, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 import type { z } from 'zod';
 import type { Hash } from '../../../consensus/codec.js';
@@ -20,6 +20,7 @@ import {
 import { transactionNotFound } from '../../core/mempool/transaction-not-found.js';
 import { TransactionQueries } from '../../core/mempool/transaction-queries.js';
 import { EntryPoster } from './entry-poster.js';
+import { IDEMPOTENCY_HEADER, retryOf } from './idempotency.js';
 import { waitQuerySchema, type WaitQuery } from './wait-schemas.js';
 import { WaitingService } from './waiting.service.js';
 
@@ -49,6 +50,7 @@ export class EntriesController {
     summary: 'Post an entry, or a list of entries',
     description: `The node responds once all entries are on disk. They are mined later, by any node of the network. An entry that is posted again, with the same data, timestamp and salt, or with the same data and signature, is the same entry with the same id. ${WAIT_REFUSALS}`,
   })
+  @ApiHeader(IDEMPOTENCY_HEADER)
   @ApiAcceptedResponse({
     description: 'In the mempool, or in the chain already. With `wait`: stored, but the wait ended before its goal',
     standardSchema: anyAcknowledgementSchema,
@@ -65,7 +67,8 @@ export class EntriesController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<Acknowledgement | ListAcknowledgement | string> {
     const wait = goal === undefined ? undefined : { goal, timeoutMs };
-    const { body, isReached } = await this.poster.post(entry, { holder: reply.request.holder, caller, wait });
+    const retry = retryOf(reply.request, () => [JSON.stringify(entry)]);
+    const { body, isReached } = await this.poster.post(entry, { holder: reply.request.holder, caller, retry, wait });
     if (isReached) void reply.status(200);
     return body;
   }

@@ -1,13 +1,18 @@
+import { createHash } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
 import type { Hash } from '../../../consensus/codec.js';
+import type { Entry } from '../../../consensus/transaction.js';
+import { HttpProblem } from '../../base/common/http-problem.js';
 import type { EntryInput } from '../../core/mempool/entry-input.js';
 import type { Acknowledgement, ListAcknowledgement } from '../../core/mempool/mempool-schemas.js';
-import { MempoolService, type Charge } from '../../core/mempool/mempool.service.js';
+import { MempoolService } from '../../core/mempool/mempool.service.js';
 import { readArmour } from '../../core/mempool/signature-input.js';
 import { TransactionQueries } from '../../core/mempool/transaction-queries.js';
 import { QuotasService } from '../tokens/quotas.service.js';
-import type { Holder } from '../tokens/tokens.js';
+import { Tokens, type Holder } from '../tokens/tokens.js';
 import type { Retry } from './idempotency.js';
+import { ID_BYTES, IdempotencyStore } from './idempotency.store.js';
+import { NamedLocks } from './named-locks.js';
 import { WaitingService, type WaitRequest } from './waiting.service.js';
 
 interface StoreOptions {
@@ -28,19 +33,27 @@ interface PostResult {
   readonly isReached: boolean;
 }
 
-/** Stores the entries of POST /blocks, and waits for them if the caller asks. */
+/** Saves a request's idempotency key, with the ids for the response to a repeat. */
+type SaveKey = (ids: readonly Hash[]) => void;
+
+/** Stores the entries of REST requests, and waits for them if the caller asks. */
 @Injectable()
 export class EntryPoster {
+  readonly #keyLocks = new NamedLocks();
+  readonly #tokenLocks = new NamedLocks();
+
   constructor(
     private readonly mempool: MempoolService,
     private readonly queries: TransactionQueries,
     private readonly waiting: WaitingService,
     private readonly quotas: QuotasService,
+    private readonly tokens: Tokens,
+    private readonly keys: IdempotencyStore,
   ) {}
 
-  async post(entry: EntryInput, { holder, caller, wait }: PostOptions): Promise<PostResult> {
-    const charge: Charge | undefined = holder && ((bytes) => this.quotas.charge(holder, bytes));
-    const store = (): Promise<Hash[]> => this.#store(entry, caller, charge);
+  async post(entry: EntryInput, options: PostOptions): Promise<PostResult> {
+    const { caller, wait } = options;
+    const store = (): Promise<Hash[]> => this.#once(options, (saveKey) => this.#store(entry, options, saveKey));
     const isList = typeof entry.data !== 'string';
     if (wait === undefined) {
       const ids = await store();
@@ -52,30 +65,95 @@ export class EntryPoster {
     return { body: proofs?.[0] ?? { id: ids[0]!, ...progress }, isReached };
   }
 
-  /** Stores all texts in order, or none. */
-  async storeTexts(texts: readonly string[], { holder, caller }: StoreOptions): Promise<void> {
-    await this.mempool.submitAll(texts, {}, caller, holder && ((bytes) => this.quotas.charge(holder, bytes)));
+  /**
+   * Stores all texts or none, signed if the token has a key. The calls of one token are stored in order.
+   * @param texts must be unique, because equal signed texts are one entry.
+   */
+  async storeTexts(texts: readonly string[], options: StoreOptions): Promise<void> {
+    if (texts.length === 0) return;
+    const { holder, caller } = options;
+    await this.#tokenLocks.hold(holder?.name ?? '', (release) =>
+      this.#once(options, async (saveKey) => {
+        caller.throwIfAborted();
+        const entries = await this.#entriesOfTexts(texts, options);
+        const bytes = entries.reduce((sum, entry) => sum + entry.bytes.length, 0);
+        const stored = this.#charged(holder, bytes, () => this.mempool.post(entries, () => saveKey?.([])));
+        // The entries are queued, so the token's next call can share their commit.
+        release();
+        await stored;
+        return [];
+      }),
+    );
   }
 
-  /** Resolves with the ids once the entries are on disk. */
-  async #store(
+  /**
+   * Runs `store`, or returns the ids of the earlier request with the same idempotency key.
+   * @throws HttpProblem 422 `idempotency-key-reused`
+   */
+  #once({ holder, caller, retry }: StoreOptions, store: (saveKey?: SaveKey) => Promise<Hash[]>): Promise<Hash[]> {
+    if (retry === undefined) return store();
+    const name = `${holder?.name ?? ''} ${retry.key}`;
+    const key = createHash('sha256').update(name).digest();
+    return this.#keyLocks.hold(name, async () => {
+      const earlier = this.keys.find(key);
+      if (earlier === undefined) return store((ids) => this.keys.save(key, { digest: retry.digest, ids }));
+      if (!earlier.digest.equals(retry.digest)) {
+        const detail = 'this Idempotency-Key was used for a different request; give each request its own key';
+        throw new HttpProblem(422, 'idempotency-key-reused', detail);
+      }
+      // The key is readable even if its commit failed to reach the disk. An empty commit fails in that case too.
+      await this.mempool.post([]);
+      await this.mempool.maker.preload(earlier.ids, caller);
+      return [...earlier.ids];
+    });
+  }
+
+  async #store(input: EntryInput, { holder, caller }: StoreOptions, saveKey: SaveKey | undefined): Promise<Hash[]> {
+    const entries = await this.#entriesOf(input, caller);
+    const ids = entries.map(({ id }) => id);
+    // Known entries are free, so that a caller can repeat a request. Under a new key, their ids take space again.
+    const leastBytes = saveKey === undefined ? 0 : ids.length * ID_BYTES;
+    const bytes = holder === undefined ? 0 : Math.max(this.mempool.newBytesOf(entries), leastBytes);
+    await this.#charged(holder, bytes, () => this.mempool.post(entries, () => saveKey?.(ids)));
+    return ids;
+  }
+
+  async #charged(holder: Holder | undefined, bytes: number, post: () => Promise<void>): Promise<void> {
+    const refund = holder && this.quotas.charge(holder, bytes);
+    try {
+      await post();
+    } catch (error) {
+      refund?.();
+      throw error;
+    }
+  }
+
+  async #entriesOfTexts(texts: readonly string[], { holder, caller }: StoreOptions): Promise<Entry[]> {
+    // Senders retry a refused request again and again, so refuse it before the work of signing.
+    const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
+    if (holder !== undefined) this.quotas.check(holder, bytes);
+    this.mempool.checkCapacity({ transactions: texts.length, bytes });
+    const entries = await this.mempool.maker.fromTexts(texts, this.tokens.signingKeyOf(holder), caller);
+    // Throws if the key has become a member's in the meantime.
+    this.tokens.signingKeyOf(holder);
+    return entries;
+  }
+
+  #entriesOf(
     { data, timestamp: timestampMs, salt, signature }: EntryInput,
     caller: AbortSignal,
-    charge: Charge | undefined,
-  ): Promise<Hash[]> {
+  ): Entry[] | Promise<Entry[]> {
+    const { maker } = this.mempool;
     if (typeof data === 'string') {
-      const { id } =
-        signature === undefined
-          ? await this.mempool.submit(data, { timestampMs, salt }, charge)
-          : await this.mempool.submitSigned(data, readArmour(signature, this.queries.genesis), charge);
-      return [id];
+      if (signature === undefined) return [maker.unsigned(data, { timestampMs, salt })];
+      return [maker.signed(data, readArmour(signature, this.queries.genesis))];
     }
-    const entries = data.map((item, index) => {
+    const items = data.map((item, index) => {
       if (typeof item === 'string') return { data: item, timestampMs, salt };
       const { signature: own } = item;
       const signed = own === undefined ? own : readArmour(own, this.queries.genesis, `data.${index}.signature`);
       return { data: item.data, timestampMs: item.timestamp ?? timestampMs, salt: item.salt ?? salt, signed };
     });
-    return (await this.mempool.submitAll(entries, {}, caller, charge)).map(({ id }) => id);
+    return maker.fromList(items, caller);
   }
 }

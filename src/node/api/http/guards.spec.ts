@@ -53,7 +53,7 @@ function refused(status: number): Record<string, number> {
 
 describe('guards use the declared operation, not the HTTP method:', () => {
   it('the write token is required for writes and for undeclared routes', async () => {
-    const tokens = new Tokens({ writeToken: 'token', writeTokensFile: undefined });
+    const tokens = new Tokens({ writeToken: 'token', writeTokensFile: undefined }, () => false);
     serve((instance) => new AccessGuard(tokens, { requireReadToken: false }, new VirtualClock()).protect(instance));
     expect(await statuses()).toEqual({ ...refused(401), 'GET /nowhere': 404 });
     expect(await statuses({ authorization: 'Bearer token' })).toEqual({ ...refused(200), 'GET /nowhere': 404 });

@@ -27,7 +27,7 @@ export function shareWithOrigins(adapter: FastifyAdapter, origins: readonly stri
   adapter.enableCors({
     origin: origins.includes('*') ? '*' : [...origins],
     methods: ['GET', 'HEAD', 'POST', 'DELETE'],
-    allowedHeaders: ['Content-Type', 'Authorization', 'Last-Event-ID'],
+    allowedHeaders: ['Content-Type', 'Content-Encoding', 'Authorization', 'Idempotency-Key', 'Last-Event-ID'],
     exposedHeaders: ['Retry-After', LAST_EVENT_HEADER],
     maxAge: 600,
     // Otherwise an OPTIONS that is not a preflight is answered with a 400 in plain text.

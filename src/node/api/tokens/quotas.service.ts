@@ -27,6 +27,7 @@ export class QuotasService implements Service {
   readonly #refused: Counter<'token'>;
   #usage: DailyUsage;
   #isSaved = true;
+  #loggedWarning: string | undefined;
   #timer: Timer | undefined;
 
   constructor(
@@ -76,13 +77,21 @@ export class QuotasService implements Service {
    * @returns a function that refunds the charge if the write fails.
    * @throws HttpProblem 429 `quota-exceeded`
    */
-  charge({ name, dailyBytes = Infinity }: Holder, bytes: number): () => void {
+  charge(holder: Holder, bytes: number): () => void {
+    this.check(holder, bytes);
+    const { name } = holder;
     const usage = this.#today;
     const add = (amount: number): void => {
       usage.bytes.set(name, (usage.bytes.get(name) ?? 0) + amount);
       this.#isSaved = false;
     };
-    const usedBytes = usage.bytes.get(name) ?? 0;
+    add(bytes);
+    return () => add(-bytes);
+  }
+
+  /** @throws HttpProblem 429 `quota-exceeded` if the token has fewer bytes left. */
+  check({ name, dailyBytes = Infinity }: Holder, bytes: number): void {
+    const usedBytes = this.#today.bytes.get(name) ?? 0;
     if (bytes > 0 && usedBytes + bytes > dailyBytes) {
       this.#refused.inc({ token: name });
       const retryAfterSeconds = Math.ceil((DAY_MS - (this.clock.nowMs() % DAY_MS)) / 1_000);
@@ -93,8 +102,6 @@ export class QuotasService implements Service {
       const data = { token: name, usedBytes, dailyBytes, retryAfterSeconds };
       throw new HttpProblem(429, 'quota-exceeded', detail, { 'Retry-After': String(retryAfterSeconds) }, data);
     }
-    add(bytes);
-    return () => add(-bytes);
   }
 
   start(): void {
@@ -117,13 +124,18 @@ export class QuotasService implements Service {
   }
 
   get fileWarning(): string | undefined {
-    const { problem } = this.tokens;
-    return problem && `${problem}; the earlier tokens stay valid until the file is corrected`;
+    const { problem, keyProblems } = this.tokens;
+    const warnings = keyProblems.map((text) => `${text}; the token's records are refused until this is corrected`);
+    if (problem !== undefined)
+      warnings.unshift(`${problem}; the earlier tokens stay valid until the file is corrected`);
+    return warnings.join('; ') || undefined;
   }
 
   #reload(): void {
-    if (!this.tokens.poll()) return;
+    const isReloaded = this.tokens.poll();
     const warning = this.fileWarning;
+    if (!isReloaded && warning === this.#loggedWarning) return;
+    this.#loggedWarning = warning;
     const names = this.tokens.holders.map(({ name }) => name);
     if (warning === undefined) this.#log.info(`Tokens: ${names.join(', ') || 'none'}`);
     else this.#log.warn(warning);

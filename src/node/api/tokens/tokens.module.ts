@@ -2,16 +2,22 @@ import { Module } from '@nestjs/common';
 import { NODE_CONFIG } from '../../base/common/injection-keys.js';
 import { Warnings } from '../../base/common/warnings.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
+import { memberKeysIn } from '../../base/config/token-key.js';
+import { MemberStatus } from '../../members/member-status.js';
+import { MembersModule } from '../../members/members.module.js';
 import { QuotasService } from './quotas.service.js';
 import { Tokens } from './tokens.js';
 
 const tokens = {
   provide: Tokens,
-  useFactory: ({ http }: NodeConfig) => new Tokens(http),
-  inject: [NODE_CONFIG],
+  useFactory: ({ http, members }: NodeConfig, status: MemberStatus): Tokens => {
+    const isConfigured = memberKeysIn(members);
+    return new Tokens(http, (key) => isConfigured(key) || status.hasListed(key));
+  },
+  inject: [NODE_CONFIG, MemberStatus],
 };
 
-@Module({ providers: [tokens, QuotasService], exports: [Tokens, QuotasService] })
+@Module({ imports: [MembersModule], providers: [tokens, QuotasService], exports: [Tokens, QuotasService] })
 export class TokensModule {
   constructor(quotas: QuotasService, warnings: Warnings) {
     warnings.register('tokens', () => quotas.fileWarning);

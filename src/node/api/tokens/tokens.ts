@@ -1,19 +1,27 @@
 import { createHash } from 'node:crypto';
 import { FileWatch } from '../../base/common/file-watch.js';
+import { tryAgainLater } from '../../base/common/http-problem.js';
+import type { OwnKey } from '../../../consensus/private-key.js';
 import type { Scope } from '../../../common/scope.js';
 import { ConfigError } from '../../base/config/node-config.js';
 import { UNNAMED_TOKEN, readTokenFile, type NamedToken, type TokenSettings } from '../../base/config/token-file.js';
+import { readTokenKey, tokenKeyProblem, type IsMemberKey } from '../../base/config/token-key.js';
+
+const RETRY_AFTER_SECONDS = 10;
 
 /** What the node knows about the program or person that has a token. */
 export interface Holder extends Omit<NamedToken, 'spellings'> {
   readonly scope: Scope;
+  /** The key at `keyPath`, or what is wrong with that file. Use Tokens.signingKeyOf() to sign. */
+  readonly key?: OwnKey | string | undefined;
 }
 
 /** The valid tokens: `http.write_token`, and those of `http.write_tokens_file`. */
 export class Tokens {
   /** Called after each check for changes. */
   onPoll: (() => void) | undefined;
-  readonly #watch: FileWatch | undefined;
+  #watch: FileWatch | undefined;
+  #watchedPaths: readonly string[] = [];
   /**
    * Holders by the hash of their token. With the token itself as the key, the time that a lookup takes could reveal
    * parts of a valid token.
@@ -21,12 +29,14 @@ export class Tokens {
   readonly #holders = new Map<string, Holder>();
   #problem: string | undefined;
 
-  /** @throws ConfigError if the file is not usable. */
-  constructor(private readonly settings: TokenSettings) {
-    const { writeTokensFile: path } = settings;
-    this.#watch = path === undefined ? undefined : new FileWatch(path);
+  /** @throws ConfigError if the file or one of its keys is not usable. */
+  constructor(
+    private readonly settings: TokenSettings,
+    private readonly isMemberKey: IsMemberKey,
+  ) {
     this.#load();
-    if (this.#problem !== undefined) throw new ConfigError([this.#problem]);
+    const problems = this.#problem === undefined ? this.keyProblems : [this.#problem];
+    if (problems.length > 0) throw new ConfigError(problems);
   }
 
   /** The holders, with one element per distinct name. */
@@ -42,12 +52,30 @@ export class Tokens {
     return this.#problem;
   }
 
+  /** An unusable key affects only its own token. If it stopped a reload, removed tokens would stay valid. */
+  get keyProblems(): string[] {
+    return [
+      ...new Set(
+        [...this.#holders.values()].flatMap((holder) => tokenKeyProblem(holder, this.isMemberKey, holder.key) ?? []),
+      ),
+    ];
+  }
+
+  /** @throws HttpProblem 503 `signing-key-unusable` */
+  signingKeyOf(holder: Holder | undefined): OwnKey | undefined {
+    if (holder?.key === undefined) return undefined;
+    const { key, name } = holder;
+    if (typeof key !== 'string' && !this.isMemberKey(key.publicKey)) return key;
+    const reason = `the signing key of the token "${name}" cannot be used, and the node's log says why`;
+    throw tryAgainLater(503, 'signing-key-unusable', reason, RETRY_AFTER_SECONDS);
+  }
+
   find(digest: string): Holder | undefined {
     return this.#holders.get(digest);
   }
 
   /**
-   * Reloads the file if it has changed.
+   * Reloads the file if it or one of its keys has changed.
    * @returns whether it was reloaded.
    */
   poll(): boolean {
@@ -69,8 +97,12 @@ export class Tokens {
     // The file's tokens come last and so take precedence. This lets the file give a name, a scope and a quota to the
     // token in `http.write_token`.
     for (const { spellings, scope = 'admin', ...rest } of named) {
-      for (const token of spellings) this.#holders.set(digestOf(token), { ...rest, scope });
+      const key = rest.keyPath && readTokenKey(rest.keyPath);
+      for (const token of spellings) this.#holders.set(digestOf(token), { ...rest, scope, key });
     }
+    const paths = [path, ...named.map(({ keyPath }) => keyPath)].filter((each) => each !== undefined);
+    if (paths.join('\n') !== this.#watchedPaths.join('\n')) this.#watch = new FileWatch(...paths);
+    this.#watchedPaths = paths;
   }
 }
 

@@ -12,6 +12,7 @@ import { readMembers } from './member-files.js';
 import { shown } from './shown.js';
 import { readHttpTls, readPeerTls, type TlsSource } from './tls-files.js';
 import { readTokenFile } from './token-file.js';
+import { memberKeysIn, tokenKeyProblem } from './token-key.js';
 import { whyUnreadable } from './wording.js';
 import { isLoopback } from './address.js';
 
@@ -122,6 +123,7 @@ export function parseConfig(input: ConfigInput): NodeConfig {
   const tokens = tokensFile === undefined ? [] : readTokenFile(tokensFile);
   if (typeof tokens === 'string')
     problems.push(`${originOf('http', 'writeTokensFile')}: ${shown(tokensFile)} ${tokens}`);
+  else problems.push(...tokens.flatMap((token) => tokenKeyProblem(token, memberKeysIn(members)) ?? []));
   if (problems.length > 0) throw new ConfigError(problems);
   const values = config as SettingValues;
   if (values.node.dataDir === '') values.node.dataDir = `data/${values.node.nodeId}`;

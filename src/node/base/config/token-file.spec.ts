@@ -39,6 +39,8 @@ it.each([
     `shop ${TWO} ${scope}`,
     'one of scope=read',
   ]),
+  ...['key=', 'key = a', 'key=a key=b', 'key=my file', 'key="a b'].map((key) => [`shop ${TWO} ${key}`, 'key=PATH']),
+  [`billing ${TWO} key=a`, 'need a key'],
   [`shop "${ONE}"`, 'the same token'],
   [`shop = "${TWO}"`, 'the token comes second'],
   [TWO, 'a name, a token'],
@@ -52,4 +54,17 @@ it.each([
   const problem = read(`billing ${ONE}\n${line}\n`);
   expect(problem).toMatch(new RegExp(`line 2: .*${reason}`));
   expect(problem).not.toMatch(/a1a1|b2b2/);
+});
+
+it.each([
+  ['key=/read/write', '/read/write'],
+  ['Key="/a #b"', '/a #b'],
+  ['“key=/a b”', '/a b'],
+  ["key='/a b'", '/a b'],
+])('reads the signing key in %s', (word, keyPath) => {
+  expect(read(`app ${ONE} 5 ${word} scope=write # "x"`)).toMatchObject([{ keyPath, dailyBytes: 5, scope: 'write' }]);
+});
+
+it('sees no key in a token or a comment', () => {
+  expect(read(`# a b key=c\napp key=${ONE} # key=old`)).toEqual([{ name: 'app', spellings: [`key=${ONE}`] }]);
 });

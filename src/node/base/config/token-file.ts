@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { plainText } from '../../../consensus/proofs/plain-text.js';
 import { SCOPES, type Scope } from '../../../common/scope.js';
 import type { NodeConfig } from './node-config.js';
@@ -11,6 +12,14 @@ const NAME = /^[A-Za-z0-9][\w.-]{0,30}$/;
 const TOKEN = /^[!-~]{16,512}$/;
 const QUOTES = /[\p{Quotation_Mark}`]/gu;
 const OUTER_QUOTES = new RegExp(`^${QUOTES.source}|${QUOTES.source}[,;]?$`, 'gu');
+/** A line's first words. There are at least two, because a token may itself begin with `key=`. */
+const BEFORE_KEY = String.raw`^\s*(?:[^\s#]\S*\s+){2,}?`;
+const KEY_FORMS = ['key="([^"]*)"', 'key=Q(.*?)Q', 'Qkey=(.*?)Q', String.raw`key=(\S*)`].join('|');
+const KEY_WORD = new RegExp(
+  String.raw`(${BEFORE_KEY})(?:${KEY_FORMS.replaceAll('Q', () => QUOTES.source)})(?!\S)`,
+  'iu',
+);
+const KEY_ADVICE = 'write key=PATH once, and put a path with spaces in quotes';
 const QUOTA = /^(\d+(?:\.\d+)?) ?([a-z]*)$/i;
 const UNIT_BYTES = new Map(
   Object.entries({ '': 1, b: 1, kb: 1e3, mb: 1e6, gb: 1e9, kib: 2 ** 10, mib: 2 ** 20, gib: 2 ** 30 }),
@@ -24,6 +33,8 @@ export interface NamedToken {
   readonly scope: Scope | undefined;
   /** The daily quota in bytes, or undefined if there is none. */
   readonly dailyBytes: number | undefined;
+  /** The absolute path of the key that signs the token's records. */
+  readonly keyPath?: string | undefined;
 }
 
 export interface TokenLine {
@@ -40,7 +51,7 @@ export function needsToken({ writeToken, writeTokensFile }: TokenSettings): bool
 }
 
 /**
- * Reads `http.write_tokens_file`, whose lines are `NAME TOKEN [QUOTA] [scope=SCOPE]`.
+ * Reads `http.write_tokens_file`, whose lines are `NAME TOKEN [QUOTA] [scope=SCOPE] [key=PATH]`.
  * @returns the tokens, or what is wrong. The message quotes nothing from the file, because any word might be a token.
  */
 export function readTokenFile(path: string): NamedToken[] | string {
@@ -59,12 +70,29 @@ export function readTokenLines(path: string): TokenLine[] | string {
   }
   const lines: TokenLine[] = [];
   for (const text of whole === '' ? [] : whole.split(/\r\n?|\n/)) {
-    const content = text.replace(/(^|\s)#.*/, '').trim();
-    const token = content === '' ? undefined : readTokenWords(content.split(/\s+/), lines);
+    const token = readLine(text, dirname(path), lines);
     if (typeof token === 'string') return `has an error in line ${lines.length + 1}: ${token}`;
     lines.push({ text, token });
   }
   return lines;
+}
+
+function readLine(text: string, folder: string, earlier: readonly TokenLine[]): NamedToken | string | undefined {
+  const key = KEY_WORD.exec(text)?.slice(2).join('');
+  const content = text
+    .replace(KEY_WORD, '$1')
+    .replace(/(^|\s)#.*/, '')
+    .trim();
+  if (content === '') return undefined;
+  const words = content.split(/\s+/);
+  if (key === '' || words.slice(2).some((word) => /key|^[.~]*[/\\]/i.test(word))) return KEY_ADVICE;
+  const token = readTokenWords(words, earlier);
+  if (typeof token === 'string') return key === undefined ? token : `${token}; ${KEY_ADVICE}`;
+  // Otherwise a rotation could end the signing unnoticed.
+  if (earlier.some(({ token: other }) => other?.name === token.name && !other.keyPath !== !key)) {
+    return 'all lines with this name need a key if one of them has one';
+  }
+  return { ...token, keyPath: key && resolve(folder, key) };
 }
 
 /** @returns the token that the words of one line describe, or what is wrong. */

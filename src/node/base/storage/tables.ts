@@ -170,6 +170,20 @@ const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
       ) STRICT;`,
   },
 
+  // The requests of the last day that had an Idempotency-Key.
+  idempotency_keys: {
+    maintenance: 'copy',
+    isRequired: false,
+    ddl: `
+      CREATE TABLE IF NOT EXISTS idempotency_keys (
+        id INTEGER PRIMARY KEY, -- order of arrival
+        key BLOB NOT NULL UNIQUE, -- SHA-256 of the token's name and the key
+        saved_ms INTEGER NOT NULL,
+        digest BLOB NOT NULL, -- SHA-256 of the request
+        ids BLOB NOT NULL -- of the entries, if the response lists them
+      ) STRICT;`,
+  },
+
   peers: {
     maintenance: 'copy',
     isRequired: true,

@@ -16,6 +16,8 @@ export interface Submission {
   readonly origin: string | undefined;
   /** If true, the transactions are accepted only if all of them fit into the mempool. */
   readonly isAtomic?: boolean;
+  /** Writes more rows in the same SQLite transaction, unless an entry does not fit. It runs again after a rollback. */
+  readonly alongside?: (() => void) | undefined;
 }
 
 /** The additions to the mempool in one SQLite transaction. They are applied in memory after the commit. */
@@ -41,13 +43,13 @@ export class GroupedCommit {
    * @param mined contains the ids of the submitted transactions that are already on the active chain. It may contain
    * other ids too.
    */
-  admit({ transactions, origin, isAtomic = false }: Submission, mined: ReadonlySet<Hash>): Admission[] {
+  admit({ transactions, origin, isAtomic = false, alongside }: Submission, mined: ReadonlySet<Hash>): Admission[] {
     const limits = origin === undefined ? this.limits : this.#gossipLimits;
     const isKnown = (id: Hash): boolean => mined.has(id) || this.#added.has(id) || this.pool.has(id);
     const known = new Set(transactions.map(({ id }) => id).filter(isKnown));
     const fresh = new Map(transactions.filter(({ id }) => !known.has(id)).map((item) => [item.id, item]));
     let isFull = isAtomic && !this.#hasCapacity([...fresh.values()], limits);
-    return transactions.map((transaction) => {
+    const admissions = transactions.map((transaction): Admission => {
       if (known.has(transaction.id)) return this.#acceptDuplicate(transaction.id, origin);
       // The transaction appears twice in this submission.
       if (this.#added.has(transaction.id)) return 'duplicate';
@@ -56,6 +58,8 @@ export class GroupedCommit {
       this.#refusals.push(origin === undefined ? 'full' : 'full-for-gossip');
       return 'full';
     });
+    if (!admissions.includes('full')) alongside?.();
+    return admissions;
   }
 
   /** Updates the in-memory pool. Call this after the commit. */

@@ -1,6 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { ChainService } from '../chain/chain.service.js';
-import { SIGNATURES_PER_ITERATION } from '../chain/signature-memory.js';
 import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
 import type { Clock } from '../../base/common/clock.js';
 import type { Service } from '../../base/common/lifecycle.js';
@@ -12,47 +11,23 @@ import { CLOCK, DATABASE, LOGGER, NODE_CONFIG, RANDOM } from '../../base/common/
 import { Turns } from '../../base/common/turns.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import type { Hash } from '../../../consensus/codec.js';
-import { RuleError } from '../../../consensus/rule-error.js';
-import {
-  createDataTransaction,
-  encodeDataTransaction,
-  type DataTransaction,
-} from '../../../consensus/data-transaction.js';
-import { encodeSignedTransaction, type SignedTransaction } from '../../../consensus/signed-entry.js';
+import type { DataTransaction } from '../../../consensus/data-transaction.js';
+import type { SignedTransaction } from '../../../consensus/signed-entry.js';
 import type { KeyAndSignature } from '../../../consensus/ssh-signature.js';
 import type { Entry, Transaction } from '../../../consensus/transaction.js';
 import type { Database } from '../../base/storage/database.js';
 import { CommitQueue } from './commit-queue.js';
 import { EntryChecks, sliceEnd } from './entry-checks.js';
+import { EntryMaker, type EntryChoices, type ListedEntry } from './entry-maker.js';
 import { EntrySelection, type Selection } from './entry-selection.js';
 import type { Admission } from './grouped-commit.js';
 import { MempoolFullError, type MempoolEventMap, type PeerTransactionResult } from './mempool.events.js';
 import { MempoolMetrics } from './mempool.metrics.js';
 import { MempoolStore } from './mempool.store.js';
-import { RETRY_AFTER_SECONDS, hasCapacity, limitsForGossip, type MempoolLimits } from './policy.js';
+import { RETRY_AFTER_SECONDS, hasCapacity, limitsForGossip, type MempoolLimits, type MempoolUsage } from './policy.js';
 import { Pool, type PoolEntry } from './pool.js';
 import { Reconciler } from './reconciler.js';
 import { TipFollower } from './tip-follower.js';
-
-/** Optional fields that the submitter of an entry may set. With both set, the id is deterministic. */
-export interface EntryChoices {
-  /** Milliseconds since the epoch, 0..MAX_TIMESTAMP_MS. Defaults to now. */
-  readonly timestampMs?: number | undefined;
-  /** Defaults to random bytes. */
-  readonly salt?: Uint8Array | undefined;
-}
-
-/** One item of a list of posted entries. It has its own timestamp and salt, or a signature. */
-interface ListedEntry extends EntryChoices {
-  readonly data: string;
-  readonly signed?: KeyAndSignature | undefined;
-}
-
-/**
- * Charges the size of new entries to a quota, or throws to refuse them.
- * @returns a function that refunds the charge.
- */
-export type Charge = (bytes: number) => () => void;
 
 /**
  * Keeps the transactions that are waiting for a block. Every accepted transaction is on disk. A transaction is removed
@@ -66,6 +41,7 @@ export class MempoolService implements Service {
   readonly #reconciler: Reconciler;
   readonly #follower: TipFollower;
   readonly limits: MempoolLimits;
+  readonly maker: EntryMaker;
   readonly #queue: CommitQueue;
   readonly #turns: Turns;
   readonly #selection: EntrySelection;
@@ -74,8 +50,8 @@ export class MempoolService implements Service {
   constructor(
     @Inject(DATABASE) database: Database,
     @Inject(NODE_CONFIG) config: NodeConfig,
-    @Inject(CLOCK) private readonly clock: Clock,
-    @Inject(RANDOM) private readonly random: Random,
+    @Inject(CLOCK) clock: Clock,
+    @Inject(RANDOM) random: Random,
     @Inject(LOGGER) log: Logger,
     private readonly chain: ChainService,
     faults: Faults,
@@ -115,6 +91,7 @@ export class MempoolService implements Service {
         return hasCapacity(usage, { transactions: 1, bytes: bytes.length }, gossipLimits);
       },
     });
+    this.maker = new EntryMaker({ chain, checks: this.#checks, clock, random, turns: this.#turns });
     chain.signatures.trust(this.#pool);
     this.#queue = new CommitQueue({
       pool: this.#pool,
@@ -210,62 +187,52 @@ export class MempoolService implements Service {
   }
 
   /**
-   * Creates an entry from a posted string and resolves once it is on disk. An identical entry that is already in the
-   * mempool or the chain is not added again.
-   * @throws RuleError `bad-txn-data-encoding`, `bad-txn-data-empty`, `bad-txn-data-length` or `bad-txn-64-bytes`, or
-   * MempoolFullError. Any other error is an internal fault, in which case the entry is not kept.
+   * Stores all of these entries from `maker` or none, and resolves once they are on disk. Calls are stored in order. An
+   * entry that is already in the mempool or the chain is not added again.
+   * @param alongside see Submission.
+   * @throws MempoolFullError. Any other error is an internal fault.
    */
-  async submit(data: string, choices: EntryChoices = {}, charge?: Charge): Promise<DataTransaction> {
-    const transaction = this.#create(data, choices);
-    await this.#postCharged([transaction], charge);
-    return transaction;
+  async post(transactions: readonly Entry[], alongside?: () => void): Promise<void> {
+    const admissions = await this.#queue.submit({ transactions, origin: undefined, isAtomic: true, alongside });
+    if (admissions.includes('full')) throw this.#fullError(transactions.length);
   }
 
-  /**
-   * Like submit(), for a string signed by its author. The key and signature determine the id.
-   * @throws the errors of submit(), and RuleError `bad-sig-key`, `bad-sig-encoding` or `bad-sig`.
-   */
-  async submitSigned(data: string, signed: KeyAndSignature, charge?: Charge): Promise<SignedTransaction> {
-    const transaction = this.#checks.checked(() => encodeSignedTransaction(data, signed));
-    await this.#postCharged([transaction], charge);
-    return transaction;
+  /** Makes an entry and posts it. */
+  async submit(data: string, choices?: EntryChoices): Promise<DataTransaction> {
+    const entry = this.maker.unsigned(data, choices);
+    await this.post([entry]);
+    return entry;
   }
 
-  /**
-   * Like submit(), for several strings. One commit stores all of them or none.
-   * @param caller a signal that is aborted when the client disconnects. If that happens before the entries are queued
-   * for the commit, nothing is stored.
-   * @throws the errors of submit(), or the signal's abort reason. A RuleError's message and `data.index` identify the
-   * rejected string.
-   */
+  async submitSigned(data: string, signed: KeyAndSignature): Promise<SignedTransaction> {
+    const entry = this.maker.signed(data, signed);
+    await this.post([entry]);
+    return entry;
+  }
+
   async submitAll(
     data: readonly (string | ListedEntry)[],
-    choices: EntryChoices = {},
+    choices?: EntryChoices,
     caller?: AbortSignal,
-    charge?: Charge,
   ): Promise<Entry[]> {
-    const transactions: Entry[] = [];
-    let signatures = 0;
-    const entries = data.map((item) => (typeof item === 'string' ? { ...choices, data: item } : item));
-    for (const [index, { data: text, signed, ...own }] of entries.entries()) {
-      if (signed !== undefined && ++signatures % SIGNATURES_PER_ITERATION === 0) await this.#turns.next(caller);
-      try {
-        const make = (): Entry => encodeSignedTransaction(text, signed!);
-        transactions.push(signed === undefined ? this.#create(text, own) : this.#checks.checked(make));
-      } catch (error) {
-        if (!(error instanceof RuleError)) throw error;
-        throw new RuleError(error.code, `data.${index}: ${error.message}`, { ...error.data, index });
-      }
-    }
-    // An entry with a given salt or signature may have been posted and mined before. Checking that can mean reading a
-    // different block for each entry, so spread the lookups over several event-loop iterations before the commit.
-    if (entries.some(({ salt, signed }) => salt !== undefined || signed !== undefined)) {
-      const ids = transactions.map(({ id }) => id);
-      await this.chain.lookUpIncrementally(ids, this.#turns, caller);
-      await this.#turns.next(caller);
-    }
-    await this.#postCharged(transactions, charge);
-    return transactions;
+    const items = data.map((item) => (typeof item === 'string' ? { ...choices, data: item } : item));
+    const entries = await this.maker.fromList(items, caller);
+    await this.post(entries);
+    return entries;
+  }
+
+  /** @throws MempoolFullError if this much would not fit now. */
+  checkCapacity(more: MempoolUsage): void {
+    if (hasCapacity({ transactions: this.size, bytes: this.bytes }, more, this.limits)) return;
+    this.metrics.refused.inc({ reason: 'full' }, more.transactions);
+    throw this.#fullError(more.transactions);
+  }
+
+  /** Returns the total size of those entries that are in neither the mempool nor the chain. */
+  newBytesOf(entries: readonly Entry[]): number {
+    const sizes = new Map(entries.filter(({ id }) => !this.#pool.has(id)).map(({ id, bytes }) => [id, bytes.length]));
+    for (const id of this.chain.hasTransactions([...sizes.keys()])) sizes.delete(id);
+    return sizes.values().reduce((sum, bytes) => sum + bytes, 0);
   }
 
   /**
@@ -294,23 +261,6 @@ export class MempoolService implements Service {
     this.#follower.stop();
   }
 
-  /**
-   * Posts entries and charges the new ones to the quota. Known entries are free, so a caller whose response was lost
-   * can repeat its request.
-   */
-  async #postCharged(entries: readonly Entry[], charge: Charge | undefined): Promise<void> {
-    if (charge === undefined) return this.#post(entries);
-    const sizes = new Map(entries.filter(({ id }) => !this.#pool.has(id)).map(({ id, bytes }) => [id, bytes.length]));
-    for (const id of this.chain.hasTransactions([...sizes.keys()])) sizes.delete(id);
-    const refund = charge([...sizes.values()].reduce((sum, bytes) => sum + bytes, 0));
-    try {
-      await this.#post(entries);
-    } catch (error) {
-      refund();
-      throw error;
-    }
-  }
-
   async #acceptSlice(transactions: readonly Transaction[], origin: string): Promise<PeerTransactionResult[]> {
     const { valid, broken } = this.#checks.sort(transactions);
     const outcomes = valid.length > 0 ? await this.#queue.submit({ transactions: valid, origin }) : [];
@@ -322,19 +272,9 @@ export class MempoolService implements Service {
     }));
   }
 
-  async #post(transactions: readonly Entry[]): Promise<void> {
-    const admissions = await this.#queue.submit({ transactions, origin: undefined, isAtomic: true });
-    if (!admissions.includes('full')) return;
-    const many = transactions.length === 1 ? '' : `, and has no space for ${transactions.length} more`;
-    throw new MempoolFullError(`the mempool is full (${this.size} transactions)${many}`, RETRY_AFTER_SECONDS);
-  }
-
-  #create(data: string, { timestampMs = this.clock.nowMs(), salt }: EntryChoices): DataTransaction {
-    return this.#checks.checked(() =>
-      salt === undefined
-        ? createDataTransaction(data, timestampMs, (length) => this.random.bytes(length))
-        : encodeDataTransaction(data, timestampMs, salt),
-    );
+  #fullError(refused: number): MempoolFullError {
+    const many = refused === 1 ? '' : `, and has no space for ${refused} more`;
+    return new MempoolFullError(`the mempool is full (${this.size} transactions)${many}`, RETRY_AFTER_SECONDS);
   }
 
   #load(log: Logger): void {

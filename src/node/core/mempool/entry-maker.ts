@@ -1,0 +1,115 @@
+import type { Hash } from '../../../consensus/codec.js';
+import {
+  createDataTransaction,
+  encodeDataTransaction,
+  type DataTransaction,
+} from '../../../consensus/data-transaction.js';
+import type { OwnKey } from '../../../consensus/private-key.js';
+import { whyNotToSign } from '../../../consensus/proofs/witness/statement.js';
+import { RuleError } from '../../../consensus/rule-error.js';
+import { encodeSignedTransaction, type SignedTransaction } from '../../../consensus/signed-entry.js';
+import { bytesToSign, signatureNamespace, type KeyAndSignature } from '../../../consensus/ssh-signature.js';
+import { checkTransaction, type Entry } from '../../../consensus/transaction.js';
+import type { Clock } from '../../base/common/clock.js';
+import type { Random } from '../../base/common/random.js';
+import { Slice, type Turns } from '../../base/common/turns.js';
+import type { ChainService } from '../chain/chain.service.js';
+import { SIGNATURES_PER_ITERATION } from '../chain/signature-memory.js';
+import type { EntryChecks } from './entry-checks.js';
+
+/** Optional fields that the submitter of an entry may set. With both set, the id is deterministic. */
+export interface EntryChoices {
+  /** Milliseconds since the epoch, 0..MAX_TIMESTAMP_MS. Defaults to now. */
+  readonly timestampMs?: number | undefined;
+  /** Defaults to random bytes. */
+  readonly salt?: Uint8Array | undefined;
+}
+
+/** One item of a list of posted entries. It has its own timestamp and salt, or a signature. */
+export interface ListedEntry extends EntryChoices {
+  readonly data: string;
+  readonly signed?: KeyAndSignature | undefined;
+}
+
+interface EntryMakerDeps {
+  readonly chain: Pick<ChainService, 'genesis' | 'lookUpIncrementally'>;
+  readonly checks: EntryChecks;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly turns: Turns;
+}
+
+/** Turns posted texts into valid entries. Methods with a `caller` yield to the event loop, and throw its abort reason. */
+export class EntryMaker {
+  constructor(private readonly deps: EntryMakerDeps) {}
+
+  /** @throws RuleError `bad-txn-data-encoding`, `bad-txn-data-empty`, `bad-txn-data-length` or `bad-txn-64-bytes`. */
+  unsigned(data: string, { timestampMs = this.deps.clock.nowMs(), salt }: EntryChoices = {}): DataTransaction {
+    const { checks, random } = this.deps;
+    return checks.checked(() =>
+      salt === undefined
+        ? createDataTransaction(data, timestampMs, (length) => random.bytes(length))
+        : encodeDataTransaction(data, timestampMs, salt),
+    );
+  }
+
+  /** @throws the errors of unsigned(), and RuleError `bad-sig-key`, `bad-sig-encoding` or `bad-sig`. */
+  signed(data: string, signed: KeyAndSignature): SignedTransaction {
+    return this.deps.checks.checked(() => encodeSignedTransaction(data, signed));
+  }
+
+  /** @throws RuleError whose message and `data.index` identify the rejected item. */
+  async fromList(items: readonly ListedEntry[], caller?: AbortSignal): Promise<Entry[]> {
+    const entries: Entry[] = [];
+    let signatures = 0;
+    for (const [index, { data, signed, ...choices }] of items.entries()) {
+      if (signed !== undefined && ++signatures % SIGNATURES_PER_ITERATION === 0) await this.deps.turns.next(caller);
+      try {
+        entries.push(signed === undefined ? this.unsigned(data, choices) : this.signed(data, signed));
+      } catch (error) {
+        if (!(error instanceof RuleError)) throw error;
+        throw new RuleError(error.code, `data.${index}: ${error.message}`, { ...error.data, index });
+      }
+    }
+    const mayBeMined = items.some(({ salt, signed }) => salt !== undefined || signed !== undefined);
+    if (mayBeMined)
+      await this.preload(
+        entries.map(({ id }) => id),
+        caller,
+      );
+    return entries;
+  }
+
+  /** Makes entries of texts that this node has composed, and signs them if there is a key. */
+  async fromTexts(texts: readonly string[], key: OwnKey | undefined, caller: AbortSignal): Promise<Entry[]> {
+    const entries: Entry[] = [];
+    const slice = new Slice();
+    for (const text of texts) {
+      if (slice.isOver) {
+        await this.deps.turns.next(caller);
+        slice.restart();
+      }
+      entries.push(key === undefined ? this.unsigned(text) : this.#sign(text, key));
+    }
+    return entries;
+  }
+
+  /**
+   * Checking whether entries are mined can mean reading a different block for each. This spreads the reads over several
+   * event-loop iterations, so that the next check is fast.
+   */
+  async preload(ids: readonly Hash[], caller?: AbortSignal): Promise<void> {
+    const { chain, turns } = this.deps;
+    await chain.lookUpIncrementally(ids, turns, caller);
+    await turns.next(caller);
+  }
+
+  #sign(text: string, { publicKey, sign }: OwnKey): SignedTransaction {
+    const refusal = whyNotToSign(text);
+    if (refusal !== undefined) throw new Error(refusal);
+    const signature = sign(bytesToSign(Buffer.from(text), signatureNamespace(this.deps.chain.genesis.hash)));
+    const entry = encodeSignedTransaction(text, { publicKey, signature });
+    checkTransaction(entry);
+    return entry;
+  }
+}
