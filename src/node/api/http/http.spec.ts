@@ -200,7 +200,7 @@ describe('HEAD', () => {
 describe('faults', () => {
   it('produce a 500 without details and a log line with all details', async () => {
     rest = await startRestApp();
-    vi.spyOn(rest.node.mempool, 'submit').mockRejectedValue(new Error('secret /etc/path'));
+    vi.spyOn(rest.node.mempool, 'post').mockRejectedValue(new Error('secret /etc/path'));
     const answer = await rest.post('/blocks', { data: 'x' });
     expect(answer.status).toBe(500);
     expect(answer.json).toMatchObject({ code: 'internal-error', status: 500, title: 'Internal Server Error' });
@@ -219,7 +219,7 @@ describe('faults', () => {
   it('make the node unready if they come from storage', async () => {
     rest = await startRestApp();
     const full = Object.assign(new Error('database or disk is full'), { code: 'SQLITE_FULL' });
-    vi.spyOn(rest.node.mempool, 'submit').mockRejectedValue(full);
+    vi.spyOn(rest.node.mempool, 'post').mockRejectedValue(full);
     expect((await rest.post('/blocks', { data: 'x' })).status).toBe(500);
     const ready = await rest.get('/health/ready');
     expect(ready.status).toBe(503);
