@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 
 interface Tool {
@@ -12,6 +13,10 @@ interface Tool {
 }
 
 const program = (name: string, check = `${name} --version`): Tool => ({ package: name, check });
+
+/** .ci/install-tools unpacks syslog-ng here, because its package conflicts with rsyslog. */
+const UNPACKED_SYSLOG_NG = '/opt/minichain-syslog-ng/syslog-ng';
+export const SYSLOG_NG = existsSync(UNPACKED_SYSLOG_NG) ? UNPACKED_SYSLOG_NG : '/usr/sbin/syslog-ng';
 
 /** Tools that tests run and that a machine with only Node.js may lack. */
 export const TOOLS = {
@@ -44,6 +49,7 @@ export const TOOLS = {
   setsid: { package: 'util-linux', check: 'setsid --version' },
   sqlite3: program('sqlite3', `sqlite3 :memory: "SELECT '{}'->>'a'"`),
   'ssh-keygen': { package: 'openssh-client', check: 'ssh -V' },
+  'syslog-ng': { package: 'syslog-ng-core syslog-ng-mod-http', check: `${SYSLOG_NG} --version | grep -w http` },
   'systemd-journal-remote': program('systemd-journal-remote', '/lib/systemd/systemd-journal-remote --version'),
   'systemd-nspawn': { package: 'systemd-container', check: 'systemd-nspawn --version' },
   tmux: program('tmux', 'tmux -V'),
