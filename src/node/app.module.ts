@@ -4,6 +4,7 @@ import { CounterWatch } from './api/counters/counter-watch.js';
 import { CountersModule } from './api/counters/counters.module.js';
 import { EntriesModule } from './api/entries/entries.module.js';
 import { WaitingService } from './api/entries/waiting.service.js';
+import { IngestModule } from './api/ingest/ingest.module.js';
 import { EventFeed } from './api/events/event-feed.js';
 import { EventsModule } from './api/events/events.module.js';
 import { Reporters } from './api/events/reporters.js';
@@ -59,6 +60,7 @@ const SERVICES: readonly Type<Service>[] = [
     HistoryModule,
     MembersModule,
     EntriesModule,
+    IngestModule,
     SafetyModule,
     ProofsModule,
     EventsModule,

@@ -45,7 +45,7 @@ export class EntriesController {
 
   @Post('blocks')
   @HttpCode(202)
-  @Writes({ query: waitQuerySchema, acceptsNdjson: true })
+  @Writes({ query: waitQuerySchema, body: 'entries' })
   @ApiOperation({
     summary: 'Post an entry, or a list of entries',
     description: `The node responds once all entries are on disk. They are mined later, by any node of the network. An entry that is posted again, with the same data, timestamp and salt, or with the same data and signature, is the same entry with the same id. ${WAIT_REFUSALS}`,

@@ -120,11 +120,12 @@ export class AccessGuard {
   }
 }
 
-/** Charges a flat amount for each write except `POST /blocks`, which charges the size of its entries itself. */
+/** Charges a flat amount for each write whose route does not charge the size of its entries. */
 export function chargeOtherWrites(instance: FastifyInstance, quotas: QuotasService): void {
   instance.addHook('preHandler', (request, _reply, done) => {
     const { holder } = request;
-    if (holder !== undefined && isWrite(operationOf(request)) && request.routeOptions.url !== '/blocks') {
+    const operation = operationOf(request);
+    if (holder !== undefined && isWrite(operation) && operation?.body === undefined) {
       quotas.charge(holder, OTHER_WRITE_BYTES);
     }
     done();

@@ -1,24 +1,31 @@
 import type { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { FastifyRequest } from 'fastify';
 import { HttpProblem } from '../../base/common/http-problem.js';
+import { isForShippers, operationOf } from '../../base/common/operation.js';
 import { isNdjson, parseNdjson } from './ndjson.js';
 import type { RequestQueue } from './request-queue.js';
 
 /** Strips a byte order mark, which some shells put in front of a body. */
 const utf8 = new TextDecoder('utf-8', { fatal: true });
+/** Selects the parser that leaves the body for the route to read. */
+const UNREAD = 'application/octet-stream';
 
 /**
  * Parses every body as JSON regardless of its Content-Type, because a plain `curl -d` sends a form type and other
- * clients send none or a malformed one. The only exception is NDJSON on a route that accepts it. An empty body becomes
+ * clients send none or a malformed one. The exceptions are NDJSON and the routes for log shippers. An empty body becomes
  * undefined and is left for the route to validate. A body waits in the request queue before it is parsed and handled.
  */
 export function useJsonBodies(adapter: FastifyAdapter, bodyLimitBytes: number, queue: RequestQueue): void {
   const instance = adapter.getInstance();
-  const ndjsonRequests = new WeakSet<FastifyRequest>();
   instance.removeAllContentTypeParsers();
+  instance.addContentTypeParser(UNREAD, (_request, _stream, done) => done(null));
   instance.addHook('onRequest', (request, _reply, done) => {
     const encoding = request.headers['content-encoding'];
-    if (isNdjson(request)) ndjsonRequests.add(request);
+    request.sentType = request.headers['content-type'] ?? '';
+    if (isForShippers(operationOf(request))) {
+      request.raw.headers['content-type'] = UNREAD;
+      return done();
+    }
     // Remove the Content-Type header, so that Fastify does not validate it and uses the catch-all parser below.
     delete request.raw.headers['content-type'];
     if (encoding === undefined || encoding === 'identity') return done();
@@ -29,7 +36,7 @@ export function useJsonBodies(adapter: FastifyAdapter, bodyLimitBytes: number, q
   adapter.useBodyParser('*', false, { bodyLimit: bodyLimitBytes }, (request: FastifyRequest, body: Buffer, done) => {
     // An unknown route is 404, whatever the body is.
     if (request.is404) return done(null);
-    const parse = ndjsonRequests.has(request) ? parseNdjson : parseJson;
+    const parse = isNdjson(request) ? parseNdjson : parseJson;
     queue.begin(request, (left) => (left === undefined ? parseInto(done, () => parse(body)) : done(left)));
   });
 }

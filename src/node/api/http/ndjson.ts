@@ -3,6 +3,7 @@ import { isSeveralObjects } from '../../../common/json-text.js';
 import { FORMAT_ADVICE, splitLines } from '../../../common/line-splitter.js';
 import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
+import { mediaTypeOf } from '../../base/common/media-type.js';
 import { operationOf } from '../../base/common/operation.js';
 import { MAX_POSTED_ENTRIES } from '../../core/mempool/entry-input.js';
 
@@ -18,8 +19,7 @@ export const NDJSON_CONTENT = {
 
 /** Whether the request declares NDJSON, and its route accepts that. */
 export function isNdjson(request: FastifyRequest): boolean {
-  const type = request.headers['content-type']?.split(';', 1)[0]?.trim().toLowerCase();
-  return type === NDJSON_MEDIA_TYPE && operationOf(request)?.acceptsNdjson === true;
+  return mediaTypeOf(request) === NDJSON_MEDIA_TYPE && operationOf(request)?.body === 'entries';
 }
 
 /**

@@ -72,7 +72,7 @@ function createOpenApi(app: NestFastifyApplication, routes: RouteTable, http: Ht
         });
         if (scope !== 'read') operation.responses['403'] = problemResponse(`The token lacks the scope \`${scope}\``);
       }
-      if (declared?.acceptsNdjson && operation.requestBody)
+      if (declared?.body === 'entries' && operation.requestBody)
         operation.requestBody.content[NDJSON_MEDIA_TYPE] = NDJSON_CONTENT;
       if (!isWrite(declared)) {
         for (const response of [operation.responses['200'], operation.responses['202']]) {

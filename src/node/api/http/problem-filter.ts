@@ -11,10 +11,14 @@ import { MempoolFullError } from '../../core/mempool/mempool.events.js';
 import { MineQueueFullError } from '../../core/miner/mine-queue.js';
 import { MinerStoppedError } from '../../core/miner/miner.service.js';
 import { isStorageFull } from '../../base/storage/storage-errors.js';
+import { mediaTypeOf } from '../../base/common/media-type.js';
+import { isForShippers, operationOf } from '../../base/common/operation.js';
+import { OTLP_MEDIA_TYPES, otlpEncodingOf, otlpResponse } from '../ingest/otlp-response.js';
 import { PROBLEM_MEDIA_TYPE, createProblem, type ProblemFacts } from './problem.js';
 
 /** Retry-After value for a full mining queue. It is a guess, because mining time depends entirely on the difficulty. */
 const MINE_RETRY_SECONDS = 5;
+const FAULT_RETRY_SECONDS = 5;
 
 /** HTTP statuses for malformed and oversized input. All other rule violations are 422. */
 const RULE_STATUS: Readonly<Partial<Record<RuleCode, number>>> = {
@@ -59,11 +63,17 @@ export class ProblemFilter implements ExceptionFilter {
     const http = host.switchToHttp();
     const request = http.getRequest<FastifyRequest>();
     const reply = http.getResponse<FastifyReply>();
-    const { headers, ...facts } = this.#refusalOf(exception, request);
+    const operation = operationOf(request);
+    const refusal = this.#refusalOf(exception, request);
+    const { headers, ...facts } = isForShippers(operation) ? retryable(refusal) : refusal;
+    void reply.status(facts.status).headers({ ...headers });
+    const encoding = operation?.body === 'otlp' ? otlpEncodingOf(mediaTypeOf(request)) : undefined;
+    if (encoding !== undefined) {
+      void reply.type(OTLP_MEDIA_TYPES[encoding]).send(otlpResponse(encoding, `${facts.code}: ${facts.detail}`));
+      return;
+    }
     const instance = request.url.split('?', 1)[0]!;
     void reply
-      .status(facts.status)
-      .headers({ ...headers })
       .type(PROBLEM_MEDIA_TYPE)
       // Serialise the body here, because Fastify does so only for application/json.
       .send(JSON.stringify(createProblem({ ...facts, instance })));
@@ -146,6 +156,12 @@ export class ProblemFilter implements ExceptionFilter {
     }
     return { status: 404, code: 'not-found', detail: `there is no ${method} ${path}; /docs lists all routes` };
   }
+}
+
+/** Turns a fault of this node into a 503, because OTLP senders discard their records after a 500 or 507. */
+function retryable(refusal: Refusal): Refusal {
+  const { status, code, detail } = refusal;
+  return status < 500 || status === 503 ? refusal : tryAgainLater(503, code, detail, FAULT_RETRY_SECONDS);
 }
 
 function refusalOfCorruptBlock({ node, isRepairable }: BlockDamagedError): Refusal {

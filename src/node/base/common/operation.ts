@@ -25,9 +25,12 @@ export interface Operation {
    * send JSON.
    */
   readonly isGuarded: boolean;
-  /** Whether the body may be `application/x-ndjson`, with one entry per line. */
-  readonly acceptsNdjson?: boolean;
+  /** Set for the routes that store their body in the log. They charge its size to the token's quota themselves. */
+  readonly body?: LogBody;
 }
+
+/** `entries` is JSON or NDJSON. `records` and `otlp` come from log shippers. */
+type LogBody = 'entries' | 'records' | 'otlp';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -52,7 +55,7 @@ interface Declared {
   readonly isUrgent?: boolean;
   readonly isStream?: boolean;
   readonly isGuarded?: boolean;
-  readonly acceptsNdjson?: boolean;
+  readonly body?: LogBody;
 }
 
 export function Public(declared: Declared = {}): MethodDecorator {
@@ -77,6 +80,11 @@ export function Administers(declared: Declared = {}): MethodDecorator {
 /** Reports whether the route changes anything, and therefore needs a trusted origin. */
 export function isWrite(operation: Operation | undefined): boolean {
   return operation?.access === 'write' || operation?.access === 'admin';
+}
+
+/** Reports whether the route serves log shippers. Such a route reads its own body, and ignores unknown parameters. */
+export function isForShippers(operation: Pick<Operation, 'body'> | undefined): boolean {
+  return operation?.body === 'records' || operation?.body === 'otlp';
 }
 
 /** The operation of routes without a controller, such as static files. */
@@ -111,9 +119,9 @@ function declare(access: Operation['access'], declared: Declared): MethodDecorat
     isUrgent = false,
     isStream = false,
     isGuarded = false,
-    acceptsNdjson,
+    body,
   } = declared;
-  const queryParameters = Object.keys(query?.shape ?? {});
+  const queryParameters = isForShippers(declared) ? 'any' : Object.keys(query?.shape ?? {});
   const operation: Operation = {
     access,
     queryParameters,
@@ -122,7 +130,7 @@ function declare(access: Operation['access'], declared: Declared): MethodDecorat
     isUrgent,
     isStream,
     isGuarded,
-    ...(acceptsNdjson && { acceptsNdjson }),
+    ...(body && { body }),
   };
   return RouteConfig({ operation });
 }

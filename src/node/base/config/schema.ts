@@ -217,7 +217,7 @@ export const SECTIONS = {
       // Enough for a list of 1,000 entries of 1,000 bytes each. It also fits the largest single entry, which takes 96
       // KiB of JSON if every byte is escaped as \uXXXX.
       default: 1_048_576,
-      doc: 'Maximum size of a request body, in bytes.',
+      doc: 'Maximum size of a request body, in bytes, except on /ingest and /v1/logs.',
     }),
     rateLimitPerSecond: wholeNumberOrZero(1, 1_000_000, {
       default: 1000,

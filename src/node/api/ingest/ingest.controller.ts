@@ -1,0 +1,76 @@
+import { Controller, HttpCode, Param, Post, Query, Req, Res, applyDecorators } from '@nestjs/common';
+import { ApiBody, ApiConsumes, ApiHeader, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { Caller } from '../../base/common/caller-signal.js';
+import { Writes } from '../../base/common/operation.js';
+import { IDEMPOTENCY_HEADER } from '../entries/idempotency.js';
+import {
+  fallbackKeySchema,
+  ingestQuerySchema,
+  ingestedSchema,
+  type IngestQuery,
+  type Ingested,
+} from './ingest-schemas.js';
+import { IngestService } from './ingest.service.js';
+import { MAX_BODY_BYTES, MAX_RECORDS } from './limits.js';
+import { OTLP_MEDIA_TYPES, otlpResponse } from './otlp-response.js';
+
+const LIMITS = `All records are stored in order, or none is. A request may have ${MAX_RECORDS} records and, after gzip is undone, ${MAX_BODY_BYTES} bytes.`;
+
+function PlainRecords(summary: string): MethodDecorator {
+  return applyDecorators(
+    HttpCode(200),
+    Writes({ body: 'records' }),
+    ApiOperation({ summary, description: LIMITS }),
+    ApiConsumes('text/plain', 'application/x-ndjson', 'application/json'),
+    ApiBody({ description: 'Text lines, JSON lines, a JSON object or a JSON array.', schema: {} }),
+    ApiOkResponse({ description: 'The records are on disk', standardSchema: ingestedSchema }),
+  );
+}
+
+@ApiTags('transactions')
+@ApiHeader(IDEMPOTENCY_HEADER)
+@Controller()
+export class IngestController {
+  constructor(private readonly service: IngestService) {}
+
+  @Post('ingest')
+  @PlainRecords('Store log records')
+  async ingest(
+    @Query({ schema: ingestQuerySchema }) query: IngestQuery,
+    @Req() request: FastifyRequest,
+    @Caller() caller: AbortSignal,
+  ): Promise<Ingested> {
+    return { records: await this.service.storePlain(request, caller, query) };
+  }
+
+  @Post('ingest/*')
+  @PlainRecords('Store log records, under this key unless they have their own')
+  async ingestUnderKey(
+    @Param('*', { schema: fallbackKeySchema }) key: string,
+    @Query({ schema: ingestQuerySchema }) query: IngestQuery,
+    @Req() request: FastifyRequest,
+    @Caller() caller: AbortSignal,
+  ): Promise<Ingested> {
+    return { records: await this.service.storePlain(request, caller, query, key) };
+  }
+
+  @Post('v1/logs')
+  @HttpCode(200)
+  @Writes({ body: 'otlp' })
+  @ApiOperation({
+    summary: 'Store OpenTelemetry log records (OTLP/HTTP)',
+    description: `${LIMITS} If the request has an OTLP content type, an error is a google.rpc.Status of that type.`,
+  })
+  @ApiConsumes(...Object.values(OTLP_MEDIA_TYPES))
+  @ApiBody({ description: 'An ExportLogsServiceRequest.', schema: {} })
+  @ApiOkResponse({
+    description: 'The records are on disk. The body is an empty ExportLogsServiceResponse',
+    content: { [OTLP_MEDIA_TYPES.json]: { schema: { type: 'object' } }, [OTLP_MEDIA_TYPES.protobuf]: { schema: {} } },
+  })
+  async exportLogs(@Caller() caller: AbortSignal, @Res({ passthrough: true }) reply: FastifyReply): Promise<Buffer> {
+    const encoding = await this.service.storeOtlp(reply.request, caller);
+    void reply.type(OTLP_MEDIA_TYPES[encoding]);
+    return otlpResponse(encoding);
+  }
+}

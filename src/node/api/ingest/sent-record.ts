@@ -1,0 +1,39 @@
+import { isUtf8 } from 'node:buffer';
+import { usableKeys } from '../../../common/envelope.js';
+import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
+
+/** A string with one character for each byte. The parsers use these, so that bytes that are not UTF-8 survive. */
+export type ByteText = string;
+
+export const BYTE_ORDER_MARK = /^\xef\xbb\xbf/;
+
+export interface SentRecord {
+  /** Empty if the record has no usable key. */
+  readonly keys: readonly string[];
+  readonly content: ByteText;
+}
+
+export function toByteText(text: string): ByteText {
+  return Buffer.from(text).toString('latin1');
+}
+
+/** Returns the text, or the bytes if they are not UTF-8. */
+export function fromByteText(text: ByteText): string | Buffer {
+  const bytes = Buffer.from(text, 'latin1');
+  return isUtf8(bytes) ? bytes.toString() : bytes;
+}
+
+/** Returns undefined unless the bytes are valid JSON in UTF-8. */
+export function parseValue(json: ByteText): unknown {
+  const text = fromByteText(json);
+  try {
+    return typeof text === 'string' ? JSON.parse(text) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the usable keys in a JSON string or list. */
+export function keysIn(json: ByteText | undefined): string[] {
+  return json === undefined || json.length > MAX_DATA_BYTES ? [] : usableKeys(parseValue(json));
+}

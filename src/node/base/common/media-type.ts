@@ -1,0 +1,13 @@
+import type { FastifyRequest } from 'fastify';
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** The Content-Type that the caller sent. The body parser replaces the header. */
+    sentType?: string;
+  }
+}
+
+/** Returns the request's Content-Type in lower case and without parameters, or '' if it has none. */
+export function mediaTypeOf({ sentType, headers }: FastifyRequest): string {
+  return (sentType ?? headers['content-type'] ?? '').replace(/;.*/, '').trim().toLowerCase();
+}
