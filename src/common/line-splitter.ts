@@ -27,7 +27,8 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 export type Line =
   | { readonly kind: 'text'; readonly number: number; readonly text: string }
   | { readonly kind: 'invalid-utf8'; readonly number: number; readonly bytes: Buffer }
-  | { readonly kind: 'empty' | 'too-long' | keyof typeof FORMAT_ADVICE; readonly number: number };
+  | { readonly kind: keyof typeof FORMAT_ADVICE; readonly number: number; readonly bytes?: Buffer }
+  | { readonly kind: 'empty' | 'too-long'; readonly number: number };
 
 /**
  * Splits bytes at LF or CRLF, and buffers at most one line of the allowed length. At the start of each line it drops
@@ -83,7 +84,7 @@ export class LineSplitter {
     const bytes = this.#pending.subarray(0, end);
     this.#length = 0;
     const format = this.#foreignFormat(bytes, hasLineFeed);
-    if (format !== undefined) return { kind: format, number };
+    if (format !== undefined) return { kind: format, number, bytes: Buffer.from(bytes) };
     let text: string;
     try {
       text = utf8.decode(bytes);

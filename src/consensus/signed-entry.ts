@@ -7,6 +7,8 @@ import { bytesToSign, signatureNamespace, type KeyAndSignature } from './ssh-sig
 import type { Encoded, TransactionKind } from './transaction-kind.js';
 
 const KIND_BYTE = 2;
+/** The most that any entry needs beside its text: the kind, a key, a signature and three bytes for the length. */
+export const SIGNED_OVERHEAD_BYTES = 1 + PUBLIC_KEY_BYTES + SIGNATURE_BYTES + 3;
 
 /**
  * An entry that its author signed with an SSH key. It has no timestamp and no salt, because the signature would not

@@ -5,6 +5,7 @@ import { envelopeTarget } from './envelope-target.js';
 import type { TargetMaker } from './fuzz.js';
 import { httpTarget } from './http-target.js';
 import { linesTarget } from './lines-target.js';
+import { ingestTarget, otlpTarget } from './ingest-targets.js';
 import { headersTarget, jsonProofTarget, keyFileTarget, merkleBlockTarget, otsTarget } from './proof-targets.js';
 import { restTarget } from './rest-target.js';
 import { rpcTarget } from './rpc-target.js';
@@ -36,6 +37,8 @@ export const TARGETS: Readonly<Record<string, Listed>> = {
   toml: { make: tomlTarget, share: 10 },
   environment: { make: environmentTarget, share: 10 },
   rest: { make: restTarget, share: 5 },
+  ingest: { make: ingestTarget, share: 10 },
+  otlp: { make: otlpTarget, share: 10 },
   rpc: { make: rpcTarget, share: 3 },
   http: { make: httpTarget, share: 2 },
   cli: { make: cliTarget, share: 2 },

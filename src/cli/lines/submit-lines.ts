@@ -79,12 +79,15 @@ async function postConfirming(
     const entries = await confirmations.confirmAfter(async () => {
       const prepared = await prepare();
       // Number 0 keeps the saved line apart from this run's input in reports.
-      const lines = Array.from(splitLines(unsent, prepared.maxLineBytes), (line) => ({ ...line, number: 0 }));
+      const lines = Array.from(splitLines(unsent, prepared.maxLineBytes), (line) => ({
+        ...asMessage(line),
+        number: 0,
+      }));
       await postLines(lines, prepared, poster);
       return prepared;
     });
     for await (const lines of readLines(stdin, entries.maxLineBytes, giveUp)) {
-      for (const line of lines) {
+      for (const line of Array.from(lines, asMessage)) {
         confirmations.save(line);
         await confirmations.confirmAfter(() => postLines([line], entries, poster));
       }
@@ -92,6 +95,11 @@ async function postConfirming(
   } finally {
     confirmations.close();
   }
+}
+
+/** A confirmed message cannot be converted and sent again, so one that looks like another format is stored encoded. */
+function asMessage(line: Line): Line {
+  return 'bytes' in line ? { kind: 'invalid-utf8', number: line.number, bytes: line.bytes } : line;
 }
 
 /** Refuses the whole input if its first line shows another format. One odd line later must not end a running pipe. */

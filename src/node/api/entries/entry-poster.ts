@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
 import type { Hash } from '../../../consensus/codec.js';
+import { SIGNED_OVERHEAD_BYTES } from '../../../consensus/signed-entry.js';
 import type { Entry } from '../../../consensus/transaction.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import type { EntryInput } from '../../core/mempool/entry-input.js';
@@ -130,7 +131,8 @@ export class EntryPoster {
 
   async #entriesOfTexts(texts: readonly string[], { holder, caller }: StoreOptions): Promise<Entry[]> {
     // Senders retry a refused request again and again, so refuse it before the work of signing.
-    const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
+    const overhead = holder?.key === undefined ? 0 : SIGNED_OVERHEAD_BYTES;
+    const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text) + overhead, 0);
     if (holder !== undefined) this.quotas.check(holder, bytes);
     this.mempool.checkCapacity({ transactions: texts.length, bytes });
     const entries = await this.mempool.maker.fromTexts(texts, this.tokens.signingKeyOf(holder), caller);

@@ -14,7 +14,8 @@ const LINES = [
   `old ${TOKENS.unscoped}`,
 ];
 const PUBLIC = new Set(['GET /', 'GET /assets/:file', 'GET /health/live', 'GET /health/ready', 'OPTIONS *']);
-const WRITES = new Set(['POST /blocks', 'POST /history/proofs']);
+const SHIPPERS = ['POST /ingest', 'POST /ingest/*', 'POST /v1/logs'];
+const WRITES = new Set([...SHIPPERS, 'POST /blocks', 'POST /history/proofs']);
 const LEVELS = ['public', 'read', 'write', 'admin'];
 let rest: RestApp;
 let file: string;
@@ -57,11 +58,13 @@ it.each([true, false])('gives each scope exactly its routes (reads need a token:
     const [verb = '', pattern = ''] = route.split(' ');
     // The unknown parameter is rejected after the token is checked, so no route has any effect.
     const path = `${pattern.replaceAll(/:\w+|\*/g, '0')}?unknown`;
+    // The routes for log shippers ignore it, and get no records.
+    const allowed = SHIPPERS.includes(route) ? 200 : 400;
     for (const method of verb === 'GET' ? ['GET', 'HEAD'] : [verb]) {
       for (const [token, level, refusal] of callers) {
         const { status } = await rest.fetch(path, { method, headers: bearer(token) });
         const isAllowed = LEVELS.indexOf(level) >= LEVELS.indexOf(access);
-        expect(status, `${method} ${pattern} with ${token}`).toBe(isAllowed ? 400 : refusal);
+        expect(status, `${method} ${pattern} with ${token}`).toBe(isAllowed ? allowed : refusal);
       }
     }
   }

@@ -216,9 +216,9 @@ describe('paths and queries', () => {
 describe('every route', () => {
   const pathOf = (route: string): string => route.split(' ')[1]!.replace(/:\w+/g, '0');
 
-  it('refuses an unknown query parameter', async () => {
+  it('refuses an unknown query parameter, unless it serves log shippers', async () => {
     expect(rest.routes.length).toBeGreaterThan(14);
-    for (const route of rest.routes) {
+    for (const route of rest.routes.filter((name) => !/ingest|v1\/logs/.test(name))) {
       const answer = await rest.fetch(`${pathOf(route)}?surprise=1`, { method: route.split(' ')[0]! });
       expectProblem(answer, 400, 'invalid-request', /unknown query parameter "surprise"/);
     }

@@ -24,7 +24,7 @@ interface Operation {
 function operations(): [route: string, operation: Operation][] {
   return Object.entries<Record<string, Operation>>(document.paths).flatMap(([path, item]) =>
     Object.entries(item).map(([method, operation]): [string, Operation] => [
-      `${method.toUpperCase()} ${path.replace(/\{(\w+)\}/g, ':$1')}`,
+      `${method.toUpperCase()} ${path.replace('{path}', '*').replace(/\{(\w+)\}/g, ':$1')}`,
       operation,
     ]),
   );
@@ -95,7 +95,7 @@ describe('the OpenAPI document', () => {
       });
       expect(responses['default']?.content).toHaveProperty(['application/problem+json']);
       for (const { schema } of Object.values(responses[success]!.content)) expect(schema).not.toEqual({});
-      const named = [...route.matchAll(/:(\w+)/g)].map(([, name]) => name);
+      const named = [...route.replace('*', ':path').matchAll(/:(\w+)/g)].map(([, name]) => name);
       expect(parameters.filter((parameter) => parameter.in === 'path').map(({ name }) => name)).toEqual(named);
       for (const { description, schema } of parameters) {
         expect(description).toMatch(/\S/);
@@ -119,7 +119,9 @@ describe('the OpenAPI document', () => {
   it('lists exactly the query parameters that each route accepts', () => {
     for (const [route, { parameters }] of operations()) {
       const named = parameters.filter((parameter) => parameter.in === 'query').map(({ name }) => name);
-      expect([route, named]).toEqual([route, rest.operations.get(route)!.queryParameters]);
+      const { queryParameters, body } = rest.operations.get(route)!;
+      const ofShippers = body === 'records' ? ['records', 'key-field'] : [];
+      expect([route, named]).toEqual([route, queryParameters === 'any' ? ofShippers : queryParameters]);
     }
   });
 

@@ -18,6 +18,7 @@ const SWAGGER_UI_DIRECTORY = fileURLToPath(new URL('../../../../dist/swagger-ui/
 type JsonSchema = Record<string, unknown>;
 
 type Operation = {
+  parameters: { name: string }[];
   requestBody?: { content: Record<string, object> };
   responses: Record<string, { headers?: object } | undefined>;
   security?: Record<string, string[]>[];
@@ -26,7 +27,7 @@ type Operation = {
 type HttpConfig = NodeConfig['http'];
 
 const DESCRIPTION = `One node of a minichain network. Errors are problem details (RFC 9457); \`code\` names the rule that was broken.
-A JSON body is accepted whatever its Content-Type, except that POST /blocks reads ${NDJSON_MEDIA_TYPE} as one entry per line.`;
+A JSON body is accepted whatever its Content-Type, except that POST /blocks reads ${NDJSON_MEDIA_TYPE} as one entry per line. /ingest and /v1/logs accept further formats.`;
 
 /** Serves the OpenAPI document at /docs-json and the bundled Swagger UI at /docs. */
 export function serveOpenApi(app: NestFastifyApplication, routes: RouteTable, http: HttpConfig): void {
@@ -61,9 +62,11 @@ function createOpenApi(app: NestFastifyApplication, routes: RouteTable, http: Ht
   const { components } = toOpenApiSchema(problemSchema, 'output');
   Object.assign(document.components!.schemas!, components);
   for (const [path, item] of Object.entries(document.paths)) {
-    const url = path.replace(/\{(\w+)\}/g, ':$1');
+    // Nest gives a wildcard the name `path`, but only in the path.
+    const url = path.replace('{path}', '*').replace(/\{(\w+)\}/g, ':$1');
     for (const [method, operation] of Object.entries(item) as [string, Operation][]) {
       const declared = routes.operation(method.toUpperCase(), url);
+      for (const parameter of operation.parameters) if (parameter.name === '*') parameter.name = 'path';
       const scope = declared && neededScope(declared, http);
       if (needsToken(http) && scope !== undefined) {
         operation.security = [{ write: [] }];

@@ -23,7 +23,10 @@ function problemOf(exception: unknown, { method = 'GET', methodsOf = options.met
   const filter = new ProblemFilter({ ...options, methodsOf });
   let sent = '';
   const reply = { status: () => reply, headers: () => reply, type: () => reply, send: (body: string) => (sent = body) };
-  const http = { getRequest: () => ({ url: '/path?query=1', method, ip: '127.0.0.1' }), getResponse: () => reply };
+  const http = {
+    getRequest: () => ({ url: '/path?query=1', method, is404: true, ip: '127.0.0.1' }),
+    getResponse: () => reply,
+  };
   filter.catch(exception, { getType: () => 'http', switchToHttp: () => http } as unknown as ArgumentsHost);
   return JSON.parse(sent) as Problem;
 }

@@ -13,9 +13,12 @@ export const ingestQuerySchema = z.object({
 });
 export type IngestQuery = z.infer<typeof ingestQuerySchema>;
 
-export const fallbackKeySchema = z.string().refine((key) => key === '' || usableKeys(key).length > 0, {
-  error: `the key in the path must have at most ${MAX_KEY_BYTES} bytes, and must not begin with ${RESERVED_KEY_PREFIX}`,
-});
+export const fallbackKeySchema = z
+  .string()
+  .refine((key) => key === '' || usableKeys(key).length > 0, {
+    error: `the key in the path must have at most ${MAX_KEY_BYTES} bytes, and must not begin with ${RESERVED_KEY_PREFIX}`,
+  })
+  .meta({ description: 'The key, which may contain slashes.' });
 
 export const ingestedSchema = z
   .object({ records: z.int().meta({ description: 'The number of records in the request.' }) })

@@ -66,7 +66,10 @@ export class IngestController {
   @ApiBody({ description: 'An ExportLogsServiceRequest.', schema: {} })
   @ApiOkResponse({
     description: 'The records are on disk. The body is an empty ExportLogsServiceResponse',
-    content: { [OTLP_MEDIA_TYPES.json]: { schema: { type: 'object' } }, [OTLP_MEDIA_TYPES.protobuf]: { schema: {} } },
+    content: {
+      [OTLP_MEDIA_TYPES.json]: { schema: { type: 'object' } },
+      [OTLP_MEDIA_TYPES.protobuf]: { schema: { type: 'string', format: 'binary' } },
+    },
   })
   async exportLogs(@Caller() caller: AbortSignal, @Res({ passthrough: true }) reply: FastifyReply): Promise<Buffer> {
     const encoding = await this.service.storeOtlp(reply.request, caller);

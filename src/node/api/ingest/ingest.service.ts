@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import { RUN_ID_BYTES, wrapRecord } from '../../../common/envelope.js';
+import { SIGNED_OVERHEAD_BYTES } from '../../../consensus/signed-entry.js';
 import type { Clock } from '../../base/common/clock.js';
 import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
 import { CLOCK, NODE_CONFIG, RANDOM } from '../../base/common/injection-keys.js';
@@ -22,8 +23,6 @@ import { fromByteText, type SentRecord } from './sent-record.js';
 const DEFAULT_KEY = 'ingest';
 /** A request is postponed while the others in progress hold more than this in bodies and entries. */
 const MAX_HELD_BYTES = 3 * MAX_BODY_BYTES;
-/** What a signed entry, the larger kind, needs beside its text. */
-const ENTRY_OVERHEAD_BYTES = 100;
 /** Formats that would be stored as meaningless lines. */
 const UNREADABLE_TYPE = /^multipart\/|protobuf$|msgpack$/;
 
@@ -90,7 +89,7 @@ export class IngestService {
       if (body !== sent) hold(body.length);
       const retry = retryOf(request, () => [JSON.stringify([fallbackKey, query]), body]);
       const records = this.#wrap(parse(body), fallbackKey, hold);
-      if (records.length > 0) await this.poster.storeTexts(records.flat(), { holder: request.holder, caller, retry });
+      await this.poster.storeTexts(records.flat(), { holder: request.holder, caller, retry });
       return records.length;
     } finally {
       this.#heldBytes -= ownBytes;
@@ -107,7 +106,7 @@ export class IngestService {
       const seq = wrapped.length + 1;
       if (seq > MAX_RECORDS) throw tooLarge(`the request has more than ${MAX_RECORDS} records`);
       const texts = wrapRecord({ keys: keys.length > 0 ? keys : [fallbackKey], run, seq }, fromByteText(content));
-      const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text) + ENTRY_OVERHEAD_BYTES, 0);
+      const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text) + SIGNED_OVERHEAD_BYTES, 0);
       total.entries += texts.length;
       total.bytes += bytes;
       if (total.entries > maxTransactions || total.bytes > maxBytes) {

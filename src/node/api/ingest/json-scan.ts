@@ -31,14 +31,13 @@ export function skipSpace(text: ByteText, start: number): number {
 
 /**
  * Returns the value at a path such as `order.id`. A field's name may itself contain dots. In an object that is cut off
- * or malformed, the fields before the fault are still found.
+ * or malformed, the fields before the fault are still found. Names are compared as written: see unescapeUnicode().
  */
 export function valueAt(json: ByteText, path: ByteText): ByteText | undefined {
   const start = skipSpace(json, 0);
   if (json[start] !== '{') return undefined;
   let found: ByteText | undefined;
-  const onChild = (value: ByteText, written: ByteText): void => {
-    const name = unescapeUnicode(written);
+  const onChild = (value: ByteText, name: ByteText): void => {
     if (name === path) found = value;
     else if (path[name.length] === '.' && path.startsWith(name)) found ??= valueAt(value, path.slice(name.length + 1));
   };

@@ -66,6 +66,8 @@ const MESSAGES: Readonly<Record<MessageName, Readonly<Record<number, Field>>>> =
 
 /** A 64-bit field that is written as a number, which JSON.parse would round. No string can match: its quotes are escaped. */
 const LONG_NUMBER = /("(?:timeUnixNano|observedTimeUnixNano|intValue)"\s*:\s*)(-?\d+)(?=\s*[,}])/g;
+/** A name such as `log_records`. The specification forbids these, but ignoring them would lose the records. */
+const PROTO_NAME = /"[a-z]+(?:_[a-z]+){1,3}"(?=\s*:)/g;
 
 export function invalidOtlp(reason: string): HttpProblem {
   const detail = `the body is not an OTLP logs request: ${reason}; send other formats to /ingest`;
@@ -91,7 +93,10 @@ function decodeJson(body: Buffer, count: () => void): unknown {
   if (valueEnd(text, skipSpace(text, 0), { onValue: count }) === undefined) {
     throw invalidOtlp(`its JSON is malformed, or nested more than ${MAX_DEPTH} levels deep`);
   }
-  return JSON.parse(unescapeUnicode(text).replaceAll(LONG_NUMBER, '$1"$2"'));
+  const renamed = text.replaceAll(PROTO_NAME, (name) =>
+    name.replaceAll(/_(.)/g, (_, letter: string) => letter.toUpperCase()),
+  );
+  return JSON.parse(unescapeUnicode(renamed).replaceAll(LONG_NUMBER, '$1"$2"'));
 }
 
 function decodeProtobuf(body: Buffer, count: () => void): unknown {

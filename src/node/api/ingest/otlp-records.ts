@@ -73,8 +73,11 @@ function objectJson(fields: readonly Field[]): ByteText | undefined {
   return written.length === 0 ? undefined : `{${written.join(',')}}`;
 }
 
+/** A value of an unknown form is kept as it was sent. */
 function valueJson(anyValue: unknown): ByteText | undefined {
-  for (const [kind, value] of Object.entries(messageOf(anyValue))) {
+  if (anyValue === undefined || anyValue === null) return undefined;
+  if (typeof anyValue !== 'object' || Array.isArray(anyValue)) return JSON.stringify(anyValue);
+  for (const [kind, value] of Object.entries(anyValue)) {
     if (value === null) continue;
     switch (kind) {
       case 'stringValue':
@@ -93,7 +96,7 @@ function valueJson(anyValue: unknown): ByteText | undefined {
         return objectJson(fieldsOf(messageOf(value)['values'])) ?? '{}';
     }
   }
-  return undefined;
+  return Object.keys(anyValue).length === 0 ? undefined : JSON.stringify(anyValue);
 }
 
 function textJson(value: unknown): ByteText | undefined {

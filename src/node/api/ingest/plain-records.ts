@@ -1,6 +1,6 @@
 // Splits a body of POST /ingest into records. Whatever is not understood as JSON is kept as lines.
 import { MAX_KEYS } from '../../../consensus/history/keys.js';
-import { skipSpace, valueAt, valueEnd } from './json-scan.js';
+import { skipSpace, unescapeUnicode, valueAt, valueEnd } from './json-scan.js';
 import { MAX_RECORDS, tooLarge } from './limits.js';
 import { BYTE_ORDER_MARK, keysIn, parseValue, toByteText, type ByteText, type SentRecord } from './sent-record.js';
 
@@ -28,10 +28,11 @@ export function* plainRecords(body: Buffer, layout: Layout): Generator<SentRecor
 
 function textOf(body: Buffer): ByteText {
   const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[body.toString('hex', 0, 2)];
-  // Real UTF-16 has zero bytes in its spaces, digits and line ends. Other data may begin like its mark by chance.
   if (encoding !== undefined && body.includes(0)) {
     try {
-      return toByteText(new TextDecoder(encoding, { fatal: true }).decode(body));
+      const text = new TextDecoder(encoding, { fatal: true }).decode(body);
+      // Other data may begin like the mark by chance. Decoding it would swallow its line ends.
+      if (text.includes('\n') || !body.includes('\n')) return toByteText(text);
     } catch {
       // The bytes are stored encoded.
     }
@@ -56,8 +57,11 @@ function documentsOf(text: ByteText): ByteText[] | undefined {
 
 function linesOf(text: ByteText): ByteText[] {
   const lines: ByteText[] = [];
-  for (const [line] of text.matchAll(NON_EMPTY_LINE))
-    append(lines, line.replace(BYTE_ORDER_MARK, '').replace(/\r$/, ''));
+  for (const [raw] of text.matchAll(NON_EMPTY_LINE)) {
+    const line = raw.replace(BYTE_ORDER_MARK, '').replace(/\r$/, '');
+    const objects = documentsOf(line) ?? [];
+    for (const piece of objects.length > 1 ? objects : [line]) append(lines, piece);
+  }
   return lines.filter((line) => line !== '');
 }
 
@@ -65,7 +69,7 @@ function linesOf(text: ByteText): ByteText[] {
 function batchIn(piece: ByteText, { isJson, recordsPath }: Layout, isWholeBody: boolean): ByteText[] | undefined {
   if (isWholeBody && piece.startsWith('[')) {
     // A text line such as `[1234]` is valid JSON too.
-    return isJson || /^\[\s*["{]/.test(piece) ? itemsOf(piece) : undefined;
+    return isJson || /^\[\s*\{/.test(piece) ? itemsOf(piece) : undefined;
   }
   const path = recordsPath ?? (isWholeBody && isKubernetesAudit(piece) ? 'items' : undefined);
   if (path === undefined || valueEnd(piece, 0) !== piece.length) return undefined;
@@ -75,6 +79,7 @@ function batchIn(piece: ByteText, { isJson, recordsPath }: Layout, isWholeBody: 
 
 /** The API server removes the query from a webhook's URL, so it cannot say where its records are. */
 function isKubernetesAudit(json: ByteText): boolean {
+  if (!json.includes('"EventList"')) return false;
   return valueAt(json, 'kind') === '"EventList"' && valueAt(json, 'apiVersion')?.startsWith('"audit.k8s.io/') === true;
 }
 
@@ -93,7 +98,9 @@ function unquote(item: ByteText): ByteText {
   return typeof text === 'string' && text.isWellFormed() ? toByteText(text) : item;
 }
 
-function keysOf(record: ByteText, keyPath: ByteText | undefined): string[] {
+function keysOf(content: ByteText, keyPath: ByteText | undefined): string[] {
+  // Log rotation with copytruncate leaves zero bytes before a line.
+  const record = unescapeUnicode(content.slice(content.search(/\P{Cc}|$/u)));
   const own = keysIn(valueAt(record, 'key'));
   const named = keyPath && valueAt(record, keyPath);
   if (!named) return own;

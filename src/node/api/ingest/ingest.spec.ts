@@ -1,0 +1,242 @@
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { request } from 'node:http';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { OTLPLogExporter as JsonExporter } from '@opentelemetry/exporter-logs-otlp-http';
+import { OTLPLogExporter as ProtobufExporter } from '@opentelemetry/exporter-logs-otlp-proto';
+import { BatchLogRecordProcessor, LoggerProvider } from '@opentelemetry/sdk-logs';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { attribute, field, otlpJson, otlpProtobuf } from '../../../../test/support/otlp.js';
+import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
+import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
+import { checkSignature } from '../../../consensus/transaction.js';
+import { DATABASE } from '../../base/common/injection-keys.js';
+import type { Database } from '../../base/storage/database.js';
+import { MAX_BODY_BYTES, MAX_RECORDS, MAX_VALUES } from './limits.js';
+
+const JSON_TYPE = { 'content-type': 'application/json; charset=utf-8' };
+const PROTOBUF = { 'content-type': 'application/x-protobuf' };
+const GZIP = { 'content-encoding': 'gzip' };
+
+let shared: RestApp;
+beforeAll(async () => void (shared = await startRestApp()));
+afterAll(() => shared.close());
+
+async function start(env = {}) {
+  const rest = await startRestApp(env);
+  onTestFinished(() => rest.close());
+  return rest;
+}
+
+/** Returns the response, and the envelopes that the request added. */
+async function send(path: string, body: string | Buffer, headers = {}, rest = shared) {
+  const { size } = rest.node.mempool;
+  const answer = await rest.fetch(path, { method: 'POST', body: Buffer.from(body), headers });
+  const stored = rest.node.mempool.list(size, 50_000).map(({ data }) => JSON.parse(data));
+  return { ...answer, stored, lines: stored.map(({ line }) => line), keys: stored.map(({ key }) => key) };
+}
+
+describe('POST /ingest', () => {
+  it.each([
+    ['lines', ' a \r\n\r\n\nb=c&%', [' a ', 'b=c&%']],
+    ['equal lines', 'a\na\n', ['a', 'a']],
+    ['a large number', '{"id":12345678901234567890}', ['{"id":12345678901234567890}']],
+    ['an indented object', '{\n "a": "é"\n}\n', ['{\n "a": "é"\n}']],
+    ['objects in a row', '{"a":"}{\\""}{"b":1}\n{}', ['{"a":"}{\\""}', '{"b":1}', '{}']],
+    ['an array', '[{"a":[1,2]}, "b\\nc", "", null]', ['{"a":[1,2]}', 'b\nc', '', 'null']],
+    ['lines of arrays', '["a"]\n["b"]', ['["a"]', '["b"]']],
+    ['one line with an array', '["a","b"]', ['["a","b"]']],
+    ['objects in a row beside text', '{}{}\na', ['{}', '{}', 'a']],
+    ['text in brackets', '[1234]', ['[1234]']],
+    ['broken JSON between objects', '{}\n{"a":\n{}', ['{}', '{"a":', '{}']],
+    ['deep nesting', '['.repeat(9_000), ['['.repeat(9_000)]],
+    ['joined files with marks', '\ufeff{}\n\ufeff{}', ['{}', '{}']],
+    ['UTF-16', Buffer.from('\ufeffä\r\nb', 'utf16le'), ['ä', 'b']],
+    ['undeclared gzip', gzipSync('a\nb'), ['a', 'b']],
+    ['Kubernetes events', '{"kind":"EventList","apiVersion":"audit.k8s.io/v1","items":[{},{}]}', ['{}', '{}']],
+    ['an empty body', '', []],
+  ])('stores %s', async (_, body, lines) => {
+    expect(await send('/ingest?timeout=30s', body)).toMatchObject({
+      status: 200,
+      json: { records: lines.length },
+      lines,
+    });
+  });
+
+  it.each(['text/plain', 'application/json', 'application/x-www-form-urlencoded', ';;'])(
+    'reads gzip as %s',
+    async (type) => {
+      expect((await send('/ingest/', gzipSync('{}\n{}'), { ...GZIP, 'content-type': type })).keys).toEqual([
+        'ingest',
+        'ingest',
+      ]);
+    },
+  );
+
+  it("keeps a record's usable keys, and otherwise uses the key in the path", async () => {
+    const own = ['{"key":"ö","n":NaN}', '{"k\\u0065y":["a","b","minichain/x"]}', '\0\0{"key":"c","cut":"of'];
+    const none = ['{"key":7}', '{"key":"minichain/x"}', `{"key":"${'k'.repeat(257)}"}`, '{"a":{"key":"x"}}'];
+    const { keys } = await send('/ingest/app/w%C3%A4b', [...own, ...none].join('\n'));
+    expect(keys).toEqual(['ö', ['a', 'b'], 'c', ...none.map(() => 'app/wäb')]);
+  });
+
+  it('finds records and keys by path, and keeps an object that lacks the list', async () => {
+    const body = '{"a":{"logs":[{"o":{"id":7}},{"o.id":"x","key":"y"},{}]}}\n{"b":1}';
+    expect((await send('/ingest/k?records=a.logs&key-field=o.id', body)).keys).toEqual(['7', ['y', 'x'], 'k', 'k']);
+  });
+
+  it('stores long records in parts, and encodes other bytes than UTF-8', async () => {
+    const long = '😀"'.repeat(4_000);
+    const latin1 = Buffer.from('{"key":"l","name":"café"}', 'latin1');
+    const { stored, lines } = await send('/ingest', Buffer.concat([Buffer.from(`${long}\n`), latin1]));
+    expect(stored).toMatchObject([
+      { seq: 1, part: 1, parts: 2 },
+      { seq: 1, part: 2, parts: 2 },
+      { seq: 2, key: 'l', encoding: 'base64', line: latin1.toString('base64') },
+    ]);
+    expect(lines.slice(0, 2).join('')).toBe(long);
+  });
+
+  it.each([
+    ['a reserved key', '/ingest/minichain/x', 'a', {}, 400],
+    ['broken gzip', '/ingest', gzipSync('a\nb').subarray(0, -5), GZIP, 400],
+    ['another origin', '/ingest', 'a', { origin: 'https://example.org' }, 403],
+    ['a long body', '/ingest', Buffer.alloc(MAX_BODY_BYTES + 1), {}, 413],
+    ['a body that expands too far', '/ingest', gzipSync(Buffer.alloc(MAX_BODY_BYTES + 1)), GZIP, 413],
+    ['too many lines', '/ingest', 'a\n'.repeat(MAX_RECORDS + 1), {}, 413],
+    ['zstd', '/ingest', 'a', { 'content-encoding': 'zstd' }, 415],
+    ['protobuf', '/ingest', otlpProtobuf('a'), PROTOBUF, 415],
+  ])('refuses %s', async (_, path, body, headers, status) => {
+    expect(await send(path, body, headers)).toMatchObject({ status, stored: [] });
+  });
+
+  it('fits the request that grows most into the default mempool', { timeout: 60_000 }, async () => {
+    const line = `${'\u0001'.repeat(Math.floor(MAX_BODY_BYTES / MAX_RECORDS) - 1)}\n`;
+    const { json } = await send(`/ingest/${'k'.repeat(256)}`, line.repeat(MAX_RECORDS), {}, await start());
+    expect(json).toEqual({ records: MAX_RECORDS });
+  });
+
+  it('asks for a retry only if the request can ever fit, and recognises a repeat', async () => {
+    const rest = await start({ MINICHAIN_MEMPOOL_MAX_TRANSACTIONS: '3' });
+    const once = { 'idempotency-key': 'a' };
+    expect((await send('/ingest/k', 'a\nb', once, rest)).lines).toEqual(['a', 'b']);
+    expect(await send('/ingest/k', 'a\nb', once, rest)).toMatchObject({ json: { records: 2 }, stored: [] });
+    expect((await send('/ingest/other', 'a\nb', once, rest)).status).toBe(422);
+    const full = await send('/ingest', 'c\nd', {}, rest);
+    expect([full.status, full.headers.has('retry-after'), full.stored]).toEqual([503, true, []]);
+    expect((await send('/ingest', 'c\nd\ne\nf', {}, rest)).status).toBe(413);
+  });
+
+  it('bounds the memory of unfinished uploads, and frees it when they break off', { timeout: 60_000 }, async () => {
+    const uploads = Array.from({ length: 4 }, () =>
+      request(`http://127.0.0.1:${shared.port}/ingest`, { method: 'POST' }),
+    );
+    for (const upload of uploads) upload.on('error', () => {}).write(Buffer.alloc(MAX_BODY_BYTES - 1_000));
+    await vi.waitFor(async () => expect((await send('/ingest', '\n')).json.code).toBe('ingest-busy'), 20_000);
+    for (const upload of uploads) upload.destroy();
+    await vi.waitFor(async () => expect((await send('/ingest', '\n')).status).toBe(200), 20_000);
+    expect(shared.logged.filter(({ msg }) => msg === 'request failed')).toEqual([]);
+  });
+
+  it("signs equal records as separate entries, within the token's quota", async () => {
+    const dir = temporaryDirectory();
+    execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', join(dir, 'app')]);
+    const token = '5f0c1d9e7a2b48c6b3e1f4a7d8902c55';
+    writeFileSync(join(dir, 'tokens'), `app ${token} 1kB key=app\n`, { mode: 0o600 });
+    const rest = await start({ MINICHAIN_HTTP_WRITE_TOKENS_FILE: join(dir, 'tokens') });
+    const headers = { authorization: `Bearer ${token}` };
+    for (const body of ['a\na', 'a']) await send('/ingest', body, headers, rest);
+    await send('/v1/logs', otlpProtobuf('a'), headers, rest);
+    const entries = rest.node.mempool.list(0, 10);
+    expect(entries.map(({ kind }) => kind)).toEqual(Array(4).fill('signed'));
+    for (const entry of entries) checkSignature(entry, rest.node.chain.params.genesis.hash);
+    expect(await send('/ingest', 'a\na\na', headers, rest)).toMatchObject({ status: 429, stored: [] });
+  });
+});
+
+describe('POST /v1/logs', () => {
+  it.each([
+    ['JSON', JsonExporter],
+    ['protobuf', ProtobufExporter],
+  ])("keeps the fields of the SDK's %s", async (_, Exporter) => {
+    const exporter = new Exporter({ url: `http://127.0.0.1:${shared.port}/v1/logs` });
+    const provider = new LoggerProvider({ processors: [new BatchLogRecordProcessor({ exporter })] });
+    const attributes = { key: 'büro/😀', zero: 0, debt: -7, rate: 0.5, paid: false, note: '', list: ['a', 'b'] };
+    const body = { raw: Uint8Array.of(255), nested: { a: 1 } };
+    const { size } = shared.node.mempool;
+    provider
+      .getLogger('audit', '2')
+      .emit({
+        timestamp: [1_800_000_000, 12],
+        severityText: 'WARN',
+        severityNumber: 13,
+        eventName: 'e',
+        body,
+        attributes,
+      });
+    await provider.shutdown();
+    const { key, line } = JSON.parse(shared.node.mempool.list(size, 1)[0]!.data);
+    expect(key).toBe('büro/😀');
+    expect(JSON.parse(line)).toEqual({
+      time: '2027-01-15T08:00:00.000000012Z',
+      severity: 'WARN',
+      severityNumber: 13,
+      event: 'e',
+      body: { ...body, raw: { base64: '/w==' } },
+      attributes,
+      resource: expect.objectContaining({ 'telemetry.sdk.language': 'nodejs' }),
+      scope: { name: 'audit', version: '2' },
+    });
+  });
+
+  it("falls back to the service's name", async () => {
+    const records = ['a', 'minichain/x', ''].map((key) => ({
+      attributes: [attribute('minichain.key', key)],
+      future: 1,
+    }));
+    const answer = await send('/v1/logs', otlpJson(records, [attribute('service.name', 'shop')]), JSON_TYPE);
+    expect(answer).toMatchObject({ status: 200, text: '{}', keys: ['a', 'shop', 'shop'] });
+  });
+
+  it.each([
+    ['{"intValue":9007199254740993}', '9007199254740993'],
+    ['{"string_value":"a"}', '"a"'],
+    ['"a"', '"a"'],
+    ['{"futureValue":1}', '{"futureValue":1}'],
+    ['{"doubleValue":"NaN"}', '"NaN"'],
+    ['{"stringValue":"\\u00e9é\\ud83d\\ude00 \\ud83d \\\\u00e9"}', '"éé😀 \\ud83d \\\\u00e9"'],
+  ])('keeps %s exact', async (value, json) => {
+    expect((await send('/v1/logs', otlpJson([{ body: 0 }]).replace('0', value))).lines).toEqual([`{"body":${json}}`]);
+  });
+
+  it('encodes a record that is not UTF-8, skips unknown fields, and responds in protobuf', async () => {
+    const body = Buffer.concat([otlpProtobuf(Buffer.of(0xe9)), field(99, 'future')]);
+    const { text, headers, lines } = await send('/v1/logs', body, PROTOBUF);
+    expect([text, headers.get('content-type'), lines]).toEqual([
+      '',
+      PROTOBUF['content-type'],
+      [btoa('{"body":"\xe9"}')],
+    ]);
+  });
+
+  it.each([
+    ['cut protobuf', otlpProtobuf('a', 'b').subarray(0, -1), 400],
+    ['another format', '{"message":"a"}', 400],
+    ['a bad record after a good one', otlpJson([{}, 7]), 400],
+    ['too many protobuf values', Buffer.alloc(2 * MAX_VALUES + 2, field(1)), 413],
+    ['too many JSON values', `{"resourceLogs":[${'{},'.repeat(MAX_VALUES)}{}]}`, 413],
+  ])('refuses %s', async (_, body, status) => {
+    expect(await send('/v1/logs', body)).toMatchObject({ status, stored: [] });
+  });
+
+  it('reports a full disk as a Status that senders retry', async () => {
+    const rest = await start();
+    rest.node.app.get<Database>(DATABASE).pragma('max_page_count = 1');
+    const long = 'x'.repeat(200_000);
+    const json = await send('/v1/logs', otlpJson([{ body: { stringValue: long } }]), JSON_TYPE, rest);
+    expect(json).toMatchObject({ status: 503, json: { message: expect.stringContaining('disk-full') }, stored: [] });
+    const { text, headers } = await send('/v1/logs', otlpProtobuf(long), PROTOBUF, rest);
+    expect([text, headers.get('retry-after')]).toEqual([field(2, json.json.message).toString(), '5']);
+  });
+});

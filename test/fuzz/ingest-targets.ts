@@ -1,0 +1,83 @@
+import * as fc from 'fast-check';
+import { wrapRecord } from '../../src/common/envelope.js';
+import { checkData } from '../../src/consensus/data-field.js';
+import { keysOf } from '../../src/consensus/history/keys.js';
+import { decodeOtlp } from '../../src/node/api/ingest/otlp-decode.js';
+import { otlpRecords } from '../../src/node/api/ingest/otlp-records.js';
+import { plainRecords } from '../../src/node/api/ingest/plain-records.js';
+import { fromByteText, type SentRecord } from '../../src/node/api/ingest/sent-record.js';
+import { HttpProblem } from '../../src/node/base/common/http-problem.js';
+import { attribute, field, otlpJson, otlpProtobuf } from '../support/otlp.js';
+import type { FuzzTarget, Outcome } from './fuzz.js';
+import { check } from './outcome.js';
+
+const text = (value: string): Buffer => Buffer.from(value);
+const TOKENS = ['{', '[', '"', '\\', '\\ud83d', '\r\n', '"key":', 'null', 'NaN', '\ufeff', '"toString":1'].map(text);
+
+export function ingestTarget(): FuzzTarget {
+  return {
+    seeds: ['a\r\nb\n', '{"key":"a","o":{"id":7}}\n{"key":["b","\\u00e9"]}', '[{"a":1},"b"]', '{"logs":[1,{}]}'].map(
+      text,
+    ),
+    tokens: TOKENS,
+    structured: fc.array(fc.json({ stringUnit: 'binary' })).map((lines) => text(lines.join('\n'))),
+    run: (input) =>
+      outcomeOf([413], () => {
+        const layout = { isJson: input.length % 2 === 0, recordsPath: 'logs', keyPath: 'o.id' };
+        for (const record of plainRecords(input, layout)) checkStorable(record);
+        if (/^(\xff\xfe|\xfe\xff|\W*\[)/.test(input.toString('latin1'))) return;
+        const kept = [...plainRecords(input, { isJson: false })].map(({ content }) => content).join('');
+        check(withoutFraming(kept) === withoutFraming(input.toString('latin1')), 'bytes were lost or changed');
+      }),
+  };
+}
+
+export function otlpTarget(): FuzzTarget {
+  const kinds = fc.constantFrom('stringValue', 'intValue', 'doubleValue', 'bytesValue', 'arrayValue', 'kvlistValue');
+  const record = fc.record({
+    timeUnixNano: fc.oneof(fc.bigInt().map(String), fc.jsonValue()),
+    severityNumber: fc.jsonValue(),
+    body: fc.dictionary(kinds, fc.jsonValue({ stringUnit: 'binary' })),
+  });
+  return {
+    seeds: [
+      otlpProtobuf('one', 'twö'),
+      field(1, field(2, field(2, field(6, field(1, 'key'), field(2, field(5, field(1, field(1, 'a')))))))),
+      text(otlpJson([{ timeUnixNano: 1, attributes: [attribute('key', 'a')] }], [attribute('service.name', 'b')])),
+    ],
+    tokens: TOKENS,
+    structured: fc.oneof(
+      record.map((one) => text(otlpJson([one]))),
+      fc.array(fc.uint8Array()).map((bodies) => otlpProtobuf(...bodies)),
+    ),
+    run: (input) =>
+      outcomeOf([400, 413], () => {
+        for (const one of otlpRecords(decodeOtlp(input, input[0] === 0x7b ? 'json' : 'protobuf'))) {
+          check(!/[\u0100-\uffff]/.test(one.content), 'a character is not a byte');
+          JSON.parse(one.content);
+          checkStorable(one);
+        }
+      }),
+  };
+}
+
+function withoutFraming(bytes: string): string {
+  return bytes.replaceAll(/[ \t\r\n\xef\xbb\xbf]/g, '');
+}
+
+function checkStorable({ keys, content }: SentRecord): void {
+  for (const entry of wrapRecord({ keys, run: 'r', seq: 1 }, fromByteText(content))) {
+    checkData(entry);
+    check(keysOf(entry).length === keys.length, 'an entry lost a key');
+  }
+}
+
+function outcomeOf(statuses: readonly number[], parse: () => void): Outcome {
+  try {
+    parse();
+    return 'accepted';
+  } catch (error) {
+    if (error instanceof HttpProblem && statuses.includes(error.status)) return 'rejected';
+    throw error;
+  }
+}
