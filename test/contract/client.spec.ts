@@ -171,6 +171,8 @@ beforeAll(async () => {
       ]),
     ),
   );
+  // These routes are for programs that cannot use the client.
+  for (const route of ['POST /ingest', 'POST /ingest/:path', 'POST /v1/logs']) operations.delete(route);
 });
 
 afterAll(() => rest.close());

@@ -8,6 +8,7 @@ import { OTLPLogExporter as ProtobufExporter } from '@opentelemetry/exporter-log
 import { BatchLogRecordProcessor, LoggerProvider } from '@opentelemetry/sdk-logs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { attribute, field, otlpJson, otlpProtobuf } from '../../../../test/support/otlp.js';
+import { needOf } from '../../../../test/support/programs.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { checkSignature } from '../../../consensus/transaction.js';
@@ -18,6 +19,8 @@ import { MAX_BODY_BYTES, MAX_RECORDS, MAX_VALUES } from './limits.js';
 const JSON_TYPE = { 'content-type': 'application/json; charset=utf-8' };
 const PROTOBUF = { 'content-type': 'application/x-protobuf' };
 const GZIP = { 'content-encoding': 'gzip' };
+
+const keygen = needOf('ssh-keygen');
 
 let shared: RestApp;
 beforeAll(async () => void (shared = await startRestApp()));
@@ -139,7 +142,7 @@ describe('POST /ingest', () => {
     expect(shared.logged.filter(({ msg }) => msg === 'request failed')).toEqual([]);
   });
 
-  it("signs equal records as separate entries, within the token's quota", async () => {
+  it.skipIf(keygen.isMissing)(`signs equal records separately, within the quota${keygen.note}`, async () => {
     const dir = temporaryDirectory();
     execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', join(dir, 'app')]);
     const token = '5f0c1d9e7a2b48c6b3e1f4a7d8902c55';
@@ -165,16 +168,14 @@ describe('POST /v1/logs', () => {
     const attributes = { key: 'büro/😀', zero: 0, debt: -7, rate: 0.5, paid: false, note: '', list: ['a', 'b'] };
     const body = { raw: Uint8Array.of(255), nested: { a: 1 } };
     const { size } = shared.node.mempool;
-    provider
-      .getLogger('audit', '2')
-      .emit({
-        timestamp: [1_800_000_000, 12],
-        severityText: 'WARN',
-        severityNumber: 13,
-        eventName: 'e',
-        body,
-        attributes,
-      });
+    provider.getLogger('audit', '2').emit({
+      timestamp: [1_800_000_000, 12],
+      severityText: 'WARN',
+      severityNumber: 13,
+      eventName: 'e',
+      body,
+      attributes,
+    });
     await provider.shutdown();
     const { key, line } = JSON.parse(shared.node.mempool.list(size, 1)[0]!.data);
     expect(key).toBe('büro/😀');
