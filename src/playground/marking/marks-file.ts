@@ -1,7 +1,7 @@
 import { constants, copyFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join, parse, relative, resolve } from 'node:path';
 import { checkOut, regularTarget, unwritable, writeOut } from '../../cli/files/out-file.js';
-import { CSV_START, csvCell } from '../../cli/output/csv.js';
+import { CSV_START, csvCell } from '../../common/csv.js';
 import { printable } from '../../cli/output/format.js';
 import { pointsOf, isPassed, type Row } from './row.js';
 

@@ -1,13 +1,13 @@
+import { csvHeading, csvRow, stateOf, utcTime } from '../../../client/history-csv.js';
+import { CSV_START } from '../../../common/csv.js';
 import { authorLabel } from '../../../consensus/proofs/author-names.js';
 import { CliError, EXIT } from '../../exit.js';
 import { cellsOf, cutEnd, padEnd, padStart } from '../../output/cells.js';
-import { CSV_START, csvCell } from '../../output/csv.js';
 import { joinCells } from '../../output/fit-columns.js';
 import { count, printable, shortHash, wrapped } from '../../output/format.js';
 import { widthOf, type Output } from '../../output/terminal.js';
 import { authorOf, type KnownAuthors } from './authors.js';
 import type { JoinedRow } from './joiner.js';
-import { utcTime } from './time-argument.js';
 
 /** Rows are written as they arrive, so no format may depend on later rows. */
 export interface Format {
@@ -26,8 +26,6 @@ const MIN_TEXT_CELLS = 50;
 const INDENT = '  ';
 /** Characters that JSON.stringify leaves in place and a terminal may interpret. */
 const UNSAFE_IN_JSON = /[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu;
-/** Control characters to escape in a CSV cell. Tabs and line breaks are kept. */
-const UNSAFE_IN_CSV = /(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_Control}]/gu;
 
 export function tableFormat(output: Output, authors: KnownAuthors): Format {
   const line = (cells: Record<keyof typeof CELLS, string>, text: string): string => {
@@ -73,14 +71,9 @@ export function jsonLinesFormat(authors: KnownAuthors): Format {
 
 export function csvFormat({ isTTY = false }: Output, authors: KnownAuthors): Format {
   const hasNames = authors.listed !== undefined;
-  const cell = (text: string): string => csvCell(text.replace(UNSAFE_IN_CSV, (character) => printable(character)));
   return {
-    heading: `${isTTY ? '' : CSV_START}time_utc,height,index,state,author,id,block,data${hasNames ? ',signer' : ''}\r\n`,
-    row: (row) => {
-      const { time, height, index, author, id, block, data } = row;
-      const texts = [author ?? '', id, block, data, ...(hasNames ? [labelOf(row, authors) ?? ''] : [])];
-      return `${[utcTime(time), height, index, stateOf(row), ...texts.map(cell)].join()}\r\n`;
-    },
+    heading: (isTTY ? '' : CSV_START) + csvHeading(hasNames),
+    row: (row) => csvRow(row, hasNames ? (labelOf(row, authors) ?? '') : undefined),
     undone: (height) => {
       const advice =
         'CSV cannot withdraw rows, so start again (with a new file for any --cursor), with --final if the network has members';
@@ -96,11 +89,4 @@ function labelOf(row: JoinedRow, authors: KnownAuthors): string | undefined {
 
 function undoneText(height: number): string {
   return `a reorganisation undid the entries after block ${count(height)}`;
-}
-
-/** `final` is null in a network without members, where no entry becomes final. */
-function stateOf({ final, partial }: JoinedRow): string {
-  if (partial) return 'partial';
-  if (final === null) return 'mined';
-  return final ? 'final' : 'pending';
 }

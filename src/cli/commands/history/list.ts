@@ -1,3 +1,4 @@
+import { utcTime } from '../../../client/history-csv.js';
 import type { MinichainClient } from '../../../client/minichain-client.js';
 import type { MinichainError } from '../../../client/minichain-error.js';
 import type { HistoryOptions } from '../../../client/history.js';
@@ -10,7 +11,6 @@ import { widthOf, type Terminal } from '../../output/terminal.js';
 import type { CursorFile, Progress } from './cursor-file.js';
 import type { Format } from './formats.js';
 import { Joiner, type JoinedRow } from './joiner.js';
-import { utcTime } from './time-argument.js';
 
 const PAGE_ENTRIES = 1_000;
 

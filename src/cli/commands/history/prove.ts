@@ -2,7 +2,7 @@
 import type { HistoryProof } from '../../../client/answers.js';
 import { verifyHistoryProof } from '../../../client/verify.js';
 import type { HistoryQuery } from '../../../consensus/history/query.js';
-import { HISTORY_FILE, STATEMENT_FILE, signatureFileName } from '../../../consensus/proofs/history/folder.js';
+import { filesOfProof } from '../../../consensus/proofs/history/folder.js';
 import type { HistoryProven } from '../../../consensus/proofs/history/history-proof.js';
 import { historyVerdictOf } from '../../../consensus/proofs/history/verdict.js';
 import { listOf, say, textOf, type Sentence } from '../../../consensus/proofs/log/sentence.js';
@@ -39,7 +39,7 @@ export async function proveHistory(
     api.proveHistory(query, timeout === undefined ? {} : { timeoutMs: timeout * 1_000 }),
   );
   const proven = checkResponse(proof, await client.call((api) => api.memberExport()));
-  const files = filesOf(proof);
+  const files = filesOfProof(proof);
   writeNewFolder(folder, files);
 
   const { id, dissenters, missing } = proof;
@@ -67,12 +67,6 @@ function checkResponse(proof: HistoryProof, members: string): HistoryProven {
       EXIT.failed,
     );
   }
-}
-
-function filesOf({ history, signatures, statement }: HistoryProof): Map<string, string> {
-  const files = new Map([[HISTORY_FILE, history]]);
-  for (const { member, signature } of signatures) files.set(signatureFileName(member, [...files.keys()]), signature);
-  return files.set(STATEMENT_FILE, statement);
 }
 
 function show(proven: HistoryProven, missing: readonly string[], folder: string, width: number): string {

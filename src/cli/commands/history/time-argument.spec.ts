@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { timeArgument, utcTime } from './time-argument.js';
+import { utcTime } from '../../../client/history-csv.js';
+import { timeArgument } from './time-argument.js';
 
 const NOW_MS = Date.parse('2026-03-10T08:00:00Z');
 

@@ -18,10 +18,6 @@ export function timeArgument(text: string, nowMs = Date.now()): number {
   );
 }
 
-export function utcTime(seconds: number): string {
-  return new Date(seconds * 1_000).toISOString().slice(0, 19).replace('T', ' ');
-}
-
 function readTime(text: string, now: number): number | undefined {
   const midnight = now - (now % DAY_SECONDS);
   if (text === 'now') return now;

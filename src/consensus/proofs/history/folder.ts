@@ -3,6 +3,8 @@ import { TLOG_SUFFIX } from '../log/tlog-proof.js';
 
 export const STATEMENT_FILE = 'statement.json';
 export const HISTORY_FILE = 'history.jsonl';
+/** The member list in a proof's zip. Whoever forges a proof can forge this list too, so it needs a confirmed fingerprint. */
+export const ENCLOSED_LIST_FILE = 'unconfirmed-members.txt';
 const SIGNATURE_SUFFIX = '.sig';
 /**
  * Members sign histories of up to 8 MiB. This limit is well above that, so that a history is still recognised after it
@@ -13,6 +15,18 @@ export const MAX_HISTORY_FILE_BYTES = 32 * 1024 * 1024;
 const MAX_NAME_CHARS = 64;
 /** Matches file names that Windows reserves for devices. They are reserved with any extension. */
 const DEVICE = /^(?=(con|prn|aux|nul|com\d|lpt\d)(\.|$))/i;
+
+export interface ProofTexts {
+  readonly history: string;
+  readonly statement: string;
+  readonly signatures: readonly { readonly member: string; readonly signature: string }[];
+}
+
+export function filesOfProof({ history, signatures, statement }: ProofTexts): Map<string, string> {
+  const files = new Map([[HISTORY_FILE, history]]);
+  for (const { member, signature } of signatures) files.set(signatureFileName(member, [...files.keys()]), signature);
+  return files.set(STATEMENT_FILE, statement);
+}
 
 /**
  * Reports whether the files form a history proof. A folder with a .tlog-proof does not, because a statement.json in it
