@@ -26,7 +26,8 @@ export type {
   HistoryProofInput,
   PendingHistoryProof,
 } from '../node/members/history-proofs/history-proof-schemas.js';
-export type { Members } from '../node/members/members-schemas.js';
+export type { Authors } from '../node/api/authors/authors-schemas.js';
+export type { LogHealth, Members } from '../node/members/members-schemas.js';
 export type { EntrySafety, MinedBlocks } from '../node/core/miner/miner-schemas.js';
 export type { Health, Status } from '../node/api/ops/status-schemas.js';
 export type { BanView, Bans, LiftedBans, PeerLink, Peers, SyncView } from '../node/core/peers/peers-schemas.js';

@@ -2,6 +2,7 @@ import type {
   AnchorView,
   Anchors,
   AuthorPage,
+  Authors,
   Bans,
   ChainPage,
   EntrySafety,
@@ -207,6 +208,11 @@ export class MinichainClient {
   /** Returns the witness keys that have signed blocks, and any statements that conflict with this chain. */
   witnesses(query: QueryOf<'GET /witnesses'> = {}, options?: RequestOptions): Promise<Witnesses> {
     return this.#call('GET /witnesses', { query }, options);
+  }
+
+  /** Returns the node's names for the keys that sign entries. They are labels, and prove nothing. */
+  authors(options?: RequestOptions): Promise<Authors> {
+    return this.#call('GET /authors', {}, options);
   }
 
   /** Returns the members, whose votes make blocks final, and reports which of them cannot be reached. */

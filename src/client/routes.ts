@@ -2,6 +2,7 @@ import type {
   AnchorView,
   Anchors,
   AuthorPage,
+  Authors,
   Bans,
   ChainPage,
   ClassEnd,
@@ -105,6 +106,7 @@ export interface Routes {
     };
     answer: HistoryPage;
   };
+  'GET /authors': { answer: Authors };
   'GET /anchors': { answer: Anchors };
   'POST /anchors': { answer: AnchorView };
   'GET /witnesses': {

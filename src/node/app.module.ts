@@ -1,5 +1,7 @@
 import { Module, type DynamicModule, type Type } from '@nestjs/common';
 import type { Addition } from './addition.js';
+import { AuthorsModule } from './api/authors/authors.module.js';
+import { AuthorsService } from './api/authors/authors.service.js';
 import { CounterWatch } from './api/counters/counter-watch.js';
 import { CountersModule } from './api/counters/counters.module.js';
 import { EntriesModule } from './api/entries/entries.module.js';
@@ -49,6 +51,7 @@ const SERVICES: readonly Type<Service>[] = [
   AnchorService,
   QuotasService,
   CounterWatch,
+  AuthorsService,
   EventFeed,
   Reporters,
   WaitingService,
@@ -67,6 +70,7 @@ const SERVICES: readonly Type<Service>[] = [
     OpsModule,
     TokensModule,
     CountersModule,
+    AuthorsModule,
   ],
   providers: [CertificateWatch, RestServer, ...restEnhancers, rpcServerProvider, NodeServers],
 })

@@ -16,6 +16,7 @@ import { historyPageSchema } from '../../src/node/history/history-schemas.js';
 import { classSchema } from '../../src/playground/class/in-node/class-schemas.js';
 import { MinichainClient, type AnswerOf, type Route } from '../../src/client/client.js';
 import type { BodyOf, QueryOf } from '../../src/client/routes.js';
+import { authorsSchema } from '../../src/node/api/authors/authors-schemas.js';
 import { feedEventSchema } from '../../src/node/api/events/event-schemas.js';
 import { labSchema } from '../../src/playground/lab/in-node/lab-schemas.js';
 import {
@@ -57,6 +58,7 @@ const RESPONSES = {
   'GET /transactions/:id/proof': jsonProofSchema,
   'GET /transactions/:id/safety': entrySafetySchema,
   'GET /history': historyPageSchema,
+  'GET /authors': authorsSchema,
   'GET /anchors': anchorsSchema,
   'POST /anchors': anchorSchema,
   'GET /witnesses': witnessesSchema,
@@ -276,6 +278,7 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
   anchor: (client) => client.anchor(),
   witnesses: (client) => client.witnesses({ author: 'SHA256:+/', from: 'SHA256:+/' }),
   members: (client) => client.members(),
+  authors: (client) => client.authors(),
   memberExport: (client) => client.memberExport(),
   migrateMembers: (client) => client.migrateMembers(),
   mempool: (client) => client.mempool({ offset: 0, limit: 1, author: 'SHA256:+/' }),

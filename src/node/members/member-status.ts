@@ -1,6 +1,6 @@
 import type { BlockNode } from '../../consensus/block-tree.js';
 import type { EventSource } from '../base/common/event-hub.js';
-import type { ListSummary, MemberView, ProposerRuleView } from './members-schemas.js';
+import type { ListSummary, LogHealth, MemberView, ProposerRuleView, VersionView } from './members-schemas.js';
 import type { MembersEventMap } from './members.events.js';
 
 /**
@@ -15,6 +15,8 @@ export abstract class MemberStatus {
   abstract readonly memberNames: readonly string[];
   /** One sentence that says whether the tip is final, and which members are missing. */
   abstract readonly summary: string | undefined;
+  abstract readonly health: LogHealth | undefined;
+  abstract readonly versions: readonly VersionView[];
   abstract readonly listSummary: ListSummary | undefined;
   abstract readonly proposerRule: ProposerRuleView | undefined;
   /** All alarms, obstacles and problems with the list, for health checks. */

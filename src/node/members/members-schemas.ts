@@ -23,6 +23,35 @@ export const proposerRuleSchema = z.object({
   summary: z.string().meta({ description: 'Who proposes, or why the rule is off, in words.' }),
 });
 
+/** The first state that applies is reported. */
+export const LOG_STATES = [
+  'split',
+  'cut-off',
+  'behind',
+  'starting',
+  'no-quorum',
+  'stalled',
+  'degraded',
+  'healthy',
+] as const;
+
+export const logHealthSchema = z.object({
+  state: z
+    .enum(LOG_STATES)
+    .meta({ description: 'Entries become final on this node in `healthy` and `degraded`. Docs: docs/members.md.' }),
+  voting: z.int().meta({ description: 'The number of members in the state `voting`.' }),
+  quorum: z.int().meta({ description: 'The number of members whose votes make a block final.' }),
+  margin: z
+    .int()
+    .meta({ description: 'How many more members may fail: `voting` minus `quorum`. Negative without a quorum.' }),
+  waitingSeconds: z
+    .int()
+    .meta({ description: 'How long entries or blocks have waited while nothing became final; 0 while idle.' }),
+  text: z.string().meta({ description: 'The state, the members that do not vote and the margin, in words.' }),
+});
+
+export const MEMBER_CONDITIONS = ['voting', 'cannot-vote', 'behind', 'other-list', 'unreachable', 'unknown'] as const;
+
 const FROM_HEARTBEAT = 'null without a recent heartbeat, which minichain 0.3 does not send.';
 
 export const memberSchema = z.object({
@@ -32,6 +61,11 @@ export const memberSchema = z.object({
     .optional()
     .meta({ description: "The member's key in the format that monitors of transparency logs accept." }),
   isOwn: z.boolean().meta({ description: 'Whether this is the member that runs this node.' }),
+  state: z.enum(MEMBER_CONDITIONS).optional().meta({
+    description:
+      'Only `voting` counts for the margin. A member is `unknown` in the first seconds after a start or a list change.',
+  }),
+  isProposer: z.boolean().optional().meta({ description: "Whether the member has the proposer's role." }),
   lastSeen: z.iso.datetime().nullable().meta({
     description: "The time of the member's last heartbeat or response; null if there was none since this node started.",
   }),
@@ -39,6 +73,9 @@ export const memberSchema = z.object({
     .datetime()
     .nullable()
     .meta({ description: 'Since when the member has been unreachable; null if it is reachable.' }),
+  missingSeconds: z.int().nullable().optional().meta({
+    description: 'The time since `missingSince`. It is a lower bound if `lastSeen` is null.',
+  }),
   hasSameList: z
     .boolean()
     .nullable()
@@ -160,6 +197,7 @@ export const membersSchema = z
       .string()
       .nullable()
       .meta({ description: 'What is final, and who is missing, in words; null in a network without members.' }),
+    health: logHealthSchema.optional().meta({ description: 'Absent in a network without members.' }),
     final: finalBlockSchema,
     list: z.string().nullable().meta({ description: 'SHA-256 over the names and keys that vote.' }),
     members: z.array(memberSchema),
@@ -194,6 +232,8 @@ export const membersSchema = z
 
 export type Members = z.infer<typeof membersSchema>;
 export type ProposerRuleView = z.infer<typeof proposerRuleSchema>;
+export type LogHealth = z.infer<typeof logHealthSchema>;
+export type MemberCondition = (typeof MEMBER_CONDITIONS)[number];
 export type RoleLoss = z.infer<typeof roleLossSchema>;
 export type LossReason = RoleLoss['reason'];
 export type Obstacle = z.infer<typeof obstacleSchema>;

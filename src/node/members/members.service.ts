@@ -15,8 +15,10 @@ import type { NodeConfig } from '../base/config/node-config.js';
 import { MempoolService } from '../core/mempool/mempool.service.js';
 import { MinerService } from '../core/miner/miner.service.js';
 import type { Database } from '../base/storage/database.js';
+import { FinalityWait } from './health/finality-wait.js';
+import { conditionOf, healthOf } from './health/log-health.js';
 import { ListWatch } from './list/list-watch.js';
-import type { ListSummary, MemberView, Members, ProposerRuleView } from './members-schemas.js';
+import type { ListSummary, LogHealth, MemberView, Members, ProposerRuleView, VersionView } from './members-schemas.js';
 import type { MembersEventMap } from './members.events.js';
 import type { MemberStatus } from './member-status.js';
 import type { Membership } from './membership.js';
@@ -28,6 +30,7 @@ import { LagWatch } from './voting/lag-watch.js';
 export class MembersService implements MemberStatus, Service {
   readonly events: EventSource<MembersEventMap>;
   readonly #watch: ListWatch | undefined;
+  readonly #wait: FinalityWait;
   readonly #lag: LagWatch | undefined;
 
   constructor(
@@ -44,6 +47,7 @@ export class MembersService implements MemberStatus, Service {
     const log = logger.child({ module: 'members' });
     const { list } = config.members;
     this.events = events;
+    this.#wait = new FinalityWait({ chain, clock, events, mempool });
     this.#watch = list && new ListWatch(list, { chain, clock, config, database, events, faults, log, mempool, miner });
     const { membership } = this;
     this.#lag =
@@ -81,6 +85,27 @@ export class MembersService implements MemberStatus, Service {
 
   get summary(): string | undefined {
     return this.membership?.parts.obstacles.summary;
+  }
+
+  get health(): LogHealth | undefined {
+    if (this.membership === undefined) return undefined;
+    const { obstacles, voting } = this.membership.parts;
+    return healthOf({
+      members: this.members(),
+      isSplit: this.isSplit,
+      isBehind: this.isBehind,
+      hasFutureBlock: obstacles.all.some(({ reason }) => reason === 'future-block'),
+      waitingSeconds: Math.floor(this.#wait.withoutProgressMs(voting.finalBlock) / 1000),
+    });
+  }
+
+  /** The age of the oldest block that is not final; 0 if all are. */
+  get notFinalMs(): number {
+    return this.finalBlock === undefined ? 0 : this.#wait.ofBlockMs(this.finalBlock);
+  }
+
+  get versions(): readonly VersionView[] {
+    return this.#watch?.report.versions ?? [];
   }
 
   get listSummary(): ListSummary | undefined {
@@ -129,8 +154,12 @@ export class MembersService implements MemberStatus, Service {
     if (this.membership === undefined) return [];
     const { losses, parts, presence } = this.membership;
     const { voting } = parts;
+    const behind = presence.behind();
+    const proposer = this.proposerRule?.proposer;
     return presence.members().map((member) => ({
       ...member,
+      state: conditionOf(member, member.isOwn ? this.isBehind : behind.includes(member.name)),
+      isProposer: member.name === proposer,
       lastVoteRound: voting.lastVoteRoundOf(member.name) ?? null,
       lostRole: losses.of(member.name) ?? null,
       evidence: voting.evidenceAgainst(member.name)?.slice() ?? null,
@@ -146,10 +175,11 @@ export class MembersService implements MemberStatus, Service {
 
   /** Returns the response of GET /members. */
   view(): Members {
-    const { finalBlock, proposerRule, problem = null, summary = null } = this;
+    const { finalBlock, health, proposerRule, problem = null, summary = null } = this;
     const report = this.#watch?.report;
     return {
       summary,
+      ...(health && { health }),
       final: finalBlock === undefined ? null : heightAndHashOf(finalBlock),
       list: this.membership?.parts.voters.digest ?? null,
       members: this.members(),

@@ -20,7 +20,10 @@ export interface StatusDeps {
   readonly clock: Clock;
   readonly chain: Pick<ChainService, 'tip' | 'genesis' | 'finalBlock'>;
   readonly health: Pick<HealthService, 'problems'>;
-  readonly members: Pick<MemberStatus, 'listSummary' | 'summary' | 'memberNames' | 'members' | 'proposerRule'>;
+  readonly members: Pick<
+    MemberStatus,
+    'health' | 'listSummary' | 'summary' | 'memberNames' | 'members' | 'proposerRule'
+  >;
   readonly mempool: Pick<MempoolService, 'size' | 'bytes'>;
   readonly miner: Pick<MinerService, 'status'>;
   readonly peers: Pick<PeersService, 'key' | 'summary' | 'syncStatus'>;
@@ -39,7 +42,7 @@ export class StatusQuery {
   status(): Status {
     const { config, clock, chain, health, members, mempool, miner, peers } = this.#deps;
     const { tip, genesis, finalBlock } = chain;
-    const { listSummary, proposerRule, summary, memberNames } = members;
+    const { health: logHealth, listSummary, proposerRule, summary, memberNames } = members;
     const { connected, known, problem } = peers.summary();
     return {
       nodeId: config.node.nodeId,
@@ -58,6 +61,7 @@ export class StatusQuery {
       sync: peers.syncStatus(),
       problems: health.problems(),
       ...(summary === undefined ? {} : { members: summary, voters: [...memberNames] }),
+      ...(logHealth && { health: logHealth }),
       ...(listSummary && { memberList: listSummary }),
       ...(proposerRule && { proposerRule, memberStates: members.members() }),
       class: config.class.port !== undefined,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { finalBlockSchema, hashSchema } from '../../core/chain/views/chain-schemas.js';
-import { listSummarySchema, memberSchema, proposerRuleSchema } from '../../members/members-schemas.js';
+import { listSummarySchema, logHealthSchema, memberSchema, proposerRuleSchema } from '../../members/members-schemas.js';
 import { syncSchema } from '../../core/peers/peers-schemas.js';
 
 /** GET /status */
@@ -47,6 +47,7 @@ export const statusSchema = z
     members: z.string().optional().meta({
       description: 'In a network with members: what is final, and who is missing. GET /members has the details.',
     }),
+    health: logHealthSchema.optional().meta({ description: 'As in GET /members.' }),
     voters: z.array(z.string()).optional().meta({ description: 'In a network with members: their names.' }),
     memberList: listSummarySchema.optional().meta({ description: 'Absent in a network without members.' }),
     proposerRule: proposerRuleSchema.optional().meta({ description: 'Absent in a network without members.' }),

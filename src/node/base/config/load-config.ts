@@ -8,7 +8,7 @@ import { ConfigError, type NodeConfig } from './node-config.js';
 import { readEnvironment, readToml, type Environment, type Given, type GivenSettings } from './read-settings.js';
 import { SETTINGS, isName, type ValidValues, type Setting, type SettingValues } from './schema.js';
 import { readWitnessKey } from './key-files.js';
-import { readMembers } from './member-files.js';
+import { readMembers, readSignersAt } from './member-files.js';
 import { shown } from './shown.js';
 import { readHttpTls, readPeerTls, type TlsSource } from './tls-files.js';
 import { readTokenFile } from './token-file.js';
@@ -119,6 +119,9 @@ export function parseConfig(input: ConfigInput): NodeConfig {
     (input.needsMembers ?? needsTls)
       ? readMembers(valid.members, valid.network.name, (key) => originOf('members', key), problems)
       : { list: undefined, key: undefined, votesPath: undefined };
+  const namesFile = needsTls ? valid.http.namesFile : undefined;
+  const names = namesFile === undefined ? undefined : readSignersAt(namesFile);
+  if (typeof names === 'string') problems.push(`${originOf('http', 'namesFile')}: ${shown(namesFile)} ${names}`);
   const tokensFile = needsTls ? valid.http.writeTokensFile : undefined;
   const tokens = tokensFile === undefined ? [] : readTokenFile(tokensFile);
   if (typeof tokens === 'string')

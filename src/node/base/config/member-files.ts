@@ -56,11 +56,15 @@ export function readMembers(
  * @returns the parsed member list, or a problem that is worded so that an error message can put it after the file name.
  */
 export function readMemberList(path: string): SignerFile | string {
+  const file = readSignersAt(path);
+  return typeof file === 'string' ? file : (whyBadLine(file) ?? whyBadVoters(file) ?? file);
+}
+
+/** Reads any allowed_signers file. Problems are worded as in readMemberList. */
+export function readSignersAt(path: string): SignerFile | string {
   try {
     const bytes = readListBytes(path);
-    if (typeof bytes === 'string') return bytes;
-    const file = readSignerFile(bytes);
-    return whyBadLine(file) ?? whyBadVoters(file) ?? file;
+    return typeof bytes === 'string' ? bytes : readSignerFile(bytes);
   } catch (error) {
     return error instanceof ProofError ? `cannot be used: ${error.message}` : whyUnreadable(error);
   }

@@ -81,6 +81,7 @@ interface HttpSection {
   /** Bearer token that write requests must carry, or undefined if none is set. */
   readonly writeToken: string | undefined;
   readonly writeTokensFile: string | undefined;
+  readonly namesFile: string | undefined;
   readonly requireReadToken: boolean;
   readonly corsOrigins: readonly string[];
   /** Host names, in addition to the node's own, that a write request may be addressed to. "*" allows any. */

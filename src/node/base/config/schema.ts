@@ -194,6 +194,11 @@ export const SECTIONS = {
         doc: 'Token with all rights, sent as "Authorization: Bearer <token>"; if set, writes need a token.',
       }),
     ),
+    namesFile: optional(
+      path(undefined, {
+        doc: 'Path of an allowed_signers file that names authors on the page and in GET /authors; reloaded when it changes. It grants no rights.',
+      }),
+    ),
     writeTokensFile: optional(
       path(undefined, {
         doc: 'Path of a file of named tokens, which `minichain token` edits; reloaded when it changes. If set, writes need a token.',

@@ -9,6 +9,8 @@ import { Voters } from './voters.js';
 export const HEARTBEAT_MS = 2_000;
 /** A member counts as present for this long after its last heartbeat. */
 export const HEARTBEAT_LIFE_MS = 5_000;
+/** A member is behind if it needs longer than this to reach a final height of this node. */
+const CATCH_UP_MS = 10_000;
 
 export interface ReportedList extends ListStatus {
   /** The fingerprint of the member's members.txt. Minichain 0.2 does not send it. */
@@ -42,6 +44,12 @@ interface Heard<Report> {
   readonly ownDigest: string;
 }
 
+interface Heartbeat extends Heard<MemberState> {
+  readonly isDirect: boolean;
+  /** A final height that this node had at a monotonic time. It is renewed when the member reaches it. */
+  readonly goal: { readonly height: number; readonly atMs: number };
+}
+
 export interface PresenceDeps {
   readonly clock: Clock;
   /** Returns the components of the list version in force. */
@@ -55,7 +63,7 @@ export interface PresenceDeps {
  */
 export class Presence {
   readonly #deps: PresenceDeps;
-  readonly #heartbeats = new Map<MemberKey, Heard<MemberState> & { readonly isDirect: boolean }>();
+  readonly #heartbeats = new Map<MemberKey, Heartbeat>();
   readonly #reports = new Map<MemberKey, Heard<ReportedList> & { readonly wallMs: number }>();
   #since: { readonly atMs: number; readonly wallMs: number };
 
@@ -87,7 +95,11 @@ export class Presence {
   }
 
   noteHeartbeat(key: MemberKey, state: MemberState, isDirect: boolean): void {
-    this.#heartbeats.set(key, { ...this.#heard(state), isDirect });
+    const heard = this.#heard(state);
+    const previous = this.#heartbeats.get(key)?.goal;
+    const isOpen = previous !== undefined && state.finalHeight < previous.height;
+    const goal = isOpen ? previous : { height: this.#deps.ownState().finalHeight, atMs: heard.atMs };
+    this.#heartbeats.set(key, { ...heard, isDirect, goal });
     this.noteReport(key, state);
   }
 
@@ -119,12 +131,15 @@ export class Presence {
       const seen = new Date((heard ?? this.#since).wallMs).toISOString();
       const hasSameList = heard === undefined ? null : this.#hasSameList(heard);
       const state = live.find((other) => other.name === name);
+      const silentMs = this.#ageMs(heard ?? this.#since);
+      const isMissing = silentMs >= HEARTBEAT_LIFE_MS;
       return {
         name,
         verifierKey: Voters.verifierKeyOf(member),
         isOwn: key === gate.key,
         lastSeen: heard === undefined ? null : seen,
-        missingSince: this.#ageMs(heard ?? this.#since) >= HEARTBEAT_LIFE_MS ? seen : null,
+        missingSince: isMissing ? seen : null,
+        missingSeconds: isMissing ? Math.floor(silentMs / 1000) : null,
         hasSameList,
         hasFinalBlock: hasSameList && heard?.report.hasFinalBlock === true,
         canVote: state?.canVote ?? null,
@@ -132,6 +147,15 @@ export class Presence {
         clockAheadSeconds: state === undefined ? null : Math.round(state.clockAheadMs / 1000) || 0,
         release: state?.release ?? null,
       };
+    });
+  }
+
+  /** Returns the other members whose heartbeats show that they do not keep up with this node's final blocks. */
+  behind(): string[] {
+    return this.#deps.parts().voters.version.members.flatMap(({ key, name }) => {
+      const heard = this.#heartbeats.get(key);
+      const isRecent = heard !== undefined && this.#ageMs(heard) < HEARTBEAT_LIFE_MS;
+      return isRecent && heard.atMs - heard.goal.atMs >= CATCH_UP_MS ? name : [];
     });
   }
 
