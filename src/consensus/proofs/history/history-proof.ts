@@ -33,7 +33,7 @@ export function checkHistoryProof(files: HistoryFiles, options: CosignatureOptio
   const entries = checkHistory(files.history, statement);
   // This check comes last, because its error tells the user that nothing is wrong except the line endings or the
   // encoding.
-  if (!text.equals(files.statement)) throw convertedError('format', STATEMENT_FILE);
+  if (Buffer.compare(text, files.statement) !== 0) throw convertedError('format', STATEMENT_FILE);
   return { ...statement, ...signers, entries };
 }
 
