@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vite';
 import { BROWSERS } from '../common/browsers.js';
 import { languageFiles } from './language/language-files.js';
+import { unstartedNotice } from './language/unstarted-notice.js';
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
@@ -25,6 +26,7 @@ export default defineConfig({
   // The code in src/consensus uses Node's Buffer and hash functions, which need replacements in a browser.
   resolve: { alias: { 'node:crypto': here('../consensus/browser/crypto.ts') } },
   plugins: [
+    unstartedNotice('assets/unstarted-[hash].js'),
     oneFirstScript,
     languageFiles({
       first: /^(?!about|(phone|learn|proof|class|sheet|history)\.)/,

@@ -78,13 +78,22 @@ describe('in a browser with only the features of the oldest supported browsers',
   });
 
   it.each([
-    [
-      'the page',
-      '',
-      'delete Promise.withResolvers',
-      'This page has not started. It needs JavaScript and a browser of 2024',
-    ],
-    ['the page for phones', 'phones', 'delete globalThis.Worker', 'This page has not started.'],
+    ['page', 'de-AT', '', 'Diese Seite ist nicht gestartet'],
+    ['page', 'ja', '?lang=constructor', 'This page has not started'],
+    ['phones', 'de', '?lang=fr', 'Cette page n’a pas démarré'],
+  ])('"%s" translates its advice if it cannot parse its modules (%s%s)', async (where, locale, search, text) => {
+    const page = await browser.newPage({ locale });
+    await page.route(/\/(?!unstarted)[^/]+\.js$/, (route) =>
+      route.fulfill({ contentType: 'text/javascript', body: '?' }),
+    );
+    await page.goto(`${where === 'page' ? network.nodes[0].url : new URL(phones).origin}/${search}`);
+    await page.getByText(text).waitFor();
+    await page.close();
+  });
+
+  it.each([
+    ['the page', '', 'delete Promise.withResolvers', 'This page has not started: it needs JavaScript'],
+    ['the page for phones', 'phones', 'delete globalThis.Worker', 'This page has not started:'],
     // Ignore the worker's options, as Firefox before 114 does.
     [
       'a phone that cannot mine',

@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vite';
 import { BROWSERS } from '../../../common/browsers.js';
 import { languageFiles } from '../../../page/language/language-files.js';
+import { unstartedNotice } from '../../../page/language/unstarted-notice.js';
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
@@ -13,7 +14,7 @@ export default defineConfig({
   root: here('.'),
   base: './',
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
-  plugins: [languageFiles({ first: /^(language|phone|both)\./ })],
+  plugins: [unstartedNotice('unstarted.js'), languageFiles({ first: /^(language|phone|both)\./ })],
   worker: { format: 'es', rolldownOptions: { output: names } },
   build: {
     outDir: here('../../../../dist/phones'),
