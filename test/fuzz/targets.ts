@@ -11,6 +11,7 @@ import { restTarget } from './rest-target.js';
 import { rpcTarget } from './rpc-target.js';
 import { sessionTarget } from './session-target.js';
 import { messageTarget } from './wire-targets.js';
+import { zipTarget } from './zip-target.js';
 
 interface Listed {
   readonly make: TargetMaker;
@@ -28,6 +29,7 @@ export const TARGETS: Readonly<Record<string, Listed>> = {
   'json-proof': { make: jsonProofTarget, share: 5 },
   ots: { make: otsTarget, share: 10 },
   merkleblock: { make: merkleBlockTarget, share: 10 },
+  zip: { make: zipTarget, share: 5 },
   headers: { make: headersTarget, share: 5 },
   'key-file': { make: keyFileTarget, share: 10 },
   envelope: { make: envelopeTarget, share: 10 },

@@ -53,6 +53,7 @@ export const TOOLS = {
   'systemd-journal-remote': program('systemd-journal-remote', '/lib/systemd/systemd-journal-remote --version'),
   'systemd-nspawn': { package: 'systemd-container', check: 'systemd-nspawn --version' },
   tmux: program('tmux', 'tmux -V'),
+  zip: program('zip', 'zip -h'),
   zsh: program('zsh'),
 } satisfies Record<string, Tool>;
 

@@ -1,15 +1,18 @@
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { unzipSync } from 'fflate';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { fingerprintOfVersions, writeExport } from '../../src/consensus/membership/export.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { TAMPERINGS, signedHistory, writeHistoryFolder } from '../support/history-proof.js';
+import { repacked, zippedProof } from '../support/history-zip.js';
 import { versionsOf } from '../support/member-versions.js';
 import { needOf } from '../support/programs.js';
 import { runShipments, tamperedCopy } from '../support/shipments.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
+import { proofSignedAt } from '../support/tlog.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser } from './browser.js';
 
@@ -71,4 +74,38 @@ it('verify.html asks for missing files, shows a key as text, and saves the repor
   expect(await seriousFaults(page)).toEqual([]);
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Save the report').click()]);
   expect(readFileSync(await download.path(), 'utf8')).toContain(`under the key "${shown}"`);
+});
+
+function addFile(page: Page, name: string, content: Uint8Array | string): Promise<void> {
+  const file = { name, mimeType: 'application/octet-stream', buffer: Buffer.from(content) };
+  return page.getByLabel('Choose the files').setInputFiles(file);
+}
+
+it.each(['packed', 'unpacked'])('verify.html does not trust the list in a zip that is %s', async (form) => {
+  const { zip, list, fingerprint } = zippedProof();
+  const page = await open();
+  const add = async (bytes: Buffer): Promise<void> => {
+    const files = form === 'packed' ? { 'proof.zip': repacked(bytes, {}, 'proof\\') } : unzipSync(bytes);
+    for (const [name, content] of Object.entries(files)) await addFile(page, name, content);
+    await page.locator('section.open .condition').waitFor();
+  };
+  await add(zippedProof(['mallory', 'oscar']).zip);
+  await addFile(page, 'mine.txt', list);
+  await page.locator('section.bad').getByText('none of its keys').waitFor();
+  await page.getByRole('button', { name: 'Start again' }).click();
+  await add(zip);
+  await page.getByLabel('Fingerprint').fill('0'.repeat(40));
+  await page.locator('section.bad').waitFor();
+  await page.getByLabel('Fingerprint').fill(fingerprint);
+  await page.locator('section.good').waitFor();
+  expect(await seriousFaults(page)).toEqual([]);
+});
+
+it('verify.html explains a damaged zip, and checks a stamped zip as a document', async () => {
+  const page = await open();
+  await addFile(page, 'books.zip', 'PK cut');
+  await page.locator('section.bad').getByText('cut off or damaged').waitFor();
+  await addFile(page, 'books.zip.tlog-proof', proofSignedAt({ acme: 3_000, bolt: 3_000 }, 'PK cut'));
+  await addFile(page, 'members.txt', zippedProof().list);
+  await page.locator('section.open .condition').waitFor();
 });

@@ -17,7 +17,7 @@ export type HistoryOutcome =
   | { readonly kind: 'failed'; readonly error: ProofError }
   | { readonly kind: 'incomplete'; readonly missing: string };
 
-/** `folder` ends with a slash, or is empty for files that were added without their folder. */
+/** `folder` is the path of a folder or a zip, or is empty for files that were added without their folder. */
 export type HistoryResult = { readonly folder: string } & HistoryOutcome;
 
 const nameOf = ({ path }: GivenFile): string => path.slice(path.lastIndexOf('/') + 1);

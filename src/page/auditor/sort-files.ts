@@ -1,5 +1,6 @@
 // Finds the member list among the files, and pairs the remaining documents with their proofs.
 import { decodeSignerText, readSigners } from '../../consensus/proofs/allowed-signers.js';
+import { ENCLOSED_LIST_FILE } from '../../consensus/proofs/history/folder.js';
 import { pairFiles, type GivenFile, type IgnoredFile, type Pair } from '../../consensus/proofs/log/pair-files.js';
 import { TLOG_SUFFIX } from '../../consensus/proofs/log/tlog-proof.js';
 import { unlessRefused } from '../../consensus/proofs/proof-error.js';
@@ -22,7 +23,9 @@ export function sortFiles(files: readonly GivenFile[], chosen: string | undefine
   const { pairs, ignored } = pairFiles(files);
   const lists = files.filter(looksLikeList);
   const unproven = lists.filter((file) => pairs.some(({ document, proof }) => document === file && !proof));
-  const contents = (unproven.length > 0 ? unproven : lists).map((file) => [file.sha256.toString('hex'), file] as const);
+  const own = unproven.filter((file) => !isEnclosedList(file));
+  const preferred = [own, unproven].find((group) => group.length > 0) ?? lists;
+  const contents = preferred.map((file) => [file.sha256.toString('hex'), file] as const);
   const candidates = [...new Map(contents).values()];
   const list = candidates.length === 1 ? candidates[0] : candidates.find(({ path }) => path === chosen);
   const isOnlyList = (file: GivenFile): boolean =>
@@ -30,6 +33,11 @@ export function sortFiles(files: readonly GivenFile[], chosen: string | undefine
   // Pair the files again without the member list, so that it is not mistaken for the missing document of a proof.
   const rest = list === undefined ? { pairs, ignored } : pairFiles(files.filter((file) => !isOnlyList(file)));
   return { candidates, list, ...rest };
+}
+
+/** A list that came with a proof is used only if the auditor adds no other. */
+export function isEnclosedList({ path }: GivenFile): boolean {
+  return path.split('/').at(-1) === ENCLOSED_LIST_FILE;
 }
 
 /** A corrupt members.txt also counts as a list, so that the check can report what is wrong with it. */

@@ -9,11 +9,13 @@ import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { momentInWords, visible } from '../../consensus/proofs/log/sentence.js';
 import { checkHistories, historyFilesIn } from './check-histories.js';
 import { HistoryReport, historyReportLines } from './history-report.js';
+import { openZips, type AddedFile, type Opened } from './open-zips.js';
 import { chosenFiles, droppedFiles, readFile, type Source } from './read-files.js';
 import { Ignored, Name, Report } from './report.js';
-import { sortFiles, type Sorted } from './sort-files.js';
+import { isEnclosedList, sortFiles, type Sorted } from './sort-files.js';
 
-const files = new Map<string, GivenFile>();
+const files = new Map<string, AddedFile>();
+let opened: Opened = { files: [], failures: [], ignored: [] };
 let sorted: Sorted = sortFiles([], undefined);
 let chosenList: string | undefined;
 let typedFingerprint = '';
@@ -28,7 +30,8 @@ function update(change: () => void | Promise<void>): void {
     show(<p role="status">Reading…</p>);
     try {
       await change();
-      sorted = sortFiles([...files.values()], chosenList);
+      opened = await openZips([...files.values()]);
+      sorted = sortFiles(opened.files, chosenList);
       show(await check(sorted));
     } catch (error) {
       show(
@@ -48,7 +51,7 @@ function add(sources: Source[] | Promise<Source[]>): void {
     for (const source of await sources) {
       if (seen.has(source.path)) duplicates.push(source.path);
       seen.add(source.path);
-      files.set(source.path, await readFile(source));
+      files.set(source.path, { ...source, ...(await readFile(source)) });
     }
   });
 }
@@ -66,14 +69,15 @@ async function check({ candidates, list, pairs, ignored }: Sorted): Promise<JSX.
   if (files.size === 0) return undefined;
   if (duplicates.length > 0)
     return ask('Several files have the same name. Start again, and add the folder that contains them.');
+  const histories = historyFilesIn(opened.files);
+  if (histories.length === 0 && opened.failures.length > 0) return <UnopenedZips />;
   if (list === undefined)
     return candidates.length > 0 ? <ListChoice lists={candidates} /> : ask('Now add the member list.');
   const fingerprint = readFingerprint(typedFingerprint);
   const options = { members: list.bytes!, fingerprint, nowSeconds: Date.now() / 1000 };
-  const histories = historyFilesIn([...files.values()]);
   if (histories.length > 0) return reportHistories(histories, list, options);
   if (!pairs.some(({ proof }) => proof !== undefined))
-    return ask('Now add the proof, which ends in .tlog-proof, or the folder of a history.');
+    return ask('Now add the proof, which ends in .tlog-proof, or the zip or folder of a history.');
   const rows: AuditRow[] = [];
   for (const pair of pairs) {
     // Lets the browser draw and scroll during a long check.
@@ -87,10 +91,12 @@ async function check({ candidates, list, pairs, ignored }: Sorted): Promise<JSX.
 
 function reportHistories(histories: readonly GivenFile[], list: GivenFile, options: AuditOptions): JSX.Element {
   const { nowSeconds } = options;
-  const results = checkHistories(histories, options);
-  const ignored = [...files.values()]
+  const results = [...opened.failures, ...checkHistories(histories, options)];
+  const reason = 'not part of a history';
+  const ignored = opened.files
     .filter((file) => file !== list && !histories.includes(file))
-    .map(({ path }) => ({ path, reason: 'not part of a history' }));
+    .map((file) => ({ path: file.path, reason: isEnclosedList(file) ? 'another list is used' : reason }))
+    .concat(opened.ignored.map((path) => ({ path, reason })));
   const report = (
     <>
       {results.map((result) => (
@@ -119,6 +125,17 @@ function withActions(report: JSX.Element, lines: readonly string[], nowSeconds: 
         <button onClick={() => print()}>Print</button>
         <button onClick={() => save([...lines, checkedAt])}>Save the report</button>
       </p>
+    </>
+  );
+}
+
+function UnopenedZips(): JSX.Element {
+  return (
+    <>
+      {opened.failures.map((result) => (
+        <HistoryReport key={result.folder} result={result} nowSeconds={Date.now() / 1000} />
+      ))}
+      <p>If a zip is a stamped document, add its .tlog-proof.</p>
     </>
   );
 }
@@ -177,7 +194,7 @@ function Given({ title, paths, hint }: { title: string; paths: (string | undefin
 function show(next: JSX.Element | undefined): void {
   outcome = next;
   const { list, pairs } = sorted;
-  const histories = historyFilesIn([...files.values()]);
+  const histories = historyFilesIn(opened.files);
   const isIncomplete = typedFingerprint.trim() !== '' && readFingerprint(typedFingerprint) === undefined;
   render(
     <>

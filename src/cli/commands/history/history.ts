@@ -54,8 +54,8 @@ export function historyCommand(terminal: Terminal): Command {
     .addOption(new Option('--csv', 'print CSV that is safe to open in a spreadsheet').conflicts('json'))
     .addOption(
       new Option(
-        '--prove <folder>',
-        "write the history into a new folder, with the members' signatures that it is complete; the query becomes permanently public",
+        '--prove <path>',
+        "write the history into a new .zip file or folder, with the members' signatures that it is complete; the query becomes permanently public",
       )
         .argParser(directoryArgument)
         .conflicts(['follow', 'limit', 'csv', 'all', 'join', 'cursor']),
@@ -71,7 +71,7 @@ export function historyCommand(terminal: Terminal): Command {
         '"2026-03-01 14:30", 2026-03-01T14:30+01:00, today, yesterday, 90m, 2h or 7d.\n' +
         'Exit code 1: no entry matches. With --prove or --cursor, that is a success.\n\n' +
         'Examples:\n  minichain history shipment/4711\n  minichain history shipment/4711 --follow --final --json\n' +
-        '  minichain history shipment/4711 --prove shipment-4711\n' +
+        '  minichain history shipment/4711 --prove shipment-4711.zip\n' +
         '  minichain history --all --join --json --cursor log.cursor >> log.jsonl\n' +
         '  minichain history --author acme --since 2026-03-01 --csv > acme.csv',
     )
@@ -103,7 +103,7 @@ function checkOptions(key: string | undefined, { all, author, cursor, prove, tim
   }
   if (key !== undefined && all) throw new CliError('give either a key or --all', EXIT.usage);
   if (cursor === '') throw new CliError('--cursor takes the name of a file', EXIT.usage);
-  if (prove === '') throw new CliError('--prove takes the name of a new folder', EXIT.usage);
+  if (prove === '') throw new CliError('--prove takes the name of a new .zip file or folder', EXIT.usage);
   if (timeout !== undefined && prove === undefined) throw new CliError('--timeout requires --prove', EXIT.usage);
 }
 

@@ -1,10 +1,11 @@
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ID, run, serve, type Reply } from '../../../../test/support/cli-rig.js';
 import { signedHistory, type SignedHistory } from '../../../../test/support/history-proof.js';
 import { versionsOf } from '../../../../test/support/member-versions.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
+import { historyZip } from '../../../client/zip/write-history.js';
 import { writeExport } from '../../../consensus/membership/export.js';
 
 const SIGNERS = ['acme', 'bolt'];
@@ -66,4 +67,16 @@ it.each<[string, Reply]>([
   const { code, err } = await prove(join(directory, 'proof'), reply, '--timeout', '1');
   expect(err).toContain(reason);
   expect([code, readdirSync(directory)]).toEqual([1, []]);
+});
+
+it('writes the same zip as the page, and posts nothing if the name is taken or unusable', async () => {
+  const directory = temporaryDirectory();
+  const zip = join(directory, 'proof.ZIP');
+  const { out } = await prove(zip, replyOf(PROOF), '--json');
+  expect(JSON.parse(out)).toMatchObject({ zip, count: 3 });
+  for (const name of ['proof.ZIP', 'absent/a.zip', 'proof.ZIP/a.zip', `${'x'.repeat(300)}.zip`]) {
+    expect(await prove(join(directory, name), replyOf(PROOF))).toMatchObject({ code: 2, posts: 0 });
+  }
+  expect(readdirSync(directory)).toEqual(['proof.ZIP']);
+  expect(readFileSync(zip).equals(historyZip(PROOF, writeExport(versionsOf([[...SIGNERS, 'corp']]))))).toBe(true);
 });

@@ -1,8 +1,9 @@
 // `minichain history --prove`: asks one node for a complete history, and writes it with the members' signatures.
 import type { HistoryProof } from '../../../client/answers.js';
 import { verifyHistoryProof } from '../../../client/verify.js';
+import { historyZip } from '../../../client/zip/write-history.js';
 import type { HistoryQuery } from '../../../consensus/history/query.js';
-import { filesOfProof } from '../../../consensus/proofs/history/folder.js';
+import { ENCLOSED_LIST_FILE, filesOfProof, isZipName } from '../../../consensus/proofs/history/folder.js';
 import type { HistoryProven } from '../../../consensus/proofs/history/history-proof.js';
 import { historyVerdictOf } from '../../../consensus/proofs/history/verdict.js';
 import { listOf, say, textOf, type Sentence } from '../../../consensus/proofs/log/sentence.js';
@@ -10,6 +11,7 @@ import { signersOf } from '../../../consensus/proofs/log/verdict.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import type { NodeClient } from '../../ask/node-client.js';
 import { CliError, EXIT } from '../../exit.js';
+import { checkNewFile, writeNewFile } from '../../files/new-file.js';
 import { checkNewFolder, writeNewFolder } from '../../files/new-folder.js';
 import { printable, wrapped } from '../../output/format.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
@@ -20,15 +22,16 @@ export interface ProveOptions {
   readonly timeout?: number | undefined;
 }
 
-/** @throws CliError, in which case the folder is unchanged. */
+/** @throws CliError, in which case nothing is written. */
 export async function proveHistory(
   client: NodeClient,
   query: HistoryQuery,
-  folder: string,
+  path: string,
   { stdout, stderr }: Terminal,
   { json, timeout }: ProveOptions,
 ): Promise<void> {
-  checkNewFolder(folder);
+  if (isZipName(path)) checkNewFile(path);
+  else checkNewFolder(path);
   stderr.write(
     wrapped(
       'Asking the members. The query becomes a permanent entry that every reader of the log can see.',
@@ -38,9 +41,9 @@ export async function proveHistory(
   const proof = await client.call((api) =>
     api.proveHistory(query, timeout === undefined ? {} : { timeoutMs: timeout * 1_000 }),
   );
-  const proven = checkResponse(proof, await client.call((api) => api.memberExport()));
-  const files = filesOfProof(proof);
-  writeNewFolder(folder, files);
+  const members = await client.call((api) => api.memberExport());
+  const proven = checkResponse(proof, members);
+  const written = write(path, proof, members);
 
   const { id, dissenters, missing } = proof;
   if (dissenters.length > 0) {
@@ -49,8 +52,8 @@ export async function proveHistory(
   }
   const { count, before, sha256 } = proven;
   const signed = proven.signed.map(({ name }) => name);
-  const view = { folder, files: [...files.keys()], id, query, count, before, sha256, signed, dissenters, missing };
-  stdout.write(json ? `${JSON.stringify(view)}\n` : show(proven, missing, folder, widthOf(stdout)));
+  const view = { ...written, id, query, count, before, sha256, signed, dissenters, missing };
+  stdout.write(json ? `${JSON.stringify(view)}\n` : show(proven, missing, path, widthOf(stdout)));
 }
 
 /**
@@ -69,14 +72,28 @@ function checkResponse(proof: HistoryProof, members: string): HistoryProven {
   }
 }
 
-function show(proven: HistoryProven, missing: readonly string[], folder: string, width: number): string {
+/** @returns the fields of --json that describe the output. */
+function write(path: string, proof: HistoryProof, members: string): object {
+  const files = filesOfProof(proof);
+  if (isZipName(path)) {
+    writeNewFile(path, historyZip(proof, members));
+    return { zip: path, files: [...files.keys(), ENCLOSED_LIST_FILE] };
+  }
+  writeNewFolder(path, files);
+  return { folder: path, files: [...files.keys()] };
+}
+
+function show(proven: HistoryProven, missing: readonly string[], path: string, width: number): string {
   const { warnings, findings } = historyVerdictOf(proven, Date.now() / 1000);
+  const needed = isZipName(path)
+    ? "the member list's fingerprint, which the members must confirm separately"
+    : 'the list from `minichain member export`';
   const sentences = [
     ...warnings,
     findings[0],
     say`${signersOf(proven)} signed this.`,
     ...(missing.length === 0 ? [] : [say`No signature had arrived from ${namesOf(missing)}; a quorum is enough.`]),
-    say`Wrote ${{ name: folder }}. An auditor checks it with verify.html or \`minichain verify\`, and the list from \`minichain member export\`.`,
+    say`Wrote ${{ name: path }}. An auditor checks it with verify.html or \`minichain verify\`, and ${needed}.`,
   ];
   return sentences.map((sentence) => wrapped(textOf(sentence), width)).join('');
 }

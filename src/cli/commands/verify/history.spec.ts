@@ -1,8 +1,10 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { unzipSync } from 'fflate';
 import { expect, it } from 'vitest';
 import { run } from '../../../../test/support/cli-rig.js';
 import { signedHistory, writeHistoryFolder } from '../../../../test/support/history-proof.js';
+import { repacked, zippedProof } from '../../../../test/support/history-zip.js';
 import { versionsOf } from '../../../../test/support/member-versions.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { proofSignedAt } from '../../../../test/support/tlog.js';
@@ -48,4 +50,29 @@ it('still checks a stamped document that is called statement.json', async () => 
   const { members } = prepare();
   for (const path of [folder, join(folder, 'statement.json')])
     expect((await run(['verify', path, ...members])).code).toBe(0);
+});
+
+it.each(['proof.zip', '.'])('does not trust the list in "%s" by itself', async (name) => {
+  const real = zippedProof();
+  const exitCodes = async (zip: Buffer): Promise<number[]> => {
+    const folder = temporaryDirectory();
+    for (const [file, bytes] of Object.entries({ ...unzipSync(zip), 'proof.zip': zip }))
+      writeFileSync(join(folder, file), bytes);
+    const enclosed = ['--members', join(folder, 'unconfirmed-members.txt')];
+    const codes = [];
+    for (const options of [[], enclosed, ['--fingerprint', real.fingerprint], prepare().members]) {
+      codes.push((await run(['verify', join(folder, name), ...options])).code);
+    }
+    return codes;
+  };
+  expect(await exitCodes(real.zip)).toEqual([2, 2, 0, 0]);
+  expect(await exitCodes(zippedProof(['mallory']).zip)).toEqual([2, 2, 1, 1]);
+  expect(await exitCodes(repacked(real.zip, { 'unconfirmed-members.txt': Buffer.from('?') }))).toEqual([2, 2, 1, 0]);
+});
+
+it('still checks a stamped zip as a document', async () => {
+  const path = join(temporaryDirectory(), 'books.zip');
+  writeFileSync(path, 'balance');
+  writeFileSync(`${path}.tlog-proof`, proofSignedAt({ acme: 3_000, bolt: 3_000 }, 'balance'));
+  expect((await run(['verify', path, ...prepare().members])).code).toBe(0);
 });

@@ -1,12 +1,8 @@
-// Checks the folder that `minichain history --prove` wrote.
-import { readdirSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+// Checks the zip or folder that `minichain history --prove` wrote.
 import {
+  ENCLOSED_LIST_FILE,
   HISTORY_FILE,
-  MAX_HISTORY_FILE_BYTES,
   STATEMENT_FILE,
-  isHistoryFolder,
-  isPartOfHistory,
   isSignatureName,
 } from '../../../consensus/proofs/history/folder.js';
 import {
@@ -17,55 +13,25 @@ import {
 import { historySentencesOf, historyVerdictOf } from '../../../consensus/proofs/history/verdict.js';
 import { rejectWeak } from '../../../consensus/proofs/log/audit.js';
 import { listOf, say, textOf, type Sentence } from '../../../consensus/proofs/log/sentence.js';
-import { TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
-import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../../exit.js';
-import { isFile, isFolder, readInput } from '../../files/files.js';
 import { wrapped } from '../../output/format.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
 import { authorsOf, showAuthors } from './authors.js';
+import { openHistory, type HistorySource } from './history-files.js';
 import type { VerifyOptions } from './options.js';
 import { framedByList } from './tlog-proof.js';
 
-/**
- * @returns the folder that `history --prove` wrote, if `paths` name that folder or files in it. Otherwise returns
- * undefined.
- * @throws CliError (usage) if `paths` name such a folder and also something else.
- */
-export function historyFolderOf(paths: readonly string[]): string | undefined {
-  const folders = new Set(paths.map(folderAt));
-  const [folder] = folders;
-  if (folders.size === 1) return folder;
-  throw new CliError('a history must be checked separately: name only its folder', EXIT.usage);
-}
-
-function folderAt(path: string): string | undefined {
-  if (isFolder(path)) return isHistoryFolder(namesIn(path)) ? resolve(path) : undefined;
-  if (!isFile(path) || !isPartOfHistory(basename(path)) || isFile(`${path}${TLOG_SUFFIX}`)) return undefined;
-  const parts = namesIn(dirname(path)).filter(isPartOfHistory);
-  // Require several of a history's files in the folder. A lone file with one of their names may be a different kind of
-  // proof.
-  return parts.length > 1 && isHistoryFolder(parts) ? resolve(dirname(path)) : undefined;
-}
-
-function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder).sort();
-  } catch {
-    return [];
-  }
-}
-
 /** @throws ProofError, CliError (usage) */
-export async function verifyHistory(folder: string, options: VerifyOptions, { stdout }: Terminal): Promise<void> {
+export async function verifyHistory(path: string, options: VerifyOptions, { stdout }: Terminal): Promise<void> {
   const { list, need, network, fingerprint, data, tip, headers } = options;
-  if (list === undefined || (data ?? tip ?? headers) !== undefined) {
-    throw new CliError('a history needs --members members.txt, and none of --data, --tip and --headers', EXIT.usage);
+  if ((data ?? tip ?? headers) !== undefined) {
+    throw new CliError('a history takes none of --data, --tip and --headers', EXIT.usage);
   }
-  const names = namesIn(folder);
-  const proof = checkHistoryProof(await readFolder(folder, names), { members: list.bytes, need, network, fingerprint });
+  const source = await openHistory(path);
+  const members = list?.bytes ?? (await enclosedList(source, fingerprint));
+  const proof = checkHistoryProof(await readProof(source), { members, need, network, fingerprint });
   if (options.strict) rejectWeak(proof);
-  const ignored = names.filter((name) => !isPartOfHistory(name));
+  const { ignored } = source;
   const authors = authorsOf(proof.entries, proof.network.genesis, options);
   stdout.write(
     options.json
@@ -74,12 +40,20 @@ export async function verifyHistory(folder: string, options: VerifyOptions, { st
   );
 }
 
-async function readFolder(folder: string, names: readonly string[]): Promise<HistoryFiles> {
-  const read = (name: string): Promise<Buffer> => {
-    const path = join(folder, name);
-    if (!isFile(path)) throw new ProofError('format', `the folder has no file ${textOf([{ name }])}`);
-    return readInput({ path, what: 'the proof', maxBytes: MAX_HISTORY_FILE_BYTES });
-  };
+function enclosedList({ names, read }: HistorySource, fingerprint: string | undefined): Promise<Uint8Array> {
+  if (!names.includes(ENCLOSED_LIST_FILE)) throw new CliError('a history needs --members members.txt', EXIT.usage);
+  if (fingerprint === undefined) throw unconfirmedList();
+  return read(ENCLOSED_LIST_FILE);
+}
+
+export function unconfirmedList(): CliError {
+  return new CliError(
+    'the member list that came with the proof could be forged: ask the members, not the sender, for its fingerprint and give it with --fingerprint, or give your own list with --members',
+    EXIT.usage,
+  );
+}
+
+async function readProof({ names, read }: HistorySource): Promise<HistoryFiles> {
   const signatures = [];
   for (const name of names.filter(isSignatureName)) signatures.push({ name, bytes: await read(name) });
   return { statement: await read(STATEMENT_FILE), history: await read(HISTORY_FILE), signatures };

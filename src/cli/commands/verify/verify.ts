@@ -4,6 +4,7 @@ import type { Readable } from 'node:stream';
 import { Command } from 'commander';
 import { readFingerprint } from '../../../consensus/membership/export.js';
 import { PROOF_FORMATS, readProofFile } from '../../../consensus/proofs/formats.js';
+import { ENCLOSED_LIST_FILE } from '../../../consensus/proofs/history/folder.js';
 import { TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import { MAX_PROOF_BYTES } from '../../../consensus/proofs/work/json-proof.js';
@@ -16,7 +17,8 @@ import { NAMES_HELP, readListFile } from '../../files/signers-file.js';
 import { printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
 import { singleInput } from '../../unused-input.js';
-import { historyFolderOf, verifyHistory } from './history.js';
+import { historyPathOf } from './history-files.js';
+import { unconfirmedList, verifyHistory } from './history.js';
 import { verifyMany } from './many.js';
 import type { VerifyOptions } from './options.js';
 import { verifyTlogProof } from './tlog-proof.js';
@@ -33,13 +35,13 @@ export function verifyCommand(terminal: Terminal): Command {
     .summary('check a proof without a node')
     .description(
       'Checks a proof of an entry: a .tlog-proof, JSON, an OpenTimestamps file (.ots) or a merkleblock. It also checks\n' +
-        'the folder that `history --prove` wrote. It contacts no node unless you name one with --headers.\n\n' +
+        'the zip or folder that `history --prove` wrote. It contacts no node unless you name one with --headers.\n\n' +
         'Exit codes: 0 every proof is valid; 1 a proof is invalid or missing, and the message names the failed check; 2 an option is\n' +
         'missing or wrong; 3 a node that you named with --headers cannot be reached.',
     )
     .argument(
       '<file...>',
-      "files that have a .tlog-proof next to them, a folder of such files, a history's folder, or one proof (- for standard input)",
+      "files that have a .tlog-proof next to them, a folder of such files, a history's zip or folder, or one proof (- for standard input)",
     )
     .option(
       '--members <file>',
@@ -83,12 +85,12 @@ export function verifyCommand(terminal: Terminal): Command {
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
-      '\nExamples:\n  minichain verify contract.pdf --members members.txt\n  minichain verify invoices/ --members members.txt --fingerprint "3f9a 07c2 ..."\n  minichain verify shipment-4711/ --members members.txt\n  minichain verify entry.proof.json\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091\n  curl -s localhost:8091/headers?from=0 >headers.json && minichain verify entry.merkleblock --headers headers.json\n' +
+      '\nExamples:\n  minichain verify contract.pdf --members members.txt\n  minichain verify invoices/ --members members.txt --fingerprint "3f9a 07c2 ..."\n  minichain verify shipment-4711.zip --fingerprint "3f9a 07c2 ..."\n  minichain verify entry.proof.json\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091\n  curl -s localhost:8091/headers?from=0 >headers.json && minichain verify entry.merkleblock --headers headers.json\n' +
         '\nA page of GET /headers has at most 2,000 headers: save the following ones too (?from=2000), and name all files.',
     )
     .action(async (paths: [string, ...string[]], given: GivenOptions) => {
       const options = await readOptions(given, terminal.stdin);
-      const history = historyFolderOf(paths);
+      const history = historyPathOf(paths);
       if (history === undefined && (paths.length > 1 || isFolder(paths[0])))
         return verifyMany(paths, options, terminal);
       try {
@@ -99,7 +101,8 @@ export function verifyCommand(terminal: Terminal): Command {
         if (!(error instanceof ProofError)) throw error;
         const { check, message } = error;
         if (options.json) terminal.stdout.write(`${JSON.stringify({ holds: false, check, reason: message })}\n`);
-        const hint = check === 'format' && history === undefined ? proofHint(paths[0], options) : '';
+        const hint =
+          check === 'format' && (history === undefined || isFile(history)) ? proofHint(paths[0], options) : '';
         throw new CliError(`not proven; check "${check}" failed: ${printable(message)}${hint}`, EXIT.failed);
       }
     });
@@ -122,6 +125,7 @@ async function readOptions(given: GivenOptions, stdin: Readable): Promise<Verify
       EXIT.usage,
     );
   }
+  if (fingerprint === undefined && basename(listPath ?? '') === ENCLOSED_LIST_FILE) throw unconfirmedList();
   if (given.names === '-' && listPath === '-') {
     throw new CliError('--names and --members cannot both read standard input', EXIT.usage);
   }

@@ -46,6 +46,11 @@ export function isSignatureName(name: string): boolean {
   return name.endsWith(SIGNATURE_SUFFIX) && !name.startsWith('._');
 }
 
+/** Excludes the metadata files of macOS, like `isSignatureName`. */
+export function isZipName(path: string): boolean {
+  return /\.zip$/i.test(path) && !/(^|\/)\._[^/]*$/.test(path);
+}
+
 export function isPartOfHistory(name: string): boolean {
   return name === STATEMENT_FILE || name === HISTORY_FILE || isSignatureName(name);
 }

@@ -1,0 +1,89 @@
+// Finds and reads the zip or folder that `minichain history --prove` wrote.
+import { readdirSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { MAX_ZIP_BYTES, checkZipSize, zipError } from '../../../client/zip/entries.js';
+import { readHistoryZip } from '../../../client/zip/read-history.js';
+import {
+  ENCLOSED_LIST_FILE,
+  MAX_HISTORY_FILE_BYTES,
+  isHistoryFolder,
+  isPartOfHistory,
+  isZipName,
+} from '../../../consensus/proofs/history/folder.js';
+import { textOf } from '../../../consensus/proofs/log/sentence.js';
+import { TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
+import { ProofError } from '../../../consensus/proofs/proof-error.js';
+import { CliError, EXIT } from '../../exit.js';
+import { isFile, isFolder, readInput } from '../../files/files.js';
+
+export interface HistorySource {
+  readonly names: readonly string[];
+  readonly ignored: readonly string[];
+  /** @throws ProofError if the file is missing. */
+  readonly read: (name: string) => Promise<Uint8Array>;
+}
+
+/**
+ * @returns the zip or folder that `history --prove` wrote, if `paths` name it or files in it. Otherwise returns
+ * undefined.
+ * @throws CliError (usage) if `paths` name such a folder and also something else.
+ */
+export function historyPathOf(paths: readonly string[]): string | undefined {
+  if (paths.length === 1 && paths.every(isUnstampedZip)) return paths[0];
+  const folders = new Set(paths.map(folderAt));
+  const [folder] = folders;
+  if (folders.size === 1) return folder;
+  throw new CliError('a history must be checked separately: name only its folder', EXIT.usage);
+}
+
+function folderAt(path: string): string | undefined {
+  if (isFolder(path)) return isHistoryFolder(namesIn(path)) ? resolve(path) : undefined;
+  if (!isFile(path) || !isPartOfHistory(basename(path)) || isFile(`${path}${TLOG_SUFFIX}`)) return undefined;
+  const parts = namesIn(dirname(path)).filter(isPartOfHistory);
+  // Require several of a history's files in the folder. A lone file with one of their names may be a different kind of
+  // proof.
+  return parts.length > 1 && isHistoryFolder(parts) ? resolve(dirname(path)) : undefined;
+}
+
+function namesIn(folder: string): string[] {
+  try {
+    return readdirSync(folder).sort();
+  } catch {
+    return [];
+  }
+}
+
+function isUnstampedZip(path: string): boolean {
+  return isZipName(path) && isFile(path) && !isFile(`${path}${TLOG_SUFFIX}`);
+}
+
+/** @throws ProofError, CliError (usage) */
+export async function openHistory(path: string): Promise<HistorySource> {
+  if (isFolder(path)) return openFolder(path);
+  checkZipSize(statSync(path).size);
+  const zip = readHistoryZip(await readInput({ path, what: 'the proof', maxBytes: MAX_ZIP_BYTES }));
+  if (zip === undefined) throw zipError('holds no history', 'unpack it, or name its proof if it is a stamped document');
+  const { files, ignored } = zip;
+  return {
+    names: [...files.keys()],
+    ignored,
+    read: (name) => Promise.resolve(files.get(name) ?? missing('zip', name)),
+  };
+}
+
+function openFolder(folder: string): HistorySource {
+  const names = namesIn(folder);
+  return {
+    names,
+    ignored: names.filter((name) => !isPartOfHistory(name) && name !== ENCLOSED_LIST_FILE),
+    read: (name) => {
+      const path = join(folder, name);
+      if (!isFile(path)) missing('folder', name);
+      return readInput({ path, what: 'the proof', maxBytes: MAX_HISTORY_FILE_BYTES });
+    },
+  };
+}
+
+function missing(container: string, name: string): never {
+  throw new ProofError('format', `the ${container} has no file ${textOf([{ name }])}`);
+}
