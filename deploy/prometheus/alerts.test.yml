@@ -1225,3 +1225,47 @@ tests:
               summary: node-1 uses 90% of its memory limit
               description: The kernel kills the node when it reaches the limit. The page cache is not counted.
               runbook: docs/alerts.md#minichainmemorynearlimit
+
+  - name: reports a stopped log and a member that does not vote, even if the reason changes
+    interval: 1m
+    input_series:
+      - series: minichain_log_state{job="minichain",instance="node-1:8091",node="node-1",state="no-quorum"}
+        values: 1 1 0x8
+      - series: minichain_log_state{job="minichain",instance="node-1:8091",node="node-1",state="stalled"}
+        values: 0 0 1x8
+      - series: minichain_member_state{job="minichain",instance="node-1:8091",node="node-1",member="bolt",state="cannot-vote"}
+        values: 1 1 0x8
+      - series: minichain_member_state{job="minichain",instance="node-1:8091",node="node-1",member="bolt",state="behind"}
+        values: 0 0 1x8
+      - series: minichain_member_state{job="minichain",instance="node-1:8091",node="node-1",member="corp",state="voting"}
+        values: 1x10
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MinichainLogStopped
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: MinichainLogStopped
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: minichain
+              instance: node-1:8091
+              node: node-1
+            exp_annotations:
+              summary: Entries cannot become final on node-1
+              description: For 2 minutes, the node has lacked a quorum of voting members, or entries have waited while nothing became final.
+              runbook: docs/alerts.md#minichainlogstopped
+      - eval_time: 4m
+        alertname: MinichainMemberNotVoting
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: MinichainMemberNotVoting
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: minichain
+              member: bolt
+            exp_annotations:
+              summary: Member bolt is reachable but does not vote
+              description: For 5 minutes, the member has responded but could not vote. The log can survive one failure fewer.
+              runbook: docs/alerts.md#minichainmembernotvoting

@@ -18,6 +18,7 @@ const MEMBER_METRICS = [
   'minichain_checkpoint_',
   'minichain_final_height',
   'minichain_finality_obstacle',
+  'minichain_log_state',
   'minichain_member',
   'minichain_not_final_seconds',
   'minichain_post_to_final_seconds',

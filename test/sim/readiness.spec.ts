@@ -58,6 +58,7 @@ it('a new node is unready while it lacks the first block of the list version', a
   await net.until('dave knows version 1', () => net.node('dave').app.get(MemberStatus).listSummary?.version === 1);
   expect(net.node('dave').chain.tip.height).toBe(0);
   expect(health('dave').reasons()).toEqual([expect.stringMatching(/^sync: /)]);
+  expect(net.node('dave').app.get(MemberStatus).health?.state).toBe('behind');
   await net.final();
   expect(health('dave').reasons()).toEqual([]);
 });

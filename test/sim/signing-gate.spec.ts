@@ -54,6 +54,10 @@ it.each(DISK_FAULTS)(
     expect([finalHeight('acme'), finalHeight('bolt')]).toEqual([1, 1]);
     expect(warnings('bolt')).toMatch(/^members: bolt does not vote: .* cannot be written \(.*simulated disk fault\)/);
     expect(members('acme').summary).toMatch(/^block \d is not final: corp cannot be reached .*; bolt has not voted$/);
+    expect(members('acme').health).toMatchObject({
+      state: 'no-quorum',
+      text: expect.stringContaining('bolt is reachable but cannot vote'),
+    });
     disk.fault = undefined;
     await net.final(undefined, 5_000);
     await net.signed();
@@ -168,6 +172,7 @@ it('after a contradiction a member casts no votes and serves no proofs, even aft
   await net.pass(60_000);
   expect(cast).toEqual([]);
   expect(members('bolt').summary).toMatch(/^the log is split/);
+  expect(members('bolt').health?.state).toBe('split');
   expect(warnings('bolt')).toMatch(/^members: other members made block .*\nmembers: acme has signed two votes/);
   for (const format of ['tlog', 'json']) {
     const response = await app.inject(`/transactions/${id}/proof?format=${format}`);

@@ -118,6 +118,7 @@ describe('status in a network with a proposer', () => {
   const member = (name: string, fields: Partial<Member> = {}): Member => ({
     name,
     isOwn: false,
+    state: 'voting',
     lastSeen: AT,
     missingSince: null,
     hasSameList: true,
@@ -143,29 +144,35 @@ describe('status in a network with a proposer', () => {
   it('shows the proposer, and the state, last vote and clock of each member', async () => {
     const memberStates = [
       member('acme', { isOwn: true }),
-      member('bolt', { clockAheadSeconds: -1 }),
+      member('bolt', { clockAheadSeconds: -1, isProposer: true }),
       member('corp', { clockAheadSeconds: 5400 }),
-      member('dora', { canVote: false, clockAheadSeconds: -7, lastVoteRound: null }),
-      member('echo', { ...SILENT, missingSince: AT, lastVoteRound: 17 }),
+      member('dora', { state: 'cannot-vote', canVote: false, clockAheadSeconds: -7, lastVoteRound: null }),
+      member('echo', { ...SILENT, state: 'unreachable', missingSince: AT, lastVoteRound: 17 }),
       member('fern', SILENT),
-      member('gale', { ...SILENT, hasSameList: false }),
-      member('hill', { ...SILENT, lastSeen: null, hasSameList: null, lastVoteRound: null }),
+      member('gale', { ...SILENT, state: 'other-list', hasSameList: false }),
+      member('hill', { ...SILENT, state: 'unknown', lastSeen: null, hasSameList: null, lastVoteRound: null }),
     ];
     const out = await show({ proposerRule: ON, memberStates });
     expect(out).toMatch(/^proposer +bolt$/m);
     expect(out.split('\n\n').slice(1)).toEqual([
       [
-        'member            state          last vote    clock             release',
-        'acme (this node)  votes          round 1,204  -                 0.4.0',
-        'bolt              proposes       round 1,204  agrees            0.4.0',
-        'corp              votes          round 1,204  1 h 30 min ahead  0.4.0',
-        'dora              cannot vote    -            7 s behind        0.4.0',
-        'echo              unreachable    round 17     -                 -',
-        'fern              older release  round 1,204  -                 -',
-        'gale              another list   round 1,204  -                 -',
-        'hill              not heard yet  -            -                 -\n',
+        'member            state          final  last vote    clock             release',
+        'acme (this node)  votes          9      round 1,204  -                 0.4.0',
+        'bolt              proposes       9      round 1,204  agrees            0.4.0',
+        'corp              votes          9      round 1,204  1 h 30 min ahead  0.4.0',
+        'dora              cannot vote    9      -            7 s behind        0.4.0',
+        'echo              unreachable    -      round 17     -                 -',
+        'fern              older release  -      round 1,204  -                 -',
+        'gale              another list   -      round 1,204  -                 -',
+        'hill              not heard yet  -      -            -                 -\n',
       ].join('\n'),
     ]);
+  });
+
+  it('begins with the health of the log, escaped', async () => {
+    const text = 'Entries become final. \u001b[2J lacks final blocks.';
+    const out = await show({ health: { state: 'degraded', voting: 2, quorum: 2, margin: 0, waitingSeconds: 0, text } });
+    expect(out.split('\n\n')[0]).toBe('Entries become final. \\u{1b}[2J lacks final blocks.');
   });
 
   it('says who lost the role and why, the latest first', async () => {
@@ -193,7 +200,7 @@ describe('status in a network with a proposer', () => {
       memberStates: [member(text + 'x'.repeat(99), { ...fields, lostRole: { at: text, reason: 'no-block', text } })],
     });
     expect(out).not.toContain('\u001b');
-    expect(out).toMatch(/^\\u\{1b\}\[2J\\nx*… +votes +round 4,000,000,000 +59 min 59 s behind/m);
+    expect(out).toMatch(/^\\u\{1b\}\[2J\\nx*… +votes +9 .*59 min 59 s behind/m);
   });
 
   it('shows neither for a node on minichain 0.3', async () => {

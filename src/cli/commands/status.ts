@@ -73,9 +73,10 @@ function showStatus(status: Status, width: number): string {
   const changes = describeChanges(memberList?.pending ?? [], memberList?.notes ?? []);
   problems.push(...changes.map((change) => printable(change, MAX_PROBLEM)));
   if (voters?.length === 3) problems.push(THREE_MEMBERS);
-  const members = memberStates.length === 0 ? '' : memberTable(memberStates, proposerRule?.proposer ?? null, width);
+  const members = memberStates.length === 0 ? '' : memberTable(memberStates, width);
   const losses = describeRoleLosses(memberStates).map((loss) => wrapped(loss, width));
-  return [table, members, losses.join(''), ...problems.map((problem) => wrapped(problem, width))]
+  const health = status.health && wrapped(printable(status.health.text, MAX_PROBLEM), width);
+  return [health, table, members, losses.join(''), ...problems.map((problem) => wrapped(problem, width))]
     .filter(Boolean)
     .join('\n');
 }

@@ -10,6 +10,15 @@ const MIN_CLOCK_DIFFERENCE_SECONDS = 2;
 const MAX_RELEASE_CHARS = 32;
 const MAX_LOSS_CHARS = 200;
 
+const STATES: Record<NonNullable<MemberState['state']>, string> = {
+  voting: 'votes',
+  'cannot-vote': 'cannot vote',
+  behind: 'behind',
+  'other-list': 'another list',
+  unreachable: 'unreachable',
+  unknown: 'not heard yet',
+};
+
 /** Warning about the weakness of a network with three members. */
 export const THREE_MEMBERS =
   'Four members are better than three: with three, one dishonest member can make two conflicting blocks final while the other two are cut off from each other';
@@ -27,16 +36,17 @@ export function describeChanges(pending: readonly string[], notes: readonly stri
 }
 
 /** Formats one row for each member, as the asked node sees it. */
-export function memberTable(members: readonly MemberState[], proposer: string | null, width: number): string {
+export function memberTable(members: readonly MemberState[], width: number): string {
   const rows = members.map((member) => [
     nodeName(member.name) + (member.isOwn ? ' (this node)' : ''),
-    stateOf(member, proposer),
+    stateOf(member),
+    typeof member.finalHeight === 'number' ? count(member.finalHeight) : '-',
     typeof member.lastVoteRound === 'number' ? `round ${count(member.lastVoteRound)}` : '-',
     clockOf(member),
     printable(member.release ?? '-', MAX_RELEASE_CHARS),
   ]);
-  const heading = ['member', 'state', 'last vote', 'clock', 'release'];
-  return table([heading, ...rows], { width, cuts: { release: 'end', member: 'end' }, drops: ['release'] });
+  const heading = ['member', 'state', 'final', 'last vote', 'clock', 'release'];
+  return table([heading, ...rows], { width, cuts: { release: 'end', member: 'end' }, drops: ['last vote', 'release'] });
 }
 
 /** Returns one escaped sentence for each member that has lost the proposer's role, the latest first. */
@@ -47,14 +57,12 @@ export function describeRoleLosses(members: readonly MemberState[]): string[] {
     .map(({ at, text }) => printable(`${moment(at)} ${text}`, MAX_LOSS_CHARS));
 }
 
-function stateOf({ name, missingSince, hasSameList, canVote }: MemberState, proposer: string | null): string {
-  if (missingSince !== null) return 'unreachable';
-  if (hasSameList === null && typeof canVote !== 'boolean') return 'not heard yet';
-  if (hasSameList === false) return 'another list';
+function stateOf({ state = 'unknown', canVote, isProposer }: MemberState): string {
+  // A later release may have more states.
+  if (state !== 'voting') return Object.hasOwn(STATES, state) ? STATES[state] : 'does not vote';
   // A member that responds but sends no heartbeats runs minichain 0.3 or older.
   if (typeof canVote !== 'boolean') return 'older release';
-  if (!canVote) return 'cannot vote';
-  return name === proposer ? 'proposes' : 'votes';
+  return isProposer ? 'proposes' : STATES.voting;
 }
 
 function clockOf({ isOwn, clockAheadSeconds: seconds }: MemberState): string {

@@ -145,6 +145,17 @@ spec:
             description: A block has waited more than 2 minutes for enough members to vote. Until they do, a reorganisation can still move its entries.
             runbook: docs/alerts.md#minichainnotfinal
 
+        # Unlike MinichainNotFinal, this fires before anybody writes.
+        - alert: MinichainLogStopped
+          expr: sum by (job, instance, node) (minichain_log_state{state=~"cut-off|no-quorum|stalled"}) == 1
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: Entries cannot become final on {{ $labels.node }}
+            description: For 2 minutes, the node has lacked a quorum of voting members, or entries have waited while nothing became final.
+            runbook: docs/alerts.md#minichainlogstopped
+
         - alert: MinichainLogSplit
           expr: minichain_finality_obstacle{reason="contradiction"} == 1
           labels:
@@ -163,6 +174,16 @@ spec:
             summary: 'Finality on {{ $labels.node }} is blocked: {{ $labels.reason }}'
             description: For 2 minutes, this obstacle has prevented blocks from becoming final on the node, or prevented its member from voting.
             runbook: docs/alerts.md#minichainfinalityobstacle
+
+        - alert: MinichainMemberNotVoting
+          expr: max by (job, member) (minichain_member_state{state=~"cannot-vote|behind|other-list"}) == 1
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: Member {{ $labels.member }} is reachable but does not vote
+            description: For 5 minutes, the member has responded but could not vote. The log can survive one failure fewer.
+            runbook: docs/alerts.md#minichainmembernotvoting
 
         - alert: MinichainMemberMissing
           expr: max by (job, member) (minichain_member_missing) == 1

@@ -98,7 +98,8 @@ it('metrics report the final height, how long a block has waited, and missing me
   await waitFor('bob is missing', async () => (await metrics(rest))['member_missingbob'] === 1);
   clock.offsetMs = 600_000;
   const { not_final_seconds: seconds, ...others } = await metrics(rest);
-  expect(others).toEqual({
+  expect(others).toMatchObject({
+    members_margin: -2,
     final_height: 0,
     members_alarms: 0,
     members_list_version: 0,

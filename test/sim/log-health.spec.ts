@@ -1,0 +1,88 @@
+import { afterEach, expect, it, vi } from 'vitest';
+import type { LogHealth } from '../../src/node/members/members-schemas.js';
+import { memberFolder, writeMembers } from '../support/members.js';
+import { SimNetwork } from '../support/sim-network.js';
+import { temporaryDirectory } from '../support/temp-dir.js';
+import { membersOf } from './proposer/network.js';
+
+let net: SimNetwork;
+let list: string;
+
+const health = (name: string): LogHealth => membersOf(net.node(name)).health!;
+
+async function start(names = ['acme', 'bolt', 'corp'], autoMine = true): Promise<void> {
+  const directory = temporaryDirectory();
+  list = writeMembers(directory, names);
+  net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
+  for (const name of names) {
+    const settings = { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(directory, name) };
+    await net.add(name, { bootstrap: names.filter((other) => other !== name), autoMine, isDurable: true, settings });
+  }
+  await net.meshed();
+  if (autoMine) await net.inVersion(1);
+  await net.pass(30_000);
+}
+
+afterEach(() => net.close());
+
+it('members and followers see the margin shrink and return while the log is idle', async () => {
+  await start();
+  await net.add('reader', { bootstrap: ['acme'], settings: { MEMBERS_LIST: list } });
+  expect(health('acme').text).toBe('Entries become final. All members vote; the log can survive 1 failure.');
+  await net.pass(10_000);
+  await net.kill('bolt');
+  await net.pass(130_000);
+  const text = 'Entries become final. bolt has been unreachable for 2 minutes; one more failure would stop the log.';
+  expect(health('acme')).toEqual({ state: 'degraded', voting: 2, quorum: 2, margin: 0, waitingSeconds: 0, text });
+  expect(health('reader')).toEqual(health('acme'));
+  await net.kill('corp');
+  await net.pass(6_000);
+  expect(health('reader')).toMatchObject({ state: 'no-quorum', margin: -1 });
+  await net.restart('bolt');
+  await net.restart('corp');
+  await net.until('the log is healthy', () => health('reader').state === 'healthy');
+});
+
+it('a node that starts without a network claims nothing at first, and then that it is cut off', async () => {
+  await start();
+  await net.stop('acme');
+  net.partition(['acme'], ['bolt', 'corp']);
+  await net.restart('acme');
+  expect(health('acme').state).toBe('starting');
+  await net.pass(6_000);
+  expect(health('acme')).toMatchObject({ state: 'cut-off', text: expect.stringContaining('for at least 6 seconds') });
+  expect(health('bolt').state).toBe('degraded');
+});
+
+it('a single member is healthy without a margin', async () => {
+  await start(['acme']);
+  expect(health('acme').text).toBe('Entries become final. The only member votes; one failure would stop the log.');
+});
+
+it('the log is stalled if all members are there and nobody mines the waiting entries', async () => {
+  await start(undefined, false);
+  expect(health('acme')).toMatchObject({ state: 'stalled', margin: 1 });
+  await net.mine('acme', 1);
+  await net.until('the log is healthy', () => health('acme').state === 'healthy');
+});
+
+it('a busy log stays healthy, although heartbeats carry old heights', async () => {
+  await start();
+  for (let entry = 0; entry < 30; entry++) {
+    await net.post('acme', `entry ${entry}`);
+    expect(health('acme').state).toBe('healthy');
+    await net.pass(900);
+  }
+});
+
+it('a member does not count while its final height stays behind', async () => {
+  await start();
+  const membership = membersOf(net.node('bolt')).membership!;
+  const stuck = vi.spyOn(membership, 'ownState', 'get');
+  stuck.mockReturnValue(membership.ownState);
+  await net.post('acme', 'news');
+  await net.pass(20_000);
+  expect(health('acme')).toMatchObject({ margin: 0, text: expect.stringContaining('bolt lacks final blocks') });
+  stuck.mockRestore();
+  await net.until('the log is healthy', () => health('acme').state === 'healthy');
+});
