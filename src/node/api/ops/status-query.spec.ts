@@ -35,6 +35,7 @@ it("combines the state of the node's services, and reports uptime in whole secon
     mempool,
     miner: idle,
     members: {
+      health: undefined,
       listSummary: undefined,
       summary: undefined,
       memberNames: [],
