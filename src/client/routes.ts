@@ -102,6 +102,7 @@ export interface Routes {
       readonly since?: string | number | undefined;
       readonly until?: string | number | undefined;
       readonly after?: string | undefined;
+      readonly order?: 'oldest' | 'newest' | undefined;
       readonly limit?: number | undefined;
     };
     answer: HistoryPage;

@@ -27,6 +27,7 @@ const RETRY_AFTER_SECONDS = 1;
 export interface PageRequest {
   readonly query: HistoryQuery;
   readonly after?: Cursor | undefined;
+  readonly order?: 'oldest' | 'newest' | undefined;
   readonly limit: number;
 }
 
@@ -70,7 +71,7 @@ export class HistoryPages {
     if (!isReady()) throw index.obstacle ?? stillIndexing(index.indexed.height, chain.tip.height);
   }
 
-  async #read({ query, after, limit }: PageRequest, caller?: AbortSignal): Promise<HistoryPage> {
+  async #read({ query, after, order, limit }: PageRequest, caller?: AbortSignal): Promise<HistoryPage> {
     const start = after && this.#positionOf(after);
     const top = this.index.indexed;
     const entries: HistoryRow[] = [];
@@ -79,7 +80,9 @@ export class HistoryPages {
     let examined: Cursor | undefined;
     let steps = 0;
     let chars = 0;
-    for (const { position, entry } of this.queries.search(query, { after: start })) {
+    const isBackwards = order === 'newest';
+    const search = isBackwards ? this.queries.searchBackwards(start) : this.queries.search(query, { after: start });
+    for (const { position, entry } of search) {
       const isFull = entry !== undefined && (entries.length >= limit || chars >= MAX_CHARS);
       if (examined !== undefined && (isFull || ++steps >= MAX_STEPS)) {
         next = writeCursor(examined);
@@ -98,7 +101,8 @@ export class HistoryPages {
     // A cursor that came from another node can be ahead of this node's index. In that case, return it unchanged so that
     // the client's position does not move backwards.
     const isAhead = after !== undefined && start !== undefined && start.height > top.height;
-    const cursor = next ?? (isAhead ? writeCursor(after) : cursorAfterBlock(top.hash));
+    const end = isAhead ? writeCursor(after) : cursorAfterBlock(top.hash);
+    const cursor = isBackwards ? end : (next ?? end);
     return { entries, next, cursor, indexedHeight: top.height, height: this.chain.tip.height };
   }
 

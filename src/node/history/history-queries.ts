@@ -81,6 +81,21 @@ export class HistoryQueries {
     }
   }
 
+  /** Yields every entry before a position, newest first. It holds one block in memory at a time. */
+  *searchBackwards(before: Position | undefined): Generator<SearchStep> {
+    const top = this.#blockAt(before?.height ?? this.indexedHeight);
+    for (let { height } = top; height > 0; height--) {
+      const end = height === before?.height ? before.index : Infinity;
+      const transactions = Iterator.from(this.chain.transactionsOf(this.#blockAt(height)))
+        .take(end)
+        .toArray();
+      for (let index = transactions.length - 1; index >= 0; index--) {
+        yield this.#stepAt({ height, index }, transactions[index]);
+        if (!this.chain.isActive(top)) throw new RangeUndoneError(`block ${top.height} was undone during a search`);
+      }
+    }
+  }
+
   /** Yields every entry from `from` up to, but not including, `end`. */
   *#scan(from: Position, end: Position): Generator<SearchStep> {
     for (let { height } = from; comparePositions({ height, index: 0 }, end) < 0; height++) {

@@ -65,12 +65,22 @@ export const historyQuerySchema = z
     since: timeText('Earliest block time, inclusive.').optional(),
     until: timeText('Latest block time, exclusive.').optional(),
     after: parsedText('a cursor from an earlier response', 'Continue after this cursor.', readCursor).optional(),
+    order: z
+      .enum(['oldest', 'newest'], { error: expected('oldest or newest') })
+      .meta({ description: 'Which entries come first; `oldest` by default. `newest` cannot be combined with filters.' })
+      .optional(),
     limit: integerText(
       { min: 1, max: MAX_LIMIT },
       { description: 'Maximum number of entries.', default: DEFAULT_LIMIT },
     ).optional(),
   })
-  .superRefine(({ since, until }, context) => {
+  .superRefine(({ key, author, since, until, order }, context) => {
+    if (order === 'newest' && (key ?? author ?? since ?? until) !== undefined) {
+      context.addIssue({
+        code: 'custom',
+        message: 'order=newest lists all entries: leave out key, author, since and until',
+      });
+    }
     const message = problemOfQuery({ since, until });
     if (message !== undefined) context.addIssue({ code: 'custom', message });
   });
@@ -88,9 +98,14 @@ const historyRowSchema = z.object({
 });
 
 export const historyPageSchema = z.object({
-  entries: z.array(historyRowSchema).describe('Oldest first. The list may be short or empty although `next` is set.'),
+  entries: z
+    .array(historyRowSchema)
+    .describe('In the requested order. The list may be short or empty although `next` is set.'),
   next: z.string().nullable().describe('Pass it as `after` for the next page; null at the end.'),
-  cursor: z.string().nullable().describe('Pass it as `after` later to get the entries that have arrived since.'),
+  cursor: z
+    .string()
+    .nullable()
+    .describe('Pass it as `after` later, without `order`, to get the entries that have arrived since.'),
   indexedHeight: z.int().describe('The history is complete up to this block.'),
   height: z.int().describe('Height of the active chain.'),
 });

@@ -44,6 +44,24 @@ describe('GET /history', () => {
     expect(await textsOf(app, '')).toHaveLength(5);
   });
 
+  it('pages backwards with order=newest, which takes no filter', async () => {
+    const app = await start();
+    expect(await textsOf(app, '?order=newest')).toEqual([]);
+    await confirm(app, ['a', 'b', 'c']);
+    await app.post('/mine', { blocks: 1 });
+    await confirm(app, ['d', 'e']);
+    const all = ['e', 'd', 'c', 'b', 'a'];
+    for (const limit of [1, 2, 3, 4]) {
+      const { entries, next }: HistoryPage = (await app.get(`/history?order=newest&limit=${limit}`)).json;
+      expect(entries.map(({ data }) => data)).toEqual(all.slice(0, limit));
+      expect(await textsOf(app, `?order=newest&after=${next}`)).toEqual(all.slice(limit));
+    }
+    const { cursor }: HistoryPage = (await app.get('/history?order=newest&limit=1')).json;
+    await confirm(app, 'f');
+    expect(await textsOf(app, `?after=${cursor}`)).toEqual(['f']);
+    expect((await app.get('/history?order=newest&key=a')).text).toContain('leave out key');
+  });
+
   it('accepts several authors', async () => {
     const app = await start();
     const genesis = app.node.app.get(ChainService).genesis.hash;

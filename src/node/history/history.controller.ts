@@ -24,8 +24,11 @@ export class HistoryController {
     @Query({ schema: historyQuerySchema }) parameters: z.infer<typeof historyQuerySchema>,
     @Caller() caller: AbortSignal,
   ): Promise<StreamableFile> {
-    const { key, author: authors, since, until, after, limit = DEFAULT_LIMIT } = parameters;
-    const { entries, ...head } = await this.pages.page({ query: { key, authors, since, until }, after, limit }, caller);
+    const { key, author: authors, since, until, after, order, limit = DEFAULT_LIMIT } = parameters;
+    const { entries, ...head } = await this.pages.page(
+      { query: { key, authors, since, until }, after, order, limit },
+      caller,
+    );
     return answerJson(textWithList(head, 'entries', textsOf(entries)));
   }
 }
