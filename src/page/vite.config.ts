@@ -29,8 +29,8 @@ export default defineConfig({
     unstartedNotice('assets/unstarted-[hash].js'),
     oneFirstScript,
     languageFiles({
-      first: /^(?!about|(phone|learn|proof|class|sheet|history)\.)/,
-      later: /^(learn|proof|class|sheet|history)\./,
+      first: /^(?!about|(phone|learn|proof|class|sheet|history|log)\.)/,
+      later: /^(learn|proof|class|sheet|history|log)\./,
     }),
   ],
   worker: { format: 'es' },

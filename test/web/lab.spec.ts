@@ -331,6 +331,7 @@ describe('a cluster with members', () => {
       return all.every(isIdle) && all[0]!;
     });
     const { page, faults } = await visit(browser, { url: cluster.url(1) }, { bypassCSP: true });
+    await page.getByRole('link', { name: 'Blocks', exact: true }).click();
     await page.getByText(start.memberList!.fingerprint).first().waitFor({ state: 'attached' });
     const named = (offset: number, rest: string): RegExp => new RegExp(`^Block ${start.height + offset}${rest}`);
     const block = (name: RegExp) => page.getByRole('treeitem', { name });
@@ -359,6 +360,8 @@ describe('a cluster with members', () => {
 
     await cluster.post(1, '/lab/nodes/node-2/start');
     await page.getByRole('region', { name: 'Entry' }).getByText('final', { exact: true }).waitFor();
+    await page.getByRole('link', { name: 'Blocks', exact: true }).click();
+    await block(named(3, ', mined by .*, final')).waitFor();
     await page.locator('.doubt').waitFor({ state: 'detached' });
     expect(faults.filter((fault) => !fault.includes('ERR_CONNECTION_REFUSED'))).toEqual([]);
     await page.context().close();

@@ -2,6 +2,7 @@ import { createHash, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
+import { memberFolder, writeMembers } from '../support/members.js';
 import { useNodeProcesses } from '../support/node-processes.js';
 import { startPrivateNode, TOKENS } from '../support/private-node.js';
 import { waitFor } from '../support/wait.js';
@@ -26,6 +27,27 @@ async function answer(page: Page, question: RegExp, token: string): Promise<void
 async function showsBlocks(page: Page, count: number): Promise<void> {
   await waitFor(`the page shows ${count} blocks`, async () => (await blockNames(page)).length === count);
 }
+
+it('the log works with a read token, and asks for a write token only for a proof', async () => {
+  const node = await startPrivateNode(processes, {
+    NETWORK_NAME: 'ours',
+    MEMBERS_LIST: writeMembers(processes.path, ['acme']),
+    MEMBERS_FOLDER: memberFolder(processes.path, 'acme'),
+  });
+  await node.admin.submit('{"key":"order/1","state":"shipped"}');
+  const browser = await openBrowser([trustFlag(node.files.cert)]);
+  onTestFinished(() => browser.close());
+  const { page } = await visit(browser, node);
+  await answer(page, READ_QUESTION, TOKENS.read);
+  await page.getByText('List version 1').waitFor();
+  await page.getByRole('link', { name: 'order/1' }).click();
+  await page.getByRole('button', { name: 'Download as CSV' }).click();
+  await page.getByText('Downloaded history-order-1.csv').waitFor();
+  await page.getByRole('button', { name: 'Get a proof' }).click();
+  await page.getByRole('button', { name: 'Ask the members' }).click();
+  await answer(page, /scope “write”/, TOKENS.write);
+  await page.getByText('Downloaded proof-order-1.zip, signed by acme').waitFor();
+});
 
 it('the page works with a read token over HTTPS', async () => {
   const node = await startPrivateNode(processes, { BLOCKCHAIN_AUTO_MINE: 'false' });

@@ -4,6 +4,7 @@ import { ClusterProcess } from '../support/cluster-process.js';
 import { temporaryDirectory } from '../support/node-process.js';
 import { openBrowser, visit } from './browser.js';
 import { takeClass } from './class-pictures.js';
+import { startShipmentLog } from './shipment-log.js';
 
 const SLOW_MS = 120_000;
 const IMAGES = 'docs/images';
@@ -15,12 +16,30 @@ const directory = temporaryDirectory();
 const browser = await openBrowser();
 const cluster = await ClusterProcess.start(directory.path);
 try {
+  await takeLog();
   await takeScreenshots();
   await takeClass(browser, directory.path, save);
 } finally {
   await browser.close();
   await cluster.stop();
   directory.remove();
+}
+
+async function takeLog(): Promise<void> {
+  const members = await startShipmentLog(`${directory.path}/log`);
+  try {
+    const { page } = await visit(browser, { url: members.url(1) });
+    await page.getByText('All 3 members vote').first().waitFor();
+    await waitUntilStill(page);
+    await save(page, 'page-log');
+    await page.getByRole('link', { name: 'shipment/4711' }).first().click();
+    await page.getByRole('button', { name: 'Get a proof' }).click();
+    await waitUntilStill(page);
+    await save(page, 'page-history');
+    await page.context().close();
+  } finally {
+    await members.stop();
+  }
 }
 
 async function takeScreenshots(): Promise<void> {

@@ -1,13 +1,12 @@
 import type { JSX } from 'preact';
 import { loadTexts } from '../language/language.jsx';
 import { useAnswer } from '../ui/use-answer.js';
-import type { TimelineProps } from './timeline.jsx';
 
-/** The timeline of a key. Its code is loaded on the first search. */
-export function LazyTimeline(props: TimelineProps): JSX.Element | null {
-  const { value: Timeline, error } = useAnswer('', loadTimeline);
+/** Search results and the timeline of a key. Their code is loaded on the first search. */
+export function LazySearch({ query }: { readonly query: string }): JSX.Element | null {
+  const { value: SearchPage, error } = useAnswer('', loadSearch);
   if (error !== undefined) return <p class="notice">{error}</p>;
-  return Timeline === undefined ? null : <Timeline key={props.entryKey} {...props} />;
+  return SearchPage === undefined ? null : <SearchPage query={query} />;
 }
 
 /** Renders links to the timelines of an entry's keys. The component's code is loaded when an entry is first opened. */
@@ -16,10 +15,10 @@ export function LazyKeyLinks({ data }: { readonly data: string }): JSX.Element |
   return KeyLinks === undefined ? null : <KeyLinks data={data} />;
 }
 
-async function loadTimeline(): Promise<typeof import('./timeline.jsx').Timeline> {
+async function loadSearch(): Promise<typeof import('../panels/search-page.jsx').SearchPage> {
   await loadTexts('later');
-  const { Timeline } = await import('./timeline.jsx');
-  return Timeline;
+  const { SearchPage } = await import('../panels/search-page.jsx');
+  return SearchPage;
 }
 
 async function loadKeyLinks(): Promise<typeof import('./key-links.jsx').KeyLinks> {

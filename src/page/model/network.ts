@@ -13,6 +13,7 @@ import { sentence, type NodeTip } from '../../common/network-sentence.js';
 import { capital } from '../../common/words.js';
 import { change, home, HOME_URL, nodes, states } from './node-states.js';
 import { drawEntries, refresh } from './refresh.js';
+import { showsLog } from './view.js';
 import type { NodeEvent, PeerEvent, PeerRow, Snapshot } from './wire.js';
 
 export { home, HOME_URL, nodes, type NodeState } from './node-states.js';
@@ -126,6 +127,11 @@ export function follow(urls: readonly string[]): void {
   }
 }
 
+/** Catches up with the events that were ignored while the log view was open. */
+export function reloadNodes(): void {
+  for (const feed of feeds.values()) feed.reload();
+}
+
 function lose(url: string): void {
   const state = states.value.get(url);
   if (state === undefined || state.link === 'down') return;
@@ -199,6 +205,8 @@ function schedule(url: string, event: NodeEvent): void {
     classChanges.value += 1;
     return;
   }
+  // The log view polls instead, so that its work and memory do not depend on how busy the network is.
+  if (showsLog.peek()) return;
   steps.push(stepOf(event), url, () => {
     batch(() => apply(url, event));
   });

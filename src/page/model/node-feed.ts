@@ -53,6 +53,11 @@ export class NodeFeed {
     });
   }
 
+  /** Fetches a new snapshot, for a listener that has ignored events. */
+  reload(): void {
+    void this.#fetch();
+  }
+
   close(): void {
     this.#round++;
     unfollowStream(this.#url);

@@ -19,6 +19,11 @@ describe('printable', () => {
     expect(printable('👩\u200d')).toBe('👩⟨U+200D⟩');
   });
 
+  it('reveals tags and variation selectors, which can carry a hidden text', () => {
+    expect(printable('a\u{e0076}\u{e0100}\ufe0f\u034f')).toBe('a⟨U+E0076⟩⟨U+E0100⟩⟨U+FE0F⟩⟨U+034F⟩');
+    expect(printable('1\ufe0f\u20e3 ❤\ufe0f\ufe0f')).toBe('1\ufe0f\u20e3 ❤\ufe0f⟨U+FE0F⟩');
+  });
+
   it('reveals blank letters', () => {
     expect(printable('\u3164\u2800')).toBe('⟨U+3164⟩⟨U+2800⟩');
   });

@@ -1,9 +1,8 @@
 /**
- * Invisible characters: controls, direction marks, zero-width characters, blank letters and the BOM. Some of them
+ * Invisible characters: controls, direction marks, zero-width characters, tags, variation selectors and blank letters. Some of them
  * change how the surrounding text is rendered.
  */
-const INVISIBLE =
-  '[\\u0000-\\u0008\\u000b-\\u001f\\u007f-\\u009f\\u00ad\\u061c\\u180e\\u200b-\\u200f\\u2028-\\u202e\\u2060-\\u206f\\u2800\\u3164\\ufeff\\uffa0\\ufff9-\\ufffb]';
+const INVISIBLE = '[[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}\\p{Default_Ignorable_Code_Point}\\u2800]--[\\t\\n]]';
 /**
  * Matches a letter from a script such as Arabic or Devanagari, where a zero-width joiner between two letters changes
  * their shape.
@@ -11,9 +10,9 @@ const INVISIBLE =
 const JOINING = '[[\\p{L}\\p{M}]--[\\p{scx=Latin}\\p{scx=Greek}\\p{scx=Cyrillic}\\p{scx=Common}]]';
 const PICTURE = '\\p{Extended_Pictographic}';
 
-/** Matches every invisible character. Joiners that ordinary text needs are captured in group 1. */
+/** Matches every invisible character. Joiners and emoji selectors that ordinary text needs are captured in group 1. */
 const MARKS = new RegExp(
-  `((?<=[${PICTURE}\\p{Emoji_Modifier}\\ufe0f])\\u200d(?=${PICTURE})|(?<=${JOINING})[\\u200c\\u200d](?=${JOINING}))|${INVISIBLE}`,
+  `((?<=${PICTURE})[\\ufe0e\\ufe0f]|(?<=[\\d#*])\\ufe0f(?=\\u20e3)|(?<=[${PICTURE}\\p{Emoji_Modifier}\\ufe0f])\\u200d(?=${PICTURE})|(?<=${JOINING})[\\u200c\\u200d](?=${JOINING}))|${INVISIBLE}`,
   'gv',
 );
 

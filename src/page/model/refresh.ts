@@ -1,6 +1,7 @@
 import { MEMPOOL_PAGE } from './node-feed.js';
-import { change, nodes, states } from './node-states.js';
+import { change, HOME_URL, nodes, states } from './node-states.js';
 import { request } from './rest.js';
+import { showsLog } from './view.js';
 import type { EntryEvent } from './wire.js';
 
 /**
@@ -27,14 +28,18 @@ export async function refresh(url: string, part: 'mempool' | 'peers'): Promise<v
   if (again) await refresh(url, part);
 }
 
-/** Polls the values that no event reports, such as hash rates and latencies. */
+/** Polls the values that no event reports, such as hash rates and latencies. For the log view, it polls the whole status. */
 export async function refreshFigures(): Promise<void> {
   await Promise.all(
     nodes.value
-      .filter(({ link }) => link === 'live')
+      .filter(({ link, url }) => link === 'live' && (url === HOME_URL || !showsLog.peek()))
       .map(async ({ url }) => {
         const status = await request(url, 'GET /status', {}).catch(() => undefined);
         const state = states.value.get(url)!;
+        if (showsLog.peek()) {
+          if (status !== undefined) change(url, { status, tip: { hash: status.tip, height: status.height } });
+          return;
+        }
         // Leave the height and tip unchanged, because they must match what the page has drawn.
         if (status !== undefined && state.status !== undefined) {
           const { mining, mempool, sync, uptimeSeconds, members, voters, memberList, problems } = status;

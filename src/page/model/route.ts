@@ -1,9 +1,9 @@
 import { signal } from '@preact/signals';
 import { readPastedHash } from '../../common/pasted.js';
 
-/** Selects the view below the tree. */
+/** Selects the view. In a network with members, `overview` is the log and `blocks` is the tree with its panels. */
 export type Route =
-  | { readonly name: 'overview' }
+  | { readonly name: 'overview' | 'blocks' }
   | { readonly name: 'block' | 'past' | 'entry' | 'proof' | 'search'; readonly id: string };
 
 const DETAIL_ROUTES = ['block', 'past', 'entry', 'proof', 'search'] as const;
@@ -68,7 +68,8 @@ function numberOf(text: string | undefined): number | undefined {
 }
 
 export function hrefOf(to: Route): string {
-  return to.name === 'overview' ? '#/' : `#/${to.name}/${encodeURIComponent(to.id)}`;
+  if ('id' in to) return `#/${to.name}/${encodeURIComponent(to.id)}`;
+  return to.name === 'blocks' ? '#/blocks' : '#/';
 }
 
 export function goTo(to: Route): void {
@@ -76,6 +77,7 @@ export function goTo(to: Route): void {
 }
 
 function parse(hash: string): Route {
+  if (hash === '#/blocks') return { name: 'blocks' };
   const [, place, id] = /^#\/(\w+)\/(.+)$/.exec(hash) ?? [];
   const name = DETAIL_ROUTES.find((known) => known === place);
   if (name === undefined || id === undefined) return { name: 'overview' };

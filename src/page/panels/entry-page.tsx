@@ -18,7 +18,20 @@ function untimed({ kind }: TransactionStatus): string {
   return t(kind === 'signed' ? 'entry.untimed' : 'entry.byMiner');
 }
 
-export function EntryPage({ id }: { readonly id: string }): JSX.Element {
+function Place({ status: { block } }: { readonly status: TransactionStatus }): JSX.Element {
+  if (block === null) return <>{t('entry.mempool')}</>;
+  return <a href={hrefOf({ name: 'block', id: block.hash })}>{t('block.name', { height: block.index })}</a>;
+}
+
+interface EntryPageProps {
+  readonly id: string;
+  readonly Text?: typeof EntryText;
+  readonly Signer?: (props: { readonly entry: TransactionStatus }) => JSX.Element | null;
+  /** Leaves out what each node knows, and the chance that the entry is undone. */
+  readonly isBrief?: boolean;
+}
+
+export function EntryPage({ id, Text = EntryText, Signer, isBrief = false }: EntryPageProps): JSX.Element {
   const tips = nodes.value.map(({ tip, link }) => `${tip?.hash} ${link}`).join();
   const url = `${HOME_URL}/transactions/${encodeURIComponent(id)}`;
   const now = `${id} ${home.value?.tip?.hash} ${home.value?.mempool.transactions} ${finalBlock.value?.hash}`;
@@ -27,10 +40,10 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
   const { value: safety } = useAnswer(`${now} ${labChanges.value}`, () =>
     request(HOME_URL, 'GET /transactions/:id/safety', { params: { id } }),
   );
-  const { value: everywhere = [] } = useAnswer(`${id} ${tips}`, () =>
+  const { value: everywhere = [] } = useAnswer(`${id} ${tips} ${isBrief}`, () =>
     Promise.all(
       nodes.value
-        .filter(({ nodeId }) => nodeId !== '')
+        .filter(({ nodeId }) => !isBrief && nodeId !== '')
         .map(async (node) => ({
           nodeId: node.nodeId,
           status: await request(node.url, 'GET /transactions/:id', { params: { id } }).catch(() => undefined),
@@ -42,7 +55,7 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
   return (
     <>
       <Panel title={t('entry.title')} url={url} class="wide" aside={<FinalTag final={value.final} />}>
-        <EntryText text={value.data ?? ''} />
+        <Text text={value.data ?? ''} />
         <dl class="facts">
           <div>
             <dt>{t('entry.id')}</dt>
@@ -56,6 +69,7 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
             <div>
               <dt>{t('entry.signedBy')}</dt>
               <dd>
+                {Signer && <Signer entry={value} />}
                 <code>{value.author}</code>{' '}
                 <DownloadLink href={`${url}?format=sig`} download={`${value.id}.sig`}>
                   {t('entry.signature')}
@@ -63,40 +77,42 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
               </dd>
             </div>
           )}
+          {isBrief && (
+            <div>
+              <dt>{t('entry.where')}</dt>
+              <dd>
+                <Place status={value} />
+              </dd>
+            </div>
+          )}
           <LazyKeyLinks data={value.data ?? ''} />
         </dl>
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">{t('entry.node')}</th>
-              <th scope="col">{t('entry.where')}</th>
-              <th scope="col">{t('entry.confirmations')}</th>
-            </tr>
-          </thead>
-          <tbody>
-            {everywhere.map(({ nodeId, status }) => (
-              <tr key={nodeId}>
-                <th scope="row">
-                  <NodeName id={nodeId} />
-                </th>
-                <td>
-                  {status === undefined ? (
-                    t('entry.unknown')
-                  ) : status.block === null ? (
-                    t('entry.mempool')
-                  ) : (
-                    <a href={hrefOf({ name: 'block', id: status.block.hash })}>
-                      {t('block.name', { height: status.block.index })}
-                    </a>
-                  )}
-                </td>
-                <td>{status?.confirmations ?? '–'}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-        <h3>{t('entry.safety')}</h3>
-        <p>{safety === undefined ? '…' : safetyText(safety)}</p>
+        {!isBrief && (
+          <>
+            <table>
+              <thead>
+                <tr>
+                  <th scope="col">{t('entry.node')}</th>
+                  <th scope="col">{t('entry.where')}</th>
+                  <th scope="col">{t('entry.confirmations')}</th>
+                </tr>
+              </thead>
+              <tbody>
+                {everywhere.map(({ nodeId, status }) => (
+                  <tr key={nodeId}>
+                    <th scope="row">
+                      <NodeName id={nodeId} />
+                    </th>
+                    <td>{status === undefined ? t('entry.unknown') : <Place status={status} />}</td>
+                    <td>{status?.confirmations ?? '–'}</td>
+                  </tr>
+                ))}
+              </tbody>
+            </table>
+            <h3>{t('entry.safety')}</h3>
+            <p>{safety === undefined ? '…' : safetyText(safety)}</p>
+          </>
+        )}
       </Panel>
       <LazyProof id={value.id} isPending={value.block === null} />
     </>

@@ -10,9 +10,10 @@ export function EntryText({ text }: { readonly text: string }): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const isLong = text.length > FOLDED;
   const shown = isLong && !isOpen ? text.slice(0, FOLDED) : text;
+  const mayScroll = text.length > FOLDED / 2 || text.includes('\n');
   return (
     <>
-      <bdi class="entry-text" dir="auto">
+      <bdi class="entry-text" dir="auto" tabIndex={mayScroll ? 0 : undefined}>
         {printable(shown)}
         {isLong && !isOpen && '…'}
       </bdi>

@@ -1,11 +1,11 @@
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { list, t } from '../model/format.js';
 import { home, HOME_URL } from '../model/network.js';
 import { printable } from '../model/printable.js';
 import { Panel } from '../ui/panel.jsx';
 
 /** Shows the current member list and its pending changes. Renders nothing in a network without members. */
-export function MembersPanel(): JSX.Element | null {
+export function MembersPanel({ children }: { readonly children?: ComponentChildren }): JSX.Element | null {
   const { memberList, voters = [] } = home.value?.status ?? {};
   if (memberList === undefined) return null;
   const { version, fingerprint, pending, notes } = memberList;
@@ -14,7 +14,7 @@ export function MembersPanel(): JSX.Element | null {
   );
   return (
     <Panel title={t('members.title')} url={`${HOME_URL}/members`} aside={aside} class="member-list">
-      <p>{list(voters.map(printable))}</p>
+      {children ?? <p>{list(voters.map(printable))}</p>}
       <p class="faint">
         {t('members.fingerprint')} <code>{printable(fingerprint)}</code>
       </p>
@@ -25,7 +25,7 @@ export function MembersPanel(): JSX.Element | null {
 }
 
 /** Lists texts under a heading. The texts come from the node and are always in English. */
-function Sentences({
+export function Sentences({
   title,
   texts,
 }: {

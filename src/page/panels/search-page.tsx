@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import type { BlockView, ChainPage, TransactionView } from '../../client/answers.js';
 import { readPastedHash, readPastedHeight } from '../../common/pasted.js';
 import { matcherOf, mempoolPages } from '../../common/search.js';
-import { LazyTimeline } from '../history/lazy-history.jsx';
+import { Timeline } from '../history/timeline.jsx';
 import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
@@ -17,11 +17,13 @@ const PAGE_BLOCKS = 500;
 const MAX_HITS = 50;
 const MAX_TEXT_CHARS = 120;
 
-interface Hit {
+export interface Hit {
   readonly to: Route;
   readonly title: string;
   readonly about: string;
 }
+
+type EntryFilter = (entry: TransactionView) => boolean;
 
 interface Result {
   readonly hits: readonly Hit[];
@@ -33,37 +35,43 @@ interface Result {
  * can also be free text, which is searched for only in the newest blocks and the mempool.
  */
 export function SearchPage({ query }: { readonly query: string }): JSX.Element {
-  const { value, error } = useAnswer(query, () => search(query));
+  const { value, error } = useAnswer(query, () => searchBlocks(query));
   const [isKey, setIsKey] = useState(false);
   const title = t('search.title', { query: excerpt(query, 40) });
   return (
     <>
-      <LazyTimeline entryKey={query} onFound={setIsKey} />
+      <Timeline key={query} entryKey={query} onFound={setIsKey} />
       <Panel title={title} url={`${HOME_URL}/chain`} class="wide">
         {error !== undefined && <p class="error">{error}</p>}
         {value === undefined && error === undefined && <p class="faint">{t('search.busy')}</p>}
         {value?.hits.length === 0 && !isKey && <p>{t('search.nothing')}</p>}
-        <ol class="hits">
-          {value?.hits.map(({ to, title: name, about }) => (
-            <li key={hrefOf(to)}>
-              <a href={hrefOf(to)}>{name}</a> <bdi>{about}</bdi>
-            </li>
-          ))}
-        </ol>
+        <Hits hits={value?.hits ?? []} />
         {value !== undefined && <p class="faint">{value.scope}</p>}
       </Panel>
     </>
   );
 }
 
-async function search(query: string): Promise<Result> {
+export function Hits({ hits }: { readonly hits: readonly Hit[] }): JSX.Element {
+  return (
+    <ol class="hits">
+      {hits.map(({ to, title: name, about }) => (
+        <li key={hrefOf(to)}>
+          <a href={hrefOf(to)}>{name}</a> <bdi>{about}</bdi>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+export async function searchBlocks(query: string, isShown: EntryFilter = () => true): Promise<Result> {
   const height = readPastedHeight(query);
   const part = readPastedHash(query);
   const exact = [
     ...(height === undefined ? [] : await findBlock(String(height))),
     ...(part?.isWhole ? await findHash(part.start) : []),
   ];
-  const { hits, blocks, hasReadAll } = await findText(query);
+  const { hits, blocks, hasReadAll } = await findText(query, isShown);
   const known = new Set(exact.map(({ to }) => hrefOf(to)));
   const all = [...exact, ...hits.filter(({ to }) => !known.has(hrefOf(to)))];
   const isCut = all.length > MAX_HITS || (!hasReadAll && hits.length >= MAX_HITS);
@@ -87,7 +95,7 @@ async function findHash(hash: string): Promise<Hit[]> {
   return [...(await findBlock(hash)), ...found];
 }
 
-async function findBlock(id: string): Promise<Hit[]> {
+export async function findBlock(id: string): Promise<Hit[]> {
   const block = await known(request(HOME_URL, 'GET /blocks/:id', { params: { id } }));
   if (block === undefined) return [];
   return [hitOf(block)];
@@ -99,13 +107,16 @@ function hitOf(block: BlockView): Hit {
 }
 
 /** Searches the mempool and the newest blocks. */
-async function findText(query: string): Promise<{ hits: Hit[]; blocks: number; hasReadAll: boolean }> {
+async function findText(
+  query: string,
+  isShown: EntryFilter,
+): Promise<{ hits: Hit[]; blocks: number; hasReadAll: boolean }> {
   const { matchesHash, matchesEntry } = matcherOf(query);
   const hits: Hit[] = [];
   const seen = new Set<string>();
   const collect = (entry: TransactionView, where: string): void => {
     const { id, data } = entry;
-    if (seen.has(id) || !matchesEntry(entry)) return;
+    if (seen.has(id) || !matchesEntry(entry) || !isShown(entry)) return;
     seen.add(id);
     hits.push({
       to: { name: 'entry', id },

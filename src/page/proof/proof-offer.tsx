@@ -40,9 +40,8 @@ export function ProofOffer({ id, block, isPending, onCheck }: ProofOfferProps): 
   const name = (ending: string): string => `${id}.${status?.network ?? 'minichain'}.${ending}`;
   const hasMembers = finalBlock.value !== undefined;
   const [json, tlog] = [`${url}?format=json${of}`, `${url}?format=tlog${of}`];
-  return (
+  const workProofs = (
     <>
-      {hasMembers && <TlogOffer url={tlog} fileName={`${id}.tlog-proof`} onCheck={() => onCheck(tlog)} />}
       <p>{t(hasMembers ? 'proof.offer.others' : 'proof.offer')}</p>
       <ul class="forms">
         <Form href={json} name={name('proof.json')} title="JSON">
@@ -65,6 +64,16 @@ export function ProofOffer({ id, block, isPending, onCheck }: ProofOfferProps): 
           {t('proof.checkHere')}
         </button>
       </p>
+    </>
+  );
+  if (!hasMembers) return workProofs;
+  return (
+    <>
+      <TlogOffer url={tlog} fileName={`${id}.tlog-proof`} onCheck={() => onCheck(tlog)} />
+      <details>
+        <summary>{t('proof.offer.more')}</summary>
+        {workProofs}
+      </details>
     </>
   );
 }
@@ -124,7 +133,7 @@ function Refused({
 }): JSX.Element {
   switch (code) {
     case 'entry-pending':
-      return <Pending />;
+      return finalBlock.value === undefined ? <Pending /> : <p>{t('proof.tlog.unsigned')}</p>;
     case 'block-undone':
       return (
         <>

@@ -32,10 +32,10 @@ export function TlogOffer({ url, fileName, onCheck }: TlogOfferProps): JSX.Eleme
     <>
       <p>{t('proof.tlog.offer')}</p>
       <p class="row tlog-offer">
-        <DownloadLink class="button" href={url} download={fileName}>
-          .tlog-proof
+        <DownloadLink class="button primary" href={url} download={fileName}>
+          {t('proof.tlog.download')}
         </DownloadLink>
-        <button type="button" class="primary" onClick={onCheck}>
+        <button type="button" onClick={onCheck}>
           {t('proof.tlog.check')}
         </button>
       </p>

@@ -76,7 +76,7 @@ export function TreeWindow(): JSX.Element {
   const tipHash = replayed.value?.hash ?? home.value?.tip?.hash;
   const tipKey = tree.value.boxes.some(({ key }) => key === focused) ? focused : tipHash;
   const focusable = boxes.some(({ key }) => key === tipKey) ? tipKey : boxes.at(-1)?.key;
-  const selected = route.value.name === 'overview' ? undefined : (route.value as { id: string }).id;
+  const selected = 'id' in route.value ? route.value.id : undefined;
 
   useLayoutEffect(() => {
     if (!wantsFocus.current) return;

@@ -20,7 +20,9 @@ export function DownloadLink({ children, ...link }: DownloadLinkProps): JSX.Elem
     if (readTokens.of(link.href) === undefined) return;
     event.preventDefault();
     setError('');
-    save(link.href, link.download).catch((failure: unknown) => setError(reasonOf(failure)));
+    getBytes(link.href)
+      .then((bytes) => saveFile(link.download, [bytes as Uint8Array<ArrayBuffer>]))
+      .catch((failure: unknown) => setError(reasonOf(failure)));
   };
   return (
     <>
@@ -36,9 +38,8 @@ export function DownloadLink({ children, ...link }: DownloadLinkProps): JSX.Elem
   );
 }
 
-async function save(url: string, download: string): Promise<void> {
-  const bytes = (await getBytes(url)) as Uint8Array<ArrayBuffer>;
-  const href = URL.createObjectURL(new Blob([bytes], { type: 'application/octet-stream' }));
+export function saveFile(download: string, parts: BlobPart[]): void {
+  const href = URL.createObjectURL(new Blob(parts, { type: 'application/octet-stream' }));
   Object.assign(document.createElement('a'), { href, download }).click();
   setTimeout(() => URL.revokeObjectURL(href), KEEP_FILE_MS);
 }

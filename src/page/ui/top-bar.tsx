@@ -4,26 +4,13 @@ import { showsDetails, switchDetails } from '../model/details.js';
 import { t } from '../model/format.js';
 import { finalBlock, home } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
-import {
-  chapterNumber,
-  goTo,
-  hrefOf,
-  isPresenting,
-  learn,
-  learnHref,
-  present,
-  presentHref,
-  route,
-} from '../model/route.js';
+import { chapterNumber, hrefOf, isPresenting, learn, learnHref, present, presentHref, route } from '../model/route.js';
+import { opensOnLog, showsLog } from '../model/view.js';
+import { SearchForm } from './search-form.jsx';
 import { NodeName } from './node-badge.jsx';
 
 export function TopBar(): JSX.Element {
   const { nodeId = '', status } = home.value ?? {};
-  const onSubmit = (event: Event): void => {
-    event.preventDefault();
-    const query = (event.currentTarget as HTMLFormElement).querySelector('input')!.value.trim();
-    if (query !== '') goTo({ name: 'search', id: query });
-  };
   /** Handles a link within the page, unless a modifier key asks for a new tab or window. */
   const here = (event: MouseEvent, run: () => void): void => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
@@ -47,31 +34,29 @@ export function TopBar(): JSX.Element {
           {status && <span class="faint">{t('top.network', { name: excerpt(status.network, 24) })}</span>}
         </span>
       )}
-      <form class="search" role="search" onSubmit={onSubmit}>
-        <input
-          type="search"
-          name="query"
-          placeholder={t('top.searchHint')}
-          aria-label={t('top.search')}
-          autoComplete="off"
-          spellcheck={false}
-        />
-      </form>
+      {!showsLog.value && <SearchForm hint={t('top.searchHint')} />}
       <nav aria-label={t('top.more')}>
-        {route.value.name !== 'overview' && <a href={hrefOf({ name: 'overview' })}>{t('top.overview')}</a>}
+        {route.value.name !== 'overview' && (
+          <a href={hrefOf({ name: 'overview' })}>{t(opensOnLog.value ? 'top.log' : 'top.overview')}</a>
+        )}
+        {opensOnLog.value && route.value.name !== 'blocks' && (
+          <a href={hrefOf({ name: 'blocks' })}>{t('top.blocks')}</a>
+        )}
         {/* Hidden in a network with members: chapters teach only proof of work, and new lab chains lack members. */}
         {chapterNumber.value === undefined && finalBlock.value === undefined && (
           <a href={learnHref(1)} onClick={(event) => here(event, () => learn(1))}>
             {t('top.learn')}
           </a>
         )}
-        <a
-          class="to-present"
-          href={presentHref(!isPresenting.value)}
-          onClick={(event) => here(event, () => present(!isPresenting.value))}
-        >
-          {isPresenting.value ? t('top.allPanels') : t('top.present')}
-        </a>
+        {!showsLog.value && (
+          <a
+            class="to-present"
+            href={presentHref(!isPresenting.value)}
+            onClick={(event) => here(event, () => present(!isPresenting.value))}
+          >
+            {isPresenting.value ? t('top.allPanels') : t('top.present')}
+          </a>
+        )}
         <a href={hrefOf({ name: 'proof', id: 'file' })}>{t('top.proof')}</a>
         <a href="docs">API</a>
         <button

@@ -1,0 +1,90 @@
+import type { JSX } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
+import { decodeRecord, readEnvelope } from '../../common/read-envelope.js';
+import { t } from '../model/format.js';
+import { EntryText } from '../panels/entry-text.jsx';
+import { fieldsOf, type Field } from './json-fields.js';
+
+const FOLDED_FIELDS = 8;
+
+interface Content {
+  readonly record: string;
+  readonly fields: readonly Field[];
+  readonly labels: readonly string[];
+}
+
+interface EntryContentProps {
+  readonly text: string;
+  /** Keys that are already shown beside the content. */
+  readonly keys?: readonly string[];
+}
+
+/** Shows an entry's text, or the record that it wraps. A JSON object appears as fields. */
+export function EntryContent({ text, keys = [] }: EntryContentProps): JSX.Element {
+  const [isOpen, setOpen] = useState(false);
+  const content = useMemo(() => contentOf(text), [text]);
+  const fields = withoutKeys(content.fields, keys);
+  return (
+    <>
+      {content.labels.length > 0 && <p class="labels">{content.labels.join(' · ')}</p>}
+      {fields.length === 0 ? (
+        <EntryText text={content.record} />
+      ) : (
+        <dl class="record">
+          {(isOpen ? fields : fields.slice(0, FOLDED_FIELDS)).map((field, index) => (
+            <FieldView key={index} {...field} />
+          ))}
+        </dl>
+      )}
+      {fields.length > FOLDED_FIELDS && (
+        <button type="button" class="quiet" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          {isOpen ? t('entry.fold') : t('log.allFields', { n: fields.length })}
+        </button>
+      )}
+    </>
+  );
+}
+
+export function ContentAndText({ text }: { readonly text: string }): JSX.Element {
+  return (
+    <>
+      <EntryContent text={text} />
+      <details>
+        <summary>{t('log.exactText')}</summary>
+        <EntryText text={text} />
+      </details>
+    </>
+  );
+}
+
+function FieldView({ name, json }: Field): JSX.Element {
+  const text = json.startsWith('"') ? (JSON.parse(json) as string) : '';
+  const isText = text.trim() !== '';
+  return (
+    <div>
+      <dt>
+        <EntryText text={name} />
+      </dt>
+      <dd class={isText ? '' : 'literal'}>
+        <EntryText text={isText ? text : json} />
+      </dd>
+    </div>
+  );
+}
+
+function contentOf(text: string): Content {
+  const envelope = readEnvelope(text);
+  if (envelope === undefined) return { record: text, fields: fieldsOf(text), labels: [] };
+  const { part, parts, encoding, line } = envelope;
+  const record = parts === 1 ? decodeRecord([envelope])?.text : undefined;
+  const labels = parts === 1 ? [] : [t('log.part', { part, parts })];
+  if (encoding !== undefined) labels.push(t(record === undefined ? 'log.encoded' : 'log.decoded'));
+  return { record: record ?? line, fields: fieldsOf(record ?? ''), labels };
+}
+
+/** Leaves out the `key` field if it is the only one of that name and says nothing but `keys`. */
+function withoutKeys(fields: readonly Field[], keys: readonly string[]): readonly Field[] {
+  const [field, repeated] = fields.filter(({ name }) => name === 'key');
+  const isShown = keys.length > 0 && field?.json === JSON.stringify(keys.length === 1 ? keys[0] : keys);
+  return isShown && repeated === undefined ? fields.filter((other) => other !== field) : fields;
+}

@@ -1,0 +1,48 @@
+import type { JSX } from 'preact';
+import { keysOf } from '../../consensus/history/keys.js';
+import { utcTime } from '../../client/history-csv.js';
+import { t } from '../model/format.js';
+import { printable } from '../model/printable.js';
+import { hrefOf } from '../model/route.js';
+import { Signer } from '../history/signer.jsx';
+import { FinalTag } from '../panels/final-tag.jsx';
+import { EntryContent } from './entry-content.jsx';
+import type { LogEntry } from './log-entry.js';
+
+export function EntryRows({ entries }: { readonly entries: readonly LogEntry[] }): JSX.Element {
+  return (
+    <ol class="log-entries">
+      {entries.map((entry) => (
+        <EntryRow key={entry.id} entry={entry} />
+      ))}
+    </ol>
+  );
+}
+
+export function EntryRow({ entry: { id, data, author, time, final } }: { readonly entry: LogEntry }): JSX.Element {
+  const keys = keysOf(data);
+  return (
+    <li class={final === true ? 'is-final' : ''}>
+      <div class="entry-head">
+        {keys.map((key) => (
+          <KeyLink key={key} entryKey={key} />
+        ))}
+        {time !== undefined && <span>{utcTime(time)} UTC</span>}
+        <Signer author={author} time={time} />
+        {final === undefined ? <span class="tag">{t('log.waiting')}</span> : <FinalTag final={final} />}
+        <a class="to-entry" href={hrefOf({ name: 'entry', id })}>
+          {t('log.open')}
+        </a>
+      </div>
+      <EntryContent text={data} keys={keys} />
+    </li>
+  );
+}
+
+export function KeyLink({ entryKey }: { readonly entryKey: string }): JSX.Element {
+  return (
+    <a class="entry-key" href={hrefOf({ name: 'search', id: entryKey })}>
+      <bdi>{printable(entryKey)}</bdi>
+    </a>
+  );
+}

@@ -1,0 +1,94 @@
+import { foldText, readPastedHeight } from '../../common/pasted.js';
+import { matcherOf, mempoolPages } from '../../common/search.js';
+import { isKey, keysOf } from '../../consensus/history/keys.js';
+import { loadNames, nameOf } from '../history/signer.jsx';
+import { HOME_URL } from '../model/network.js';
+import { request } from '../model/rest.js';
+import { findBlock, searchBlocks, type Hit } from '../panels/search-page.jsx';
+import { isNodeEntry, waitingEntryOf, type LogEntry } from './log-entry.js';
+import { readNewest, type Newest } from './read-newest.js';
+
+const MAX_HITS = 50;
+const MAX_PAGES = 20;
+const MAX_SIMILAR_KEYS = 8;
+const KEY_SEPARATORS = ['/', '-', ':', '_'];
+/** A long number alone is more likely an order number than a hash. */
+const HASH_LIKE = /(?=\d*[a-f])[\da-f]{8}|(?:[\da-f]{2} ){31}/i;
+const WHOLE_HASH = /[\da-f]{64}/i;
+
+interface Found extends Omit<Newest, 'entries'> {
+  readonly entries: readonly LogEntry[];
+  readonly similarKeys: readonly string[];
+  /** Blocks, and entries that were found by their id or as a stamped file. */
+  readonly others: readonly Hit[];
+}
+
+export async function hasHistory(key: string): Promise<boolean> {
+  return isKey(key) && (await request(HOME_URL, 'GET /history', { query: { key, limit: 1 } })).entries.length > 0;
+}
+
+/** Finds the newest entries that contain every word of the query, or older ones if `after` is given. */
+export async function findText(query: string, after: string | undefined): Promise<Found> {
+  await loadNames();
+  const words = foldText(query).trim().split(/\s+/);
+  const hasWords = (text: string): boolean => {
+    const folded = foldText(text);
+    return words.every((word) => folded.includes(word));
+  };
+  const { matchesHash } = matcherOf(query);
+  const matches = (entry: LogEntry): boolean => {
+    const { id, data, author } = entry;
+    if (matchesHash(id)) return true;
+    const name = nameOf(entry)?.name ?? '';
+    return (
+      (hasWords(`${data} ${unescaped(data)} ${name}`) || (author !== null && query.includes(author))) &&
+      !isNodeEntry(entry)
+    );
+  };
+  const waiting = after === undefined ? await findWaiting(matches) : [];
+  const newest = await readNewest({ matches, wanted: MAX_HITS, maxPages: MAX_PAGES, after });
+  const entries = [...new Map([...waiting, ...newest.entries].map((entry) => [entry.id, entry])).values()];
+  const keys = new Set([
+    ...(await guessKeys(query)),
+    ...newest.entries.flatMap(({ data }) => keysOf(data)).filter(hasWords),
+  ]);
+  const others = after === undefined ? await findOthers(query, entries) : [];
+  return { ...newest, entries, similarKeys: [...keys].slice(0, MAX_SIMILAR_KEYS), others };
+}
+
+/** Many programs write "ü" as an escape in JSON. People search for the letter that the page shows. */
+function unescaped(json: string): string {
+  return json.replaceAll(
+    /\\+(?:u([\da-f]{4})|(["/]))/gi,
+    (_, hex: string, plain?: string) => plain ?? String.fromCharCode(Number.parseInt(hex, 16)),
+  );
+}
+
+async function findWaiting(matches: (entry: LogEntry) => boolean): Promise<LogEntry[]> {
+  const found: LogEntry[] = [];
+  for await (const entries of mempoolPages((query) => request(HOME_URL, 'GET /mempool', { query }))) {
+    found.push(...entries.map(waitingEntryOf).filter(matches));
+    if (found.length >= MAX_HITS) break;
+  }
+  return found.slice(0, MAX_HITS);
+}
+
+/** Looks up the usual spellings of a key in the index, which finds "shipment/4711" however old it is. */
+async function guessKeys(query: string): Promise<string[]> {
+  const spellings = [query, query.toLowerCase()].flatMap((text) =>
+    KEY_SEPARATORS.map((separator) => text.replaceAll(/\s+/g, separator)),
+  );
+  const guesses = [...new Set(spellings)];
+  const exists = await Promise.all(guesses.map(hasHistory));
+  return guesses.filter((_, index) => exists[index]);
+}
+
+/** Block hashes and the digests of stamped files are only in whole blocks, which are read as a last resort. */
+async function findOthers(query: string, entries: readonly LogEntry[]): Promise<readonly Hit[]> {
+  const ids = new Set(entries.map(({ id }) => id));
+  if (!ids.has(query) && (ids.size === 0 ? HASH_LIKE : WHOLE_HASH).test(query)) {
+    return (await searchBlocks(query, (entry) => !ids.has(entry.id) && !isNodeEntry(waitingEntryOf(entry)))).hits;
+  }
+  const height = readPastedHeight(query);
+  return height === undefined ? [] : findBlock(String(height));
+}

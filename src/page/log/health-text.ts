@@ -1,0 +1,53 @@
+import type { LogHealth, Members } from '../../client/answers.js';
+import { locale } from '../../common/texts.js';
+import { list, t } from '../model/format.js';
+import { printable } from '../model/printable.js';
+
+type Member = Pick<Members['members'][number], 'name' | 'state' | 'lastSeen' | 'missingSeconds'>;
+
+export interface HealthText {
+  readonly mood: 'good' | 'warning' | 'bad' | 'unknown';
+  readonly verdict: string;
+  readonly reason: string;
+}
+
+const UNITS = [
+  ['day', 86_400],
+  ['hour', 3_600],
+  ['minute', 60],
+] as const;
+
+/** Words the node's own judgement in the reader's language. */
+export function healthText(health: Omit<LogHealth, 'text'>, members: readonly Member[]): HealthText {
+  const { state, margin, quorum, voting, waitingSeconds } = health;
+  const faults = list(members.flatMap((member) => faultOf(member) ?? []));
+  if (state === 'healthy' || state === 'degraded') {
+    const reason = t(`log.health.${state}`, { faults, margin, voting });
+    return { mood: state === 'healthy' ? 'good' : 'warning', verdict: t('log.health.works'), reason };
+  }
+  const reasons = [
+    state === 'no-quorum' && t('log.health.needs', { quorum, voting }),
+    faults !== '' && `${faults}.`,
+    state === 'stalled' && waitingSeconds > 0 && t('log.health.waited', { time: timeSpan(waitingSeconds) }),
+  ];
+  return {
+    mood: state === 'starting' ? 'unknown' : 'bad',
+    verdict: t(`log.health.${state}`),
+    reason: reasons.filter(Boolean).join(' '),
+  };
+}
+
+function faultOf({ name, state = 'unknown', lastSeen, missingSeconds }: Member): string | undefined {
+  if (state === 'voting') return undefined;
+  const time = timeSpan(missingSeconds ?? 0);
+  // A member that this node has never seen may have failed long before the node started.
+  return t(`log.fault.${state}`, {
+    name: printable(name),
+    time: lastSeen === null ? t('log.atLeast', { time }) : time,
+  });
+}
+
+function timeSpan(seconds: number): string {
+  const [unit, size] = UNITS.find(([, length]) => seconds >= 2 * length) ?? ['second', 1];
+  return Math.floor(seconds / size).toLocaleString(locale(), { style: 'unit', unit, unitDisplay: 'long' });
+}

@@ -1,0 +1,83 @@
+import type { JSX } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { t } from '../model/format.js';
+import { printable } from '../model/printable.js';
+import { reasonOf } from '../model/rest.js';
+import { saveFile } from '../ui/download-link.jsx';
+
+type Step =
+  | { readonly name: 'idle' | 'warning' }
+  | { readonly name: 'busy' | 'saved' | 'failed'; readonly text: string };
+
+const MAX_NAME_CHARS = 60;
+
+export function HistoryDownloads({ entryKey: key }: { readonly entryKey: string }): JSX.Element {
+  const [step, setStep] = useState<Step>({ name: 'idle' });
+  const closed = useRef(new AbortController());
+  useEffect(() => () => closed.current.abort(), []);
+  const run = async (save: typeof saveCsv, text: string): Promise<void> => {
+    setStep({ name: 'busy', text });
+    try {
+      setStep({ name: 'saved', text: await save(key, closed.current.signal) });
+    } catch (error) {
+      setStep({ name: 'failed', text: printable(reasonOf(error)) });
+    }
+  };
+  const isBusy = step.name === 'busy';
+  return (
+    <div class="history-downloads">
+      <p class="row">
+        <button
+          type="button"
+          class="primary"
+          disabled={isBusy}
+          aria-expanded={step.name === 'warning'}
+          onClick={() => setStep({ name: 'warning' })}
+        >
+          {t('log.proof.get')}
+        </button>
+        <button type="button" disabled={isBusy} onClick={() => void run(saveCsv, t('log.csv.busy'))}>
+          {t('log.csv.get')}
+        </button>
+      </p>
+      {step.name === 'warning' && (
+        <div class="public-warning">
+          <p role="alert">{t('log.proof.warning')}</p>
+          <p class="row">
+            <button type="button" class="primary" onClick={() => void run(saveProof, t('log.proof.busy'))}>
+              {t('log.proof.ask')}
+            </button>
+            <button type="button" onClick={() => setStep({ name: 'idle' })}>
+              {t('ui.cancel')}
+            </button>
+          </p>
+        </div>
+      )}
+      <p role="status" class={step.name === 'failed' ? 'error' : ''}>
+        {'text' in step && step.text}
+      </p>
+    </div>
+  );
+}
+
+/** @returns what to tell the user. */
+async function saveCsv(key: string, signal: AbortSignal): Promise<string> {
+  const { csvOf } = await import('./history-files.js');
+  const file = `history-${fileNameOf(key)}.csv`;
+  saveFile(file, await csvOf(key, signal));
+  return t('log.csv.saved', { file });
+}
+
+async function saveProof(key: string, signal: AbortSignal): Promise<string> {
+  const { proofOf } = await import('./history-files.js');
+  const { proof, zip } = await proofOf(key, signal);
+  const file = `proof-${fileNameOf(key)}.zip`;
+  saveFile(file, [zip]);
+  const saved = t('log.proof.saved', { file, who: proof.signatures.map(({ member }) => printable(member)) });
+  const who = proof.dissenters.map(printable);
+  return who.length === 0 ? saved : `${t('log.proof.dissent', { who })} ${saved}`;
+}
+
+function fileNameOf(key: string): string {
+  return key.slice(0, MAX_NAME_CHARS).replaceAll(/[^\p{L}\p{N}]+/gu, '-');
+}

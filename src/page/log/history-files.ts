@@ -1,0 +1,53 @@
+import type { HistoryProof } from '../../client/answers.js';
+import { csvHeading, csvRow } from '../../client/history-csv.js';
+import { readHistory } from '../../client/history.js';
+import { requestHistoryProof, type ProofRoutes } from '../../client/prove-history.js';
+import { historyZip } from '../../client/zip/write-history.js';
+import { CSV_START } from '../../common/csv.js';
+import { authorLabel } from '../../consensus/proofs/author-names.js';
+import { loadNames, nameOf, names } from '../history/signer.jsx';
+import { t } from '../model/format.js';
+import { HOME_URL } from '../model/network.js';
+import { read, request, send } from '../model/rest.js';
+
+/** The browser holds the whole file in memory. */
+const MAX_CSV_CHARS = 100_000_000;
+
+export async function csvOf(key: string, signal: AbortSignal): Promise<string[]> {
+  await loadNames();
+  const hasNames = names.peek().size > 0;
+  return read(HOME_URL, async (http) => {
+    let rows: { height: number; line: string }[] = [];
+    let chars = 0;
+    for await (const item of readHistory(http, { key }, { pageSize: 1_000, signal })) {
+      if (item.type === 'undone') {
+        rows = rows.filter(({ height }) => height <= item.height);
+        continue;
+      }
+      const named = nameOf(item.entry);
+      const signer = named === undefined ? '' : authorLabel(named);
+      const line = csvRow(item.entry, hasNames ? signer : undefined);
+      chars += line.length;
+      if (chars > MAX_CSV_CHARS) throw new Error(t('log.csv.tooLong'));
+      rows.push({ height: item.entry.height, line });
+    }
+    signal.throwIfAborted();
+    return [CSV_START, csvHeading(hasNames), ...rows.map(({ line }) => line)];
+  });
+}
+
+const ROUTES: ProofRoutes = {
+  post: (query, holdMs) => send('POST', `${HOME_URL}/history/proofs?timeoutMs=${holdMs}`, query),
+  get: (id, timeoutMs, options) =>
+    request(HOME_URL, 'GET /history/proofs/:id', { params: { id }, query: { timeoutMs } }, options),
+};
+
+/** Includes the time that the user needs to find a token. */
+const PROOF_TIMEOUT_MS = 600_000;
+
+/** Asks the members to sign the history, which adds a permanent entry to the log. */
+export async function proofOf(key: string, signal: AbortSignal): Promise<{ proof: HistoryProof; zip: BlobPart }> {
+  const proof = await requestHistoryProof(ROUTES, { key }, { signal, timeoutMs: PROOF_TIMEOUT_MS });
+  const members = await read(HOME_URL, (http) => http.text('/members/export'));
+  return { proof, zip: historyZip(proof, members) };
+}

@@ -1,0 +1,75 @@
+import '../../consensus/browser/buffer.js';
+import './log.css';
+import type { JSX } from 'preact';
+import { useEffect, useLayoutEffect } from 'preact/hooks';
+import type { Members } from '../../client/answers.js';
+import { announce } from '../model/announce.js';
+import { showsDetails } from '../model/details.js';
+import { t } from '../model/format.js';
+import { home, HOME_URL } from '../model/network.js';
+import { excerpt } from '../model/printable.js';
+import { request } from '../model/rest.js';
+import { route } from '../model/route.js';
+import { EntryPage } from '../panels/entry-page.jsx';
+import { MembersPanel, Sentences } from '../panels/members-panel.jsx';
+import { ProofPage } from '../proof/lazy-proof.jsx';
+import { SearchForm } from '../ui/search-form.jsx';
+import { wholeWords } from '../ui/whole-words.jsx';
+import { ContentAndText } from './entry-content.jsx';
+import { EntrySigner } from './entry-signer.jsx';
+import { healthText, type HealthText } from './health-text.js';
+import { LogSearch } from './log-search.jsx';
+import { MemberRows } from './member-rows.jsx';
+import { NewestEntries } from './newest-entries.jsx';
+import { usePolled } from './use-polled.js';
+
+/** A node that hangs must not look healthy for long. */
+const TIMEOUT_MS = 5_000;
+
+/** The page of a network with members: the log's health, a search box, and entries. */
+export function LogView(): JSX.Element {
+  const to = route.value;
+  const { value, error } = usePolled('', () => request(HOME_URL, 'GET /members', {}, { timeoutMs: TIMEOUT_MS }));
+  const isLost = error !== undefined || home.value?.link === 'down';
+  const { mood, verdict, reason } = headlineOf(value, isLost);
+  useEffect(() => announce(`${verdict} ${reason}`), [mood, verdict]);
+  useLayoutEffect(() => scrollTo(0, 0), [to]);
+  const query = to.name === 'search' ? to.id : '';
+  return (
+    <div class="log-view">
+      <h1 class={`is-${mood}`}>
+        {wholeWords(verdict)} <span class="health-reason">{wholeWords(reason)}</span>
+      </h1>
+      <SearchForm key={`form ${query}`} hint={t('log.search.hint')} query={query}>
+        <button type="submit" class="primary">
+          {t('log.search.button')}
+        </button>
+      </SearchForm>
+      {to.name === 'overview' && value !== undefined && !isLost && (
+        <MembersPanel>
+          <MemberRows members={value.members} />
+          <Sentences title={t('log.problems')} texts={problemsOf(value, mood)} />
+        </MembersPanel>
+      )}
+      {to.name === 'overview' && <NewestEntries />}
+      {to.name === 'search' && <LogSearch key={`results ${query}`} query={query} />}
+      {to.name === 'entry' && (
+        <EntryPage id={to.id} Text={ContentAndText} Signer={EntrySigner} isBrief={!showsDetails.value} />
+      )}
+      {to.name === 'proof' && <ProofPage place={to.id} />}
+    </div>
+  );
+}
+
+function headlineOf(view: Members | undefined, isLost: boolean): HealthText {
+  const node = excerpt(home.value?.nodeId ?? '', 40);
+  if (isLost) return { mood: 'bad', verdict: t('log.lost', { node }), reason: t('log.lost.why') };
+  if (view?.health === undefined) return { mood: 'unknown', verdict: t('log.health.starting'), reason: '' };
+  return healthText(view.health, view.members);
+}
+
+/** A busy log always has a block that waits for votes, so obstacles matter only when it has stopped. */
+function problemsOf({ alarms, problem, obstacles = [] }: Members, mood: HealthText['mood']): string[] {
+  const causes = mood === 'bad' ? obstacles.map(({ text }) => text) : [];
+  return [...new Set([...alarms, ...(problem === null ? [] : [problem]), ...causes])];
+}

@@ -1,0 +1,20 @@
+import { computed } from '@preact/signals';
+import { classroom } from './classroom.js';
+import { home } from './node-states.js';
+import { chapterNumber, isPresenting, route, type Route } from './route.js';
+
+const LOG_ROUTES: ReadonlySet<Route['name']> = new Set(['overview', 'search', 'entry', 'proof']);
+
+/** Until the node responds, the page cannot know which view to show. */
+export const isConnecting = computed(() => home.value?.link === 'connecting');
+
+/** A network with members opens on its log, unless the page is used for teaching. */
+export const opensOnLog = computed(
+  () =>
+    home.value?.status?.final != null &&
+    !isPresenting.value &&
+    chapterNumber.value === undefined &&
+    classroom.value === undefined,
+);
+
+export const showsLog = computed(() => opensOnLog.value && LOG_ROUTES.has(route.value.name));
