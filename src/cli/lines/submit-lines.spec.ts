@@ -104,6 +104,12 @@ it('confirms each line, and starts with the one that the last run could not post
   expect([await pending(app), readFileSync(file, 'utf8')]).toEqual([['a', 'b'], '']);
 });
 
+it('stores a confirmed line that looks like UTF-16', async () => {
+  const { app, argv } = await start();
+  await run([...argv, '--under', 'k', '--confirm', unsentFile()], { stdin: 'x\0y\0\n' });
+  expect(await pending(app)).toEqual([expect.stringContaining(btoa('x\0y\0'))]);
+});
+
 it('leaves a file alone that --confirm names by mistake', async () => {
   const file = unsentFile();
   writeFileSync(file, 'private\n');
