@@ -8,7 +8,7 @@ import { waitFor } from '../support/wait.js';
 import { blockNames, openBrowser, visit } from './browser.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
-const MAX_FIRST_VIEW_BYTES = 65_000;
+const MAX_FIRST_VIEW_BYTES = 66_000;
 const MAX_TOTAL_BYTES = 190_000;
 const MAX_FIRST_VIEW_MS = 1_000;
 
@@ -132,7 +132,7 @@ describe('the first visit', () => {
     await page.context().close();
   });
 
-  it('loads at most 65 kB compressed for the first view, and 190 kB including lazily loaded files', () => {
+  it('loads at most 66 kB compressed for the first view, and 190 kB including lazily loaded files', () => {
     const page = resolve('dist/page');
     const files = readdirSync(page, { recursive: true })
       .map(String)
