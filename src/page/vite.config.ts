@@ -29,8 +29,8 @@ export default defineConfig({
     unstartedNotice('assets/unstarted-[hash].js'),
     oneFirstScript,
     languageFiles({
-      first: /^(?!about|(phone|learn|proof|class|sheet|history|log)\.)/,
-      later: /^(learn|proof|class|sheet|history|log)\./,
+      first: /^(?!about|(phone|learn|proof|class|sheet|history|log|search)\.)/,
+      later: /^(learn|proof|class|sheet|history|log|search)\./,
     }),
   ],
   worker: { format: 'es' },

@@ -14,7 +14,7 @@ export function reasonOf(error: unknown): string {
   if (error instanceof MinichainError) {
     const { height } = error.problem;
     const isCorrupt = error.code === 'block-damaged' && typeof height === 'number';
-    return isCorrupt ? t('search.corruptBlock', { height }) : error.detail;
+    return isCorrupt ? t('ui.corruptBlock', { height }) : error.detail;
   }
   const { message } = error as Error;
   return MISSING_PART.test(message) ? t('ui.missingPart') : message;
