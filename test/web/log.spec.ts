@@ -90,6 +90,9 @@ it('leads from a search to a CSV file and to a green verify.html', async () => {
   // The request and the statements contain these words too.
   await search(page, 'shipment 4711');
   await page.getByText('3 entries found').waitFor();
+  await page.getByRole('link', { name: 'Check a proof' }).click();
+  await page.locator('#proof-file').setInputFiles(path);
+  await page.getByRole('alert').getByText('Open its zip or folder in verify.html').waitFor();
   expect(faults).toEqual([]);
 
   const { memberList } = await cluster.get<Status>(2, '/status');
@@ -175,6 +178,9 @@ it('reports a dead member while idle, a stopped log, its recovery, and the loss 
     /^Entries become final. node-3 has been unreachable for .*; one more failure would stop the log/,
   );
   expect((await cellsOf(page, 'node-3')).slice(0, 2)).toEqual(['no', 'no']);
+  await page.getByRole('link', { name: 'Blocks' }).click();
+  await page.locator('.doubt', { hasText: 'node-3' }).waitFor();
+  await page.getByRole('link', { name: 'Log', exact: true }).click();
   await cluster.post(1, '/lab/nodes/node-2/kill');
   await headline(page, /^Nothing becomes final.*node-2 .* and node-3 /);
   await post('written alone');

@@ -87,7 +87,7 @@ it('the page refers to verify.html for a file that belongs to a history', async 
   for (const text of [statement, history]) {
     const { page } = await visit(browser, node, { path: '#/proof/file' });
     await choose(page, text);
-    await page.getByRole('alert').getByText('Check the whole folder with verify.html').waitFor();
+    await page.getByRole('alert').getByText('Open its zip or folder in verify.html').waitFor();
     await page.context().close();
   }
 });

@@ -5,7 +5,7 @@ import { loadNames, nameOf } from '../history/signer.jsx';
 import { HOME_URL } from '../model/network.js';
 import { request } from '../model/rest.js';
 import { findBlock, searchBlocks, type Hit } from '../panels/search-page.jsx';
-import { isNodeEntry, waitingEntryOf, type LogEntry } from './log-entry.js';
+import { isNodeEntry, searchedText, waitingEntryOf, type LogEntry } from './log-entry.js';
 import { readNewest, type Newest } from './read-newest.js';
 
 const MAX_HITS = 50;
@@ -41,8 +41,7 @@ export async function findText(query: string, after: string | undefined): Promis
     if (matchesHash(id)) return true;
     const name = nameOf(entry)?.name ?? '';
     return (
-      (hasWords(`${data} ${unescaped(data)} ${name}`) || (author !== null && query.includes(author))) &&
-      !isNodeEntry(entry)
+      (hasWords(`${searchedText(data)} ${name}`) || (author !== null && query.includes(author))) && !isNodeEntry(entry)
     );
   };
   const waiting = after === undefined ? await findWaiting(matches) : [];
@@ -54,14 +53,6 @@ export async function findText(query: string, after: string | undefined): Promis
   ]);
   const others = after === undefined ? await findOthers(query, entries) : [];
   return { ...newest, entries, similarKeys: [...keys].slice(0, MAX_SIMILAR_KEYS), others };
-}
-
-/** Many programs write "ü" as an escape in JSON. People search for the letter that the page shows. */
-function unescaped(json: string): string {
-  return json.replaceAll(
-    /\\+(?:u([\da-f]{4})|(["/]))/gi,
-    (_, hex: string, plain?: string) => plain ?? String.fromCharCode(Number.parseInt(hex, 16)),
-  );
 }
 
 async function findWaiting(matches: (entry: LogEntry) => boolean): Promise<LogEntry[]> {

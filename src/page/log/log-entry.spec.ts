@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { isNodeEntry } from './log-entry.js';
+import { wrapRecord } from '../../common/envelope.js';
+import { isNodeEntry, memberKeys, searchedText } from './log-entry.js';
 
 it.each([
   ['{"key":"minichain/request"}', 'SHA256:a', true],
@@ -8,5 +9,19 @@ it.each([
   ['{"key":["minichain/request","order/9"]}', 'SHA256:a', false],
   ['see minichain/request', 'SHA256:a', false],
 ])('%s by %s counts as written by a node: %s', (data, author, expected) => {
+  memberKeys.value = new Set();
+  expect(isNodeEntry({ id: '', data, author })).toBe(false);
+  memberKeys.value = new Set([String(author)]);
   expect(isNodeEntry({ id: '', data, author })).toBe(expected);
+});
+
+it.each([
+  ['C:\\data', 'opened C:\\data'],
+  ['C:\\data\\ü', '{"path":"C:\\\\data\\\\\\u00fc"}'],
+  ['Rotterdam', Buffer.from('Müller Rotterdam', 'latin1')],
+  ['app/web', 'a'],
+])('finds %s in a wrapped record, but not the fields of its envelope', (word, record) => {
+  const text = searchedText(wrapRecord({ keys: ['app/web'], run: 'r', seq: 302 }, record)[0]!);
+  expect(text).toContain(word);
+  expect(text).not.toMatch(/302|line/);
 });

@@ -18,6 +18,7 @@ import { wholeWords } from '../ui/whole-words.jsx';
 import { ContentAndText } from './entry-content.jsx';
 import { EntrySigner } from './entry-signer.jsx';
 import { healthText, type HealthText } from './health-text.js';
+import { memberKeys } from './log-entry.js';
 import { LogSearch } from './log-search.jsx';
 import { MemberRows } from './member-rows.jsx';
 import { NewestEntries } from './newest-entries.jsx';
@@ -29,7 +30,7 @@ const TIMEOUT_MS = 5_000;
 /** The page of a network with members: the log's health, a search box, and entries. */
 export function LogView(): JSX.Element {
   const to = route.value;
-  const { value, error } = usePolled('', () => request(HOME_URL, 'GET /members', {}, { timeoutMs: TIMEOUT_MS }));
+  const { value, error } = usePolled('', loadMembers);
   const isLost = error !== undefined || home.value?.link === 'down';
   const { mood, verdict, reason } = headlineOf(value, isLost);
   useEffect(() => announce(`${verdict} ${reason}`), [mood, verdict]);
@@ -40,6 +41,7 @@ export function LogView(): JSX.Element {
       <h1 class={`is-${mood}`}>
         {wholeWords(verdict)} <span class="health-reason">{wholeWords(reason)}</span>
       </h1>
+      <Sentences title={t('log.problems')} texts={value?.alarms ?? []} />
       <SearchForm key={`form ${query}`} hint={t('log.search.hint')} query={query}>
         <button type="submit" class="primary">
           {t('log.search.button')}
@@ -51,14 +53,21 @@ export function LogView(): JSX.Element {
           <Sentences title={t('log.problems')} texts={problemsOf(value, mood)} />
         </MembersPanel>
       )}
-      {to.name === 'overview' && <NewestEntries />}
-      {to.name === 'search' && <LogSearch key={`results ${query}`} query={query} />}
+      {to.name === 'overview' && value !== undefined && <NewestEntries />}
+      {to.name === 'search' && value !== undefined && <LogSearch key={`results ${query}`} query={query} />}
       {to.name === 'entry' && (
         <EntryPage id={to.id} Text={ContentAndText} Signer={EntrySigner} isBrief={!showsDetails.value} />
       )}
       {to.name === 'proof' && <ProofPage place={to.id} />}
     </div>
   );
+}
+
+async function loadMembers(): Promise<Members> {
+  const view = await request(HOME_URL, 'GET /members', {}, { timeoutMs: TIMEOUT_MS });
+  const members = (view.versions ?? []).flatMap((version) => version.members);
+  memberKeys.value = new Set(members.map(({ key }) => key));
+  return view;
 }
 
 function headlineOf(view: Members | undefined, isLost: boolean): HealthText {
@@ -71,5 +80,5 @@ function headlineOf(view: Members | undefined, isLost: boolean): HealthText {
 /** A busy log always has a block that waits for votes, so obstacles matter only when it has stopped. */
 function problemsOf({ alarms, problem, obstacles = [] }: Members, mood: HealthText['mood']): string[] {
   const causes = mood === 'bad' ? obstacles.map(({ text }) => text) : [];
-  return [...new Set([...alarms, ...(problem === null ? [] : [problem]), ...causes])];
+  return [...new Set([...(problem === null ? [] : [problem]), ...causes])].filter((text) => !alarms.includes(text));
 }

@@ -17,6 +17,7 @@ interface Listing {
   /** The state of the node that the entries reflect. */
   readonly state: string;
   readonly entries: readonly LogEntry[];
+  readonly waitingCount: number;
   readonly hasOlder: boolean;
 }
 
@@ -40,6 +41,9 @@ export function NewestEntries(): JSX.Element {
       {error !== undefined && <p class="error">{error}</p>}
       {value?.entries.length === 0 && !value.hasOlder && <p>{t('log.empty')}</p>}
       <EntryRows entries={value?.entries ?? []} />
+      {value !== undefined && value.waitingCount > WAITING_ROWS && (
+        <p class="faint">{t('log.backlog', { n: value.waitingCount })}</p>
+      )}
       {value?.hasOlder && <p class="faint">{t('log.older')}</p>}
     </Panel>
   );
@@ -58,5 +62,5 @@ async function load(last: Listing | undefined, showsAll: boolean): Promise<Listi
   const waiting = pending
     .map(waitingEntryOf)
     .filter((entry) => matches(entry) && !entries.some(({ id }) => id === entry.id));
-  return { state, entries: [...waiting.toReversed(), ...entries], hasOlder: next !== undefined };
+  return { state, waitingCount, entries: [...waiting.toReversed(), ...entries], hasOlder: next !== undefined };
 }

@@ -84,7 +84,9 @@ export const finalityProblem = computed(() => {
   if (summary === undefined) return undefined;
   const isLate = finalBlock.value !== undefined && tip !== undefined && tip.height > finalBlock.value.height;
   const hasProblem = status?.problems?.some((problem) => problem.startsWith('members: ')) === true;
-  return hasProblem || (isLate && summary.includes('not final: ')) ? `${capital(summary)}.` : undefined;
+  if (hasProblem || (isLate && summary.includes('not final: '))) return `${capital(summary)}.`;
+  const health = status?.health;
+  return health?.state === 'healthy' || health?.state === 'starting' ? undefined : health?.text;
 });
 
 /**

@@ -42,8 +42,8 @@ export async function refreshFigures(): Promise<void> {
         }
         // Leave the height and tip unchanged, because they must match what the page has drawn.
         if (status !== undefined && state.status !== undefined) {
-          const { mining, mempool, sync, uptimeSeconds, members, voters, memberList, problems } = status;
-          const figures = { mining, mempool, sync, uptimeSeconds, members, voters, memberList, problems };
+          const { mining, mempool, sync, uptimeSeconds, members, voters, memberList, problems, health } = status;
+          const figures = { mining, mempool, sync, uptimeSeconds, members, voters, memberList, problems, health };
           change(url, { status: { ...state.status, ...figures } });
         }
         await refresh(url, 'peers');

@@ -24,10 +24,9 @@ import { runCheck, type Verdict } from './verdict.js';
 export const MAX_PROOF_BYTES = 100 * 1024 * 1024;
 
 /**
- * Matches the start of statement.json and history.jsonl, which are parts of a history proof. This page accepts one file
- * at a time, so it cannot check such a proof.
+ * Matches the start of a history proof's zip, statement.json and history.jsonl. Only verify.html checks these.
  */
-const HISTORY_START = /^\{"key":"minichain\/statement\/|^\{"height":\d+,"index":\d+,"time":/;
+const HISTORY_START = /^PK\p{Cc}{2}|^\{"key":"minichain\/statement\/|^\{"height":\d+,"index":\d+,"time":/u;
 
 export type Subject = WorkSubject | { readonly form: ProofForm; readonly signed: TlogProven | ProofError };
 
