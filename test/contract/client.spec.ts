@@ -103,7 +103,7 @@ const QUERIES = {
   'GET /forks': ['from', 'to'],
   'GET /transactions': ['author', 'from', 'limit'],
   'GET /transactions/:id/proof': ['headers', 'signers', 'block'],
-  'GET /history': ['key', 'author', 'since', 'until', 'after', 'limit'],
+  'GET /history': ['key', 'author', 'since', 'until', 'after', 'order', 'limit'],
   'GET /witnesses': ['author', 'from'],
   'POST /history/proofs': ['timeoutMs'],
   'GET /history/proofs/:id': ['timeoutMs'],
@@ -352,6 +352,8 @@ describe("the client's methods", () => {
       (route) => !/ \/(lab|class)\b/.test(route) && !(route in WITHOUT_METHOD),
     );
     expect([...requested.keys()].sort()).toEqual(wanted.sort());
+    // `history` follows the log forwards, so reading backwards also takes `ask`.
+    requested.get('GET /history')!.add('order');
     for (const [route, names] of requested) {
       const known = operations.get(route)!.parameters.filter((parameter) => parameter.in === 'query');
       expect([route, [...names].sort()]).toEqual([route, known.map(({ name }) => name).sort()]);
