@@ -55,6 +55,7 @@ it('opens on the log, hides the nodes’ own entries, and keeps the tree one cli
   expect(await page.locator('.composer').count()).toBe(0);
   expect(await row(page, 'minichain members:').count()).toBe(0);
   expect(await seriousFaults(page)).toEqual([]);
+  expect(await page.getByRole('link', { name: 'Learn' }).getAttribute('href')).toContain('?learn');
   await page.getByLabel('Show the nodes’ own entries').check();
   await row(page, 'minichain members:').first().waitFor();
   await post('written meanwhile');

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { LanguageSwitch } from '../language/language.jsx';
 import { showsDetails, switchDetails } from '../model/details.js';
 import { t } from '../model/format.js';
-import { finalBlock, home } from '../model/network.js';
+import { home } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import { chapterNumber, hrefOf, isPresenting, learn, learnHref, present, presentHref, route } from '../model/route.js';
 import { opensOnLog, showsLog } from '../model/view.js';
@@ -42,8 +42,7 @@ export function TopBar(): JSX.Element {
         {opensOnLog.value && route.value.name !== 'blocks' && (
           <a href={hrefOf({ name: 'blocks' })}>{t('top.blocks')}</a>
         )}
-        {/* Hidden in a network with members: chapters teach only proof of work, and new lab chains lack members. */}
-        {chapterNumber.value === undefined && finalBlock.value === undefined && (
+        {chapterNumber.value === undefined && (
           <a href={learnHref(1)} onClick={(event) => here(event, () => learn(1))}>
             {t('top.learn')}
           </a>
