@@ -22,3 +22,7 @@ it.each([
 it.each(['2026-02-30', '2026-03-01 25:00', '03/01/2026', '2026', '20260301', '2 months', ''])('refuses %j', (text) => {
   expect(() => timeArgument(text, NOW_MS)).toThrow('Write 2026-03-01');
 });
+
+it.each(['3M', ' 3 M ago'])('does not read %j as minutes', (text) => {
+  expect(() => timeArgument(text, NOW_MS)).toThrow('months');
+});

@@ -11,6 +11,9 @@ const EPOCH_SECONDS = /^\d{9,10}$/;
 
 /** Commander parser for a time. Returns seconds since the epoch. A time without a zone is in UTC. */
 export function timeArgument(text: string, nowMs = Date.now()): number {
+  if (/^\s*\d+ ?M\b/.test(text)) {
+    throw new InvalidArgumentError('M means months in some tools and minutes in others. Write 90d, 90m or a date.');
+  }
   const seconds = readTime(text.trim().toLowerCase(), Math.floor(nowMs / 1_000));
   if (seconds !== undefined) return seconds;
   throw new InvalidArgumentError(
