@@ -7,7 +7,7 @@ import { Caller, callerSignal } from '../../base/common/caller-signal.js';
 import { hashText, DEFAULT_WAIT_MS } from '../../base/common/http-input.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import { Reads, Writes } from '../../base/common/operation.js';
-import { answerBytes, answerText, rawContent } from '../../base/common/raw-format.js';
+import { answerBytes, answerText, otherContent } from '../../base/common/raw-format.js';
 import { entrySchema, type EntryInput } from '../../core/mempool/entry-input.js';
 import {
   anyAcknowledgementSchema,
@@ -56,10 +56,7 @@ export class EntriesController {
     standardSchema: anyAcknowledgementSchema,
   })
   @ApiOkResponse({ description: 'The goal of `wait` is reached', standardSchema: anyAcknowledgementSchema })
-  @ApiOkResponse({
-    description: 'With `wait=proof` and one entry: its tlog-proof',
-    content: { 'text/plain': { schema: { type: 'string' } } },
-  })
+  @ApiOkResponse(otherContent('With `wait=proof` and one entry: its tlog-proof', 'text'))
   async submitEntry(
     @Body({ schema: entrySchema }) entry: EntryInput,
     @Query({ schema: waitQuerySchema }) { wait: goal, timeoutMs = DEFAULT_WAIT_MS }: WaitQuery,
@@ -81,7 +78,10 @@ export class EntriesController {
   })
   @ApiOkResponse({ description: 'The transaction', standardSchema: transactionStatusSchema })
   @ApiOkResponse(
-    rawContent('The bytes that its id is the hash of; the SSH signature of a signed entry; or its tlog-proof'),
+    otherContent(
+      'The bytes that its id is the hash of; the SSH signature of a signed entry; or its tlog-proof',
+      'text-or-bytes',
+    ),
   )
   @ApiAcceptedResponse({ description: 'The wait ended before its goal', standardSchema: transactionStatusSchema })
   async getTransaction(

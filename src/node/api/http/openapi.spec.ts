@@ -104,6 +104,16 @@ describe('the OpenAPI document', () => {
     }
   });
 
+  it.each([
+    ['POST /blocks', ['text/plain']],
+    ['GET /blocks/:id', ['application/octet-stream', 'text/plain']],
+    ['GET /transactions/:id', ['application/octet-stream', 'text/plain']],
+    ['GET /transactions/:id/proof', ['application/octet-stream', 'text/plain']],
+  ])('lists the content types of %s besides JSON', (route, types) => {
+    const { responses } = new Map(operations()).get(route)!;
+    expect(Object.keys(responses['200']!.content)).toEqual(['application/json', ...types]);
+  });
+
   it('describes the token as a plain bearer token, not a JWT', () => {
     const { write } = document.components.securitySchemes;
     expect(write).toEqual({ type: 'http', scheme: 'bearer', description: expect.stringContaining('http.write_token') });

@@ -20,7 +20,7 @@ type JsonSchema = Record<string, unknown>;
 type Operation = {
   parameters: { name: string }[];
   requestBody?: { content: Record<string, object> };
-  responses: Record<string, { headers?: object } | undefined>;
+  responses: Record<string, { headers?: object; content?: object; otherContent?: object } | undefined>;
   security?: Record<string, string[]>[];
 };
 
@@ -67,6 +67,8 @@ function createOpenApi(app: NestFastifyApplication, routes: RouteTable, http: Ht
     for (const [method, operation] of Object.entries(item) as [string, Operation][]) {
       const declared = routes.operation(method.toUpperCase(), url);
       for (const parameter of operation.parameters) if (parameter.name === '*') parameter.name = 'path';
+      const { otherContent, ...success } = operation.responses['200'] ?? {};
+      if (otherContent) operation.responses['200'] = { ...success, content: { ...success.content, ...otherContent } };
       const scope = declared && neededScope(declared, http);
       if (needsToken(http) && scope !== undefined) {
         operation.security = [{ write: [] }];

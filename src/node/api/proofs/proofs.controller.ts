@@ -4,6 +4,7 @@ import { PROOF_FORMATS, type ProofForm } from '../../../consensus/proofs/formats
 import { Caller } from '../../base/common/caller-signal.js';
 import { hashText } from '../../base/common/http-input.js';
 import { Reads } from '../../base/common/operation.js';
+import { otherContent } from '../../base/common/raw-format.js';
 import { answerJson, textWithList, textsOf } from '../../base/common/write-json.js';
 import { LogQueries } from '../../members/log/log-queries.js';
 import { MemberStatus } from '../../members/member-status.js';
@@ -29,13 +30,7 @@ export class ProofsController {
       '404 for an unknown id. 409 `entry-pending` while the entry is in no block, 409 `block-undone` if a reorganisation has removed its block from the active chain; both report where the entry is now. 409 `block-unsigned` with `headers=signed` while no witness has signed, and with `format=tlog` while too few members have; 409 `no-members` in a network without members. 409 `block-unanchored` with `anchor=bitcoin` while no anchor covers the block. 409 `proof-too-long` if a JSON proof would exceed the 500 MiB that `minichain verify` accepts. 409 `log-split` after two final blocks have contradicted each other. Docs: docs/proofs.md.',
   })
   @ApiOkResponse({ description: 'The proof as JSON', standardSchema: jsonProofSchema })
-  @ApiOkResponse({
-    description: 'An OpenTimestamps file, a merkleblock as hex digits, or a tlog-proof',
-    content: {
-      'application/octet-stream': { schema: { type: 'string', format: 'binary' } },
-      'text/plain': { schema: { type: 'string' } },
-    },
-  })
+  @ApiOkResponse(otherContent('An OpenTimestamps file, a merkleblock as hex digits, or a tlog-proof', 'text-or-bytes'))
   async getProof(
     @Param('id', { schema: hashText('a transaction id') }) id: string,
     @Query({ schema: proofQuerySchema }) query: ProofQuery,

@@ -24,13 +24,12 @@ export function answerText(text: string): StreamableFile {
   return new StreamableFile(body, { type: MEDIA_TYPES.hex, length: body.length });
 }
 
-/** Describes the raw and hex forms of a response for ApiOkResponse. */
-export function rawContent(description: string): object {
-  return {
-    description,
-    content: {
-      'application/octet-stream': { schema: { type: 'string', format: 'binary' } },
-      'text/plain': { schema: { type: 'string', pattern: '^([0-9a-f]{2})*$' } },
-    },
-  };
+/**
+ * Describes the forms of a response besides JSON, for a second ApiOkResponse. Nest would replace `content` with the
+ * JSON form, so createOpenApi() merges the two.
+ */
+export function otherContent(description: string, forms: 'text' | 'text-or-bytes'): object {
+  const text = { 'text/plain': { schema: { type: 'string' } } };
+  const bytes = { [MEDIA_TYPES.raw]: { schema: { type: 'string', format: 'binary' } } };
+  return { description, otherContent: forms === 'text' ? text : { ...bytes, ...text } };
 }

@@ -2,7 +2,7 @@ import { Controller, Get, Param, Query, type StreamableFile } from '@nestjs/comm
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
 import { expected, hashText, integerText } from '../../base/common/http-input.js';
-import { answerBytes, formatQuerySchema, rawContent } from '../../base/common/raw-format.js';
+import { answerBytes, formatQuerySchema, otherContent } from '../../base/common/raw-format.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import { Reads } from '../../base/common/operation.js';
 import { answerJson, textWithList, textsOf } from '../../base/common/write-json.js';
@@ -149,7 +149,7 @@ export class ChainController {
   @Reads({ query: formatQuerySchema })
   @ApiOperation({ summary: 'One block, by height or hash' })
   @ApiOkResponse({ description: 'The block', standardSchema: storedBlockSchema })
-  @ApiOkResponse(rawContent('Header, count and transactions, as they are hashed and stored'))
+  @ApiOkResponse(otherContent('Header, count and transactions, as they are hashed and stored', 'text-or-bytes'))
   getBlock(
     @Param('id', { schema: blockIdSchema }) id: z.infer<typeof blockIdSchema>,
     @Query({ schema: formatQuerySchema }) { format = 'json' }: z.infer<typeof formatQuerySchema>,
