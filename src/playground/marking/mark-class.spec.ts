@@ -93,8 +93,12 @@ describe.skipIf(need.isMissing)(`exports${need.note}`, () => {
         'ada_LATE_1_12_report.pdf': 'x',
         'bob_2_21_work.zip': zip({ 'solution.py': 'right' }),
         'cy_3_text.html': 'x',
+        'anon_aB3xZ_41_mine.py': 'right',
+        'anon_LATE_aB3xZ_42_report.pdf': 'x',
+        'anon_Q7wer_text.html': 'x',
+        '3musketeers_5_51_mine.py': 'right',
       }),
-      { ada_1: 10, bob_2: 10, cy_3: null },
+      { ada_1: 10, bob_2: 10, cy_3: null, anon_aB3xZ: 10, anon_Q7wer: null, '3musketeers_5': 10 },
     ],
     [
       'GitHub Classroom',

@@ -1,8 +1,10 @@
 import type { Item } from './file-tree.js';
 
 const MOODLE = /^(.+_\d+)_assignsubmission_(file|onlinetext|[a-z]+)(?:_(.*))?$/;
-const CANVAS_FILE = /^(\D.*?)_(?:late_)?(\d+)_\d+_(.+)$/i;
-const CANVAS_TEXT = /^(\D.*?)_(?:late_)?(\d+)_((?:text|link)\.html)$/i;
+/** A name may begin with digits only if a letter follows, which rules out `2026_03_01_notes.py`. */
+const CANVAS_FILE = /^(\D.*?|\d+\p{L}.*?)_(?:late_)?(\d+)_\d+_(.+)$/iu;
+const CANVAS_TEXT = /^(\D.*?|\d+\p{L}.*?)_(?:late_)?(\d+)_((?:text|link)\.html)$/iu;
+const CANVAS_ANONYMOUS = /^(?:late_)?(anon)_(?:late_)?([a-z\d]{5})_(?:\d+_|(?=(?:text|link)\.html$))(.+)$/i;
 
 export interface PlatformName {
   readonly platform: 'moodle' | 'canvas';
@@ -20,7 +22,7 @@ export function platformNameOf({ kind, name }: Item): PlatformName | undefined {
     const rowName = ownName === '' ? name : `${student}_assignsubmission_${plugin}`;
     return { platform: 'moodle', student, rowName, ownName };
   }
-  const [, login, id, file] = CANVAS_FILE.exec(name) ?? CANVAS_TEXT.exec(name) ?? [];
+  const [, login, id, file] = CANVAS_ANONYMOUS.exec(name) ?? CANVAS_FILE.exec(name) ?? CANVAS_TEXT.exec(name) ?? [];
   if (file === undefined || kind === 'folder') return undefined;
   return { platform: 'canvas', student: `${login}_${id}`, rowName: `${login}_${id}`, ownName: file };
 }
