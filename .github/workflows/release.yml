@@ -23,8 +23,11 @@ jobs:
       - run: scripts/release.sh windows
       - uses: docker/setup-qemu-action@v3
       - uses: docker/setup-buildx-action@v3
+        id: buildx
       - uses: docker/login-action@v3
         with: { registry: ghcr.io, username: '${{ github.actor }}', password: '${{ github.token }}' }
       - run: scripts/release.sh image "$IMAGE" --platform linux/amd64,linux/arm64 --push
+        # Without this, `docker build` uses the default builder, which cannot build two platforms.
+        env: { BUILDX_BUILDER: '${{ steps.buildx.outputs.name }}' }
       - run: scripts/release.sh notes | gh release create "$GITHUB_REF_NAME" release/* --notes-file -
         env: { GH_TOKEN: '${{ github.token }}' }
