@@ -119,7 +119,7 @@ async function isClass(item: Item, isAlone: boolean, wanted: Wanted, depth: numb
  * student.
  */
 function hasOwnName({ name, items }: Submission): boolean {
-  return /_\d+(_assignsubmission_\w+)?$/.test(name) || items.some((item) => item.name === '.git');
+  return /_\d+(_assignsubmission_\w+)?$|^anon_\w{5}$/.test(name) || items.some((item) => item.name === '.git');
 }
 
 /**
