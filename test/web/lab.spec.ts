@@ -346,7 +346,7 @@ describe('a cluster with members', () => {
     await page.getByText('node-3 is down').waitFor();
     await post('with two');
     await block(named(2, ', mined by .*, 1 entry, final')).waitFor();
-    expect(await page.locator('.doubt').count()).toBe(0);
+    await page.locator('.doubt', { hasText: /^Entries become final. node-3 / }).waitFor();
 
     await button(page, 'Kill node-2').click();
     await page.getByText('node-2 and node-3 are down').waitFor();
@@ -362,7 +362,7 @@ describe('a cluster with members', () => {
     await page.getByRole('region', { name: 'Entry' }).getByText('final', { exact: true }).waitFor();
     await page.getByRole('link', { name: 'Blocks', exact: true }).click();
     await block(named(3, ', mined by .*, final')).waitFor();
-    await page.locator('.doubt').waitFor({ state: 'detached' });
+    await page.locator('.doubt', { hasText: /^Entries become final.*one more failure/ }).waitFor();
     expect(faults.filter((fault) => !fault.includes('ERR_CONNECTION_REFUSED'))).toEqual([]);
     await page.context().close();
     await cluster.stop();
