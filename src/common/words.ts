@@ -81,3 +81,15 @@ function letterAt(index: number): string {
   const last = String.fromCodePoint(65 + (index % 26));
   return index < 26 ? last : letterAt(Math.floor(index / 26) - 1) + last;
 }
+
+const TIME_UNITS = [
+  ['day', 86_400],
+  ['hour', 3_600],
+  ['minute', 60],
+] as const;
+
+/** Rounds a duration down to the largest unit that fits into it at least twice. */
+export function inLargestUnit(seconds: number): { readonly amount: number; readonly unit: string } {
+  const [unit, size] = TIME_UNITS.find(([, length]) => seconds >= 2 * length) ?? ['second', 1];
+  return { amount: Math.floor(seconds / size), unit };
+}

@@ -1,3 +1,4 @@
+import { inLargestUnit } from '../../common/words.js';
 import type { LogHealth, Members } from '../../client/answers.js';
 import { locale } from '../../common/texts.js';
 import { list, t } from '../model/format.js';
@@ -10,12 +11,6 @@ export interface HealthText {
   readonly verdict: string;
   readonly reason: string;
 }
-
-const UNITS = [
-  ['day', 86_400],
-  ['hour', 3_600],
-  ['minute', 60],
-] as const;
 
 /** Words the node's own judgement in the reader's language. */
 export function healthText(health: Omit<LogHealth, 'text'>, members: readonly Member[]): HealthText {
@@ -48,6 +43,6 @@ function faultOf({ name, state = 'unknown', lastSeen, missingSeconds }: Member):
 }
 
 function timeSpan(seconds: number): string {
-  const [unit, size] = UNITS.find(([, length]) => seconds >= 2 * length) ?? ['second', 1];
-  return Math.floor(seconds / size).toLocaleString(locale(), { style: 'unit', unit, unitDisplay: 'long' });
+  const { amount, unit } = inLargestUnit(seconds);
+  return amount.toLocaleString(locale(), { style: 'unit', unit, unitDisplay: 'long' });
 }

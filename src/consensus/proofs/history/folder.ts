@@ -3,7 +3,7 @@ import { TLOG_SUFFIX } from '../log/tlog-proof.js';
 
 export const STATEMENT_FILE = 'statement.json';
 export const HISTORY_FILE = 'history.jsonl';
-/** The member list in a proof's zip. Whoever forges a proof can forge this list too, so it needs a confirmed fingerprint. */
+/** The member list in a proof's zip. The sender could have forged the list, so its fingerprint must be confirmed. */
 export const ENCLOSED_LIST_FILE = 'unconfirmed-members.txt';
 const SIGNATURE_SUFFIX = '.sig';
 /**

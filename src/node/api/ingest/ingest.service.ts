@@ -12,7 +12,7 @@ import type { NodeConfig } from '../../base/config/node-config.js';
 import { EntryPoster } from '../entries/entry-poster.js';
 import { retryOf } from '../entries/idempotency.js';
 import type { IngestQuery } from './ingest-schemas.js';
-import { MAX_BODY_BYTES, MAX_RECORDS, tooLarge } from './limits.js';
+import { MAX_BODY_BYTES, checkRecordCount, tooLarge } from './limits.js';
 import { decodeOtlp } from './otlp-decode.js';
 import { otlpRecords } from './otlp-records.js';
 import { otlpEncodingOf, type OtlpEncoding } from './otlp-response.js';
@@ -104,7 +104,7 @@ export class IngestService {
     const total = { entries: 0, bytes: 0 };
     for (const { keys, content } of records) {
       const seq = wrapped.length + 1;
-      if (seq > MAX_RECORDS) throw tooLarge(`the request has more than ${MAX_RECORDS} records`);
+      checkRecordCount(seq);
       const texts = wrapRecord({ keys: keys.length > 0 ? keys : [fallbackKey], run, seq }, fromByteText(content));
       const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text) + SIGNED_OVERHEAD_BYTES, 0);
       total.entries += texts.length;

@@ -9,6 +9,10 @@ export const MAX_VALUES = 1_000_000;
 /** Bounds the recursion of the parsers. */
 export const MAX_DEPTH = 512;
 
+export function checkRecordCount(records: number): void {
+  if (records > MAX_RECORDS) throw tooLarge(`the request has more than ${MAX_RECORDS} records`);
+}
+
 export function tooLarge(reason: string): HttpProblem {
   return new HttpProblem(413, 'body-too-large', `${reason}; nothing was stored, so send smaller batches`);
 }

@@ -1,7 +1,7 @@
 // Splits a body of POST /ingest into records. Whatever is not understood as JSON is kept as lines.
 import { MAX_KEYS } from '../../../consensus/history/keys.js';
 import { skipSpace, unescapeUnicode, valueAt, valueEnd } from './json-scan.js';
-import { MAX_RECORDS, tooLarge } from './limits.js';
+import { checkRecordCount } from './limits.js';
 import { BYTE_ORDER_MARK, keysIn, parseValue, toByteText, type ByteText, type SentRecord } from './sent-record.js';
 
 const NON_EMPTY_LINE = /(?!\r\n)[^\n]+/g;
@@ -90,7 +90,8 @@ function itemsOf(list: ByteText): ByteText[] {
 }
 
 function append(pieces: ByteText[], piece: ByteText): void {
-  if (pieces.push(piece) > MAX_RECORDS) throw tooLarge(`the request has more than ${MAX_RECORDS} records`);
+  pieces.push(piece);
+  checkRecordCount(pieces.length);
 }
 
 function unquote(item: ByteText): ByteText {

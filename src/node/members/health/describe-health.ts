@@ -1,4 +1,4 @@
-import { list, plural } from '../../../common/words.js';
+import { inLargestUnit, list, plural } from '../../../common/words.js';
 import type { LogHealth, MemberCondition, MemberView } from '../members-schemas.js';
 
 export type DescribedMember = Pick<MemberView, 'name' | 'isOwn' | 'lastSeen' | 'state' | 'missingSeconds'>;
@@ -9,12 +9,6 @@ const FAULTS: Record<Exclude<MemberCondition, 'voting' | 'unreachable'>, string>
   'other-list': 'has a different member list',
   unknown: 'has not responded yet',
 };
-
-const UNITS = [
-  ['day', 86_400],
-  ['hour', 3_600],
-  ['minute', 60],
-] as const;
 
 export function describeHealth(health: Omit<LogHealth, 'text'>, members: readonly DescribedMember[]): string {
   const { state, margin, quorum, voting, waitingSeconds } = health;
@@ -46,6 +40,6 @@ function faultOf({ name, state = 'unknown', lastSeen, missingSeconds }: Describe
 }
 
 function durationOf(seconds: number): string {
-  const [unit, size] = UNITS.find(([, length]) => seconds >= 2 * length) ?? ['second', 1];
-  return plural(Math.floor(seconds / size), unit);
+  const { amount, unit } = inLargestUnit(seconds);
+  return plural(amount, unit);
 }
