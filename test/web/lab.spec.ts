@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { Forks } from '../../src/node/core/chain/views/fork-schemas.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
@@ -323,6 +323,7 @@ describe('a first visit to a cluster', () => {
 describe('a cluster with members', () => {
   it('shows what is final, and who is missing while nothing becomes final', async () => {
     const cluster = await ClusterProcess.startTemporary(['--members']);
+    onTestFinished(() => cluster.stop());
     // Wait until the founders' approvals are final.
     const start = await waitFor('the member list is in the log', async () => {
       const all = await Promise.all([1, 2, 3].map((n) => cluster.get<Status>(n, '/status')));
@@ -365,13 +366,13 @@ describe('a cluster with members', () => {
     await page.locator('.doubt', { hasText: /^Entries become final.*one more failure/ }).waitFor();
     expect(faults.filter((fault) => !fault.includes('ERR_CONNECTION_REFUSED'))).toEqual([]);
     await page.context().close();
-    await cluster.stop();
   });
 });
 
 describe('standalone nodes with a write token', () => {
   it('ask for the token once, accept the entry, and each apply their part of a lab action', async () => {
     const network = await startThreeNodes({ labs: ALL, all: { HTTP_WRITE_TOKEN: TOKEN } });
+    onTestFinished(() => network.stop());
     const { page, faults } = await visit(browser, network.nodes[0], { bypassCSP: true, details: true });
     const groupsOf = (n: number) => network.nodes[n]!.get<{ groups: unknown }>('/lab').then(({ groups }) => groups);
     await page.getByText('Three nodes, connected.').waitFor();
@@ -410,6 +411,5 @@ describe('standalone nodes with a write token', () => {
     // The browser logs every 401 as a console error.
     expect(faults.filter((fault) => !fault.includes('401 (Unauthorized)'))).toEqual([]);
     await page.context().close();
-    await network.stop();
   });
 });
