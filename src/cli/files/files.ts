@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, statSync, type Stats } from 'node:fs';
+import { createReadStream, lstatSync, statSync, type Stats } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { CliError, EXIT } from '../exit.js';
 import { bytes, printable } from '../output/format.js';
@@ -147,10 +147,16 @@ function nameOf(path: string): string {
 }
 
 function unreadable(path: string, what: string, error: unknown): CliError {
-  return new CliError(
-    `cannot read ${what} ${nameOf(path)}: ${(error as NodeJS.ErrnoException).code ?? (error as Error).message}`,
-    EXIT.usage,
-  );
+  return new CliError(`cannot read ${what} ${nameOf(path)}: ${whyUnreadable(path, error)}`, EXIT.usage);
+}
+
+function whyUnreadable(path: string, error: unknown): string {
+  const { code = (error as Error).message } = error as NodeJS.ErrnoException;
+  if (code === 'EACCES') return `${code} (this user may not read it)`;
+  if (code !== 'ENOENT') return code;
+  if (lstatSync(path, { throwIfNoEntry: false })) return `${code} (it is a link to a missing file)`;
+  // Node.js decodes a name that is not UTF-8 with replacement characters, and then cannot open the file.
+  return path.includes('\uFFFD') ? 'its name is not UTF-8, so rename it' : `${code} (there is no such file)`;
 }
 
 /** Returns the first of `<path>.old1`, `<path>.old2`, ... that does not exist. */

@@ -4,8 +4,14 @@ import { join, normalize, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import { sha256 } from '../../../consensus/hash.js';
 import { reportOf, summaryOf } from '../../../consensus/proofs/log/audit-report.js';
-import { checkPair, isAllProven, type Audit, type AuditRow } from '../../../consensus/proofs/log/audit.js';
-import { pairFiles, type GivenFile, type Pair } from '../../../consensus/proofs/log/pair-files.js';
+import {
+  checkPair,
+  isAllProven,
+  type Audit,
+  type AuditOptions,
+  type AuditRow,
+} from '../../../consensus/proofs/log/audit.js';
+import { isProof, pairFiles, type GivenFile, type Pair } from '../../../consensus/proofs/log/pair-files.js';
 import { MAX_TLOG_BYTES, TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
 import { CliError, EXIT } from '../../exit.js';
 import { isFile, isFolder, pathExists, readDataFile } from '../../files/files.js';
@@ -25,7 +31,9 @@ export async function verifyMany(paths: readonly string[], options: VerifyOption
   const checks = { ...tlogOptionsOf(options), strict: options.strict, nowSeconds: Date.now() / 1000 };
   const files: GivenFile[] = [];
   for (const path of new Map(paths.flatMap(filesAt).map((one) => [resolve(one), one])).values()) {
-    files.push(await read(path, terminal.stdin));
+    const file = await read(path, terminal.stdin);
+    // Keep only a document's hash, so that memory does not grow with the size of the documents.
+    files.push(isProof(file) ? file : { ...file, bytes: undefined });
   }
   const { pairs, ignored } = pairFiles(files);
   const lists = [
@@ -34,8 +42,11 @@ export async function verifyMany(paths: readonly string[], options: VerifyOption
   ];
   const reasonToIgnore = ({ document, proof }: Pair): string | undefined =>
     proof === undefined ? lists.find(({ hash }) => document!.sha256.equals(hash))?.reason : undefined;
+  const rows: AuditRow[] = [];
+  for (const pair of pairs)
+    if (reasonToIgnore(pair) === undefined) rows.push(await check(pair, checks, terminal.stdin));
   const audit: Audit = {
-    rows: pairs.filter((pair) => reasonToIgnore(pair) === undefined).map((pair) => checkPair(pair, checks)),
+    rows,
     ignored: [
       ...ignored,
       ...pairs.flatMap((pair) => {
@@ -50,6 +61,7 @@ export async function verifyMany(paths: readonly string[], options: VerifyOption
       ? `${JSON.stringify({ holds, summary: summaryOf(audit), documents: audit.rows.map((row) => rowView(row, options)), ignored: audit.ignored })}\n`
       : show(audit, widthOf(terminal.stdout)) + audit.rows.map((row) => authorText(row, options)).join(''),
   );
+  if (!paths.every(pathExists)) throw new CliError('not every file or folder that you named was found', EXIT.usage);
   if (!holds) throw new CliError('not everything is proven', EXIT.failed);
 }
 
@@ -60,7 +72,6 @@ export async function verifyMany(paths: readonly string[], options: VerifyOption
  */
 function filesAt(path: string): string[] {
   if (path === '-') throw new CliError('standard input can only be a single proof: name files', EXIT.usage);
-  if (!pathExists(path)) throw new CliError(`there is no file or folder ${printable(path)}`, EXIT.usage);
   if (isFolder(path)) return filesBelow(path);
   const partner = path.endsWith(TLOG_SUFFIX) ? path.slice(0, -TLOG_SUFFIX.length) : `${path}${TLOG_SUFFIX}`;
   return (isFile(partner) ? [path, partner] : [path]).map((one) => normalize(one));
@@ -82,15 +93,22 @@ function filesBelow(folder: string): string[] {
 
 async function read(path: string, stdin: Readable): Promise<GivenFile> {
   const unread = { path, sha256: Buffer.alloc(0), bytes: undefined };
-  // Node.js decodes a name that is not UTF-8 with replacement characters, and then cannot open the file.
-  if (path.includes('\uFFFD') && !pathExists(path)) return { ...unread, problem: 'its name is not UTF-8: rename it' };
-  if (!isFile(path)) return { ...unread, problem: 'it is neither a regular file nor a folder that can be listed' };
+  if (pathExists(path) && !isFile(path))
+    return { ...unread, problem: 'it is neither a regular file nor a folder that can be listed' };
   try {
-    return { path, ...(await readDataFile(path, stdin, MAX_TLOG_BYTES)) };
+    // A folder may hold a file named "-", which must not be taken for standard input.
+    return { path, ...(await readDataFile(resolve(path), stdin, MAX_TLOG_BYTES)) };
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    return { ...unread, problem: `it cannot be read (${error.message.split(': ').at(-1)})` };
+    return { ...unread, problem: `it cannot be read: ${error.message.split(': ').at(-1)}` };
   }
+}
+
+async function check({ document, proof }: Pair, checks: AuditOptions, stdin: Readable): Promise<AuditRow> {
+  const row = checkPair({ document, proof }, checks);
+  if (document === undefined || row.result !== 'failed' || row.check !== 'data') return row;
+  // The content is needed only to tell the user if nothing but the line breaks differs.
+  return checkPair({ document: await read(document.path, stdin), proof }, checks);
 }
 
 function authorText(row: AuditRow, options: VerifyOptions): string {

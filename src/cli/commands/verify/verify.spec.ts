@@ -1,11 +1,14 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { run } from '../../../../test/support/cli-rig.js';
 import { versionsOf } from '../../../../test/support/member-versions.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { proofSignedAt } from '../../../../test/support/tlog.js';
 import { fingerprintOfVersions, writeExport } from '../../../consensus/membership/export.js';
+import { pairFiles } from '../../../consensus/proofs/log/pair-files.js';
+
+vi.mock('../../../consensus/proofs/log/pair-files.js', { spy: true });
 
 const VERSIONS = versionsOf([['acme'], ['acme', 'bolt', 'corp']]);
 
@@ -118,6 +121,25 @@ it('finds the proofs of several files, and succeeds only if all are valid', asyn
   expect((await run(['verify', a, `${c}x`, ...options])).code).toBe(2);
 });
 
+it('keeps only the content of proofs, and still explains changed line breaks', async () => {
+  const folder = folderOf({ ...stamped('a.pdf'), 'b.txt': 'paid\r\n', 'b.txt.tlog-proof': proofSignedAt(SIGNED) });
+  expect((await run(['verify', ...folder, '--json'])).out).toContain('only in line breaks');
+  const kept = vi.mocked(pairFiles).mock.lastCall![0].filter(({ bytes }) => bytes !== undefined);
+  expect(kept.map(({ path }) => basename(path))).toEqual(['a.pdf.tlog-proof', 'b.txt.tlog-proof']);
+});
+
+it.each([
+  ['gone.pdf', 'no such file'],
+  ['link.pdf', 'link to a missing file'],
+  ['gr\uFFFDn.pdf', 'rename it'],
+])('checks the other files if %s cannot be found', async (name, reason) => {
+  const [folder, ...options] = folderOf(stamped('a.pdf'));
+  symlinkSync('nowhere', join(folder, 'link.pdf'));
+  const { code, out } = await run(['verify', join(folder, name), join(folder, 'a.pdf'), ...options, '--json']);
+  const documents = [{ result: 'proven' }, { result: 'failed', reason: expect.stringContaining(reason) }];
+  expect([code, JSON.parse(out)]).toMatchObject([2, { holds: false, documents }]);
+});
+
 it('does not report an empty folder as proven', async () => {
   const { code, out } = await run(['verify', ...folderOf({})]);
   expect([code, out]).toEqual([1, expect.stringContaining('no document or proof')]);
@@ -127,5 +149,5 @@ it.runIf(process.platform === 'linux')('reports a file whose name is not UTF-8',
   const [folder, ...options] = folderOf({});
   writeFileSync(Buffer.concat([Buffer.from(`${folder}/`), Buffer.from('Müller.pdf', 'latin1')]), 'text');
   const { code, out } = await run(['verify', folder, ...options]);
-  expect([code, out]).toEqual([1, expect.stringContaining('its name is not UTF-8')]);
+  expect([code, out]).toEqual([1, expect.stringMatching(/its\s+name\s+is\s+not\s+UTF-8/)]);
 });

@@ -29,6 +29,8 @@ const IGNORED: readonly (readonly [RegExp, string])[] = [
   [/(^|[/\\])verify\.html$/i, 'the page that checks proofs'],
 ];
 
+const NAME_ORDER = new Intl.Collator('en', { numeric: true });
+
 /**
  * Pairs documents with proofs, first by file name and then, for the remaining files, by content. Names come first so
  * that a changed document is reported as failed, not merely as lacking a proof.
@@ -41,24 +43,28 @@ export function pairFiles(files: readonly GivenFile[]): { pairs: Pair[]; ignored
     return document === undefined ? [] : [{ document, proof }];
   });
   const named = new Set(pairs.flatMap(({ document, proof }) => [document, proof]));
-  const stamps = [...proofs].map((proof) => ({ proof, digest: digestIn(proof) }));
+  const stamps = new Map<string | undefined, { first: GivenFile; loose: GivenFile[] }>();
+  for (const proof of proofs) {
+    const digest = digestIn(proof)?.toString('hex');
+    if (!stamps.has(digest)) stamps.set(digest, { first: proof, loose: [] });
+    if (!named.has(proof)) stamps.get(digest)!.loose.push(proof);
+  }
   const ignored: IgnoredFile[] = [];
   for (const document of files.filter((file) => !proofs.has(file))) {
-    const matching = stamps.flatMap(({ proof, digest }) => (digest?.equals(document.sha256) ? proof : []));
-    const loose = matching.filter((proof) => !named.has(proof));
-    pairs.push(...loose.map((proof) => ({ document, proof })));
+    const { first, loose = [] } = stamps.get(document.sha256.toString('hex')) ?? {};
+    for (const proof of loose) pairs.push({ document, proof });
     if (named.has(document) || loose.length > 0) continue;
-    const reason = matching.length === 0 ? whyIgnored(document) : undefined;
+    const reason = first === undefined ? whyIgnored(document) : undefined;
     // If this document is a copy of one that has a proof, that proof covers the copy too.
-    if (reason === undefined) pairs.push({ document, proof: matching[0] });
+    if (reason === undefined) pairs.push({ document, proof: first });
     else ignored.push({ path: document.path, reason });
   }
   const used = new Set(pairs.map(({ proof }) => proof));
-  pairs.push(...[...proofs].filter((proof) => !used.has(proof)).map((proof) => ({ document: undefined, proof })));
+  for (const proof of proofs) if (!used.has(proof)) pairs.push({ document: undefined, proof });
   return { pairs: joinedIfAlone(pairs).sort(byName), ignored };
 }
 
-function isProof(file: GivenFile): boolean {
+export function isProof(file: GivenFile): boolean {
   if (whyIgnored(file) !== undefined) return false;
   return hasProofName(file) || (file.bytes !== undefined && isTlogProof(file.bytes));
 }
@@ -83,10 +89,11 @@ function digestIn({ bytes }: GivenFile): Buffer | undefined {
 function joinedIfAlone(pairs: Pair[]): Pair[] {
   const [first, second] = pairs;
   if (pairs.length !== 2 || first?.proof !== undefined || second?.document !== undefined) return pairs;
+  if (first?.document?.problem !== undefined) return pairs;
   return [{ document: first?.document, proof: second?.proof }];
 }
 
 function byName(one: Pair, other: Pair): number {
   const nameOf = ({ document, proof }: Pair): string => (document ?? proof)!.path;
-  return nameOf(one).localeCompare(nameOf(other), 'en', { numeric: true });
+  return NAME_ORDER.compare(nameOf(one), nameOf(other));
 }
