@@ -15,12 +15,12 @@ import {
   LOADING_REPORT,
   LOGGER,
   LOG_OUTPUT,
-  MAX_WAITING_REQUESTS,
   NODE_CONFIG,
   RANDOM,
   REGISTRY,
   TREE_SIZES_KEY,
 } from './base/common/injection-keys.js';
+import { WaitingRequests } from './base/common/waiting-requests.js';
 import { Warnings } from './base/common/warnings.js';
 import { paramsOf } from './base/config/consensus-params.js';
 import type { NodeConfig } from './base/config/node-config.js';
@@ -76,6 +76,7 @@ export async function createEnvironment(settings: NodeConfig, overrides: NodeOve
   const tls = new NodeTls(config);
   const http = createHttpServer(config, clock, tls);
   const additions = (await overrides.additions?.(config)) ?? [];
+  const registry = createRegistry(config);
   const providers: Provider[] = [
     { provide: NODE_CONFIG, useValue: config },
     { provide: CONSENSUS_PARAMS, useValue: paramsOf(config) },
@@ -83,10 +84,10 @@ export async function createEnvironment(settings: NodeConfig, overrides: NodeOve
     { provide: RANDOM, useValue: random },
     { provide: LOGGER, useValue: logger },
     { provide: LOG_OUTPUT, useValue: log.output },
-    { provide: REGISTRY, useValue: createRegistry(config) },
+    { provide: REGISTRY, useValue: registry },
     { provide: LOADING_REPORT, useValue: overrides.loading ?? loadingLog(logger.child({ module: 'chain' })) },
     { provide: TREE_SIZES_KEY, useValue: overrides.treeSizes ?? TREE_SIZES },
-    { provide: MAX_WAITING_REQUESTS, useValue: waitingRequestsOf(config) },
+    { provide: WaitingRequests, useValue: new WaitingRequests(waitingRequestsOf(config), registry) },
     { provide: TRANSPORT_OPTIONS, useValue: { dialer, hasServer } satisfies TransportOptions },
     { provide: NodeTls, useValue: tls },
     { provide: HTTP_SERVER, useValue: http },

@@ -6,10 +6,10 @@ import { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock } from '../../base/common/clock.js';
 import type { Service } from '../../base/common/lifecycle.js';
 import { Faults } from '../../base/common/faults.js';
-import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
-import { mirrorCounter, mirrorGauge } from '../../base/common/mirror-metrics.js';
-import { CLOCK, MAX_WAITING_REQUESTS, REGISTRY } from '../../base/common/injection-keys.js';
+import { HttpProblem } from '../../base/common/http-problem.js';
+import { CLOCK, REGISTRY } from '../../base/common/injection-keys.js';
 import { Slice } from '../../base/common/turns.js';
+import { WaitingRequests } from '../../base/common/waiting-requests.js';
 import { longAnswerTurns } from '../../base/common/write-json.js';
 import { LogQueries } from '../../members/log/log-queries.js';
 import { LogService } from '../../members/log/log.service.js';
@@ -20,7 +20,6 @@ import { EntryWatch } from './entry-watch.js';
 import { TimeToFinal } from './time-to-final.js';
 import type { Goal } from './wait-schemas.js';
 
-const RETRY_AFTER_SECONDS = 1;
 /** Members sign a block within this time after it becomes final, unless some of them are missing. */
 const SIGNING_MS = 1_000;
 
@@ -45,24 +44,20 @@ export interface WaitOutcome {
 @Injectable()
 export class WaitingService implements Service {
   readonly #watch: EntryWatch;
-  readonly #limit: number;
-  #requests = 0;
   #proofRequests = 0;
-  #refused = 0;
   #isStopped = false;
 
   constructor(
-    @Inject(MAX_WAITING_REQUESTS) limit: number,
     @Inject(CLOCK) private readonly clock: Clock,
     @Inject(REGISTRY) registry: Registry,
     faults: Faults,
+    private readonly requests: WaitingRequests,
     private readonly chain: ChainService,
     private readonly mempool: MempoolService,
     private readonly members: MemberStatus,
     private readonly log: LogService,
     private readonly logQueries: LogQueries,
   ) {
-    this.#limit = limit;
     const watch = new EntryWatch({
       chain,
       clock,
@@ -86,10 +81,6 @@ export class WaitingService implements Service {
         if (origin === undefined && !isReturned && !this.#isStopped) times.measure(transactions).catch(faults.report);
       });
     }
-    const waiting = 'REST requests that wait for an entry to be confirmed, final or signed.';
-    mirrorGauge(registry, 'minichain_waiting_requests', waiting, () => this.#requests);
-    const refused = 'Requests that were refused because too many were waiting.';
-    mirrorCounter(registry, 'minichain_waiting_requests_refused_total', refused, () => this.#refused);
   }
 
   /**
@@ -100,10 +91,13 @@ export class WaitingService implements Service {
    * `request.caller` if the caller disconnects; any error that `entries` throws.
    */
   async wait(request: WaitRequest, entries: () => Promise<readonly Hash[]> | readonly Hash[]): Promise<WaitOutcome> {
+    if (needsMembers(request.goal)) this.#checkMembers();
+    return this.requests.hold(() => this.#wait(request, entries));
+  }
+
+  async #wait(request: WaitRequest, entries: () => Promise<readonly Hash[]> | readonly Hash[]): Promise<WaitOutcome> {
     const { goal, timeoutMs, caller } = request;
     const endMs = this.clock.monotonicMs() + timeoutMs;
-    this.#checkCanWait(goal);
-    this.#requests += 1;
     if (goal === 'proof') this.#proofRequests += 1;
     try {
       if (goal === 'proof') this.log.signedLog?.schedule.hurry();
@@ -120,7 +114,6 @@ export class WaitingService implements Service {
         return { ids, isReached, progress, proofs };
       }
     } finally {
-      this.#requests -= 1;
       if (goal === 'proof') this.#proofRequests -= 1;
     }
   }
@@ -131,7 +124,8 @@ export class WaitingService implements Service {
     if (schedule === undefined || this.#isStopped || schedule.msSinceFinal >= SIGNING_MS) return;
     if (!this.#hasReached(block, 'final') || this.#hasReached(block, 'proof')) return;
     schedule.hurry();
-    await this.#watch.until(id, 'proof', SIGNING_MS, caller);
+    if (this.requests.isFull) return;
+    await this.requests.hold(() => this.#watch.until(id, 'proof', SIGNING_MS, caller));
     this.members.checkNotSplit();
   }
 
@@ -144,19 +138,13 @@ export class WaitingService implements Service {
     this.#watch.stop();
   }
 
-  #checkCanWait(goal: Goal): void {
-    if (needsMembers(goal)) {
-      if (this.chain.finalBlock === null) {
-        const detail =
-          'this node has no member list (members.list), so no entry becomes final; use wait=confirmed or a number of confirmations';
-        throw new HttpProblem(409, 'no-members', detail);
-      }
-      this.members.checkNotSplit();
+  #checkMembers(): void {
+    if (this.chain.finalBlock === null) {
+      const detail =
+        'this node has no member list (members.list), so no entry becomes final; use wait=confirmed or a number of confirmations';
+      throw new HttpProblem(409, 'no-members', detail);
     }
-    if (this.#requests < this.#limit) return;
-    this.#refused += 1;
-    const reason = `${this.#limit} requests are waiting already (http.max_waiting_requests), so this one had no effect`;
-    throw tryAgainLater(503, 'too-many-waiting', reason, RETRY_AFTER_SECONDS);
+    this.members.checkNotSplit();
   }
 
   /**

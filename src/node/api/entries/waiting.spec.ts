@@ -182,6 +182,18 @@ it('limits the number of waits, and frees a slot when a caller disconnects', asy
   expect(rest.node.mempool.size).toBe(1);
 });
 
+it('waits for entries and for history proofs share one limit', async () => {
+  const rest = await startNode(['alice'], { MINICHAIN_HTTP_MAX_WAITING_REQUESTS: '1' });
+  const post = rest.post('/blocks?wait=1', { data: 'Hello' });
+  await untilWaiting(rest, 1);
+  const refusal = { status: 503, json: { code: 'too-many-waiting' } };
+  expect(await rest.post('/history/proofs', { key: 'a' })).toMatchObject(refusal);
+  expect(await rest.get(`/history/proofs/${'0'.repeat(64)}`)).toMatchObject(refusal);
+  expect(await metric(rest, 'waiting_requests_refused_total')).toBe(2);
+  await new MinichainClient(urlOf(rest)).mine();
+  await post;
+});
+
 it('responds to waiting callers on shutdown', async () => {
   const rest = await startRestApp();
   const post = rest.post('/blocks?wait=1', { data: 'Hello' });

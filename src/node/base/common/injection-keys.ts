@@ -9,5 +9,3 @@ export const CONSENSUS_PARAMS = Symbol('ConsensusParams');
 export const DATABASE = Symbol('Database');
 export const TREE_SIZES_KEY = Symbol('TreeSizes');
 export const LOADING_REPORT = Symbol('LoadingReport');
-/** The value of `http.max_waiting_requests`, reduced if the node has few connections available. */
-export const MAX_WAITING_REQUESTS = Symbol('MAX_WAITING_REQUESTS');

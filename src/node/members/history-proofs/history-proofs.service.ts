@@ -2,15 +2,15 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { Hash } from '../../../consensus/codec.js';
 import type { HistoryQuery } from '../../../consensus/history/query.js';
 import type { Clock } from '../../base/common/clock.js';
-import { tryAgainLater } from '../../base/common/http-problem.js';
-import { CLOCK, MAX_WAITING_REQUESTS } from '../../base/common/injection-keys.js';
+import { CLOCK } from '../../base/common/injection-keys.js';
+import { WaitingRequests } from '../../base/common/waiting-requests.js';
 import { HistoryQueries } from '../../history/history-queries.js';
 import { MembersService } from '../members.service.js';
 import type { FinalRequest } from './final-request.js';
 import type { HistoryProof, PendingHistoryProof } from './history-proof-schemas.js';
 import { HistoryReader } from './history-reader.js';
 import { ProofCollector, type Statements } from './proof-collector.js';
-import { RETRY_AFTER_SECONDS, provingMembership, stillIndexing } from './refusals.js';
+import { provingMembership, stillIndexing } from './refusals.js';
 import { Requester } from './requester.js';
 
 /** Once a quorum has signed, how long to wait for the statements of the remaining members. */
@@ -20,6 +20,8 @@ const GRACE_MS = 400;
  * means that it is still being built.
  */
 const INDEX_WAIT_MS = 2_000;
+/** Even a caller that does not want to wait gives the index this long, instead of being refused under load. */
+const MIN_INDEX_WAIT_MS = 250;
 
 export interface ProofWait {
   readonly timeoutMs: number;
@@ -34,11 +36,10 @@ export class HistoryProofsService {
   readonly #sleepers = new Set<() => void>();
   /** Counts the events that can advance a proof, so that a waiting request notices any that occur while it reads. */
   #changes = 0;
-  #waiting = 0;
 
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
-    @Inject(MAX_WAITING_REQUESTS) private readonly maxWaiting: number,
+    private readonly waiting: WaitingRequests,
     private readonly members: MembersService,
     private readonly queries: HistoryQueries,
     private readonly reader: HistoryReader,
@@ -55,30 +56,24 @@ export class HistoryProofsService {
   }
 
   request(query: HistoryQuery, wait: ProofWait): Promise<ProofOutcome> {
-    return this.#admit(wait.caller, async () => this.#waitFor(await this.requester.post(query, wait.caller), wait));
+    return this.#admit(wait, () => this.requester.post(query, wait.caller));
   }
 
   find(id: Hash, wait: ProofWait): Promise<ProofOutcome> {
-    return this.#admit(wait.caller, () => this.#waitFor(id, wait));
+    return this.#admit(wait, () => id);
   }
 
-  async #admit(caller: AbortSignal, work: () => Promise<ProofOutcome>): Promise<ProofOutcome> {
-    if (this.#waiting >= this.maxWaiting) {
-      const reason = `${this.maxWaiting} requests are waiting for history proofs already (http.max_waiting_requests), so this one had no effect`;
-      throw tryAgainLater(503, 'too-many-waiting', reason, RETRY_AFTER_SECONDS);
-    }
-    this.#waiting += 1;
-    try {
-      await this.#untilIndexed(caller);
-      return await work();
-    } finally {
-      this.#waiting -= 1;
-    }
+  #admit({ timeoutMs, caller }: ProofWait, requestId: () => Promise<Hash> | Hash): Promise<ProofOutcome> {
+    const endMs = this.clock.monotonicMs() + timeoutMs;
+    return this.waiting.hold(async () => {
+      await this.#untilIndexed(timeoutMs, caller);
+      return this.#waitFor(await requestId(), endMs, caller);
+    });
   }
 
-  async #untilIndexed(caller: AbortSignal): Promise<void> {
+  async #untilIndexed(timeoutMs: number, caller: AbortSignal): Promise<void> {
     const { height } = provingMembership(this.members).parts.voting.finalBlock;
-    const endMs = this.clock.monotonicMs() + INDEX_WAIT_MS;
+    const endMs = this.clock.monotonicMs() + Math.min(INDEX_WAIT_MS, Math.max(MIN_INDEX_WAIT_MS, timeoutMs));
     while (this.queries.indexedHeight < height) {
       const leftMs = Math.ceil(endMs - this.clock.monotonicMs());
       if (leftMs <= 0) throw stillIndexing(this.queries.indexedHeight, height);
@@ -87,8 +82,8 @@ export class HistoryProofsService {
     }
   }
 
-  async #waitFor(id: Hash, { timeoutMs, caller }: ProofWait): Promise<ProofOutcome> {
-    let endMs = this.clock.monotonicMs() + timeoutMs;
+  async #waitFor(id: Hash, deadlineMs: number, caller: AbortSignal): Promise<ProofOutcome> {
+    let endMs = deadlineMs;
     let request: FinalRequest | undefined;
     const statements: Statements = new Map();
     for (;;) {
