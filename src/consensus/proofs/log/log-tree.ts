@@ -62,9 +62,16 @@ export function treeRoot(tiles: Tiles, end: number, first = 0): Buffer {
   return joinHashes(tiles.readTile(level, Math.floor(at / TILE_WIDTH)).subarray(start, start + count * HASH_BYTES));
 }
 
-/** Returns the inclusion path of a leaf, from its sibling up to a child of the root. */
-export function pathOf(tiles: Tiles, index: number, size: number): Buffer[] {
-  return siblingsOf(index, 0, size).map(([first, end]) => treeRoot(tiles, end, first));
+/**
+ * Returns the inclusion path of a leaf, from its sibling up to a child of the root.
+ * @param roots keeps the roots of subtrees for further calls, because nearby leaves share most of their path.
+ */
+export function pathOf(tiles: Tiles, index: number, size: number, roots = new Map<string, Buffer>()): Buffer[] {
+  return siblingsOf(index, 0, size).map(([first, end]) => {
+    const range = `${first} ${end}`;
+    if (!roots.has(range)) roots.set(range, treeRoot(tiles, end, first));
+    return roots.get(range)!;
+  });
 }
 
 /**

@@ -61,8 +61,12 @@ export class EntryPoster {
       const status = this.queries.statusOf(ids);
       return { body: isList ? { ids, status } : { id: ids[0]!, status }, isReached: false };
     }
-    const { ids, isReached, progress, proofs } = await this.waiting.wait({ ...wait, caller }, store);
-    if (isList) return { body: { ids: [...ids], ...progress, ...(proofs && { proofs: [...proofs] }) }, isReached };
+    const { ids, isReached, progress, blocks, proofs } = await this.waiting.wait({ ...wait, caller }, store);
+    if (isList)
+      return {
+        body: { ids: [...ids], ...progress, ...(blocks && { blocks }), ...(proofs && { proofs: [...proofs] }) },
+        isReached,
+      };
     return { body: proofs?.[0] ?? { id: ids[0]!, ...progress }, isReached };
   }
 

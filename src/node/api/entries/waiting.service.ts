@@ -14,7 +14,7 @@ import { longAnswerTurns } from '../../base/common/write-json.js';
 import { LogQueries } from '../../members/log/log-queries.js';
 import { LogService } from '../../members/log/log.service.js';
 import { MemberStatus } from '../../members/member-status.js';
-import type { Progress } from '../../core/mempool/mempool-schemas.js';
+import type { ListAcknowledgement, Progress } from '../../core/mempool/mempool-schemas.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
 import { EntryWatch } from './entry-watch.js';
 import { TimeToFinal } from './time-to-final.js';
@@ -22,6 +22,8 @@ import type { Goal } from './wait-schemas.js';
 
 /** Members sign a block within this time after it becomes final, unless some of them are missing. */
 const SIGNING_MS = 1_000;
+/** Building proofs gets at least this long, so that `timeoutMs=0` can return those of a signed list. */
+const MIN_PROVING_MS = 250;
 
 export interface WaitRequest {
   readonly goal: Goal;
@@ -36,8 +38,10 @@ export interface WaitOutcome {
   readonly isReached: boolean;
   /** The progress of the entry that is furthest from the goal. */
   readonly progress: Progress;
+  /** One block per id, if the goal was reached. */
+  readonly blocks?: ListAcknowledgement['blocks'];
   /** One proof per id, if the goal was `proof` and was reached. */
-  readonly proofs: readonly string[] | undefined;
+  readonly proofs?: readonly string[] | undefined;
 }
 
 /** Holds requests until their entries are confirmed, final or signed. */
@@ -110,8 +114,10 @@ export class WaitingService implements Service {
         const last = blocks.reduce((one, other) => one && other && (other.height > one.height ? other : one));
         const isReached = last !== undefined && this.#hasReached(last, goal);
         const progress = this.#progressOf(last);
-        const proofs = isReached && goal === 'proof' ? await this.#proofsOf(ids, caller) : undefined;
-        return { ids, isReached, progress, proofs };
+        const proofs = isReached && goal === 'proof' ? await this.#proofsOf(ids, endMs, caller) : undefined;
+        if (!isReached || (goal === 'proof' && proofs === undefined)) return { ids, isReached: false, progress };
+        const references = blocks.map((block) => ({ index: block!.height, hash: block!.hash }));
+        return { ids, isReached, progress, blocks: references, proofs };
       }
     } finally {
       if (goal === 'proof') this.#proofRequests -= 1;
@@ -162,12 +168,15 @@ export class WaitingService implements Service {
       }
       const isOver = this.#isStopped || (needsMembers(goal) && this.members.isSplit);
       const leftMs = isOver ? 0 : Math.ceil(endMs - this.clock.monotonicMs());
-      const block = await this.#watch.until(id, goal, leftMs, caller);
+      const previous = blocks.at(-1);
+      const found = previous && this.#blockOf(id);
+      const isCovered = found !== undefined && found.height <= previous!.height && this.chain.isActive(previous!);
+      const block = isCovered ? found : await this.#watch.until(id, goal, leftMs, caller);
       caller.throwIfAborted();
       blocks.push(block);
       if (block === undefined) break;
     }
-    return blocks;
+    return blocks.reverse();
   }
 
   #blockOf(id: Hash): BlockNode | undefined {
@@ -194,14 +203,21 @@ export class WaitingService implements Service {
     return { status: 'confirmed', block: { index: height, hash }, confirmations, final: chain.isFinal(block) };
   }
 
-  /** Builds the proofs. Each proof reads its whole block, so each gets its own event-loop iteration. */
-  async #proofsOf(ids: readonly Hash[], caller: AbortSignal): Promise<string[]> {
+  /** Builds the proofs in time slices. Returns undefined if the time runs out first. */
+  async #proofsOf(ids: readonly Hash[], endMs: number, caller: AbortSignal): Promise<string[] | undefined> {
+    const lastMs = Math.max(endMs, this.clock.monotonicMs() + MIN_PROVING_MS);
+    const prove = this.logQueries.prover();
     const proofs: string[] = [];
+    const slice = new Slice();
     for (const id of ids) {
-      await longAnswerTurns.next(caller);
+      if (proofs.length === 0 || slice.isOver) {
+        await longAnswerTurns.next(caller);
+        slice.restart();
+      }
+      if (proofs.length > 0 && (this.#isStopped || this.clock.monotonicMs() >= lastMs)) return undefined;
       const found = this.chain.findTransaction(id);
       if (found === undefined || this.members.isSplit) throw logSplit(ids);
-      proofs.push(this.logQueries.proof(found));
+      proofs.push(prove(found));
     }
     return proofs;
   }

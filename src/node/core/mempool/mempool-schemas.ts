@@ -44,6 +44,10 @@ const listAcknowledgementSchema = z
     ids: z.array(hashSchema).meta({ description: 'The ids of the entries, in the order of the list.' }),
     status: statusSchema,
     ...waitedShape,
+    blocks: z
+      .array(blockReferenceSchema)
+      .meta({ description: 'Once the goal of `wait` is reached: the block of each entry.' })
+      .optional(),
     proofs: z.array(z.string()).meta({ description: 'With `wait=proof`: the tlog-proof of each entry.' }).optional(),
   })
   .meta({ id: 'Receipts' });

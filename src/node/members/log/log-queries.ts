@@ -1,7 +1,9 @@
 import { Injectable } from '@nestjs/common';
+import type { Hash } from '../../../consensus/codec.js';
 import { TILE_WIDTH, pathOf } from '../../../consensus/proofs/log/log-tree.js';
 import { readTlogProof, writeTlogProof } from '../../../consensus/proofs/log/tlog-proof.js';
 import type { FoundTransaction } from '../../core/chain/store/block-reader.js';
+import { BoundedMap } from '../../base/common/bounded-map.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import { longAnswerTurns } from '../../base/common/write-json.js';
 import { MembersService } from '../members.service.js';
@@ -9,9 +11,14 @@ import { LogService } from './log.service.js';
 import type { SignedLog } from './signed-log.js';
 import { minLogSizeFor, parseTilePath } from './tile-path.js';
 
+const PARSED_BLOCKS = 4;
+
 /** Reads the log in the C2SP formats. Every method throws HttpProblem 409 `no-members` in a network without members. */
 @Injectable()
 export class LogQueries {
+  /** The leaves of recently proven blocks, because many callers ask for proofs from the same block. */
+  readonly #leaves = new BoundedMap<Hash, readonly Buffer[]>(PARSED_BLOCKS);
+
   constructor(
     private readonly service: LogService,
     private readonly members: MembersService,
@@ -35,13 +42,29 @@ export class LogQueries {
    * Returns the `.tlog-proof` of an entry.
    * @throws HttpProblem 409 `block-unsigned`
    */
-  proof({ node: { height }, transaction: { bytes } }: FoundTransaction): string {
-    const [log, note] = [this.#signedLog.log, this.checkpoint(height)];
-    const index = log.store.sizeAt(height - 1) + log.leavesAt(height).findIndex((leaf) => leaf.equals(bytes));
-    const proof = writeTlogProof(bytes, index, pathOf(log.store, index, Number(note.split('\n')[1])), note);
-    // Verify the proof, so that a corrupt tile causes a fault now instead of surprising an auditor years later.
-    readTlogProof(proof);
-    return proof;
+  proof(found: FoundTransaction): string {
+    return this.prover()(found);
+  }
+
+  /** Returns a function like `proof` for the entries of one request, which share checkpoints and hashes. */
+  prover(): (found: FoundTransaction) => string {
+    const { log } = this.#signedLog;
+    const notes = new Map<number, string>();
+    const roots = new Map<string, Buffer>();
+    let position = -1;
+    return ({ node: { height, hash }, transaction: { bytes } }) => {
+      const note = notes.get(height) ?? this.checkpoint(height);
+      notes.set(height, note);
+      const leaves = this.#leaves.get(hash) ?? log.leavesAt(height);
+      this.#leaves.set(hash, leaves);
+      // The entries of a list usually follow each other.
+      position = leaves[position + 1]?.equals(bytes) ? position + 1 : leaves.findIndex((leaf) => leaf.equals(bytes));
+      const index = log.store.sizeAt(height - 1) + position;
+      const proof = writeTlogProof(bytes, index, pathOf(log.store, index, Number(note.split('\n')[1]), roots), note);
+      // Verify the proof, so that a corrupt tile causes a fault now instead of surprising an auditor years later.
+      readTlogProof(proof);
+      return proof;
+    };
   }
 
   /**
