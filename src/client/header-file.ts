@@ -2,6 +2,7 @@ import type { HeaderPage } from './answers.js';
 import { bytesOfHex, hexOf, concatBytes } from './bytes.js';
 import type { RequestOptions } from './http.js';
 import { MinichainError } from './minichain-error.js';
+import { sharedLimit } from './retry.js';
 import type { QueryOf } from './routes.js';
 
 const HEADER_BYTES = 80;
@@ -24,7 +25,8 @@ export async function continueHeaders(
   kept: Uint8Array,
   options: RequestOptions,
 ): Promise<Uint8Array> {
-  const headers = (from: number): Promise<HeaderPage> => node.headers({ from, limit: PAGE_HEADERS }, options);
+  const request = sharedLimit(options);
+  const headers = (from: number): Promise<HeaderPage> => node.headers({ from, limit: PAGE_HEADERS }, request());
   const count = Math.floor(kept.length / HEADER_BYTES);
   const keptAt = (height: number): string => hexOf(kept.subarray(height * HEADER_BYTES, (height + 1) * HEADER_BYTES));
   let from = Math.max(0, count - 1);

@@ -26,20 +26,25 @@ export class HeldRequests {
 
   /**
    * Sends one request that the node may hold.
-   * @param requestMs the time limit for the whole request. It is divided equally among the nodes, and a node may hold
-   * the request for half of its share.
+   * @param requestMs the time limit for the whole request. Each node gets an equal part, to leave time for failover.
+   * Half of that part is for waiting, and half for the response.
    * @param send receives the time for which the node may hold the request.
+   * @param throwsIfFull whether to throw `too-many-waiting`, for a caller that would otherwise send many requests.
    * @returns undefined if the node is too old to wait, or has too many waiting requests. In both cases the request had
    * no effect.
    */
-  async attempt<T>(requestMs: number, send: (holdMs: number) => Promise<T>): Promise<T | undefined> {
+  async attempt<T>(
+    requestMs: number,
+    send: (holdMs: number) => Promise<T>,
+    { throwsIfFull = false } = {},
+  ): Promise<T | undefined> {
     if (performance.now() < this.#pollUntilMs) return undefined;
     try {
       return await send(Math.floor(requestMs / this.nodeCount / 2));
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
       const isOld = error.status === 400 && error.detail.includes('unknown query parameter');
-      if (!isOld && error.code !== 'too-many-waiting') throw error;
+      if (!isOld && (throwsIfFull || error.code !== 'too-many-waiting')) throw error;
       this.#pollUntilMs = performance.now() + (error.retryAfterMs ?? OLD_NODE_MS);
       return undefined;
     }

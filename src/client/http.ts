@@ -4,6 +4,7 @@ import { concatBytes } from './bytes.js';
 import { JsonNesting } from './json-nesting.js';
 import { MinichainError, ResponseCutError } from './minichain-error.js';
 import { parseUrl } from './node-url.js';
+import { unlessAborted } from './unless-aborted.js';
 
 /** Default request timeout. A node serves reads from memory or SQLite, which takes far less even on a busy machine. */
 const TIMEOUT_MS = 10_000;
@@ -56,7 +57,7 @@ export interface HttpOptions {
 export interface RequestOptions {
   /** Aborts the request, which then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** Time limit for this request, or Infinity for none. */
+  /** Time limit for the whole call, or Infinity for none. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -127,7 +128,7 @@ export class Http {
   }
 
   /**
-   * Yields a long JSON object in parts, at the pace of the caller. The timeout applies only to the start of the response.
+   * Yields a long JSON object in parts, at the pace of the caller. The timeout applies to each part.
    * @throws MinichainError
    */
   async *jsonParts(path: string, options: RequestOptions = {}): AsyncGenerator<Uint8Array, void, void> {
@@ -151,7 +152,9 @@ export class Http {
     const nesting = new JsonNesting();
     try {
       for (let isFirst = true; ; isFirst = false) {
-        const { done, value } = await reader.read().catch(failAsCut);
+        const { done, value } = await this.#withTimeout(options, (limit) =>
+          unlessAborted(reader.read().catch(failAsCut), limit),
+        );
         signal.throwIfAborted();
         if (isFirst && value?.[0] !== OPENING_BRACE) throw this.#notANode();
         if (done) break;
@@ -274,17 +277,21 @@ function refusal({ status, statusText, headers }: FetchAnswer, body: unknown): M
     detail: location === null ? detail : `${detail}; it points to ${hideSecrets(location)}`,
     advice: TOKEN_ADVICE.get(code),
     status,
-    retryAfterMs: retryAfter(headers.get('retry-after')),
+    retryAfterMs: retryAfter(headers),
     problem,
   });
 }
 
 /**
- * Converts a Retry-After header, which is a number of seconds or a date (RFC 9110, section 10.2.3), to milliseconds.
+ * Converts a Retry-After header, which is a number of seconds or a date (RFC 9110, section 10.2.3), to milliseconds. A
+ * date is compared with the server's own, because the local clock may differ.
  */
-function retryAfter(value: string | null): number | undefined {
+function retryAfter(headers: FetchAnswer['headers']): number | undefined {
+  const value = headers.get('retry-after');
   if (value === null) return undefined;
-  const ms = /^\d+$/.test(value) ? Number(value) * 1_000 : Date.parse(value) - Date.now();
+  if (/^\d+(\.\d+)?$/.test(value)) return Number(value) * 1_000;
+  // The asctime format ends with the year, and means GMT without saying so.
+  const ms = Date.parse(value.replace(/ \d{4}$/, '$& GMT')) - (Date.parse(headers.get('date') ?? '') || Date.now());
   return ms >= 0 ? ms : undefined;
 }
 

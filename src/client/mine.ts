@@ -2,7 +2,7 @@ import type { MinedBlocks } from './answers.js';
 import { hexOf } from './bytes.js';
 import type { RequestOptions } from './http.js';
 import { MinichainError } from './minichain-error.js';
-import { pause, retryDelay } from './retry.js';
+import { pause, retryDelay, sharedLimit } from './retry.js';
 import type { BodyOf } from './routes.js';
 
 /**
@@ -29,6 +29,7 @@ export async function mineBlocks(
   { signal, timeoutMs = Infinity }: RequestOptions = {},
 ): Promise<MinedBlocks> {
   const endMs = performance.now() + timeoutMs;
+  const request = sharedLimit({ signal, timeoutMs });
   const mined: MinedBlocks['blocks'] = [];
   let waitMs = WAIT_MS;
   let requestId = newId();
@@ -36,9 +37,8 @@ export async function mineBlocks(
   let failures = 0;
   for (;;) {
     const startMs = performance.now();
-    const options = { signal, timeoutMs: Math.max(1, endMs - startMs) };
     try {
-      const answer = await post({ blocks: blocks - mined.length, waitMs, requestId }, options);
+      const answer = await post({ blocks: blocks - mined.length, waitMs, requestId }, request());
       mined.push(...answer.blocks);
       // If the node responds with too few blocks long before `waitMs` is over, it has stopped mining. Another request
       // would not yield more blocks.
@@ -49,14 +49,16 @@ export async function mineBlocks(
       failures = 0;
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
-      if (!hasBegun && isFromOlderNode(error)) return post({ blocks }, options);
+      if (!hasBegun && isFromOlderNode(error)) return post({ blocks }, request());
       const lastedMs = performance.now() - startMs;
       const wasCut = isCut(error);
       hasBegun ||= wasCut && lastedMs >= MIN_WAIT_MS;
       const shouldRetry = wasCut || (hasBegun && error.isTransient && error.code !== 'timeout');
       if (!shouldRetry || ++failures > (hasBegun ? MAX_FAILURES : 1)) throw withBlocks(error, mined);
       if (wasCut && lastedMs >= MIN_WAIT_MS) waitMs = Math.max(MIN_WAIT_MS, Math.min(waitMs, Math.floor(lastedMs / 2)));
-      await pause(retryDelay(error, failures), signal);
+      const delayMs = retryDelay(error, failures);
+      if (performance.now() + delayMs >= endMs) throw withBlocks(error, mined);
+      await pause(delayMs, signal);
     }
   }
 }

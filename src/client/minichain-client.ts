@@ -37,19 +37,17 @@ import { readHistory, type HistoryItem, type HistoryOptions } from './history.js
 import { Http, type Answer, type RequestOptions } from './http.js';
 import { KeyWarnings } from './key-warnings.js';
 import { mineBlocks } from './mine.js';
-import { MinichainError } from './minichain-error.js';
 import { Nodes, type ClientOptions } from './nodes.js';
 import { Poster, type SubmitOptions } from './poster.js';
 import type { PreparedEntries, PreparedEntry } from './prepare-entry.js';
 import { requestHistoryProof, type ProofRoutes } from './prove-history.js';
 import { receiptOf } from './receipt.js';
-import { retry, type RetryOptions } from './retry.js';
+import { sharedLimit, type RetryOptions } from './retry.js';
 import { queryText, requestOf, type AnswerOf, type InputOf, type QueryOf, type Route } from './routes.js';
+import { fetchTlogProof } from './tlog-proof.js';
 import { transportOf } from './transport.js';
 import { waitForEntry, type Confirmed, type WaitOptions } from './wait-for.js';
 
-/** Timeout of a request that waits for a signed proof. The node holds the request for at most half of this time. */
-const HELD_PROOF_MS = 10_000;
 /**
  * Timeout for creating an anchor. It is long because OpenTimestamps calendars may be slow, and because the node hashes
  * its whole chain for the first anchor.
@@ -96,6 +94,7 @@ export class MinichainClient {
       keyWarnings: new KeyWarnings(options.onWarning),
       post: (input, request) => this.#call('POST /blocks', input, request),
       status: (request) => this.status(request),
+      block: (hash, request) => this.block(hash, request),
       waitFor: (id, wait) => this.waitFor(id, wait),
     });
   }
@@ -139,7 +138,8 @@ export class MinichainClient {
 
   /** Returns all headers of the active chain, for verifyOtsProof and verifyMerkleBlock. */
   allHeaders(options?: RequestOptions): Promise<HeaderSource> {
-    return readHeaders({ network: () => this.network(options), headers: (query) => this.headers(query, options) });
+    const request = sharedLimit(options);
+    return readHeaders({ network: () => this.network(request()), headers: (query) => this.headers(query, request()) });
   }
 
   /**
@@ -280,6 +280,7 @@ export class MinichainClient {
    * retry after a busy node or a lost response never creates a second entry.
    * @param entry a text, or the result of prepareEntry or prepareSigned.
    * @param options `timeoutMs` covers all attempts and defaults to 30 s.
+   * @returns `id` and `status`. With `final`, also the entry's `block`, `confirmations` and `final`.
    * @throws MinichainError: the node's refusal, the last failure when the timeout expires, or an error of prepareEntry.
    * With `final`, also the errors of waitFor.
    */
@@ -384,30 +385,8 @@ export class MinichainClient {
    * @param options `timeoutMs` limits the wait for the signatures and defaults to 10 s. When it expires, the call fails
    * with 409 `block-unsigned` or `entry-pending`.
    */
-  tlogProof(id: string, { timeoutMs = 10_000, signal }: RequestOptions = {}): Promise<string> {
-    const entry = `/transactions/${encodeURIComponent(id)}`;
-    const read = (): Promise<string> => this.#http.text(`${entry}/proof?format=tlog`, { signal });
-    const hold = (holdMs: number): Promise<string> =>
-      this.#http.text(entry + queryText({ wait: 'proof', timeoutMs: holdMs }), { signal, timeoutMs: HELD_PROOF_MS });
-    const isEarly = ({ status, code }: MinichainError): boolean =>
-      status === 409 && !['no-members', 'log-split'].includes(code);
-    const attempt = async (attemptMs: number): Promise<string> => {
-      try {
-        return await read();
-      } catch (error) {
-        if (timeoutMs <= 0 || !(error instanceof MinichainError) || !isEarly(error)) throw error;
-        const held = await this.#held.attempt(attemptMs, hold).catch((failure: unknown) => {
-          // The node cannot wait for an entry that only a side block contains, and responds with 404. Throw the
-          // original error in that case, so that the request is retried.
-          throw failure instanceof MinichainError && failure.status === 404 ? error : failure;
-        });
-        if (held === undefined) throw error;
-        // If its wait times out, the node responds with JSON instead of a proof. Ask the proof route again, because its
-        // error says what is missing.
-        return held.startsWith('{') ? read() : held;
-      }
-    };
-    return retry(attempt, { timeoutMs, signal }, { shouldRetry: isEarly });
+  tlogProof(id: string, options?: RequestOptions): Promise<string> {
+    return fetchTlogProof(this.#http, this.#held, id, options);
   }
 
   /** Returns an OpenTimestamps proof: the content of an `.ots` file. */

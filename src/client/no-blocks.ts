@@ -29,7 +29,10 @@ export class NoBlocksWatch {
   #askAtMs = 0;
   #reason: string | undefined;
 
-  constructor(private readonly node: { status(options: RequestOptions): Promise<Status> }) {}
+  constructor(
+    private readonly node: { status(options: RequestOptions): Promise<Status> },
+    private readonly leftMs: () => number = () => Infinity,
+  ) {}
 
   /**
    * Must be called after each poll of the chain. If the wait has stalled, resolves with the reason. Each distinct
@@ -63,7 +66,7 @@ export class NoBlocksWatch {
     if (nowMs < this.#askAtMs) return undefined;
     this.#askAtMs = nowMs + ASK_AGAIN_MS;
     try {
-      const status = await this.node.status({ signal, timeoutMs: REQUEST_MS });
+      const status = await this.node.status({ signal, timeoutMs: Math.min(REQUEST_MS, this.leftMs()) });
       this.#reason = needsVotes ? whyNotFinal(status) : whyNoBlocks(status, confirmations);
     } catch {
       // The caller's own requests will report a node that does not respond.

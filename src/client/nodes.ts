@@ -1,7 +1,9 @@
 import type { NetworkView } from './answers.js';
 import { Http, type Answer, type HttpOptions, type RequestOptions } from './http.js';
-import { MinichainError } from './minichain-error.js';
-import type { PostedEntry } from './routes.js';
+import { MinichainError, type ErrorFacts } from './minichain-error.js';
+import { sharedLimit, timeLeft } from './retry.js';
+import type { PostedEntry, PostedList } from './routes.js';
+import { unlessAborted } from './unless-aborted.js';
 
 /** How long to wait for each node when asking all nodes which network they serve. */
 const DISCOVERY_TIMEOUT_MS = 2_000;
@@ -29,6 +31,8 @@ interface Endpoint {
   readonly http: Http;
   /** Whether the node has confirmed that it serves the right network, and has not failed since. */
   isChecked: boolean;
+  /** The node's last refusal with Retry-After, for each kind of request. */
+  readonly busy: Map<string, { readonly error: MinichainError; readonly untilMs: number }>;
 }
 
 type Network = Pick<NetworkView, 'genesis' | 'network'>;
@@ -41,13 +45,13 @@ export class Nodes {
   readonly #endpoints: readonly Endpoint[];
   #inUse = 0;
   #genesis: string | undefined;
-  #discovery: Promise<void> | undefined;
+  #discovery: { readonly done: Promise<void>; readonly endMs: number } | undefined;
   #discoverAtMs: number;
 
   /** @throws MinichainError `bad-url`, `bad-token` */
   constructor(urls: readonly string[], { genesis, ...options }: ClientOptions) {
     if (urls.length === 0) throw new MinichainError({ code: 'bad-url', detail: 'the list of nodes is empty' });
-    this.#endpoints = urls.map((url) => ({ http: new Http(url, options), isChecked: false }));
+    this.#endpoints = urls.map((url) => ({ http: new Http(url, options), isChecked: false, busy: new Map() }));
     this.#genesis = genesis?.trim().toLowerCase();
     this.#discoverAtMs = genesis === undefined ? 0 : Infinity;
   }
@@ -57,28 +61,38 @@ export class Nodes {
   }
 
   json<T>(method: string, path: string, body?: unknown, options?: RequestOptions): Promise<Answer<T>> {
-    const isRepeatable = method === 'GET' || (/^\/blocks(\?|$)/.test(path) && hasFixedId(body as PostedEntry));
-    return this.#send((http, request) => http.json(method, path, body, request), options, isRepeatable);
+    const isRepeatable =
+      method === 'GET' || (/^\/blocks(\?|$)/.test(path) && hasFixedId(body as PostedEntry | PostedList));
+    return this.#send(
+      kindOf(path, method),
+      (http, request) => http.json(method, path, body, request),
+      options,
+      isRepeatable,
+    );
   }
 
   bytes(path: string, options?: RequestOptions): Promise<Uint8Array> {
-    return this.#send((http, request) => http.bytes(path, request), options);
+    return this.#send(kindOf(path), (http, request) => http.bytes(path, request), options);
   }
 
   text(path: string, options?: RequestOptions): Promise<string> {
-    return this.#send((http, request) => http.text(path, request), options);
+    return this.#send(kindOf(path), (http, request) => http.text(path, request), options);
   }
 
   stream(path: string, signal: AbortSignal): Promise<ReadableStream<Uint8Array>> {
-    return this.#send((http) => http.stream(path, signal), { signal });
+    return this.#send(kindOf(path), (http) => http.stream(path, signal), { signal });
   }
 
   /** Another node is tried only until the first part has arrived. */
   async *jsonParts(path: string, options?: RequestOptions): AsyncGenerator<Uint8Array, void, void> {
-    const { parts, first } = await this.#send(async (http, request) => {
-      const opened = http.jsonParts(path, request);
-      return { parts: opened, first: await opened.next() };
-    }, options);
+    const { parts, first } = await this.#send(
+      kindOf(path),
+      async (http, request) => {
+        const opened = http.jsonParts(path, request);
+        return { parts: opened, first: await opened.next() };
+      },
+      options,
+    );
     try {
       if (first.done !== true) yield first.value;
       yield* parts;
@@ -88,51 +102,78 @@ export class Nodes {
   }
 
   async #send<T>(
+    kind: string,
     request: (http: Http, options: RequestOptions) => Promise<T>,
     { signal, timeoutMs }: RequestOptions = {},
     isRepeatable = true,
   ): Promise<T> {
-    if (performance.now() >= this.#discoverAtMs)
-      await (this.#discovery ??= this.#discoverNetwork().finally(() => (this.#discovery = undefined)));
-    const endMs = performance.now() + (timeoutMs ?? 0);
+    const leftMs = timeLeft(timeoutMs ?? Infinity);
+    if (performance.now() >= this.#discoverAtMs) await unlessAborted(this.#discover(leftMs() / 2), signal);
+    const order = [...this.#endpoints.slice(this.#inUse), ...this.#endpoints.slice(0, this.#inUse)];
+    const nowMs = performance.now();
+    const busyMs = ({ busy }: Endpoint): number => Math.max(0, (busy.get(kind)?.untilMs ?? 0) - nowMs);
+    // A busy node is skipped until its Retry-After is over. If all are busy, ask the one that is free first.
+    const leastBusyMs = Math.min(...order.map(busyMs));
+    const skipped = new Set(order.filter((endpoint) => busyMs(endpoint) > leastBusyMs));
     const failures: MinichainError[] = [];
-    const first = this.#inUse;
-    for (let left = this.#endpoints.length; left > 0; left--) {
+    for (const [tried, endpoint] of order.entries()) {
       signal?.throwIfAborted();
-      const at = (first + this.#endpoints.length - left) % this.#endpoints.length;
-      const endpoint = this.#endpoints[at]!;
-      const shareMs = timeoutMs && Math.max(1, (endMs - performance.now()) / left);
+      if (skipped.has(endpoint)) {
+        failures.push(changed(endpoint.busy.get(kind)!.error, { retryAfterMs: busyMs(endpoint) }));
+        continue;
+      }
+      const share = sharedLimit({ signal, timeoutMs: timeoutMs && Math.max(1, leftMs() / (order.length - tried)) });
       let isSent = false;
       try {
-        if (!endpoint.isChecked || !isRepeatable) await this.#check(endpoint, { signal, timeoutMs: shareMs });
+        if (!endpoint.isChecked || !isRepeatable) await this.#check(endpoint, share());
         isSent = true;
-        const answer = await request(endpoint.http, { signal, timeoutMs: isRepeatable ? shareMs : timeoutMs });
-        if (failures.some(({ status }) => status !== 404)) this.#inUse = at;
+        const answer = await request(
+          endpoint.http,
+          isRepeatable ? share() : { signal, timeoutMs: timeoutMs && leftMs() },
+        );
+        if (failures.some(({ status }) => status !== 404)) this.#inUse = this.#endpoints.indexOf(endpoint);
         return answer;
       } catch (error) {
         if (!(error instanceof MinichainError) || REFUSALS.has(error.status)) throw error;
         if (error.status === undefined) endpoint.isChecked = false;
         if (isSent && !isRepeatable) throw error;
+        // A node with too many waiting requests still serves the same request without `wait`.
+        if (error.isTransient && error.retryAfterMs !== undefined && error.code !== 'too-many-waiting') {
+          endpoint.busy.set(kind, { error, untilMs: performance.now() + error.retryAfterMs });
+        }
         failures.push(error);
       }
     }
     throw combineFailures(failures);
   }
 
+  /** Starts a discovery, or joins the running one if it ends soon enough. */
+  #discover(maxMs: number): Promise<void> {
+    const timeoutMs = Math.min(DISCOVERY_TIMEOUT_MS, maxMs);
+    const endMs = performance.now() + timeoutMs;
+    if (this.#discovery === undefined || this.#discovery.endMs > endMs) {
+      this.#discovery = { endMs, done: this.#discoverNetwork(timeoutMs).finally(() => (this.#discovery = undefined)) };
+    }
+    return this.#discovery.done;
+  }
+
   /**
    * Asks all nodes concurrently which network they serve, and adopts the most common answer. Adopting the first answer
    * would be unsafe, because that node may be the only one from another network.
-   * @throws MinichainError `other-network` if there is a tie.
+   * @throws MinichainError `other-network` if there is a tie, or the refusal if all nodes are busy.
    */
-  async #discoverNetwork(): Promise<void> {
+  async #discoverNetwork(timeoutMs: number): Promise<void> {
+    const refusals: MinichainError[] = [];
     const answers = await Promise.all(
       this.#endpoints.map(async ({ http }) => {
-        const answer = await http
-          .json<Network>('GET', '/network', undefined, { timeoutMs: DISCOVERY_TIMEOUT_MS })
-          .catch(() => null);
+        const answer = await http.json<Network>('GET', '/network', undefined, { timeoutMs }).catch((error: unknown) => {
+          if (error instanceof MinichainError && error.retryAfterMs !== undefined) refusals.push(error);
+          return null;
+        });
         return answer === null ? [] : [{ url: http.url, ...answer.body }];
       }),
     );
+    if (refusals.length === answers.length) throw combineFailures(refusals);
     const found = Object.values(Object.groupBy(answers.flat(), ({ genesis }) => genesis)) as (typeof answers)[number][];
     const [largest, next] = found.toSorted((one, other) => other.length - one.length);
     if (largest === undefined) return;
@@ -164,20 +205,31 @@ function otherNetwork({ url, network, genesis }: Network & { url: string }, want
   return new MinichainError({ code: 'other-network', detail: `${found}, and not the one with ${wanted}${who}` });
 }
 
-/** Reports whether the post determines the entry's id, so that repeating it cannot create a second entry. */
-function hasFixedId({ signature, salt, timestamp }: PostedEntry): boolean {
-  return signature !== undefined || (salt !== undefined && timestamp !== undefined);
+/** Groups requests by method and first path segment, because a node that refuses posts may still serve reads. */
+function kindOf(path: string, method = 'GET'): string {
+  return `${method} ${path.split(/[/?]/, 2)[1]}`;
+}
+
+/** Reports whether the post determines the id of every entry, so that repeating it cannot create a second entry. */
+function hasFixedId(post: PostedEntry | PostedList): boolean {
+  const isFixed = ({ signature, salt = post.salt, timestamp = post.timestamp }: Omit<PostedEntry, 'data'>): boolean =>
+    signature !== undefined || (salt !== undefined && timestamp !== undefined);
+  if (!Array.isArray(post.data)) return isFixed(post);
+  return post.data.every((item: string | PostedEntry) => isFixed(typeof item === 'string' ? {} : item));
 }
 
 /**
- * Combines the failures of all nodes into one error. A transient failure takes precedence, because a retry may still
- * succeed.
+ * Combines the failures of all nodes into one error. The failure that allows the earliest retry takes precedence.
  */
 function combineFailures(failures: readonly MinichainError[]): MinichainError {
-  const main = failures.find(({ isTransient }) => isTransient) ?? failures[0]!;
+  const transient = failures.filter(({ isTransient }) => isTransient);
+  const [main = failures[0]!] = transient.sort((one, other) => (one.retryAfterMs ?? 0) - (other.retryAfterMs ?? 0));
   const isSame = failures.every(({ code }) => code === main.code) && main.status !== undefined;
   if (isSame || failures.length === 1) return main;
-  const { code, advice, status, retryAfterMs, problem } = main;
-  const detail = `no node can be used: ${failures.map((failure) => failure.detail).join('; ')}`;
-  return new MinichainError({ code, detail, advice, status, retryAfterMs, problem, cause: main });
+  return changed(main, { detail: `no node can be used: ${failures.map((failure) => failure.detail).join('; ')}` });
+}
+
+function changed(cause: MinichainError, changes: Partial<ErrorFacts>): MinichainError {
+  const { code, detail, advice, status, retryAfterMs, problem } = cause;
+  return new MinichainError({ code, detail, advice, status, retryAfterMs, problem, cause, ...changes });
 }

@@ -152,7 +152,7 @@ export class Outbox {
       }
       // An idle outbox does not keep the process alive.
       const isIdle = this.#pending.size === 0;
-      const delay = pause(isIdle ? IDLE_POLL_MS : delayMs, signal, !isIdle).catch(() => undefined);
+      const delay = pause(isIdle ? Math.max(IDLE_POLL_MS, delayMs) : delayMs, signal, !isIdle).catch(() => undefined);
       await (failures > 0 && !isIdle ? delay : Promise.race([this.#wake.promise, delay]));
     }
   }

@@ -1,4 +1,4 @@
-import type { Acknowledgement, ListAcknowledgement, Status } from './answers.js';
+import type { Acknowledgement, ListAcknowledgement, Status, StoredBlock } from './answers.js';
 import type { HeldRequests, WaitQuery } from './held-requests.js';
 import type { RequestOptions } from './http.js';
 import type { KeyWarnings } from './key-warnings.js';
@@ -11,14 +11,16 @@ import {
   type PreparedEntries,
   type PreparedEntry,
 } from './prepare-entry.js';
-import { retry, type RetryOptions } from './retry.js';
+import { retry, sharedLimit, timeLeft, type RetryOptions } from './retry.js';
 import type { InputOf } from './routes.js';
 import { SharedPosts, type SharedEntry } from './shared-posts.js';
-import type { WaitOptions } from './wait-for.js';
+import type { Confirmed, WaitOptions } from './wait-for.js';
 
 const SUBMIT_TIMEOUT_MS = 30_000;
-/** Timeout for posting the entries of several `submit` calls as one list. That request is not retried. */
+/** Timeout for posting the entries of several `submit` calls as one list. */
 const SHARED_POST_MS = 10_000;
+/** A node may refuse a list with these codes again and again, and yet accept its entries one by one. */
+const LIST_REFUSALS: ReadonlySet<string> = new Set(['mempool-full', 'too-many-waiting']);
 
 type TimedRequest = RequestOptions & { readonly timeoutMs: number };
 type PostResponse = Acknowledgement | ListAcknowledgement;
@@ -38,7 +40,8 @@ interface PosterDeps {
   /** Sends one POST /blocks request. */
   readonly post: (input: InputOf<'POST /blocks'>, request: RequestOptions) => Promise<PostResponse>;
   readonly status: (request: RequestOptions) => Promise<Status>;
-  readonly waitFor: (id: string, options: WaitOptions) => Promise<unknown>;
+  readonly block: (hash: string, request: RequestOptions) => Promise<StoredBlock>;
+  readonly waitFor: (id: string, options: WaitOptions) => Promise<Confirmed>;
 }
 
 /** Implements `submit` and `submitAll` of MinichainClient, where their behaviour is documented. */
@@ -52,24 +55,36 @@ export class Poster {
 
   async submit(entry: string | Pick<PreparedEntry, 'id' | 'body'>, options: SubmitOptions): Promise<Acknowledgement> {
     const { final = false, signature, timeoutMs = SUBMIT_TIMEOUT_MS } = options;
-    const endMs = performance.now() + timeoutMs;
+    const leftMs = timeLeft(timeoutMs);
     const text = (data: string): PreparedEntry =>
       signature === undefined ? prepareEntry(data, options) : prepareSigned(data, signature);
     const { id, body } = typeof entry === 'string' ? text(entry) : entry;
     this.#deps.keyWarnings.check(body);
-    const mayShare = final && options.signal === undefined && timeoutMs >= 2 * SHARED_POST_MS;
-    if (mayShare && (await this.#shared.add({ id, body }))) return { id, status: 'confirmed' };
+    let mayShare = final && options.signal === undefined && timeoutMs >= 2 * SHARED_POST_MS;
     const post: Post = (query, request) => this.#deps.post({ query, body }, request);
-    const ack = await this.#postWithRetry<Acknowledgement>(
-      (request) => (final ? this.#postForFinal(post, request) : post({}, request)),
-      mayShare ? { ...options, timeoutMs: endMs - performance.now() } : options,
-      (created) => (created.id === id ? undefined : `the node created entry ${created.id} instead of ${id}`),
+    const attempt = async (request: TimedRequest): Promise<PostResponse> => {
+      if (!final) return post({}, request);
+      if (mayShare && leftMs() >= SHARED_POST_MS) {
+        try {
+          const shared = await this.#shared.add({ id, body });
+          if (shared !== undefined) return shared;
+        } catch (error) {
+          if (!(error instanceof MinichainError)) throw error;
+          // If one entry is at fault, or only some fit into the quota, each needs its own response.
+          const isBusy = error.isTransient && error.code !== 'quota-exceeded';
+          mayShare = isBusy && !LIST_REFUSALS.has(error.code);
+          if (isBusy) throw error;
+        }
+      }
+      return this.#postForFinal(post, { ...request, timeoutMs: Math.min(request.timeoutMs, leftMs()) });
+    };
+    const ack = await this.#postWithRetry<Acknowledgement>(attempt, options, (created) =>
+      created.id === id ? undefined : `the node created entry ${created.id} instead of ${id}`,
     );
-    if (!final) return ack;
-    if (ack.final !== true) {
-      await this.#deps.waitFor(id, { final, timeoutMs: endMs - performance.now(), signal: options.signal });
-    }
-    return { id, status: 'confirmed' };
+    if (!final || ack.final === true) return ack;
+    const wait = { final, timeoutMs: leftMs(), signal: options.signal };
+    const { status, block, confirmations } = await this.#deps.waitFor(id, wait);
+    return { id, status, block, confirmations, final };
   }
 
   async submitAll(
@@ -89,25 +104,37 @@ export class Poster {
    * Posts an entry that must become final. If the node can hold the request open until then, one request is enough. If
    * the network has no members, throws without adding the entry.
    */
-  async #postForFinal(post: Post, request: TimedRequest): Promise<PostResponse> {
+  async #postForFinal(post: Post, limit: TimedRequest): Promise<PostResponse> {
+    const request = sharedLimit(limit);
     try {
-      const hold = (timeoutMs: number): Promise<PostResponse> => post({ wait: 'final', timeoutMs }, request);
-      const ack = await this.#deps.held.attempt(request.timeoutMs, hold);
+      const hold = (timeoutMs: number): Promise<PostResponse> => post({ wait: 'final', timeoutMs }, request());
+      const ack = await this.#deps.held.attempt(limit.timeoutMs, hold);
       if (ack !== undefined) return ack;
     } catch (error) {
       throw error instanceof MinichainError && error.code === 'no-members' ? noMembers() : error;
     }
-    if (!(await this.#deps.status(request)).final) throw noMembers();
-    return post({}, request);
+    if (!(await this.#deps.status(request())).final) throw noMembers();
+    return post({}, request());
   }
 
-  /** Posts the entries as one list, and reports whether all of them became final. */
-  async #postListForFinal(entries: readonly SharedEntry[]): Promise<boolean> {
+  /** Posts the entries as one list. An entry's acknowledgement is `final` only if its block is known. */
+  async #postListForFinal(entries: readonly SharedEntry[]): Promise<Acknowledgement[]> {
+    const request = sharedLimit({ timeoutMs: SHARED_POST_MS });
     const body = { data: entries.map((entry) => entry.body) };
     const hold = (timeoutMs: number): Promise<PostResponse> =>
-      this.#deps.post({ query: { wait: 'final', timeoutMs }, body }, { timeoutMs: SHARED_POST_MS });
-    const ack = await this.#deps.held.attempt(SHARED_POST_MS, hold);
-    return ack?.final === true && 'ids' in ack && entries.every(({ id }, at) => ack.ids[at] === id);
+      this.#deps.post({ query: { wait: 'final', timeoutMs }, body }, request());
+    const ack = await this.#deps.held.attempt(SHARED_POST_MS, hold, { throwsIfFull: true });
+    if (ack === undefined || !('ids' in ack) || entries.some(({ id }, at) => ack.ids[at] !== id)) return [];
+    const { ids, status, final, block: last, confirmations = 1 } = ack;
+    if (final !== true || !last) return ids.map((id) => ({ id, status }));
+    // An older node names only the last block of a list, which usually contains all its entries.
+    const stored = ack.blocks === undefined ? await this.#deps.block(last.hash, request()) : undefined;
+    const inLast = new Set(stored?.transactions.map(({ id }) => id));
+    return ids.map((id, at) => {
+      const block = inLast.has(id) ? last : ack.blocks?.[at];
+      if (block === undefined) return { id, status };
+      return { id, status, block, confirmations: confirmations + last.index - block.index, final };
+    });
   }
 
   /** @param differenceOf describes how the acknowledged ids differ from the expected ones, if they do. */

@@ -1,8 +1,11 @@
+import type { RequestOptions } from './http.js';
 import { MinichainError } from './minichain-error.js';
 
 const FIRST_DELAY_MS = 100;
 const MAX_DELAY_MS = 5_000;
 const ATTEMPT_MS = 10_000;
+/** The last request of a wait gets at least this long, so that it can still report the entry's state. */
+export const LAST_REQUEST_MS = 500;
 const MAX_POLL_MS = 1_000;
 const POLL_GROWTH = 1.5;
 
@@ -21,6 +24,18 @@ interface RetryPolicy {
   readonly maxBackOffMs?: number;
   /** By default, the node's Retry-After is obeyed however long it is. */
   readonly maxRetryAfterMs?: number;
+}
+
+/** Starts one time limit for several steps. The returned function gives the time that is left, but at least `minMs`. */
+export function timeLeft(timeoutMs: number, minMs = 1): () => number {
+  const endMs = performance.now() + timeoutMs;
+  return () => Math.max(minMs, endMs - performance.now());
+}
+
+/** Makes several requests share the caller's time limit, if there is one. Call the result for each request. */
+export function sharedLimit({ signal, timeoutMs }: RequestOptions = {}): () => RequestOptions {
+  const leftMs = timeoutMs === undefined ? undefined : timeLeft(timeoutMs);
+  return () => ({ signal, timeoutMs: leftMs?.() });
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { Acknowledgement } from './answers.js';
 import type { PreparedEntry } from './prepare-entry.js';
 
 /**
@@ -12,40 +13,39 @@ export type SharedEntry = Pick<PreparedEntry, 'id' | 'body'>;
 interface Group {
   readonly entries: SharedEntry[];
   chars: number;
-  readonly outcome: Promise<boolean>;
+  readonly outcome: Promise<readonly Acknowledgement[]>;
 }
 
 /**
  * Collects the entries that are submitted in one event-loop iteration and posts them as a single list. This is faster,
- * because a request costs more than an entry does. The list is posted only once. If that fails, each caller posts its
- * own entry, with its own retries and errors.
+ * because a request costs more than an entry does.
  */
 export class SharedPosts {
   #open: Group | undefined;
 
-  /** @param post resolves with true if all entries are final. */
-  constructor(private readonly post: (entries: readonly SharedEntry[]) => Promise<boolean>) {}
+  /** @param post resolves with one acknowledgement per entry, or with none if they cannot be posted together. */
+  constructor(private readonly post: (entries: readonly SharedEntry[]) => Promise<readonly Acknowledgement[]>) {}
 
   /**
    * Adds an entry to the next list.
-   * @returns true if the entry became final, or false if the caller has to post it itself. Posting it again creates no
-   * second entry.
+   * @returns undefined if the caller has to post the entry itself.
+   * @throws the error of `post`, to every caller of the list.
    */
-  add(entry: SharedEntry): Promise<boolean> {
+  async add(entry: SharedEntry): Promise<Acknowledgement | undefined> {
     const chars = entry.body.data.length;
     const open = this.#open;
     const fits = open !== undefined && open.entries.length < MAX_ENTRIES && open.chars + chars <= MAX_CHARS;
     const group = fits ? open : this.#startGroup();
-    group.entries.push(entry);
+    const at = group.entries.push(entry) - 1;
     group.chars += chars;
-    return group.outcome;
+    return (await group.outcome)[at];
   }
 
   #startGroup(): Group {
     const entries: SharedEntry[] = [];
     const outcome = endOfIteration().then(() => {
       if (this.#open?.entries === entries) this.#open = undefined;
-      return entries.length > 1 && this.post(entries).catch(() => false);
+      return entries.length > 1 ? this.post(entries) : [];
     });
     this.#open = { entries, chars: 0, outcome };
     return this.#open;

@@ -3,7 +3,7 @@ import type { HeldRequests, WaitQuery } from './held-requests.js';
 import type { RequestOptions } from './http.js';
 import { MinichainError, noMembers } from './minichain-error.js';
 import { NoBlocksWatch, type NoBlocks } from './no-blocks.js';
-import { pause, pollDelay } from './retry.js';
+import { LAST_REQUEST_MS, pause, pollDelay, sharedLimit, timeLeft } from './retry.js';
 
 /**
  * Longest time for which the node is asked to hold one request open. It is short, because the client can report
@@ -12,8 +12,8 @@ import { pause, pollDelay } from './retry.js';
 const MAX_HOLD_MS = 1_000;
 /** An entry that was just posted to another node may take this long to arrive. */
 const GOSSIP_MS = 1_000;
-/** Minimum timeout of one request, which applies when the wait is nearly over. */
-const MIN_REQUEST_MS = 1_000;
+/** Timeout of the only request of a call with `timeoutMs: 0`. */
+const SINGLE_REQUEST_MS = 1_000;
 const MAX_REQUEST_MS = 10_000;
 
 /** The pending entries of all open outboxes, by id. Nodes may not have these entries yet. */
@@ -61,7 +61,8 @@ export async function waitForEntry(
 ): Promise<Confirmed> {
   const endMs = performance.now() + timeoutMs;
   const gossipEndMs = performance.now() + Math.min(GOSSIP_MS, timeoutMs);
-  const watch = new NoBlocksWatch(node);
+  const watch = new NoBlocksWatch(node, timeLeft(timeoutMs));
+  const minRequestMs = timeoutMs > 0 ? LAST_REQUEST_MS : SINGLE_REQUEST_MS;
   let last: TransactionStatus | undefined;
   let reason: string | undefined;
   let isKept = false;
@@ -78,14 +79,14 @@ export async function waitForEntry(
     isKept ||= [...keptEntries].some((entries) => entries.has(id));
     try {
       const leftMs = endMs - performance.now();
-      const requestMs = Math.min(MAX_REQUEST_MS, Math.max(MIN_REQUEST_MS, leftMs));
-      const request = { signal, timeoutMs: requestMs };
+      const requestMs = Math.min(MAX_REQUEST_MS, Math.max(minRequestMs, leftMs));
+      const request = sharedLimit({ signal, timeoutMs: requestMs });
       const hold = (holdMs: number): Promise<TransactionStatus> => {
         const timeoutMs = Math.max(0, Math.floor(Math.min(holdMs, MAX_HOLD_MS, leftMs)));
-        return node.transaction(id, { wait, timeoutMs }, request);
+        return node.transaction(id, { wait, timeoutMs }, request());
       };
       const held = isHeld ? await node.held.attempt(requestMs, hold) : undefined;
-      last = held ?? (await node.transaction(id, {}, request));
+      last = held ?? (await node.transaction(id, {}, request()));
       // `final` is null in a network without members, and older nodes omit it.
       if (final && typeof last.final !== 'boolean') throw noMembers();
       const isSafe = final ? last.final : confirmations === 1 || last.confirmations >= confirmations;

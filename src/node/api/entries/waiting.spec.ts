@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { fencesOf } from '../../../../test/support/manual.js';
 import { memberFolder, writeMembers } from '../../../../test/support/members.js';
 import { needOf } from '../../../../test/support/programs.js';
@@ -11,6 +11,7 @@ import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { waitFor } from '../../../../test/support/wait.js';
 import { MinichainClient, openOutbox, type Fetch, prepareEntry } from '../../../client/client.js';
 import { readTlogProof } from '../../../consensus/proofs/log/tlog-proof.js';
+import { ChainLog } from '../../members/log/chain-log.js';
 import { MembersService } from '../../members/members.service.js';
 
 const AUTO_MINE = { MINICHAIN_BLOCKCHAIN_AUTO_MINE: 'true' };
@@ -238,6 +239,38 @@ it('concurrent writers of one client share a request, and a refused entry fails 
   const bad = { id: '00'.repeat(32), body: { data: 'bad', salt: 'not hex' } };
   const outcomes = await Promise.allSettled([bad, 'good'].map((entry) => client.submit(entry, { final: true })));
   expect(outcomes).toMatchObject([{ reason: { status: 400 } }, { value: { status: 'confirmed' } }]);
+});
+
+it('combined writers each get their own block', async () => {
+  const client = new MinichainClient(urlOf(await startNode(['alice'], AUTO_MINE)));
+  const early = prepareEntry('early');
+  const { block } = await client.submit(early, { final: true });
+  const acks = await Promise.all([early, 'late'].map((entry) => client.submit(entry, { final: true })));
+  const late = await client.transaction(acks[1]!.id);
+  expect(acks).toMatchObject([
+    { final: true, block },
+    { final: true, block: late.block },
+  ]);
+});
+
+it('the proofs of a list stop at the timeout, and parse their block once', async () => {
+  const rest = await startNode(['alice'], AUTO_MINE);
+  const list = { data: Array.from({ length: 300 }, (_, n) => `entry ${n}`), timestamp: 0, salt: '00' };
+  const { ids, block } = (await rest.post('/blocks?wait=final', list)).json;
+  await rest.post('/blocks?wait=proof', { data: 'a later block' });
+  onTestFinished(() => void vi.restoreAllMocks());
+  const parse = vi.spyOn(ChainLog.prototype, 'leavesAt');
+  parse.mockImplementationOnce(function (this: ChainLog, height) {
+    const now = performance.now.bind(performance);
+    vi.spyOn(performance, 'now').mockImplementation(() => now() + 25_000);
+    parse.mockClear();
+    return this.leavesAt(height);
+  });
+  const late = await rest.post('/blocks?wait=proof', list);
+  expect([late.status, late.json.final, late.json.proofs]).toEqual([202, true, undefined]);
+  const { proofs } = (await rest.post('/blocks?wait=proof', list)).json;
+  expect(proofs.map((proof: string) => readTlogProof(proof).entry.id)).toEqual(ids);
+  expect(parse.mock.calls.filter(([height]) => height === block.index)).toHaveLength(1);
 });
 
 it('the client waits for an entry that reaches the node just after the first request', async () => {
