@@ -5,6 +5,7 @@ import { isFinalSchema } from '../core/chain/views/chain-schemas.js';
 import { expected, integerText } from '../base/common/http-input.js';
 import { authorText } from '../core/mempool/signature-input.js';
 import { readCursor } from './cursor.js';
+import { isCompactDate } from './compact-date.js';
 
 export const DEFAULT_LIMIT = 100;
 const MAX_LIMIT = 1_000;
@@ -29,11 +30,8 @@ function parsedText<T>(what: string, description: string, read: (text: string) =
     .meta({ openapi: { type: 'string', description } });
 }
 
-/** A year, a month or a day without hyphens. As seconds, it would be a time in 1970. */
-const COMPACT_DATE = /^(19|2\d)\d\d((0[1-9]|1[0-2])([0-3]\d)?)?$/;
-
 function readSeconds(text: string): number | undefined {
-  if (COMPACT_DATE.test(text)) return undefined;
+  if (isCompactDate(text)) return undefined;
   if (/^\d{1,10}$/.test(text)) return Number(text);
   // An unescaped + in a URL arrives as a space.
   const time = text.replace(/ (?=\d\d:\d\d$)/, '+');

@@ -19,7 +19,18 @@ it.each([
   expect(utcTime(timeArgument(text, NOW_MS))).toBe(time);
 });
 
-it.each(['2026-02-30', '2026-03-01 25:00', '03/01/2026', '2026', '20260301', '2 months', ''])('refuses %j', (text) => {
+it.each([
+  '2026-02-30',
+  '2026-03-01 25:00',
+  '03/01/2026',
+  '2026',
+  '20260301',
+  '2 months',
+  '2026-03-01-09:30',
+  '2026-03-01 09:00-17:00',
+  '2026-03-01 14:30.45',
+  '',
+])('refuses %j', (text) => {
   expect(() => timeArgument(text, NOW_MS)).toThrow('Write 2026-03-01');
 });
 

@@ -3,7 +3,9 @@ import { InvalidArgumentError } from 'commander';
 const DAY_SECONDS = 86_400;
 const UNIT_SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: DAY_SECONDS, w: 7 * DAY_SECONDS };
 const AGE = /^(\d+) ?(s|sec|seconds?|m|min|minutes?|h|hours?|d|days?|w|weeks?)(?: ago)?$/;
-const DATE = /^(\d{4}-\d\d-\d\d)(?:[t ](\d\d?:\d\d)(:\d\d)?(\.\d+)?)? ?(?:z|utc|([+-](?:[01]\d|2[0-3])):?([0-5]\d)?)?$/;
+/** The ends of `2026-03-01-09:30` and `2026-03-01 09:00-17:00` are times of day, so they must not match as zones. */
+const DATE =
+  /^(\d{4}-\d\d-\d\d)(?!-)(?:[t ](\d\d?:\d\d)(?:(:\d\d)(\.\d+)?)?)? ?(?:z|utc|([+-](?:0\d|1[0-2])|\+1[34]):?([0-5]\d)?)?$/;
 /**
  * A Unix time in seconds. Shorter numbers are rejected, because they are more likely a year or a date without hyphens.
  */

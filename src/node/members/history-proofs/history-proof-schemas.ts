@@ -1,9 +1,13 @@
 import { z } from 'zod';
 import { problemOfQuery } from '../../../consensus/history/query.js';
 import { bodyError, expected, timeoutText } from '../../base/common/http-input.js';
+import { isCompactDate } from '../../history/compact-date.js';
 
 const isoTime = z.union([z.iso.datetime({ offset: true }), z.iso.date()]);
-const time = z.union([z.number(), isoTime.transform((text) => Math.ceil(Date.parse(text) / 1000))], {
+const seconds = z
+  .number()
+  .refine((value) => !isCompactDate(value), { error: expected('a date such as 2026-03-01, as a text') });
+const time = z.union([seconds, isoTime.transform((text) => Math.ceil(Date.parse(text) / 1000))], {
   error: expected('seconds since the epoch, or a time such as 2026-03-01 or 2026-03-01T12:00:00Z'),
 });
 
