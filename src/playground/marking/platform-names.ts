@@ -1,10 +1,10 @@
 import type { Item } from './file-tree.js';
 
 const MOODLE = /^(.+_\d+)_assignsubmission_(file|onlinetext|[a-z]+)(?:_(.*))?$/;
-/** A name may begin with digits only if a letter follows, which rules out `2026_03_01_notes.py`. */
-const CANVAS_FILE = /^(\D.*?|\d+\p{L}.*?)_(?:late_)?(\d+)_\d+_(.+)$/iu;
-const CANVAS_TEXT = /^(\D.*?|\d+\p{L}.*?)_(?:late_)?(\d+)_((?:text|link)\.html)$/iu;
+const CANVAS = /^(.+?)_(?:late_)?(\d+)_(?:\d+_|(?=(?:text|link)\.html$))(.+)$/i;
 const CANVAS_ANONYMOUS = /^(?:late_)?(anon)_(?:late_)?([a-z\d]{5})_(?:\d+_|(?=(?:text|link)\.html$))(.+)$/i;
+/** A name such as `2026_03_01_notes.py` would otherwise count as a file of the Canvas group "2026". */
+const STARTS_WITH_DATE = /^(20\d\d_\d\d?_\d\d?_|[0-3]?\d_[0-3]?\d_20\d\d_|([0-3]\d_){3}|20\d{6}_|\d+[-.])/;
 
 export interface PlatformName {
   readonly platform: 'moodle' | 'canvas';
@@ -22,8 +22,8 @@ export function platformNameOf({ kind, name }: Item): PlatformName | undefined {
     const rowName = ownName === '' ? name : `${student}_assignsubmission_${plugin}`;
     return { platform: 'moodle', student, rowName, ownName };
   }
-  const [, login, id, file] = CANVAS_ANONYMOUS.exec(name) ?? CANVAS_FILE.exec(name) ?? CANVAS_TEXT.exec(name) ?? [];
-  if (file === undefined || kind === 'folder') return undefined;
+  const [, login, id, file] = CANVAS_ANONYMOUS.exec(name) ?? CANVAS.exec(name) ?? [];
+  if (file === undefined || kind === 'folder' || STARTS_WITH_DATE.test(name)) return undefined;
   return { platform: 'canvas', student: `${login}_${id}`, rowName: `${login}_${id}`, ownName: file };
 }
 
