@@ -2,6 +2,7 @@ import { MinichainError } from '../../client/minichain-error.js';
 import { readOtsProof, type BitcoinTime } from '../../consensus/proofs/bitcoin/ots-proof.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../exit.js';
+import type { Deadline } from './deadline.js';
 import type { NodeClient } from './node-client.js';
 
 /**
@@ -9,8 +10,8 @@ import type { NodeClient } from './node-client.js';
  * cannot be taken back.
  * @throws CliError if the node has no OpenTimestamps calendars.
  */
-export async function checkCalendars(client: NodeClient): Promise<void> {
-  const { calendars } = await client.call((api) => api.anchors());
+export async function checkCalendars(client: NodeClient, deadline: Deadline): Promise<void> {
+  const { calendars } = await client.call((api) => api.anchors(deadline.request()));
   if (calendars.length > 0) return;
   throw new CliError(
     'the node has no calendars to anchor a hash in Bitcoin: set anchor.calendars in its configuration; nothing was posted',
@@ -19,16 +20,16 @@ export async function checkCalendars(client: NodeClient): Promise<void> {
 }
 
 /** Returns the .ots proof that links a stamped file to Bitcoin. Requests a new anchor if none covers the entry yet. */
-export function anchoredProof(client: NodeClient, id: string): Promise<Buffer> {
+export function anchoredProof(client: NodeClient, id: string, deadline: Deadline): Promise<Buffer> {
   return client.call(async (api) => {
     // The first use of an anchor after a start makes the node hash its whole chain.
     const fetchProof = async (): Promise<Buffer> =>
-      Buffer.from(await api.otsProof(id, { stamped: 'file', anchor: 'bitcoin', timeoutMs: Infinity }));
+      Buffer.from(await api.otsProof(id, { stamped: 'file', anchor: 'bitcoin', ...deadline.request(Infinity) }));
     try {
       return await fetchProof();
     } catch (error) {
       if (!(error instanceof MinichainError) || error.code !== 'block-unanchored') throw error;
-      await api.anchor();
+      await api.anchor(deadline.request(Infinity));
       return fetchProof();
     }
   });

@@ -119,6 +119,11 @@ function reportOf(error: MinichainError, tokenHint: string): CliError {
   return new NodeBusyError(detail, hint, EXIT.unreachable);
 }
 
+/** Reports whether the cause of the error is a node that is unreachable or busy. */
+export function isOutage({ cause }: CliError): boolean {
+  return cause instanceof MinichainError && cause.isTransient;
+}
+
 /** Returns the error message for a request that is about to be repeated. */
 export function reasonOf(error: MinichainError): string {
   const reported = toCliError(error);

@@ -1,8 +1,11 @@
 import type { MinichainError } from '../../client/minichain-error.js';
 import type { PreparedEntry } from '../../client/prepare-entry.js';
 import type { Acknowledgement } from '../../client/answers.js';
+import type { Deadline } from './deadline.js';
 import { asAnswer, reasonOf, toCliError, type Answer, type NodeClient } from './node-client.js';
 import type { Terminal } from '../output/terminal.js';
+
+const MAX_POST_MS = 30_000;
 
 /**
  * Posts an entry, and retries while the node is busy or its response is lost. Retries never create a second entry. If
@@ -14,6 +17,7 @@ export async function submitEntry(
   client: NodeClient,
   entry: string | PreparedEntry,
   { stderr }: Pick<Terminal, 'stderr'>,
+  deadline: Deadline,
   signature?: string,
 ): Promise<Answer<Acknowledgement>> {
   let isRepeated = false;
@@ -23,7 +27,9 @@ export async function submitEntry(
     if (error.code === 'unreachable' && neverArrived(error.cause)) throw toCliError(error);
     stderr.write(`minichain: ${reasonOf(error)}; trying again\n`);
   };
-  return client.call(async (api) => asAnswer(await api.submit(entry, { signature, onRetry })));
+  return client.call(async (api) =>
+    asAnswer(await api.submit(entry, { signature, onRetry, ...deadline.request(MAX_POST_MS) })),
+  );
 }
 
 /**

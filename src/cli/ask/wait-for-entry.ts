@@ -4,11 +4,12 @@ import type { Confirmed } from '../../client/wait-for.js';
 import type { TransactionStatus } from '../../client/answers.js';
 import { CliError, EXIT } from '../exit.js';
 import { duration, printable } from '../output/format.js';
+import type { Deadline } from './deadline.js';
 import { asAnswer, reasonOf, toCliError, type Answer, type NodeClient } from './node-client.js';
 import type { ProgressLine } from '../output/progress-line.js';
 
 interface EntryWait {
-  readonly timeoutMs: number;
+  readonly deadline: Deadline;
   readonly line: ProgressLine;
   /** Confirmations to wait for. The default is 1, the entry's own block. */
   readonly confirmations?: number;
@@ -20,12 +21,12 @@ interface EntryWait {
 /**
  * Waits until an accepted entry has the required confirmations. Reports on stderr if the node does not respond or no
  * blocks are being mined.
- * @throws CliError after `timeoutMs`.
+ * @throws CliError at the deadline.
  */
 export async function waitForEntry(
   client: NodeClient,
   id: string,
-  { timeoutMs, line, confirmations = 1, final = false, mine = false, onProgress }: EntryWait,
+  { deadline, line, confirmations = 1, final = false, mine = false, onProgress }: EntryWait,
 ): Promise<Answer<Confirmed>> {
   let seen = 0;
   let isUnreachable = false;
@@ -62,14 +63,17 @@ export async function waitForEntry(
       if (shouldMine) void mineMissing();
     };
     try {
+      const timeoutMs = deadline.leftMs;
       const options = { confirmations, final, timeoutMs, onProgress: follow, onRetry: reportOutage, onNoBlocks };
       return asAnswer(await api.waitFor(id, options));
     } catch (error) {
       if (!(error instanceof MinichainError) || error.code !== 'not-confirmed') throw error;
-      const after = `after ${duration(timeoutMs)}`;
+      const after = `after ${duration(deadline.totalMs)}`;
       if (error.cause instanceof MinichainError) {
         const failure = toCliError(error.cause);
-        throw new CliError(`${printable(id)} was accepted; ${after}, ${failure.message}`, failure.exitCode);
+        throw new CliError(`${printable(id)} was accepted; ${after}, ${failure.message}`, failure.exitCode, {
+          cause: error.cause,
+        });
       }
       if (final && seen > 0) {
         const reason = printable(noBlocks?.reason ?? 'its block is not final: see `minichain status`');

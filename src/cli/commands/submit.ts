@@ -11,6 +11,7 @@ import { toCliError, type NodeClient } from '../ask/node-client.js';
 import { noMembers } from '../../client/minichain-error.js';
 import { checkSigned, signEntry } from '../sign/sign-entry.js';
 import { ProgressLine } from '../output/progress-line.js';
+import { Deadline } from '../ask/deadline.js';
 import { submitEntry } from '../ask/submit-entry.js';
 import type { Terminal } from '../output/terminal.js';
 import { waitForEntry } from '../ask/wait-for-entry.js';
@@ -79,15 +80,16 @@ export function submitCommand(terminal: Terminal): Command {
       const { given, final } = readWait(argument, options);
       const data = await entryText(given, options.file, terminal.stdin);
       const signature = await signatureOf(data, options, client, terminal);
-      if (final && !(await client.ask('GET /status', {})).body.final) throw toCliError(noMembers());
+      const deadline = new Deadline(options.wait ? options.timeout * 1_000 : Infinity);
+      if (final && !(await client.ask('GET /status', {}, deadline.request())).body.final) throw toCliError(noMembers());
       const startedMs = performance.now();
-      const acknowledgement = await submitEntry(client, data, terminal, signature);
+      const acknowledgement = await submitEntry(client, data, terminal, deadline, signature);
       if (!options.wait) {
         print(terminal, options, acknowledgement, ({ id }) => `${printable(id)} is pending\n`);
         return;
       }
       const confirmed = await waitForEntry(client, acknowledgement.body.id, {
-        timeoutMs: options.timeout * 1000,
+        deadline,
         line: new ProgressLine(terminal),
         mine: options.mine,
         final,

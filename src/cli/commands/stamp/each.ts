@@ -1,6 +1,8 @@
+import { isOutage } from '../../ask/node-client.js';
 import { CliError, type ExitCode } from '../../exit.js';
-import { printable } from '../../output/format.js';
+import { plural, printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
+import { toCliError } from '../../plain-errors.js';
 
 /**
  * Posts the entry that stamps a file.
@@ -10,7 +12,7 @@ type Post = (path: string) => Promise<() => Promise<void>>;
 
 /**
  * Posts an entry for every file first, and then waits for each entry. If one file fails, the other files are still
- * stamped.
+ * stamped, unless the node is unavailable: each of them would then wait for it again.
  * @throws CliError at the end if any file failed.
  */
 export async function stampEach(paths: readonly string[], { stderr }: Terminal, post: Post): Promise<void> {
@@ -20,18 +22,31 @@ export async function stampEach(paths: readonly string[], { stderr }: Terminal, 
     if (isProof) stderr.write(`minichain: skipped ${printable(path)}: it is the proof of another file\n`);
     return !isProof;
   });
-  const failures: ExitCode[] = [];
-  const report = (path: string, error: unknown): undefined => {
-    if (documents.length === 1 || !(error instanceof CliError)) throw error;
-    stderr.write(`minichain: ${printable(path)}: ${error.message}\n`);
-    failures.push(error.exitCode);
-    return undefined;
-  };
-  const posted = new Map<string, (() => Promise<void>) | undefined>();
-  for (const path of documents) posted.set(path, await post(path).catch((error: unknown) => report(path, error)));
-  for (const [path, finish] of posted) await finish?.().catch((error: unknown) => report(path, error));
-  if (failures[0] !== undefined)
-    throw new CliError(`${failures.length} of ${documents.length} files failed`, failures[0]);
+  let exitCode: ExitCode | undefined;
+  /** Returns the results of the files for which the step succeeded. */
+  async function forEach<T>(files: readonly string[], step: (path: string) => Promise<T>): Promise<Map<string, T>> {
+    const results = new Map<string, T>();
+    for (const [at, path] of files.entries()) {
+      try {
+        results.set(path, await step(path));
+      } catch (thrown) {
+        const error = toCliError(thrown);
+        if (documents.length === 1 || !(error instanceof CliError)) throw error;
+        stderr.write(`minichain: ${printable(path)}: ${error.message}\n`);
+        exitCode ??= error.exitCode;
+        const left = files.length - at - 1;
+        if (isOutage(error) && left > 0) {
+          stderr.write(`minichain: skipped ${plural(left, 'more file')}: run this again later\n`);
+          break;
+        }
+      }
+    }
+    return results;
+  }
+  const posted = await forEach(documents, post);
+  const stamped = await forEach([...posted.keys()], (path) => posted.get(path)!());
+  if (exitCode === undefined) return;
+  throw new CliError(`${documents.length - stamped.size} of ${documents.length} files failed`, exitCode);
 }
 
 /**

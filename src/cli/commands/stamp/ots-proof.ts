@@ -14,6 +14,7 @@ import {
 } from '../../../consensus/proofs/work/trusted-headers.js';
 import { verifyJsonProof, verifyOtsProof, type Proven } from '../../../consensus/proofs/work/verify-proof.js';
 import { anchoredProof, bitcoinTimeIn } from '../../ask/anchored-proof.js';
+import type { Deadline } from '../../ask/deadline.js';
 import type { NodeClient } from '../../ask/node-client.js';
 import { waitForEntry } from '../../ask/wait-for-entry.js';
 import { CliError, EXIT } from '../../exit.js';
@@ -32,13 +33,13 @@ const MAX_JSON_HEADERS = 2_000;
 
 export interface OtsOptions {
   readonly wait: number;
-  readonly timeout: number;
   readonly mine?: boolean;
   readonly anchor?: boolean;
 }
 
 export interface OtsJob {
   readonly client: NodeClient;
+  readonly deadline: Deadline;
   readonly file: DataFile;
   readonly entry: PreparedEntry;
   /** The path of the proof. */
@@ -59,16 +60,15 @@ export interface Stamped {
  */
 export async function ensureOtsProof(
   job: OtsJob,
-  { wait, timeout, mine, anchor }: OtsOptions,
+  { wait, mine, anchor }: OtsOptions,
   terminal: Terminal,
 ): Promise<Stamped> {
-  const { client, entry } = job;
+  const { client, deadline, entry } = job;
   const line = new ProgressLine(terminal);
-  const endMs = performance.now() + timeout * 1_000;
   try {
     for (let attempt = 1; ; attempt++) {
       const { body: found } = await waitForEntry(client, entry.id, {
-        timeoutMs: Math.max(0, endMs - performance.now()),
+        deadline,
         line,
         confirmations: wait,
         mine,
@@ -81,7 +81,7 @@ export async function ensureOtsProof(
       const fetched = isOld ? fetchOld(job, found.block.index, found.confirmations, wait) : fetchRecent(job);
       const evidence = await fetched.catch((error: unknown) => {
         if (error instanceof ProofError) throw invalidProof(error);
-        if (attempt === MAX_ATTEMPTS) throw error;
+        if (attempt === MAX_ATTEMPTS || deadline.leftMs === 0) throw error;
       });
       if (evidence === undefined) {
         await sleep(RETRY_MS);
@@ -103,11 +103,15 @@ interface Evidence {
 }
 
 /** @throws ProofError, CliError */
-async function fetchRecent({ client, file, entry }: OtsJob): Promise<Evidence> {
-  const { text } = await client.ask('GET /transactions/:id/proof', {
-    params: { id: entry.id },
-    query: { headers: 'block' },
-  });
+async function fetchRecent({ client, deadline, file, entry }: OtsJob): Promise<Evidence> {
+  const { text } = await client.ask(
+    'GET /transactions/:id/proof',
+    {
+      params: { id: entry.id },
+      query: { headers: 'block' },
+    },
+    deadline.request(),
+  );
   const proven = verifyJsonProof(text, { data: file });
   const { merkle, pos, block_height } = parseJsonProof(text);
   const proof = otsOfRoute(routeOfStampedFile(entry.bytes, file.sha256, { merkle, pos }), block_height);
@@ -158,7 +162,7 @@ async function write(
     if (!isOlderValid) save(proof);
     return undefined;
   }
-  const content = await anchoredProof(client, entry.id);
+  const content = await anchoredProof(client, entry.id, job.deadline);
   const { bitcoin } = checked(() => verify(content));
   const before = older && bitcoinTimeIn(older);
   // `ots upgrade` may already have linked the existing file to Bitcoin. Keep that file if its Bitcoin block is earlier

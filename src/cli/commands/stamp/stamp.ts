@@ -9,11 +9,13 @@ import { TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
 import { bitcoinInWords } from '../../../consensus/proofs/work/words.js';
 import { checkCalendars } from '../../ask/anchored-proof.js';
 import { clientCommand, clientOf, wholeNumberArgument, type ClientOptions } from '../../ask/client-command.js';
+import { Deadline } from '../../ask/deadline.js';
+import type { NodeClient } from '../../ask/node-client.js';
 import { submitEntry } from '../../ask/submit-entry.js';
 import { tlogPathBeside } from '../../ask/tlog-proof.js';
 import { CliError, EXIT } from '../../exit.js';
-import { isFolder, readDataFile, type DataFile } from '../../files/files.js';
-import { checkOut } from '../../files/out-file.js';
+import { isFile, isFolder, pathExists, readDataFile, type DataFile } from '../../files/files.js';
+import { checkOut, regularTarget } from '../../files/out-file.js';
 import { count, plural, printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
 import { stampEach } from './each.js';
@@ -25,14 +27,22 @@ const DEFAULT_TIMEOUT_SECONDS = 600;
 const MAX_CONFIRMATIONS = 1_000_000;
 
 interface StampOptions extends ClientOptions, OtsOptions {
+  readonly timeout: number;
   readonly force?: boolean;
   readonly out?: string;
 }
 
-interface Job extends OtsJob {
-  readonly path: string;
+/** What all files of one command share. */
+interface Connection {
+  readonly client: NodeClient;
+  readonly deadline: Deadline;
   readonly network: string;
   readonly genesis: string;
+  readonly hasMembers: boolean;
+}
+
+interface Job extends Connection, OtsJob {
+  readonly path: string;
   /** The entry of the existing .tlog-proof, if there is one. */
   readonly signedEntry: PreparedEntry | undefined;
 }
@@ -43,13 +53,16 @@ export function stampCommand(terminal: Terminal): Command {
     "record a file's SHA-256 in the chain, and write a proof next to the file",
     'print the result as JSON, one line per file',
   )
-    .argument('<file...>', 'the files to stamp; their content is not sent, but their names and SHA-256 become public')
+    .argument(
+      '<file...>',
+      'the files to stamp; their content is not sent, but their names, times and SHA-256 become public',
+    )
     .option('--wait <n>', 'confirmations to wait for', wholeNumberArgument(1, MAX_CONFIRMATIONS), 1)
     .option('--mine', 'have the node mine the missing blocks now')
     .option('--anchor', 'extend the proof to Bitcoin, to convince third parties; it is complete a few hours later')
     .option(
       '--timeout <seconds>',
-      'how long to wait for the confirmations',
+      'how long to wait, for all files together',
       wholeNumberArgument(1, 31_536_000),
       DEFAULT_TIMEOUT_SECONDS,
     )
@@ -64,35 +77,57 @@ export function stampCommand(terminal: Terminal): Command {
     .action(async (paths: string[], options: StampOptions) => {
       if (paths.length > 1 && options.out !== undefined)
         throw new CliError('--out works with only one file', EXIT.usage);
-      const tlogProofs = new TlogProofs(terminal);
+      const deadline = new Deadline(options.timeout * 1_000);
+      const tlogProofs = new TlogProofs(terminal, deadline);
+      let connection: Connection | undefined;
       await stampEach(paths, terminal, async (path) => {
-        const job = await post(path, options, terminal);
+        const file = await deadline.excluding(() => hashDocument(path, paths.length === 1, terminal));
+        connection ??= await connect(options, deadline, terminal);
+        const job = await post(path, file, connection, options, terminal);
         return () => finish(job, options, tlogProofs, terminal);
       });
     });
 }
 
-async function post(path: string, options: StampOptions, terminal: Terminal): Promise<Job> {
+async function hashDocument(path: string, isAlone: boolean, { stdin }: Terminal): Promise<DataFile> {
   if (path === '-') {
     throw new CliError('a proof needs a file name: save the piped data to a file first', EXIT.usage);
   }
   if (isFolder(path)) throw new CliError(`${printable(path)} is not a file: name the files in it`, EXIT.usage);
-  const { anchor, out, force = false } = options;
-  const file = await readDataFile(path, terminal.stdin);
+  // A pipe that `*` matched may never end.
+  if (!isAlone && pathExists(path) && !isFile(path)) throw new CliError('it is not a regular file', EXIT.usage);
+  return readDataFile(path, stdin, 0);
+}
+
+async function connect(options: StampOptions, deadline: Deadline, terminal: Terminal): Promise<Connection> {
   const client = clientOf(options, terminal);
-  const view = (await client.ask('GET /network', {})).body;
-  const [network, genesis] = [nameOf(view), view.genesis];
-  if (anchor) await checkCalendars(client);
+  const view = (await client.ask('GET /network', {}, deadline.request())).body;
+  const network = nameOf(view);
+  if (options.anchor) await checkCalendars(client, deadline);
+  const { final } = (await client.ask('GET /status', {}, deadline.request())).body;
+  return { client, deadline, network, genesis: view.genesis, hasMembers: Boolean(final) };
+}
+
+async function post(
+  path: string,
+  file: DataFile,
+  connection: Connection,
+  { anchor, out, force = false }: StampOptions,
+  terminal: Terminal,
+): Promise<Job> {
+  const { client, deadline, network, genesis, hasMembers } = connection;
+  const tlog = `${path}${TLOG_SUFFIX}`;
   const ots = out ?? (anchor ? `${path}.ots` : `${path}.${network}.ots`);
   const older = await readOlderOts(ots, file, force);
   // With --out, the existing .tlog-proof is not overwritten, so a proof of a different document is not an error.
-  const signedEntry = await entryOfTlog(`${path}${TLOG_SUFFIX}`, file, genesis, force || out !== undefined);
+  const signedEntry = await entryOfTlog(tlog, file, genesis, force || out !== undefined);
   const entry = entryOfOts(older) ?? signedEntry ?? entryOf(path, file);
-  // Check the output path before posting, because the document's name and hash cannot be withdrawn once they are
+  // Check the output paths before posting, because the document's name and hash cannot be withdrawn once they are
   // posted.
   checkOut(ots);
-  await submitEntry(client, entry, terminal);
-  return { client, path, network, genesis, file, entry, signedEntry, ots, older };
+  if (out === undefined) for (const proof of hasMembers ? [ots, tlog] : [ots]) regularTarget(proof);
+  await submitEntry(client, entry, terminal, deadline);
+  return { ...connection, path, file, entry, signedEntry, ots, older };
 }
 
 async function finish(job: Job, options: StampOptions, tlogProofs: TlogProofs, terminal: Terminal): Promise<void> {
@@ -102,7 +137,9 @@ async function finish(job: Job, options: StampOptions, tlogProofs: TlogProofs, t
   const ids = [signedEntry?.id ?? [], entry.id].flat();
   let isSigned = false;
   try {
-    if (tlog) isSigned = await client.call((api) => tlogProofs.ensure(api, { path: tlog, file, genesis, ids }));
+    if (tlog === undefined || !job.hasMembers) return;
+    await client.call((api) => tlogProofs.ensure(api, { path: tlog, file, genesis, ids }));
+    isSigned = true;
   } finally {
     // Print the result even if there is no member-signed proof yet, because the .ots file has already been written.
     const isToStdout = ots === '-' || ots === '/dev/stdout';

@@ -10,6 +10,7 @@ import { proofSignedAt } from '../../../../test/support/tlog.js';
 import type { MinichainClient } from '../../../client/minichain-client.js';
 import { sha256 } from '../../../consensus/hash.js';
 import { writeExport } from '../../../consensus/membership/export.js';
+import { Deadline } from '../../ask/deadline.js';
 import type { Terminal } from '../../output/terminal.js';
 import { TlogProofs } from './tlog-proof.js';
 
@@ -33,13 +34,17 @@ it('waits for the signature of a connected member that signs after the quorum', 
   const answers = [proofSignedAt({ acme: 1, bolt: 2 }, 'a'), all];
   // A stub is needed because a test cannot control the order in which real nodes sign.
   const api = {
-    status: () => Promise.resolve({ final: {} }),
     members: () => Promise.resolve({ members: ['acme', 'bolt', 'corp'].map((name) => ({ name, missingSince: null })) }),
     memberExport: () => Promise.resolve(writeExport(versionsOf([['acme', 'bolt', 'corp']]))),
     tlogProof: () => Promise.resolve(answers.shift()),
   } as unknown as MinichainClient;
   const path = join(temporaryDirectory(), 'a.tlog-proof');
   const file = { sha256: sha256(Buffer.from('a')), bytes: undefined };
-  await new TlogProofs({} as Terminal).ensure(api, { path, file, genesis: GENESIS, ids: ['any'] });
+  await new TlogProofs({} as Terminal, new Deadline(Infinity)).ensure(api, {
+    path,
+    file,
+    genesis: GENESIS,
+    ids: ['any'],
+  });
   expect(readFileSync(path, 'utf8')).toBe(all);
 });

@@ -8,6 +8,7 @@ import { WEAKNESSES } from '../../../consensus/proofs/log/verdict.js';
 import { checkData, type ProofData } from '../../../consensus/proofs/proof-data.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import { publicKeyLine } from '../../../consensus/ssh-signature.js';
+import type { Deadline } from '../../ask/deadline.js';
 import { CliError, EXIT } from '../../exit.js';
 import { isFile, readInput } from '../../files/files.js';
 import { replaceProof } from '../../files/replace-proof.js';
@@ -19,6 +20,7 @@ import type { Terminal } from '../../output/terminal.js';
  * checkpoint never signs it, so with separate budgets every file could wait the full time in vain.
  */
 const WAIT_FOR_ALL_MS = 3_000;
+const WAIT_FOR_QUORUM_MS = 10_000;
 const POLL_MS = 100;
 
 export interface TlogJob {
@@ -31,29 +33,35 @@ export interface TlogJob {
 
 export class TlogProofs {
   #remainingWaitMs = WAIT_FOR_ALL_MS;
+  /** Once one file has waited in vain, the others get only the proofs that are ready. */
+  #isQuorumMissing = false;
 
-  constructor(private readonly terminal: Terminal) {}
+  constructor(
+    private readonly terminal: Terminal,
+    private readonly deadline: Deadline,
+  ) {}
 
   /**
    * Keeps the existing .tlog-proof if it is valid, and otherwise writes a new one.
-   * @returns false if the network has no members.
    * @throws CliError if no valid proof could be obtained.
    */
-  async ensure(api: MinichainClient, job: TlogJob): Promise<boolean> {
-    if (!(await api.status()).final) return false;
+  async ensure(api: MinichainClient, job: TlogJob): Promise<void> {
     const { path, file, genesis } = job;
-    const view = await api.members();
-    const exported = await api.memberExport().catch(unlessStatus(404, 409));
+    const view = await api.members(this.deadline.request());
+    const exported = await api.memberExport(this.deadline.request()).catch(unlessStatus(404, 409));
     let fault: string | undefined;
     if (isFile(path)) {
       const older = await readInput({ path, what: 'the older proof', maxBytes: MAX_TLOG_BYTES });
       fault = faultOf(() => this.#check(older, job, exported ?? listInForce(view)));
-      if (fault === undefined) return true;
+      if (fault === undefined) return;
     }
-    const missing = (reason: string): CliError =>
-      new CliError(`no valid ${printable(path)} yet: ${printable(reason)}. Run this again later`, EXIT.failed);
+    const missing = (reason: string, cause?: unknown): CliError =>
+      new CliError(`no valid ${printable(path)} yet: ${printable(reason)}. Run this again later`, EXIT.failed, {
+        cause,
+      });
     const proof = await this.#fetch(api, job.ids, view).catch((error: unknown) => {
-      throw error instanceof MinichainError || error instanceof ProofError ? missing(error.message) : error;
+      if (error instanceof MinichainError && error.status === 409) this.#isQuorumMissing = true;
+      throw error instanceof MinichainError || error instanceof ProofError ? missing(error.message, error) : error;
     });
     const newFault = faultOf(() => {
       if (exported === undefined) {
@@ -65,7 +73,6 @@ export class TlogProofs {
     });
     if (newFault !== undefined) throw missing(newFault);
     replaceProof(path, Buffer.from(proof), fault, this.terminal);
-    return true;
   }
 
   /** @throws ProofError */
@@ -82,11 +89,14 @@ export class TlogProofs {
    * Fetches the proof. Waits briefly for more signatures than the quorum needs, so that the proof survives the loss of
    * a key.
    */
-  async #fetch(api: MinichainClient, ids: readonly string[], { members }: Members): Promise<string> {
+  async #fetch(api: MinichainClient, ids: readonly string[], view: Members): Promise<string> {
     const [id = '', ...later] = ids;
-    let proof = await (later.length === 0 ? api.tlogProof(id) : api.tlogProof(id).catch(unlessStatus(404)));
-    if (proof === undefined) return this.#fetch(api, later, await api.members());
-    const connected = members.filter(({ missingSince }) => missingSince === null).length;
+    const timeoutMs = this.#isQuorumMissing ? 0 : Math.min(WAIT_FOR_QUORUM_MS, this.deadline.leftMs);
+    const request = api.tlogProof(id, { timeoutMs });
+    let proof = await (later.length === 0 ? request : request.catch(unlessStatus(404)));
+    if (proof === undefined) return this.#fetch(api, later, view);
+    const connected = view.members.filter(({ missingSince }) => missingSince === null).length;
+    this.#remainingWaitMs = Math.min(this.#remainingWaitMs, this.deadline.leftMs);
     while (readTlogProof(proof).checkpoint.signatures.length < connected && this.#remainingWaitMs > 0) {
       this.#remainingWaitMs -= POLL_MS;
       await sleep(POLL_MS);

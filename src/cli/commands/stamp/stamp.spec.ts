@@ -1,0 +1,80 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { run, serve, type Route } from '../../../../test/support/cli-rig.js';
+import { memberFolder, writeMembers } from '../../../../test/support/members.js';
+import { startRestApp } from '../../../../test/support/rest-app.js';
+import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
+import { MinichainClient } from '../../../client/minichain-client.js';
+import { MinichainError } from '../../../client/minichain-error.js';
+
+/** Starts the node of the only member, which mines only on request, and returns its URL. */
+async function startMember(): Promise<string> {
+  const directory = temporaryDirectory();
+  const node = await startRestApp({
+    MINICHAIN_NETWORK_NAME: 'log',
+    MINICHAIN_MEMBERS_LIST: writeMembers(directory, ['alice']),
+    MINICHAIN_MEMBERS_FOLDER: memberFolder(directory, 'alice'),
+  });
+  onTestFinished(() => {
+    vi.restoreAllMocks();
+    return node.close();
+  });
+  return `http://127.0.0.1:${node.port}`;
+}
+
+function documents(...names: string[]): string[] {
+  const directory = temporaryDirectory();
+  for (const name of names) writeFileSync(join(directory, name), name);
+  return names.map((name) => join(directory, name));
+}
+
+it('reports each bad file, posts nothing for it, and stamps the rest', async () => {
+  const url = await startMember();
+  const submit = vi.spyOn(MinichainClient.prototype, 'submit');
+  const [long = '', blocked = '', good = ''] = documents('x'.repeat(246), 'blocked', 'good');
+  execFileSync('mkfifo', [`${good}-pipe`, `${blocked}.log.ots`]);
+  symlinkSync('nowhere', `${good}-link`);
+  mkdirSync(`${good}-folder`);
+  const reasons = {
+    [`${good}-\uFFFD`]: 'rename it',
+    [`${good}-gone`]: 'no such file',
+    [`${good}-link`]: 'link to a missing file',
+    [`${good}-folder`]: 'name the files in it',
+    [`${good}-pipe`]: 'not a regular file',
+    [blocked]: 'is a pipe',
+    [long]: 'too long',
+  };
+  const { code, err } = await run(['stamp', ...Object.keys(reasons), good, '--mine', '--url', url]);
+  expect(err).toMatch(new RegExp([...Object.values(reasons), '7 of 8 files failed'].join('.*'), 's'));
+  expect([code, existsSync(`${good}.tlog-proof`), submit.mock.calls.length]).toEqual([2, true, 1]);
+});
+
+it('shares --timeout among all files', async () => {
+  const url = await startMember();
+  const waitFor = vi.spyOn(MinichainClient.prototype, 'waitFor');
+  const { err } = await run(['stamp', ...documents('a', 'b', 'c'), '--wait', '9', '--timeout', '1', '--url', url]);
+  expect(err).toContain('3 of 3 files failed');
+  expect(waitFor.mock.lastCall![1]!.timeoutMs).toBeLessThan(500);
+});
+
+it('waits for a missing quorum only once', async () => {
+  const url = await startMember();
+  const unsigned = new MinichainError({ code: 'block-unsigned', detail: 'no quorum', status: 409 });
+  const tlogProof = vi.spyOn(MinichainClient.prototype, 'tlogProof').mockRejectedValue(unsigned);
+  await run(['stamp', ...documents('a', 'b', 'c'), '--mine', '--url', url]);
+  expect(tlogProof.mock.calls.map(([, options]) => options?.timeoutMs)).toEqual([10_000, 0, 0]);
+});
+
+it('does not try an unavailable node again for every file', async () => {
+  const network = vi.fn<Route>(() => ({ status: 503, body: { code: 'busy', detail: 'busy' } }));
+  const { code, err } = await run([
+    'stamp',
+    ...documents('a', 'b', 'c'),
+    '--url',
+    await serve({ 'GET /network': network }),
+  ]);
+  expect([code, network.mock.calls.length]).toEqual([1, 1]);
+  expect(err).toMatch(/skipped 2 more files.*3 of 3 files failed/s);
+});
