@@ -21,10 +21,10 @@ jobs:
       - run: npm run test:long
       - run: scripts/release.sh package
       - run: scripts/release.sh windows
-      - uses: docker/setup-qemu-action@v3
-      - uses: docker/setup-buildx-action@v3
+      - uses: docker/setup-qemu-action@v4
+      - uses: docker/setup-buildx-action@v4
         id: buildx
-      - uses: docker/login-action@v3
+      - uses: docker/login-action@v4
         with: { registry: ghcr.io, username: '${{ github.actor }}', password: '${{ github.token }}' }
       - run: scripts/release.sh image "$IMAGE" --platform linux/amd64,linux/arm64 --push
         # Without this, `docker build` uses the default builder, which cannot build two platforms.
