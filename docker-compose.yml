@@ -93,7 +93,7 @@ services:
     logging: *logging
 
   grafana:
-    image: ${GRAFANA_IMAGE:-grafana/grafana:11.5.2}
+    image: ${GRAFANA_IMAGE:-grafana/grafana:12.4.14}
     restart: unless-stopped
     cap_drop: [ALL]
     security_opt: ['no-new-privileges:true']
