@@ -33,8 +33,8 @@ interface Row {
 }
 
 /**
- * @param isAlone whether all nodes have this block as their tip. No other block has chips then, so the row can be
- * wider.
+ * @param isAlone whether this block is the tip of every node. Its row of chips is then the only one, and may extend
+ * over the neighbouring columns.
  */
 function rowOf(box: BlockBox, delays: ReadonlyMap<string, number>, isAlone: boolean): Row {
   const { length } = box.chips;

@@ -31,7 +31,7 @@ async function readClass(): Promise<void> {
     // Ignore the response if a newer request has been sent.
     if (own === reading) classroom.value = view;
   } catch {
-    // The class is fetched again once the node is reachable.
+    // Keep the last view of the classroom. `GET /class` is repeated once the node is reachable.
   }
 }
 

@@ -12,8 +12,8 @@ const SILENT_MS = 45_000;
 /**
  * After a miner joins or finds a block, it is assumed to be as fast as the fastest miner for this fraction of a round.
  * A round is the period in which each miner should find one block. A larger value makes slow miners find too few
- * blocks. A smaller value increases the reward for pretending to be slow. At the current value, a miner that pretends
- * finds a third more blocks.
+ * blocks. A smaller value increases the reward for pretending to be slow. With 0.7, such a cheater finds a third more
+ * blocks than its fair share.
  */
 const PROBATION_FRACTION = 0.7;
 
