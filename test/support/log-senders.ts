@@ -20,7 +20,7 @@ interface Target {
   readonly token: string;
 }
 
-const MANUAL_URL = 'http://127.0.0.1:8080';
+const MANUAL_URL = 'http://127.0.0.1:8091';
 /** Each daemon follows one file per program. The recipes must select only `app`. */
 const PROGRAMS = ['other-app', 'app'];
 
