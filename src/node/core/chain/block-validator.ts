@@ -21,7 +21,7 @@ import type { OrphanPool } from './orphan-pool.js';
 import type { ReorgGuard } from './reorg-guard.js';
 import type { BlockReader } from './store/block-reader.js';
 import type { ChainStore } from './store/chain.store.js';
-import type { LookAhead } from './store/entry-index.js';
+import type { LookAhead } from './store/entry-index.store.js';
 
 /**
  * All refused blocks share one log rate limit. A limit per peer is not possible here, because the chain does not know

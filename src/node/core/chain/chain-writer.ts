@@ -12,7 +12,7 @@ import type { AcceptOutcome, ChainEventMap, ChainEvents, StoredBlock, TipChange 
 import type { ChainMetrics } from './chain.metrics.js';
 import { Draft, type StoredOutcome } from './draft.js';
 import type { Orphan } from './orphan-pool.js';
-import { MAX_INDEX_ROWS } from './store/entry-index.js';
+import { MAX_INDEX_ROWS } from './store/entry-index.store.js';
 
 const RETRY_MS = 1_000;
 

@@ -19,7 +19,7 @@ import {
 } from '../../../base/storage/transact.js';
 import { BlockDamagedError } from './block-damaged-error.js';
 import { BodyCache } from './body-cache.js';
-import { EntryIndex, MAX_INDEX_ROWS, type LookAhead } from './entry-index.js';
+import { EntryIndex, MAX_INDEX_ROWS, type LookAhead } from './entry-index.store.js';
 import type { EntryLocation } from './entry-rows.js';
 import { VerdictStore } from './verdicts.store.js';
 
