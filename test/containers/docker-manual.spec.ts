@@ -22,6 +22,7 @@ describeWithEngine('docs/docker.md', () => {
     const first = await certificate();
     await project.run(manual('rm /authority'));
     expect(await certificate()).not.toBe(first);
+    await expect.poll(() => project.run('docker compose logs node1'), POLL).toContain('Reloaded');
 
     await project.run(manual('--no-build'));
     await project.run('docker compose exec node1 minichain submit "in the backup" --wait');

@@ -64,9 +64,10 @@ describeWithEngine('deploy/compose.members.yml', () => {
     await becomesFinal('node1', await post('node1', 'with the vote of the new key'));
     await project.run(manual('cli stamp').replace('contract.pdf', 'later.pdf'));
     await project.run(manual('auditor-files'));
-    await project.run(manual('cli verify').replace('contract.pdf', 'contract.pdf later.pdf'));
+    const verify = manual('cli stamp').replace('stamp', 'verify --members auditor.txt');
+    await project.run(verify.replace('contract.pdf', 'contract.pdf later.pdf'));
     writeFileSync(join(project.directory, 'contract.pdf'), 'forged');
-    await expect(project.run(manual('cli verify'))).rejects.toMatchObject({ code: 1 });
+    await expect(project.run(verify)).rejects.toMatchObject({ code: 1 });
   });
 
   it('founds one network, keeps it when volumes are lost, and does not touch the volumes of plain nodes', async () => {

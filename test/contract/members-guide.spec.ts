@@ -225,8 +225,9 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
   });
 
   it('a stamped document verifies with the exported list', () => {
-    run('acme', line('acme-audit.txt'));
-    expect(run('acme', block('minichain stamp').join('\n'))).toMatch(/contract\.txt existed by/);
+    writeFileSync(machine('acme', 'contract.pdf'), 'Acme delivers 40 pumps');
+    const recipe = fencesOf('docs/proofs.md').find(({ text }) => text.includes('minichain stamp'))!.text;
+    expect(run('acme', recipe)).toMatch(/contract\.pdf existed by/);
   });
 
   it('a company renews its certificate, and the others accept it', async () => {
@@ -331,7 +332,7 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
 
   it('a fourth company joins, and votes once the others have added it', async () => {
     makeCertificate('dora');
-    run('dora', line('minichain member key dora'));
+    runAs('dora', line('minichain member key acme'));
     send('dora', 'dora-ca.crt', FOUNDERS);
     send('dora', 'dora.txt', FOUNDERS);
     for (const company of FOUNDERS) run(company, block('cat dora-ca.crt').join('\n'));
@@ -394,7 +395,7 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     for (const [at, company] of REMAINING.entries()) writeFileSync(machine(company, 'etc/members.txt'), lists[at]!);
     expect(run('dora', 'minichain status')).toContain('acme, bolt and dora; a final block needs 2');
     run('acme', line('acme-audit.txt'));
-    expect(run('acme', line('minichain verify'))).toMatch(/contract\.txt existed by/);
+    expect(run('acme', 'minichain verify contract.pdf --members acme-audit.txt')).toMatch(/contract\.pdf existed by/);
     submit('dora', 'in the new rounds');
   });
 
