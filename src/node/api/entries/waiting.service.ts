@@ -22,8 +22,8 @@ import type { Goal } from './wait-schemas.js';
 
 /** Members sign a block within this time after it becomes final, unless some of them are missing. */
 const SIGNING_MS = 1_000;
-/** Building proofs gets at least this long, so that `timeoutMs=0` can return those of a signed list. */
-const MIN_PROVING_MS = 250;
+/** Lookups and proofs may go on for this long after the timeout, so that even `timeoutMs=0` reports a reached goal. */
+const GRACE_MS = 250;
 
 export interface WaitRequest {
   readonly goal: Goal;
@@ -101,18 +101,19 @@ export class WaitingService implements Service {
 
   async #wait(request: WaitRequest, entries: () => Promise<readonly Hash[]> | readonly Hash[]): Promise<WaitOutcome> {
     const { goal, timeoutMs, caller } = request;
-    const endMs = this.clock.monotonicMs() + timeoutMs;
+    const startMs = this.clock.monotonicMs();
     if (goal === 'proof') this.#proofRequests += 1;
     try {
       if (goal === 'proof') this.log.signedLog?.schedule.hurry();
       const ids = await entries();
+      const endMs = Math.max(startMs + timeoutMs, this.clock.monotonicMs());
       for (;;) {
         const blocks = await this.#blocksOf(ids, request, endMs);
         if (needsMembers(goal) && this.members.isSplit) throw logSplit(ids);
         // Start again if a reorganisation undid one entry of the list while the request was waiting for another.
         if (blocks.some((block) => block !== undefined && !this.chain.isActive(block))) continue;
         const last = blocks.reduce((one, other) => one && other && (other.height > one.height ? other : one));
-        const isReached = last !== undefined && this.#hasReached(last, goal);
+        const isReached = last !== undefined && blocks.length === ids.length && this.#hasReached(last, goal);
         const progress = this.#progressOf(last);
         const proofs = isReached && goal === 'proof' ? await this.#proofsOf(ids, endMs, caller) : undefined;
         if (!isReached || (goal === 'proof' && proofs === undefined)) return { ids, isReached: false, progress };
@@ -166,9 +167,15 @@ export class WaitingService implements Service {
         await longAnswerTurns.next(caller);
         slice.restart();
       }
+      const previous = blocks.at(-1);
+      if (previous !== undefined && this.clock.monotonicMs() >= endMs + GRACE_MS) {
+        // The remaining entries are unchecked, so the response must not suggest that they have reached the goal.
+        const isUnknown =
+          this.#hasReached(previous, goal === 'proof' ? 'final' : goal) || ids.some((other) => this.mempool.has(other));
+        return [isUnknown ? undefined : previous];
+      }
       const isOver = this.#isStopped || (needsMembers(goal) && this.members.isSplit);
       const leftMs = isOver ? 0 : Math.ceil(endMs - this.clock.monotonicMs());
-      const previous = blocks.at(-1);
       const found = previous && this.#blockOf(id);
       const isCovered = found !== undefined && found.height <= previous!.height && this.chain.isActive(previous!);
       const block = isCovered ? found : await this.#watch.until(id, goal, leftMs, caller);
@@ -205,7 +212,6 @@ export class WaitingService implements Service {
 
   /** Builds the proofs in time slices. Returns undefined if the time runs out first. */
   async #proofsOf(ids: readonly Hash[], endMs: number, caller: AbortSignal): Promise<string[] | undefined> {
-    const lastMs = Math.max(endMs, this.clock.monotonicMs() + MIN_PROVING_MS);
     const prove = this.logQueries.prover();
     const proofs: string[] = [];
     const slice = new Slice();
@@ -214,7 +220,7 @@ export class WaitingService implements Service {
         await longAnswerTurns.next(caller);
         slice.restart();
       }
-      if (proofs.length > 0 && (this.#isStopped || this.clock.monotonicMs() >= lastMs)) return undefined;
+      if (proofs.length > 0 && (this.#isStopped || this.clock.monotonicMs() >= endMs + GRACE_MS)) return undefined;
       const found = this.chain.findTransaction(id);
       if (found === undefined || this.members.isSplit) throw logSplit(ids);
       proofs.push(prove(found));

@@ -262,7 +262,7 @@ it('the proofs of a list stop at the timeout, and parse their block once', async
   const parse = vi.spyOn(ChainLog.prototype, 'leavesAt');
   parse.mockImplementationOnce(function (this: ChainLog, height) {
     const now = performance.now.bind(performance);
-    vi.spyOn(performance, 'now').mockImplementation(() => now() + 25_000);
+    vi.spyOn(performance, 'now').mockImplementation(() => now() + 26_000);
     parse.mockClear();
     return this.leavesAt(height);
   });
@@ -271,6 +271,21 @@ it('the proofs of a list stop at the timeout, and parse their block once', async
   const { proofs } = (await rest.post('/blocks?wait=proof', list)).json;
   expect(proofs.map((proof: string) => readTlogProof(proof).entry.id)).toEqual(ids);
   expect(parse.mock.calls.filter(([height]) => height === block.index)).toHaveLength(1);
+});
+
+it('the lookups for a list stop at the timeout', async () => {
+  const rest = await startNode();
+  const post = rest.post('/blocks?wait=1', { data: ['a', 'b', 'c'] });
+  await untilWaiting(rest, 1, 3);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const { chain } = rest.node;
+  vi.spyOn(chain, 'findTransaction').mockImplementationOnce((id) => {
+    const now = performance.now.bind(performance);
+    vi.spyOn(performance, 'now').mockImplementation(() => now() + 26_000);
+    return chain.findTransaction(id);
+  });
+  await new MinichainClient(urlOf(rest)).mine();
+  expect(await post).toMatchObject({ status: 202, json: { status: 'pending' } });
 });
 
 it('the client waits for an entry that reaches the node just after the first request', async () => {
