@@ -8,6 +8,7 @@ import { hashText, DEFAULT_WAIT_MS } from '../../base/common/http-input.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import { Reads, Writes } from '../../base/common/operation.js';
 import { answerBytes, answerText, otherContent } from '../../base/common/raw-format.js';
+import { timeoutLeft } from '../../base/common/request-time.js';
 import { entrySchema, type EntryInput } from '../../core/mempool/entry-input.js';
 import {
   anyAcknowledgementSchema,
@@ -63,7 +64,7 @@ export class EntriesController {
     @Caller() caller: AbortSignal,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<Acknowledgement | ListAcknowledgement | string> {
-    const wait = goal === undefined ? undefined : { goal, timeoutMs };
+    const wait = goal === undefined ? undefined : { goal, timeoutMs: timeoutLeft(reply.request, timeoutMs) };
     const retry = retryOf(reply.request, () => [JSON.stringify(entry)]);
     const { body, isReached } = await this.poster.post(entry, { holder: reply.request.holder, caller, retry, wait });
     if (isReached) void reply.status(200);
@@ -101,7 +102,7 @@ export class EntriesController {
     // Release this request's slot in the HTTP work limiter before waiting, so that the wait does not keep other reads
     // from starting.
     reply.request.endWork?.();
-    const request = { goal, timeoutMs, caller: callerSignal(reply) };
+    const request = { goal, timeoutMs: timeoutLeft(reply.request, timeoutMs), caller: callerSignal(reply) };
     const { isReached, progress, proofs } = await this.waiting.wait(request, () => [id]);
     if (!isReached) void reply.status(202);
     return proofs?.[0] ?? { ...status, ...progress };

@@ -1,5 +1,7 @@
 import { execFile } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { request as httpRequest } from 'node:http';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -286,6 +288,20 @@ it('the lookups for a list stop at the timeout', async () => {
   });
   await new MinichainClient(urlOf(rest)).mine();
   expect(await post).toMatchObject({ status: 202, json: { status: 'pending' } });
+});
+
+it('the timeout starts when the request arrives, before its body', async () => {
+  const rest = await startNode();
+  const post = httpRequest(`${urlOf(rest)}/blocks?wait=1&timeoutMs=55000`, {
+    method: 'POST',
+    headers: { expect: '100-continue' },
+  });
+  await once(post, 'continue');
+  const now = performance.now.bind(performance);
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 55_000);
+  onTestFinished(() => clock.mockRestore());
+  const [response] = await once(post.end('{"data":"slow"}'), 'response');
+  expect(response.resume().statusCode).toBe(202);
 });
 
 it('the client waits for an entry that reaches the node just after the first request', async () => {

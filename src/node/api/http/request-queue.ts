@@ -3,6 +3,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { callerLeft } from '../../base/common/caller-signal.js';
 import type { HttpProblem } from '../../base/common/http-problem.js';
 import { operationOf } from '../../base/common/operation.js';
+import { noteArrival } from '../../base/common/request-time.js';
 import { Slice } from '../../base/common/turns.js';
 
 /**
@@ -45,6 +46,7 @@ export class RequestQueue {
  */
 export function queueRequests(instance: FastifyInstance, queue: RequestQueue): void {
   instance.addHook('onRequest', (request, _reply, done) => {
+    noteArrival(request);
     if (operationOf(request)?.isUrgent === true) done();
     else queue.begin(request, done);
   });
