@@ -82,6 +82,7 @@ export interface PageQuery {
 export interface Routes {
   'GET /status': { answer: Status };
   'GET /health/live': { answer: Health };
+  'GET /health/members': { answer: Health };
   'GET /health/ready': { answer: Health };
   'GET /network': { answer: NetworkView };
   'GET /chain': { query: PageQuery; answer: ChainPage };

@@ -45,6 +45,7 @@ import { startRestApp, type Answer, type RestApp } from '../support/rest-app.js'
 const RESPONSES = {
   'GET /status': statusSchema,
   'GET /health/live': healthSchema,
+  'GET /health/members': healthSchema,
   'GET /health/ready': healthSchema,
   'GET /network': networkSchema,
   'GET /chain': chainPageSchema,
@@ -310,6 +311,7 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
 const WITHOUT_METHOD: Record<string, string> = {
   'GET /metrics': 'text for Prometheus',
   'GET /health/live': 'for orchestrators; available through ask',
+  'GET /health/members': 'for orchestrators; available through ask',
   'GET /health/ready': 'for orchestrators; available through ask',
   'GET /log/checkpoint': 'text for monitors',
   'GET /history/proofs/:id': 'proveHistory requests it only after a 202',

@@ -27,6 +27,7 @@ const SEEDS = [
   'GET /peers\n',
   'GET /status\n',
   'GET /sync\n',
+  'GET /health/members\n',
   'GET /health/ready\n',
 ];
 const TOKENS = [

@@ -1,10 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { waitFor } from '../../../../test/support/wait.js';
 import { systemClock, type Clock } from '../../base/common/clock.js';
+import { MemberStatus } from '../../members/member-status.js';
+import type { MemberView } from '../../members/members-schemas.js';
 
 const TOKENS = { read: 'r'.repeat(32), write: 'w:'.repeat(16), admin: 'a'.repeat(32), unscoped: 'u'.repeat(16) };
 const LINES = [
@@ -13,7 +15,14 @@ const LINES = [
   `operator ${TOKENS.admin} scope=admin`,
   `old ${TOKENS.unscoped}`,
 ];
-const PUBLIC = new Set(['GET /', 'GET /assets/:file', 'GET /health/live', 'GET /health/ready', 'OPTIONS *']);
+const PUBLIC = new Set([
+  'GET /',
+  'GET /assets/:file',
+  'GET /health/live',
+  'GET /health/members',
+  'GET /health/ready',
+  'OPTIONS *',
+]);
 const SHIPPERS = ['POST /ingest', 'POST /ingest/*', 'POST /v1/logs'];
 const WRITES = new Set([...SHIPPERS, 'POST /blocks', 'POST /history/proofs']);
 const LEVELS = ['public', 'read', 'write', 'admin'];
@@ -110,6 +119,24 @@ it('serves the page to anyone, and the details of its health only to readers', a
   rest.health.setReady('listening', false);
   const [reason] = (await ready(TOKENS.read)).json.reasons;
   expect(await ready()).toMatchObject({ status: 503, text: expect.not.stringContaining(reason) });
+});
+
+it('tells anyone whether all members vote, and only readers who does not', async () => {
+  await start();
+  expect((await rest.get('/health/members')).status).toBe(200);
+  const members = vi.spyOn(rest.node.app.get(MemberStatus), 'members');
+  for (const state of ['unreachable', 'cannot-vote', 'behind', 'other-list', 'unknown']) {
+    members.mockReturnValue([
+      { name: 'acme', state: 'voting' },
+      { name: 'globex', state },
+    ] as MemberView[]);
+    expect(await rest.get('/health/members')).toMatchObject({
+      status: 503,
+      text: expect.not.stringContaining('globex'),
+    });
+    expect((await rest.get('/health/members', bearer(TOKENS.read))).json.reasons).toEqual([`globex: ${state}`]);
+    expect((await rest.get('/health/ready')).status).toBe(200);
+  }
 });
 
 it.each(['/status', '/health/ready'])('limits guesses at %s, but keeps serving long tokens', async (path) => {

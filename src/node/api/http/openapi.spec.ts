@@ -70,6 +70,7 @@ describe('the OpenAPI document', () => {
         'POST /mine',
         'GET /metrics',
         'GET /health/live',
+        'GET /health/members',
         'GET /health/ready',
       ]),
     );

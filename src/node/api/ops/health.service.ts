@@ -117,6 +117,11 @@ export class HealthService implements Service {
     return [...this.#knownReasons().filter((reason) => !reason.startsWith('sync:')), ...this.warnings()];
   }
 
+  /** Returns "name: state" for each member that does not vote. These do not affect the node's readiness. */
+  membersNotVoting(): string[] {
+    return this.members.members().flatMap(({ name, state }) => (state === 'voting' ? [] : `${name}: ${state}`));
+  }
+
   /** Calls `listener` with the current readiness and on every change. */
   onChange(listener: (ready: boolean) => void): void {
     this.#listeners.add(listener);

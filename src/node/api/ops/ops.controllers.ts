@@ -48,9 +48,27 @@ export class HealthController {
     const reasons = this.health.reasons();
     const warnings = isOutsider ? [] : this.health.warnings();
     if (reasons.length === 0) return { status: 'ready', ...(warnings.length > 0 && { warnings }) };
-    if (isOutsider) throw new HttpProblem(503, 'not-ready', 'send a token to see the reasons', {}, { reasons: [] });
-    throw new HttpProblem(503, 'not-ready', reasons.join('; '), {}, { reasons });
+    throw notReady(reasons, isOutsider);
   }
+
+  @Get('members')
+  @Public({ isRateLimited: false, isUrgent: true })
+  @ApiOperation({
+    summary: 'Check that all members vote',
+    description:
+      'Ask before you stop a member. The response is 503, with `reasons`, while any member is unreachable from this node, is behind or cannot vote. It is 200 in a network without members. Do not use it for a load balancer, because all nodes fail it together. If reads need a token, only callers that send one get reasons.',
+  })
+  @ApiOkResponse({ description: 'All members vote', standardSchema: healthSchema })
+  members(@Req() { isOutsider }: FastifyRequest): Health {
+    const reasons = this.health.membersNotVoting();
+    if (reasons.length === 0) return { status: 'ready' };
+    throw notReady(reasons, isOutsider);
+  }
+}
+
+function notReady(reasons: readonly string[], isOutsider: boolean | undefined): HttpProblem {
+  if (isOutsider) return new HttpProblem(503, 'not-ready', 'send a token to see the reasons', {}, { reasons: [] });
+  return new HttpProblem(503, 'not-ready', reasons.join('; '), {}, { reasons });
 }
 
 @ApiTags('operations')

@@ -58,7 +58,7 @@ export const statusSchema = z
   })
   .meta({ id: 'Status' });
 
-/** GET /health/live, GET /health/ready */
+/** GET /health/live, GET /health/ready, GET /health/members */
 export const healthSchema = z
   .object({
     status: z.enum(['live', 'ready']),
