@@ -31,6 +31,7 @@ const WRITE_TOKEN = 'a-token-of-the-test';
 
 interface Specs {
   readonly StatefulSet: StatefulSetSpec;
+  readonly Deployment: Pick<StatefulSetSpec, 'template'>;
   readonly Service: ServiceSpec;
   readonly PodDisruptionBudget: { readonly selector: Selector };
   readonly NetworkPolicy: NetworkPolicySpec;
@@ -330,6 +331,29 @@ describe.skipIf(kubectl.isMissing)(`the members overlay${kubectl.note}`, () => {
     const volume = variant.set.template.spec.volumes.find(({ name }) => name === 'members');
     expect(volume?.configMap?.name).toBe('minichain-members');
     expect(variant.resources.map(({ metadata }) => metadata.name)).not.toContain('minichain-members');
+  });
+
+  it('stops pods only within a disruption budget that the guard shares', () => {
+    expect(variant.set.updateStrategy).toEqual({ type: 'OnDelete' });
+    const { labels } = variant.only('Deployment').template.metadata;
+    const component = 'app.kubernetes.io/component';
+    expect(variant.only('PodDisruptionBudget')).toMatchObject({
+      maxUnavailable: 1,
+      selector: { matchExpressions: [{ key: component, values: [variant.podLabels[component], labels[component]] }] },
+    });
+    expect(selects(variant.only('PodDisruptionBudget').selector, labels)).toBe(true);
+  });
+
+  it("runs the guard with the node's image and privileges, outside the services but with access to REST", () => {
+    const { metadata, spec } = variant.only('Deployment').template;
+    const { image, securityContext } = variant.container;
+    expect(spec.containers).toMatchObject([{ image, securityContext }]);
+    for (const { selector } of variant.specs('Service')) {
+      expect(selects({ matchLabels: selector }, metadata.labels)).toBe(false);
+    }
+    const [policies, http] = [variant.specs('NetworkPolicy'), { port: variant.portNamed('http')! }];
+    expect(admits(policies, metadata.labels, 'Egress', { labels: variant.podLabels }, http)).toBe(true);
+    expect(admits(policies, variant.podLabels, 'Ingress', metadata, http)).toBe(true);
   });
 
   it("creates the key with the node's image and privileges", () => {

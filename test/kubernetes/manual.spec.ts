@@ -42,6 +42,15 @@ async function incarnations(pods: string[]): Promise<string[]> {
 const storedList = (): Promise<string> =>
   cluster.kubectl('get', 'configmap', 'minichain-members', '--output', 'jsonpath={.data.members\\.txt}');
 
+/** Waits until a drain could evict exactly these of the founders. */
+async function expectEvictable(pods: string[]): Promise<void> {
+  const evictable = async (): Promise<string[]> => {
+    const answers = await Promise.all(FOUNDERS.map((pod) => cluster.isEvictable(pod)));
+    return FOUNDERS.filter((_, index) => answers[index]);
+  };
+  await expect.poll(evictable, { timeout: WAIT_MS, interval: 1_000 }).toEqual(pods);
+}
+
 beforeAll(async () => {
   await cluster.follow('members.sh -n minichain found');
   await cluster.kubectl('run', 'client', '--image', IMAGE, '--command', '--', 'tini', '--', 'sleep', 'infinity');
@@ -100,12 +109,39 @@ it('neither refuses nor loses a post in a rolling restart, with the key permissi
   expect(await client('notFinal', 'minichain-0.minichain-peers', ...accepted)).toEqual([]);
 });
 
+it('stops no member while one is ready but cannot vote', async () => {
+  await expectEvictable(FOUNDERS);
+  const before = await incarnations(FOUNDERS);
+  await cluster.kubectl('exec', 'minichain-0', '--', 'chmod', '-R', 'a-w', '/data/member');
+  await expectFinalPost('minichain-1.minichain-peers', 'a vote that cannot be saved');
+  await expectEvictable([]);
+  await cluster.kubectl('rollout', 'restart', 'statefulset/minichain');
+  expect(await cluster.rolloutUntil('minichain-0: cannot-vote')).toEqual([]);
+  expect(await incarnations(FOUNDERS)).toEqual(before);
+  await cluster.kubectl('exec', 'minichain-0', '--', 'chmod', '-R', 'u+w', '/data/member');
+  await expectEvictable(FOUNDERS);
+  await cluster.kubectl('rollout', 'undo', 'statefulset/minichain');
+});
+
+it('stops a bad update after one member, and replaces only that member when the update is undone', async () => {
+  const others = ['minichain-1', 'minichain-2'];
+  const before = await incarnations(others);
+  await cluster.kubectl('set', 'env', 'statefulset/minichain', 'MINICHAIN_NODE_HTTP_PORT=wrong');
+  expect(await cluster.rolloutUntil('minichain-0: unreachable')).toEqual(['minichain-0']);
+  await expectEvictable(['minichain-0']);
+  await expectFinalPost('minichain', 'during a bad update');
+  await cluster.kubectl('rollout', 'undo', 'statefulset/minichain');
+  expect(await cluster.rolloutUntil('complete')).toEqual(['minichain-0']);
+  expect(await incarnations(others)).toEqual(before);
+});
+
 it('starts a member that lost its volume as a follower, and replaces its key', async () => {
   const output = await cluster.follow('delete pvc');
   const key = /^minichain-1 ssh-ed25519 (\S+)$/m.exec(output)?.[1];
   expect(key, output).toBeDefined();
   expect(await storedList()).not.toContain(key);
   await expectFinalPost('minichain-1.minichain-peers', 'to a follower');
+  await expectEvictable([]);
   await cluster.follow('add minichain-1');
   expect(await storedList()).toContain(key);
   expect(await membersOfVersion('minichain-1', 4)).toEqual(FOUNDERS);
@@ -114,13 +150,45 @@ it('starts a member that lost its volume as a follower, and replaces its key', a
 it('stops only one node for maintenance, while the others make entries final', async () => {
   const others = ['minichain-0', 'minichain-1'];
   const before = await incarnations(others);
+  await cluster.follow('minichain backup');
   await cluster.follow('overlays/members-maintenance');
   // The quorum now needs the new key of minichain-1.
   await expectFinalPost('minichain', 'during maintenance');
   await cluster.follow('minichain reindex');
+  await cluster.follow('minichain restore');
   await cluster.follow('# back to normal');
   await expectFinalPost('minichain-2.minichain-peers', 'after maintenance');
   expect(await incarnations(others)).toEqual(before);
+});
+
+it('serves reads without a quorum', async () => {
+  await cluster.kubectl('scale', 'statefulset/minichain', '--replicas', '1');
+  await cluster.kubectl('wait', 'pod/minichain-1', 'pod/minichain-2', '--for=delete', '--timeout=3m');
+  // The guard reads this from the service.
+  await cluster.rolloutUntil('minichain-1: unreachable; minichain-2: unreachable');
+  expect(await cluster.isEvictable('minichain-0')).toBe(false);
+});
+
+it('turns on TLS while all members are down', async () => {
+  await cluster.kubectl('scale', 'statefulset/minichain', '--replicas', '0');
+  await cluster.kubectl('wait', 'pod/minichain-0', '--for=delete', '--timeout=3m');
+  cluster.edit('overlays/tls', '- ../../base', '- ../members');
+  await cluster.follow('overlays/tls');
+  expect(await cluster.rolloutUntil('complete')).toEqual([]);
+  expect(await client('post', 'minichain', 'without a token')).toMatchObject({ status: 401 });
+});
+
+it('turns on HTTPS and read tokens, one member at a time', async () => {
+  // The cluster need not have the Prometheus operator.
+  cluster.edit('overlays/https', '- ../full', '- ../tls');
+  await cluster.follow('overlays/https');
+  expect((await cluster.rolloutUntil('complete')).sort()).toEqual(FOUNDERS);
+  await cluster.kubectl('exec', 'minichain-0', '--', 'minichain', 'submit', 'over HTTPS', '--wait', 'final');
+  await cluster.shell("kubectl exec -i -n minichain client -- sh -c 'cat >/tmp/ca.crt' <https/ca.crt");
+  const read =
+    'kubectl exec -n minichain client -- minichain member list --url https://minichain:8091 --ca /tmp/ca.crt';
+  await expect(cluster.shell(read)).rejects.toThrow('MINICHAIN_TOKEN');
+  expect(await cluster.shell(`${read} --token "$(cut -d ' ' -f 2 tokens.txt)"`)).toContain('minichain-2');
 });
 
 it.each(['base', 'overlays/tls', 'overlays/maintenance'])('the cluster accepts %s as an update', async (path) => {

@@ -1,8 +1,9 @@
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { fencesOf } from '../support/manual.js';
 
@@ -27,8 +28,41 @@ export class Namespace {
     if (!process.env['KUBECONFIG']) throw new Error('set KUBECONFIG to the cluster in which the test may run');
     this.#directory = mkdtempSync(join(tmpdir(), 'minichain-kubernetes-'));
     cpSync('deploy/kubernetes', join(this.#directory, 'deploy/kubernetes'), { recursive: true });
-    const base = join(this.#directory, 'deploy/kubernetes/base/kustomization.yaml');
-    writeFileSync(base, readFileSync(base, 'utf8').replace(/newName: .*\n.*newTag: .*/, imageFields(IMAGE)));
+    this.edit('base', /newName: .*\n.*newTag: .*/, imageFields(IMAGE));
+  }
+
+  edit(kustomization: string, from: string | RegExp, to: string): void {
+    const path = join(this.#directory, 'deploy/kubernetes', kustomization, 'kustomization.yaml');
+    writeFileSync(path, readFileSync(path, 'utf8').replace(from, to));
+  }
+
+  /** Interrupts `members.sh rollout` when it prints a line that contains `text`, and returns the pods that it evicted. */
+  async rolloutUntil(text: string): Promise<string[]> {
+    const script = spawn('deploy/kubernetes/members.sh', ['-n', this.name, 'rollout'], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+      timeout: COMMAND_TIMEOUT_MS,
+    });
+    const lines: string[] = [];
+    for await (const line of createInterface(script.stdout)) {
+      lines.push(line);
+      if (!line.includes(text)) continue;
+      script.kill();
+      return lines.flatMap((printed) => /^Replacing (.+)/.exec(printed)?.[1] ?? []);
+    }
+    throw new Error(`the rollout did not print "${text}":\n${lines.join('\n')}`);
+  }
+
+  /** Asks the eviction API, as a drain does, but stops nothing. */
+  async isEvictable(name: string): Promise<boolean> {
+    const eviction = JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } });
+    const path = `/api/v1/namespaces/${this.name}/pods/${name}/eviction?dryRun=All`;
+    try {
+      await this.shell(`echo '${eviction}' | kubectl create --raw '${path}' -f -`);
+      return true;
+    } catch (error) {
+      if (String(error).includes('disruption budget')) return false;
+      throw error;
+    }
   }
 
   /** Runs the only shell block of the manual that contains `text`, and returns its output. */

@@ -45,7 +45,7 @@ export interface Container {
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Our manifests use only matchLabels. An empty selector matches everything. */
+/** Only matchLabels is evaluated. An empty selector matches everything. */
 export interface Selector {
   readonly matchLabels?: Labels;
 }

@@ -8,7 +8,7 @@ resources:
   - service-rest.yaml
   - pod-disruption-budget.yaml
   - network-policy.yaml
-# Kustomize appends a hash of the content to the name, so changing a setting restarts the pods one by one.
+# Kustomize appends a hash of the content to the name, so changing a setting updates the StatefulSet.
 configMapGenerator:
   - name: minichain-settings
     envs:

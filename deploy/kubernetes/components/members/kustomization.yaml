@@ -3,8 +3,25 @@
 # its name has no content hash that would restart the pods. The network needs its own name: see ../../overlays/members.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
+resources:
+  - guard.yaml
+configMapGenerator:
+  - name: minichain-guard
+    files:
+      - guard.mjs
 patches:
   - path: statefulset.yaml
+  - target:
+      kind: PodDisruptionBudget
+      name: minichain
+    patch: |
+      - op: replace
+        path: /spec/selector
+        value:
+          matchLabels:
+            app.kubernetes.io/name: minichain
+          matchExpressions:
+            - { key: app.kubernetes.io/component, operator: In, values: [node, guard] }
 replacements:
   - source:
       kind: StatefulSet
@@ -15,3 +32,8 @@ replacements:
           name: minichain
         fieldPaths:
           - spec.template.spec.initContainers.[name=member].image
+      - select:
+          kind: Deployment
+          name: minichain-guard
+        fieldPaths:
+          - spec.template.spec.containers.[name=guard].image

@@ -3,6 +3,10 @@ kind: StatefulSet
 metadata:
   name: minichain
 spec:
+  # A rolling update ignores the disruption budget, and stops the last pod even if the first is down. `members.sh rollout`
+  # evicts the pods instead.
+  updateStrategy:
+    type: OnDelete
   template:
     metadata:
       annotations:
@@ -48,6 +52,9 @@ spec:
               value: /members/members.txt
             - name: MINICHAIN_MEMBERS_FOLDER
               value: /data/member
+          # If a restarted member does not vote, the guard must notice that before the pod counts as ready.
+          readinessProbe:
+            initialDelaySeconds: 10
           volumeMounts:
             # Mount the whole directory, because a subPath mount does not receive updates of the ConfigMap.
             - name: members
