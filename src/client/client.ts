@@ -49,7 +49,7 @@ export { trustHeaders, verifyMerkleBlock, verifyOtsProof, verifyProof, type Proo
 export { describeTlogProof, verifyTlogProof, type TlogChecks } from './verify.js';
 export { describeHistoryProof, verifyHistoryProof, type HistoryProofParts } from './verify.js';
 export type { HistoryProof } from './answers.js';
-export type { HistoryProven } from '../consensus/proofs/history/history-proof.js';
+export type { HistoryProven, HistorySummary } from '../consensus/proofs/history/history-proof.js';
 export type { Confirmed, WaitOptions } from './wait-for.js';
 
 // Types that the exports above refer to. A user's own declaration files can name only types that are exported here.

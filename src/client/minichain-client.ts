@@ -40,7 +40,7 @@ import { mineBlocks } from './mine.js';
 import { Nodes, type ClientOptions } from './nodes.js';
 import { Poster, type SubmitOptions } from './poster.js';
 import type { PreparedEntries, PreparedEntry } from './prepare-entry.js';
-import { requestHistoryProof, type ProofRoutes } from './prove-history.js';
+import { requestHistoryParts, requestHistoryProof, type ProofRoutes } from './prove-history.js';
 import { receiptOf } from './receipt.js';
 import { sharedLimit, type RetryOptions } from './retry.js';
 import { queryText, requestOf, type AnswerOf, type InputOf, type QueryOf, type Route } from './routes.js';
@@ -344,20 +344,32 @@ export class MinichainClient {
    * verifyHistoryProof. The query itself is posted as a permanent, public entry.
    * @param options `timeoutMs` limits the wait for the members' signatures and defaults to 60 s.
    * @throws MinichainError `bad-query`, `not-proven` after the timeout, `other-history` if the response does not match
-   * the query, `no-history` if the node is too old, or the node's refusal.
+   * the query, `no-history` if the node is too old, or the node's refusal. After `query-too-broad`, use
+   * `proveHistoryInParts`.
    */
   proveHistory(query: HistoryQuery, options: Partial<RetryOptions> = {}): Promise<HistoryProof> {
-    const routes: ProofRoutes = {
-      post: ({ authors, ...rest }, timeoutMs, request) =>
-        this.#call(
-          'POST /history/proofs',
-          { query: { timeoutMs }, body: { ...rest, authors: authors && [...authors] } },
-          request,
-        ),
+    return requestHistoryProof(this.#proofRoutes(), query, options);
+  }
+
+  /**
+   * Like `proveHistory`, for a history of any length. Yields consecutive parts of up to 10,000 entries and 8 MiB, and
+   * requests each when it is read. Pass the list of all parts to verifyHistoryProof.
+   * @param options `timeoutMs` covers all parts together. Without it, each part may take 60 s.
+   */
+  proveHistoryInParts(
+    query: HistoryQuery,
+    options: Partial<RetryOptions> = {},
+  ): AsyncGenerator<HistoryProof, void, void> {
+    return requestHistoryParts(this.#proofRoutes(), query, options);
+  }
+
+  #proofRoutes(): ProofRoutes {
+    return {
+      post: ({ authors, ...rest }, query, request) =>
+        this.#call('POST /history/proofs', { query, body: { ...rest, authors: authors && [...authors] } }, request),
       get: (id, timeoutMs, request) =>
         this.#call('GET /history/proofs/:id', { params: { id }, query: { timeoutMs } }, request),
     };
-    return requestHistoryProof(routes, query, options);
   }
 
   /**

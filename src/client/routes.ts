@@ -118,7 +118,7 @@ export interface Routes {
   'GET /members': { answer: Members };
   'POST /members/migrate': { answer: Members };
   'POST /history/proofs': {
-    query: Pick<WaitQuery, 'timeoutMs'>;
+    query: Pick<WaitQuery, 'timeoutMs'> & { readonly part?: string | undefined };
     body: HistoryProofInput;
     answer: HistoryProof | PendingHistoryProof;
   };

@@ -1,5 +1,5 @@
 import { sha256 } from '../consensus/hash.js';
-import { checkHistoryProof, type HistoryProven } from '../consensus/proofs/history/history-proof.js';
+import { checkHistoryProof, type HistoryFiles, type HistoryProven } from '../consensus/proofs/history/history-proof.js';
 import { historySentencesOf } from '../consensus/proofs/history/verdict.js';
 import { textOf } from '../consensus/proofs/log/sentence.js';
 import { verdictOf } from '../consensus/proofs/log/verdict.js';
@@ -123,25 +123,31 @@ export interface HistoryProofParts {
 /**
  * Verifies offline that a history is complete. Compare the result's `query` with the query that you expect. A proof
  * that is valid but weak is not rejected, so also check the result's `grade`.
+ * @param proof a whole history, or all results of `proveHistoryInParts` in order.
  * @param members the content of members.txt, or the output of `minichain member export`.
  * @param checks `network` must be a genesis hash here, not a name.
  * @throws ProofError
  */
 export function verifyHistoryProof(
-  proof: HistoryProofParts,
+  proof: HistoryProofParts | readonly HistoryProofParts[],
   members: string | Uint8Array,
   checks: Omit<TlogChecks, 'file'> = {},
 ): HistoryProven {
   const { need, network, fingerprint } = checks;
   checkNeed(need);
+  const parts =
+    'statement' in proof ? [historyFilesOf(proof)] : proof.map((part, at) => historyFilesOf(part, `part ${at + 1}`));
+  return checkHistoryProof(parts, { members, need, network, fingerprint });
+}
+
+export function historyFilesOf(proof: HistoryProofParts, label?: string): HistoryFiles {
   const bytesOf = (part: string | Uint8Array): Uint8Array =>
     typeof part === 'string' ? new TextEncoder().encode(part) : part;
   const signatures = proof.signatures.map(({ signature }, at) => ({
     name: `signature ${at + 1}`,
     bytes: bytesOf(signature),
   }));
-  const files = { statement: bytesOf(proof.statement), history: bytesOf(proof.history), signatures };
-  return checkHistoryProof(files, { members, need, network, fingerprint });
+  return { label, statement: bytesOf(proof.statement), history: bytesOf(proof.history), signatures };
 }
 
 /** Describes in sentences what a verified history proof does and does not show. */

@@ -1,4 +1,4 @@
-import { hash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 import { HASH_BYTES, hashFromBytes, type Hash } from './codec.js';
 
 /** Scratch buffer. Most digests are only converted to hex or hashed again, and need no buffer of their own. */
@@ -13,6 +13,11 @@ export function sha256(bytes: Uint8Array): Buffer {
 /** Like sha256, but writes to `target` at offset `at`. Use it to compute many hashes in a row. */
 export function sha256Into(bytes: Uint8Array, target: Buffer, at: number): void {
   target.write(hash('sha256', bytes, 'binary'), at, 'binary');
+}
+
+/** SHA-256 of bytes that arrive in pieces. */
+export function startSha256(): { update(bytes: Uint8Array): unknown; digest(): Uint8Array } {
+  return createHash('sha256');
 }
 
 /** SHA-512, in digest order. Used only for signatures. */

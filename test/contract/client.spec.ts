@@ -106,7 +106,7 @@ const QUERIES = {
   'GET /transactions/:id/proof': ['headers', 'signers', 'block'],
   'GET /history': ['key', 'author', 'since', 'until', 'after', 'order', 'limit'],
   'GET /witnesses': ['author', 'from'],
-  'POST /history/proofs': ['timeoutMs'],
+  'POST /history/proofs': ['timeoutMs', 'part'],
   'GET /history/proofs/:id': ['timeoutMs'],
   'GET /mempool': ['offset', 'limit', 'author'],
 } as const;
@@ -298,6 +298,7 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
   history: (client) =>
     client.history({ key: 'k', authors: ['SHA256:+/'], since: 0, until: 1 }, { after: 'c', pageSize: 1 }).next(),
   proveHistory: (client) => client.proveHistory({ key: 'k' }),
+  proveHistoryInParts: (client) => client.proveHistoryInParts({ key: 'k' }).next(),
   receipt: (client) => client.receipt(ID),
   proof: (client) => client.proof(ID, { headers: 'signed', signers: 'SHA256:+/', block: ID }),
   proofParts: (client) =>
@@ -356,6 +357,8 @@ describe("the client's methods", () => {
     expect([...requested.keys()].sort()).toEqual(wanted.sort());
     // `history` follows the log forwards, so reading backwards also takes `ask`.
     requested.get('GET /history')!.add('order');
+    // `proveHistoryInParts` names a part only after a 422.
+    requested.get('POST /history/proofs')!.add('part');
     for (const [route, names] of requested) {
       const known = operations.get(route)!.parameters.filter((parameter) => parameter.in === 'query');
       expect([route, [...names].sort()]).toEqual([route, known.map(({ name }) => name).sort()]);

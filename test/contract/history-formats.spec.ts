@@ -6,7 +6,7 @@ import { historyLine, type HistoryEntry } from '../../src/consensus/history/line
 import { readRequest, readStatement } from '../../src/consensus/history/statement.js';
 
 const manual = readFileSync(new URL('../../src/consensus/history/README.md', import.meta.url), 'utf8');
-const [keys = '', history = '', escapes = '', request = '', statement = ''] = Array.from(
+const [keys = '', history = '', escapes = '', request = '', statement = '', parts = ''] = Array.from(
   manual.matchAll(/^```text\n([^]*?)^```$/gm),
   ([, block]) => block,
 );
@@ -38,4 +38,12 @@ it('the example statement answers the example request with that history', () => 
   const sha256 = createHash('sha256').update(history).digest('hex');
   expect(readStatement(statement.trimEnd())).toMatchObject({ query, count: entries.length, sha256 });
   for (const { data } of entries) expect(keysOf(data)).toContain(query.key);
+});
+
+it('the example of a last part answers the request before it', () => {
+  const [first = '', later = '', last = ''] = parts.split('\n');
+  const { part, before } = readStatement(last)!;
+  expect(readRequest(first)?.part).toBe('first');
+  expect(readRequest(later)?.part).toEqual({ start: part?.start, before });
+  expect(part?.end).toEqual(before);
 });

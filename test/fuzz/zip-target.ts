@@ -1,13 +1,12 @@
 import * as fc from 'fast-check';
-import { readHistoryZip } from '../../src/client/zip/read-history.js';
 import { corrupted } from '../support/arbitraries.js';
-import { repacked, zippedProof } from '../support/history-zip.js';
+import { repacked, unpackHistory, zippedProof } from '../support/history-zip.js';
 import type { FuzzTarget } from './fuzz.js';
 import { check, outcomeOf } from './outcome.js';
 
 export function zipTarget(): FuzzTarget {
   const { zip } = zippedProof();
-  const originals = [Buffer.alloc(0), ...readHistoryZip(zip)!.files.values()];
+  const originals = [Buffer.alloc(0), ...unpackHistory(zip)!.files.values()];
   const seeds = [zip, repacked(zip, { 'notes.txt': new Uint8Array() }, 'proof\\')];
   return {
     seeds,
@@ -18,7 +17,7 @@ export function zipTarget(): FuzzTarget {
     ),
     run: (input) =>
       outcomeOf(() => {
-        for (const bytes of readHistoryZip(input)?.files.values() ?? []) {
+        for (const bytes of unpackHistory(input)?.files.values() ?? []) {
           check(
             originals.some((original) => Buffer.compare(original, bytes) === 0),
             'a damaged file is accepted',

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { verifyHistoryProof } from '../../src/client/verify.js';
 import { readStatement, requestText, statementText } from '../../src/consensus/history/statement.js';
 import { fingerprintOfKey } from '../../src/consensus/membership/version.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
@@ -47,6 +48,8 @@ async function call(node: string, url: string, payload?: object): Promise<Respon
 
 const prove = (node: string, query: object = QUERY, timeoutMs = 20_000): Promise<Response> =>
   call(node, `/history/proofs?timeoutMs=${timeoutMs}`, query);
+const provePart = (node: string, part: string, query: object = QUERY): Promise<Response> =>
+  call(node, `/history/proofs?part=${part}`, query);
 const resume = (node: string, id: string): Promise<Response> => call(node, `/history/proofs/${id}`);
 
 /** Posts texts that were signed outside any node, and returns their ids. */
@@ -163,6 +166,55 @@ it('invalid and overly broad queries are refused before anything is posted', asy
   expect(await resume('acme', '00'.repeat(32))).toMatchObject({ status: 404, code: 'request-not-found' });
   await net.pass(5_000);
   expect(net.node('acme').chain.tip).toBe(tip);
+});
+
+it.each([
+  { limit: 'entries', length: 10_001, padding: '' },
+  // A control character takes six bytes in a line.
+  { limit: 'bytes', length: 100, padding: '\x01'.repeat(16_000) },
+])(
+  'a history with too many $limit is proven in parts with one cut-off',
+  { timeout: 120_000 },
+  async ({ length, padding }) => {
+    await net.pass(60_000);
+    const query = { since: nowSeconds() };
+    for (let first = 0; first < length; first += 1_000) {
+      const entries = Array.from({ length: Math.min(1_000, length - first) }, (_, at) => ({
+        data: `${first + at}${padding}`,
+      }));
+      await net.clock.during('the entries are stored', net.node('acme').mempool.submitAll(entries));
+      await net.final();
+    }
+    const first = await provePart('acme', 'first', query);
+    await net.post('acme', 'after the cut-off');
+    await net.final();
+    const last = await provePart('bolt', first.next!, query);
+    expect(last).toMatchObject({ status: 200, next: null, dissenters: [], missing: [] });
+    const { entries } = verifyHistoryProof([first, last], readFileSync(listPath()));
+    expect(entries.map(({ data }) => parseInt(data))).toEqual(Array.from({ length }, (_, at) => at));
+    expect(await resume('corp', last.id)).toEqual(last);
+    // The caller of a request for the whole history must never get a part.
+    const [whole] = await postAs('corp', requestText({ query, nonce: '0'.repeat(32) }));
+    expect(await resume('acme', whole!)).toMatchObject({ status: 422, code: 'query-too-broad' });
+  },
+);
+
+it('a short history gets the statement of a whole history, even if parts are requested', async () => {
+  const { statement, next } = await provePart('acme', 'first');
+  expect([JSON.parse(statement), next]).toMatchObject([{ v: 1, count: 2 }, null]);
+});
+
+it('members sign no part whose cut-off is in the future, or under another version of the list', async () => {
+  for (const height of [0, 1_000_000]) {
+    expect(await provePart('acme', `0.1-${height}.2`)).toMatchObject({ status: 409, code: 'bad-cut-off' });
+    const part = { start: { height: 0, index: 1 }, before: { height, index: 2 } };
+    const [id] = await postAs('corp', requestText({ query: QUERY, part, nonce: '0'.repeat(32) }));
+    expect(await resume('acme', id!)).toMatchObject({ status: 409, code: 'bad-cut-off' });
+  }
+  for (const part of ['', '2', 'null', '3.1-3.1', '3.0-4.1', `1.1-${'9'.repeat(30)}.1`]) {
+    expect(await provePart('acme', part)).toMatchObject({ status: 400, code: 'invalid-request' });
+  }
+  expect(await statementsInLog()).toBe(0);
 });
 
 it('a node limits its requests, and stops posting them while none becomes final', async () => {

@@ -120,7 +120,7 @@ export async function serve(routes: Record<string, Route>, ports: readonly numbe
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const body = await text(request);
     // Ignore `timeoutMs` when matching, because its value depends on the clock.
-    const name = `${request.method} ${request.url}`.replace(/\?timeoutMs=\d+$/, '');
+    const name = `${request.method} ${request.url}`.replace(/\?timeoutMs=\d+$|timeoutMs=\d+&(?=part=)/, '');
     const route = routes[name] ?? routes[name.replace(/[0-9a-f]{64}/, ':id')];
     const reply = route?.(body, request) ?? (name.includes('?wait=') ? CANNOT_WAIT : notFound(request));
     response.writeHead(reply.status ?? 200, { 'content-type': 'application/json', ...reply.headers });

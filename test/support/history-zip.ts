@@ -1,7 +1,9 @@
 import { unzipSync, zipSync, type Zippable } from 'fflate';
-import { historyZip } from '../../src/client/zip/write-history.js';
+import { readHistoryZip } from '../../src/client/zip/read-history.js';
+import { HistoryZip } from '../../src/client/zip/write-history.js';
 import { fingerprintOfVersions, writeExport } from '../../src/consensus/membership/export.js';
-import { signedHistory } from './history-proof.js';
+import { filesOfProof } from '../../src/consensus/proofs/history/folder.js';
+import { signedHistory, type SignedHistory } from './history-proof.js';
 import { versionsOf } from './member-versions.js';
 
 interface ZippedProof {
@@ -15,7 +17,7 @@ export function zippedProof(members = ['acme', 'bolt', 'corp']): ZippedProof {
   const versions = versionsOf([members]);
   const list = writeExport(versions);
   return {
-    zip: Buffer.from(historyZip(signedHistory(members), list)),
+    zip: historyZip([signedHistory(members)], list),
     list,
     fingerprint: fingerprintOfVersions(versions),
   };
@@ -24,4 +26,17 @@ export function zippedProof(members = ['acme', 'bolt', 'corp']): ZippedProof {
 export function repacked(zip: Buffer, added: Zippable, prefix = ''): Buffer {
   const files = Object.entries(unzipSync(zip)).map(([name, bytes]) => [prefix + name, bytes] as const);
   return Buffer.from(zipSync({ ...Object.fromEntries(files), ...added }, { mtime: new Date(2020, 0, 1) }));
+}
+
+export function historyZip(parts: readonly SignedHistory[], list: string): Buffer {
+  const chunks: Uint8Array[] = [];
+  const zip = new HistoryZip((chunk) => chunks.push(chunk));
+  for (const [name, text] of parts.flatMap((part, at) => [...filesOfProof(part, at + 1)])) zip.add(name, text);
+  zip.end(list);
+  return Buffer.concat(chunks);
+}
+
+export function unpackHistory(zip: Buffer): { files: Map<string, Uint8Array>; ignored: readonly string[] } | undefined {
+  const history = readHistoryZip(zip);
+  return history && { ...history, files: new Map([...history.files].map(([name, { unpack }]) => [name, unpack()])) };
 }

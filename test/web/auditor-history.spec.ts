@@ -6,8 +6,8 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { fingerprintOfVersions, writeExport } from '../../src/consensus/membership/export.js';
 import { ClusterProcess } from '../support/cluster-process.js';
-import { TAMPERINGS, signedHistory, writeHistoryFolder } from '../support/history-proof.js';
-import { repacked, zippedProof } from '../support/history-zip.js';
+import { TAMPERINGS, brokenParts, signedHistory, threeParts, writeHistoryFolder } from '../support/history-proof.js';
+import { historyZip, repacked, zippedProof } from '../support/history-zip.js';
 import { versionsOf } from '../support/member-versions.js';
 import { needOf } from '../support/programs.js';
 import { runShipments, tamperedCopy } from '../support/shipments.js';
@@ -108,4 +108,18 @@ it('verify.html explains a damaged zip, and checks a stamped zip as a document',
   await addFile(page, 'books.zip.tlog-proof', proofSignedAt({ acme: 3_000, bolt: 3_000 }, 'PK cut'));
   await addFile(page, 'members.txt', zippedProof().list);
   await page.locator('section.open .condition').waitFor();
+});
+
+it('verify.html accepts a history in parts only if they form the whole', async () => {
+  const { list } = zippedProof();
+  const page = await open();
+  for (const [reason, parts] of brokenParts()) {
+    await addFile(page, 'proof.zip', historyZip(parts, list));
+    await page.locator('section.bad').getByText(reason).waitFor();
+    await page.getByRole('button', { name: 'Start again' }).click();
+  }
+  for (const [name, bytes] of Object.entries(unzipSync(historyZip(threeParts(), list))))
+    await addFile(page, name, bytes);
+  await page.getByRole('heading', { name: /exactly 6 entries/ }).waitFor();
+  await page.getByText('3 consecutive parts').waitFor();
 });

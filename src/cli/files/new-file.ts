@@ -4,22 +4,31 @@ import { constants, copyFileSync, linkSync, lstatSync, rmSync, writeFileSync } f
 import { dirname, join } from 'node:path';
 import { syncFile } from '../../common/sync-file.js';
 import { CliError, EXIT, type ExitCode } from '../exit.js';
+import { withCleanUp } from './clean-up.js';
 import { unwritable } from './out-file.js';
 
 /** A full disk often still accepts an empty file. */
 const PROBE_BYTES = 16_384;
 
+type Fill<T> = (append: (bytes: Uint8Array) => void) => T | Promise<T>;
+
 /**
  * Checks that `writeNewFile` is likely to succeed, without leaving anything behind.
  * @throws CliError (usage)
  */
-export function checkNewFile(path: string): void {
-  withStaging(path, new Uint8Array(PROBE_BYTES), EXIT.usage, () => undefined);
+export function checkNewFile(path: string): Promise<void> {
+  return withStaging(
+    path,
+    (append) => append(new Uint8Array(PROBE_BYTES)),
+    EXIT.usage,
+    () => undefined,
+  );
 }
 
-/** @throws CliError (failed) */
-export function writeNewFile(path: string, content: Uint8Array): void {
-  withStaging(path, content, EXIT.failed, (staging) => {
+/** @throws CliError (failed), or the error of `fill`. */
+export function writeNewFile<T>(path: string, fill: Fill<T>): Promise<T> {
+  return withStaging(path, fill, EXIT.failed, (staging) => {
+    syncFile(staging);
     try {
       linkSync(staging, path);
     } catch {
@@ -30,17 +39,30 @@ export function writeNewFile(path: string, content: Uint8Array): void {
   });
 }
 
-function withStaging(path: string, content: Uint8Array, exitCode: ExitCode, use: (staging: string) => void): void {
+async function withStaging<T>(
+  path: string,
+  fill: Fill<T>,
+  exitCode: ExitCode,
+  use: (staging: string) => void,
+): Promise<T> {
   const staging = join(dirname(path), `.minichain-${randomUUID()}`);
-  try {
-    if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) throw new Error('it already exists');
+  const writing = (step: () => void): void => {
     try {
-      writeFileSync(staging, content, { flag: 'wx', flush: true });
-      use(staging);
-    } finally {
-      rmSync(staging, { force: true });
+      step();
+    } catch (error) {
+      throw new CliError(`${unwritable(path, error).message}; choose another name or location`, exitCode);
     }
-  } catch (error) {
-    throw new CliError(`${unwritable(path, error).message}; choose another name or location`, exitCode);
-  }
+  };
+  writing(() => {
+    if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) throw new Error('it already exists');
+  });
+  return withCleanUp(
+    async () => {
+      writing(() => writeFileSync(staging, '', { flag: 'wx' }));
+      const result = await fill((bytes) => writing(() => writeFileSync(staging, bytes, { flag: 'a' })));
+      writing(() => use(staging));
+      return result;
+    },
+    () => writing(() => rmSync(staging, { force: true })),
+  );
 }

@@ -6,16 +6,16 @@ import { checkNewFolder, writeNewFolder } from './new-folder.js';
 
 it.each(['.DS_Store', 'desktop.ini', 'Desktop.ini', 'Thumbs.db', '._notes', 'lost+found'])(
   'a folder that contains only %s counts as empty',
-  (name) => {
+  async (name) => {
     const folder = temporaryDirectory();
     writeFileSync(join(folder, name), '');
-    writeNewFolder(folder, new Map([['a.txt', 'text']]));
+    await writeNewFolder(folder, (add) => add('a.txt', 'text'));
     expect(readFileSync(join(folder, 'a.txt'), 'utf8')).toBe('text');
   },
 );
 
-it.each(['.env', 'my desktop.ini'])('a folder that contains %s does not count as empty', (name) => {
+it.each(['.env', 'my desktop.ini'])('a folder that contains %s does not count as empty', async (name) => {
   const folder = temporaryDirectory();
   writeFileSync(join(folder, name), '');
-  expect(() => checkNewFolder(folder)).toThrow('is not an empty folder');
+  await expect(checkNewFolder(folder)).rejects.toThrow('is not an empty folder');
 });

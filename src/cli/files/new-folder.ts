@@ -1,52 +1,65 @@
 // Writes a folder with all of its files or none, and never replaces a file.
 import { randomUUID } from 'node:crypto';
-import { lstatSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { CliError, EXIT, type ExitCode } from '../exit.js';
 import { printable } from '../output/format.js';
+import { withCleanUp } from './clean-up.js';
 import { isFolder } from './files.js';
 import { userFilesIn } from './system-files.js';
+
+export type AddFile = (name: string, text: string) => void;
 
 /**
  * Checks that `writeNewFolder` is likely to succeed, without leaving anything behind.
  * @throws CliError (usage)
  */
-export function checkNewFolder(folder: string): void {
-  withStaging(folder, EXIT.usage, () => undefined);
+export function checkNewFolder(folder: string): Promise<void> {
+  return withStaging(folder, EXIT.usage, () => Promise.resolve());
 }
 
 /**
  * @param folder must be absent or empty.
- * @throws CliError (failed)
+ * @throws CliError (failed), or the error of `fill`.
  */
-export function writeNewFolder(folder: string, files: ReadonlyMap<string, string>): void {
-  withStaging(folder, EXIT.failed, (staging) => {
-    for (const [name, text] of files) writeFileSync(join(staging, name), text, { flag: 'wx', flush: true });
-    if (!isFolder(folder)) return renameSync(staging, folder);
-    // An existing folder may be a mount point or the working directory. Neither can be replaced, so move the files into
-    // it.
-    for (const name of files.keys()) renameSync(join(staging, name), join(folder, name));
+export function writeNewFolder<T>(folder: string, fill: (add: AddFile) => T | Promise<T>): Promise<T> {
+  return withStaging(folder, EXIT.failed, async (staging) => {
+    const result = await fill((name, text) => writeFileSync(join(staging, name), text, { flag: 'wx', flush: true }));
+    if (isFolder(folder)) moveFiles(staging, folder);
+    else renameSync(staging, folder);
+    return result;
   });
 }
 
+/** An existing folder may be a mount point or the working directory, and neither can be replaced. */
+function moveFiles(staging: string, folder: string): void {
+  const names = readdirSync(staging);
+  if (names.some((name) => isPresent(join(folder, name)))) throw notEmpty(folder, EXIT.failed);
+  for (const name of names) renameSync(join(staging, name), join(folder, name));
+}
+
 /** Creates a temporary folder on the same file system as `folder`, and passes it to `use`. */
-function withStaging(folder: string, exitCode: ExitCode, use: (staging: string) => void): void {
+async function withStaging<T>(folder: string, exitCode: ExitCode, use: (staging: string) => Promise<T>): Promise<T> {
   const staging = join(isFolder(folder) ? folder : dirname(resolve(folder)), `.minichain-${randomUUID()}`);
   try {
-    const exists = lstatSync(folder, { throwIfNoEntry: false }) !== undefined;
-    if (isFolder(folder) ? userFilesIn(folder).length > 0 : exists) {
-      throw new CliError(`${printable(folder)} exists and is not an empty folder: choose a new name`, exitCode);
-    }
+    if (isFolder(folder) ? userFilesIn(folder).length > 0 : isPresent(folder)) throw notEmpty(folder, exitCode);
     mkdirSync(staging);
-    try {
-      use(staging);
-    } finally {
-      rmSync(staging, { recursive: true, force: true });
-    }
+    return await withCleanUp(
+      () => use(staging),
+      () => rmSync(staging, { recursive: true, force: true }),
+    );
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === undefined) throw error;
+    const { code, syscall } = error as NodeJS.ErrnoException;
+    if (syscall === undefined) throw error;
     const hint = code === 'ENOENT' ? 'create its parent folder first' : 'choose another location';
     throw new CliError(`cannot write the folder ${printable(folder)} (${code}): ${hint}`, exitCode);
   }
+}
+
+function isPresent(path: string): boolean {
+  return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
+}
+
+function notEmpty(folder: string, exitCode: ExitCode): CliError {
+  return new CliError(`${printable(folder)} exists and is not an empty folder: choose a new name`, exitCode);
 }

@@ -19,10 +19,10 @@ import { makeDirectory } from '../../common/make-directory.js';
 import { renameDurably } from '../../common/sync-file.js';
 import { CliError, EXIT } from '../exit.js';
 import { printable } from '../output/format.js';
+import { withCleanUp } from './clean-up.js';
 
 const MAX_LINKS = 40;
 const STANDARD_OUTPUT = 1;
-const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'this user may not write there',
   EEXIST: 'a file with that name already exists',
@@ -60,22 +60,12 @@ export function writeOut(path: string, content: string | Uint8Array): void {
  */
 export async function writeOutParts(path: string, parts: AsyncIterable<Uint8Array>): Promise<void> {
   const output = openOut(path);
-  const close = (): void => {
-    for (const signal of STOP_SIGNALS) process.off(signal, onSignal);
-    output.close();
-  };
-  // An interrupted download would otherwise leave hundreds of megabytes in a hidden file.
-  const onSignal = (signal: NodeJS.Signals): void => {
-    close();
-    process.kill(process.pid, signal);
-  };
-  if (output.isTemporary) for (const signal of STOP_SIGNALS) process.on(signal, onSignal);
-  try {
+  const write = async (): Promise<void> => {
     for await (const part of parts) output.write(part);
     output.commit();
-  } finally {
-    close();
-  }
+  };
+  const close = (): void => output.close();
+  await (output.isTemporary ? withCleanUp(write, close) : write().finally(close));
 }
 
 /** Reports whether a failed write to this path leaves no trace. A pipe or a device keeps what it has received. */

@@ -4,24 +4,32 @@ import { Inflate } from 'fflate';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 
 const MAX_MIB = 32;
-/** Applies to the zip, and to the sum of what is unpacked from it. */
+/** Limits what is read or unpacked at once: a zip's directory, or the files of one part of a history. */
 export const MAX_ZIP_BYTES = MAX_MIB * 1024 * 1024;
-const MAX_ENTRIES = 1_000;
+/** The most that a zip without the Zip64 extension can count. */
+export const MAX_ZIP_FILES = 65_534;
 
 const LOCAL = { magic: 0x04034b50, bytes: 30 };
 const CENTRAL = { magic: 0x02014b50, bytes: 46 };
 const END = { magic: 0x06054b50, bytes: 22 };
 const ZIP64_LOCATOR = { magic: 0x07064b50, bytes: 20 };
+const ZIP64_END_BYTES = 56;
 const ZIP64_FIELD = 1;
 const SEE_ZIP64 = 0xffffffff;
 const MAX_COMMENT_BYTES = 0xffff;
 const ENCRYPTED = 1;
 const STORED = 0;
-const DEFLATED = 8;
+export const DEFLATED = 8;
 /** Deflate expands at most 1,032 times, so one step overshoots a limit by at most about 4 MiB. */
 const STEP_BYTES = 4_096;
 /** fflate copies all unused input at every step. A real stream gives output after at most 64 KiB. */
 const MAX_IDLE_BYTES = 128 * 1024;
+
+/** A Buffer, or a file that is read on demand. */
+export interface ZipBytes {
+  readonly length: number;
+  subarray(start: number, end: number): Buffer;
+}
 
 export interface ZipEntry {
   readonly path: string;
@@ -29,12 +37,18 @@ export interface ZipEntry {
   readonly method: number;
   readonly crc: number;
   readonly size: number;
-  readonly packed: Buffer;
+  readonly packedStart: number;
+  readonly packedSize: number;
 }
 
 /** @throws ProofError */
 export function checkZipSize(bytes: number): void {
-  if (bytes > MAX_ZIP_BYTES) throw zipError(`is larger than ${MAX_MIB} MiB, packed or unpacked`);
+  if (bytes > MAX_ZIP_BYTES) throw zipError(`has a part that is larger than ${MAX_MIB} MiB, packed or unpacked`);
+}
+
+/** @throws ProofError */
+export function checkFileCount(count: number, max: number): void {
+  if (count > max) throw zipError(`has more than ${max.toLocaleString('en')} files`);
 }
 
 export function zipError(problem: string, advice = 'ask for the original file'): ProofError {
@@ -42,53 +56,61 @@ export function zipError(problem: string, advice = 'ask for the original file'):
 }
 
 /** @throws ProofError */
-export function listZip(zip: Buffer): ZipEntry[] {
-  checkZipSize(zip.length);
-  if (zip.toString('latin1', 0, 2) !== 'PK') throw zipError('is empty, or is another kind of file');
+export function listZip(zip: ZipBytes): ZipEntry[] {
+  if (zip.subarray(0, 2).toString('latin1') !== 'PK') throw zipError('is empty, or is another kind of file');
   return unlessDamaged(() => {
     const { count, start, length } = findDirectory(zip);
-    if (count > MAX_ENTRIES) throw zipError(`has more than ${MAX_ENTRIES.toLocaleString('en')} files`);
+    checkFileCount(count, MAX_ZIP_FILES);
+    ensure(length <= MAX_ZIP_BYTES);
+    const directory = zip.subarray(start, start + length);
     const entries: ZipEntry[] = [];
-    let at = start;
+    let at = 0;
     while (entries.length < count) {
-      const { entry, headerBytes } = readEntry(zip, zip.subarray(at));
+      const { entry, headerBytes } = readEntry(zip, directory.subarray(at));
       entries.push(entry);
       at += headerBytes;
     }
-    ensure(at === start + length);
+    ensure(at === length);
     // Entries that share their data would multiply the work.
-    ensure(entries.reduce((sum, { packed }) => sum + packed.length, 0) <= zip.length);
+    ensure(entries.reduce((sum, { packedSize }) => sum + packedSize, 0) <= zip.length);
     return entries;
   });
 }
 
 /**
- * Stops as soon as the content exceeds the entry's `size`, which the caller must have checked.
+ * Stops as soon as the content exceeds the entry's `size`. The caller must have checked both sizes.
  * @throws ProofError
  */
-export function unpack({ flags, method, crc, size, packed }: ZipEntry): Uint8Array {
+export function unpack(zip: ZipBytes, { flags, method, crc, size, packedStart, packedSize }: ZipEntry): Uint8Array {
   const advice = 'unpack it yourself, and check the folder';
   if (flags & ENCRYPTED) throw zipError('is encrypted', advice);
   if (method !== STORED && method !== DEFLATED) throw zipError('uses a compression other than Deflate', advice);
   return unlessDamaged(() => {
+    const packed = zip.subarray(packedStart, packedStart + packedSize);
     const content = method === STORED ? new Uint8Array(packed) : inflate(packed, size);
     ensure(content.length === size && crc32(content) === crc);
     return content;
   });
 }
 
-function findDirectory(zip: Buffer): { count: number; start: number; length: number } {
-  let end = zip.length - END.bytes;
-  for (; zip.readUInt32LE(end) !== END.magic; end--) ensure(zip.length - end < END.bytes + MAX_COMMENT_BYTES);
+function findDirectory(zip: ZipBytes): { count: number; start: number; length: number } {
+  const tail = zip.subarray(Math.max(0, zip.length - ZIP64_LOCATOR.bytes - END.bytes - MAX_COMMENT_BYTES), zip.length);
+  let end = tail.length - END.bytes;
+  while (tail.readUInt32LE(end) !== END.magic) end--;
   const locator = end - ZIP64_LOCATOR.bytes;
-  if (locator < 0 || zip.readUInt32LE(locator) !== ZIP64_LOCATOR.magic) {
-    return { count: zip.readUInt16LE(end + 10), length: zip.readUInt32LE(end + 12), start: zip.readUInt32LE(end + 16) };
+  if (locator < 0 || tail.readUInt32LE(locator) !== ZIP64_LOCATOR.magic) {
+    return {
+      count: tail.readUInt16LE(end + 10),
+      length: tail.readUInt32LE(end + 12),
+      start: tail.readUInt32LE(end + 16),
+    };
   }
-  const end64 = uint64(zip, locator + 8);
-  return { count: uint64(zip, end64 + 32), length: uint64(zip, end64 + 40), start: uint64(zip, end64 + 48) };
+  const offset = uint64(tail, locator + 8);
+  const end64 = zip.subarray(offset, offset + ZIP64_END_BYTES);
+  return { count: uint64(end64, 32), length: uint64(end64, 40), start: uint64(end64, 48) };
 }
 
-function readEntry(zip: Buffer, header: Buffer): { entry: ZipEntry; headerBytes: number } {
+function readEntry(zip: ZipBytes, header: Buffer): { entry: ZipEntry; headerBytes: number } {
   ensure(header.readUInt32LE(0) === CENTRAL.magic);
   const nameEnd = CENTRAL.bytes + header.readUInt16LE(28);
   const extraEnd = nameEnd + header.readUInt16LE(30);
@@ -100,10 +122,9 @@ function readEntry(zip: Buffer, header: Buffer): { entry: ZipEntry; headerBytes:
   };
   const [size, packedSize, offset] = [numberAt(24), numberAt(20), numberAt(42)];
 
-  const local = zip.subarray(offset);
-  const localNameEnd = LOCAL.bytes + local.readUInt16LE(26);
-  ensure(local.readUInt32LE(0) === LOCAL.magic && name.equals(local.subarray(LOCAL.bytes, localNameEnd)));
-  const dataStart = localNameEnd + local.readUInt16LE(28);
+  const local = zip.subarray(offset, offset + LOCAL.bytes + name.length);
+  ensure(local.readUInt32LE(0) === LOCAL.magic);
+  ensure(local.readUInt16LE(26) === name.length && name.equals(local.subarray(LOCAL.bytes)));
   const entry = {
     // Windows PowerShell separates folders with backslashes.
     path: name.toString().replaceAll('\\', '/'),
@@ -111,7 +132,8 @@ function readEntry(zip: Buffer, header: Buffer): { entry: ZipEntry; headerBytes:
     method: header.readUInt16LE(10),
     crc: header.readUInt32LE(16),
     size,
-    packed: local.subarray(dataStart, dataStart + packedSize),
+    packedStart: offset + local.length + local.readUInt16LE(28),
+    packedSize,
   };
   return { entry, headerBytes: extraEnd + header.readUInt16LE(32) };
 }

@@ -3,14 +3,13 @@ import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { repacked, zippedProof } from '../../../test/support/history-zip.js';
+import { repacked, unpackHistory, zippedProof } from '../../../test/support/history-zip.js';
 import { needOf } from '../../../test/support/programs.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { MAX_ZIP_BYTES } from './entries.js';
-import { readHistoryZip } from './read-history.js';
 
 const { zip } = zippedProof();
-const original = readHistoryZip(zip);
+const original = unpackHistory(zip);
 const NOTHING = new Uint8Array();
 const infoZip = needOf('zip');
 
@@ -26,12 +25,12 @@ it.each([
   ['Zürich/proof/', '__MACOSX/Zürich/proof/._acme.sig'],
   ['./', './'],
 ])('finds the proof under %s, next to %s', (prefix, extra) => {
-  expect(readHistoryZip(repacked(zip, { [extra]: NOTHING }, prefix))).toEqual(original);
+  expect(unpackHistory(repacked(zip, { [extra]: NOTHING }, prefix))).toEqual(original);
 });
 
 it.each([0, 1_000_000])('unpacks a history of %i incompressible bytes', (size) => {
   const bytes = randomBytes(size);
-  const { files } = readHistoryZip(repacked(zip, { 'history.jsonl': bytes }))!;
+  const { files } = unpackHistory(repacked(zip, { 'history.jsonl': bytes }))!;
   expect(bytes.equals(files.get('history.jsonl')!)).toBe(true);
 });
 
@@ -42,10 +41,10 @@ describe.skipIf(infoZip.isMissing)(`Info-ZIP${infoZip.note}`, () => {
     return execFileSync('sh', ['-c', `echo comment | zip -qr ${options} new.zip . && cat new.zip`], { cwd });
   };
   it.each(['-9', '-0', '-fz', '-fd', '-z'])('reads the result of zip %s', (options) => {
-    expect(readHistoryZip(pack(options))).toEqual(original);
+    expect(unpackHistory(pack(options))).toEqual(original);
   });
   it('explains a password', () => {
-    expect(() => readHistoryZip(pack('-P secret'))).toThrow('is encrypted: unpack it yourself');
+    expect(() => unpackHistory(pack('-P secret'))).toThrow('is encrypted: unpack it yourself');
   });
 });
 
@@ -55,12 +54,12 @@ it.each(['History.JSONL', './history.jsonl', 'other/history.jsonl', 'history.jso
     const text = repacked(zip, { [name]: NOTHING })
       .toString('latin1')
       .replaceAll('jsonX', 'jsonl');
-    expect(() => readHistoryZip(Buffer.from(text, 'latin1'))).toThrow('several files named history.jsonl');
+    expect(() => unpackHistory(Buffer.from(text, 'latin1'))).toThrow('several files named history.jsonl');
   },
 );
 
 it('refuses a zip that is cut off anywhere', () => {
-  for (let end = 2; end < zip.length; end++) expect(() => readHistoryZip(zip.subarray(0, end))).toThrow('cut off');
+  for (let end = 2; end < zip.length; end++) expect(() => unpackHistory(zip.subarray(0, end))).toThrow('cut off');
 });
 
 it.each([
@@ -71,5 +70,5 @@ it.each([
   ['more than it declares', patched(repacked(zip, { 'history.jsonl': new Uint8Array(MAX_ZIP_BYTES + 1) }), 24, 100)],
   ['more than 1,000 files', repacked(zip, Object.fromEntries(Array.from({ length: 1_000 }, (_, at) => [at, NOTHING])))],
 ])('says "%s"', (message, bytes) => {
-  expect(() => readHistoryZip(bytes)).toThrow(message);
+  expect(() => unpackHistory(bytes)).toThrow(message);
 });

@@ -1,12 +1,25 @@
-import { ENCLOSED_LIST_FILE, isHistoryFolder, isPartOfHistory } from '../../consensus/proofs/history/folder.js';
+import {
+  ENCLOSED_LIST_FILE,
+  isPartOfHistory,
+  isStatementOrHistory,
+  partsIn,
+} from '../../consensus/proofs/history/folder.js';
 import { textOf } from '../../consensus/proofs/log/sentence.js';
-import { checkZipSize, listZip, unpack, zipError, type ZipEntry } from './entries.js';
+import { checkFileCount, checkZipSize, listZip, unpack, zipError, type ZipBytes, type ZipEntry } from './entries.js';
 
 const FOLDER_OR_SYSTEM_FILE = /(^|\/)(|\.DS_Store|Thumbs\.db|desktop\.ini|\._[^/]*)$/i;
+const MAX_FILES_PER_PART = 1_000;
+
+interface ZippedFile {
+  /** The larger of the packed and the unpacked size. */
+  readonly size: number;
+  /** @throws ProofError `format` */
+  readonly unpack: () => Uint8Array;
+}
 
 export interface ZippedHistory {
   /** The proof and the enclosed member list, by name without folders. */
-  readonly files: ReadonlyMap<string, Uint8Array>;
+  readonly files: ReadonlyMap<string, ZippedFile>;
   /** Paths of the other files, which are not unpacked. */
   readonly ignored: readonly string[];
 }
@@ -24,22 +37,33 @@ const nameOnDisk = (entry: ZipEntry): string =>
  * @returns undefined if there is none.
  * @throws ProofError `format`
  */
-export function readHistoryZip(zip: Buffer): ZippedHistory | undefined {
+export function readHistoryZip(zip: ZipBytes): ZippedHistory | undefined {
   const entries = listZip(zip).filter(({ path }) => !FOLDER_OR_SYSTEM_FILE.test(path));
-  const anchor = entries.find((entry) => isHistoryFolder([nameOf(entry)]));
+  const anchor = entries.find((entry) => isStatementOrHistory(nameOf(entry)));
   if (anchor === undefined) return undefined;
-  const parts = entries
-    .filter((entry) => folderOf(entry) === folderOf(anchor))
-    .filter((entry) => isPartOfHistory(nameOf(entry)) || nameOf(entry) === ENCLOSED_LIST_FILE);
-  // With a second file of the same name, the auditor might read one while the other was checked.
-  const names = entries.map(nameOnDisk);
-  const repeated = parts.map(nameOnDisk).find((name) => names.indexOf(name) !== names.lastIndexOf(name));
+  const isWanted = (entry: ZipEntry): boolean =>
+    folderOf(entry) === folderOf(anchor) && (isPartOfHistory(nameOf(entry)) || nameOf(entry) === ENCLOSED_LIST_FILE);
+  const wanted = entries.filter(isWanted);
+  checkUnique(wanted, entries);
+  const files = new Map<string, ZippedFile>();
+  for (const entry of wanted) {
+    files.set(nameOf(entry), { size: Math.max(entry.size, entry.packedSize), unpack: () => unpack(zip, entry) });
+  }
+  const parts = partsIn([...files.keys()]);
+  checkFileCount(entries.length, parts.length * MAX_FILES_PER_PART);
+  for (const { statement, history, signatures } of parts) {
+    const names = [statement, history, ...signatures, ENCLOSED_LIST_FILE];
+    checkZipSize(names.reduce((sum, name) => sum + (files.get(name)?.size ?? 0), 0));
+  }
+  return { files, ignored: entries.filter((entry) => !isWanted(entry)).map(({ path }) => path) };
+}
+
+/** With a second file of the same name, the auditor might read one while the other was checked. */
+function checkUnique(wanted: readonly ZipEntry[], all: readonly ZipEntry[]): void {
+  const counts = new Map<string, number>();
+  for (const name of all.map(nameOnDisk)) counts.set(name, (counts.get(name) ?? 0) + 1);
+  const repeated = wanted.map(nameOnDisk).find((name) => counts.get(name) !== 1);
   if (repeated !== undefined) {
     throw zipError(`has several files named ${textOf([{ name: repeated }])}`, 'ask for one zip per history');
   }
-  checkZipSize(parts.reduce((sum, { size }) => sum + size, 0));
-  return {
-    files: new Map(parts.map((entry) => [nameOf(entry), unpack(entry)])),
-    ignored: entries.filter((entry) => !parts.includes(entry)).map(({ path }) => path),
-  };
 }

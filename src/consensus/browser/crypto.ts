@@ -10,6 +10,10 @@ export function hash(algorithm: keyof typeof HASHES, bytes: Uint8Array, encoding
   return Buffer.from(HASHES[algorithm](bytes)).toString(encoding);
 }
 
+export function createHash(_algorithm: 'sha256'): { update(bytes: Uint8Array): unknown; digest(): Uint8Array } {
+  return sha256.create();
+}
+
 /**
  * Verifies a signature as OpenSSL does: the encoding of S * B - k * A must equal the signature's R, without a cofactor.
  * The curve library's own `verify` uses a different check.

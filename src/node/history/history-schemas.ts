@@ -17,7 +17,7 @@ const isoTime = z.union([
 ]);
 
 /** Returns the schema of a query parameter that `read` converts. `read` returns undefined to reject a value. */
-function parsedText<T>(what: string, description: string, read: (text: string) => T | undefined) {
+export function parsedText<T>(what: string, description: string, read: (text: string) => T | undefined) {
   const error = expected(what);
   return z
     .string({ error })

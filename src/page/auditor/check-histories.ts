@@ -1,16 +1,16 @@
 // Finds the histories among the files that an auditor has added, and checks each.
+import { isHistoryFolder, isPartOfHistory, partsIn } from '../../consensus/proofs/history/folder.js';
 import {
-  HISTORY_FILE,
-  STATEMENT_FILE,
-  isHistoryFolder,
-  isPartOfHistory,
-  isSignatureName,
-} from '../../consensus/proofs/history/folder.js';
-import { checkHistoryProof, type HistoryProven } from '../../consensus/proofs/history/history-proof.js';
+  checkHistoryProof,
+  type HistoryFiles,
+  type HistoryProven,
+} from '../../consensus/proofs/history/history-proof.js';
 import type { CosignatureOptions } from '../../consensus/proofs/log/cosignatures.js';
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { textOf } from '../../consensus/proofs/log/sentence.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
+
+const MAX_SHOWN_ENTRIES = 200;
 
 export type HistoryOutcome =
   | { readonly kind: 'proven'; readonly proven: HistoryProven }
@@ -45,16 +45,22 @@ export function checkHistories(files: readonly GivenFile[], options: Cosignature
 }
 
 function outcomeOf(files: readonly GivenFile[], options: CosignatureOptions): HistoryOutcome {
-  const statement = files.find((file) => nameOf(file) === STATEMENT_FILE);
-  const history = files.find((file) => nameOf(file) === HISTORY_FILE);
-  const signed = files.filter((file) => isSignatureName(nameOf(file)));
-  if (statement === undefined) return { kind: 'incomplete', missing: STATEMENT_FILE };
-  if (history === undefined) return { kind: 'incomplete', missing: HISTORY_FILE };
-  if (signed.length === 0) return { kind: 'incomplete', missing: 'the signatures, which end in .sig' };
+  const byName = new Map(files.map((file) => [nameOf(file), file]));
+  const parts: HistoryFiles[] = [];
   try {
-    const signatures = signed.map((file) => ({ name: nameOf(file), bytes: bytesOf(file) }));
-    const proven = checkHistoryProof({ statement: bytesOf(statement), history: bytesOf(history), signatures }, options);
-    return { kind: 'proven', proven };
+    for (const { label, ...names } of partsIn([...byName.keys()])) {
+      const statement = byName.get(names.statement);
+      const history = byName.get(names.history);
+      const signed = names.signatures.flatMap((name) => byName.get(name) ?? []);
+      if (statement === undefined) return { kind: 'incomplete', missing: names.statement };
+      if (history === undefined) return { kind: 'incomplete', missing: names.history };
+      if (signed.length === 0) {
+        return { kind: 'incomplete', missing: `the signatures${label ? ` of ${label}` : ''}, which end in .sig` };
+      }
+      const signatures = signed.map((file) => ({ name: nameOf(file), bytes: bytesOf(file) }));
+      parts.push({ label, statement: bytesOf(statement), history: bytesOf(history), signatures });
+    }
+    return { kind: 'proven', proven: checkHistoryProof(parts, options, MAX_SHOWN_ENTRIES) };
   } catch (error) {
     if (!(error instanceof ProofError)) throw error;
     return { kind: 'failed', error };

@@ -1,13 +1,13 @@
 // Shows the result of checking a history on verify.html: the verdict, the entries and the member list.
 import type { JSX } from 'preact';
-import type { HistoryEntry } from '../../consensus/history/line.js';
+import { HISTORY_FILE } from '../../consensus/proofs/history/folder.js';
+import type { HistoryProven } from '../../consensus/proofs/history/history-proof.js';
 import { historySentencesOf, historyVerdictOf } from '../../consensus/proofs/history/verdict.js';
 import { momentInWords, say, textOf, visible, type Sentence } from '../../consensus/proofs/log/sentence.js';
 import { conditionOf } from '../../consensus/proofs/log/verdict.js';
 import type { HistoryResult } from './check-histories.js';
 import { Condition, ListedKeys, MARKS, Name, Words } from './report.js';
 
-const MAX_SHOWN_ENTRIES = 200;
 const MAX_SHOWN_CHARS = 1_000;
 
 export function HistoryReport({ result, nowSeconds }: { result: HistoryResult; nowSeconds: number }): JSX.Element {
@@ -42,7 +42,7 @@ export function HistoryReport({ result, nowSeconds }: { result: HistoryResult; n
           <Words sentences={limits} />
         </p>
       </section>
-      {proven.count > 0 && <Entries entries={proven.entries} path={`${folder}history.jsonl`} />}
+      {proven.count > 0 && <Entries proven={proven} path={pathOf(folder, proven)} />}
       <h3>The member list</h3>
       <ListedKeys list={proven} noteOf={(key) => proven.signed.some((signer) => signer.key === key) && 'signed'} />
     </>
@@ -51,9 +51,13 @@ export function HistoryReport({ result, nowSeconds }: { result: HistoryResult; n
 
 export function historyReportLines(result: HistoryResult, nowSeconds: number): string[] {
   if (result.kind !== 'proven') return [textOf(notProven(result)), problemOf(result), ''];
-  const file = say`${{ name: `${result.folder}history.jsonl` }} has the SHA-256 ${result.proven.sha256}.`;
+  const file = say`${{ name: pathOf(result.folder, result.proven) }}${result.proven.parts > 1 ? ', joined in order,' : ''} has the SHA-256 ${result.proven.sha256}.`;
   const list = say`The member list has the fingerprint ${result.proven.fingerprint}.`;
   return [...[...historySentencesOf(result.proven, nowSeconds), file, list].map(textOf), ''];
+}
+
+function pathOf(folder: string, { parts }: HistoryProven): string {
+  return `${folder}${parts > 1 ? 'part-*.' : ''}${HISTORY_FILE}`;
 }
 
 function notProven({ folder }: HistoryResult): Sentence {
@@ -65,15 +69,14 @@ function problemOf(result: Exclude<HistoryResult, { kind: 'proven' }>): string {
   return `The check "${result.error.check}" failed: ${visible(result.error.message, Infinity)}.`;
 }
 
-function Entries({ entries, path }: { entries: readonly HistoryEntry[]; path: string }): JSX.Element {
+function Entries({ proven: { entries, count }, path }: { proven: HistoryProven; path: string }): JSX.Element {
   return (
     <>
       <h3>
-        {entries.length > MAX_SHOWN_ENTRIES ? `The first ${MAX_SHOWN_ENTRIES} entries` : 'The entries'} of{' '}
-        <Name text={path} />
+        {count > entries.length ? `The first ${entries.length} entries` : 'The entries'} of <Name text={path} />
       </h3>
       <ol>
-        {entries.slice(0, MAX_SHOWN_ENTRIES).map(({ id, height, time, author, data }) => (
+        {entries.map(({ id, height, time, author, data }) => (
           <li key={id}>
             <Name text={data} maxChars={MAX_SHOWN_CHARS} />
             <br />

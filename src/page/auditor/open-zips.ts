@@ -1,12 +1,11 @@
 // Replaces each zip that holds a history with its files, as if the auditor had added a folder of that name.
-import { checkZipSize } from '../../client/zip/entries.js';
 import { readHistoryZip } from '../../client/zip/read-history.js';
 import { sha256 } from '../../consensus/hash.js';
-import { isZipName } from '../../consensus/proofs/history/folder.js';
+import { MAX_BROWSER_HISTORY_BYTES, isZipName } from '../../consensus/proofs/history/folder.js';
 import { pairFiles, type GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import type { HistoryResult } from './check-histories.js';
-import type { Source } from './read-files.js';
+import { TOO_LARGE, bytesHeldBy, type Source } from './read-files.js';
 
 const MAX_ZIPS = 20;
 
@@ -41,9 +40,16 @@ export async function openZips(added: readonly AddedFile[]): Promise<Opened> {
 async function openInto({ files, ignored }: Opened, zip: AddedFile): Promise<void> {
   if (zip.problem !== undefined) throw new ProofError('format', zip.problem);
   const file = await zip.open();
-  checkZipSize(file.size);
+  checkFits(file.size);
   const history = readHistoryZip(Buffer.from(zip.bytes ?? new Uint8Array(await file.arrayBuffer())));
   if (history === undefined) return void files.push(zip);
-  for (const [name, bytes] of history.files) files.push({ path: `${zip.path}/${name}`, sha256: sha256(bytes), bytes });
-  ignored.push(...history.ignored.map((path) => `${zip.path}/${path}`));
+  checkFits([...history.files.values()].reduce((sum, { size }) => sum + size, bytesHeldBy(files)));
+  // Unpack everything first, so that a damaged zip adds no file.
+  const unpacked = [...history.files].map(([name, { unpack }]) => ({ path: `${zip.path}/${name}`, bytes: unpack() }));
+  for (const { path, bytes } of unpacked) files.push({ path, sha256: sha256(bytes), bytes });
+  for (const path of history.ignored) ignored.push(`${zip.path}/${path}`);
+}
+
+function checkFits(bytes: number): void {
+  if (bytes > MAX_BROWSER_HISTORY_BYTES) throw new ProofError('format', TOO_LARGE);
 }

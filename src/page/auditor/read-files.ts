@@ -1,10 +1,15 @@
 // Reads what an auditor drops or chooses: files and whole folders.
 import { sha256 } from '@noble/hashes/sha2.js';
-import { HISTORY_FILE, MAX_HISTORY_FILE_BYTES } from '../../consensus/proofs/history/folder.js';
+import {
+  MAX_BROWSER_HISTORY_BYTES,
+  MAX_HISTORY_FILE_BYTES,
+  isStatementOrHistory,
+} from '../../consensus/proofs/history/folder.js';
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { MAX_TLOG_BYTES } from '../../consensus/proofs/log/tlog-proof.js';
 
 const CHUNK_BYTES = 4 * 1024 * 1024;
+export const TOO_LARGE = `this page holds at most ${MAX_BROWSER_HISTORY_BYTES / 2 ** 20} MiB of histories; use \`minichain verify\``;
 
 export interface Source {
   readonly path: string;
@@ -62,12 +67,21 @@ async function filesOfEntry(entry: FileSystemEntry): Promise<Source[]> {
   }
 }
 
-export async function readFile({ path, open }: Source): Promise<GivenFile> {
+export function bytesHeldBy(files: readonly GivenFile[]): number {
+  return files.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0);
+}
+
+/** @param earlier the files that are in memory already. */
+export async function readFile({ path, open }: Source, earlier: Iterable<GivenFile>): Promise<GivenFile> {
   try {
     const file = await open();
     const piece = async (at: number): Promise<Buffer> =>
       Buffer.from(await file.slice(at, at + CHUNK_BYTES).arrayBuffer());
-    if (path.split('/').at(-1) === HISTORY_FILE && file.size <= MAX_HISTORY_FILE_BYTES) {
+    const isHistory = isStatementOrHistory(path.slice(path.lastIndexOf('/') + 1));
+    if (isHistory && file.size > MAX_TLOG_BYTES && file.size <= MAX_HISTORY_FILE_BYTES) {
+      if (bytesHeldBy([...earlier]) + file.size > MAX_BROWSER_HISTORY_BYTES) {
+        return { path, sha256: Buffer.alloc(0), bytes: undefined, problem: TOO_LARGE };
+      }
       const bytes = Buffer.from(await file.arrayBuffer());
       return { path, sha256: Buffer.from(sha256(bytes)), bytes };
     }

@@ -51,7 +51,8 @@ function add(sources: Source[] | Promise<Source[]>): void {
     for (const source of await sources) {
       if (seen.has(source.path)) duplicates.push(source.path);
       seen.add(source.path);
-      files.set(source.path, { ...source, ...(await readFile(source)) });
+      files.delete(source.path);
+      files.set(source.path, { ...source, ...(await readFile(source, files.values())) });
     }
   });
 }

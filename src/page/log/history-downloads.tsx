@@ -70,11 +70,11 @@ async function saveCsv(key: string, signal: AbortSignal): Promise<string> {
 
 async function saveProof(key: string, signal: AbortSignal): Promise<string> {
   const { proofOf } = await import('./history-files.js');
-  const { proof, zip } = await proofOf(key, signal);
+  const { zip, signers, dissenters } = await proofOf(key, signal);
   const file = `proof-${fileNameOf(key)}.zip`;
-  saveFile(file, [zip]);
-  const saved = t('log.proof.saved', { file, who: proof.signatures.map(({ member }) => printable(member)) });
-  const who = proof.dissenters.map(printable);
+  saveFile(file, zip);
+  const saved = t('log.proof.saved', { file, who: [...signers].map(printable) });
+  const who = [...dissenters].map(printable);
   return who.length === 0 ? saved : `${t('log.proof.dissent', { who })} ${saved}`;
 }
 

@@ -1,10 +1,11 @@
-import type { HistoryProof } from '../../client/answers.js';
 import { csvHeading, csvRow } from '../../client/history-csv.js';
 import { readHistory } from '../../client/history.js';
-import { requestHistoryProof, type ProofRoutes } from '../../client/prove-history.js';
-import { historyZip } from '../../client/zip/write-history.js';
+import { requestHistoryParts, type ProofRoutes } from '../../client/prove-history.js';
+import { queryText } from '../../client/routes.js';
+import { HistoryZip } from '../../client/zip/write-history.js';
 import { CSV_START } from '../../common/csv.js';
 import { authorLabel } from '../../consensus/proofs/author-names.js';
+import { MAX_BROWSER_HISTORY_BYTES, filesOfProof } from '../../consensus/proofs/history/folder.js';
 import { loadNames, nameOf, names } from '../history/signer.jsx';
 import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
@@ -28,7 +29,7 @@ export async function csvOf(key: string, signal: AbortSignal): Promise<string[]>
       const signer = named === undefined ? '' : authorLabel(named);
       const line = csvRow(item.entry, hasNames ? signer : undefined);
       chars += line.length;
-      if (chars > MAX_CSV_CHARS) throw new Error(t('log.csv.tooLong'));
+      if (chars > MAX_CSV_CHARS) throw new Error(t('log.tooLong', { option: '--csv' }));
       rows.push({ height: item.entry.height, line });
     }
     signal.throwIfAborted();
@@ -37,7 +38,7 @@ export async function csvOf(key: string, signal: AbortSignal): Promise<string[]>
 }
 
 const ROUTES: ProofRoutes = {
-  post: (query, holdMs) => send('POST', `${HOME_URL}/history/proofs?timeoutMs=${holdMs}`, query),
+  post: (query, parameters) => send('POST', `${HOME_URL}/history/proofs${queryText(parameters)}`, query),
   get: (id, timeoutMs, options) =>
     request(HOME_URL, 'GET /history/proofs/:id', { params: { id }, query: { timeoutMs } }, options),
 };
@@ -45,9 +46,26 @@ const ROUTES: ProofRoutes = {
 /** Includes the time that the user needs to find a token. */
 const PROOF_TIMEOUT_MS = 600_000;
 
-/** Asks the members to sign the history, which adds a permanent entry to the log. */
-export async function proofOf(key: string, signal: AbortSignal): Promise<{ proof: HistoryProof; zip: BlobPart }> {
-  const proof = await requestHistoryProof(ROUTES, { key }, { signal, timeoutMs: PROOF_TIMEOUT_MS });
+interface ZippedProof {
+  readonly zip: BlobPart[];
+  readonly signers: Set<string>;
+  readonly dissenters: Set<string>;
+}
+
+/** Asks the members to sign the history, which adds permanent entries to the log. */
+export async function proofOf(key: string, signal: AbortSignal): Promise<ZippedProof> {
+  const proof: ZippedProof = { zip: [], signers: new Set(), dissenters: new Set() };
+  const zip = new HistoryZip((chunk) => proof.zip.push(chunk));
+  let number = 0;
+  let bytes = 0;
+  for await (const part of requestHistoryParts(ROUTES, { key }, { signal, timeoutMs: PROOF_TIMEOUT_MS })) {
+    bytes += Buffer.byteLength(part.history);
+    if (bytes > MAX_BROWSER_HISTORY_BYTES) throw new Error(t('log.tooLong', { option: '--prove' }));
+    for (const [name, text] of filesOfProof(part, ++number)) zip.add(name, text);
+    for (const { member } of part.signatures) proof.signers.add(member);
+    for (const member of part.dissenters) proof.dissenters.add(member);
+  }
   const members = await read(HOME_URL, (http) => http.text('/members/export'));
-  return { proof, zip: historyZip(proof, members) };
+  zip.end(members);
+  return proof;
 }

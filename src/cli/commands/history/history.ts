@@ -58,11 +58,11 @@ export function historyCommand(terminal: Terminal): Command {
         "write the history into a new .zip file or folder, with the members' signatures that it is complete; the query becomes permanently public",
       )
         .argParser(directoryArgument)
-        .conflicts(['follow', 'limit', 'csv', 'all', 'join', 'cursor']),
+        .conflicts(['follow', 'limit', 'csv', 'join', 'cursor']),
     )
     .option(
       '--timeout <seconds>',
-      'how long --prove waits for the members (default: 60)',
+      'how long --prove waits for the members in total (default: 60 for each part of the proof)',
       wholeNumberArgument(1, 86_400),
     )
     .addHelpText(

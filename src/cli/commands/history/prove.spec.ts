@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { ID, run, serve, type Reply } from '../../../../test/support/cli-rig.js';
-import { signedHistory, type SignedHistory } from '../../../../test/support/history-proof.js';
+import { signedHistory, threeParts, type SignedHistory } from '../../../../test/support/history-proof.js';
+import { historyZip, zippedProof } from '../../../../test/support/history-zip.js';
 import { versionsOf } from '../../../../test/support/member-versions.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
-import { historyZip } from '../../../client/zip/write-history.js';
 import { writeExport } from '../../../consensus/membership/export.js';
 
 const SIGNERS = ['acme', 'bolt'];
@@ -59,6 +59,7 @@ it.each<[string, Reply]>([
   ['another query', replyOf(signedHistory(SIGNERS, { query: { key: 'shipment/4711', until: 5 } }))],
   ['another request', replyOf(signedHistory(SIGNERS, { requestId: 'ef'.repeat(32) }))],
   ['does not match the statement', replyOf({ ...PROOF, history: '' })],
+  ['do not form the whole', replyOf(threeParts()[0])],
   ['too few members', replyOf(signedHistory(['acme']))],
   ['not the proof of a history', { body: { id: ID } }],
   ['not signed in time: bolt has not signed', PENDING],
@@ -78,5 +79,53 @@ it('writes the same zip as the page, and posts nothing if the name is taken or u
     expect(await prove(join(directory, name), replyOf(PROOF))).toMatchObject({ code: 2, posts: 0 });
   }
   expect(readdirSync(directory)).toEqual(['proof.ZIP']);
-  expect(readFileSync(zip).equals(historyZip(PROOF, writeExport(versionsOf([[...SIGNERS, 'corp']]))))).toBe(true);
+  expect(readFileSync(zip).equals(historyZip([PROOF], writeExport(versionsOf([[...SIGNERS, 'corp']]))))).toBe(true);
+});
+
+describe.each(['proof', 'proof.zip'])('a long history in %s', (name) => {
+  const { list, fingerprint } = zippedProof();
+  const [first, middle, last] = threeParts();
+  const refusal = (status: number, code: string): Reply => ({ status, body: { code, detail: code } });
+  const part = (proof: SignedHistory, next: string | null = 'more'): Reply => ({
+    body: { id: ID, ...proof, dissenters: [], missing: [], next },
+  });
+  const proveFrom = async (directory: string, parts: Reply[]): ReturnType<typeof run> => {
+    const replies = [...parts];
+    const url = await serve({
+      'GET /members': () => ({ body: { members: [] } }),
+      'GET /members/export': () => ({ body: list }),
+      'POST /history/proofs': () => refusal(422, 'query-too-broad'),
+      'POST /history/proofs?part=first': () => replies.shift()!,
+      'POST /history/proofs?part=more': () => replies.shift()!,
+    });
+    return run(['history', 'shipment/4711', '--prove', join(directory, name), '--url', url]);
+  };
+
+  it('is written in parts, despite the rate limit', async () => {
+    const directory = temporaryDirectory();
+    const { out } = await proveFrom(directory, [
+      part(first),
+      refusal(429, 'rate-limited'),
+      part(middle),
+      part(last, null),
+    ]);
+    expect(out).toMatch(/exactly 6 entries[^]*3 consecutive parts/);
+    const members = join(directory, 'members.txt');
+    writeFileSync(members, list);
+    expect(
+      (await run(['verify', join(directory, name), '--members', members, '--fingerprint', fingerprint])).code,
+    ).toBe(0);
+  });
+
+  it.each([
+    ['do not form the whole', [part(first), part(last, null)]],
+    ['do not form the whole', [part(first), part(middle, null)]],
+    ['bad-cut-off', [part(first), refusal(409, 'bad-cut-off')]],
+    ['this long: upgrade it', [refusal(400, 'invalid-request')]],
+  ])('leaves nothing after the failure "%s" (%#)', async (reason, replies) => {
+    const directory = temporaryDirectory();
+    const { code, err } = await proveFrom(directory, replies);
+    expect(err).toContain(reason);
+    expect([code, readdirSync(directory)]).toEqual([1, []]);
+  });
 });

@@ -1,25 +1,36 @@
 // `minichain history --prove`: asks one node for a complete history, and writes it with the members' signatures.
 import type { HistoryProof } from '../../../client/answers.js';
-import { verifyHistoryProof } from '../../../client/verify.js';
-import { historyZip } from '../../../client/zip/write-history.js';
+import type { MinichainClient } from '../../../client/minichain-client.js';
+import { sharedLimit } from '../../../client/retry.js';
+import { historyFilesOf } from '../../../client/verify.js';
+import { HistoryZip } from '../../../client/zip/write-history.js';
 import type { HistoryQuery } from '../../../consensus/history/query.js';
 import { ENCLOSED_LIST_FILE, filesOfProof, isZipName } from '../../../consensus/proofs/history/folder.js';
-import type { HistoryProven } from '../../../consensus/proofs/history/history-proof.js';
-import { historyVerdictOf } from '../../../consensus/proofs/history/verdict.js';
+import { HistoryCheck, type HistorySummary } from '../../../consensus/proofs/history/history-proof.js';
+import { historyVerdictOf, whoSigned } from '../../../consensus/proofs/history/verdict.js';
 import { listOf, say, textOf, type Sentence } from '../../../consensus/proofs/log/sentence.js';
-import { signersOf } from '../../../consensus/proofs/log/verdict.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import type { NodeClient } from '../../ask/node-client.js';
 import { CliError, EXIT } from '../../exit.js';
 import { checkNewFile, writeNewFile } from '../../files/new-file.js';
-import { checkNewFolder, writeNewFolder } from '../../files/new-folder.js';
+import { checkNewFolder, writeNewFolder, type AddFile } from '../../files/new-folder.js';
 import { printable, wrapped } from '../../output/format.js';
-import { widthOf, type Terminal } from '../../output/terminal.js';
+import { widthOf, type Output, type Terminal } from '../../output/terminal.js';
 
 export interface ProveOptions {
   readonly json?: boolean | undefined;
   /** Timeout in seconds. */
   readonly timeout?: number | undefined;
+}
+
+interface Download {
+  readonly proven: HistorySummary;
+  readonly members: string;
+  readonly files: readonly string[];
+  /** Members that signed a different statement for any part. */
+  readonly dissenters: readonly string[];
+  /** Members whose signature any part lacks. */
+  readonly missing: readonly string[];
 }
 
 /** @throws CliError, in which case nothing is written. */
@@ -30,39 +41,67 @@ export async function proveHistory(
   { stdout, stderr }: Terminal,
   { json, timeout }: ProveOptions,
 ): Promise<void> {
-  if (isZipName(path)) checkNewFile(path);
-  else checkNewFolder(path);
+  const isZip = isZipName(path);
+  await (isZip ? checkNewFile(path) : checkNewFolder(path));
   stderr.write(
     wrapped(
       'Asking the members. The query becomes a permanent entry that every reader of the log can see.',
       widthOf(stderr),
     ),
   );
-  const proof = await client.call((api) =>
-    api.proveHistory(query, timeout === undefined ? {} : { timeoutMs: timeout * 1_000 }),
-  );
-  const members = await client.call((api) => api.memberExport());
-  const proven = checkResponse(proof, members);
-  const written = write(path, proof, members);
+  const fill = (add: AddFile): Promise<Download> => client.call((api) => download(api, query, timeout, add, stderr));
+  const { proven, files, dissenters, missing } = await (isZip ? writeZip(path, fill) : writeNewFolder(path, fill));
 
-  const { id, dissenters, missing } = proof;
   if (dissenters.length > 0) {
     const warning = say`Warning: ${namesOf(dissenters)} signed a different history. A member that disagrees should run \`minichain reindex\`.`;
     stderr.write(wrapped(textOf(warning), widthOf(stderr)));
   }
-  const { count, before, sha256 } = proven;
+  const { requestId: id, count, parts, before, sha256 } = proven;
+  const written = isZip ? { zip: path, files: [...files, ENCLOSED_LIST_FILE] } : { folder: path, files };
   const signed = proven.signed.map(({ name }) => name);
-  const view = { ...written, id, query, count, before, sha256, signed, dissenters, missing };
+  const view = { ...written, id, query, count, parts, before, sha256, signed, dissenters, missing };
   stdout.write(json ? `${JSON.stringify(view)}\n` : show(proven, missing, path, widthOf(stdout)));
 }
 
 /**
- * Verifies the proof against the member list that the same node supplied. This catches a faulty response, but not a
- * dishonest node. The auditor later verifies the proof against a list that the members have confirmed.
+ * Verifies and saves one part at a time. The member list comes from the same node, so this catches a faulty response,
+ * but not a dishonest node. The auditor later verifies the proof against a list that the members have confirmed.
  */
-function checkResponse(proof: HistoryProof, members: string): HistoryProven {
+async function download(
+  api: MinichainClient,
+  query: HistoryQuery,
+  timeout: number | undefined,
+  add: AddFile,
+  stderr: Output,
+): Promise<Download> {
+  const files: string[] = [];
+  const dissenters = new Set<string>();
+  const missing = new Set<string>();
+  let members: string | undefined;
+  let check: HistoryCheck | undefined;
+  let number = 0;
+  const options = timeout === undefined ? {} : { timeoutMs: timeout * 1_000 };
+  const limit = sharedLimit(options);
+  for await (const part of api.proveHistoryInParts(query, options)) {
+    // A list that was fetched before the first part might lack the version that signed.
+    members ??= await api.memberExport(limit());
+    check ??= new HistoryCheck({ members });
+    checkResponse(check, part);
+    for (const [name, text] of filesOfProof(part, ++number)) {
+      add(name, text);
+      files.push(name);
+    }
+    for (const name of part.dissenters) dissenters.add(name);
+    for (const name of part.missing) missing.add(name);
+    if (part.next) stderr.write(`Part ${number} is signed; asking for the next.\n`);
+  }
+  if (members === undefined || check === undefined) throw new Error('a proof has at least one part');
+  return { proven: check.finish(), members, files, dissenters: [...dissenters], missing: [...missing] };
+}
+
+function checkResponse(check: HistoryCheck, part: HistoryProof): void {
   try {
-    return verifyHistoryProof(proof, members);
+    check.add(historyFilesOf(part));
   } catch (error) {
     if (!(error instanceof ProofError)) throw error;
     throw new CliError(
@@ -72,18 +111,20 @@ function checkResponse(proof: HistoryProof, members: string): HistoryProven {
   }
 }
 
-/** @returns the fields of --json that describe the output. */
-function write(path: string, proof: HistoryProof, members: string): object {
-  const files = filesOfProof(proof);
-  if (isZipName(path)) {
-    writeNewFile(path, historyZip(proof, members));
-    return { zip: path, files: [...files.keys(), ENCLOSED_LIST_FILE] };
+async function writeZip(path: string, fill: (add: AddFile) => Promise<Download>): Promise<Download> {
+  try {
+    return await writeNewFile(path, async (append) => {
+      const zip = new HistoryZip(append);
+      const downloaded = await fill((name, text) => zip.add(name, text));
+      zip.end(downloaded.members);
+      return downloaded;
+    });
+  } catch (error) {
+    throw error instanceof ProofError ? new CliError(error.message, EXIT.failed) : error;
   }
-  writeNewFolder(path, files);
-  return { folder: path, files: [...files.keys()] };
 }
 
-function show(proven: HistoryProven, missing: readonly string[], path: string, width: number): string {
+function show(proven: HistorySummary, missing: readonly string[], path: string, width: number): string {
   const { warnings, findings } = historyVerdictOf(proven, Date.now() / 1000);
   const needed = isZipName(path)
     ? "the member list's fingerprint, which the members must confirm separately"
@@ -91,8 +132,12 @@ function show(proven: HistoryProven, missing: readonly string[], path: string, w
   const sentences = [
     ...warnings,
     findings[0],
-    say`${signersOf(proven)} signed this.`,
-    ...(missing.length === 0 ? [] : [say`No signature had arrived from ${namesOf(missing)}; a quorum is enough.`]),
+    whoSigned(proven),
+    ...(missing.length === 0
+      ? []
+      : [
+          say`No signature had arrived from ${namesOf(missing)}${proven.parts > 1 ? ' for at least one part' : ''}; a quorum is enough.`,
+        ]),
     say`Wrote ${{ name: path }}. An auditor checks it with verify.html or \`minichain verify\`, and ${needed}.`,
   ];
   return sentences.map((sentence) => wrapped(textOf(sentence), width)).join('');

@@ -7,23 +7,24 @@ import { count } from '../../output/format.js';
 import type { VerifyOptions } from './options.js';
 
 type Naming = AuthorName | { readonly name: null; readonly status: 'unlisted' | 'unsigned' };
-type Author = Naming & { readonly key: string | null; readonly entries: number };
+export type Author = Naming & { readonly key: string | null; readonly entries: number };
 
-/** Counts the entries of each key and status. Returns undefined without --names. */
+/** Counts the entries of each key and status, on top of `earlier`. Returns undefined without --names. */
 export function authorsOf(
   entries: readonly { readonly author: string | null; readonly time: number }[],
   genesis: Hash,
   options: VerifyOptions,
+  earlier: readonly Author[] = [],
 ): Author[] | undefined {
   if (options.names === undefined) return undefined;
   const names = new AuthorNames(options.names, genesis);
-  const authors = new Map<string, Author>();
+  const authors = new Map(earlier.map((author) => [JSON.stringify({ ...author, entries: undefined }), author]));
   for (const { author: key, time } of entries) {
     const naming: Naming =
       key === null
         ? { name: null, status: 'unsigned' }
         : (names.nameOf(key, time) ?? { name: null, status: 'unlisted' });
-    const id = JSON.stringify([key, naming]);
+    const id = JSON.stringify({ key, ...naming });
     authors.set(id, { key, ...naming, entries: (authors.get(id)?.entries ?? 0) + 1 });
   }
   return [...authors.values()];

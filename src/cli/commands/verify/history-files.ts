@@ -1,7 +1,7 @@
 // Finds and reads the zip or folder that `minichain history --prove` wrote.
-import { readdirSync, statSync } from 'node:fs';
+import { closeSync, openSync, readSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { MAX_ZIP_BYTES, checkZipSize, zipError } from '../../../client/zip/entries.js';
+import { zipError, type ZipBytes } from '../../../client/zip/entries.js';
 import { readHistoryZip } from '../../../client/zip/read-history.js';
 import {
   ENCLOSED_LIST_FILE,
@@ -15,6 +15,7 @@ import { TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../../exit.js';
 import { isFile, isFolder, readInput } from '../../files/files.js';
+import { printable } from '../../output/format.js';
 
 export interface HistorySource {
   readonly names: readonly string[];
@@ -58,17 +59,42 @@ function isUnstampedZip(path: string): boolean {
 }
 
 /** @throws ProofError, CliError (usage) */
-export async function openHistory(path: string): Promise<HistorySource> {
+export function openHistory(path: string): HistorySource {
   if (isFolder(path)) return openFolder(path);
-  checkZipSize(statSync(path).size);
-  const zip = readHistoryZip(await readInput({ path, what: 'the proof', maxBytes: MAX_ZIP_BYTES }));
+  const zip = readHistoryZip(bytesOnDemand(path));
   if (zip === undefined) throw zipError('holds no history', 'unpack it, or name its proof if it is a stamped document');
   const { files, ignored } = zip;
   return {
     names: [...files.keys()],
     ignored,
-    read: (name) => Promise.resolve(files.get(name) ?? missing('zip', name)),
+    read: (name) => Promise.resolve(files.get(name)?.unpack() ?? missing('zip', name)),
   };
+}
+
+function bytesOnDemand(path: string): ZipBytes {
+  return {
+    length: statSync(path).size,
+    subarray(start, end) {
+      const bytes = Buffer.alloc(end - start);
+      const file = openProof(path);
+      try {
+        return bytes.subarray(0, readSync(file, bytes, { position: start }));
+      } finally {
+        closeSync(file);
+      }
+    },
+  };
+}
+
+function openProof(path: string): number {
+  try {
+    return openSync(path, 'r');
+  } catch (error) {
+    throw new CliError(
+      `cannot read the proof ${printable(path)} (${(error as NodeJS.ErrnoException).code})`,
+      EXIT.usage,
+    );
+  }
 }
 
 function openFolder(folder: string): HistorySource {

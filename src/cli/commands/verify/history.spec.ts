@@ -1,13 +1,22 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unzipSync } from 'fflate';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { run } from '../../../../test/support/cli-rig.js';
-import { signedHistory, writeHistoryFolder } from '../../../../test/support/history-proof.js';
-import { repacked, zippedProof } from '../../../../test/support/history-zip.js';
+import {
+  brokenParts,
+  signedHistory,
+  signedPart,
+  threeParts,
+  type SignedHistory,
+  writeHistoryFolder,
+} from '../../../../test/support/history-proof.js';
+import { historyZip, repacked, zippedProof } from '../../../../test/support/history-zip.js';
 import { versionsOf } from '../../../../test/support/member-versions.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { proofSignedAt } from '../../../../test/support/tlog.js';
+import { verifyHistoryProof } from '../../../client/verify.js';
+import { sha256 } from '../../../consensus/hash.js';
 import { writeExport } from '../../../consensus/membership/export.js';
 
 function prepare(signers = ['acme', 'bolt']): { folder: string; members: string[] } {
@@ -75,4 +84,46 @@ it('still checks a stamped zip as a document', async () => {
   writeFileSync(path, 'balance');
   writeFileSync(`${path}.tlog-proof`, proofSignedAt({ acme: 3_000, bolt: 3_000 }, 'balance'));
   expect((await run(['verify', path, ...prepare().members])).code).toBe(0);
+});
+
+describe.each(['proof.zip', '.'])('a history in parts in "%s"', (name) => {
+  const { list, fingerprint } = zippedProof();
+  const verify = (parts: SignedHistory[], ...options: string[]): ReturnType<typeof run> => {
+    const folder = temporaryDirectory();
+    const zip = historyZip(parts, list);
+    for (const [file, bytes] of Object.entries({ ...unzipSync(zip), 'proof.zip': zip }))
+      writeFileSync(join(folder, file), bytes);
+    return run(['verify', join(folder, name), '--fingerprint', fingerprint, ...options]);
+  };
+
+  it('is reported as one history, also by the client', async () => {
+    const parts = threeParts().with(1, signedPart(3, 6, {}, ['bolt', 'corp']));
+    const whole = {
+      count: 6,
+      parts: 3,
+      sha256: sha256(Buffer.from(parts.map(({ history }) => history).join(''))).toString('hex'),
+    };
+    const { out } = await verify(parts, '--json', '--names', prepare().members[1]!);
+    expect(JSON.parse(out)).toMatchObject({ holds: true, ...whole, authors: [{ entries: 6 }] });
+    expect(out).toContain('each signed by at least 2 of Acme, Bolt and Corp');
+    expect(verifyHistoryProof(parts, list)).toMatchObject({ ...whole, entries: { length: 6 } });
+  });
+
+  it('is as weak as its weakest part', async () => {
+    const parts = threeParts().with(1, signedPart(3, 6, {}, ['corp']));
+    expect((await verify(parts, ...prepare().members, '--need', '1')).out).toContain('Weak proof');
+  });
+
+  it.each(brokenParts())('is rejected with "%s", also by the client (%#)', async (reason, parts) => {
+    const { code, out, err } = await verify(parts);
+    expect([code, out]).toEqual([1, '']);
+    expect(err).toContain(reason);
+    expect(() => verifyHistoryProof(parts, list)).toThrow(reason);
+  });
+});
+
+it.each(threeParts())('rejects a lone part under the file names of a whole history (%#)', async (part) => {
+  const folder = writeHistoryFolder(temporaryDirectory(), part);
+  expect((await run(['verify', folder, ...prepare().members])).err).toContain('part is missing');
+  expect(() => verifyHistoryProof(part, zippedProof().list)).toThrow('part is missing');
 });

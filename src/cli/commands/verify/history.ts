@@ -1,14 +1,9 @@
 // Checks the zip or folder that `minichain history --prove` wrote.
+import { ENCLOSED_LIST_FILE, partsIn, type PartNames } from '../../../consensus/proofs/history/folder.js';
 import {
-  ENCLOSED_LIST_FILE,
-  HISTORY_FILE,
-  STATEMENT_FILE,
-  isSignatureName,
-} from '../../../consensus/proofs/history/folder.js';
-import {
-  checkHistoryProof,
+  HistoryCheck,
   type HistoryFiles,
-  type HistoryProven,
+  type HistorySummary,
 } from '../../../consensus/proofs/history/history-proof.js';
 import { historySentencesOf, historyVerdictOf } from '../../../consensus/proofs/history/verdict.js';
 import { rejectWeak } from '../../../consensus/proofs/log/audit.js';
@@ -16,7 +11,7 @@ import { listOf, say, textOf, type Sentence } from '../../../consensus/proofs/lo
 import { CliError, EXIT } from '../../exit.js';
 import { wrapped } from '../../output/format.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
-import { authorsOf, showAuthors } from './authors.js';
+import { authorsOf, showAuthors, type Author } from './authors.js';
 import { openHistory, type HistorySource } from './history-files.js';
 import type { VerifyOptions } from './options.js';
 import { framedByList } from './tlog-proof.js';
@@ -27,12 +22,17 @@ export async function verifyHistory(path: string, options: VerifyOptions, { stdo
   if ((data ?? tip ?? headers) !== undefined) {
     throw new CliError('a history takes none of --data, --tip and --headers', EXIT.usage);
   }
-  const source = await openHistory(path);
+  const source = openHistory(path);
   const members = list?.bytes ?? (await enclosedList(source, fingerprint));
-  const proof = checkHistoryProof(await readProof(source), { members, need, network, fingerprint });
+  const check = new HistoryCheck({ members, need, network, fingerprint });
+  let authors: Author[] | undefined;
+  for (const names of partsIn(source.names)) {
+    const { entries, signers } = check.add(await readPart(source, names));
+    authors = authorsOf(entries, signers.network.genesis, options, authors);
+  }
+  const proof = check.finish();
   if (options.strict) rejectWeak(proof);
   const { ignored } = source;
-  const authors = authorsOf(proof.entries, proof.network.genesis, options);
   stdout.write(
     options.json
       ? `${JSON.stringify({ ...viewOf(proof, ignored), authors })}\n`
@@ -53,21 +53,20 @@ export function unconfirmedList(): CliError {
   );
 }
 
-async function readProof({ names, read }: HistorySource): Promise<HistoryFiles> {
+async function readPart({ read }: HistorySource, names: PartNames): Promise<HistoryFiles> {
   const signatures = [];
-  for (const name of names.filter(isSignatureName)) signatures.push({ name, bytes: await read(name) });
-  return { statement: await read(STATEMENT_FILE), history: await read(HISTORY_FILE), signatures };
+  for (const name of names.signatures) signatures.push({ name, bytes: await read(name) });
+  return { label: names.label, statement: await read(names.statement), history: await read(names.history), signatures };
 }
 
-function viewOf(proof: HistoryProven, ignored: readonly string[]): object {
+function viewOf(proof: HistorySummary, ignored: readonly string[]): object {
   const now = Date.now() / 1000;
   const proven = historySentencesOf(proof, now).map(textOf);
   const warnings = historyVerdictOf(proof, now).warnings.map(textOf);
-  // Omit the entries, because they are already in history.jsonl.
-  return { holds: true, form: 'history', ...proof, entries: undefined, proven, warnings, ignored };
+  return { holds: true, form: 'history', ...proof, proven, warnings, ignored };
 }
 
-function show(proof: HistoryProven, ignored: readonly string[], width: number): string {
+function show(proof: HistorySummary, ignored: readonly string[], width: number): string {
   const { warnings, findings, limits } = historyVerdictOf(proof, Date.now() / 1000);
   const [headline, ...details] = findings;
   const others =

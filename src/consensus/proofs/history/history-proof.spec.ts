@@ -23,7 +23,7 @@ function check(
 ): HistoryProven {
   const signatures = proof.signatures.map(({ member: name, signature }) => ({ name, bytes: Buffer.from(signature) }));
   const files = { statement: Buffer.from(proof.statement), history: Buffer.from(proof.history), signatures };
-  return checkHistoryProof({ ...files, ...replaced }, { members: EXPORT, ...options });
+  return checkHistoryProof([{ ...files, ...replaced }], { members: EXPORT, ...options });
 }
 
 const words = (proof: SignedHistory): string => historySentencesOf(check(proof), 5_000).map(textOf).join('\n');

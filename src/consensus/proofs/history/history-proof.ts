@@ -1,26 +1,109 @@
 // The offline check that a history is complete (docs/history.md).
-import { sha256 } from '../../hash.js';
+import { sha256, startSha256 } from '../../hash.js';
 import { historyLine, type HistoryEntry } from '../../history/line.js';
 import { readStatement, type HistoryStatement } from '../../history/statement.js';
 import type { CosignatureOptions } from '../log/cosignatures.js';
 import { plainText } from '../plain-text.js';
 import { ProofError } from '../proof-error.js';
 import { HISTORY_FILE, STATEMENT_FILE } from './folder.js';
-import { checkSigners, type HistorySigners, type SignatureFile } from './signers.js';
+import { checkContinues, checkLast } from './parts.js';
+import { checkSigners, joinSigners, type HistorySigners, type SignatureFile } from './signers.js';
 
+/** The files of a whole history, or of one part. */
 export interface HistoryFiles {
+  /** Names the part in messages. */
+  readonly label?: string | undefined;
   readonly statement: Uint8Array;
   readonly history: Uint8Array;
   readonly signatures: readonly SignatureFile[];
 }
 
-export interface HistoryProven extends HistoryStatement, HistorySigners {
+/** `count` and `sha256` cover all parts together. `requestId` is that of the first part. */
+export interface HistorySummary extends Omit<HistoryStatement, 'part'>, HistorySigners {
+  /** The number of parts; 1 for a short history. */
+  readonly parts: number;
+}
+
+export interface HistoryProven extends HistorySummary {
   /** The entries, oldest first. */
   readonly entries: readonly HistoryEntry[];
 }
 
-/** @throws ProofError unless enough members have signed that the history is complete. */
-export function checkHistoryProof(files: HistoryFiles, options: CosignatureOptions): HistoryProven {
+interface CheckedPart {
+  readonly statement: HistoryStatement;
+  readonly signers: HistorySigners;
+  readonly entries: HistoryEntry[];
+}
+
+/** Checks the parts of a history in order, and keeps none of their entries. Only `finish` says that it is complete. */
+export class HistoryCheck {
+  readonly #options: CosignatureOptions;
+  readonly #hash = startSha256();
+  #checked: { first: HistoryStatement; latest: HistoryStatement; signers: HistorySigners } | undefined;
+  #count = 0;
+  #parts = 0;
+
+  constructor(options: CosignatureOptions) {
+    this.#options = options;
+  }
+
+  /** @throws ProofError */
+  add(files: HistoryFiles): CheckedPart {
+    const earlier = this.#checked;
+    const network = earlier?.signers.network.genesis ?? this.#options.network;
+    const { statement, signers, entries } = labelled(files.label, () =>
+      checkPart(files, { ...this.#options, network }),
+    );
+    checkContinues(earlier?.latest, statement);
+    this.#checked = {
+      first: earlier?.first ?? statement,
+      latest: statement,
+      signers: earlier === undefined ? signers : joinSigners(earlier.signers, signers),
+    };
+    this.#hash.update(files.history);
+    this.#count += statement.count;
+    this.#parts += 1;
+    return { statement, signers, entries };
+  }
+
+  /** @throws ProofError unless the parts reach the cut-off. */
+  finish(): HistorySummary {
+    if (this.#checked === undefined) throw new ProofError('format', 'the proof has no statement');
+    const { first, latest, signers } = this.#checked;
+    checkLast(latest);
+    const { requestId, query, before, time, listVersion } = first;
+    const whole = { count: this.#count, sha256: Buffer.from(this.#hash.digest()).toString('hex'), parts: this.#parts };
+    return { requestId, query, before, time, listVersion, ...whole, ...signers };
+  }
+}
+
+/**
+ * @param maxEntries how many of the entries to return.
+ * @throws ProofError unless enough members have signed that the history is complete.
+ */
+export function checkHistoryProof(
+  parts: readonly HistoryFiles[],
+  options: CosignatureOptions,
+  maxEntries = Infinity,
+): HistoryProven {
+  const check = new HistoryCheck(options);
+  const entries: HistoryEntry[] = [];
+  for (const part of parts) {
+    for (const entry of check.add(part).entries) if (entries.length < maxEntries) entries.push(entry);
+  }
+  return { ...check.finish(), entries };
+}
+
+function labelled(label: string | undefined, check: () => CheckedPart): CheckedPart {
+  try {
+    return check();
+  } catch (error) {
+    if (label === undefined || !(error instanceof ProofError)) throw error;
+    throw new ProofError(error.check, `in ${label}, ${error.message}`);
+  }
+}
+
+function checkPart(files: HistoryFiles, options: CosignatureOptions): CheckedPart {
   const text = Buffer.from(restoredText(files.statement));
   const statement = readStatement(text.toString('utf8'));
   if (statement === undefined) {
@@ -34,14 +117,14 @@ export function checkHistoryProof(files: HistoryFiles, options: CosignatureOptio
   // This check comes last, because its error tells the user that nothing is wrong except the line endings or the
   // encoding.
   if (Buffer.compare(text, files.statement) !== 0) throw convertedError('format', STATEMENT_FILE);
-  return { ...statement, ...signers, entries };
+  return { statement, signers, entries };
 }
 
 /**
  * @returns the entries.
  * @throws ProofError unless these are the bytes that the statement describes.
  */
-export function checkHistory(file: Uint8Array, statement: HistoryStatement): HistoryEntry[] {
+function checkHistory(file: Uint8Array, statement: HistoryStatement): HistoryEntry[] {
   const isStated = (bytes: Uint8Array): boolean => sha256(bytes).toString('hex') === statement.sha256;
   const text = restoredText(file);
   const lines = text === '' ? [] : text.split('\n').map((line) => `${line}\n`);

@@ -3,7 +3,14 @@ import type { Hash } from '../../codec.js';
 import { isSignedBy } from '../../ed25519.js';
 import { quorumOf } from '../../finality.js';
 import type { HistoryStatement } from '../../history/statement.js';
-import { gradeSignatures, gradeWithNeed, timeOfQuorum, type Grading, type Signature } from '../../membership/roster.js';
+import {
+  gradeSignatures,
+  gradeWithNeed,
+  timeOfQuorum,
+  type Grade,
+  type Grading,
+  type Signature,
+} from '../../membership/roster.js';
 import { fingerprintOfKey, hasKey, type ListedMember } from '../../membership/version.js';
 import { bytesToSign, decodeArmour, signatureNamespace, type KeyAndSignature } from '../../ssh-signature.js';
 import { NOT_COUNTED, type CosignatureOptions, type Cosigned } from '../log/cosignatures.js';
@@ -13,6 +20,7 @@ import { plainText } from '../plain-text.js';
 import { ProofError } from '../proof-error.js';
 
 const NAMESPACE = /^minichain\/([\da-f]{64})$/;
+const STRENGTH: Readonly<Record<Grade, number>> = { weak: 0, earlier: 1, full: 2 };
 
 export interface SignatureFile {
   /** The file's name, used only in messages. The signer is identified by looking up the key in the member list. */
@@ -94,6 +102,17 @@ export function checkSigners(
     isPinned,
     hasVersions: named !== undefined,
     listed: list.keys.map((line) => ({ ...line, key: fingerprintOfKey(line.key) })),
+  };
+}
+
+/** A proof in parts is as strong as its weakest part. The result lists everyone who signed any part. */
+export function joinSigners(earlier: HistorySigners, later: HistorySigners): HistorySigners {
+  const signed = new Map([...earlier.signed, ...later.signed].map((signer) => [signer.key, signer]));
+  return {
+    ...(STRENGTH[later.grade] < STRENGTH[earlier.grade] ? later : earlier),
+    needed: Math.min(earlier.needed, later.needed),
+    signed: [...signed.values()].sort((one, other) => (one.name < other.name ? -1 : 1)),
+    notCounted: [...new Set([...earlier.notCounted, ...later.notCounted])],
   };
 }
 

@@ -3,7 +3,7 @@ import { MAX_KEY_BYTES } from '../../history/keys.js';
 import type { HistoryQuery } from '../../history/query.js';
 import { listOf, momentInWords, say, type Sentence } from '../log/sentence.js';
 import { CLOCK_TOLERANCE_SECONDS, conditionOf, nameWarningsOf, signersOf, weaknessOf } from '../log/verdict.js';
-import type { HistoryProven } from './history-proof.js';
+import type { HistorySummary } from './history-proof.js';
 
 /**
  * The upper limit of block times, which have 32 bits. A statement can claim a much later time, which could not be
@@ -20,7 +20,7 @@ export interface HistoryVerdict {
   readonly limits: readonly Sentence[];
 }
 
-export function historyVerdictOf(proof: HistoryProven, nowSeconds: number): HistoryVerdict {
+export function historyVerdictOf(proof: HistorySummary, nowSeconds: number): HistoryVerdict {
   return { warnings: warningsOf(proof, nowSeconds), findings: findingsOf(proof), limits: limitsOf(proof.query) };
 }
 
@@ -28,12 +28,19 @@ export function historyVerdictOf(proof: HistoryProven, nowSeconds: number): Hist
  * Returns all sentences of the verdict. If the caller did not supply the list's fingerprint, the first sentence says
  * that the members must confirm it.
  */
-export function historySentencesOf(proof: HistoryProven, nowSeconds: number): Sentence[] {
+export function historySentencesOf(proof: HistorySummary, nowSeconds: number): Sentence[] {
   const { warnings, findings, limits } = historyVerdictOf(proof, nowSeconds);
   return [...(proof.isPinned ? [] : [conditionOf(proof.fingerprint)]), ...warnings, ...findings, ...limits];
 }
 
-function warningsOf(proof: HistoryProven, nowSeconds: number): Sentence[] {
+export function whoSigned(proof: HistorySummary): Sentence {
+  const { parts, needed, signed } = proof;
+  if (parts === 1) return say`${signersOf(proof)} signed this.`;
+  const share = signed.length > needed ? `at least ${needed} of ` : '';
+  return say`The proof has ${parts} consecutive parts, each signed by ${share}${signersOf(proof)}.`;
+}
+
+function warningsOf(proof: HistorySummary, nowSeconds: number): Sentence[] {
   const isEarly = proof.time > nowSeconds + CLOCK_TOLERANCE_SECONDS;
   return [
     ...weaknessOf(proof),
@@ -42,7 +49,7 @@ function warningsOf(proof: HistoryProven, nowSeconds: number): Sentence[] {
   ];
 }
 
-function findingsOf(proof: HistoryProven): [Sentence, ...Sentence[]] {
+function findingsOf(proof: HistorySummary): [Sentence, ...Sentence[]] {
   const { query, count, before, time, signed, needed, grade, notCounted, network, listVersion, hasVersions } = proof;
   const entries = count === 1 ? '1 entry' : `${count.toLocaleString('en')} entries`;
   const date = time > MAX_SECONDS ? 'after 2106' : momentInWords(time);
@@ -53,7 +60,7 @@ function findingsOf(proof: HistoryProven): [Sentence, ...Sentence[]] {
     say`The cut-off is position ${before.index} in block ${before.height}, which its miner dated ${date}.`,
     signed.length === 1
       ? say`Only ${signersOf(proof)} vouches for this.`
-      : say`${signersOf(proof)} signed this. It is wrong only if ${needed} of them lied or had a faulty index.`,
+      : say`${whoSigned(proof)} It is wrong only if ${needed} of them lied or had a faulty index.`,
     ...(grade === 'earlier' ? [say`They are a quorum of an earlier member list.`] : []),
     say`The network has the genesis ${network.genesis}.`,
     hasVersions

@@ -188,15 +188,14 @@ export class Answerer implements Service {
 
   /** Signs and posts the statement for a request. Returns false if the request must be tried again. */
   async #answer(request: FinalRequest, membership: Membership): Promise<boolean> {
-    const digest = await this.reader.digest(request.query, { before: request.position });
-    if (digest === undefined) {
-      this.#log.warn(`Request ${request.id} gets no statement, because its history is too large for a proof`);
+    const statement = statementFor(request, await this.reader.digest(request));
+    if (statement === undefined) {
+      this.#log.warn(`Request ${request.id} gets no statement, because its history must be requested in parts`);
       return true;
     }
     // Fetch the signing gate again: the list version, and with it the gate, may have changed while the digest was
     // computed.
     const { gate, voting } = membership.parts;
-    const statement = statementFor(request, digest);
     const signed = gate.signHistoryStatement(statement, voting.state);
     if (signed === undefined) return false;
     try {

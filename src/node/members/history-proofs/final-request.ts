@@ -1,21 +1,43 @@
 import type { Hash } from '../../../consensus/codec.js';
-import type { Position } from '../../../consensus/history/line.js';
-import type { HistoryQuery } from '../../../consensus/history/query.js';
-import type { HistoryStatement } from '../../../consensus/history/statement.js';
+import { comparePositions, type Position } from '../../../consensus/history/line.js';
+import { LOG_START, type HistoryRequest, type HistoryStatement } from '../../../consensus/history/statement.js';
 import { stolenIn, type ListVersions, type ListedMember, type Version } from '../../../consensus/membership/version.js';
 import { CLOCK_TOLERANCE_SECONDS } from '../../../consensus/proofs/log/verdict.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import { nowSeconds, type Clock } from '../../base/common/clock.js';
 import type { HistoryDigest } from './history-reader.js';
 
-/** A member's request in a final block. */
-export interface FinalRequest {
-  readonly id: Hash;
-  readonly query: HistoryQuery;
-  readonly position: Position;
+export type WantedHistory = Omit<HistoryRequest, 'nonce'>;
+export type RequestChain = Pick<ChainService, 'node' | 'monotonicTimeAt'>;
+
+interface CutOff {
+  readonly before: Position;
   readonly time: number;
-  /** The version of the member list that was in force at the request's position. */
+}
+
+/** A member's request in a final block. */
+export interface FinalRequest extends WantedHistory, CutOff {
+  readonly id: Hash;
+  readonly position: Position;
+  /** The version of the member list that was in force at the request's position, and at the cut-off. */
   readonly version: Version;
+}
+
+/**
+ * Returns the cut-off for a request at `position`, or undefined if members must not sign for the one that it names.
+ * Entries could still be added before a cut-off that lies after the request, and a cut-off under an earlier version of
+ * the list would be vouched for by the wrong members.
+ */
+export function cutOffOf(
+  { part }: WantedHistory,
+  position: Position,
+  versions: ListVersions,
+  chain: RequestChain,
+): CutOff | undefined {
+  const before = typeof part === 'object' ? part.before : position;
+  if (comparePositions(before, position) > 0) return undefined;
+  if (versionAt(before.height, versions, chain) !== versionAt(position.height, versions, chain)) return undefined;
+  return { before, time: chain.monotonicTimeAt(before.height) };
 }
 
 /**
@@ -47,7 +69,14 @@ export function secondsUntilProvable({ query, time }: Pick<FinalRequest, 'query'
   return Math.max(0, query.until - CLOCK_TOLERANCE_SECONDS - nowSeconds(clock));
 }
 
-export function statementFor(request: FinalRequest, digest: HistoryDigest): HistoryStatement {
-  const { id, query, position, time, version } = request;
-  return { requestId: id, query, before: position, time, listVersion: version.number, ...digest };
+/** @returns undefined if the request is for a whole history that does not fit in one part. */
+export function statementFor(
+  request: FinalRequest,
+  { count, sha256, next }: HistoryDigest,
+): HistoryStatement | undefined {
+  const { id, query, part, before, time, version } = request;
+  const statement = { requestId: id, query, before, time, listVersion: version.number, count, sha256 };
+  if (typeof part === 'object') return { ...statement, part: { start: part.start, end: next ?? before } };
+  if (next === undefined) return statement;
+  return part === 'first' ? { ...statement, part: { start: LOG_START, end: next } } : undefined;
 }

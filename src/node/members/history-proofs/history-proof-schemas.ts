@@ -1,7 +1,10 @@
 import { z } from 'zod';
+import type { Position } from '../../../consensus/history/line.js';
 import { problemOfQuery } from '../../../consensus/history/query.js';
+import { isWantedPart, type WantedPart } from '../../../consensus/history/statement.js';
 import { bodyError, expected, timeoutText } from '../../base/common/http-input.js';
 import { isCompactDate } from '../../history/compact-date.js';
+import { parsedText } from '../../history/history-schemas.js';
 
 const isoTime = z.union([z.iso.datetime({ offset: true }), z.iso.date()]);
 const seconds = z
@@ -33,6 +36,29 @@ export const historyProofInputSchema = z
 
 export const proofWaitSchema = z.object({ timeoutMs: timeoutText.optional() });
 
+export const proofRequestSchema = proofWaitSchema.extend({
+  part: parsedText(
+    '"first", or the field "next" of the previous part',
+    'Proves a history of any length in parts: `first`, and then the `next` of each response, with the same body.',
+    readPart,
+  ).optional(),
+});
+
+export function partText(start: Position, before: Position): string {
+  return `${start.height}.${start.index}-${before.height}.${before.index}`;
+}
+
+function readPart(text: string): WantedPart | undefined {
+  if (text === 'first') return text;
+  if (!/^\d+\.\d+-\d+\.\d+$/.test(text)) return undefined;
+  const [start, before] = text.split('-').map((position) => {
+    const [height, index] = position.split('.').map(Number);
+    return { height, index };
+  });
+  const part = { start, before };
+  return isWantedPart(part) ? part : undefined;
+}
+
 const id = z.string().meta({ description: 'The id of the request entry.' });
 
 export const historyProofSchema = z
@@ -45,6 +71,11 @@ export const historyProofSchema = z
     history: z.string().meta({ description: 'JSON Lines. The statement has their SHA-256.' }),
     dissenters: z.array(z.string()).meta({ description: 'Members that signed another statement.' }),
     missing: z.array(z.string()).meta({ description: 'Members without a valid statement.' }),
+    next: z
+      .string()
+      .nullable()
+      .optional()
+      .meta({ description: 'Only for a request with `part`: the `part` to request next, or null after the last.' }),
   })
   .meta({ id: 'HistoryProof' });
 

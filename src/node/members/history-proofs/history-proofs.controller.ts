@@ -9,14 +9,18 @@ import {
   historyProofInputSchema,
   historyProofSchema,
   pendingHistoryProofSchema,
+  proofRequestSchema,
   proofWaitSchema,
 } from './history-proof-schemas.js';
 import { HistoryProofsService, type ProofOutcome } from './history-proofs.service.js';
 
-const PROVEN = { description: 'A quorum has signed the history', standardSchema: historyProofSchema };
+const PROVEN = {
+  description: 'A quorum has signed the history, or the requested part',
+  standardSchema: historyProofSchema,
+};
 const PENDING = { description: 'The wait ended without a quorum', standardSchema: pendingHistoryProofSchema };
 const REFUSALS =
-  "409 `no-members`, `not-migrated`, `not-a-member`, `log-split`; 409 `history-disputed` if this node's history differs from the quorum's; 422 `query-too-broad`; 503 `history-indexing`. Docs: src/consensus/history/README.md.";
+  "409 `no-members`, `not-migrated`, `not-a-member`, `log-split`, `bad-cut-off`; 409 `history-disputed` if this node's history differs from the quorum's; 422 `query-too-broad` if the history must be requested in parts; 503 `history-indexing`. Docs: src/consensus/history/README.md.";
 
 @ApiTags('transactions')
 @Controller('history/proofs')
@@ -25,7 +29,7 @@ export class HistoryProofsController {
 
   @Post()
   @HttpCode(200)
-  @Writes({ query: proofWaitSchema })
+  @Writes({ query: proofRequestSchema })
   @ApiOperation({
     summary: 'Ask the members to sign that a history is complete',
     description: `The query becomes a permanent, public entry. 429 \`rate-limited\`; 503 \`not-signing\`; ${REFUSALS}`,
@@ -34,11 +38,11 @@ export class HistoryProofsController {
   @ApiAcceptedResponse(PENDING)
   async requestHistoryProof(
     @Body({ schema: historyProofInputSchema }) query: z.infer<typeof historyProofInputSchema>,
-    @Query({ schema: proofWaitSchema }) { timeoutMs = DEFAULT_WAIT_MS }: z.infer<typeof proofWaitSchema>,
+    @Query({ schema: proofRequestSchema }) { part, timeoutMs = DEFAULT_WAIT_MS }: z.infer<typeof proofRequestSchema>,
     @Caller() caller: AbortSignal,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<ProofOutcome> {
-    return withStatus(reply, await this.proofs.request(query, { timeoutMs, caller }));
+    return withStatus(reply, await this.proofs.request({ query, part }, { timeoutMs, caller }));
   }
 
   @Get(':id')

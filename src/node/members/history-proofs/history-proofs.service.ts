@@ -1,12 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { Hash } from '../../../consensus/codec.js';
-import type { HistoryQuery } from '../../../consensus/history/query.js';
 import type { Clock } from '../../base/common/clock.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
 import { WaitingRequests } from '../../base/common/waiting-requests.js';
 import { HistoryQueries } from '../../history/history-queries.js';
 import { MembersService } from '../members.service.js';
-import type { FinalRequest } from './final-request.js';
+import type { FinalRequest, WantedHistory } from './final-request.js';
 import type { HistoryProof, PendingHistoryProof } from './history-proof-schemas.js';
 import { HistoryReader } from './history-reader.js';
 import { ProofCollector, type Statements } from './proof-collector.js';
@@ -55,8 +54,8 @@ export class HistoryProofsService {
     reader.stopped.addEventListener('abort', onChange);
   }
 
-  request(query: HistoryQuery, wait: ProofWait): Promise<ProofOutcome> {
-    return this.#admit(wait, () => this.requester.post(query, wait.caller));
+  request(wanted: WantedHistory, wait: ProofWait): Promise<ProofOutcome> {
+    return this.#admit(wait, () => this.requester.post(wanted, wait.caller));
   }
 
   find(id: Hash, wait: ProofWait): Promise<ProofOutcome> {

@@ -3,6 +3,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { MAX_BLOCK_TRANSACTIONS } from '../../../consensus/block.js';
 import { historyLine, type HistoryEntry, type Position } from '../../../consensus/history/line.js';
 import type { HistoryQuery } from '../../../consensus/history/query.js';
+import type { WantedPart } from '../../../consensus/history/statement.js';
 import type { Clock } from '../../base/common/clock.js';
 import type { Service } from '../../base/common/lifecycle.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
@@ -17,11 +18,18 @@ const STEP_ENTRIES = 64;
 export interface HistoryDigest {
   readonly count: number;
   readonly sha256: string;
+  /** The position of the first matching entry that did not fit, if there is one. */
+  readonly next: Position | undefined;
+}
+
+interface DigestRange {
+  readonly query: HistoryQuery;
+  readonly part?: WantedPart | undefined;
+  /** The cut-off. It must be in a final block, so that no reorganisation interrupts the search. */
+  readonly before: Position;
 }
 
 interface DigestOptions {
-  /** The end of the range. It must be in a final block, so that no reorganisation interrupts the search. */
-  readonly before: Position;
   readonly onLine?: (line: string) => void;
   readonly caller?: AbortSignal;
 }
@@ -68,20 +76,23 @@ export class HistoryReader implements Service {
     }
   }
 
-  /** Counts and hashes the lines of a history. Returns undefined if the history is too large for a proof. */
-  async digest(query: HistoryQuery, { before, onLine, caller }: DigestOptions): Promise<HistoryDigest | undefined> {
+  /** Counts and hashes as many lines of a history as fit in one part. */
+  async digest({ query, part, before }: DigestRange, { onLine, caller }: DigestOptions = {}): Promise<HistoryDigest> {
+    const after = typeof part === 'object' ? { height: part.start.height, index: part.start.index - 1 } : undefined;
     const hash = createHash('sha256');
     let count = 0;
     let bytes = 0;
-    for await (const entry of this.entries(query, { before }, caller)) {
+    for await (const entry of this.entries(query, { after, before }, caller)) {
       const line = historyLine(entry);
-      count += 1;
       bytes += Buffer.byteLength(line);
-      if (count > MAX_HISTORY_ENTRIES || bytes > MAX_HISTORY_MIB * 2 ** 20) return undefined;
+      if (count === MAX_HISTORY_ENTRIES || bytes > MAX_HISTORY_MIB * 2 ** 20) {
+        return { count, sha256: hash.digest('hex'), next: { height: entry.height, index: entry.index } };
+      }
+      count += 1;
       hash.update(line);
       onLine?.(line);
     }
-    return { count, sha256: hash.digest('hex') };
+    return { count, sha256: hash.digest('hex'), next: undefined };
   }
 
   stop(): void {

@@ -2,6 +2,7 @@
 // the miner's claim.
 import type { Rate } from '../../base/common/token-bucket.js';
 
+/** The size of a part. Members must end a part at the same entry, so these two values never change. */
 export const MAX_HISTORY_ENTRIES = 10_000;
 export const MAX_HISTORY_MIB = 8;
 /** Rate at which a node posts requests, across all callers. */

@@ -8,8 +8,7 @@ import {
   type ListedMember,
   type Version,
 } from '../../../consensus/membership/version.js';
-import type { ChainService } from '../../core/chain/chain.service.js';
-import { trustedMembers, versionAt, type FinalRequest } from './final-request.js';
+import { cutOffOf, trustedMembers, versionAt, type FinalRequest, type RequestChain } from './final-request.js';
 import { MAX_OPEN_REQUESTS } from './limits.js';
 import { tallyOf } from './tally.js';
 
@@ -38,7 +37,7 @@ export class OpenRequests {
   /** Open requests, oldest first. Each is stored under the `key` field that statements answering it have. */
   readonly #open = new Map<string, OpenRequest>();
 
-  constructor(private readonly chain: Pick<ChainService, 'node'>) {}
+  constructor(private readonly chain: RequestChain) {}
 
   /** Newest first, because a caller is most likely still waiting for those. */
   get unhandled(): OpenRequest[] {
@@ -51,13 +50,15 @@ export class OpenRequests {
 
   /** Processes the members' next final entry in log order, and returns the dissents that it reveals. */
   accept(entry: HistoryEntry, versions: ListVersions): Dissent[] {
-    const query = readRequest(entry.data)?.query;
-    if (query === undefined) return keysOf(entry.data).flatMap((key) => this.#acceptStatement(key, entry, versions));
-    const { id, height, index, time } = entry;
+    const request = readRequest(entry.data);
+    if (request === undefined) return keysOf(entry.data).flatMap((key) => this.#acceptStatement(key, entry, versions));
+    const { id, height, index } = entry;
+    const position = { height, index };
+    const cutOff = cutOffOf(request, position, versions, this.chain);
     const version = versionAt(height, versions, this.chain);
     const requester = version && authorIn(version, entry, versions);
-    if (version !== undefined && requester !== undefined) {
-      this.#add({ id, query, position: { height, index }, time, version }, requester);
+    if (version !== undefined && requester !== undefined && cutOff !== undefined) {
+      this.#add({ ...request, ...cutOff, id, position, version }, requester);
     }
     return [];
   }

@@ -9,13 +9,20 @@ import { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock } from '../../base/common/clock.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
-import { HistoryQueries, RangeUndoneError } from '../../history/history-queries.js';
+import { RangeUndoneError } from '../../history/history-queries.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
 import { Answerer } from './answerer.js';
-import { secondsUntilProvable, statementFor, trustedMembers, versionAt, type FinalRequest } from './final-request.js';
-import type { HistoryProof } from './history-proof-schemas.js';
+import {
+  cutOffOf,
+  secondsUntilProvable,
+  statementFor,
+  trustedMembers,
+  versionAt,
+  type FinalRequest,
+} from './final-request.js';
+import { partText, type HistoryProof } from './history-proof-schemas.js';
 import { HistoryReader } from './history-reader.js';
-import { describeDatedAhead, historyTooLarge } from './refusals.js';
+import { badCutOff, describeDatedAhead, historyTooLarge } from './refusals.js';
 import { describeShortfall, tallyOf, type Tally } from './tally.js';
 
 interface SignedStatement {
@@ -39,14 +46,13 @@ export class ProofCollector {
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly chain: ChainService,
     private readonly mempool: MempoolService,
-    private readonly queries: HistoryQueries,
     private readonly reader: HistoryReader,
     private readonly answerer: Answerer,
   ) {}
 
   /**
    * Looks up a request by id. Returns undefined while the request is not final.
-   * @throws HttpProblem 404 `request-not-found`, 409 `not-a-member`
+   * @throws HttpProblem 404 `request-not-found`, 409 `not-a-member`, `bad-cut-off`
    */
   finalRequest(id: Hash, versions: ListVersions): FinalRequest | undefined {
     const found = this.chain.findTransaction(id);
@@ -64,7 +70,9 @@ export class ProofCollector {
       throw new HttpProblem(409, 'not-a-member', detail);
     }
     const position = { height, index: this.#indexIn(found.node, id) };
-    return { id, query: request.query, position, time: this.queries.timeAt(height), version };
+    const cutOff = cutOffOf(request, position, versions, this.chain);
+    if (cutOff === undefined) throw badCutOff();
+    return { ...request, ...cutOff, id, position, version };
   }
 
   /**
@@ -102,11 +110,11 @@ export class ProofCollector {
    * @throws HttpProblem 422 if the history outgrew the limit before the request was mined.
    */
   async explain(request: FinalRequest, tally: Tally, versions: ListVersions, caller: AbortSignal): Promise<string> {
-    if (tally.signers.length === 0) {
-      const digest = await this.reader.digest(request.query, { before: request.position, caller });
-      if (digest === undefined) throw historyTooLarge();
+    if (tally.signers.length === 0 && request.part === undefined) {
+      const { next } = await this.reader.digest(request, { caller });
+      if (next !== undefined) throw historyTooLarge();
     }
-    const shortfall = describeShortfall(tally);
+    const shortfall = describeShortfall(tally, request);
     if (request.version.number < versions.length - 1) {
       return `${shortfall}; the member list has changed since this request, so request a new proof`;
     }
@@ -126,8 +134,9 @@ export class ProofCollector {
     await this.reader.pause(caller);
     const lines: string[] = [];
     const onLine = (line: string): void => void lines.push(line);
-    const digest = await this.reader.digest(request.query, { before: request.position, onLine, caller });
-    const statement = digest && statementText(statementFor(request, digest));
+    const digest = await this.reader.digest(request, { onLine, caller });
+    const own = statementFor(request, digest);
+    const statement = own && statementText(own);
     if (statement === undefined || statement !== agreed) {
       const outvoted = dissenters.length > 0 ? ` (outvoted: ${list(dissenters)})` : '';
       const detail = `the history of this node differs from the one that ${list(signers)} signed${outvoted}; stop this node and run \`minichain reindex\`, or ask another member`;
@@ -137,7 +146,9 @@ export class ProofCollector {
       const signature = statements.get(member)?.armour;
       return signature === undefined ? [] : [{ member, signature }];
     });
-    return { id: request.id, statement, signatures, history: lines.join(''), dissenters, missing };
+    const proof = { id: request.id, statement, signatures, history: lines.join(''), dissenters, missing };
+    if (request.part === undefined) return proof;
+    return { ...proof, next: digest.next === undefined ? null : partText(digest.next, request.before) };
   }
 
   async #firstStatement(

@@ -32,12 +32,18 @@ export function describeDatedAhead(blockTime: number): string {
   return `the time range ends in the future by this node's clock, but blocks are already dated ${momentInWords(blockTime)}, so the history could omit entries of that period`;
 }
 
-export function queryTooBroad(advice: string): HttpProblem {
-  const detail = `a proof covers at most ${count(MAX_HISTORY_ENTRIES)} entries and ${MAX_HISTORY_MIB} MiB; ${advice}`;
+export function queryTooBroad(reason: string): HttpProblem {
+  const detail = `one statement covers at most ${count(MAX_HISTORY_ENTRIES)} entries and ${MAX_HISTORY_MIB} MiB, and ${reason}; request it in parts, with ?part=first, the client's proveHistoryInParts, or \`history --prove\` of minichain 0.4.0 or later`;
   const limits = { maxEntries: MAX_HISTORY_ENTRIES, maxBytes: MAX_HISTORY_MIB * 2 ** 20 };
   return new HttpProblem(422, 'query-too-broad', detail, {}, limits);
 }
 
 export function historyTooLarge(): HttpProblem {
-  return queryTooBroad('this history is larger, so split it into time ranges with since and until');
+  return queryTooBroad('this history is larger');
+}
+
+export function badCutOff(): HttpProblem {
+  const detail =
+    "the member list has changed since the first part, or that part's cut-off is not final on this node; request a new proof";
+  return new HttpProblem(409, 'bad-cut-off', detail);
 }

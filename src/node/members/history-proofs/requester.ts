@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { list } from '../../../common/words.js';
 import type { Hash } from '../../../consensus/codec.js';
-import { canonicalQuery, type HistoryQuery } from '../../../consensus/history/query.js';
+import { canonicalQuery } from '../../../consensus/history/query.js';
 import { requestText } from '../../../consensus/history/statement.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock } from '../../base/common/clock.js';
@@ -12,11 +12,12 @@ import { CLOCK, RANDOM } from '../../base/common/injection-keys.js';
 import { MembersService } from '../members.service.js';
 import type { Membership } from '../membership.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
-import { secondsUntilProvable } from './final-request.js';
+import { cutOffOf, secondsUntilProvable, type WantedHistory } from './final-request.js';
 import { HistoryReader, endOfBlock } from './history-reader.js';
 import { MAX_UNFINAL_REQUESTS, REQUEST_RATE } from './limits.js';
 import {
   RETRY_AFTER_SECONDS,
+  badCutOff,
   describeDatedAhead,
   historyTooLarge,
   provingMembership,
@@ -25,7 +26,7 @@ import {
 
 const NONCE_BYTES = 16;
 
-/** Turns a caller's query into a request that this node's member signs. The caller chooses nothing but the query. */
+/** Turns a caller's query into a request that this node's member signs. The caller never chooses the text. */
 @Injectable()
 export class Requester {
   readonly #bucket: TokenBucket;
@@ -47,18 +48,24 @@ export class Requester {
    * Posts a request, and returns its id once it is on disk.
    * @throws HttpProblem, in which case nothing was posted.
    */
-  async post(validQuery: HistoryQuery, caller: AbortSignal): Promise<Hash> {
-    const query = canonicalQuery(validQuery);
-    const before = endOfBlock(this.#checkedMembership().parts.voting.finalBlock.height);
-    if (query.key === undefined && query.authors === undefined) throw queryTooBroad('name a key or an author');
-    const time = this.chain.monotonicTimeAt(before.height);
+  async post(wanted: WantedHistory, caller: AbortSignal): Promise<Hash> {
+    const query = canonicalQuery(wanted.query);
+    const { versions, parts } = this.#checkedMembership();
+    const isWhole = wanted.part === undefined;
+    if (isWhole && query.key === undefined && query.authors === undefined) {
+      throw queryTooBroad('this history is not limited to a key or an author');
+    }
+    const cutOff = cutOffOf(wanted, endOfBlock(parts.voting.finalBlock.height), versions, this.chain);
+    if (cutOff === undefined) throw badCutOff();
+    const { before, time } = cutOff;
     const waitSeconds = secondsUntilProvable({ query, time }, this.clock);
     if (waitSeconds > 0) throw tryAgainLater(503, 'not-signing', describeDatedAhead(time), waitSeconds);
     await this.#forgetFinalRequests(caller);
     // Check the rate before reading the history to measure its size, so that the limit also bounds that work.
     this.#checkRate();
-    if ((await this.reader.digest(query, { before, caller })) === undefined) throw historyTooLarge();
-    const request = { query, nonce: Buffer.from(this.random.bytes(NONCE_BYTES)).toString('hex') };
+    if (isWhole && (await this.reader.digest({ query, before }, { caller })).next !== undefined)
+      throw historyTooLarge();
+    const request = { query, part: wanted.part, nonce: Buffer.from(this.random.bytes(NONCE_BYTES)).toString('hex') };
     const { gate, voting } = this.#checkedMembership().parts;
     const signed = gate.signHistoryRequest(request, voting.state);
     if (signed === undefined) {
