@@ -10,7 +10,7 @@ const MINUTE_MS = 60_000;
 /** Tests that run in the worker's own process. */
 const UNITS = [
   'src/**/*.spec.ts',
-  'test/{bench,compat,contract,fuzz,sim}/**/*.spec.ts',
+  'test/{bench,compat,contract,fuzz,sim,soak}/**/*.spec.ts',
   'test/finality/checks.spec.ts',
 ];
 /** Unit tests that mock a module or change the PATH, and therefore need their own worker. */

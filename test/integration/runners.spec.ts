@@ -37,6 +37,7 @@ describe.each([
   ['fuzz', run.bind(undefined, 'fuzz')],
   ['bench', run.bind(undefined, 'bench')],
   ['test:crash', run.bind(undefined, 'test:crash')],
+  ['test:soak', run.bind(undefined, 'test:soak')],
   ['sim', call.bind(undefined, sim)],
   ['test:chaos', call.bind(undefined, chaos)],
 ])('npm run %s', (name, start) => {

@@ -6,15 +6,15 @@ const IGNORED = ['**/*.spec.ts', '**/kernel/assembly/**', '**/page/**', '**/play
 const KERNEL = 'src/node/core/miner/kernel/generated';
 
 /**
- * Compiles src, test/support and `folder` (such as `test/bench`) for programs that run outside vitest.
- * @param {string} folder
+ * Compiles src, test/support and `folders` (such as `test/bench`) for programs that run outside vitest.
+ * @param {string | string[]} folders
  * @param {string} name the name of the output directory in the repository's root
  * @returns {string} the absolute path of the output directory
  */
-export function compile(folder, name) {
+export function compile(folders, name) {
   const output = fileURLToPath(new URL(`../../${name}`, import.meta.url));
   rmSync(output, { recursive: true, force: true });
-  const sources = ['src', 'test/support', 'test/compat/released-program.ts', folder];
+  const sources = ['src', 'test/support', 'test/compat/released-program.ts', folders].flat();
   const ignored = IGNORED.flatMap((glob) => ['--ignore', glob]);
   execFileSync('swc', [...sources, '--out-dir', output, '--quiet', ...ignored], { stdio: 'inherit' });
   cpSync('package.json', `${output}/package.json`);

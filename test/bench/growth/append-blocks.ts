@@ -18,7 +18,7 @@ import { openLogStore } from '../../../src/node/members/log/log.store.js';
 import { entry } from '../../support/chain-builders.js';
 
 const ENTRY_BYTES = 100;
-const ENTRIES_PER_KEY = 10;
+export const ENTRIES_PER_KEY = 10;
 const HEADER = { previous: 4, merkleRoot: 36, nonce: 76 };
 const COINBASE_HEIGHT_AT = 1;
 
