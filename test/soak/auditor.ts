@@ -7,8 +7,8 @@ import { keyOf, type ProvenHistory, type Sent } from './recording.js';
 const PROOF_MS = 20_000;
 /** Generated blocks start below this height. */
 const FOUNDING_BLOCKS = 500;
-/** What a node that lacks a quorum may respond, besides transient errors. */
-const NOT_YET = new Set(['not-proven', 'block-unsigned']);
+/** What a node that lacks a quorum or an approved key may respond, besides transient errors. */
+const NOT_YET = new Set(['not-proven', 'block-unsigned', 'not-a-member']);
 
 type Age = 'old' | 'new';
 

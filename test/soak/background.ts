@@ -14,7 +14,11 @@ export class Background {
         await sleep(pauseMs());
       }
     };
-    this.#loops.push(loop().catch((error: unknown) => void this.errors.push(`${name}: ${String(error)}`)));
+    const fail = (error: unknown): void => {
+      console.error(name, error);
+      this.errors.push(`${name}: ${String(error)}`);
+    };
+    this.#loops.push(loop().catch(fail));
   }
 
   /** Waits for the running steps, so that every record that was sent is acknowledged. */

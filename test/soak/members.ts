@@ -60,6 +60,10 @@ export class Members {
     return Number(this.#shipped.deploy.resources.limits.memory) / 2 ** 20;
   }
 
+  get areAllUpgraded(): boolean {
+    return this.#upgraded.size === NODES.length;
+  }
+
   url(node: NodeName): string {
     return `http://127.0.0.1:${this.#ports.get(node)}`;
   }

@@ -6,7 +6,7 @@ import { Background } from './background.js';
 import { kill, partition, REKEYED, replaceKey } from './faults.js';
 import { NODES, PATIENCE_MS, type Members, type NodeName } from './members.js';
 import type { LogEntry, MemorySeries, Recording, Sent } from './recording.js';
-import { byClient, byRoute, ROUTES, sendBatch, type Deliver } from './sender.js';
+import { byClient, byRoute, ROUTES, sendBatch, sendOneUntilFinal, type Deliver } from './sender.js';
 
 const MAX_SENDER_PAUSE_MS = 4_000;
 /** A node accepts one request for a history proof in this time. */
@@ -40,7 +40,7 @@ export class SoakRun {
     for (const node of NODES) {
       const client = members.client(node);
       const audit = (): Promise<void> => this.#auditor.auditDuringFaults(client);
-      this.#startSender(`${node}/client`, byClient(members.url(node)));
+      this.#startSender(node, 'client', byClient(members.url(node)));
       this.#background.repeat(`the auditor of ${node}`, () => AUDIT_PAUSE_MS, audit);
     }
     await this.#upgradeAll();
@@ -66,7 +66,7 @@ export class SoakRun {
         await members.upgrade(node);
         this.#watchMemory(node);
         for (const [name, route] of Object.entries(ROUTES)) {
-          this.#startSender(`${node}/${name}`, byRoute(members.url(node), route, random.fork()));
+          this.#startSender(node, name, byRoute(members.url(node), route, random.fork()));
         }
       });
       if (node === 'node2') await this.#fault(partition, [random.pick(NODES)], MIXED_HOLD_MS);
@@ -120,12 +120,16 @@ export class SoakRun {
     return [node, this.random.pick(NODES.filter((other) => other !== node))];
   }
 
-  #startSender(sender: string, deliver: Deliver): void {
+  #startSender(node: NodeName, name: string, deliver: Deliver): void {
+    const sender = `${node}/${name}`;
+    const client = this.members.client(node);
     const random = this.random.fork();
     const sent: Sent = { sender, maxCopies: [] };
     const pauseMs = (): number => random.below(MAX_SENDER_PAUSE_MS);
     this.#sent.push(sent);
-    this.#background.repeat(sender, pauseMs, () => sendBatch(sent, deliver, random));
+    this.#background.repeat(sender, pauseMs, () =>
+      this.members.areAllUpgraded ? sendBatch(sent, deliver, random) : sendOneUntilFinal(sent, deliver, client),
+    );
   }
 
   #watchMemory(node: NodeName): void {
