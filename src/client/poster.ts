@@ -20,7 +20,7 @@ const SUBMIT_TIMEOUT_MS = 30_000;
 /** Timeout for posting the entries of several `submit` calls as one list. */
 const SHARED_POST_MS = 10_000;
 /** A node may refuse a list with these codes again and again, and yet accept its entries one by one. */
-const LIST_REFUSALS: ReadonlySet<string> = new Set(['mempool-full', 'too-many-waiting']);
+const LIST_REFUSALS: ReadonlySet<string> = new Set(['mempool-full', 'quota-exceeded', 'too-many-waiting']);
 
 type TimedRequest = RequestOptions & { readonly timeoutMs: number };
 type PostResponse = Acknowledgement | ListAcknowledgement;
@@ -70,8 +70,10 @@ export class Poster {
           if (shared !== undefined) return shared;
         } catch (error) {
           if (!(error instanceof MinichainError)) throw error;
-          // If one entry is at fault, or only some fit into the quota, each needs its own response.
-          const isBusy = error.isTransient && error.code !== 'quota-exceeded';
+          // If one entry is at fault, each needs its own response. So it does if the quota is renewed too late for
+          // this call, because some entries may still fit.
+          const isOverQuota = error.code === 'quota-exceeded' && (error.retryAfterMs ?? Infinity) >= leftMs();
+          const isBusy = error.isTransient && !isOverQuota;
           mayShare = isBusy && !LIST_REFUSALS.has(error.code);
           if (isBusy) throw error;
         }

@@ -8,6 +8,8 @@ const ATTEMPT_MS = 10_000;
 export const LAST_REQUEST_MS = 500;
 const MAX_POLL_MS = 1_000;
 const POLL_GROWTH = 1.5;
+/** Calls that failed with one shared request get the same jitter, so that they are retried together and in order. */
+const jitters = new WeakMap<MinichainError, number>();
 
 export interface RetryOptions {
   /** Time limit for all attempts together. */
@@ -54,7 +56,8 @@ export async function retry<T>(
       return await attempt(Math.min(ATTEMPT_MS, Math.max(1, endMs - performance.now())));
     } catch (error) {
       if (!(error instanceof MinichainError) || !shouldRetry(error)) throw error;
-      const delayMs = retryDelay(error, failures, limits);
+      if (!jitters.has(error)) jitters.set(error, Math.random());
+      const delayMs = retryDelay(error, failures, limits, jitters.get(error));
       if (performance.now() + delayMs >= endMs) throw error;
       onRetry?.(error, delayMs);
       await pause(delayMs, signal);
@@ -70,8 +73,9 @@ export function retryDelay(
   { retryAfterMs = 0 }: Partial<MinichainError>,
   failures: number,
   { maxBackOffMs = MAX_DELAY_MS, maxRetryAfterMs = Infinity }: Omit<RetryPolicy, 'shouldRetry'> = {},
+  jitter = Math.random(),
 ): number {
-  const backOffMs = Math.min(maxBackOffMs, FIRST_DELAY_MS * 2 ** failures) * (0.5 + Math.random() / 2);
+  const backOffMs = Math.min(maxBackOffMs, FIRST_DELAY_MS * 2 ** failures) * (0.5 + jitter / 2);
   return Math.max(backOffMs, Math.min(retryAfterMs, maxRetryAfterMs));
 }
 
