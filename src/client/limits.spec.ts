@@ -55,6 +55,17 @@ describe('combined posts', () => {
     expect(outcome).toMatchObject({ result: { code }, sent: ['0 POST one/blocks'] });
   });
 
+  it('stay combined and in order without Retry-After', async () => {
+    let failures = 3;
+    const respond = (): Response => (failures-- > 0 ? new Response('', { status: 502 }) : Response.json(finalList));
+    expect(await submitBoth(ONE, respond)).toEqual({ result: acks, sent: Array(4).fill('0 POST one/blocks') });
+  });
+
+  it('wait for a quota that is renewed in time', async () => {
+    const { sent } = await submitBoth(ONE, () => busy(429, '20', 'quota-exceeded'));
+    expect(sent).toEqual(['0 POST one/blocks', '20 POST one/blocks', '20 POST one/blocks']);
+  });
+
   it('fail over after a lost response', async () => {
     const outcome = await submitBoth(BOTH, ({ host }) => {
       if (host === 'one') throw new TypeError('fetch failed');
@@ -79,6 +90,33 @@ describe('combined posts', () => {
     };
     expect((await submitBoth(ONE, ({ pathname }) => Response.json(answers[pathname]))).result).toEqual(acks);
   });
+});
+
+it('a node whose quota refused a list is still asked for one entry', async () => {
+  const fetch: Fetch = async (url, { body }) => {
+    if (!url.startsWith(ONE)) throw new TypeError('fetch failed');
+    return body?.includes('[') ? busy(429, '9999', 'quota-exceeded') : Response.json({ genesis: 'g', id: ids[0] });
+  };
+  const client = new MinichainClient(BOTH, { fetch });
+  await outcomeOf(client.submitAll(entries));
+  expect((await outcomeOf(client.submit(entries[0]!))).result).toMatchObject({ id: ids[0] });
+});
+
+it.each([
+  ['other.in0 ours.in600 ours.in700', { genesis: 'ours' }, { genesis: 'ours' }],
+  ['other.in0 ours.in1500 ours.in1600', { code: 'timeout' }, { genesis: 'ours' }],
+  ['ours.in60000 ours.in0', { genesis: 'ours' }, { genesis: 'ours' }],
+  ['ours.in60000 ours.in70000 ours.in0', { code: 'timeout' }, { genesis: 'ours' }],
+])('a short timeout does not let a fast minority choose the network: %s', async (hosts, first, later) => {
+  const fetch: Fetch = async (url, { signal }) => {
+    const [genesis, delayMs] = new URL(url).host.split('.in');
+    if (url.endsWith('/network')) await pause(Number(delayMs), signal);
+    return Response.json({ genesis });
+  };
+  const urls = hosts.split(' ').map((host) => `http://${host}`);
+  const client = new MinichainClient(urls, { fetch });
+  for (const result of [first, later])
+    expect(await outcomeOf(client.status({ timeoutMs: 1_000 }))).toMatchObject({ result });
 });
 
 describe.each([[ONE], [BOTH]])('timeoutMs with %s', (urls) => {

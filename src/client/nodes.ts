@@ -1,7 +1,7 @@
 import type { NetworkView } from './answers.js';
 import { Http, type Answer, type HttpOptions, type RequestOptions } from './http.js';
 import { MinichainError, type ErrorFacts } from './minichain-error.js';
-import { sharedLimit, timeLeft } from './retry.js';
+import { pause, sharedLimit, timeLeft } from './retry.js';
 import type { PostedEntry, PostedList } from './routes.js';
 import { unlessAborted } from './unless-aborted.js';
 
@@ -11,6 +11,8 @@ const DISCOVERY_TIMEOUT_MS = 2_000;
 const DISCOVERY_INTERVAL_MS = 10_000;
 /** HTTP statuses that mean that the request itself is at fault. Every node would refuse it, so there is no failover. */
 const REFUSALS: ReadonlySet<number | undefined> = new Set([400, 409, 413, 422]);
+/** After these refusals, a node may still serve a request without `wait`, or a smaller one. */
+const PARTLY_BUSY: ReadonlySet<string> = new Set(['too-many-waiting', 'quota-exceeded']);
 
 export interface ClientOptions extends HttpOptions {
   /**
@@ -36,6 +38,7 @@ interface Endpoint {
 }
 
 type Network = Pick<NetworkView, 'genesis' | 'network'>;
+type NodeNetwork = Network & { readonly url: string };
 
 /**
  * Presents several nodes of one network as a single node. One node is in use. When it fails, the next node is tried and
@@ -45,7 +48,7 @@ export class Nodes {
   readonly #endpoints: readonly Endpoint[];
   #inUse = 0;
   #genesis: string | undefined;
-  #discovery: { readonly done: Promise<void>; readonly endMs: number } | undefined;
+  #discovery: { readonly done: Promise<void>; readonly answers: readonly NodeNetwork[] } | undefined;
   #discoverAtMs: number;
 
   /** @throws MinichainError `bad-url`, `bad-token` */
@@ -108,7 +111,7 @@ export class Nodes {
     isRepeatable = true,
   ): Promise<T> {
     const leftMs = timeLeft(timeoutMs ?? Infinity);
-    if (performance.now() >= this.#discoverAtMs) await unlessAborted(this.#discover(leftMs() / 2), signal);
+    if (performance.now() >= this.#discoverAtMs) await this.#discover(leftMs, signal);
     const order = [...this.#endpoints.slice(this.#inUse), ...this.#endpoints.slice(0, this.#inUse)];
     const nowMs = performance.now();
     const busyMs = ({ busy }: Endpoint): number => Math.max(0, (busy.get(kind)?.untilMs ?? 0) - nowMs);
@@ -137,8 +140,7 @@ export class Nodes {
         if (!(error instanceof MinichainError) || REFUSALS.has(error.status)) throw error;
         if (error.status === undefined) endpoint.isChecked = false;
         if (isSent && !isRepeatable) throw error;
-        // A node with too many waiting requests still serves the same request without `wait`.
-        if (error.isTransient && error.retryAfterMs !== undefined && error.code !== 'too-many-waiting') {
+        if (error.isTransient && error.retryAfterMs !== undefined && !PARTLY_BUSY.has(error.code)) {
           endpoint.busy.set(kind, { error, untilMs: performance.now() + error.retryAfterMs });
         }
         failures.push(error);
@@ -147,44 +149,62 @@ export class Nodes {
     throw combineFailures(failures);
   }
 
-  /** Starts a discovery, or joins the running one if it ends soon enough. */
-  #discover(maxMs: number): Promise<void> {
-    const timeoutMs = Math.min(DISCOVERY_TIMEOUT_MS, maxMs);
-    const endMs = performance.now() + timeoutMs;
-    if (this.#discovery === undefined || this.#discovery.endMs > endMs) {
-      this.#discovery = { endMs, done: this.#discoverNetwork(timeoutMs).finally(() => (this.#discovery = undefined)) };
+  /**
+   * Starts or joins a discovery. A caller with little time goes on after half of it, unless the nodes that have not yet
+   * responded could outvote the others.
+   */
+  async #discover(leftMs: () => number, signal: AbortSignal | undefined): Promise<void> {
+    if (this.#discovery === undefined) {
+      const answers: NodeNetwork[] = [];
+      this.#discovery = { answers, done: this.#discoverNetwork(answers).finally(() => (this.#discovery = undefined)) };
     }
-    return this.#discovery.done;
+    const { answers, done } = this.#discovery;
+    if ((await endsWithin(done, leftMs() / 2, signal)) || this.#genesis !== undefined) return;
+    const [largest = []] = this.#byNetwork(answers);
+    if (largest.length * 2 >= this.#endpoints.length) return this.#adopt(largest[0]!.genesis, answers);
+    if (await endsWithin(done, leftMs(), signal)) return;
+    const detail = `only ${answers.length} of ${this.#endpoints.length} nodes said in time which network they serve`;
+    throw new MinichainError({ code: 'timeout', detail, advice: 'raise `timeoutMs`, or pass the option `genesis`' });
   }
 
   /**
    * Asks all nodes concurrently which network they serve, and adopts the most common answer. Adopting the first answer
    * would be unsafe, because that node may be the only one from another network.
+   * @param answers is filled as they arrive.
    * @throws MinichainError `other-network` if there is a tie, or the refusal if all nodes are busy.
    */
-  async #discoverNetwork(timeoutMs: number): Promise<void> {
+  async #discoverNetwork(answers: NodeNetwork[]): Promise<void> {
+    const known = this.#genesis;
     const refusals: MinichainError[] = [];
-    const answers = await Promise.all(
+    await Promise.all(
       this.#endpoints.map(async ({ http }) => {
-        const answer = await http.json<Network>('GET', '/network', undefined, { timeoutMs }).catch((error: unknown) => {
+        try {
+          const { body } = await http.json<Network>('GET', '/network', undefined, { timeoutMs: DISCOVERY_TIMEOUT_MS });
+          answers.push({ url: http.url, ...body });
+        } catch (error) {
           if (error instanceof MinichainError && error.retryAfterMs !== undefined) refusals.push(error);
-          return null;
-        });
-        return answer === null ? [] : [{ url: http.url, ...answer.body }];
+        }
       }),
     );
-    if (refusals.length === answers.length) throw combineFailures(refusals);
-    const found = Object.values(Object.groupBy(answers.flat(), ({ genesis }) => genesis)) as (typeof answers)[number][];
-    const [largest, next] = found.toSorted((one, other) => other.length - one.length);
+    if (refusals.length === this.#endpoints.length) throw combineFailures(refusals);
+    const [largest, next] = this.#byNetwork(answers);
     if (largest === undefined) return;
-    const isUndecided = next?.length === largest.length;
-    if (isUndecided && this.#genesis === undefined) {
-      throw otherNetwork(next[0]!, largest[0]!.genesis, ` as ${largest[0]!.url} does`);
-    }
+    const genesis = next?.length === largest.length ? known : largest[0]!.genesis;
+    this.#adopt(genesis, answers);
+    if (genesis === undefined) throw otherNetwork(next![0]!, largest[0]!.genesis, ` as ${largest[0]!.url} does`);
     this.#discoverAtMs =
       largest.length * 2 > this.#endpoints.length ? Infinity : performance.now() + DISCOVERY_INTERVAL_MS;
-    if (!isUndecided) this.#genesis = largest[0]!.genesis;
-    const right = answers.flat().filter(({ genesis }) => genesis === this.#genesis);
+  }
+
+  /** Returns the largest group first, and equal groups in the order of the nodes. */
+  #byNetwork(answers: readonly NodeNetwork[]): NodeNetwork[][] {
+    const ordered = this.#endpoints.flatMap(({ http }) => answers.find(({ url }) => url === http.url) ?? []);
+    return [...Map.groupBy(ordered, ({ genesis }) => genesis).values()].sort((one, other) => other.length - one.length);
+  }
+
+  #adopt(genesis: string | undefined, answers: readonly NodeNetwork[]): void {
+    this.#genesis = genesis;
+    const right = answers.filter((answer) => answer.genesis === genesis);
     for (const endpoint of this.#endpoints) endpoint.isChecked = right.some(({ url }) => url === endpoint.http.url);
     // Switch to a node that responded, to avoid waiting for a silent node again.
     const able = this.#endpoints.findIndex(({ isChecked }) => isChecked);
@@ -200,7 +220,13 @@ export class Nodes {
   }
 }
 
-function otherNetwork({ url, network, genesis }: Network & { url: string }, wanted: string, who = ''): MinichainError {
+async function endsWithin(work: Promise<void>, ms: number, signal: AbortSignal | undefined): Promise<boolean> {
+  const timer = new AbortController();
+  const race = Promise.race([work.then(() => true), pause(ms, timer.signal).then(() => false)]);
+  return unlessAborted(race, signal).finally(() => timer.abort());
+}
+
+function otherNetwork({ url, network, genesis }: NodeNetwork, wanted: string, who = ''): MinichainError {
   const found = `${url} serves another network, ${JSON.stringify(network)} with the genesis ${genesis}`;
   return new MinichainError({ code: 'other-network', detail: `${found}, and not the one with ${wanted}${who}` });
 }
