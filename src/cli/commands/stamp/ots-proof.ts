@@ -124,17 +124,21 @@ async function fetchRecent({ client, deadline, file, entry }: OtsJob): Promise<E
  * @throws ProofError, CliError
  */
 function fetchOld(
-  { client, file, entry }: OtsJob,
+  { client, deadline, file, entry }: OtsJob,
   height: number,
   confirmations: number,
   wait: number,
 ): Promise<Evidence> {
   return client.call(async (api) => {
-    const network = await readNetwork(api);
-    const proof = Buffer.from(await api.otsProof(entry.id, { stamped: 'file' }));
+    const node: Pick<typeof api, 'network' | 'headers'> = {
+      network: () => api.network(deadline.request()),
+      headers: (query) => api.headers(query, deadline.request()),
+    };
+    const network = await readNetwork(node);
+    const proof = Buffer.from(await api.otsProof(entry.id, { stamped: 'file', ...deadline.request() }));
     let headers: TrustedHeaders | undefined;
     let next = height;
-    for await (const page of headerPages(api, height, height + Math.max(1, wait))) {
+    for await (const page of headerPages(node, height, height + Math.max(1, wait))) {
       headers ??= beginTrust([{ from: height, network, first: page[0] }], { heights: [height], hashes: [] });
       for (const header of page) addTrusted(headers, next++, header);
     }

@@ -8,6 +8,7 @@ import { startRestApp } from '../../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { MinichainClient } from '../../../client/minichain-client.js';
 import { MinichainError } from '../../../client/minichain-error.js';
+import { Deadline } from '../../ask/deadline.js';
 
 /** Starts the node of the only member, which mines only on request, and returns its URL. */
 async function startMember(): Promise<string> {
@@ -54,9 +55,36 @@ it('reports each bad file, posts nothing for it, and stamps the rest', async () 
 it('shares --timeout among all files', async () => {
   const url = await startMember();
   const waitFor = vi.spyOn(MinichainClient.prototype, 'waitFor');
-  const { err } = await run(['stamp', ...documents('a', 'b', 'c'), '--wait', '9', '--timeout', '1', '--url', url]);
+  slowPosts(20_000);
+  const { err } = await run(['stamp', ...documents('a', 'b', 'c'), '--wait', '9', '--timeout', '60', '--url', url]);
   expect(err).toContain('3 of 3 files failed');
-  expect(waitFor.mock.lastCall![1]!.timeoutMs).toBeLessThan(500);
+  expect(waitFor.mock.lastCall![1]!.timeoutMs).toBe(0);
+});
+
+/** Makes each post appear to take `ms`. */
+function slowPosts(ms: number): void {
+  const submit = vi.spyOn(MinichainClient.prototype, 'submit');
+  const now = performance.now.bind(performance);
+  vi.spyOn(performance, 'now').mockImplementation(() => now() + ms * submit.mock.calls.length);
+}
+
+it('extends the default timeout for many files', async () => {
+  const url = await startMember();
+  const [good = ''] = documents('good');
+  slowPosts(600_000);
+  const { code } = await run(['stamp', ...Array<string>(100).fill(good), '--mine', '--url', url]);
+  expect(code).toBe(0);
+});
+
+it('gives the request for a signed proof a short limit once the time is up', async () => {
+  const args = ['stamp', ...documents('a'), '--mine', '--url', await startMember()];
+  vi.spyOn(MinichainClient.prototype, 'memberExport').mockImplementation(() => {
+    vi.spyOn(Deadline.prototype, 'leftMs', 'get').mockReturnValue(0);
+    return Promise.reject(new MinichainError({ code: 'not-found', detail: 'no export', status: 404 }));
+  });
+  const tlogProof = vi.spyOn(MinichainClient.prototype, 'tlogProof');
+  await run(args);
+  expect(tlogProof.mock.lastCall![1]).toEqual({ timeoutMs: 2_000 });
 });
 
 it('waits for a missing quorum only once', async () => {

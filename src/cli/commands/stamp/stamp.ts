@@ -62,7 +62,7 @@ export function stampCommand(terminal: Terminal): Command {
     .option('--anchor', 'extend the proof to Bitcoin, to convince third parties; it is complete a few hours later')
     .option(
       '--timeout <seconds>',
-      'how long to wait, for all files together',
+      'how long to wait, for all files together; each further file adds 1 to the default',
       wholeNumberArgument(1, 31_536_000),
       DEFAULT_TIMEOUT_SECONDS,
     )
@@ -74,10 +74,11 @@ export function stampCommand(terminal: Terminal): Command {
         '\nIn a network with members, keep <file>.tlog-proof: checking it needs only the member list.' +
         '\n\nExamples:\n  minichain stamp contract.pdf --wait 6\n  minichain verify contract.pdf --members members.txt\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091',
     )
-    .action(async (paths: string[], options: StampOptions) => {
+    .action(async (paths: string[], options: StampOptions, command: Command) => {
       if (paths.length > 1 && options.out !== undefined)
         throw new CliError('--out works with only one file', EXIT.usage);
-      const deadline = new Deadline(options.timeout * 1_000);
+      const extraSeconds = command.getOptionValueSource('timeout') === 'default' ? paths.length - 1 : 0;
+      const deadline = new Deadline((options.timeout + extraSeconds) * 1_000);
       const tlogProofs = new TlogProofs(terminal, deadline);
       let connection: Connection | undefined;
       await stampEach(paths, terminal, async (path) => {

@@ -91,7 +91,7 @@ export class TlogProofs {
    */
   async #fetch(api: MinichainClient, ids: readonly string[], view: Members): Promise<string> {
     const [id = '', ...later] = ids;
-    const timeoutMs = this.#isQuorumMissing ? 0 : Math.min(WAIT_FOR_QUORUM_MS, this.deadline.leftMs);
+    const timeoutMs = this.#isQuorumMissing ? 0 : this.deadline.request(WAIT_FOR_QUORUM_MS).timeoutMs;
     const request = api.tlogProof(id, { timeoutMs });
     let proof = await (later.length === 0 ? request : request.catch(unlessStatus(404)));
     if (proof === undefined) return this.#fetch(api, later, view);
@@ -100,7 +100,7 @@ export class TlogProofs {
     while (readTlogProof(proof).checkpoint.signatures.length < connected && this.#remainingWaitMs > 0) {
       this.#remainingWaitMs -= POLL_MS;
       await sleep(POLL_MS);
-      proof = await api.tlogProof(id);
+      proof = await api.tlogProof(id, this.deadline.request());
     }
     return proof;
   }
