@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from 'commander';
+import { isCompactDate } from '../../../node/history/compact-date.js';
 
 const DAY_SECONDS = 86_400;
 const UNIT_SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: DAY_SECONDS, w: 7 * DAY_SECONDS };
@@ -28,7 +29,7 @@ function readTime(text: string, now: number): number | undefined {
   if (text === 'now') return now;
   if (text === 'today') return midnight;
   if (text === 'yesterday') return midnight - DAY_SECONDS;
-  if (EPOCH_SECONDS.test(text)) return Number(text);
+  if (EPOCH_SECONDS.test(text)) return isCompactDate(text, now * 1_000) ? undefined : Number(text);
   const [, amount, unit] = AGE.exec(text) ?? [];
   return unit === undefined ? readDate(text) : now - Number(amount) * UNIT_SECONDS[unit.charAt(0)]!;
 }
