@@ -150,4 +150,5 @@ it.runIf(process.platform === 'linux')('reports a file whose name is not UTF-8',
   writeFileSync(Buffer.concat([Buffer.from(`${folder}/`), Buffer.from('Müller.pdf', 'latin1')]), 'text');
   const { code, out } = await run(['verify', folder, ...options]);
   expect([code, out]).toEqual([1, expect.stringMatching(/its\s+name\s+is\s+not\s+UTF-8/)]);
+  expect(out).not.toContain('it was changed');
 });

@@ -47,7 +47,7 @@ export function detailsOf(row: AuditRow): Sentence[] {
   if (row.result === 'no-proof') return [say`No proof was given for this document.`];
   if (row.result === 'no-document') return [say`The document of this proof was not given.`];
   if (row.result === 'failed') {
-    const meaning = row.check === 'data' ? 'Another document, or it was changed. ' : '';
+    const meaning = row.check === 'data' && !row.isUnread ? 'Another document, or it was changed. ' : '';
     return [say`${meaning}The check "${row.check}" failed: ${visible(row.reason, Infinity)}.`];
   }
   const { proven, warnings, document } = row;

@@ -14,7 +14,7 @@ export interface AuditOptions extends CosignatureOptions {
 
 export type Outcome =
   | { readonly result: 'proven' | 'warning'; readonly proven: TlogProven; readonly warnings: readonly Sentence[] }
-  | { readonly result: 'failed'; readonly check: ProofCheck; readonly reason: string }
+  | { readonly result: 'failed'; readonly check: ProofCheck; readonly reason: string; readonly isUnread?: true }
   | { readonly result: 'no-proof' }
   | { readonly result: 'no-document' };
 
@@ -41,7 +41,8 @@ export function rejectWeak({ weakness }: Pick<TlogProven, 'weakness'>): void {
 }
 
 function outcomeOf(document: GivenFile | undefined, proof: GivenFile | undefined, options: AuditOptions): Outcome {
-  if (document?.problem !== undefined) return { result: 'failed', check: 'data', reason: document.problem };
+  if (document?.problem !== undefined)
+    return { result: 'failed', check: 'data', reason: document.problem, isUnread: true };
   if (proof === undefined) return { result: 'no-proof' };
   if (proof.problem !== undefined) return { result: 'failed', check: 'format', reason: proof.problem };
   try {
