@@ -5,7 +5,7 @@ import { isFinalSchema } from '../core/chain/views/chain-schemas.js';
 import { expected, integerText } from '../base/common/http-input.js';
 import { authorText } from '../core/mempool/signature-input.js';
 import { readCursor } from './cursor.js';
-import { isCompactDate } from './compact-date.js';
+import { isCompactDate } from '../../common/compact-date.js';
 
 export const DEFAULT_LIMIT = 100;
 const MAX_LIMIT = 1_000;

@@ -3,7 +3,7 @@ import type { Position } from '../../../consensus/history/line.js';
 import { problemOfQuery } from '../../../consensus/history/query.js';
 import { isWantedPart, type WantedPart } from '../../../consensus/history/statement.js';
 import { bodyError, expected, timeoutText } from '../../base/common/http-input.js';
-import { isCompactDate } from '../../history/compact-date.js';
+import { isCompactDate } from '../../../common/compact-date.js';
 import { parsedText } from '../../history/history-schemas.js';
 
 const isoTime = z.union([z.iso.datetime({ offset: true }), z.iso.date()]);
