@@ -323,7 +323,7 @@ describe('a first visit to a cluster', () => {
 describe('a cluster with members', () => {
   it('shows what is final, and who is missing while nothing becomes final', async () => {
     const cluster = await ClusterProcess.startTemporary(['--members']);
-    onTestFinished(() => cluster.stop());
+    onTestFinished(async () => void (await cluster.stop()));
     // Wait until the founders' approvals are final.
     const start = await waitFor('the member list is in the log', async () => {
       const all = await Promise.all([1, 2, 3].map((n) => cluster.get<Status>(n, '/status')));
