@@ -1,7 +1,7 @@
 // Asks a node for the proof that a history is complete.
-import { sha256 } from '../consensus/hash.js';
 import { canonicalQuery, problemOfQuery, type HistoryQuery } from '../consensus/history/query.js';
 import { readStatement, type HistoryStatement } from '../consensus/history/statement.js';
+import { isStatedHistory, linesOf, readLine } from '../consensus/proofs/history/history-file.js';
 import { checkContinues, checkLast } from '../consensus/proofs/history/parts.js';
 import { ProofError } from '../consensus/proofs/proof-error.js';
 import type { HistoryProof, PendingHistoryProof } from './answers.js';
@@ -135,7 +135,9 @@ function checkedStatement(proof: HistoryProof, id: string, query: HistoryQuery):
   if (JSON.stringify(statement.query) !== JSON.stringify(query))
     throw otherHistory('the node returned the proof of another query');
   if (statement.requestId !== id) throw otherHistory('the node returned the proof of another request');
-  if (sha256(new TextEncoder().encode(proof.history)).toString('hex') !== statement.sha256) {
+  const file = new TextEncoder().encode(proof.history);
+  const lines = linesOf(file);
+  if (!isStatedHistory(file, statement) || lines.length !== statement.count || !lines.every(readLine)) {
     throw otherHistory('the node returned a history that does not match the statement');
   }
   return statement;

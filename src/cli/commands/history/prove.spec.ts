@@ -59,6 +59,7 @@ it.each<[string, Reply]>([
   ['another query', replyOf(signedHistory(SIGNERS, { query: { key: 'shipment/4711', until: 5 } }))],
   ['another request', replyOf(signedHistory(SIGNERS, { requestId: 'ef'.repeat(32) }))],
   ['does not match the statement', replyOf({ ...PROOF, history: '' })],
+  ['does not match the statement', replyOf(signedHistory(SIGNERS, { count: 2 }))],
   ['do not form the whole', replyOf(threeParts()[0])],
   ['too few members', replyOf(signedHistory(['acme']))],
   ['not the proof of a history', { body: { id: ID } }],

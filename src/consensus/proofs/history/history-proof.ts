@@ -1,11 +1,11 @@
 // The offline check that a history is complete (docs/history.md).
-import { sha256, startSha256 } from '../../hash.js';
-import { historyLine, type HistoryEntry } from '../../history/line.js';
+import { startSha256 } from '../../hash.js';
+import type { HistoryEntry } from '../../history/line.js';
 import { readStatement, type HistoryStatement } from '../../history/statement.js';
 import type { CosignatureOptions } from '../log/cosignatures.js';
-import { plainText } from '../plain-text.js';
 import { ProofError } from '../proof-error.js';
 import { HISTORY_FILE, STATEMENT_FILE } from './folder.js';
+import { isStatedHistory, linesOf, readLine, restoredText } from './history-file.js';
 import { checkContinues, checkLast } from './parts.js';
 import { checkSigners, joinSigners, type HistorySigners, type SignatureFile } from './signers.js';
 
@@ -125,11 +125,9 @@ function checkPart(files: HistoryFiles, options: CosignatureOptions): CheckedPar
  * @throws ProofError unless these are the bytes that the statement describes.
  */
 function checkHistory(file: Uint8Array, statement: HistoryStatement): HistoryEntry[] {
-  const isStated = (bytes: Uint8Array): boolean => sha256(bytes).toString('hex') === statement.sha256;
-  const text = restoredText(file);
-  const lines = text === '' ? [] : text.split('\n').map((line) => `${line}\n`);
-  if (!isStated(file)) {
-    if (isStated(Buffer.from(lines.join('')))) throw convertedError('data', HISTORY_FILE);
+  const lines = linesOf(file);
+  if (!isStatedHistory(file, statement)) {
+    if (isStatedHistory(Buffer.from(lines.join('')), statement)) throw convertedError('data', HISTORY_FILE);
     const change =
       lines.length === statement.count
         ? 'a line was changed, replaced or moved'
@@ -142,25 +140,11 @@ function checkHistory(file: Uint8Array, statement: HistoryStatement): HistoryEnt
       `the statement counts ${statement.count} entries, but its history has ${lines.length}`,
     );
   }
-  return lines.map(readLine);
-}
-
-function readLine(line: string, at: number): HistoryEntry {
-  try {
-    const entry = JSON.parse(line) as HistoryEntry;
-    if (typeof entry.data === 'string' && historyLine(entry) === line) return entry;
-  } catch {
-    // Reported below, like any other invalid line.
-  }
-  throw new ProofError('format', `line ${at + 1} of ${HISTORY_FILE} is not an entry of a history`);
-}
-
-/** Undoes the encoding and line-ending changes that editors and git make. The result has no final line feed. */
-function restoredText(file: Uint8Array): string {
-  const bytes = plainText(file);
-  const utf8 = bytes.toString('utf8');
-  const text = Buffer.from(utf8).equals(bytes) ? utf8 : new TextDecoder('windows-1252').decode(bytes);
-  return text.replaceAll(/\r\n?/g, '\n').replace(/\n$/, '');
+  return lines.map((line, at) => {
+    const entry = readLine(line);
+    if (entry !== undefined) return entry;
+    throw new ProofError('format', `line ${at + 1} of ${HISTORY_FILE} is not an entry of a history`);
+  });
 }
 
 function convertedError(check: 'format' | 'data', name: string): ProofError {
