@@ -50,15 +50,15 @@ export async function retry<T>(
   { timeoutMs, signal, onRetry }: RetryOptions,
   { shouldRetry = ({ isTransient }) => isTransient, ...limits }: RetryPolicy = {},
 ): Promise<T> {
-  const endMs = performance.now() + timeoutMs;
+  const leftMs = timeLeft(timeoutMs);
   for (let failures = 0; ; failures++) {
     try {
-      return await attempt(Math.min(ATTEMPT_MS, Math.max(1, endMs - performance.now())));
+      return await attempt(Math.min(ATTEMPT_MS, leftMs()));
     } catch (error) {
       if (!(error instanceof MinichainError) || !shouldRetry(error)) throw error;
       if (!jitters.has(error)) jitters.set(error, Math.random());
       const delayMs = retryDelay(error, failures, limits, jitters.get(error));
-      if (performance.now() + delayMs >= endMs) throw error;
+      if (delayMs >= leftMs()) throw error;
       onRetry?.(error, delayMs);
       await pause(delayMs, signal);
     }

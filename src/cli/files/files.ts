@@ -142,6 +142,11 @@ function statOf(path: string, what: string): Stats {
   throw new CliError(`${printable(path)} is not a file`, EXIT.usage);
 }
 
+/** Unlike `pathExists`, this also counts a link to a missing file. */
+export function isPresent(path: string): boolean {
+  return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
+}
+
 function nameOf(path: string): string {
   return path === '-' ? 'standard input' : printable(path);
 }
@@ -154,7 +159,7 @@ function whyUnreadable(path: string, error: unknown): string {
   const { code = (error as Error).message } = error as NodeJS.ErrnoException;
   if (code === 'EACCES') return `${code} (this user may not read it)`;
   if (code !== 'ENOENT') return code;
-  if (lstatSync(path, { throwIfNoEntry: false })) return `${code} (it is a link to a missing file)`;
+  if (isPresent(path)) return `${code} (it is a link to a missing file)`;
   // Node.js decodes a name that is not UTF-8 with replacement characters, and then cannot open the file.
   return path.includes('\uFFFD') ? 'its name is not UTF-8, so rename it' : `${code} (there is no such file)`;
 }

@@ -1,10 +1,11 @@
 // Writes a file completely or not at all, and never replaces one.
 import { randomUUID } from 'node:crypto';
-import { constants, copyFileSync, linkSync, lstatSync, rmSync, writeFileSync } from 'node:fs';
+import { constants, copyFileSync, linkSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { syncFile } from '../../common/sync-file.js';
 import { CliError, EXIT, type ExitCode } from '../exit.js';
 import { withCleanUp } from './clean-up.js';
+import { isPresent } from './files.js';
 import { unwritable } from './out-file.js';
 
 /** A full disk often still accepts an empty file. */
@@ -54,7 +55,7 @@ async function withStaging<T>(
     }
   };
   writing(() => {
-    if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) throw new Error('it already exists');
+    if (isPresent(path)) throw new Error('it already exists');
   });
   return withCleanUp(
     async () => {

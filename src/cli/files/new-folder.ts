@@ -1,11 +1,11 @@
 // Writes a folder with all of its files or none, and never replaces a file.
 import { randomUUID } from 'node:crypto';
-import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { CliError, EXIT, type ExitCode } from '../exit.js';
 import { printable } from '../output/format.js';
 import { withCleanUp } from './clean-up.js';
-import { isFolder } from './files.js';
+import { isFolder, isPresent } from './files.js';
 import { userFilesIn } from './system-files.js';
 
 export type AddFile = (name: string, text: string) => void;
@@ -54,10 +54,6 @@ async function withStaging<T>(folder: string, exitCode: ExitCode, use: (staging:
     const hint = code === 'ENOENT' ? 'create its parent folder first' : 'choose another location';
     throw new CliError(`cannot write the folder ${printable(folder)} (${code}): ${hint}`, exitCode);
   }
-}
-
-function isPresent(path: string): boolean {
-  return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 }
 
 function notEmpty(folder: string, exitCode: ExitCode): CliError {
