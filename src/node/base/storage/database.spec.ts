@@ -19,7 +19,7 @@ import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { silentLog } from '../../../../test/support/chain-builders.js';
 import { DATABASE_FILE, LOCK_FILE } from './data-files.js';
-import { openDatabase, type Database } from './database.js';
+import { checkFiles, openDatabase, type Database } from './database.js';
 import { DataDirUnusableError } from './data-dir.js';
 import { SCHEMA } from './migrations.js';
 import { DataDirInUseError, DatabaseDamagedError, DatabaseTooNewError, DatabaseTooOldError } from './storage-errors.js';
@@ -226,4 +226,9 @@ describe('a corrupt database', () => {
     writeSync(handle, bytes, 0, bytes.length, position);
     closeSync(handle);
   }
+});
+
+it('does not report the data directory as lost after closing the database', () => {
+  const database = open().close();
+  expect(() => checkFiles(database)).not.toThrow();
 });

@@ -73,6 +73,8 @@ class LockedDatabase extends Connection {
   override close(): this {
     const { walSync } = this;
     this.walSync = undefined;
+    // Closing removes the WAL, which must not look like a lost data directory.
+    this.#guard = undefined;
     try {
       if (walSync === undefined) super.close();
       else this.#closeWatched(walSync);

@@ -79,6 +79,8 @@ export class FoundBlocks {
       this.#deps.sealed(block);
       // Yield so that the block is sent to peers now, because nothing can be sent while the database commits it.
       await nextTurn();
+      // The database may be closed by now. After a restart, the node gets the block from its peers.
+      if (this.#isStopped) return 'halted';
     }
     // Peers may already be building on the block, so it is stored even if the tip has changed.
     const end = this.#store({ block, foundMs, search });
@@ -96,7 +98,7 @@ export class FoundBlocks {
     if (this.#store(this.#kept) === 'stale') this.#deps.dropped(search, 'stale');
   }
 
-  /** Drops the kept block and any block that is still being validated. */
+  /** Drops the kept block and any block that is not stored yet. */
   stop(): void {
     this.#isStopped = true;
     if (this.#kept === undefined) return;

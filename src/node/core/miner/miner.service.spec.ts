@@ -603,6 +603,16 @@ describe('faults', () => {
     expect(await rig.metric('blocks_lost_total', '{reason="refused"}')).toBe('1');
   });
 
+  it('stores nothing after it has stopped, even a block that peers already have', async () => {
+    const rig = startMiner(new HeldHasher());
+    const ends: string[] = [];
+    rig.miner.events.on('cancelled', ({ end }) => ends.push(end));
+    rig.miner.events.on('sealed', () => void rig.miner.stop());
+    await rig.post('a');
+    await rig.hasher.find();
+    expect([rig.chain.tip.height, ends]).toEqual([0, ['halted']]);
+  });
+
   it('drops a kept block if a competing block arrives or the node stops', async () => {
     const rig = startMiner(new HeldHasher(), { auto: false });
     const ends: string[] = [];
