@@ -13,8 +13,10 @@ import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { waitFor } from '../../../../test/support/wait.js';
 import { MinichainClient, openOutbox, type Fetch, prepareEntry } from '../../../client/client.js';
 import { readTlogProof } from '../../../consensus/proofs/log/tlog-proof.js';
+import { HistoryProofsService } from '../../members/history-proofs/history-proofs.service.js';
 import { ChainLog } from '../../members/log/chain-log.js';
 import { MembersService } from '../../members/members.service.js';
+import { WaitingService } from './waiting.service.js';
 
 const AUTO_MINE = { MINICHAIN_BLOCKCHAIN_AUTO_MINE: 'true' };
 
@@ -290,18 +292,23 @@ it('the lookups for a list stop at the timeout', async () => {
   expect(await post).toMatchObject({ status: 202, json: { status: 'pending' } });
 });
 
-it('the timeout starts when the request arrives, before its body', async () => {
-  const rest = await startNode();
-  const post = httpRequest(`${urlOf(rest)}/blocks?wait=1&timeoutMs=55000`, {
+it.each([
+  ['/blocks?wait=1&timeoutMs=55000', '{"data":"slow"}', () => vi.spyOn(WaitingService.prototype, 'wait')],
+  ['/history/proofs?timeoutMs=55000', '{"key":"slow"}', () => vi.spyOn(HistoryProofsService.prototype, 'request')],
+])('the timeout of %s starts when the request arrives, before its body', async (path, body, spyOnWait) => {
+  const rest = await startNode(['alice']);
+  const wait = spyOnWait();
+  const post = httpRequest(urlOf(rest) + path, {
     method: 'POST',
     headers: { expect: '100-continue' },
   });
   await once(post, 'continue');
   const now = performance.now.bind(performance);
-  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 55_000);
-  onTestFinished(() => clock.mockRestore());
-  const [response] = await once(post.end('{"data":"slow"}'), 'response');
-  expect(response.resume().statusCode).toBe(202);
+  vi.spyOn(performance, 'now').mockImplementation(() => now() + 55_000);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const [response] = await once(post.end(body), 'response');
+  response.resume();
+  expect(wait.mock.lastCall).toContainEqual(expect.objectContaining({ timeoutMs: 0 }));
 });
 
 it('the client waits for an entry that reaches the node just after the first request', async () => {

@@ -5,6 +5,7 @@ import type { z } from 'zod';
 import { Caller } from '../../base/common/caller-signal.js';
 import { hashText, DEFAULT_WAIT_MS } from '../../base/common/http-input.js';
 import { Reads, Writes } from '../../base/common/operation.js';
+import { timeoutLeft } from '../../base/common/request-time.js';
 import {
   historyProofInputSchema,
   historyProofSchema,
@@ -42,7 +43,8 @@ export class HistoryProofsController {
     @Caller() caller: AbortSignal,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<ProofOutcome> {
-    return withStatus(reply, await this.proofs.request({ query, part }, { timeoutMs, caller }));
+    const wait = { timeoutMs: timeoutLeft(reply.request, timeoutMs), caller };
+    return withStatus(reply, await this.proofs.request({ query, part }, wait));
   }
 
   @Get(':id')
@@ -62,7 +64,8 @@ export class HistoryProofsController {
     // Release this request's slot in the HTTP work limiter before waiting, so that the wait does not keep other reads
     // from starting.
     reply.request.endWork?.();
-    return withStatus(reply, await this.proofs.find(id, { timeoutMs, caller }));
+    const wait = { timeoutMs: timeoutLeft(reply.request, timeoutMs), caller };
+    return withStatus(reply, await this.proofs.find(id, wait));
   }
 }
 
