@@ -1,5 +1,5 @@
 import { isOutage } from '../../ask/node-client.js';
-import { CliError, type ExitCode } from '../../exit.js';
+import { CliError, EXIT, type ExitCode } from '../../exit.js';
 import { plural, printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
 import { toCliError } from '../../plain-errors.js';
@@ -10,9 +10,15 @@ import { toCliError } from '../../plain-errors.js';
  */
 type Post = (path: string) => Promise<() => Promise<void>>;
 
+export class TimeUpError extends CliError {
+  constructor() {
+    super('the time ran out before it was posted: give a longer --timeout', EXIT.failed);
+  }
+}
+
 /**
  * Posts an entry for every file first, and then waits for each entry. If one file fails, the other files are still
- * stamped, unless the node is unavailable: each of them would then wait for it again.
+ * stamped, unless the time is up, or the node is unavailable and each of them would wait for it again.
  * @throws CliError at the end if any file failed.
  */
 export async function stampEach(paths: readonly string[], { stderr }: Terminal, post: Post): Promise<void> {
@@ -35,7 +41,7 @@ export async function stampEach(paths: readonly string[], { stderr }: Terminal, 
         stderr.write(`minichain: ${printable(path)}: ${error.message}\n`);
         exitCode ??= error.exitCode;
         const left = files.length - at - 1;
-        if (isOutage(error) && left > 0) {
+        if ((isOutage(error) || error instanceof TimeUpError) && left > 0) {
           stderr.write(`minichain: skipped ${plural(left, 'more file')}: run this again later\n`);
           break;
         }

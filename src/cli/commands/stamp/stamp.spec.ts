@@ -61,14 +61,23 @@ it('shares --timeout among all files', async () => {
   expect(waitFor.mock.lastCall![1]!.timeoutMs).toBe(0);
 });
 
+it('posts no more files once the time is up', async () => {
+  const url = await startMember();
+  const submit = slowPosts(60_000);
+  const { code, err } = await run(['stamp', ...documents('a', 'b', 'c', 'd'), '--timeout', '60', '--url', url]);
+  expect(err).toMatch(/b: the time ran out.*skipped 2 more files/s);
+  expect([code, submit.mock.calls.length]).toEqual([1, 1]);
+});
+
 /** Makes each post appear to take `ms`. */
-function slowPosts(ms: number): void {
+function slowPosts(ms: number) {
   const submit = vi.spyOn(MinichainClient.prototype, 'submit');
   const now = performance.now.bind(performance);
   vi.spyOn(performance, 'now').mockImplementation(() => now() + ms * submit.mock.calls.length);
+  return submit;
 }
 
-it('extends the default timeout for many files', async () => {
+it('extends the default timeout for each argument', async () => {
   const url = await startMember();
   const [good = ''] = documents('good');
   slowPosts(600_000);

@@ -18,7 +18,7 @@ import { isFile, isFolder, pathExists, readDataFile, type DataFile } from '../..
 import { checkOut, regularTarget } from '../../files/out-file.js';
 import { count, plural, printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
-import { stampEach } from './each.js';
+import { stampEach, TimeUpError } from './each.js';
 import { entryOfOts, entryOfTlog, readOlderOts } from './older-proofs.js';
 import { ensureOtsProof, type OtsJob, type OtsOptions, type Stamped } from './ots-proof.js';
 import { TlogProofs } from './tlog-proof.js';
@@ -82,6 +82,7 @@ export function stampCommand(terminal: Terminal): Command {
       const tlogProofs = new TlogProofs(terminal, deadline);
       let connection: Connection | undefined;
       await stampEach(paths, terminal, async (path) => {
+        if (deadline.leftMs === 0) throw new TimeUpError();
         const file = await deadline.excluding(() => hashDocument(path, paths.length === 1, terminal));
         connection ??= await connect(options, deadline, terminal);
         const job = await post(path, file, connection, options, terminal);
