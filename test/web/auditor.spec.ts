@@ -9,6 +9,7 @@ import { ClusterProcess } from '../support/cluster-process.js';
 import { versionsOf } from '../support/member-versions.js';
 import { temporaryDirectory } from '../support/node-process.js';
 import { memberLine, proofSignedAt } from '../support/tlog.js';
+import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser } from './browser.js';
 
@@ -99,6 +100,19 @@ function invoices(count: number): Record<string, string> {
   ]);
   return { ...Object.fromEntries(files), 'auditor.txt': writeExport(VERSIONS) };
 }
+
+it('keeps no content of documents, and still explains changed line breaks', async () => {
+  const page = await open();
+  const scans = Array.from({ length: 20 }, (_, at) => [`scan-${at}.pdf`, String(at).padEnd(1_000_000, 'x')]);
+  const edited = { 'b.txt': 'paid\r\n', 'b.txt.tlog-proof': proofSignedAt(SIGNED) };
+  await choose(page, { ...Object.fromEntries(scans), ...edited, ...invoices(1) });
+  await page.getByText('only in line breaks').waitFor();
+  const session = await page.context().newCDPSession(page);
+  await waitFor('the scans are freed', async () => {
+    await page.requestGC();
+    return (await session.send('Runtime.getHeapUsage')).backingStorageSize < 10_000_000;
+  });
+});
 
 it('shows green only if the fingerprint is confirmed', async () => {
   const page = await open();

@@ -26,7 +26,7 @@ export function checkData(data: ProofData | undefined, bytes: Buffer, entry: Ent
   const stamped = stampedDigest(entry);
   if (stamped?.equals(data.sha256)) return stamped.toString('hex');
   if (data.sha256.equals(sha256(Buffer.from(entry.data)))) return undefined;
-  if (withoutBreaks(new TextDecoder().decode(data.bytes)) === withoutBreaks(entry.data)) {
+  if (data.bytes !== undefined && withoutBreaks(new TextDecoder().decode(data.bytes)) === withoutBreaks(entry.data)) {
     const how = 'only in line breaks or a byte order mark, which editors can change when they save a file';
     throw new ProofError('data', `the file differs from the entry ${how}`);
   }

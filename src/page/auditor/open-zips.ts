@@ -41,7 +41,7 @@ async function openInto({ files, ignored }: Opened, zip: AddedFile): Promise<voi
   if (zip.problem !== undefined) throw new ProofError('format', zip.problem);
   const file = await zip.open();
   checkFits(file.size);
-  const history = readHistoryZip(Buffer.from(zip.bytes ?? new Uint8Array(await file.arrayBuffer())));
+  const history = readHistoryZip(Buffer.from(await file.arrayBuffer()));
   if (history === undefined) return void files.push(zip);
   checkFits([...history.files.values()].reduce((sum, { size }) => sum + size, bytesHeldBy(files)));
   // Unpack everything first, so that a damaged zip adds no file.

@@ -1,7 +1,13 @@
 // Finds the member list among the files, and pairs the remaining documents with their proofs.
 import { decodeSignerText, readSigners } from '../../consensus/proofs/allowed-signers.js';
-import { ENCLOSED_LIST_FILE } from '../../consensus/proofs/history/folder.js';
-import { pairFiles, type GivenFile, type IgnoredFile, type Pair } from '../../consensus/proofs/log/pair-files.js';
+import { ENCLOSED_LIST_FILE, isPartOfHistory } from '../../consensus/proofs/history/folder.js';
+import {
+  isProof,
+  pairFiles,
+  type GivenFile,
+  type IgnoredFile,
+  type Pair,
+} from '../../consensus/proofs/log/pair-files.js';
 import { TLOG_SUFFIX } from '../../consensus/proofs/log/tlog-proof.js';
 import { unlessRefused } from '../../consensus/proofs/proof-error.js';
 
@@ -33,6 +39,12 @@ export function sortFiles(files: readonly GivenFile[], chosen: string | undefine
   // Pair the files again without the member list, so that it is not mistaken for the missing document of a proof.
   const rest = list === undefined ? { pairs, ignored } : pairFiles(files.filter((file) => !isOnlyList(file)));
   return { candidates, list, ...rest };
+}
+
+/** Keeps only a document's hash, so that memory does not grow with the size of the documents. */
+export function withoutDocumentContent(file: GivenFile): GivenFile {
+  const isNeeded = isProof(file) || isPartOfHistory(file.path.split('/').at(-1)!) || looksLikeList(file);
+  return isNeeded ? file : { ...file, bytes: undefined };
 }
 
 /** A list that came with a proof is used only if the auditor adds no other. */

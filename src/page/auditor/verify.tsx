@@ -4,7 +4,7 @@ import '../../consensus/browser/buffer.js';
 import { render, type JSX } from 'preact';
 import { readFingerprint } from '../../consensus/membership/export.js';
 import { reportOf } from '../../consensus/proofs/log/audit-report.js';
-import { checkPair, type AuditOptions, type AuditRow } from '../../consensus/proofs/log/audit.js';
+import { auditPair, type AuditOptions, type AuditRow } from '../../consensus/proofs/log/audit.js';
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { momentInWords, visible } from '../../consensus/proofs/log/sentence.js';
 import { checkHistories, historyFilesIn } from './check-histories.js';
@@ -12,7 +12,7 @@ import { HistoryReport, historyReportLines } from './history-report.js';
 import { openZips, type AddedFile, type Opened } from './open-zips.js';
 import { chosenFiles, droppedFiles, readFile, type Source } from './read-files.js';
 import { Ignored, Name, Report } from './report.js';
-import { isEnclosedList, sortFiles, type Sorted } from './sort-files.js';
+import { isEnclosedList, sortFiles, withoutDocumentContent, type Sorted } from './sort-files.js';
 
 const files = new Map<string, AddedFile>();
 let opened: Opened = { files: [], failures: [], ignored: [] };
@@ -52,7 +52,7 @@ function add(sources: Source[] | Promise<Source[]>): void {
       if (seen.has(source.path)) duplicates.push(source.path);
       seen.add(source.path);
       files.delete(source.path);
-      files.set(source.path, { ...source, ...(await readFile(source, files.values())) });
+      files.set(source.path, { ...source, ...withoutDocumentContent(await readFile(source, files.values())) });
     }
   });
 }
@@ -81,13 +81,21 @@ async function check({ candidates, list, pairs, ignored }: Sorted): Promise<JSX.
     return ask('Now add the proof, which ends in .tlog-proof, or the zip or folder of a history.');
   const rows: AuditRow[] = [];
   for (const pair of pairs) {
+    rows.push(await auditPair(pair, options, readAgain));
     // Lets the browser draw and scroll during a long check.
-    if (rows.push(checkPair(pair, options)) % 20 === 0) await new Promise((resolve) => setTimeout(resolve));
+    if (rows.length % 20 === 0) await new Promise((resolve) => setTimeout(resolve));
   }
   if (rows.length === 1 && rows[0]!.result === 'no-document') return ask('Now add the document.');
   const audit = { rows, ignored };
   const lines = reportOf(audit).map(({ text, isDetail }) => `${isDetail ? '  ' : ''}${text}`);
   return withActions(<Report audit={audit} />, lines, options.nowSeconds);
+}
+
+async function readAgain(document: GivenFile): Promise<GivenFile> {
+  const source = files.get(document.path);
+  const again = source && (await readFile(source, []));
+  // A browser refuses to read a file that has changed since it was added.
+  return again?.sha256.equals(document.sha256) ? again : document;
 }
 
 function reportHistories(histories: readonly GivenFile[], list: GivenFile, options: AuditOptions): JSX.Element {

@@ -4,13 +4,7 @@ import { join, normalize, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import { sha256 } from '../../../consensus/hash.js';
 import { reportOf, summaryOf } from '../../../consensus/proofs/log/audit-report.js';
-import {
-  checkPair,
-  isAllProven,
-  type Audit,
-  type AuditOptions,
-  type AuditRow,
-} from '../../../consensus/proofs/log/audit.js';
+import { auditPair, isAllProven, type Audit, type AuditRow } from '../../../consensus/proofs/log/audit.js';
 import { isProof, pairFiles, type GivenFile, type Pair } from '../../../consensus/proofs/log/pair-files.js';
 import { MAX_TLOG_BYTES, TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
 import { CliError, EXIT } from '../../exit.js';
@@ -42,9 +36,9 @@ export async function verifyMany(paths: readonly string[], options: VerifyOption
   ];
   const reasonToIgnore = ({ document, proof }: Pair): string | undefined =>
     proof === undefined ? lists.find(({ hash }) => document!.sha256.equals(hash))?.reason : undefined;
+  const readAgain = ({ path }: GivenFile): Promise<GivenFile> => read(path, terminal.stdin);
   const rows: AuditRow[] = [];
-  for (const pair of pairs)
-    if (reasonToIgnore(pair) === undefined) rows.push(await check(pair, checks, terminal.stdin));
+  for (const pair of pairs) if (reasonToIgnore(pair) === undefined) rows.push(await auditPair(pair, checks, readAgain));
   const audit: Audit = {
     rows,
     ignored: [
@@ -102,13 +96,6 @@ async function read(path: string, stdin: Readable): Promise<GivenFile> {
     if (!(error instanceof CliError)) throw error;
     return { ...unread, problem: `it cannot be read: ${error.message.split(': ').at(-1)}` };
   }
-}
-
-async function check({ document, proof }: Pair, checks: AuditOptions, stdin: Readable): Promise<AuditRow> {
-  const row = checkPair({ document, proof }, checks);
-  if (document === undefined || row.result !== 'failed' || row.check !== 'data') return row;
-  // The content is needed only to tell the user if nothing but the line breaks differs.
-  return checkPair({ document: await read(document.path, stdin), proof }, checks);
 }
 
 function authorText(row: AuditRow, options: VerifyOptions): string {

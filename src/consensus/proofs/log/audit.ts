@@ -26,7 +26,21 @@ export interface Audit {
   readonly ignored: readonly IgnoredFile[];
 }
 
-export function checkPair({ document, proof }: Pair, options: AuditOptions): AuditRow {
+/**
+ * @param readAgain reads a document whose content was not kept. The content is needed only to tell the user if nothing
+ * but the line breaks differs.
+ */
+export async function auditPair(
+  { document, proof }: Pair,
+  options: AuditOptions,
+  readAgain: (document: GivenFile) => Promise<GivenFile>,
+): Promise<AuditRow> {
+  const row = checkPair({ document, proof }, options);
+  if (document === undefined || row.result !== 'failed' || row.check !== 'data') return row;
+  return checkPair({ document: await readAgain(document), proof }, options);
+}
+
+function checkPair({ document, proof }: Pair, options: AuditOptions): AuditRow {
   return { document: document?.path, proof: proof?.path, ...outcomeOf(document, proof, options) };
 }
 
