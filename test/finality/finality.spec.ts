@@ -14,8 +14,10 @@ import { recordRun } from './record-run.js';
 const NAMES = ['acme', 'bolt', 'corp', 'dora'];
 const SIZES = scaled([3], [3, 4]);
 const ROUNDS = scaled(1, 5);
+/** The long form ends by fetching and verifying the proofs of some 15,000 entries. */
+const TIMEOUT_MS = scaled(15, 45) * 60_000;
 
-describe('finality in a cluster of real processes', () => {
+describe('finality in a cluster of real processes', { timeout: TIMEOUT_MS }, () => {
   it.skipIf(smallDisks.isMissing).each(SIZES)(
     `is correct for %i members through changes of members, kills, pauses, partitions and full disks${smallDisks.note}`,
     (size) => expectCorrectRecording(size, [...PORTABLE_FAULTS, ...DISK_FAULTS]),
