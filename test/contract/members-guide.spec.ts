@@ -65,7 +65,8 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
   const start = (company: Company, config = 'etc/node.toml'): void => {
     const args = [LAUNCHER, 'start', '--config', machine(company, config)];
     const child = spawn(process.execPath, args, { cwd: machine(company), env: { PATH: process.env['PATH'] } });
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += String(chunk)));
+    for (const stream of [child.stdout, child.stderr])
+      stream.setEncoding('utf8').on('data', (chunk: string) => (output += chunk));
     nodes.set(company, child);
   };
   const stop = async (company: Company): Promise<void> => {

@@ -38,7 +38,8 @@ export async function createDisks(directories: readonly string[]): Promise<Disks
 
   const keeper = spawn('unshare', [...NAMESPACE.unshare, 'sh', '-c', MOUNT_SCRIPT, 'sh', ...directories]);
   let output = '';
-  for (const stream of [keeper.stdout, keeper.stderr]) stream.on('data', (chunk) => (output += String(chunk)));
+  for (const stream of [keeper.stdout, keeper.stderr])
+    stream.setEncoding('utf8').on('data', (chunk: string) => (output += chunk));
   await waitFor('the disks are mounted', () => output !== '');
   if (!output.startsWith('mounted')) throw new Error(`cannot mount the disks: ${output}`);
 

@@ -208,7 +208,7 @@ describe('a node that crashes', () => {
     const child = spawn(command[0]!, command.slice(1), { env, stdio: ['ignore', 'ignore', stderr] });
     cleanUp.push(() => void child.kill('SIGKILL'));
     let report = '';
-    child.stderr?.on('data', (chunk) => (report += String(chunk)));
+    child.stderr?.setEncoding('utf8').on('data', (chunk: string) => (report += chunk));
     await isUp(env);
     child.kill('SIGUSR2');
     expect(await waitFor('the node exits', () => child.exitCode ?? child.signalCode ?? undefined, LIMIT_MS)).toBe(1);

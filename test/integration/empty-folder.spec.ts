@@ -53,14 +53,15 @@ class Machine {
   start(commandLine: string, env: Readonly<Record<string, string>> = {}): void {
     this.#child = this.#spawn(commandLine, env);
     for (const stream of [this.#child.stdout!, this.#child.stderr!]) {
-      stream.on('data', (chunk) => (this.output += String(chunk)));
+      stream.setEncoding('utf8').on('data', (chunk: string) => (this.output += chunk));
     }
   }
 
   async run(commandLine: string): Promise<string> {
     const child = this.#spawn(commandLine, {});
     let text = '';
-    for (const stream of [child.stdout!, child.stderr!]) stream.on('data', (chunk) => (text += String(chunk)));
+    for (const stream of [child.stdout!, child.stderr!])
+      stream.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
     await once(child, 'close');
     return text;
   }
@@ -178,7 +179,8 @@ describe('in an empty folder', () => {
     const args = [...ISOLATED.slice(1), 'sh', '-c', script, 'sh', process.execPath, LAUNCHER, `${log.path}/log`];
     running = spawn(ISOLATED[0], args, { cwd: folder.path, env: { PATH: process.env['PATH'] }, detached: true });
     let text = '';
-    for (const stream of [running.stdout!, running.stderr!]) stream.on('data', (chunk) => (text += String(chunk)));
+    for (const stream of [running.stdout!, running.stderr!])
+      stream.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
     await waitFor('the script ends', () => running!.exitCode !== null);
     expect(text).toMatch(/^node-3 +running +http:..127\.0\.0\.1:8093$/m);
     expect(text).toMatch(/^ +1 .* Hello, chain/m);

@@ -26,8 +26,8 @@ class Play {
     // The port represents the user's own node settings, which the scenario's nodes must ignore.
     const env = { PATH: process.env['PATH'], TMPDIR: this.directory, MINICHAIN_NODE_HTTP_PORT: '1' };
     this.#child = spawn(process.execPath, [LAUNCHER, 'play', ...args], { env, stdio: ['ignore', 'pipe', 'pipe'] });
-    this.#child.stdout!.on('data', (chunk: Buffer) => (this.out += String(chunk)));
-    this.#child.stderr!.on('data', (chunk: Buffer) => (this.err += String(chunk)));
+    this.#child.stdout!.setEncoding('utf8').on('data', (chunk: string) => (this.out += chunk));
+    this.#child.stderr!.setEncoding('utf8').on('data', (chunk: string) => (this.err += chunk));
   }
 
   /** Resolves to the exit code once the process has exited and its output has been read. */

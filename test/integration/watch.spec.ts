@@ -164,8 +164,8 @@ function piped(...args: readonly string[]) {
   });
   onTestFinished(() => void child.kill('SIGKILL'));
   const written = { out: '', err: '' };
-  child.stdout.on('data', (chunk: Buffer) => (written.out += String(chunk)));
-  child.stderr.on('data', (chunk: Buffer) => (written.err += String(chunk)));
+  child.stdout.setEncoding('utf8').on('data', (chunk: string) => (written.out += chunk));
+  child.stderr.setEncoding('utf8').on('data', (chunk: string) => (written.err += chunk));
   const ended = new Promise<number | null>((resolveCode) => child.once('close', resolveCode));
   return { child, written, ended };
 }

@@ -13,7 +13,8 @@ export function startChild(program: string, args: readonly string[], options: Sp
   const started = spawn(program, args, { ...options, detached: true });
   const code = new Promise<number | null>((resolve, reject) => started.once('close', resolve).once('error', reject));
   const child = { process: started, output: '', code };
-  for (const stream of [started.stdout, started.stderr]) stream.on('data', (text) => (child.output += String(text)));
+  for (const stream of [started.stdout, started.stderr])
+    stream.setEncoding('utf8').on('data', (text: string) => (child.output += text));
   onTestFinished(() => {
     const isRunning = started.exitCode === null && started.signalCode === null;
     if (isRunning && started.pid !== undefined) process.kill(-started.pid, 'SIGKILL');

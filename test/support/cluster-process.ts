@@ -20,7 +20,8 @@ export async function runCommand(url: string, ...args: readonly string[]): Promi
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let text = '';
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (text += String(chunk)));
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
   const code = await new Promise<number | null>((resolveCode) => child.once('close', resolveCode));
   return { code, text };
 }
@@ -42,7 +43,7 @@ export class ClusterProcess {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     for (const stream of [this.#child.stdout!, this.#child.stderr!])
-      stream.on('data', (chunk: Buffer) => this.#output.push(String(chunk)));
+      stream.setEncoding('utf8').on('data', (chunk: string) => this.#output.push(chunk));
   }
 
   /**

@@ -128,7 +128,7 @@ export class NodeProcess {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     for (const stream of [child.stdout, child.stderr])
-      stream.on('data', (chunk: Buffer) => this.#output.push(String(chunk)));
+      stream.setEncoding('utf8').on('data', (chunk: string) => this.#output.push(chunk));
     this.#child = child;
     this.#exit = null;
     child.once('close', (code, signal) => {

@@ -68,7 +68,8 @@ export class SystemdMachine {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     let output = '';
-    for (const stream of [container.stdout, container.stderr]) stream.on('data', (chunk) => (output += String(chunk)));
+    for (const stream of [container.stdout, container.stderr])
+      stream.setEncoding('utf8').on('data', (chunk: string) => (output += chunk));
     const machine = new SystemdMachine(root, container);
     try {
       await waitFor('systemd has started', () => machine.#hasStarted(output), 30_000);

@@ -144,7 +144,7 @@ export class LongLog {
     const child = spawn(program, rest, { cwd: this.folder, env: { PATH: process.env['PATH'], ...variables } });
     let [output, peak] = ['', 0];
     for (const stream of [child.stdout, child.stderr]) {
-      stream.on('data', (chunk: Buffer) => (output = (output + String(chunk)).slice(-500)));
+      stream.setEncoding('utf8').on('data', (chunk: string) => (output = (output + chunk).slice(-500)));
     }
     const poll = setInterval(() => (peak = peakMiB(child.pid!) || peak), POLL_MS);
     child.once('exit', () => clearInterval(poll));
