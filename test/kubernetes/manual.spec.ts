@@ -164,9 +164,9 @@ it('stops only one node for maintenance, while the others make entries final', a
 it('serves reads without a quorum', async () => {
   await cluster.kubectl('scale', 'statefulset/minichain', '--replicas', '1');
   await cluster.kubectl('wait', 'pod/minichain-1', 'pod/minichain-2', '--for=delete', '--timeout=3m');
+  await expect.poll(() => cluster.isEvictable('minichain-0'), { timeout: WAIT_MS, interval: 1_000 }).toBe(false);
   // The guard reads this from the service.
   await cluster.rolloutUntil('minichain-1: unreachable; minichain-2: unreachable');
-  expect(await cluster.isEvictable('minichain-0')).toBe(false);
 });
 
 it('turns on TLS while all members are down', async () => {
