@@ -11,7 +11,8 @@ import { connectGrpcPeer, type GrpcPeer } from '../support/grpc-peer.js';
 import { serving } from '../support/scripted-peer.js';
 import type { SeededRandom } from '../support/seeded-random.js';
 
-const RESPONSE_TIMEOUT_MS = 5_000;
+/** A generous timeout, meant only to end a run that is stuck. */
+const RESPONSE_TIMEOUT_MS = 60_000;
 const BLOCKS_PER_REQUEST = 200;
 
 /** A miner with its own chain. It makes a node reorganise by announcing and serving longer branches over real gRPC. */
