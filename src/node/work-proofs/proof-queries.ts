@@ -178,8 +178,10 @@ export class ProofQueries {
   }
 
   async #buildTree(block: Hash, signal: AbortSignal): Promise<MerkleTree> {
-    const steps = stepsOfTree(this.#chain.getBlockBytes(block)!);
+    // The first slice waits too. Otherwise every new request would add one to its event-loop iteration.
+    await this.#turns.next(signal);
     const slice = new Slice();
+    const steps = stepsOfTree(this.#chain.getBlockBytes(block)!);
     for (;;) {
       const step = steps.next();
       if (step.done === true) return step.value;
