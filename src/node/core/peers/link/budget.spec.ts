@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { PeerBudgets, costOf } from './budget.js';
 
@@ -126,6 +126,18 @@ describe('PeerBudgets', () => {
       expect(peer.served).toBe(1);
       await clock.advance(0);
       expect(clock.pendingTimers).toBe(0);
+    });
+
+    it('pause after a response that took long to generate', async () => {
+      const now = clock.monotonicMs.bind(clock);
+      const slow = () => ({ answer: vi.spyOn(clock, 'monotonicMs').mockImplementation(() => now() + 25), bytes: 1 });
+      await enter('10.0.0.1').budget.answer(slow, () => undefined);
+      const next = enter('10.0.0.2');
+      void next.ask(1);
+      await clock.advance(9);
+      expect(next.served).toBe(0);
+      await clock.advance(1);
+      expect(next.served).toBe(1);
     });
 
     it('generate one response per event-loop iteration, even if several requests arrive together', async () => {

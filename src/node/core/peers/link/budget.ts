@@ -43,6 +43,11 @@ const MAX_WAIT_MS = 4_000;
 const MAX_UNSENT_BYTES = 4 * MIB;
 /** Poll interval while any peer is waiting. */
 const POLL_MS = 10;
+/**
+ * A response that took at least this long to generate is followed by a pause of this length. A REST request needs
+ * several event-loop iterations, and would otherwise wait for one such response in each of them.
+ */
+const PAUSE_MS = 10;
 
 /** Returns the cost of a message with this many bytes and entries. */
 export function costOf(bytes: number, entries = 0): number {
@@ -201,7 +206,7 @@ export class PeerBudgets {
   readonly #budgets = new Set<PeerBudget>();
   #advancedAtMs: number;
   #isTimerSet = false;
-  /** Whether a response has been generated in the current event-loop iteration. */
+  /** Whether a response has been generated in the current event-loop iteration, or before the current pause. */
   #hasAnswered = false;
 
   constructor(private readonly clock: Clock) {
@@ -226,15 +231,7 @@ export class PeerBudgets {
 
   #update(): void {
     this.#advanceAll();
-    if (!this.#hasAnswered && this.#answerNext()) {
-      // Requests that arrive together are read in one event-loop iteration. Without this flag they would also all be
-      // answered in that iteration.
-      this.#hasAnswered = true;
-      this.clock.after(0, () => {
-        this.#hasAnswered = false;
-        this.#update();
-      });
-    }
+    if (!this.#hasAnswered) this.#answerNext();
     const isAnyWaiting = [...this.#budgets].some(({ isWaiting, requests }) => isWaiting || requests.length > 0);
     if (!isAnyWaiting || this.#isTimerSet) return;
     this.#isTimerSet = true;
@@ -260,21 +257,23 @@ export class PeerBudgets {
     for (const [host, debt] of this.#hosts) if (debt.owed === 0 && !used.has(debt)) this.#hosts.delete(host);
   }
 
-  /**
-   * Answers the next request.
-   * @returns false if no request could be answered.
-   */
-  #answerNext(): boolean {
+  #answerNext(): void {
     const [next] = [...this.#budgets]
       .filter(({ mayBeAnswered }) => mayBeAnswered)
       .sort((one, other) => one.own.owed - other.own.owed);
-    if (next === undefined) return false;
+    if (next === undefined) return;
     const startMs = this.clock.monotonicMs();
     const bytes = next.requests.shift()!.answer(true);
     const tookMs = this.clock.monotonicMs() - startMs;
+    // Requests that arrive together are read in one event-loop iteration. Without this flag they would also all be
+    // answered in that iteration. Set it before charging, which may call #update again.
+    this.#hasAnswered = true;
     // CPU and network are separate resources, so charge the larger cost and not the sum.
     next.charge(Math.max(BYTES_PER_MESSAGE, bytes, tookMs * BYTES_PER_MS));
     next.advance(0);
-    return true;
+    this.clock.after(tookMs < PAUSE_MS ? 0 : PAUSE_MS, () => {
+      this.#hasAnswered = false;
+      this.#update();
+    });
   }
 }
