@@ -12,7 +12,6 @@ const SESSIONS = 8;
 /** Number of requests that each session keeps in flight. */
 const DEPTH = 32;
 const BLOCKS = 12;
-const ROUNDS = scaled(2, 40);
 /** The node's budget for bytes served. The test allows `slack` times as much, in case the machine is busy. */
 const SERVED = { burst: 40 * MIB, perSecond: 20 * MIB, slack: 2 };
 /**
@@ -56,7 +55,8 @@ describe('peers that request as much as they can', () => {
     const [startMs, before] = [performance.now(), await sentBytes()];
     const results = await probeWhile(victim, async () => {
       const requesting = Array.from({ length: SESSIONS }, (_, n) => keepRequesting(n));
-      for (let round = 0; round < ROUNDS; round++) await honest.confirmsEntries();
+      await honest.confirmsEntries();
+      await honest.keepsWorking();
       over.abort();
       const seconds = (performance.now() - startMs) / 1000;
       const bytes = (await sentBytes()) - before;
