@@ -163,6 +163,7 @@ describe('REST clients', () => {
           const text = requests[n % 3]!.repeat(1_000);
           const client = await sockets.open({ port: victim.httpPort, from, text });
           await client.closed();
+          client.socket.destroy();
         }
       };
       const floods = Array.from({ length: 10 }, flood);

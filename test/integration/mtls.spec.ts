@@ -187,9 +187,10 @@ describe('nodes with mTLS', () => {
     const honest = await certified('honest');
     try {
       await honest.spawn(servers).ready();
-      await waitFor('all refusals are logged', () => refusals(honest).length >= servers.length);
-      const logged = refusals(honest);
-      const lineOf = (address: string): string | undefined => logged.find((line) => line.includes(address));
+      const lineOf = (address: string): string | undefined => refusals(honest).find((line) => line.includes(address));
+      await waitFor('all refusals are logged', () =>
+        servers.every(({ p2pAddress }) => lineOf(p2pAddress) !== undefined),
+      );
       expect(lineOf(impostor.p2pAddress)).toContain(
         'says it is node node-8, but its certificate is that of node node-7',
       );
