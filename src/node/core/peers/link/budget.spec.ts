@@ -124,17 +124,20 @@ describe('PeerBudgets', () => {
       const peer = enter('10.0.0.1');
       await peer.ask(2 * MIB);
       expect(peer.served).toBe(1);
-      await clock.advance(0);
+      await clock.advance(20);
       expect(clock.pendingTimers).toBe(0);
     });
 
-    it('pause after a response that took long to generate', async () => {
+    it.each([
+      ['slow', 25, 1],
+      ['large', 0, MIB],
+    ])('pause after a %s response', async (_, ms, bytes) => {
       const now = clock.monotonicMs.bind(clock);
-      const slow = () => ({ answer: vi.spyOn(clock, 'monotonicMs').mockImplementation(() => now() + 25), bytes: 1 });
-      await enter('10.0.0.1').budget.answer(slow, () => undefined);
+      const make = () => ({ answer: vi.spyOn(clock, 'monotonicMs').mockImplementation(() => now() + ms), bytes });
+      await enter('10.0.0.1').budget.answer(make, () => undefined);
       const next = enter('10.0.0.2');
       void next.ask(1);
-      await clock.advance(9);
+      await clock.advance(19);
       expect(next.served).toBe(0);
       await clock.advance(1);
       expect(next.served).toBe(1);

@@ -44,10 +44,10 @@ const MAX_UNSENT_BYTES = 4 * MIB;
 /** Poll interval while any peer is waiting. */
 const POLL_MS = 10;
 /**
- * A response that took at least this long to generate is followed by a pause of this length. A REST request needs
- * several event-loop iterations, and would otherwise wait for one such response in each of them.
+ * A response of at least this cost is followed by a pause. A REST request needs several event-loop iterations, and
+ * would otherwise wait for one such response in each. The pause is no longer than a session needs to repay that cost.
  */
-const PAUSE_MS = 10;
+const COSTLY = { bytes: MIB / 3, pauseMs: 20 } as const;
 
 /** Returns the cost of a message with this many bytes and entries. */
 export function costOf(bytes: number, entries = 0): number {
@@ -269,9 +269,10 @@ export class PeerBudgets {
     // answered in that iteration. Set it before charging, which may call #update again.
     this.#hasAnswered = true;
     // CPU and network are separate resources, so charge the larger cost and not the sum.
-    next.charge(Math.max(BYTES_PER_MESSAGE, bytes, tookMs * BYTES_PER_MS));
+    const cost = Math.max(BYTES_PER_MESSAGE, bytes, tookMs * BYTES_PER_MS);
+    next.charge(cost);
     next.advance(0);
-    this.clock.after(tookMs < PAUSE_MS ? 0 : PAUSE_MS, () => {
+    this.clock.after(cost < COSTLY.bytes ? 0 : COSTLY.pauseMs, () => {
       this.#hasAnswered = false;
       this.#update();
     });
