@@ -143,6 +143,19 @@ describe('PeerBudgets', () => {
       expect(next.served).toBe(1);
     });
 
+    it('serve a new peer although older peers repay their debts during the pauses', async () => {
+      const older = [enter('10.0.0.1'), enter('10.0.0.2')];
+      const newer = enter('10.0.0.3');
+      const keepAsking = async (peer: typeof newer): Promise<void> => {
+        while (peer.served < 200) await peer.ask(0.4 * MIB);
+      };
+      for (const peer of [...older, ...older]) void keepAsking(peer);
+      await clock.advance(100);
+      void newer.ask(1);
+      await clock.advance(200);
+      expect(newer.served).toBe(1);
+    });
+
     it('generate one response per event-loop iteration, even if several requests arrive together', async () => {
       const made: number[] = [];
       for (const [n, host] of ['10.0.0.1', '10.0.0.2', '10.0.0.1'].entries()) {

@@ -197,7 +197,8 @@ export class PeerBudget {
 
 /**
  * Enforces the budgets of each session, each remote host and all peers together. When demand exceeds them, each peer
- * gets a fair share. One response is generated per event-loop iteration, for the peer with the smallest debt.
+ * gets a fair share. One response is generated per event-loop iteration, for the peer with the smallest debt. Among
+ * equal debts, the oldest request comes first.
  */
 export class PeerBudgets {
   readonly #all = new Debt(BUDGETS.all);
@@ -260,7 +261,7 @@ export class PeerBudgets {
   #answerNext(): void {
     const [next] = [...this.#budgets]
       .filter(({ mayBeAnswered }) => mayBeAnswered)
-      .sort((one, other) => one.own.owed - other.own.owed);
+      .sort((one, other) => one.own.owed - other.own.owed || one.requests[0]!.sinceMs - other.requests[0]!.sinceMs);
     if (next === undefined) return;
     const startMs = this.clock.monotonicMs();
     const bytes = next.requests.shift()!.answer(true);
