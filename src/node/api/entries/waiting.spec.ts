@@ -293,9 +293,10 @@ it('the lookups for a list stop at the timeout', async () => {
 });
 
 it.each([
-  ['/blocks?wait=1&timeoutMs=55000', '{"data":"slow"}', () => vi.spyOn(WaitingService.prototype, 'wait')],
-  ['/history/proofs?timeoutMs=55000', '{"key":"slow"}', () => vi.spyOn(HistoryProofsService.prototype, 'request')],
-])('the timeout of %s starts when the request arrives, before its body', async (path, body, spyOnWait) => {
+  ['/blocks?wait=1&timeoutMs=55000', '{"data":"slow"}', 202, () => vi.spyOn(WaitingService.prototype, 'wait')],
+  // This node does not mine, so its member list is not in the log yet.
+  ['/history/proofs?timeoutMs=55000', '{"key":"slow"}', 409, () => vi.spyOn(HistoryProofsService.prototype, 'request')],
+])('the timeout of %s starts when the request arrives, before its body', async (path, body, status, spyOnWait) => {
   const rest = await startNode(['alice']);
   const wait = spyOnWait();
   const post = httpRequest(urlOf(rest) + path, {
@@ -307,7 +308,7 @@ it.each([
   vi.spyOn(performance, 'now').mockImplementation(() => now() + 55_000);
   onTestFinished(() => void vi.restoreAllMocks());
   const [response] = await once(post.end(body), 'response');
-  response.resume();
+  expect(response.resume().statusCode).toBe(status);
   expect(wait.mock.lastCall).toContainEqual(expect.objectContaining({ timeoutMs: 0 }));
 });
 
