@@ -1,4 +1,4 @@
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { unzipSync } from 'fflate';
@@ -108,6 +108,19 @@ it('verify.html explains a damaged zip, and checks a stamped zip as a document',
   await addFile(page, 'books.zip.tlog-proof', proofSignedAt({ acme: 3_000, bolt: 3_000 }, 'PK cut'));
   await addFile(page, 'members.txt', zippedProof().list);
   await page.locator('section.open .condition').waitFor();
+});
+
+it('verify.html checks a small zip that was removed after it was added', async () => {
+  const { list } = zippedProof();
+  const path = join(temporaryDirectory(), 'proof.zip');
+  writeFileSync(path, historyZip(threeParts(), list));
+  const page = await open();
+  await page.getByLabel('Choose the files').setInputFiles(path);
+  await page.getByText('3 consecutive parts').waitFor();
+  rmSync(path);
+  await addFile(page, 'members.txt', list);
+  await page.getByText('another list is used').waitFor({ state: 'attached' });
+  await page.getByText('3 consecutive parts').waitFor();
 });
 
 it('verify.html accepts a history in parts only if they form the whole', async () => {

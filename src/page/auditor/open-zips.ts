@@ -19,6 +19,11 @@ export interface Opened {
   readonly ignored: string[];
 }
 
+/** Reports whether a new file is one of the zips that `openZips` may open after each change. */
+export function isZipToOpen(file: GivenFile, earlier: Iterable<GivenFile>): boolean {
+  return isZipName(file.path) && [...earlier].filter(({ path }) => isZipName(path)).length < MAX_ZIPS;
+}
+
 export async function openZips(added: readonly AddedFile[]): Promise<Opened> {
   // Next to a .tlog-proof, a zip is a stamped document.
   const hasProofs = pairFiles(added).pairs.some(({ proof }) => proof !== undefined);
@@ -41,7 +46,7 @@ async function openInto({ files, ignored }: Opened, zip: AddedFile): Promise<voi
   if (zip.problem !== undefined) throw new ProofError('format', zip.problem);
   const file = await zip.open();
   checkFits(file.size);
-  const history = readHistoryZip(Buffer.from(await file.arrayBuffer()));
+  const history = readHistoryZip(Buffer.from(zip.bytes ?? new Uint8Array(await file.arrayBuffer())));
   if (history === undefined) return void files.push(zip);
   checkFits([...history.files.values()].reduce((sum, { size }) => sum + size, bytesHeldBy(files)));
   // Unpack everything first, so that a damaged zip adds no file.

@@ -9,7 +9,7 @@ import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { momentInWords, visible } from '../../consensus/proofs/log/sentence.js';
 import { checkHistories, historyFilesIn } from './check-histories.js';
 import { HistoryReport, historyReportLines } from './history-report.js';
-import { openZips, type AddedFile, type Opened } from './open-zips.js';
+import { isZipToOpen, openZips, type AddedFile, type Opened } from './open-zips.js';
 import { chosenFiles, droppedFiles, readFile, type Source } from './read-files.js';
 import { Ignored, Name, Report } from './report.js';
 import { isEnclosedList, sortFiles, withoutDocumentContent, type Sorted } from './sort-files.js';
@@ -52,7 +52,9 @@ function add(sources: Source[] | Promise<Source[]>): void {
       if (seen.has(source.path)) duplicates.push(source.path);
       seen.add(source.path);
       files.delete(source.path);
-      files.set(source.path, { ...source, ...withoutDocumentContent(await readFile(source, files.values())) });
+      const file = await readFile(source, files.values());
+      const kept = isZipToOpen(file, files.values()) ? file : withoutDocumentContent(file);
+      files.set(source.path, { ...source, ...kept });
     }
   });
 }
