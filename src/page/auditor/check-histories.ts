@@ -9,6 +9,7 @@ import type { CosignatureOptions } from '../../consensus/proofs/log/cosignatures
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { textOf } from '../../consensus/proofs/log/sentence.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
+import { nameOf } from './read-files.js';
 
 const MAX_SHOWN_ENTRIES = 200;
 
@@ -20,7 +21,6 @@ export type HistoryOutcome =
 /** `folder` is the path of a folder or a zip, or is empty for files that were added without their folder. */
 export type HistoryResult = { readonly folder: string } & HistoryOutcome;
 
-const nameOf = ({ path }: GivenFile): string => path.slice(path.lastIndexOf('/') + 1);
 const folderOf = ({ path }: GivenFile): string => path.slice(0, path.lastIndexOf('/') + 1);
 
 /** Returns the files that belong to histories, or an empty list if the auditor is checking documents. */

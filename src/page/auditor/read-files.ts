@@ -24,6 +24,10 @@ interface DroppedItem extends DataTransferItem {
   readonly getAsFileSystemHandle?: () => Promise<Handle | null>;
 }
 
+export function nameOf({ path }: Pick<Source, 'path'>): string {
+  return path.slice(path.lastIndexOf('/') + 1);
+}
+
 export function chosenFiles(files: FileList): Source[] {
   return [...files].map((file) => ({ path: file.webkitRelativePath || file.name, open: () => Promise.resolve(file) }));
 }
@@ -77,7 +81,7 @@ export async function readFile({ path, open }: Source, earlier: Iterable<GivenFi
     const file = await open();
     const piece = async (at: number): Promise<Buffer> =>
       Buffer.from(await file.slice(at, at + CHUNK_BYTES).arrayBuffer());
-    const isHistory = isStatementOrHistory(path.slice(path.lastIndexOf('/') + 1));
+    const isHistory = isStatementOrHistory(nameOf({ path }));
     if (isHistory && file.size > MAX_TLOG_BYTES && file.size <= MAX_HISTORY_FILE_BYTES) {
       if (bytesHeldBy([...earlier]) + file.size > MAX_BROWSER_HISTORY_BYTES) {
         return { path, sha256: Buffer.alloc(0), bytes: undefined, problem: TOO_LARGE };

@@ -10,6 +10,7 @@ import {
 } from '../../consensus/proofs/log/pair-files.js';
 import { TLOG_SUFFIX } from '../../consensus/proofs/log/tlog-proof.js';
 import { unlessRefused } from '../../consensus/proofs/proof-error.js';
+import { nameOf } from './read-files.js';
 
 export interface Sorted {
   /** Files that could be the member list. Files with identical contents count as one. */
@@ -43,13 +44,13 @@ export function sortFiles(files: readonly GivenFile[], chosen: string | undefine
 
 /** Keeps only a document's hash, so that memory does not grow with the size of the documents. */
 export function withoutDocumentContent(file: GivenFile): GivenFile {
-  const isNeeded = isProof(file) || isPartOfHistory(file.path.split('/').at(-1)!) || looksLikeList(file);
+  const isNeeded = isProof(file) || isPartOfHistory(nameOf(file)) || looksLikeList(file);
   return isNeeded ? file : { ...file, bytes: undefined };
 }
 
 /** A list that came with a proof is used only if the auditor adds no other. */
-export function isEnclosedList({ path }: GivenFile): boolean {
-  return path.split('/').at(-1) === ENCLOSED_LIST_FILE;
+export function isEnclosedList(file: GivenFile): boolean {
+  return nameOf(file) === ENCLOSED_LIST_FILE;
 }
 
 /** A corrupt members.txt also counts as a list, so that the check can report what is wrong with it. */
