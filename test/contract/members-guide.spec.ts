@@ -12,6 +12,7 @@ import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
 import { fencesOf } from '../support/manual.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
+import { onOutput } from '../support/on-output.js';
 import { waitFor } from '../support/wait.js';
 
 const PAGE = 'docs/members.md';
@@ -65,8 +66,7 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
   const start = (company: Company, config = 'etc/node.toml'): void => {
     const args = [LAUNCHER, 'start', '--config', machine(company, config)];
     const child = spawn(process.execPath, args, { cwd: machine(company), env: { PATH: process.env['PATH'] } });
-    for (const stream of [child.stdout, child.stderr])
-      stream.setEncoding('utf8').on('data', (chunk: string) => (output += chunk));
+    onOutput(child, (chunk) => (output += chunk));
     nodes.set(company, child);
   };
   const stop = async (company: Company): Promise<void> => {

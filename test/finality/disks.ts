@@ -3,6 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { onOutput } from '../support/on-output.js';
 import { need } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
@@ -38,8 +39,7 @@ export async function createDisks(directories: readonly string[]): Promise<Disks
 
   const keeper = spawn('unshare', [...NAMESPACE.unshare, 'sh', '-c', MOUNT_SCRIPT, 'sh', ...directories]);
   let output = '';
-  for (const stream of [keeper.stdout, keeper.stderr])
-    stream.setEncoding('utf8').on('data', (chunk: string) => (output += chunk));
+  onOutput(keeper, (chunk) => (output += chunk));
   await waitFor('the disks are mounted', () => output !== '');
   if (!output.startsWith('mounted')) throw new Error(`cannot mount the disks: ${output}`);
 

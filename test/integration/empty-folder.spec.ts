@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
+import { onOutput } from '../support/on-output.js';
 import { need } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
@@ -52,16 +53,13 @@ class Machine {
   /** Starts a command line in a shell, as a user would. */
   start(commandLine: string, env: Readonly<Record<string, string>> = {}): void {
     this.#child = this.#spawn(commandLine, env);
-    for (const stream of [this.#child.stdout!, this.#child.stderr!]) {
-      stream.setEncoding('utf8').on('data', (chunk: string) => (this.output += chunk));
-    }
+    onOutput(this.#child, (chunk) => (this.output += chunk));
   }
 
   async run(commandLine: string): Promise<string> {
     const child = this.#spawn(commandLine, {});
     let text = '';
-    for (const stream of [child.stdout!, child.stderr!])
-      stream.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
+    onOutput(child, (chunk) => (text += chunk));
     await once(child, 'close');
     return text;
   }
@@ -179,8 +177,7 @@ describe('in an empty folder', () => {
     const args = [...ISOLATED.slice(1), 'sh', '-c', script, 'sh', process.execPath, LAUNCHER, `${log.path}/log`];
     running = spawn(ISOLATED[0], args, { cwd: folder.path, env: { PATH: process.env['PATH'] }, detached: true });
     let text = '';
-    for (const stream of [running.stdout!, running.stderr!])
-      stream.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
+    onOutput(running, (chunk) => (text += chunk));
     await waitFor('the script ends', () => running!.exitCode !== null);
     expect(text).toMatch(/^node-3 +running +http:..127\.0\.0\.1:8093$/m);
     expect(text).toMatch(/^ +1 .* Hello, chain/m);

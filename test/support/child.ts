@@ -1,5 +1,6 @@
 import { spawn, type ChildProcessWithoutNullStreams, type SpawnOptionsWithoutStdio } from 'node:child_process';
 import { onTestFinished } from 'vitest';
+import { onOutput } from './on-output.js';
 
 export interface Child {
   readonly process: ChildProcessWithoutNullStreams;
@@ -13,8 +14,7 @@ export function startChild(program: string, args: readonly string[], options: Sp
   const started = spawn(program, args, { ...options, detached: true });
   const code = new Promise<number | null>((resolve, reject) => started.once('close', resolve).once('error', reject));
   const child = { process: started, output: '', code };
-  for (const stream of [started.stdout, started.stderr])
-    stream.setEncoding('utf8').on('data', (text: string) => (child.output += text));
+  onOutput(started, (text) => (child.output += text));
   onTestFinished(() => {
     const isRunning = started.exitCode === null && started.signalCode === null;
     if (isRunning && started.pid !== undefined) process.kill(-started.pid, 'SIGKILL');

@@ -5,6 +5,7 @@ import type { LabView } from '../../src/playground/lab/in-node/lab-schemas.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { LAUNCHER } from './launcher.js';
 import { freePort, temporaryDirectory } from './node-process.js';
+import { onOutput } from './on-output.js';
 import { waitFor } from './wait.js';
 
 /** A command's exit code and its combined standard output and error. */
@@ -20,8 +21,7 @@ export async function runCommand(url: string, ...args: readonly string[]): Promi
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let text = '';
-  for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
+  onOutput(child, (chunk) => (text += chunk));
   const code = await new Promise<number | null>((resolveCode) => child.once('close', resolveCode));
   return { code, text };
 }
@@ -42,8 +42,7 @@ export class ClusterProcess {
       env: { PATH: process.env['PATH'] },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-    for (const stream of [this.#child.stdout!, this.#child.stderr!])
-      stream.setEncoding('utf8').on('data', (chunk: string) => this.#output.push(chunk));
+    onOutput(this.#child, (chunk) => this.#output.push(chunk));
   }
 
   /**

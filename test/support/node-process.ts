@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { NODE_FLAGS } from '../../src/playground/cluster/child-node.js';
 import { LAUNCHER } from './launcher.js';
+import { onOutput } from './on-output.js';
 import { waitFor } from './wait.js';
 
 /** The fields of a GET /chain response that the tests use. */
@@ -127,8 +128,7 @@ export class NodeProcess {
       },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-    for (const stream of [child.stdout, child.stderr])
-      stream.setEncoding('utf8').on('data', (chunk: string) => this.#output.push(chunk));
+    onOutput(child, (chunk) => this.#output.push(chunk));
     this.#child = child;
     this.#exit = null;
     child.once('close', (code, signal) => {

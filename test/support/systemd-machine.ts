@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { onOutput } from './on-output.js';
 import { need, needOf, type Need } from './programs.js';
 import { waitFor } from './wait.js';
 
@@ -68,8 +69,7 @@ export class SystemdMachine {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     let output = '';
-    for (const stream of [container.stdout, container.stderr])
-      stream.setEncoding('utf8').on('data', (chunk: string) => (output += chunk));
+    onOutput(container, (chunk) => (output += chunk));
     const machine = new SystemdMachine(root, container);
     try {
       await waitFor('systemd has started', () => machine.#hasStarted(output), 30_000);

@@ -9,6 +9,7 @@ import { TREE_SIZES } from '../../../src/node/core/chain/tree/tree-sizes.js';
 import { LAUNCHER } from '../../support/launcher.js';
 import { memberFolder, writeMembers } from '../../support/members.js';
 import { NodeProcess } from '../../support/node-process.js';
+import { onOutput } from '../../support/on-output.js';
 import { waitFor } from '../../support/wait.js';
 import { peakMiB } from '../resident-memory.js';
 import { appendBlocks } from './append-blocks.js';
@@ -143,9 +144,7 @@ export class LongLog {
     const startMs = performance.now();
     const child = spawn(program, rest, { cwd: this.folder, env: { PATH: process.env['PATH'], ...variables } });
     let [output, peak] = ['', 0];
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding('utf8').on('data', (chunk: string) => (output = (output + chunk).slice(-500)));
-    }
+    onOutput(child, (chunk) => (output = (output + chunk).slice(-500)));
     const poll = setInterval(() => (peak = peakMiB(child.pid!) || peak), POLL_MS);
     child.once('exit', () => clearInterval(poll));
     const [code, signal] = (await once(child, 'close')) as [number | null, string | null];
