@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
+import { usablePath } from './usable-path.js';
 
 /**
  * Creates a directory and any missing parents. Node's recursive mkdir is avoided, because it hangs on file systems that
@@ -8,7 +9,7 @@ import { dirname, resolve } from 'node:path';
  */
 export function makeDirectory(path: string, mode?: number): void {
   if (tryMakeDirectory(path, mode)) return;
-  const parent = dirname(resolve(path));
+  const parent = dirname(usablePath(path));
   if (!existsSync(parent)) makeDirectory(parent, mode);
   if (!tryMakeDirectory(path, mode)) mkdirSync(path, { mode });
 }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, lstatSync, statSync, type Stats } from 'node:fs';
+import { createReadStream, lstatSync, readdirSync, statSync, type Stats } from 'node:fs';
+import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { CliError, EXIT } from '../exit.js';
 import { bytes, printable } from '../output/format.js';
@@ -169,4 +170,18 @@ export function unusedOldPath(path: string): string {
   let number = 1;
   while (pathExists(`${path}.old${number}`)) number++;
   return `${path}.old${number}`;
+}
+
+/**
+ * Lists files recursively. Does not follow symbolic links, and cannot descend into unreadable folders. In both cases
+ * the path itself is listed, so that it appears in the report.
+ */
+export function filesBelow(folder: string): string[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
+      entry.isDirectory() ? filesBelow(join(folder, entry.name)) : join(folder, entry.name),
+    );
+  } catch {
+    return [folder];
+  }
 }

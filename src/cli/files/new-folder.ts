@@ -1,7 +1,8 @@
 // Writes a folder with all of its files or none, and never replaces a file.
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
+import { usablePath } from '../../common/usable-path.js';
 import { CliError, EXIT, type ExitCode } from '../exit.js';
 import { printable } from '../output/format.js';
 import { withCleanUp } from './clean-up.js';
@@ -40,7 +41,7 @@ function moveFiles(staging: string, folder: string): void {
 
 /** Creates a temporary folder on the same file system as `folder`, and passes it to `use`. */
 async function withStaging<T>(folder: string, exitCode: ExitCode, use: (staging: string) => Promise<T>): Promise<T> {
-  const staging = join(isFolder(folder) ? folder : dirname(resolve(folder)), `.minichain-${randomUUID()}`);
+  const staging = join(isFolder(folder) ? folder : dirname(usablePath(folder)), `.minichain-${randomUUID()}`);
   try {
     if (isFolder(folder) ? userFilesIn(folder).length > 0 : isPresent(folder)) throw notEmpty(folder, exitCode);
     mkdirSync(staging);

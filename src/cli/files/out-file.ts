@@ -17,6 +17,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { makeDirectory } from '../../common/make-directory.js';
 import { renameDurably } from '../../common/sync-file.js';
+import { usablePath } from '../../common/usable-path.js';
 import { CliError, EXIT } from '../exit.js';
 import { printable } from '../output/format.js';
 import { withCleanUp } from './clean-up.js';
@@ -160,7 +161,7 @@ function isReplaced(target: string): boolean {
 /** Follows symbolic links to the final path, which need not exist. "-" means standard output. */
 function targetOf(path: string): string {
   if (path === '-') return '/dev/stdout';
-  let at = resolve(path);
+  let at = usablePath(path);
   for (let links = 0; links < MAX_LINKS; links++) {
     if (OPEN_DESCRIPTOR.test(at) || lstatSync(at, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return at;
     at = resolve(realpathSync(dirname(at)), readlinkSync(at));

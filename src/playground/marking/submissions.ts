@@ -1,6 +1,7 @@
-import { basename, extname, resolve } from 'node:path';
+import { basename, extname } from 'node:path';
 import { CliError, EXIT } from '../../cli/exit.js';
 import { printable } from '../../cli/output/format.js';
+import { usablePath } from '../../common/usable-path.js';
 import { isClutter, itemOnDisk, unreadable, type Item } from './file-tree.js';
 import { platformNameOf, withoutCopySuffix } from './platform-names.js';
 import { isDocument, isProgramName, type Wanted } from './program.js';
@@ -23,7 +24,7 @@ interface Search {
 
 /** Splits the folder or zip file that was exported for a class into submissions with distinct names. */
 export async function findSubmissions(path: string, search: Search): Promise<Submission[]> {
-  const root = itemOnDisk(Buffer.from(resolve(path)), basename(path), true);
+  const root = itemOnDisk(Buffer.from(usablePath(path)), basename(path), true);
   const refuse = (why: string): CliError =>
     new CliError(`${printable(`${path} ${why}`)}: name the folder or the zip file with the submissions`, EXIT.usage);
   if (root.kind === 'unusable') throw refuse(root.reason);

@@ -1,8 +1,9 @@
 // Finds and reads the zip or folder that `minichain history --prove` wrote.
 import { closeSync, openSync, readSync, readdirSync, statSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { zipError, type ZipBytes } from '../../../client/zip/entries.js';
 import { readHistoryZip } from '../../../client/zip/read-history.js';
+import { usablePath } from '../../../common/usable-path.js';
 import {
   ENCLOSED_LIST_FILE,
   MAX_HISTORY_FILE_BYTES,
@@ -12,9 +13,9 @@ import {
 } from '../../../consensus/proofs/history/folder.js';
 import { textOf } from '../../../consensus/proofs/log/sentence.js';
 import { TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
-import { ProofError } from '../../../consensus/proofs/proof-error.js';
+import { ProofError, unlessRefused } from '../../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../../exit.js';
-import { isFile, isFolder, readInput } from '../../files/files.js';
+import { filesBelow, isFile, isFolder, readInput } from '../../files/files.js';
 import { printable } from '../../output/format.js';
 
 export interface HistorySource {
@@ -27,10 +28,13 @@ export interface HistorySource {
 /**
  * @returns the zip or folder that `history --prove` wrote, if `paths` name it or files in it. Otherwise returns
  * undefined.
- * @throws CliError (usage) if `paths` name such a folder and also something else.
+ * @throws CliError (usage) if `paths` name several histories, or such a folder and also something else.
  */
 export function historyPathOf(paths: readonly string[]): string | undefined {
-  if (paths.length === 1 && paths.every(isUnstampedZip)) return paths[0];
+  if (paths.every(isUnstampedZip)) {
+    if (paths.length === 1) return paths[0];
+    if (paths.some(holdsHistory)) throw new CliError('a history must be checked separately: name one zip', EXIT.usage);
+  }
   const folders = new Set(paths.map(folderAt));
   const [folder] = folders;
   if (folders.size === 1) return folder;
@@ -38,12 +42,23 @@ export function historyPathOf(paths: readonly string[]): string | undefined {
 }
 
 function folderAt(path: string): string | undefined {
-  if (isFolder(path)) return isHistoryFolder(namesIn(path)) ? resolve(path) : undefined;
+  if (isFolder(path)) return isMeantAsHistory(path) ? usablePath(path) : undefined;
   if (!isFile(path) || !isPartOfHistory(basename(path)) || isFile(`${path}${TLOG_SUFFIX}`)) return undefined;
   const parts = namesIn(dirname(path)).filter(isPartOfHistory);
   // Require several of a history's files in the folder. A lone file with one of their names may be a different kind of
   // proof.
-  return parts.length > 1 && isHistoryFolder(parts) ? resolve(dirname(path)) : undefined;
+  return parts.length > 1 && isHistoryFolder(parts) ? usablePath(dirname(path)) : undefined;
+}
+
+/** A lone statement.json is an ordinary document if the subfolders contain proofs. */
+function isMeantAsHistory(folder: string): boolean {
+  const names = namesIn(folder);
+  if (!isHistoryFolder(names)) return false;
+  return names.filter(isPartOfHistory).length > 1 || isHistoryFolder(filesBelow(folder).map((path) => basename(path)));
+}
+
+function holdsHistory(zip: string): boolean {
+  return unlessRefused(() => readHistoryZip(bytesOnDemand(zip))) !== undefined;
 }
 
 function namesIn(folder: string): string[] {

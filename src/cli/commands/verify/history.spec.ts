@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unzipSync } from 'fflate';
 import { describe, expect, it } from 'vitest';
@@ -59,6 +59,27 @@ it('still checks a stamped document that is called statement.json', async () => 
   const { members } = prepare();
   for (const path of [folder, join(folder, 'statement.json')])
     expect((await run(['verify', path, ...members])).code).toBe(0);
+});
+
+it('checks the documents in subfolders beside a lone statement.json', async () => {
+  const folder = temporaryDirectory();
+  mkdirSync(join(folder, '2026'));
+  writeFileSync(join(folder, 'statement.json'), '{}');
+  writeFileSync(join(folder, '2026/a.txt'), 'balance');
+  writeFileSync(join(folder, '2026/a.txt.tlog-proof'), proofSignedAt({ acme: 3_000, bolt: 3_000 }, 'balance'));
+  const { out } = await run(['verify', folder, ...prepare().members, '--json']);
+  const { documents } = JSON.parse(out) as { documents: { result: string }[] };
+  expect(documents.map(({ result }) => result).sort()).toEqual(['no-proof', 'proven']);
+});
+
+it('does not take several zipped histories for documents without proofs', async () => {
+  const directory = temporaryDirectory();
+  const zips = ['a.zip', 'b.zip'].map((name) => join(directory, name));
+  for (const zip of zips) writeFileSync(zip, 'a document');
+  expect((await run(['verify', ...zips, ...prepare().members])).code).toBe(1);
+  writeFileSync(zips[1]!, zippedProof().zip);
+  const { code, err } = await run(['verify', ...zips, ...prepare().members]);
+  expect([code, err]).toEqual([2, expect.stringContaining('name one zip')]);
 });
 
 it.each(['proof.zip', '.'])('does not trust the list in "%s" by itself', async (name) => {

@@ -1,14 +1,14 @@
 // Checks several documents, or all documents in a folder.
-import { readdirSync } from 'node:fs';
-import { join, normalize, resolve } from 'node:path';
+import { normalize, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
+import { usablePath } from '../../../common/usable-path.js';
 import { sha256 } from '../../../consensus/hash.js';
 import { reportOf, summaryOf } from '../../../consensus/proofs/log/audit-report.js';
 import { auditPair, isAllProven, type Audit, type AuditRow } from '../../../consensus/proofs/log/audit.js';
 import { isProof, pairFiles, type GivenFile, type Pair } from '../../../consensus/proofs/log/pair-files.js';
 import { MAX_TLOG_BYTES, TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
 import { CliError, EXIT } from '../../exit.js';
-import { isFile, isFolder, pathExists, readDataFile } from '../../files/files.js';
+import { filesBelow, isFile, isFolder, pathExists, readDataFile } from '../../files/files.js';
 import { printable, wrapped } from '../../output/format.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
 import { authorsOfTlog, showAuthors } from './authors.js';
@@ -71,27 +71,13 @@ function filesAt(path: string): string[] {
   return (isFile(partner) ? [path, partner] : [path]).map((one) => normalize(one));
 }
 
-/**
- * Lists files recursively. Does not follow symbolic links, and cannot descend into unreadable folders. In both cases
- * the path itself is listed, so that it appears in the report.
- */
-function filesBelow(folder: string): string[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
-      entry.isDirectory() ? filesBelow(join(folder, entry.name)) : join(folder, entry.name),
-    );
-  } catch {
-    return [folder];
-  }
-}
-
 async function read(path: string, stdin: Readable): Promise<GivenFile> {
   const unread = { path, sha256: Buffer.alloc(0), bytes: undefined };
   if (pathExists(path) && !isFile(path))
     return { ...unread, problem: 'it is neither a regular file nor a folder that can be listed' };
   try {
     // A folder may hold a file named "-", which must not be taken for standard input.
-    return { path, ...(await readDataFile(resolve(path), stdin, MAX_TLOG_BYTES)) };
+    return { path, ...(await readDataFile(usablePath(path), stdin, MAX_TLOG_BYTES)) };
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
     return { ...unread, problem: `it cannot be read: ${error.message.split(': ').at(-1)}` };
