@@ -1,8 +1,12 @@
 const YEAR = String.raw`(19|2\d)\d\d`;
 const MONTH = '(0[1-9]|1[0-2])';
 const DAY = String.raw`(0[1-9]|[12]\d|3[01])`;
-const COMPACT_DATE = new RegExp(String.raw`^(${YEAR}(${MONTH}([0-3]\d)?)?|\d\d${MONTH}${DAY}|${DAY}${DAY}${YEAR})$`);
-const COMPACT_HOUR = new RegExp(String.raw`^202\d${MONTH}${DAY}([01]\d|2[0-3])$`);
+const HOUR = String.raw`([01]\d|2[0-3])`;
+const YEAR_FIRST = String.raw`${YEAR}(${MONTH}([0-3]\d)?)?|\d\d${MONTH}${DAY}`;
+const YEAR_LAST = String.raw`${DAY}${DAY}(${YEAR}|\d\d)`;
+const COMPACT_DATE = new RegExp(`^(${YEAR_FIRST}|${YEAR_LAST})$`);
+const COMPACT_HOUR = new RegExp(String.raw`^20\d\d${MONTH}${DAY}${HOUR}$`);
+const COMPACT_TIME = new RegExp(String.raw`^20\d\d${MONTH}${DAY}(${HOUR}([0-5]\d){1,2})?$`);
 const YEAR_MS = 365 * 86_400_000;
 
 /**
@@ -12,4 +16,12 @@ const YEAR_MS = 365 * 86_400_000;
 export function isCompactDate(time: string | number, nowMs = Date.now()): boolean {
   if (COMPACT_HOUR.test(String(time))) return Number(time) * 1_000 > nowMs + YEAR_MS;
   return COMPACT_DATE.test(String(time));
+}
+
+/**
+ * Detects 20260301, 202603011430 and 20260301143000, which as milliseconds would be in 1970, 1976 and 2612. Shorter
+ * forms pass, because programs use small numbers as fixed timestamps.
+ */
+export function isCompactTimestamp(timestampMs: number): boolean {
+  return COMPACT_TIME.test(String(timestampMs));
 }

@@ -50,6 +50,7 @@ describe('POST /blocks', () => {
     ['one key twice', '{"data":"x","data":"y"}', 400, 'duplicate-key', /the body has "data" twice/],
     ['one key twice, with a list', '{"data":["x"], "data" : "y"}', 400, 'duplicate-key', /the body has "data" twice/],
     ['a time in seconds', '{"data":"x","timestamp":1766243824}', 400, 'invalid-request', /looks like seconds$/],
+    ['a date as a number', '{"data":"x","timestamp":20260301}', 400, 'invalid-request', /without separators$/],
     ['a form', 'data=hello', 400, 'invalid-json', /Unexpected token 'd'/],
   ])('refuses %s', async (_name, body, status, code, detail) => {
     expectProblem(await postBytes(body), status, code, detail);

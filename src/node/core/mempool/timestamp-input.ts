@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isCompactTimestamp } from '../../../common/compact-date.js';
 import { MAX_TIMESTAMP_MS } from '../../../consensus/data-transaction.js';
 import { expected } from '../../base/common/http-input.js';
 
@@ -57,6 +58,7 @@ function hintFor(timestamp: unknown): string {
       : '';
   }
   if (typeof timestamp !== 'number') return '';
+  if (isCompactTimestamp(timestamp)) return ', which looks like a date without separators';
   // These ranges cover the years 2001 to 2286 in each unit.
   if (timestamp >= 1e9 && timestamp < 1e10) return ', which looks like seconds';
   if (timestamp >= 1e15 && timestamp < 1e16) return ', which looks like microseconds';
