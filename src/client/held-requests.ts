@@ -25,9 +25,16 @@ export class HeldRequests {
   constructor(private readonly nodeCount: number) {}
 
   /**
-   * Sends one request that the node may hold.
+   * Returns how long a node may hold a request.
    * @param requestMs the time limit for the whole request. Each node gets an equal part, to leave time for failover.
    * Half of that part is for waiting, and half for the response.
+   */
+  holdMs(requestMs: number): number {
+    return Math.floor(requestMs / this.nodeCount / 2);
+  }
+
+  /**
+   * Sends one request that the node may hold.
    * @param send receives the time for which the node may hold the request.
    * @param throwsIfFull whether to throw `too-many-waiting`, for a caller that would otherwise send many requests.
    * @returns undefined if the node is too old to wait, or has too many waiting requests. In both cases the request had
@@ -40,7 +47,7 @@ export class HeldRequests {
   ): Promise<T | undefined> {
     if (performance.now() < this.#pollUntilMs) return undefined;
     try {
-      return await send(Math.floor(requestMs / this.nodeCount / 2));
+      return await send(this.holdMs(requestMs));
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
       const isOld = error.status === 400 && error.detail.includes('unknown query parameter');

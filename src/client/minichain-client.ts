@@ -367,8 +367,10 @@ export class MinichainClient {
     return {
       post: ({ authors, ...rest }, query, request) =>
         this.#call('POST /history/proofs', { query, body: { ...rest, authors: authors && [...authors] } }, request),
-      get: (id, timeoutMs, request) =>
-        this.#call('GET /history/proofs/:id', { params: { id }, query: { timeoutMs } }, request),
+      get: (id, holdMs, request) => {
+        const timeoutMs = Math.min(holdMs, this.#held.holdMs(request.timeoutMs ?? Infinity));
+        return this.#call('GET /history/proofs/:id', { params: { id }, query: { timeoutMs } }, request);
+      },
     };
   }
 
