@@ -79,8 +79,8 @@ export function submitCommand(terminal: Terminal): Command {
       }
       const { given, final } = readWait(argument, options);
       const data = await entryText(given, options.file, terminal.stdin);
-      const signature = await signatureOf(data, options, client, terminal);
       const deadline = new Deadline(options.wait ? options.timeout * 1_000 : Infinity);
+      const signature = await signatureOf(data, options, client, deadline, terminal);
       if (final && !(await client.ask('GET /status', {}, deadline.request())).body.final) throw toCliError(noMembers());
       const startedMs = performance.now();
       const acknowledgement = await submitEntry(client, data, terminal, deadline, signature);
@@ -142,15 +142,18 @@ async function signatureOf(
   data: string,
   { key, signature }: SubmitOptions,
   client: NodeClient,
+  deadline: Deadline,
   { env, stdin }: Terminal,
 ): Promise<string | undefined> {
   if (key === undefined && signature === undefined) return undefined;
   if (key !== undefined && signature !== undefined) {
     throw new CliError('--key creates a signature and --signature supplies one: give only one of them', EXIT.usage);
   }
-  const { genesis } = (await client.ask('GET /network', {})).body;
-  if (key !== undefined) return signEntry(data, key, genesis, env);
-  const bytes = await readInput({ path: signature!, stdin, what: 'the signature', maxBytes: MAX_SIGNATURE_BYTES });
+  const { genesis } = (await client.ask('GET /network', {}, deadline.request())).body;
+  if (key !== undefined) return deadline.excluding(() => signEntry(data, key, genesis, env));
+  const bytes = await deadline.excluding(() =>
+    readInput({ path: signature!, stdin, what: 'the signature', maxBytes: MAX_SIGNATURE_BYTES }),
+  );
   // Editors and mail programs may leave trailing white space.
   const armour = plainText(bytes)
     .toString('latin1')

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Readable } from 'node:stream';
 import type { HistoryRow } from '../../../client/answers.js';
+import type { RequestOptions } from '../../../client/http.js';
 import type { AuthorName, AuthorNames } from '../../../consensus/proofs/author-names.js';
 import type { NodeClient } from '../../ask/node-client.js';
 import { CliError, EXIT } from '../../exit.js';
@@ -27,9 +28,9 @@ interface NamedKey {
  * Returns the members' keys from all versions of the member list. Old keys are included so that a search by name also
  * finds entries that were signed before a key rotation.
  */
-export async function memberKeys(client: NodeClient): Promise<NamedKey[]> {
+export async function memberKeys(client: NodeClient, request: RequestOptions): Promise<NamedKey[]> {
   try {
-    const { body } = await client.ask('GET /members', {});
+    const { body } = await client.ask('GET /members', {}, request);
     const { versions = [] } = body;
     const stolen = new Set(versions.flatMap((version) => version.stolen ?? []));
     return versions

@@ -8,6 +8,7 @@ import {
   type ClientOptions,
   directoryArgument,
 } from '../../ask/client-command.js';
+import { Deadline } from '../../ask/deadline.js';
 import { CliError, EXIT } from '../../exit.js';
 import { NAMES_HELP, readListFile } from '../../files/signers-file.js';
 import { untilStopped } from '../../live/until-stopped.js';
@@ -80,14 +81,18 @@ export function historyCommand(terminal: Terminal): Command {
 
 async function runHistory(key: string | undefined, options: Options, terminal: Terminal): Promise<void> {
   checkOptions(key, options);
-  const { names, cursor, join = false } = options;
+  const { names, cursor, json, timeout, join = false } = options;
   const client = clientOf(options, terminal);
-  const genesis = async (): Promise<string> => (await client.call((api) => api.status())).genesis;
-  const listed =
-    names === undefined ? undefined : new AuthorNames(await readListFile(names, terminal.stdin), await genesis());
-  const authors = { members: await memberKeys(client), listed };
+  const namesFile = names === undefined ? undefined : await readListFile(names, terminal.stdin);
+  const deadline = new Deadline((timeout ?? Infinity) * 1_000);
+  const genesis = async (): Promise<string> => (await client.call((api) => api.status(deadline.request()))).genesis;
+  const listed = namesFile === undefined ? undefined : new AuthorNames(namesFile, await genesis());
+  const authors = { members: await memberKeys(client, deadline.request()), listed };
   const query = await queryOf(key, options, authors, terminal);
-  if (options.prove !== undefined) return proveHistory(client, query, options.prove, terminal, options);
+  if (options.prove !== undefined) {
+    const timeoutMs = timeout === undefined ? undefined : deadline.leftMs;
+    return proveHistory(client, query, options.prove, terminal, { json, timeoutMs });
+  }
   const cursorFile = cursor === undefined ? undefined : await openCursorFile(cursor, await genesis(), query, join);
   const plan = { ...options, query, cursorFile, format: formatOf(options, authors, terminal) };
   const list = (signal?: AbortSignal): Promise<void> =>

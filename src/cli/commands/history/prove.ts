@@ -19,8 +19,7 @@ import { widthOf, type Output, type Terminal } from '../../output/terminal.js';
 
 export interface ProveOptions {
   readonly json?: boolean | undefined;
-  /** Timeout in seconds. */
-  readonly timeout?: number | undefined;
+  readonly timeoutMs?: number | undefined;
 }
 
 interface Download {
@@ -39,7 +38,7 @@ export async function proveHistory(
   query: HistoryQuery,
   path: string,
   { stdout, stderr }: Terminal,
-  { json, timeout }: ProveOptions,
+  { json, timeoutMs }: ProveOptions,
 ): Promise<void> {
   const isZip = isZipName(path);
   await (isZip ? checkNewFile(path) : checkNewFolder(path));
@@ -49,7 +48,7 @@ export async function proveHistory(
       widthOf(stderr),
     ),
   );
-  const fill = (add: AddFile): Promise<Download> => client.call((api) => download(api, query, timeout, add, stderr));
+  const fill = (add: AddFile): Promise<Download> => client.call((api) => download(api, query, timeoutMs, add, stderr));
   const { proven, files, dissenters, missing } = await (isZip ? writeZip(path, fill) : writeNewFolder(path, fill));
 
   if (dissenters.length > 0) {
@@ -70,7 +69,7 @@ export async function proveHistory(
 async function download(
   api: MinichainClient,
   query: HistoryQuery,
-  timeout: number | undefined,
+  timeoutMs: number | undefined,
   add: AddFile,
   stderr: Output,
 ): Promise<Download> {
@@ -80,7 +79,7 @@ async function download(
   let members: string | undefined;
   let check: HistoryCheck | undefined;
   let number = 0;
-  const options = timeout === undefined ? {} : { timeoutMs: timeout * 1_000 };
+  const options = timeoutMs === undefined ? {} : { timeoutMs };
   const limit = sharedLimit(options);
   for await (const part of api.proveHistoryInParts(query, options)) {
     // A list that was fetched before the first part might lack the version that signed.
