@@ -105,6 +105,15 @@ describe('the OpenAPI document', () => {
     }
   });
 
+  it.each(['401', '429', 'default'])('lists the OTLP types for the response %s of POST /v1/logs', (status) => {
+    const { responses } = new Map(operations()).get('POST /v1/logs')!;
+    expect(Object.keys(responses[status]!.content)).toEqual([
+      'application/problem+json',
+      'application/json',
+      'application/x-protobuf',
+    ]);
+  });
+
   it.each([
     ['POST /blocks', ['text/plain']],
     ['GET /blocks/:id', ['application/octet-stream', 'text/plain']],

@@ -6,6 +6,7 @@ import { VERSION } from '../../../common/version.js';
 import { isWrite } from '../../base/common/operation.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { needsToken } from '../../base/config/token-file.js';
+import { OTLP_CONTENT } from '../ingest/otlp-response.js';
 import { neededScope } from './access.js';
 import { LAST_EVENT_DOC, LAST_EVENT_HEADER } from './last-event.js';
 import { NDJSON_CONTENT, NDJSON_MEDIA_TYPE } from './ndjson.js';
@@ -90,6 +91,9 @@ function createOpenApi(app: NestFastifyApplication, routes: RouteTable, http: Ht
         });
       }
       operation.responses['default'] = problemResponse('The request was rejected or failed; see `status` and `code`');
+      if (declared?.body === 'otlp') {
+        for (const response of Object.values(operation.responses)) Object.assign(response?.content ?? {}, OTLP_CONTENT);
+      }
     }
   }
   return document;

@@ -13,7 +13,7 @@ import {
 } from './ingest-schemas.js';
 import { IngestService } from './ingest.service.js';
 import { MAX_BODY_BYTES, MAX_RECORDS } from './limits.js';
-import { OTLP_MEDIA_TYPES, otlpResponse } from './otlp-response.js';
+import { OTLP_CONTENT, OTLP_MEDIA_TYPES, otlpResponse } from './otlp-response.js';
 
 const LIMITS = `All records are stored in order, or none is. A request may have ${MAX_RECORDS} records and, after gzip is undone, ${MAX_BODY_BYTES} bytes.`;
 
@@ -66,10 +66,7 @@ export class IngestController {
   @ApiBody({ description: 'An ExportLogsServiceRequest.', schema: {} })
   @ApiOkResponse({
     description: 'The records are on disk. The body is an empty ExportLogsServiceResponse',
-    content: {
-      [OTLP_MEDIA_TYPES.json]: { schema: { type: 'object' } },
-      [OTLP_MEDIA_TYPES.protobuf]: { schema: { type: 'string', format: 'binary' } },
-    },
+    content: OTLP_CONTENT,
   })
   async exportLogs(@Caller() caller: AbortSignal, @Res({ passthrough: true }) reply: FastifyReply): Promise<Buffer> {
     const encoding = await this.service.storeOtlp(reply.request, caller);

@@ -3,6 +3,12 @@ import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 export const OTLP_MEDIA_TYPES = { json: 'application/json', protobuf: 'application/x-protobuf' } as const;
 export type OtlpEncoding = keyof typeof OTLP_MEDIA_TYPES;
 
+/** The content of successes and errors in the OpenAPI document. */
+export const OTLP_CONTENT = {
+  [OTLP_MEDIA_TYPES.json]: { schema: { type: 'object' } },
+  [OTLP_MEDIA_TYPES.protobuf]: { schema: { type: 'string', format: 'binary' } },
+};
+
 /** The number of the field `message` in google.rpc.Status. */
 const STATUS_MESSAGE = 2;
 
