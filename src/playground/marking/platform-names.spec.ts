@@ -11,6 +11,8 @@ it.each([
   ['3_1_LATE_4713_9021_mine.py', '3_1_4713'],
   ['team_12_4713_text.html', 'team_12_4713'],
   ['doejane_12_9021_mine.py', 'doejane_12'],
+  ['doejane_12_9021_1_intro.py', 'doejane_12'],
+  ['doejane_12_9021_2026_notes.py', 'doejane_12'],
   ['_4713_9021_mine.py', '_4713'],
   ['LATE_anon_aB3xZ_41_mine.py', 'anon_aB3xZ'],
   ['2026_03_01_ada.py', undefined],

@@ -1,8 +1,11 @@
 import type { Item } from './file-tree.js';
 
 const MOODLE = /^(.+_\d+)_assignsubmission_(file|onlinetext|[a-z]+)(?:_(.*))?$/;
-/** A group's name can be empty, or end in a short number such as `team_1`, which is not the id. */
-const CANVAS = /^(.*?(?:_\d{1,2})?)_(?:late_)?(\d+)_(?:\d+_|(?=(?:text|link)\.html$))(.+)$/i;
+/**
+ * A group's name can be empty, or end in a short number such as `team_1`. That number is an id instead if the file's id
+ * would otherwise be a short number or a year, because those begin names such as `1_intro.py`.
+ */
+const CANVAS = /^(.*?(?:_\d\d?(?!_\d+_(?:20)?\d\d?_))?)_(?:late_)?(\d+)_(?:\d+_|(?=(?:text|link)\.html$))(.+)$/i;
 const CANVAS_ANONYMOUS = /^(?:late_)?(anon)_(?:late_)?([a-z\d]{5})_(?:\d+_|(?=(?:text|link)\.html$))(.+)$/i;
 /** A name such as `2026_03_01_notes.py` would otherwise count as a file of the Canvas group "2026". */
 const STARTS_WITH_DATE = /^(20\d\d_\d\d?_\d\d?_|[0-3]?\d_[0-3]?\d_20\d\d_|([0-3]\d_){3}|20\d{6}_|\d+[-.])/;
