@@ -13,7 +13,7 @@ import {
 } from '../../../consensus/proofs/history/folder.js';
 import { textOf } from '../../../consensus/proofs/log/sentence.js';
 import { TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
-import { ProofError, unlessRefused } from '../../../consensus/proofs/proof-error.js';
+import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../../exit.js';
 import { filesBelow, isFile, isFolder, readInput } from '../../files/files.js';
 import { printable } from '../../output/format.js';
@@ -58,7 +58,13 @@ function isMeantAsHistory(folder: string): boolean {
 }
 
 function holdsHistory(zip: string): boolean {
-  return unlessRefused(() => readHistoryZip(bytesOnDemand(zip))) !== undefined;
+  try {
+    return readHistoryZip(bytesOnDemand(zip)) !== undefined;
+  } catch (error) {
+    // The report on the documents names a damaged or unreadable zip.
+    if (error instanceof ProofError || error instanceof CliError) return false;
+    throw error;
+  }
 }
 
 function namesIn(folder: string): string[] {
