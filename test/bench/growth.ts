@@ -31,9 +31,11 @@ export async function run(): Promise<Report> {
   const rows: Row[] = [];
   // A failed case becomes a row that exceeds its limit, so that it does not cost the results of a long run.
   const measure = async (name: string, take: () => Promise<Row[]>): Promise<void> => {
-    const taken = await take().catch((error: Error): Row[] => [
-      { label: name, value: 1, unit: 'failure', limit: 0, note: error.message.trim() },
-    ]);
+    const taken = await Promise.resolve()
+      .then(take)
+      .catch((error: Error): Row[] => [
+        { label: name, value: 1, unit: 'failure', limit: 0, note: error.message.trim() },
+      ]);
     for (const log of [...logs, synced]) await log.stop();
     for (const { label, value, unit, note = '' } of taken) console.error(label, value.toFixed(2), unit, note);
     rows.push(...taken);

@@ -70,7 +70,8 @@ export class LongLog {
     await waitFor('the list is in the log', async () => (await node.get<Status>('/status')).memberList?.version === 1);
     const id = await this.writeFinal(node);
     await this.command(['stamp', STAMPED_FILE, '--url', node.url, '--out', join(this.scratch, 'stamp.ots')]);
-    await this.writeFinal(node);
+    // The log follows the final block with a delay, and the generator needs both to end at the same block.
+    await new MinichainClient(node.url).tlogProof(await this.writeFinal(node), { timeoutMs: PATIENCE_MS });
     await this.stop();
     appendBlocks(this.databaseFile, this.blocks);
     this.dropNewTables();
