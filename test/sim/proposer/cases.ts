@@ -19,6 +19,17 @@ function stopMining({ net }: MemberNetwork, names: readonly string[]): void {
     miner.setSettings({ ...miner.settings, autoMine: false });
 }
 
+/** Lets blocks become final without this node, and makes them older than the rule would accept. */
+async function leaveBehind(network: MemberNetwork, name: string): Promise<BlockNode> {
+  const { net, proposer } = network;
+  const others = net.nodes.filter((node) => nameOf(node) !== name);
+  net.partition(others.map(nameOf));
+  for (let block = 0; block < 10; block++) await network.write(proposer, 300, others);
+  net.clock.jumpWall(60 * MINUTE_MS);
+  await net.pass(6_000);
+  return net.node(proposer).chain.tip;
+}
+
 /** Situations other than the faults in faults.ts. */
 export const CASES = {
   async 'members in a line'(network) {
@@ -268,6 +279,42 @@ export const CASES = {
     await net.meshed();
     await net.final(undefined, 2_000);
     await network.write(follower, 300);
+  },
+
+  async 'a node that catches up does not take old blocks for side blocks'(network) {
+    const { net, successors } = network;
+    const name = successors[0]!;
+    const { hash, height } = await leaveBehind(network, name);
+    network.tap = (body, _, to) => (to === name && ['headers', 'blocks'].includes(body.$case) ? undefined : body);
+    const { chain } = net.node(name);
+    net.heal();
+    await network.ruleIs('on');
+    const source = net.node(network.proposer).chain;
+    // The final block stays missing, as it does during most of a long sync.
+    while (chain.tip.height < height - 1) {
+      const block = decodeBlock(source.getBlockBytes(source.nodeAt(chain.tip.height + 1)!.hash)!);
+      assert.equal(accept(chain, block).kind, 'extended');
+      await net.pass(100);
+      assert.equal(chain.tip.hash, block.hash);
+    }
+    network.tap = undefined;
+    await net.until('the node has caught up', () => chain.finalBlock?.hash === hash, 60_000);
+  },
+
+  async 'a node keeps old blocks if the rule turns on before the certificate arrives'(network) {
+    const { net, follower } = network;
+    const { hash } = await leaveBehind(network, follower);
+    let dropped = ['votes', 'presence'];
+    network.tap = (body, _, to) => (to === follower && dropped.includes(body.$case) ? undefined : body);
+    const { chain } = net.node(follower);
+    net.heal();
+    await net.until('the node has the blocks', () => chain.tip.hash === hash, 20_000);
+    dropped = ['votes'];
+    await network.ruleIs('on');
+    await net.pass(3_000);
+    assert.equal(chain.tip.hash, hash);
+    network.tap = undefined;
+    await network.write(follower, 5_000);
   },
 
   async 'clocks 30 minutes apart turn the rule off'(network) {

@@ -50,9 +50,10 @@ export class BlockAdmission implements BlockPolicy {
     this.#noteNamed();
     const toNamed = branch.findLastIndex(({ hash }) => this.#named.has(hash)) + 1;
     if (first?.parent === undefined || this.#isRival(first.parent)) return toNamed;
-    if (!this.#deps.membership.ruleSwitch.isOn) return branch.length;
+    const { isOn, vouchedHeight } = this.#deps.membership.ruleSwitch;
+    if (!isOn) return branch.length;
     // One sync fetches a limited number of headers, so a node that is far behind does not reach the named block.
-    return isWhole ? toNamed : Math.max(toNamed, this.#vouchedHeight - first.height + 1);
+    return isWhole ? toNamed : Math.max(toNamed, vouchedHeight - first.height + 1);
   }
 
   admits(peer: Peer, hash: Hash, header: BlockHeader): boolean {
@@ -111,13 +112,5 @@ export class BlockAdmission implements BlockPolicy {
   #noteNamed(): void {
     const { missingBlock, missingFinalBlock } = this.#deps.membership.parts.voting;
     for (const hash of [missingFinalBlock, missingBlock]) if (hash !== undefined) this.#named.set(hash, true);
-  }
-
-  /** The height that is final according to two members, so that one faulty member cannot raise it. */
-  get #vouchedHeight(): number {
-    const heights = this.#deps.membership.ruleSwitch.live.map(({ finalHeight }) => finalHeight);
-    // With at most three members, one other member may be all that this node hears.
-    const trusted = this.#deps.membership.version.members.length > 3 ? 1 : 0;
-    return heights.sort((one, other) => other - one)[trusted] ?? 0;
   }
 }

@@ -138,8 +138,16 @@ export class ProposerRule {
     if (base === undefined || tip.height <= base.block.height) return 0;
     const next = ancestorAt(tip, base.block.height + 1);
     if (next?.parent?.hash !== base.block.hash) return 0;
-    if (this.needsOwnBlock || this.#timelinessOf(next, base) === 'wrong') return -1;
+    if (this.needsOwnBlock || (this.#timelinessOf(next, base) === 'wrong' && !this.#isBehind(base))) return -1;
     return next.hash === this.#bestProposal(base)?.hash ? 1 : 0;
+  }
+
+  /**
+   * A node that catches up receives old blocks long before the certified one, so their age says nothing. Heartbeats count
+   * too, because they can turn the rule on before the certificate arrives.
+   */
+  #isBehind(base: Base): boolean {
+    return this.#deps.finality.missing !== undefined || this.#deps.ruleSwitch.vouchedHeight > base.block.height;
   }
 
   #decide(round: number, base: Base): BlockNode | undefined {

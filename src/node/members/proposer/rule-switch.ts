@@ -19,6 +19,7 @@ export class RuleSwitch {
   #state: RuleState = 'no-quorum';
   #live: readonly LiveMember[] = [];
   #miners: readonly string[] = [];
+  #vouchedHeight = 0;
   #quorumSinceMs = Infinity;
   #clocksAgreedAtMs = -Infinity;
 
@@ -45,11 +46,19 @@ export class RuleSwitch {
     return this.#miners;
   }
 
+  /** The height that is final according to two members, so that one faulty member cannot raise it. */
+  get vouchedHeight(): number {
+    return this.#vouchedHeight;
+  }
+
   update(version: Version, live: readonly LiveMember[]): void {
     const wasOn = this.isOn;
     const voting = live.filter(({ canVote }) => canVote);
     this.#live = live;
     this.#miners = (voting.length > 0 ? voting : live).filter(({ mines }) => mines).map(({ name }) => name);
+    const heights = live.map(({ finalHeight }) => finalHeight).sort((one, other) => other - one);
+    // With at most three members, one other member may be all that this node hears.
+    this.#vouchedHeight = heights[version.members.length > 3 ? 1 : 0] ?? 0;
     this.#state = this.#obstacle(version) ?? this.#warmUp();
     if (this.#state !== 'on' && this.#state !== 'warming-up') this.#quorumSinceMs = Infinity;
     if (this.isOn !== wasOn) this.onChange(this.isOn);
