@@ -1,5 +1,8 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { decodeBlock } from '../../src/consensus/block.js';
+import { LinkedNode } from '../../src/consensus/block-tree.js';
 import { REGISTRY } from '../../src/node/base/common/injection-keys.js';
+import { accept } from '../support/chain-builders.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { CASES, proposerCase, type CaseName } from './proposer/cases.js';
 import { FAULT_NAMES } from './proposer/faults.js';
@@ -118,6 +121,28 @@ describe('the proposer of three members', () => {
     for (const node of net.nodes) await network.write(nameOf(node), 200);
     expect(net.nodes.map((node) => membersOf(node).view().miner)).not.toContain(proposer);
     expect(network.proposer).toBe(successors[0]);
+  });
+
+  it('is followed by a node that catches up without walking back over the blocks that it has synced', async () => {
+    await start();
+    const { proposer, successors } = network;
+    const source = net.node(proposer);
+    const { chain } = net.node('follower');
+    net.partition([proposer, ...successors]);
+    for (let block = 0; block < 100; block++) await network.write(proposer, 300, [source]);
+    network.tap = (body, _, to) => (to === 'follower' && ['headers', 'blocks'].includes(body.$case) ? undefined : body);
+    net.heal();
+    await network.ruleIs('on');
+    const towards = vi.spyOn(LinkedNode.prototype, 'towards');
+    onTestFinished(() => towards.mockRestore());
+    for (let height = chain.tip.height + 1; height < source.chain.tip.height; height++) {
+      const block = decodeBlock(source.chain.getBlockBytes(source.chain.nodeAt(height)!.hash)!);
+      expect(accept(chain, block).kind).toBe('extended');
+      await net.pass(1);
+    }
+    const { calls, contexts } = towards.mock;
+    const walks = calls.map(([height], call) => (contexts[call] as LinkedNode).height - height);
+    expect(Math.max(...walks)).toBeLessThan(20);
   });
 
   it('keeps the role when another node mines on request', async () => {

@@ -21,13 +21,30 @@ function stopMining({ net }: MemberNetwork, names: readonly string[]): void {
 
 /** Lets blocks become final without this node, and makes them older than the rule would accept. */
 async function leaveBehind(network: MemberNetwork, name: string): Promise<BlockNode> {
-  const { net, proposer } = network;
+  const { net } = network;
   const others = net.nodes.filter((node) => nameOf(node) !== name);
+  const writer = others[0]!;
   net.partition(others.map(nameOf));
-  for (let block = 0; block < 10; block++) await network.write(proposer, 300, others);
+  for (let block = 0; block < 10; block++) await network.write(nameOf(writer), 1_500, others);
   net.clock.jumpWall(60 * MINUTE_MS);
   await net.pass(6_000);
-  return net.node(proposer).chain.tip;
+  return writer.chain.tip;
+}
+
+async function catchUpWithoutVotes(network: MemberNetwork, name: string): Promise<void> {
+  const { net } = network;
+  const { hash } = await leaveBehind(network, name);
+  let dropped = ['votes', 'presence'];
+  network.tap = (body, _, to) => (to === name && dropped.includes(body.$case) ? undefined : body);
+  const { chain } = net.node(name);
+  net.heal();
+  await net.until('the node has the blocks', () => chain.tip.hash === hash, 20_000);
+  dropped = ['votes'];
+  await network.ruleIs('on');
+  await net.pass(3_000);
+  assert.equal(chain.tip.hash, hash);
+  network.tap = undefined;
+  await network.write(name, 5_000);
 }
 
 /** Situations other than the faults in faults.ts. */
@@ -301,21 +318,11 @@ export const CASES = {
     await net.until('the node has caught up', () => chain.finalBlock?.hash === hash, 60_000);
   },
 
-  async 'a node keeps old blocks if the rule turns on before the certificate arrives'(network) {
-    const { net, follower } = network;
-    const { hash } = await leaveBehind(network, follower);
-    let dropped = ['votes', 'presence'];
-    network.tap = (body, _, to) => (to === follower && dropped.includes(body.$case) ? undefined : body);
-    const { chain } = net.node(follower);
-    net.heal();
-    await net.until('the node has the blocks', () => chain.tip.hash === hash, 20_000);
-    dropped = ['votes'];
-    await network.ruleIs('on');
-    await net.pass(3_000);
-    assert.equal(chain.tip.hash, hash);
-    network.tap = undefined;
-    await network.write(follower, 5_000);
-  },
+  'a follower keeps old blocks if the rule turns on before the certificate arrives': (network) =>
+    catchUpWithoutVotes(network, network.follower),
+
+  'a former proposer keeps old blocks if the rule turns on before the certificate arrives': (network) =>
+    catchUpWithoutVotes(network, network.proposer),
 
   async 'clocks 30 minutes apart turn the rule off'(network) {
     const { net, members, follower } = network;

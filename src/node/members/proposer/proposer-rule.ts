@@ -1,8 +1,9 @@
-import { ancestorAt, type BlockNode } from '../../../consensus/block-tree.js';
+import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { quorumOf, type Finality, type Vote } from '../../../consensus/finality.js';
 import type { Clock } from '../../base/common/clock.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
+import { blocksOfBranch } from '../../core/chain/views/active-ancestor.js';
 import type { LossReason } from '../members-schemas.js';
 import type { RoleLosses } from './role-losses.js';
 import type { RuleSwitch } from './rule-switch.js';
@@ -136,7 +137,8 @@ export class ProposerRule {
   rankOf(tip: BlockNode): number {
     const base = this.#base;
     if (base === undefined || tip.height <= base.block.height) return 0;
-    const next = ancestorAt(tip, base.block.height + 1);
+    // During a sync, the tip can be millions of blocks above the certified block, which is too far to walk.
+    const [next] = blocksOfBranch(this.#deps.chain, tip, base.block.height + 1, base.block.height + 2);
     if (next?.parent?.hash !== base.block.hash) return 0;
     if (this.needsOwnBlock || (this.#timelinessOf(next, base) === 'wrong' && !this.#isBehind(base))) return -1;
     return next.hash === this.#bestProposal(base)?.hash ? 1 : 0;

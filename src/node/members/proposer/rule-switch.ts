@@ -46,7 +46,7 @@ export class RuleSwitch {
     return this.#miners;
   }
 
-  /** The height that is final according to two members, so that one faulty member cannot raise it. */
+  /** The final height according to the heartbeats. Among four or more members, one faulty member cannot raise it. */
   get vouchedHeight(): number {
     return this.#vouchedHeight;
   }
