@@ -12,6 +12,11 @@ it('takes ten digits for a date and an hour, unless they are a plausible Unix ti
   expect(isCompactDate('2026030114', Date.UTC(2034, 0))).toBe(false);
 });
 
+it('accepts the start of every day of this century in seconds', () => {
+  const days = Array.from({ length: 36_525 }, (_, day) => Date.UTC(2000, 0, 1 + day) / 1_000);
+  expect(days.filter((time) => isCompactDate(time, Date.UTC(2026, 2)))).toEqual([]);
+});
+
 it('tells dates without separators from milliseconds', () => {
   const dates = [20_260_301, 202_603_011_430, 20_260_301_143_000];
   expect([...dates, 0, 2_000, 20_000_000, 1_772_323_200_000, 2_026_030_114_300].filter(isCompactTimestamp)).toEqual(
