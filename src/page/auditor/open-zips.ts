@@ -44,7 +44,7 @@ export async function openZips(added: readonly AddedFile[]): Promise<Opened> {
 
 async function openInto({ files, ignored }: Opened, zip: AddedFile): Promise<void> {
   if (zip.problem !== undefined) throw new ProofError('format', zip.problem);
-  const history = readHistoryZip(Buffer.from(zip.bytes ?? (await readLargeZip(zip))));
+  const history = readHistoryZip(zip.bytes ? Buffer.from(zip.bytes) : await readLargeZip(zip));
   if (history === undefined) return void files.push(zip);
   checkFits([...history.files.values()].reduce((sum, { size }) => sum + size, bytesHeldBy(files)));
   // Unpack everything first, so that a damaged zip adds no file.
@@ -53,13 +53,13 @@ async function openInto({ files, ignored }: Opened, zip: AddedFile): Promise<voi
   for (const path of history.ignored) ignored.push(`${zip.path}/${path}`);
 }
 
-async function readLargeZip({ open }: Source): Promise<Uint8Array> {
+async function readLargeZip({ open }: Source): Promise<Buffer> {
   const refuse = (): never => {
     throw new ProofError('format', 'it was moved or changed after you added it; add it again');
   };
   const file = await open().catch(refuse);
   checkFits(file.size);
-  return new Uint8Array(await file.arrayBuffer().catch(refuse));
+  return Buffer.from(await file.arrayBuffer().catch(refuse));
 }
 
 function checkFits(bytes: number): void {
