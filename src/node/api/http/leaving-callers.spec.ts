@@ -1,9 +1,12 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { request } from 'node:http';
+import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { accept, genesisNode, mineChain } from '../../../../test/support/chain-builders.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { waitFor } from '../../../../test/support/wait.js';
+import { ProofQueries } from '../../work-proofs/proof-queries.js';
 
 const BLOCKS = 400;
 /** The node's work is considered finished after this many event-loop iterations in which it reads no block. */
@@ -77,6 +80,21 @@ describe('work for a caller that has disconnected', () => {
     expect((await rest.fetch(path, { method: 'HEAD' })).status).toBe(200);
     expect(await allSteps()).toBe(0);
   });
+});
+
+it('logs no error if the connection is lost just before a streamed response', async () => {
+  const { id } = (await rest.post('/blocks', { data: 'proven' })).json;
+  await rest.post('/mine', { blocks: 1 });
+  let socket: Socket | undefined;
+  const noteSocket = (message: unknown): void => void ({ socket } = message as { socket: Socket });
+  subscribe('http.server.request.start', noteSocket);
+  onTestFinished(() => void unsubscribe('http.server.request.start', noteSocket));
+  const queries = rest.node.app.get(ProofQueries);
+  const prove = queries.json.bind(queries);
+  vi.spyOn(queries, 'json').mockImplementation((...args) => prove(...args).finally(() => socket?.destroy()));
+  await expect(rest.fetch(`/transactions/${id}/proof`)).rejects.toThrow('fetch failed');
+  await allSteps();
+  expect(rest.logged.filter(({ level }) => Number(level) >= 50)).toEqual([]);
 });
 
 describe('a caller that stays connected', () => {

@@ -106,7 +106,7 @@ export class ProblemFilter implements ExceptionFilter {
     if (exception instanceof HttpException && exception.getStatus() < 500) {
       return this.#refusalOfFramework(exception, request);
     }
-    if (isHangUp(exception)) return callerLeft();
+    if (isHangUp(exception, request)) return callerLeft();
     const { method, url } = request;
     const host = clientOf(request.ip);
     this.#options.log.write(
@@ -175,7 +175,8 @@ function refusalOfCorruptBlock({ node, isRepairable }: BlockDamagedError): Refus
   return { ...facts, detail, headers: { 'Retry-After': '5' } };
 }
 
-/** Reports whether the caller closed the connection before completing its request. That is not a fault of this node. */
-function isHangUp(exception: unknown): boolean {
-  return exception instanceof Error && 'code' in exception && exception.code === 'ECONNRESET';
+/** Reports whether the connection closed during the request or before a streamed response. Neither is this node's fault. */
+function isHangUp(exception: unknown, request: FastifyRequest): boolean {
+  const code = exception instanceof Error && 'code' in exception ? exception.code : undefined;
+  return code === 'ECONNRESET' || (code === 'ERR_STREAM_PREMATURE_CLOSE' && request.socket.destroyed);
 }
