@@ -7,8 +7,8 @@ it('tells dates without separators from seconds', () => {
 });
 
 it('takes ten digits for a date and an hour, unless they are a plausible Unix time', () => {
-  const times = ['2026030114', '2019123123', 1_901_010_100, 2_000_000_000, 2_147_483_647, 9_999_999_999];
-  expect(times.filter((time) => isCompactDate(time, Date.UTC(2026, 2)))).toEqual(['2026030114', '2019123123']);
+  const times = ['2026030114', '2030010114', 1_901_010_100, 2_000_000_000, 2_147_483_647, 9_999_999_999];
+  expect(times.filter((time) => isCompactDate(time, Date.UTC(2026, 2)))).toEqual(['2026030114', '2030010114']);
   expect(isCompactDate('2026030114', Date.UTC(2034, 0))).toBe(false);
 });
 

@@ -5,7 +5,7 @@ const HOUR = String.raw`([01]\d|2[0-3])`;
 const YEAR_FIRST = String.raw`${YEAR}(${MONTH}([0-3]\d)?)?|\d\d${MONTH}${DAY}`;
 const YEAR_LAST = String.raw`${DAY}${DAY}(${YEAR}|\d\d)`;
 const COMPACT_DATE = new RegExp(`^(${YEAR_FIRST}|${YEAR_LAST})$`);
-const COMPACT_HOUR = new RegExp(String.raw`^20[12]\d${MONTH}${DAY}${HOUR}$`);
+const COMPACT_HOUR = new RegExp(String.raw`^20\d\d${MONTH}${DAY}${HOUR}$`);
 const COMPACT_TIME = new RegExp(String.raw`^20\d\d${MONTH}${DAY}(${HOUR}([0-5]\d){1,2})?$`);
 const DAY_MS = 86_400_000;
 const YEAR_MS = 365 * DAY_MS;
@@ -13,7 +13,7 @@ const YEAR_MS = 365 * DAY_MS;
 /**
  * Detects a date without separators, such as 2026, 20260301, 260301 or 01032026. As seconds, it would be in 1970.
  * 2026030114 would be in early 2034, so it counts as a date only while that is over a year away. Midnight in UTC
- * never counts, because that is what the client sends for a day such as 2034-02-15.
+ * never counts, because that is what the client sends for a day such as 2035-02-15.
  */
 export function isCompactDate(time: string | number, nowMs = Date.now()): boolean {
   const timeMs = Number(time) * 1_000;
