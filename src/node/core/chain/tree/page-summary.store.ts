@@ -11,6 +11,8 @@ type StoredBase = [id: number, height: number, chainWork: string, maxTime: numbe
  */
 export class PageSummaryStore {
   readonly #statements: ReturnType<typeof prepareStatements>;
+  /** A scan of consecutive heights would otherwise repeat the same query for each of them. */
+  #lastBand: { readonly band: number; readonly pages: readonly number[] } | undefined;
 
   /** @param bandHeights the number of heights in a band. */
   constructor(
@@ -40,8 +42,13 @@ export class PageSummaryStore {
   }
 
   /** Returns the numbers of the pages that have a block in the same band as `height`, in order. */
-  pagesNear(height: number): number[] {
-    return translatingCorruption(this.database.name, () => this.#statements.pagesOfBand.all(this.#bandOf(height)));
+  pagesNear(height: number): readonly number[] {
+    const band = this.#bandOf(height);
+    if (this.#lastBand?.band !== band) {
+      const pages = translatingCorruption(this.database.name, () => this.#statements.pagesOfBand.all(band));
+      this.#lastBand = { band, pages };
+    }
+    return this.#lastBand.pages;
   }
 
   /** Returns the numbers of the pages that may contain the highest block. */
@@ -57,6 +64,7 @@ export class PageSummaryStore {
   /** Adds the next page. */
   add(page: TreePage): void {
     const { addBand, addTip, deleteTip } = this.#statements;
+    this.#lastBand = undefined;
     this.saveBases(page);
     const bands = new Set(page.heights.map((height) => this.#bandOf(height)));
     for (const band of bands) addBand.run(band, page.links.number);
@@ -72,6 +80,7 @@ export class PageSummaryStore {
   }
 
   clear(): void {
+    this.#lastBand = undefined;
     this.database.exec('DELETE FROM tree_bases; DELETE FROM tree_heights; DELETE FROM tree_tips');
   }
 

@@ -172,6 +172,17 @@ describe('the block index with a tiny cache', () => {
     await fc.assert(property, { numRuns: 40 });
   });
 
+  it('finds new blocks at a height that it has just looked up, after their pages are saved', async () => {
+    const rig = new Rig();
+    const genesis = rig.tip;
+    for (let branches = 1; branches <= 3; branches++) {
+      rig.grow(genesis, 15, 10 + branches);
+      await rig.clock.advance(100);
+      expect(rig.node.chain.nodesAt(1)).toHaveLength(branches);
+    }
+    rig.node.database.close();
+  });
+
   it('recreates collected nodes, and keeps those that are referenced', async () => {
     const { chain, database } = openChain({ treeSizes: TINY_TREE });
     const { blocks, nodes } = mineChain(chain.genesis, 1_500);
