@@ -231,6 +231,9 @@ it('approvals are remembered across a restart and a long chain', async () => {
   net.partition(...THREE.map((name) => [name]));
   await net.pass(10_000);
   await net.mine('acme', 700);
+  // The first quorum must include acme. Any other would turn the rule on, and then certify the blocks one by one.
+  net.partition(['acme', 'bolt']);
+  await net.final(['acme', 'bolt']);
   net.heal();
   await net.final();
   for (const node of THREE) await net.stop(node);
