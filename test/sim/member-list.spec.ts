@@ -236,6 +236,7 @@ it('approvals are remembered across a restart and a long chain', async () => {
   await net.final(['acme', 'bolt']);
   net.heal();
   await net.final();
+  expect(members('corp').finalBlock!.height).toBeGreaterThan(700);
   for (const node of THREE) await net.stop(node);
   give(file, 'bolt');
   for (const node of THREE) await net.restart(node);
