@@ -16,7 +16,8 @@ const TOO_NEW_SECONDS = 3 * 3_600;
 /** The node's budget for useless inbound bytes. The test allows `slack` times as much, in case the machine is busy. */
 const USELESS = { burst: 48 * MIB, perSecond: 24 * MIB, slack: 2 };
 const ROUNDS = scaled(2, 5);
-const ENOUGH_MS = 60_000;
+/** The sessions share one budget, so with 20 of them, each needs up to two minutes to exceed its limit on repeats. */
+const ENOUGH_MS = scaled(60_000, 300_000);
 
 const now = (): number => Math.floor(Date.now() / 1000);
 
