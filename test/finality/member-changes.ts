@@ -72,11 +72,13 @@ class ListChange implements PreparedChange {
   async advance(absent: readonly Member[]): Promise<void> {
     const { cluster } = this.nemesis;
     const { joining, leaving } = this.machines;
-    const hasQuorumWithout = (outsider: Member | undefined): boolean => {
-      const list = cluster.members.filter((member) => member !== outsider);
+    const hasQuorumWithout = (...outsiders: readonly (Member | undefined)[]): boolean => {
+      const list = cluster.members.filter((member) => !outsiders.includes(member));
       return list.filter((member) => !absent.includes(member)).length >= quorumOf(list.length);
     };
-    if (hasQuorumWithout(joining) && hasQuorumWithout(leaving)) {
+    // A new machine needs endorsements by the members that stay. After a restart, nobody may have an absent member's.
+    const isEndorsed = hasQuorumWithout(joining, leaving);
+    if (hasQuorumWithout(joining) && hasQuorumWithout(leaving) && isEndorsed) {
       await cluster.awaitVersion(cluster.version + 1, cluster.except(...absent));
     }
   }
