@@ -222,6 +222,24 @@ it('approvals by unknown keys and malformed approvals have no effect', async () 
   expect([partsOf(net.node('bolt')).scan.counted, versionOf('bolt')]).toEqual([[], 1]);
 });
 
+it('a key moves to a new machine while a member that caught up with the last handover is down', async () => {
+  await found([...THREE, 'dora']);
+  await net.stop('bolt');
+  give(lines(...THREE) + ended('dora'), ...THREE, 'dora');
+  await net.inVersion(2);
+  await net.remove('dora');
+  await net.restart('bolt');
+  await net.inVersion(2);
+  await net.meshed();
+  await net.pass(1_000);
+  await net.kill('bolt');
+
+  const file = lines('acme', 'bolt', 'corp-2') + ended('corp') + ended('dora');
+  give(file, 'acme', 'corp');
+  await add('corp-2', file, THREE);
+  await net.inVersion(3);
+});
+
 it('approvals are remembered across a restart and a long chain', async () => {
   await found(THREE);
   const file = lines('acme', 'bolt') + ended('corp');

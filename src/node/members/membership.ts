@@ -222,7 +222,7 @@ export class Membership {
 
   /**
    * Stores a peer's endorsements, and adopts the peer's versions if enough trusted keys have endorsed them.
-   * @param texts the texts of the peer's versions, or an empty list if the peer is in the same version.
+   * @param texts the texts of the peer's versions, or an empty list if the peer sent only endorsements.
    * @param onCheck called before each signature check.
    */
   acceptOffer(

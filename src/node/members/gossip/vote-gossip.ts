@@ -105,7 +105,9 @@ export class VoteGossip {
       events.on('version', ({ after }) => {
         const commits = membership.commitsThatEnded(after);
         if (commits.length > 0) this.#sendAll(peers(), this.#messageOf(after, commits));
-        this.request(peers());
+        // Peers that entered the version earlier may not ask again while blocks become final. They need this member's
+        // endorsement, to pass it to new nodes while the member is down.
+        this.request(peers(), membership.endorsements.map(encodeSigned));
       }),
     ];
   }
@@ -237,11 +239,11 @@ export class VoteGossip {
   }
 
   /** Sends the votes that this node knows, and requests those of the peers. */
-  request(peers: Iterable<Peer>): void {
+  request(peers: Iterable<Peer>, endorsements: Message['endorsements'] = []): void {
     const asks = Buffer.from(this.#deps.random.bytes(8)).readBigUInt64LE() | 1n;
     this.#nonces.push(asks);
     if (this.#nonces.length > MAX_OPEN_REQUESTS) this.#nonces.shift();
-    this.#sendAll(peers, { ...this.#messageOf(this.#deps.membership.version.id, this.#view), asks });
+    this.#sendAll(peers, { ...this.#messageOf(this.#deps.membership.version.id, this.#view), asks, endorsements });
   }
 
   #respond(peer: Peer, peerVersionId: string, asked: bigint): void {
