@@ -92,7 +92,11 @@ export class RawPeer {
   async drained(): Promise<void> {
     if (this.isClosed) return;
     await new Promise<void>((resolve) => {
-      this.#stream.once('drain', resolve).once('close', resolve);
+      const finish = (): void => {
+        this.#stream.off('drain', finish).off('close', finish);
+        resolve();
+      };
+      this.#stream.on('drain', finish).on('close', finish);
     });
   }
 
