@@ -25,7 +25,7 @@ export function problemsOf(recording: Recording): string[] {
   ];
 }
 
-/** The median of each third of the samples. Caches fill during the first third. */
+/** The median of each third of the samples. */
 export function thirdsOf(samples: readonly number[]): [number, number, number] {
   const size = samples.length / 3;
   const third = (at: number): number => Math.round(median(samples.slice(at * size, (at + 1) * size)));

@@ -28,7 +28,7 @@ function wholeNumber(option, min, max) {
 }
 
 const options = {
-  // The recording is kept in memory, which limits the length of a run.
+  // Every verified proof is kept in memory, which limits the length of a run.
   minutes: wholeNumber('minutes', 1, 360),
   blocks: wholeNumber('blocks', 1000, 20_000_000),
   seed: wholeNumber('seed', 0, 2 ** 32 - 1),

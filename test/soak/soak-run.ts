@@ -8,7 +8,9 @@ import { NODES, PATIENCE_MS, type Members, type NodeName } from './members.js';
 import type { LogEntry, MemorySeries, Recording, Sent } from './recording.js';
 import { byClient, byRoute, ROUTES, sendBatch, sendOneUntilFinal, type Deliver } from './sender.js';
 
-const MAX_SENDER_PAUSE_MS = 4_000;
+/** Senders pause longer in a long run, because the test keeps every record in memory. */
+const MAX_REQUESTS_PER_SENDER = 12_000;
+const MIN_MEAN_PAUSE_MS = 150;
 /** A node accepts one request for a history proof in this time. */
 const AUDIT_PAUSE_MS = 5_000;
 const SAMPLE_PAUSE_MS = 2_000;
@@ -27,6 +29,7 @@ export class SoakRun {
   constructor(
     private readonly members: Members,
     blocks: number,
+    private readonly durationMs: number,
     private readonly random: SeededRandom,
     private readonly log: (line: string) => void,
   ) {
@@ -34,7 +37,7 @@ export class SoakRun {
     this.#mortal = this.#pairWith(REKEYED);
   }
 
-  async record(durationMs: number): Promise<Recording> {
+  async record(): Promise<Recording> {
     const { members } = this;
     const start = await this.#mark('soak/start');
     for (const node of NODES) {
@@ -44,7 +47,7 @@ export class SoakRun {
       this.#background.repeat(`the auditor of ${node}`, () => AUDIT_PAUSE_MS, audit);
     }
     await this.#upgradeAll();
-    await this.#injectFaults(durationMs);
+    await this.#injectFaults();
     await this.#background.stop();
 
     await members.makeProgress(NODES);
@@ -75,8 +78,8 @@ export class SoakRun {
   }
 
   /** Even the shortest run has every kind of fault. */
-  async #injectFaults(durationMs: number): Promise<void> {
-    const { members, random } = this;
+  async #injectFaults(): Promise<void> {
+    const { members, durationMs, random } = this;
     const endMs = performance.now() + durationMs;
     const holdMs = (): number => random.below(Math.min(MAX_HOLD_MS, durationMs / 20));
     const faults = [
@@ -125,7 +128,8 @@ export class SoakRun {
     const client = this.members.client(node);
     const random = this.random.fork();
     const sent: Sent = { sender, maxCopies: [] };
-    const pauseMs = (): number => random.below(MAX_SENDER_PAUSE_MS);
+    const meanPauseMs = Math.max(MIN_MEAN_PAUSE_MS, this.durationMs / MAX_REQUESTS_PER_SENDER);
+    const pauseMs = (): number => random.below(2 * meanPauseMs);
     this.#sent.push(sent);
     this.#background.repeat(sender, pauseMs, () =>
       this.members.areAllUpgraded ? sendBatch(sent, deliver, random) : sendOneUntilFinal(sent, deliver, client),

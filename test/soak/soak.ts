@@ -67,7 +67,7 @@ async function record(members: Members, { minutes, blocks, seed, chains, output 
   log(`starting with ${OLD_MEMORY_GIB} GiB; upgraded members get the shipped ${members.shippedMiB} MiB`);
   await members.run('docker compose up -d');
   await members.until('has made the chain final', NODES, ({ final }) => (final?.height ?? 0) >= blocks);
-  return new SoakRun(members, blocks, new SeededRandom(seed), log).record(minutes * 60_000);
+  return new SoakRun(members, blocks, minutes * 60_000, new SeededRandom(seed), log).record();
 }
 
 function report(recording: Recording, output: string): boolean {
