@@ -145,6 +145,47 @@ describe('the proposer of three members', () => {
     expect(Math.max(...walks)).toBeLessThan(20);
   });
 
+  /** Cuts the follower off, and gives these members a branch that it has mined with so many entries in each block. */
+  async function handOverBranch(entries: readonly number[], members: readonly string[]): Promise<void> {
+    const { chain, mempool, miner } = net.node('follower');
+    net.partition(network.members);
+    miner.setSettings({ ...miner.settings, autoMine: false });
+    const blocks: Uint8Array[] = [];
+    for (const count of entries) {
+      const posts = Array.from({ length: count }, (_, at) => mempool.submit(`entry ${at}`));
+      await net.clock.during('the follower stores the entries', Promise.all(posts));
+      await net.mine('follower', 1);
+      blocks.push(chain.getBlockBytes(chain.tip.hash)!);
+    }
+    for (const { chain: own } of members.map((name) => net.node(name))) {
+      own.acceptBatch(blocks.map((bytes) => own.verify(decodeBlock(bytes))));
+    }
+  }
+
+  it('does not return to a branch whose entries it is mining again', async () => {
+    await start();
+    const node = net.node(network.proposer);
+    const { height } = node.chain.tip;
+    const heights: number[] = [];
+    node.chain.events.on('tip', ({ tip }) => heights.push(tip.height - height));
+    await handOverBranch([1, 1, 1], [network.proposer]);
+    // A busy machine can take longer to mine the block than the interval between reviews.
+    membersOf(node).membership!.parts.voting.review();
+    await net.until('the entries are final', () => heights.length > 2 && node.chain.isFinal(node.chain.tip) === true);
+    expect(heights).toEqual([3, 0, 1]);
+  });
+
+  it('gets more time for the entries of uncertified blocks', async () => {
+    await start();
+    const { proposer, successors } = network;
+    const role = (): string | null => membersOf(net.node(successors[0]!)).proposerRule!.proposer;
+    network.tap = (body, from) => (from === proposer && body.$case !== 'presence' ? undefined : body);
+    await handOverBranch([2_500, 2_500], successors);
+    await net.pass(1_450);
+    expect(role()).toBe(proposer);
+    await net.until('the role has moved', () => role() !== proposer, 100);
+  });
+
   it('keeps the role when another node mines on request', async () => {
     await start();
     const { proposer } = network;

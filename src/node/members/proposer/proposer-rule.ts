@@ -176,7 +176,8 @@ export class ProposerRule {
     const excuse = this.#whyNot(proposer, hasEntries);
     const isMisdated = block && block.parent?.hash === base.block.hash && this.#timelinessOf(block, base) === 'wrong';
     this.#suspicions.set(proposer, excuse ?? (isMisdated ? 'wrong-time' : 'no-block'));
-    const processingMs = entries.processingMs(hash !== undefined && block === undefined && !this.#isOmissionNear(base));
+    const isProposed = hash !== undefined && block === undefined && !this.#isOmissionNear(base);
+    const processingMs = entries.processingMs(base.block, isProposed);
     return this.#passAfter(excuse === undefined ? this.#timeoutMs + processingMs : 0, base);
   }
 

@@ -97,8 +97,10 @@ export class RuleDriver {
     const { chain, presence, rebuild, ruleSwitch, voters } = this.#deps;
     const wasOn = ruleSwitch.isOn;
     ruleSwitch.update(voters.version, presence.live());
+    // A proposer that has left a branch to mine its entries again must not return to it. `begin` resets `needsOwnBlock`.
+    const isMining = ruleSwitch.isOn && this.rule.needsOwnBlock;
     this.rule.begin();
-    const isTipDue = this.#isTipDue || wasOn !== ruleSwitch.isOn;
+    const isTipDue = (this.#isTipDue && !isMining) || wasOn !== ruleSwitch.isOn;
     this.#isTipDue = false;
     if (isTipDue && !rebuild.hasGap) chain.follow();
     this.#entries.update();

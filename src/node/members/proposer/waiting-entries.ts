@@ -14,9 +14,15 @@ const SEARCHED_BLOCKS = 64;
 /** More than the size of any entry. */
 const ENTRY_BYTES = MAX_DATA_BYTES + 1_024;
 const PROCESSING_MS_PER_ENTRY = 0.1;
+const MAX_PROCESSING_MS = MAX_BLOCK_TRANSACTIONS * PROCESSING_MS_PER_ENTRY;
 
 /** A block is `full` if the next entry may not have fitted. */
 export type BlockLoad = 'empty' | 'some' | 'full';
+
+interface BlockSize {
+  readonly entries: number;
+  readonly bytes: number;
+}
 
 interface Waiting {
   readonly id: Hash;
@@ -26,7 +32,7 @@ interface Waiting {
 
 /** Tracks the entries that no certified block contains: those in the mempool, and those in uncertified blocks. */
 export class WaitingEntries {
-  readonly #loads = new BoundedMap<Hash, BlockLoad>(2 * SEARCHED_BLOCKS);
+  readonly #sizes = new BoundedMap<Hash, BlockSize>(2 * SEARCHED_BLOCKS);
   /**
    * When entries were first seen waiting. The mempool forgets this when an uncertified block takes an entry, so a
    * proposer could otherwise restart an entry's wait with blocks that it never proposes.
@@ -47,18 +53,25 @@ export class WaitingEntries {
   }
 
   /**
-   * Returns the time that a busy machine may need to build, send and verify the next block.
+   * Returns the time that a busy machine may need to build, send and verify the block after `certified`. The entries of
+   * uncertified blocks count too, because the proposer takes them back and mines them again.
    * @param isProposed whether the block exists already. It may then have any number of entries that this node lacks.
+   * @throws BlockDamagedError once for each damaged block, which is then skipped.
    */
-  processingMs(isProposed: boolean): number {
-    return Math.min(isProposed ? Infinity : this.mempool.size, MAX_BLOCK_TRANSACTIONS) * PROCESSING_MS_PER_ENTRY;
+  processingMs(certified: BlockNode, isProposed: boolean): number {
+    const { chain, mempool } = this;
+    if (isProposed || mempool.isReturning) return MAX_PROCESSING_MS;
+    const readable = this.#blocksAfter(certified).filter((block) => !chain.damagedBlocks.has(block));
+    const count = readable.reduce((sum, block) => sum + this.#sizeOf(block).entries, mempool.size);
+    return Math.min(count * PROCESSING_MS_PER_ENTRY, MAX_PROCESSING_MS);
   }
 
   /** @throws BlockDamagedError */
-  loadOf({ hash }: BlockNode): BlockLoad {
-    const load = this.#loads.get(hash) ?? this.#readLoad(hash);
-    this.#loads.set(hash, load);
-    return load;
+  loadOf(block: BlockNode): BlockLoad {
+    const { entries, bytes } = this.#sizeOf(block);
+    if (entries === 0) return 'empty';
+    const hasRoom = entries + 1 < MAX_BLOCK_TRANSACTIONS && bytes + ENTRY_BYTES < this.chain.params.maxBlockBytes;
+    return hasRoom ? 'some' : 'full';
   }
 
   /** Call this after the mempool may have changed. */
@@ -86,12 +99,16 @@ export class WaitingEntries {
 
   /** Returns the highest block with entries among the active blocks that are higher than `block`. */
   #lastWithEntries(block: BlockNode): BlockNode | undefined {
+    return this.#blocksAfter(block).find((later) => this.loadOf(later) !== 'empty');
+  }
+
+  /** Yields the active blocks that are searched for entries, from the highest down to the one above `block`. */
+  *#blocksAfter(block: BlockNode): Generator<BlockNode> {
     const { chain } = this;
     for (let height = Math.min(chain.tip.height, block.height + SEARCHED_BLOCKS); height > block.height; height--) {
       const later = chain.nodeAt(height);
-      if (later !== undefined && this.loadOf(later) !== 'empty') return later;
+      if (later !== undefined) yield later;
     }
-    return undefined;
   }
 
   #isWatchedOmitted(block: BlockNode, cutoffMs: number): boolean {
@@ -108,13 +125,16 @@ export class WaitingEntries {
     if (sinceMs < (this.#watched?.sinceMs ?? Infinity)) this.#watched = { id, sinceMs };
   }
 
-  #readLoad(hash: Hash): BlockLoad {
+  #sizeOf({ hash }: BlockNode): BlockSize {
+    const size = this.#sizes.get(hash) ?? this.#readSize(hash);
+    this.#sizes.set(hash, size);
+    return size;
+  }
+
+  #readSize(hash: Hash): BlockSize {
     const bytes = this.chain.getBlockBytes(hash);
-    if (bytes === undefined) return 'empty';
+    if (bytes === undefined) return { entries: 0, bytes: 0 };
     const transactions = new ByteReader(bytes.subarray(HEADER_BYTES), 'bad-blk-encoding').varint();
-    if (transactions === 1) return 'empty';
-    const hasRoom =
-      transactions < MAX_BLOCK_TRANSACTIONS && bytes.length + ENTRY_BYTES < this.chain.params.maxBlockBytes;
-    return hasRoom ? 'some' : 'full';
+    return { entries: transactions - 1, bytes: bytes.length };
   }
 }
