@@ -277,6 +277,20 @@ export const CASES = {
     await network.write(follower, 1_500);
   },
 
+  async 'blocks from a long split without a quorum become final'(network) {
+    const { net, members, follower } = network;
+    net.partition([...members.slice(0, 2), follower], members.slice(2));
+    await network.ruleIs('no-quorum');
+    // The sides prepare different blocks, so their round can only time out. The timeout grows while they are apart.
+    for (const name of [members[0]!, members[2]!]) await net.post(name, `written by ${name}`);
+    await net.pass(70_000);
+    const blocks = await net.mine(members[0]!, 20);
+    net.heal();
+    await net.meshed();
+    await network.ruleIs('on');
+    assert.ok(net.node(follower).chain.isFinal(blocks.at(-1)!), 'the blocks did not become final during the warm-up');
+  },
+
   async 'a new node does not warm up while the rule is on'(network) {
     const { net, proposer } = network;
     // The proposer needs 4 s for these blocks, and reports a backlog meanwhile.

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../base/common/clock.js';
 
-/** A round times out after this long. Each further timeout is longer, until a block becomes final. */
+/** A round times out after this long. Each further timeout is longer, until the timeout is reset. */
 export const FIRST_TIMEOUT_MS = 2_000;
 const TIMEOUT_GROWTH = 1.5;
 /** Upper limit of the round timeout. An idle node also polls its peers at this interval, for signatures that it has missed. */
@@ -31,7 +31,11 @@ export class RoundTimer {
     this.#timeout = { timer, isIdle };
   }
 
+  /** If the timeout has grown, cancels the pending one, so that the next `watch` sets a short one. */
   resetTimeout(): void {
+    if (this.#timeoutMs === FIRST_TIMEOUT_MS) return;
+    this.stop();
+    this.#timeout = undefined;
     this.#timeoutMs = FIRST_TIMEOUT_MS;
   }
 

@@ -337,8 +337,11 @@ export class Voting {
   }
 
   #step(isOverdue: boolean): void {
-    const { chain, events, gate, rebuild, versions, scan } = this.#deps;
+    const { chain, events, gate, rebuild, ruleSwitch, versions, scan } = this.#deps;
+    const stateBefore = ruleSwitch.state;
     this.#driver.beginStep();
+    // The timeout may have grown while the rule was off, and could then outlast the warm-up.
+    if (ruleSwitch.state === 'warming-up' && stateBefore !== 'warming-up') this.#timer.resetTimeout();
     for (const block of barredBlocks(chain, versions))
       chain.leaveBranch(block, 'were dropped by `minichain member recover`');
     if (this.missingBlock !== undefined) {
