@@ -81,21 +81,24 @@ export class SoakRun {
   async #injectFaults(): Promise<void> {
     const { members, durationMs, random } = this;
     const endMs = performance.now() + durationMs;
-    const holdMs = (): number => random.below(Math.min(MAX_HOLD_MS, durationMs / 20));
+    const longestMs = Math.min(MAX_HOLD_MS, durationMs / 20);
+    const holdMs = (): number => random.below(longestMs);
     const faults = [
-      () => this.#fault(kill, [random.pick(this.#mortal)], holdMs()),
-      () => this.#fault(partition, this.#pairWith(random.pick(NODES)), holdMs()),
-      () => this.#fault(kill, this.#mortal, holdMs()),
-      () => this.#fault(partition, [random.pick(NODES)], holdMs()),
+      (ms: number) => this.#fault(kill, [random.pick(this.#mortal)], ms),
+      (ms: number) => this.#fault(partition, this.#pairWith(random.pick(NODES)), ms),
+      (ms: number) => this.#fault(kill, this.#mortal, ms),
+      (ms: number) => this.#fault(partition, [random.pick(NODES)], ms),
     ];
     const required = [
-      ...faults,
+      // The longest faults come first, because a process keeps the memory that its largest backlog needed. A later peak
+      // would look like a leak.
+      ...faults.map((fault) => () => fault(longestMs)),
       () => this.#step(`replace the key of ${REKEYED}`, () => replaceKey(members)),
       // Without another member, the quorum needs the new key.
       () => this.#fault(partition, ['node1'], holdMs()),
     ];
     while (required.length > 0 || performance.now() < endMs) {
-      await (required.shift() ?? random.pick(faults))();
+      await (required.shift()?.() ?? random.pick(faults)(holdMs()));
       await sleep(holdMs());
     }
   }
