@@ -145,8 +145,8 @@ describe('the proposer of three members', () => {
     expect(Math.max(...walks)).toBeLessThan(20);
   });
 
-  /** Cuts the follower off, and gives these members a branch that it has mined with so many entries in each block. */
-  async function handOverBranch(entries: readonly number[], members: readonly string[]): Promise<void> {
+  /** Disconnects the follower, mines one block for each count in `entries`, and stores the blocks on `members`. */
+  async function storeFollowerBranch(entries: readonly number[], members: readonly string[]): Promise<void> {
     const { chain, mempool, miner } = net.node('follower');
     net.partition(network.members);
     miner.setSettings({ ...miner.settings, autoMine: false });
@@ -168,7 +168,7 @@ describe('the proposer of three members', () => {
     const { height } = node.chain.tip;
     const heights: number[] = [];
     node.chain.events.on('tip', ({ tip }) => heights.push(tip.height - height));
-    await handOverBranch([1, 1, 1], [network.proposer]);
+    await storeFollowerBranch([1, 1, 1], [network.proposer]);
     // A busy machine can take longer to mine the block than the interval between reviews.
     membersOf(node).membership!.parts.voting.review();
     await net.until('the entries are final', () => heights.length > 2 && node.chain.isFinal(node.chain.tip) === true);
@@ -180,7 +180,7 @@ describe('the proposer of three members', () => {
     const { proposer, successors } = network;
     const role = (): string | null => membersOf(net.node(successors[0]!)).proposerRule!.proposer;
     network.tap = (body, from) => (from === proposer && body.$case !== 'presence' ? undefined : body);
-    await handOverBranch([2_500, 2_500], successors);
+    await storeFollowerBranch([2_500, 2_500], successors);
     await net.pass(1_450);
     expect(role()).toBe(proposer);
     await net.until('the role has moved', () => role() !== proposer, 100);

@@ -31,7 +31,7 @@ export class RoundTimer {
     this.#timeout = { timer, isIdle };
   }
 
-  /** If the timeout has grown, cancels the pending one, so that the next `watch` sets a short one. */
+  /** Restores the initial timeout. If the timeout had grown, also cancels the pending timer. */
   resetTimeout(): void {
     if (this.#timeoutMs === FIRST_TIMEOUT_MS) return;
     this.stop();
