@@ -10,6 +10,11 @@ const entry = new URL('../dist/bundle/main.js', import.meta.url);
  * costs 100 MiB for hardly any speed.
  */
 const LESS_MEMORY = '--max-semi-space-size=4';
+/**
+ * Makes glibc return freed buffers of 64 KiB or more to the system. By default glibc raises its mmap threshold when a
+ * large buffer is freed, and the process then keeps the memory of its largest backlog.
+ */
+const MALLOC_ENV = { MALLOC_MMAP_THRESHOLD_: '65536' };
 /** These commands run under the node's memory limit, and may work through the whole chain. */
 const LONG_RUNNING = ['start', 'check-data', 'reindex', 'restore'];
 /** Matches a path such as /dev/fd/3, which a shell also passes for `<(command)`. */
@@ -30,15 +35,16 @@ function namesDescriptor() {
 }
 
 /**
- * Re-executes the process with the memory flag, which Node.js accepts only at start-up. Windows does not support
- * execve.
+ * Re-executes the process with the memory settings, which Node.js and glibc read only at start-up. Windows does not
+ * support execve.
  */
 function saveMemory() {
   const flags = [...process.execArgv, process.env.NODE_OPTIONS ?? ''].join(' ');
   if (process.platform === 'win32' || process.connected || flags.includes('--max-semi-space-size')) return;
   // Inherited descriptors other than the standard three would be closed.
   if (namesDescriptor()) return;
-  process.execve(process.execPath, [process.execPath, LESS_MEMORY, ...process.execArgv, ...process.argv.slice(1)]);
+  const args = [process.execPath, LESS_MEMORY, ...process.execArgv, ...process.argv.slice(1)];
+  process.execve(process.execPath, args, { ...MALLOC_ENV, ...process.env });
 }
 
 if (!existsSync(entry)) {

@@ -114,6 +114,16 @@ describe('scripts', () => {
   });
 
   it.each([
+    ['sets a fixed', undefined, '65536'],
+    ["keeps the operator's", '131072', '131072'],
+  ])('minichain.mjs %s mmap threshold for a node', async (_, given, expected) => {
+    writeBuild(copy, 'console.log(process.env.MALLOC_MMAP_THRESHOLD_)');
+    const env = { ...process.env, NODE_OPTIONS: '', MALLOC_MMAP_THRESHOLD_: given };
+    const { out } = await run(process.execPath, [join(copy, 'scripts/minichain.mjs'), 'start'], env);
+    expect(out).toBe(`${expected}\n`);
+  });
+
+  it.each([
     ['an argument', 'restore /dev/fd/3', ''],
     ['an option', 'start --config=/proc/self/fd/3', ''],
     ['a setting', 'start', '/dev/fd/3'],

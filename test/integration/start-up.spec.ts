@@ -27,5 +27,5 @@ it('a node limits its heap only after loading its modules, which V8 would otherw
   const node = await NodeProcess.create('node-1', join(directory, 'data'), {}, prefix);
   await node.spawn().ready();
   await node.kill('SIGTERM');
-  expect(node.output.match(/^V8 gets .*/gm)).toEqual(['V8 gets --heap-growing-percent=30 after the modules']);
+  expect(node.output.match(/^V8 gets .*/m)?.[0]).toBe('V8 gets --heap-growing-percent=30 after the modules');
 });

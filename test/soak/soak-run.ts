@@ -90,8 +90,7 @@ export class SoakRun {
       (ms: number) => this.#fault(partition, [random.pick(NODES)], ms),
     ];
     const required = [
-      // The longest faults come first, because a process keeps the memory that its largest backlog needed. A later peak
-      // would look like a leak.
+      // The longest faults come first, because only a large backlog fills some caches. Later, that would look like a leak.
       ...faults.map((fault) => () => fault(longestMs)),
       () => this.#step(`replace the key of ${REKEYED}`, () => replaceKey(members)),
       // Without another member, the quorum needs the new key.

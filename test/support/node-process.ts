@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NODE_FLAGS } from '../../src/playground/cluster/child-node.js';
+import { MALLOC_ENV, NODE_FLAGS } from '../../src/playground/cluster/child-node.js';
 import { LAUNCHER } from './launcher.js';
 import { onOutput } from './on-output.js';
 import { waitFor } from './wait.js';
@@ -117,6 +117,7 @@ export class NodeProcess {
     const [command, ...args] = [...this.prefix, process.execPath, ...NODE_FLAGS, this.launcher, 'start'];
     const child = spawn(command, args, {
       env: {
+        ...MALLOC_ENV,
         PATH: process.env['PATH'],
         MINICHAIN_NODE_NODE_ID: this.nodeId,
         MINICHAIN_NODE_HTTP_PORT: String(this.httpPort),

@@ -17,8 +17,9 @@ export interface ChildEnd {
 
 export const LAUNCHER = join(import.meta.dirname, '../../../scripts/minichain.mjs');
 
-/** The same Node.js flags that scripts/minichain.mjs uses. */
+/** The same memory settings that scripts/minichain.mjs uses. */
 export const NODE_FLAGS = ['--max-semi-space-size=4'];
+export const MALLOC_ENV = { MALLOC_MMAP_THRESHOLD_: '65536' };
 
 const IS_WINDOWS = process.platform === 'win32';
 const KEPT_LINES = 20;
@@ -35,7 +36,7 @@ export class ChildNode {
   constructor(plan: PlannedNode, launcher: string, prefix: string, terminal: Terminal) {
     const config = plan.configPath === undefined ? [] : ['--config', plan.configPath];
     this.#process = spawn(process.execPath, [...NODE_FLAGS, launcher, 'start', ...config], {
-      env: plan.env,
+      env: { ...MALLOC_ENV, ...plan.env },
       // The IPC channel closes when this parent process exits, and the node then stops itself.
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       // Each node gets its own process group (on Windows, its own console). Ctrl-C then reaches only this process,
