@@ -176,9 +176,9 @@ export class ProposerRule {
     const excuse = this.#whyNot(proposer, hasEntries);
     const isMisdated = block && block.parent?.hash === base.block.hash && this.#timelinessOf(block, base) === 'wrong';
     this.#suspicions.set(proposer, excuse ?? (isMisdated ? 'wrong-time' : 'no-block'));
-    if (excuse !== undefined) return this.#passAfter(0, base);
     const isProposed = hash !== undefined && block === undefined && !this.#isOmissionNear(base);
-    return this.#passAfter(this.#timeoutMs + entries.processingMs(base.block, isProposed), base);
+    const processingMs = entries.processingMs(base.block, isProposed);
+    return this.#passAfter(excuse === undefined ? this.#timeoutMs + processingMs : 0, base);
   }
 
   /** Entries come first. Without any, or without `auto_mine`, the proposer takes a block from `POST /mine`. */
