@@ -1,3 +1,4 @@
+import { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import * as fc from 'fast-check';
 import { runCli } from '../../src/run-cli.js';
@@ -23,17 +24,32 @@ const LINES: readonly (readonly string[])[] = [
   ['--version'],
 ];
 const words = [...new Set(LINES.flat()), '--', '-h', '--help', '--limit=0', '--url=ftp://x', ''];
-const unreachable: typeof fetch = () => Promise.reject(new TypeError('fetch failed'));
 
 const joined = (line: readonly string[]): Buffer => Buffer.from(line.join('\0'));
+
+/**
+ * Refuses connections at the socket, whichever HTTP client opens them. Otherwise, a command would write to a node on the
+ * default port, and a mutated URL could name any host.
+ */
+async function withoutNetwork<T>(task: () => Promise<T>): Promise<T> {
+  const original = Object.getOwnPropertyDescriptor(Socket.prototype, 'connect')!;
+  Socket.prototype.connect = function (this: Socket): Socket {
+    setImmediate(() => this.destroy(Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' })));
+    // A connecting socket buffers writes, instead of failing them with another error.
+    return Object.assign(this, { connecting: true });
+  };
+  try {
+    return await task();
+  } finally {
+    Object.defineProperty(Socket.prototype, 'connect', original);
+  }
+}
 
 /**
  * Fuzzes command lines, with arguments separated by NUL. No node is reachable and the environment prevents one from
  * starting, so the CLI only parses its arguments.
  */
 export function cliTarget(): FuzzTarget {
-  const actualFetch = globalThis.fetch;
-  globalThis.fetch = unreachable;
   return {
     seeds: LINES.map(joined),
     tokens: words.map((word) => Buffer.from(`\0${word}\0`)),
@@ -49,14 +65,11 @@ export function cliTarget(): FuzzTarget {
         stdout: output,
         stderr: output,
       };
-      const code = await runCli(input.toString('utf8').split('\0'), terminal);
+      const code = await withoutNetwork(() => runCli(input.toString('utf8').split('\0'), terminal));
       check([0, 1, 2, 3].includes(code), `exit code ${code}`);
       check(code === 0 || /^(minichain|Usage): /.test(written), `failed without an explanation: ${written}`);
       check(!/\n\s+at /.test(written), `a stack trace: ${written}`);
       return code === 0 || code === 3 ? 'accepted' : 'rejected';
-    },
-    close: () => {
-      globalThis.fetch = actualFetch;
     },
   };
 }

@@ -32,7 +32,8 @@ describe('advice when a node cannot be reached', () => {
     ],
     ['http to an HTTPS port', async () => `http://${await https()}`, /connection lost\): try again, or use https:\/\//],
     ['https to an HTTP port', async () => `https://${await http()}`, /\(no HTTPS there\): use http:\/\/ with --url/],
-    ['an unknown name', async () => 'http://node.invalid', /\(no such host name\): correct the name in --url/],
+    // The resolver rejects the empty label without asking a name server.
+    ['an unknown name', async () => 'http://node..invalid', /\(no such host name\): correct the name in --url/],
   ])('explains %s', async (_what, urlOf, expected) => {
     const { code, err } = await run(['status', '--url', await urlOf()]);
     expect(err).toMatch(expected);
