@@ -46,14 +46,20 @@ function watchOrder(node: Node): void {
   const { chain, mempool, config } = node;
   let mined = linesUpTo(node, chain.tip);
   let minedAt = chain.tip;
+  let announced = chain.tip;
   const check = (): void => {
     if (minedAt !== chain.tip) [mined, minedAt] = [linesUpTo(node, chain.tip), chain.tip];
-    const pending = mempool.isReturning ? [] : linesOf(mempool.list(0, Infinity));
+    // Voting can move the tip again during a tip event. The mempool follows with the next event, before any mining.
+    const isCatchingUp = mempool.isReturning || announced !== chain.tip;
+    const pending = isCatchingUp ? [] : linesOf(mempool.list(0, Infinity));
     const disorder = findDisorder(new Set([...mined, ...pending]));
     if (disorder !== undefined) net.violations.push(`${config.node.nodeId} has ${disorder}`);
   };
   check();
-  chain.events.on('tip', check);
+  chain.events.on('tip', ({ tip }) => {
+    announced = tip;
+    check();
+  });
   mempool.events.on('added', check);
   mempool.events.on('reconciled', check);
 }

@@ -51,7 +51,10 @@ export interface ChainEventMap {
    * new tip.
    */
   readonly committed: TipChange;
-  /** Emitted after `committed`, once per commit. */
+  /**
+   * Emitted after `committed`, once per commit. If a listener moves the tip again, later listeners see a chain that is
+   * ahead of the mempool. Listeners must therefore defer selecting or sending entries.
+   */
   readonly tip: TipChange;
   /** Emitted after `tip`, for every newly stored block (extended, reorganised or side), including adopted orphans. */
   readonly block: StoredBlock;
