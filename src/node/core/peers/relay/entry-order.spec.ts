@@ -183,8 +183,11 @@ describe('The order of entries between peers', () => {
     const { peer, source } = await connect(host);
     const all = lines(20_000);
     source.pending = all;
-    for (let start = 0; start < all.length; start += 2_000) announce(peer, all.slice(start, start + 2_000), source.tip);
-    await clock.advance(5_000);
+    for (let start = 0; start < all.length; start += 2_000) {
+      announce(peer, all.slice(start, start + 2_000), source.tip);
+      // Messages that arrive together leave the queue together, and the rest might then fit into it.
+      await clock.advance(500);
+    }
     expect(peer.count('getTransactions')).toBe(0);
     const mined: Entry[] = [];
     while (mined.length < all.length) {
