@@ -112,5 +112,4 @@ it('rejects huge command-line arguments', async () => {
   ]) {
     expect(await runOne(cli, Buffer.from(line))).toBe('rejected');
   }
-  await cli.close?.();
 });

@@ -47,13 +47,12 @@ export interface ChainEventMap {
   readonly committing: TipChange;
   /**
    * Emitted after the commit, so that listeners that wrote SQL during `committing` can update their in-memory state.
-   * All listeners of this event finish before `tip` is emitted, so the miner and gossip see a mempool that reflects the
-   * new tip.
+   * All listeners of this event finish before `tip` is emitted.
    */
   readonly committed: TipChange;
   /**
    * Emitted after `committed`, once per commit. If a listener moves the tip again, later listeners see a chain that is
-   * ahead of the mempool. Listeners must therefore defer selecting or sending entries.
+   * ahead of the mempool. Listeners of chain and mempool events must therefore defer selecting or sending entries.
    */
   readonly tip: TipChange;
   /** Emitted after `tip`, for every newly stored block (extended, reorganised or side), including adopted orphans. */

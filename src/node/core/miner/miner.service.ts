@@ -266,6 +266,7 @@ export class MinerService implements Service {
     while (this.#hasWork) {
       try {
         this.#found.retry();
+        // This wait also defers the selection of entries until the mempool has received all tip changes.
         await this.hasher.start();
         const reason = this.#reason;
         if (reason !== undefined) await this.#mineBlock();
