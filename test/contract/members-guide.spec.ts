@@ -72,14 +72,14 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
   const stop = async (company: Company): Promise<void> => {
     const child = nodes.get(company)!;
     child.kill('SIGTERM');
-    if (child.exitCode === null) await once(child, 'exit');
+    if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');
   };
   /** Runs a block from the guide. Emulates its systemctl commands, because the test has no systemd. */
   const runBlock = async (company: Company, commands: readonly string[]): Promise<void> => {
     for (const command of commands) {
       if (!command.startsWith('systemctl')) run(company, command);
-      else await stop(company);
-      if (command.startsWith('systemctl restart')) start(company);
+      if (/^systemctl (stop|restart) /.test(command)) await stop(company);
+      if (/^systemctl (start|restart) /.test(command)) start(company);
     }
   };
 
