@@ -64,7 +64,8 @@ describe('A failed dial reports the reason', () => {
 
   it.each([
     ['nothing is listening', async () => '127.0.0.1:1', 'no node runs there (ECONNREFUSED)'],
-    ['the name is unknown', async () => 'node.invalid:9091', 'no such host name'],
+    // The resolver rejects an empty label without sending a query.
+    ['the name is unknown', async () => 'node..invalid:9091', 'no such host name'],
     [
       'the connection is closed immediately',
       async () => `127.0.0.1:${await listen(createServer((socket) => socket.destroy()))}`,
