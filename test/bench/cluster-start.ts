@@ -39,7 +39,7 @@ async function clusterStart(): Promise<number> {
     return performance.now() - startMs;
   } finally {
     child.kill('SIGINT');
-    if (child.exitCode === null) await once(child, 'exit');
+    if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');
     directory.remove();
   }
 }

@@ -69,7 +69,7 @@ class Machine {
   }
 
   async stop(): Promise<void> {
-    if (this.#child === undefined || this.#child.exitCode !== null) return;
+    if (this.#child === undefined || this.#child.exitCode !== null || this.#child.signalCode !== null) return;
     this.#child.kill('SIGTERM');
     await once(this.#child, 'close');
   }
