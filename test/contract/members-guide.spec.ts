@@ -77,9 +77,10 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
   /** Runs a block from the guide. Emulates its systemctl commands, because the test has no systemd. */
   const runBlock = async (company: Company, commands: readonly string[]): Promise<void> => {
     for (const command of commands) {
-      if (!command.startsWith('systemctl')) run(company, command);
-      if (/^systemctl (stop|restart) /.test(command)) await stop(company);
-      if (/^systemctl (start|restart) /.test(command)) start(company);
+      if (command === 'systemctl stop minichain') await stop(company);
+      else if (command === 'systemctl start minichain') start(company);
+      else if (command.startsWith('systemctl')) throw new Error(`the test cannot emulate: ${command}`);
+      else run(company, command);
     }
   };
 
