@@ -157,7 +157,7 @@ describe('in an empty folder', () => {
   });
   afterEach(() => {
     // Kill the whole process group, including the cluster. Its nodes then exit by themselves.
-    if (running?.exitCode === null) process.kill(-running.pid!, 'SIGKILL');
+    if (running?.exitCode === null && running.signalCode === null) process.kill(-running.pid!, 'SIGKILL');
     folder.remove();
     log.remove();
   });
