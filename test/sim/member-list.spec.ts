@@ -2,7 +2,9 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { approvalText } from '../../src/consensus/membership/approvals.js';
+import { versionText } from '../../src/consensus/membership/version.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
+import { DATABASE } from '../../src/node/base/common/injection-keys.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import { memberFolder, partsOf } from '../support/members.js';
 import { signedEntry, testKey } from '../support/signing.js';
@@ -178,6 +180,51 @@ it('a member that was offline follows several handovers with its old file, and v
   await net.restart('dora');
   await net.inVersion(3);
   await postUntilFinal('acme', 'dora', 'erin');
+});
+
+/** Adds a member while corp is cut off, and then gives corp the new version, but none of the blocks. */
+async function addWithoutCorp(newcomer: string): Promise<void> {
+  const names = [...members('acme').memberNames, newcomer];
+  const others = names.filter((name) => name !== 'corp');
+  const next = versionOf('corp') + 1;
+  net.partition(others);
+  await add(newcomer, lines(...names), ['acme', 'bolt']);
+  give(lines(...names), ...others);
+  await net.inVersion(next, others);
+  const { version, versions } = members('acme').membership!;
+  const endorsements = others.flatMap((node) => members(node).membership!.endorsements);
+  members('corp').membership!.acceptOffer(version.id, versions.slice(1).map(versionText), endorsements, () => {});
+  expect(versionOf('corp')).toBe(next);
+}
+
+async function expectFinalBlockKeptWhenAdding(newcomer: string): Promise<void> {
+  const { height } = members('corp').finalBlock!;
+  await addWithoutCorp(newcomer);
+  expect(members('corp').finalBlock!.height).toBe(height);
+  await net.kill('corp');
+  await net.restart('corp');
+  expect(partsOf(net.node('corp')).voting.missingFinalBlock).toBeDefined();
+  expect(members('corp').finalBlock!.height).toBe(height);
+  net.heal();
+  await postUntilFinal(...THREE);
+}
+
+it('a member that missed a handover keeps a final block whose commits it could not store', async () => {
+  await found(THREE);
+  await postUntilFinal(...THREE);
+  const database = net.node('corp').app.get(DATABASE);
+  database.exec('CREATE TEMP TRIGGER lose BEFORE INSERT ON past_votes BEGIN SELECT RAISE(IGNORE); END');
+  await postUntilFinal(...THREE);
+  database.exec('DROP TRIGGER lose');
+  await expectFinalBlockKeptWhenAdding('dora');
+});
+
+it('a member that missed a handover keeps a final block that it knows only as the start of a version', async () => {
+  await found(THREE);
+  await addWithoutCorp('dora');
+  net.heal();
+  await net.final();
+  await expectFinalBlockKeptWhenAdding('erin');
 });
 
 it('a follower that reaches only one node accepts the list based on relayed endorsements', async () => {

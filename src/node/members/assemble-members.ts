@@ -13,7 +13,7 @@ import { ApprovalScan } from './list/approval-scan.js';
 import { openStoredText } from '../base/storage/stored-text.js';
 import type { MembersEvents } from './members.events.js';
 import { Obstacles } from './voting/obstacles.js';
-import { openPastVotes } from './voting/past-votes.store.js';
+import { openPastVotes, type PastVotes } from './voting/past-votes.store.js';
 import type { RecordKeeper } from './record/record-keeper.js';
 import { RecordRebuild, type RebuildState } from './record/record-rebuild.js';
 import type { Presence } from './voting/presence.js';
@@ -40,6 +40,7 @@ export interface MemberDeps {
 export interface MemberParts {
   readonly gate: SigningGate;
   readonly obstacles: Obstacles;
+  readonly pastVotes: PastVotes;
   readonly rebuild: RecordRebuild;
   readonly scan: ApprovalScan;
   readonly voters: Voters;
@@ -76,5 +77,5 @@ export function assembleMembers(deps: MemberDeps, context: VersionContext): Memb
   const record = keeper.record?.genesis === version.id ? keeper.record : undefined;
   const voting = new Voting({ ...deps, ...context, gate, pastVotes, rebuild, scan, voters }, record);
   const obstacles = new Obstacles({ chain, clock, gate, presence, rebuild, voting });
-  return { gate, obstacles, rebuild, scan, voters, voting };
+  return { gate, obstacles, pastVotes, rebuild, scan, voters, voting };
 }

@@ -290,7 +290,9 @@ export class Membership {
   }
 
   #saveAndEnter(kept: KeptVersions): void {
+    const { pastVotes, voting } = this.#parts;
     try {
+      pastVotes.saveEnd(voting.finalBlock.hash);
       this.#versionKeeper.save(kept);
     } catch (error) {
       this.#deps.faults.report(error as Error);

@@ -21,8 +21,9 @@ export function barredBlocks(chain: ChainService, versions: ListVersions): Block
 export function earlierFinalBlock(chain: ChainService, versions: ListVersions, pastVotes: PastVotes): BlockNode {
   // Ignore the versions before the last recovery, because the recovery may have abandoned their final blocks.
   const lastRecovery = versions.findLastIndex(({ recovery }) => recovery !== undefined);
-  const hash = pastVotes.lastFinalIn(versions.slice(Math.max(0, lastRecovery)).map(({ id }) => id));
-  return chain.node(hash ?? chain.genesis.hash) ?? chain.genesis;
+  const hashes = pastVotes.finalBlocksIn(versions.slice(Math.max(0, lastRecovery)).map(({ id }) => id));
+  const blocks = hashes.flatMap((hash) => chain.node(hash) ?? []);
+  return blocks.toSorted((one, other) => other.height - one.height)[0] ?? chain.genesis;
 }
 
 /**

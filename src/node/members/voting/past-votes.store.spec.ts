@@ -36,3 +36,11 @@ it('keeps the last 10,000 rounds, and drops older ones in groups', () => {
   keep('commit', 10_100);
   expect(named(store.from(0))).toEqual(['commit 100', 'commit 10099']);
 });
+
+it('omits the last final block of a version that a recovery has abandoned', () => {
+  const { store } = open();
+  const [block, recovery] = ['1'.repeat(64), '2'.repeat(64)];
+  store.saveEnd(block);
+  expect(store.finalBlocksIn([GENESIS])).toEqual([block]);
+  expect(store.finalBlocksIn([recovery])).toEqual([]);
+});

@@ -2,6 +2,7 @@ import type { Hash } from '../../../consensus/codec.js';
 import type { Certificate } from '../../../consensus/finality.js';
 import type { SignedVote } from '../../../consensus/vote.js';
 import type { Database } from '../../base/storage/database.js';
+import { openStoredText } from '../../base/storage/stored-text.js';
 import { createTransact } from '../../base/storage/transact.js';
 
 /** Number of rounds whose certificates are kept, which takes about 15 MB with three members. */
@@ -25,8 +26,13 @@ export interface PastVotes {
   from(round: number): SignedVote[];
   /** The commits of the last final block. */
   lastFinal(): SignedVote[];
-  /** The hash of the last final block, if it became final in one of these versions. */
-  lastFinalIn(versionIds: readonly string[]): Hash | undefined;
+  /**
+   * Stores the final block with which the node leaves this version. The certificates may not show that block, because
+   * a failed write is not retried, and the first block of a version is final without commits.
+   */
+  saveEnd(final: Hash): void;
+  /** The blocks of the last commits and of the last `saveEnd`, each only if it belongs to one of these versions. */
+  finalBlocksIn(versionIds: readonly string[]): Hash[];
 }
 
 /**
@@ -36,6 +42,7 @@ export interface PastVotes {
 export function openPastVotes(database: Database, versionId: string, genesis: Hash): PastVotes {
   const statements = prepareStatements(database);
   const transact = createTransact(database);
+  const end = openStoredText(database, 'member_version_end');
   const seen = new WeakSet<Certificate<SignedVote>>();
   const isOfThisVersion = (): boolean => (statements.version.get() ?? genesis) === versionId;
   /** At most one certificate of prepares. */
@@ -66,9 +73,13 @@ export function openPastVotes(database: Database, versionId: string, genesis: Ha
       const json = isOfThisVersion() ? statements.lastCommits.get() : undefined;
       return json === undefined ? [] : parseVotes(json);
     },
-    lastFinalIn(versionIds) {
+    saveEnd: (final) => end.save(`${versionId} ${final}`, 'now'),
+    finalBlocksIn(versionIds) {
       const json = versionIds.includes(statements.version.get() ?? genesis) ? statements.lastCommits.get() : undefined;
-      return json === undefined ? undefined : parseVotes(json)[0]?.hash;
+      const committed = json === undefined ? undefined : parseVotes(json)[0]?.hash;
+      const [endedId = '', hash] = end.load()?.split(' ') ?? [];
+      const ended = versionIds.includes(endedId) ? hash : undefined;
+      return [committed, ended].filter((block) => block !== undefined);
     },
     from(round) {
       const stored = isOfThisVersion() ? statements.firstTwoFrom.all(firstIdOf(round)).map(parseVotes) : [];
