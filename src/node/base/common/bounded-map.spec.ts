@@ -1,6 +1,5 @@
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
+import { collectGarbage } from '../../../../test/support/collect-garbage.js';
 import { SeededRandom, chooseSeed } from '../../../../test/support/seeded-random.js';
 import { BoundedMap } from './bounded-map.js';
 
@@ -15,8 +14,6 @@ describe('BoundedMap', () => {
   });
 
   it('keeps its memory when the same keys are set again and again', () => {
-    setFlagsFromString('--expose-gc');
-    const collectGarbage = runInNewContext('gc') as () => void;
     const map = new BoundedMap<number, number>(64);
     const heapAfter = (count: number) => {
       for (let step = 0; step < count; step++) map.set(step < 100 ? step : 99 - (step % 8), step);

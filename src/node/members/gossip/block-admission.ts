@@ -5,6 +5,7 @@ import { BoundedMap } from '../../base/common/bounded-map.js';
 import type { Clock } from '../../base/common/clock.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { BlockPolicy } from '../../core/peers/block-policy.js';
+import type { KeyId } from '../../core/peers/link/node-key.js';
 import type { Peer } from '../../core/peers/link/peer.js';
 import type { Membership } from '../membership.js';
 import { BlockAllowance } from './block-allowance.js';
@@ -30,8 +31,8 @@ export class BlockAdmission implements BlockPolicy {
   readonly #deps: BlockAdmissionDeps;
   readonly #allowance: BlockAllowance;
   readonly #named = new BoundedMap<Hash, true>(REMEMBERED_CERTIFICATES);
-  /** The peers that sent the blocks which were declined last. */
-  readonly #declined = new BoundedMap<Hash, Peer>(REMEMBERED_DECLINES);
+  /** The senders of the last declined blocks. Holding a Peer would keep its caches alive after its session has ended. */
+  readonly #declined = new BoundedMap<Hash, KeyId>(REMEMBERED_DECLINES);
 
   constructor(deps: BlockAdmissionDeps) {
     this.#deps = deps;
@@ -58,7 +59,7 @@ export class BlockAdmission implements BlockPolicy {
 
   admits(peer: Peer, hash: Hash, header: BlockHeader): boolean {
     const isAdmitted = this.#isWanted(hash, header) || this.#isTolerated(peer, header);
-    if (!isAdmitted) this.#declined.set(hash, peer);
+    if (!isAdmitted) this.#declined.set(hash, peer.key);
     return isAdmitted;
   }
 
@@ -75,11 +76,11 @@ export class BlockAdmission implements BlockPolicy {
     return this.#allowance.isLeft(peer);
   }
 
-  /** Returns the peer whose copy of the block was declined, and forgets it. */
-  takeDeclined(hash: Hash): Peer | undefined {
-    const peer = this.#declined.get(hash);
+  /** Returns the key of the peer whose copy of the block was declined, and forgets it. */
+  takeDeclined(hash: Hash): KeyId | undefined {
+    const key = this.#declined.get(hash);
     this.#declined.delete(hash);
-    return peer;
+    return key;
   }
 
   onFinal(final: BlockNode): void {

@@ -44,11 +44,12 @@ export class GapRepair {
 
   /** Call this after each voting step. */
   update(): void {
-    const { admission, clock, membership } = this.#deps;
+    const { admission, clock, membership, peers } = this.#deps;
     // A block arrives before the vote that proposes it, so it may have been declined a moment ago.
     const wanted = this.#wantedBlocks;
     for (const hash of wanted) {
-      const sender = admission.takeDeclined(hash);
+      const key = admission.takeDeclined(hash);
+      const sender = [...peers()].find((peer) => peer.key === key);
       if (sender !== undefined) this.#fetch(sender, { hashes: [hash] });
     }
     this.#fetchUnproposed();

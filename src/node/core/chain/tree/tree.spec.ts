@@ -1,8 +1,6 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import Sqlite from 'better-sqlite3';
 import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -14,6 +12,7 @@ import {
   openChain,
   type TestChain,
 } from '../../../../../test/support/chain-builders.js';
+import { collectGarbage } from '../../../../../test/support/collect-garbage.js';
 import { SimpleTree } from '../../../../../test/support/simple-tree.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
 import { TINY_TREE } from '../../../../../test/support/tiny-tree.js';
@@ -28,9 +27,6 @@ import { ChainStore } from '../store/chain.store.js';
 import { loadChain } from '../store/load-chain.js';
 import { PageLinksStore } from './page-links.store.js';
 import { TreePages } from './tree-pages.js';
-
-setFlagsFromString('--expose-gc');
-const collectGarbage = runInNewContext('gc') as () => void;
 
 const params = createParams({ network: 'test', difficulty: 0, retargetInterval: 7, targetSpacingSeconds: 10 });
 const NEW_TABLES = ['tree_bases', 'tree_heights', 'tree_tips', 'active_marks', 'block_hashes'];

@@ -11,9 +11,9 @@ const ADVICE = 'check date, time and time zone of this machine';
  */
 export class ClockWatch {
   /** Peers whose blocks have timestamps too far ahead of our clock, mapped to the difference in seconds. */
-  readonly #ahead = new Map<Peer, number>();
+  readonly #ahead = new WeakMap<Peer, number>();
   /** Peers that have rejected our blocks as too new. */
-  readonly #behind = new Set<Peer>();
+  readonly #behind = new WeakSet<Peer>();
   #reported: 'ahead' | 'behind' | undefined;
 
   constructor(
@@ -63,10 +63,9 @@ export class ClockWatch {
 
   #evaluate(): void {
     const connected = [...this.peers()];
-    for (const known of [this.#ahead, this.#behind]) {
-      for (const peer of known.keys()) if (peer.session.isClosed) known.delete(peer);
-    }
-    const [ahead, behind] = [this.#ahead.size, this.#behind.size];
+    const secondsAhead = connected.flatMap((peer) => this.#ahead.get(peer) ?? []);
+    const ahead = secondsAhead.length;
+    const behind = connected.filter((peer) => this.#behind.has(peer)).length;
     // If most peers are ahead, our clock is behind, and vice versa.
     const state = ahead * 2 > connected.length ? 'behind' : behind * 2 > connected.length ? 'ahead' : undefined;
     if (state === this.#reported) return;
@@ -82,7 +81,7 @@ export class ClockWatch {
         `The clock of this node seems to be ahead of its peers', which refuse its blocks: ${ADVICE}`,
       );
     } else {
-      const secondsBehind = Math.max(...this.#ahead.values());
+      const secondsBehind = Math.max(...secondsAhead);
       const what = "The clock of this node seems to be behind its peers', whose blocks it refuses as too new";
       this.log.warn({ ...facts, secondsBehind }, `${what}: ${ADVICE}`);
     }
