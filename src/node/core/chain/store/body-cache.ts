@@ -1,4 +1,6 @@
 const MAX_BYTES = 8 * 1024 * 1024;
+/** The memory that a cached buffer needs besides its content. This is more than the body of a small block. */
+const OVERHEAD_BYTES = 512;
 
 /**
  * An 8 MiB LRU cache of block bodies, keyed by block id. A caller that looks up one entry often looks up neighbouring
@@ -28,7 +30,7 @@ export class BodyCache {
     this.#bodies.set(id, body);
     this.#bytes += body.length;
     for (const oldest of this.#bodies.keys()) {
-      if (this.#bytes <= MAX_BYTES) break;
+      if (this.#bytes + this.#bodies.size * OVERHEAD_BYTES <= MAX_BYTES) break;
       this.delete(oldest);
     }
   }
