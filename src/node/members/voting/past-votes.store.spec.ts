@@ -37,7 +37,7 @@ it('keeps the last 10,000 rounds, and drops older ones in groups', () => {
   expect(named(store.from(0))).toEqual(['commit 100', 'commit 10099']);
 });
 
-it('omits the last final block of a version that a recovery has abandoned', () => {
+it('returns the end block only for the given versions', () => {
   const { store } = open();
   const [block, recovery] = ['1'.repeat(64), '2'.repeat(64)];
   store.saveEnd(block);
