@@ -44,6 +44,20 @@ describe('ClockWatch', () => {
     expect(warnings()).toHaveLength(2);
   });
 
+  it('ends the warning when the peers agree in new sessions', () => {
+    for (const peer of peers) watch.refusedAsTooNew(peer);
+    peers = structuredClone(peers);
+    watch.agreed(peers[0]!);
+    expect(watch.problem).toBeUndefined();
+  });
+
+  it('ends the warning after the clock was wrong in both directions', () => {
+    for (const peer of peers) watch.refusedAsTooNew(peer);
+    for (const peer of peers) watch.tooNew(peer, 10_800);
+    for (const peer of peers) watch.agreed(peer);
+    expect(watch.problem).toBeUndefined();
+  });
+
   it('counts only connected peers', () => {
     watch.tooNew(peers[0]!, 10_800);
     (peers[0]!.session as { isClosed: boolean }).isClosed = true;

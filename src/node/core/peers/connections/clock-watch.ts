@@ -58,7 +58,9 @@ export class ClockWatch {
 
   /** Records that both this node and the peer have accepted a recently mined block. */
   agreed(peer: Peer): void {
-    if (this.#ahead.delete(peer) || this.#behind.delete(peer)) this.#evaluate();
+    this.#ahead.delete(peer);
+    this.#behind.delete(peer);
+    if (this.#reported !== undefined) this.#evaluate();
   }
 
   #evaluate(): void {
