@@ -36,11 +36,16 @@ it('frees a disconnected peer whose blocks were declined', async () => {
   await net.post('alice', 'an entry');
   await net.final();
   // The follower misses a final block, and then mines a rival of it.
-  network.tap = (body, _from, to) => (to === 'follower' ? undefined : body);
+  const announcedTo: string[] = [];
+  network.tap = (body, from, to) => {
+    if (from === 'follower' && ['newBlock', 'compactBlock'].includes(body.$case)) announcedTo.push(to);
+    return to === 'follower' ? undefined : body;
+  };
   await net.post('alice', 'another entry');
   await net.final(network.members);
   const [rival] = await net.mine('follower', 1);
   await net.pass(100);
+  expect(new Set(announcedTo)).toEqual(new Set(network.members));
   expect(net.node('alice').chain.node(rival!.hash)).toBeUndefined();
   await expectPeersFreedAfterDisconnecting(net);
 });

@@ -63,9 +63,9 @@ export class BlockDownload {
   /** Requests in flight, each with a monitor of the incoming data rate. */
   readonly #requests = new Map<BlockRequest, LinkWatch>();
   /** Peers that get no more requests in this download. */
-  readonly #excluded = new Set<Peer>();
+  readonly #excluded = new WeakSet<Peer>();
   /** Peers that have sent at least one block of this branch. */
-  readonly #delivered = new Set<Peer>();
+  readonly #delivered = new WeakSet<Peer>();
   readonly #ended = Promise.withResolvers<DownloadResult>();
   #isEnded = false;
 

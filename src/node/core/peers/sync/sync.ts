@@ -277,7 +277,11 @@ export class Sync {
 
   #finish(run: SyncRun): void {
     this.#runs.delete(run);
-    if (this.#runs.size === 0) this.#extraRunTimer?.cancel();
+    if (this.#runs.size === 0) {
+      this.#extraRunTimer?.cancel();
+      // The timer's callback would keep the run and its peer alive.
+      this.#extraRunTimer = undefined;
+    }
     if (this.#main === run) {
       this.#lastRate = run.blocksPerSecond;
       this.#main = undefined;
