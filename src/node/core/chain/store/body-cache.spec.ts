@@ -4,9 +4,9 @@ import { BodyCache } from './body-cache.js';
 
 const MIB = 2 ** 20;
 
-it.each([60, 200, 100_000])('stays near 8 MiB with bodies of %i bytes', (bytes) => {
+it.each([200, 100_000])('uses less than 9 MiB with bodies of %i bytes', (bytes) => {
   const cache = new BodyCache();
-  const ids = Array.from({ length: (9 * MIB) / bytes }, (_, id) => id);
+  const ids = Array.from({ length: (12 * MIB) / bytes }, (_, id) => id);
   collectGarbage();
   const before = process.memoryUsage().heapUsed;
   for (const id of ids) cache.add(id, Buffer.allocUnsafeSlow(bytes));

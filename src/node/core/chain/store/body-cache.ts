@@ -1,5 +1,5 @@
 const MAX_BYTES = 8 * 1024 * 1024;
-/** The memory that a cached buffer needs besides its content. This is more than the body of a small block. */
+/** Estimated memory per cached buffer, besides its content. For a small block, it exceeds the content. */
 const OVERHEAD_BYTES = 512;
 
 /**
