@@ -38,7 +38,7 @@ it('frees a disconnected peer whose blocks were declined', async () => {
   // The follower misses a final block, and then mines a rival of it.
   const announcedTo: string[] = [];
   network.tap = (body, from, to) => {
-    if (from === 'follower' && ['newBlock', 'compactBlock'].includes(body.$case)) announcedTo.push(to);
+    if (from === 'follower' && ['newBlock', 'newCompactBlock'].includes(body.$case)) announcedTo.push(to);
     return to === 'follower' ? undefined : body;
   };
   await net.post('alice', 'another entry');
