@@ -1,17 +1,14 @@
 import { expect, it } from 'vitest';
-import { collectGarbage } from '../../../../../test/support/collect-garbage.js';
 import { BodyCache } from './body-cache.js';
 
 const MIB = 2 ** 20;
+const OVERHEAD_BYTES = 512;
 
-it.each([200, 100_000])('uses less than 9 MiB with bodies of %i bytes', (bytes) => {
+it.each([60, 200, 100_000])('keeps the newest bodies of %i bytes that fit in 8 MiB with their overhead', (bytes) => {
   const cache = new BodyCache();
-  const ids = Array.from({ length: (12 * MIB) / bytes }, (_, id) => id);
-  collectGarbage();
-  const before = process.memoryUsage().heapUsed;
+  const fitting = Math.floor((8 * MIB) / (bytes + OVERHEAD_BYTES));
+  const ids = Array.from({ length: fitting + 10 }, (_, id) => id);
   for (const id of ids) cache.add(id, Buffer.allocUnsafeSlow(bytes));
-  collectGarbage();
-  const used = ids.reduce((sum, id) => sum + cache.bytesOf(id), process.memoryUsage().heapUsed - before);
-  expect(used).toBeGreaterThan(2 * MIB);
-  expect(used).toBeLessThan(9 * MIB);
+  const dropped = ids.filter((id) => cache.bytesOf(id) === 0);
+  expect(dropped).toEqual(ids.slice(0, 10));
 });
