@@ -238,7 +238,7 @@ export const SECTIONS = {
     }),
     maxWaitingRequests: wholeNumber(1, 1_000_000, {
       default: 600,
-      doc: 'Maximum number of requests waiting for an entry (?wait=); capped at two thirds of the connection limit.',
+      doc: 'Maximum number of requests waiting for an entry (?wait=) or a history proof; capped at two thirds of the connection limit.',
     }),
   },
   'http.tls': {
