@@ -103,9 +103,8 @@ describe("another program's lock", () => {
     (sql) => {
       const other = new Sqlite(file());
       other.exec(sql);
-      const startedMs = performance.now();
       expect(() => insert('during')).toThrow(DatabaseBusyError);
-      expect(performance.now() - startedMs).toBeLessThan(1_000);
+      expect(database.pragma('busy_timeout', { simple: true })).toBe(0);
       other.exec('ROLLBACK');
       insert('after');
       other.close();
