@@ -41,7 +41,7 @@ class LongestFirst extends BaseSequencer {
 const GROUPS = {
   // Use more workers than cores, because most of the longer tests wait for child processes.
   ordinary: { maxWorkers: 4, sequence: { groupOrder: 1 } },
-  // The long form checks response times, which requires an otherwise idle machine.
+  // Attacks get only spare CPU time, so they reach full strength only on an otherwise idle machine.
   stress: { maxWorkers: IS_LONG ? 1 : 3, sequence: { groupOrder: 2 } },
   twoAtATime: { maxWorkers: 2, sequence: { groupOrder: 3 } },
   alone: { maxWorkers: 1, sequence: { groupOrder: 4 } },

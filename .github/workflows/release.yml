@@ -19,6 +19,7 @@ jobs:
       - run: sudo --preserve-env=PATH .ci/run
       - run: npm ci
       - run: npm run test:long
+      - run: npm run bench -- attacks
       - run: scripts/release.sh package
       - run: scripts/release.sh windows
       - uses: docker/setup-qemu-action@v4

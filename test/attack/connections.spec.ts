@@ -49,7 +49,8 @@ describe('connections that only occupy slots', () => {
       await honest.keepsWorking();
     };
     for (const from of ['127.0.0.1', newHosts(1)(0)]) {
-      (await probeWhile(victim, () => hold(from))).expectHealthy(`idle connections from ${from}`);
+      const origin = from === '127.0.0.1' ? from : 'another host';
+      (await probeWhile(victim, () => hold(from))).expectHealthy(`idle connections from ${origin}`);
     }
     expect(await readMetric(victim, 'process_open_fds')).toBeLessThan(1_000);
     await waitFor('sessions without a stream end', () => sessions.every(({ destroyed }) => destroyed), IDLE_LIMIT_MS);

@@ -86,20 +86,20 @@ describe('hosts that repeatedly send data that is expensive to validate', () => 
     );
     const isPenalised = async (): Promise<boolean> =>
       (await readMetric(honest.victim, 'minichain_peer_misbehaviour_total', 'too-many-messages')) > 0;
-    (await flood(honest, () => [announcing(bytes)], isPenalised)).expectHealthy('a known block');
+    (await flood(honest, () => [announcing(bytes)], isPenalised)).expectHealthy('floods of a known block');
   });
 
   it('cannot stall the node with a block from the future', async () => {
     const { bytes } = mineOn(genesis, ENTRIES, { params, time: now() + TOO_NEW_SECONDS });
     const results = await flood(pair(), () => [announcing(bytes)]);
-    results.expectHealthy('a block from the future');
+    results.expectHealthy('floods of a block from the future');
   });
 
   it('cannot stall the node with orphans', async () => {
     const parent = nodeOf(mineOn(genesis, [], { params, time: now() }), genesis);
     const orphans = Array.from({ length: 5 }, () => announcing(mineOn(parent, ENTRIES, { params, time: now() }).bytes));
     const results = await flood(pair(), (n) => [...orphans.slice(n % 5), ...orphans.slice(0, n % 5)]);
-    results.expectHealthy('orphans');
+    results.expectHealthy('floods of orphan blocks');
   });
 
   it('cannot stall the node with known entries', async () => {
@@ -108,6 +108,6 @@ describe('hosts that repeatedly send data that is expensive to validate', () => 
     const frame = frameOf({
       new_transactions: { transactions: transactions.slice(1).map(({ bytes: raw }) => ({ raw })) },
     });
-    (await flood(honest, () => [frame])).expectHealthy('known entries');
+    (await flood(honest, () => [frame])).expectHealthy('floods of known entries');
   });
 });

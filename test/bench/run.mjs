@@ -26,6 +26,7 @@ const SUPPORT = new Set([
 ]);
 /** Benchmarks that take minutes and run only when named. */
 const LONG = new Set([
+  'attacks',
   'class',
   'faults',
   'final-networks',

@@ -3,12 +3,10 @@ import { once } from 'node:events';
 import { constants, setPriority } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import type { NodeProcess } from '../../support/node-process.js';
-import { IS_LONG } from '../../support/scale.js';
+import { recordLatency } from '../../support/attack-latencies.js';
 
 /** Routes that must respond during any attack. */
 const PATHS = ['/health/live', '/health/ready', '/status'];
-/** The documented limit for the 99th percentile of response times. */
-const PROMISED_P99_MS = 100;
 const PAUSE_MS = 10;
 const TIMEOUT_MS = 30_000;
 
@@ -47,16 +45,13 @@ class ProbeResults {
     return `${this.count} probes, ${this.failed.length} failed, p50 ${p50}, p99 ${p99}, max ${max} (${slowest})`;
   }
 
-  /**
-   * Asserts that every probe got a 200. Latency is always printed but asserted only in the long run, because it depends
-   * on the machine as much as on the node.
-   */
+  /** Asserts that every probe got a 200, and records the 99th percentile for the `attacks` benchmark. */
   expectHealthy(phase: string): void {
     const text = `${phase}: ${this.toString()}`;
     console.log(text);
     assert(this.count > 0, text);
     assert.deepEqual(this.failed.slice(0, 3), [], text);
-    if (IS_LONG) assert(this.quantile(0.99) < PROMISED_P99_MS, text);
+    recordLatency({ phase, p99Ms: this.quantile(0.99) });
   }
 }
 

@@ -1,0 +1,43 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { BASELINE_PHASE, LATENCY_FILE_VARIABLE, readLatencies } from '../support/attack-latencies.js';
+import { temporaryDirectory } from '../support/node-process.js';
+import { unlessInterrupted } from './interruption.js';
+import type { Report, Row } from './report.js';
+
+const LIMIT_MS = 100;
+
+/** Measures health and status requests during each attack, compared with a node that does only the honest work. */
+export async function run(): Promise<Report> {
+  const directory = temporaryDirectory();
+  try {
+    const latencyFile = join(directory.path, 'latencies.ndjson');
+    await unlessInterrupted((signal) => runProbedTests(latencyFile, signal));
+    const latencies = readLatencies(latencyFile).toSorted((one, other) => one.p99Ms - other.p99Ms);
+    const baseline = latencies.find(({ phase }) => phase === BASELINE_PHASE);
+    if (baseline === undefined) throw new Error('the attack tests recorded no baseline');
+    const rows = latencies.map(({ phase, p99Ms }): Row => {
+      const row = { label: phase, value: p99Ms, unit: 'ms' };
+      return phase === BASELINE_PHASE ? row : { ...row, ratio: p99Ms / baseline.p99Ms, limit: LIMIT_MS };
+    });
+    return { name: 'Health and status requests under attack, p99', rows };
+  } finally {
+    directory.remove();
+  }
+}
+
+async function runProbedTests(latencyFile: string, signal: AbortSignal): Promise<void> {
+  const files = globSync('test/attack/*.spec.ts').filter((path) => readFileSync(path, 'utf8').includes('probeWhile('));
+  const tests = spawn(process.execPath, ['node_modules/vitest/vitest.mjs', 'run', ...files], {
+    env: { ...process.env, TEST_FORM: 'long', TMPDIR: dirname(latencyFile), [LATENCY_FILE_VARIABLE]: latencyFile },
+    // Standard output is reserved for the report.
+    stdio: ['ignore', process.stderr, process.stderr],
+    detached: true,
+  });
+  // Kill the whole process group, because an interrupted Vitest leaves its nodes running.
+  signal.addEventListener('abort', () => process.kill(-tests.pid!, 'SIGKILL'));
+  const [code] = await once(tests, 'close');
+  if (code !== 0) throw new Error('the attack tests failed; their output is above');
+}
