@@ -9,7 +9,7 @@ import type { Report, Row } from './report.js';
 
 const LIMIT_MS = 100;
 
-/** Measures health and status requests during each attack, compared with a node that does only the honest work. */
+/** Measures health and status requests during each attack, compared with a node that is not under attack. */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   try {
@@ -29,8 +29,10 @@ export async function run(): Promise<Report> {
 }
 
 async function runProbedTests(latencyFile: string, signal: AbortSignal): Promise<void> {
+  // The other attack tests take minutes and record no response times.
   const files = globSync('test/attack/*.spec.ts').filter((path) => readFileSync(path, 'utf8').includes('probeWhile('));
   const tests = spawn(process.execPath, ['node_modules/vitest/vitest.mjs', 'run', ...files], {
+    // TMPDIR puts the nodes' data where the benchmark removes it, even after an interruption.
     env: { ...process.env, TEST_FORM: 'long', TMPDIR: dirname(latencyFile), [LATENCY_FILE_VARIABLE]: latencyFile },
     // Standard output is reserved for the report.
     stdio: ['ignore', process.stderr, process.stderr],
