@@ -78,7 +78,9 @@ describe('minichain play', () => {
   it.each(PLAYED)('meets all expectations of the scenario %s', async (name) => {
     const play = new Play(name, '--json');
     const code = await play.ended;
-    expect([code, play.err], play.out).toEqual([0, '']);
+    // Mining is random, so a step may last long enough to print progress lines.
+    const errors = play.err.replaceAll(/^waiting: .* \(\d+ s\)\n/gm, '');
+    expect([code, errors], play.out).toEqual([0, '']);
     const lines = play.out
       .trimEnd()
       .split('\n')
