@@ -79,7 +79,7 @@ describe('minichain play', () => {
     const play = new Play(name, '--json');
     const code = await play.ended;
     // Mining is random, so a step may last long enough to print progress lines.
-    const errors = play.err.replaceAll(/^waiting: .* \(\d+ s\)\n/gm, '');
+    const errors = play.err.replaceAll(/^(?:(?:waiting|looking): .*|[a-z_, ]+) \(\d+ (?:s|min(?: \d+ s)?)\)\n/gm, '');
     expect([code, errors], play.out).toEqual([0, '']);
     const lines = play.out
       .trimEnd()
