@@ -39,7 +39,9 @@ async function runProbedTests(latencyFile: string, signal: AbortSignal): Promise
     detached: true,
   });
   // Kill the whole process group, because an interrupted Vitest leaves its nodes running.
-  signal.addEventListener('abort', () => process.kill(-tests.pid!, 'SIGKILL'));
+  const killTests = (): boolean => process.kill(-tests.pid!, 'SIGKILL');
+  signal.addEventListener('abort', killTests);
+  tests.once('exit', () => signal.removeEventListener('abort', killTests));
   const [code] = await once(tests, 'close');
   if (code !== 0) throw new Error('the attack tests failed; their output is above');
 }
