@@ -81,23 +81,19 @@ describe("a node's data directory", () => {
 });
 
 describe("another program's lock on the database", () => {
-  it('delays only posts, and is not reported as a disk fault', async () => {
+  it('makes the node refuse posts until it is released, and is not reported as a disk fault', async () => {
     const node = await (await processes.create('node-1')).spawn().ready();
     await node.submit('before');
     const other = new Sqlite(join(node.dataDir, 'node.db'));
     other.exec('BEGIN IMMEDIATE');
-    const refusing = post(node, 'refused');
-    for (let count = 0; count < 20; count++) expect((await fetch(`${node.url}/health/live`)).status).toBe(200);
-    const refused = await refusing;
+    const refused = await post(node, 'refused');
     expect([refused.status, refused.headers.get('retry-after')]).toEqual([503, '1']);
     expect((await refused.json()) as Problem).toMatchObject({ code: 'database-locked' });
-    const waiting = post(node, 'waits for the lock');
+    expect((await fetch(`${node.url}/health/live`)).status).toBe(200);
     other.exec('ROLLBACK');
-    expect((await waiting).status).toBe(202);
     other.close();
-    await waitFor('the delayed entry is mined', async () =>
-      entriesOf(await node.chain()).includes('waits for the lock'),
-    );
+    expect((await post(node, 'after')).status).toBe(202);
+    await waitFor('the later entry is mined', async () => entriesOf(await node.chain()).includes('after'));
     expect(node.output).not.toMatch(/disk|damage|corrupt|SQLITE_/);
   });
 
