@@ -22,7 +22,7 @@ function submitWhileLocked() {
 }
 
 describe('a submission while another program locks the database', () => {
-  it('waits without blocking, and is stored once the lock is released', async () => {
+  it('waits, and is stored once the lock is released', async () => {
     const { clock, mempool, other, settled } = submitWhileLocked();
     await clock.advance(500);
     expect(settled).not.toHaveBeenCalled();
@@ -41,5 +41,19 @@ describe('a submission while another program locks the database', () => {
     other.exec('ROLLBACK');
     await clock.advance(1_000);
     expect(mempool.size).toBe(0);
+  });
+
+  it('also waits if an earlier lock has caused a rejection', async () => {
+    const { clock, mempool, other, settled } = submitWhileLocked();
+    await clock.advance(1_000);
+    expect(settled).toHaveBeenCalledWith(expect.any(DatabaseBusyError));
+    other.exec('ROLLBACK');
+    await clock.advance(60_000);
+    other.exec('BEGIN IMMEDIATE');
+    mempool.submit('b').then(settled, settled);
+    await clock.advance(500);
+    other.exec('ROLLBACK');
+    await clock.advance(100);
+    expect(settled).toHaveBeenLastCalledWith(expect.objectContaining({ data: 'b' }));
   });
 });

@@ -146,6 +146,8 @@ export class CommitQueue {
         return;
       }
     }
+    // Submissions that are still queued have met the same lock. A later one gets its own time for retries.
+    if (this.#waiting.length === 0) this.#busySinceMs = undefined;
     this.#options.fault(error as Error);
     for (const { reject } of requests) reject(error);
   }
