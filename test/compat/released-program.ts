@@ -2,8 +2,15 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+export interface Release {
+  readonly version: string;
+  readonly commit: string;
+}
+
 /** The version that CI upgrades from. */
-export const LAST_RELEASE = { version: '0.3.0', commit: '19ab50ecf505c548c6e6c00439c3924bdbaa7b89' };
+export const LAST_RELEASE: Release = { version: '0.4.0', commit: '0c0357c73e15e6b9620f8df76aaf2bfda4ed908b' };
+/** The last version without the proposer rule and the block index tables. */
+export const RELEASE_0_3: Release = { version: '0.3.0', commit: '19ab50ecf505c548c6e6c00439c3924bdbaa7b89' };
 
 /** .ci/run calls this without a compiler, so this file may import only modules of Node.js. */
 export function buildLastRelease(directory: string): string {

@@ -2,21 +2,23 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { buildLastRelease, LAST_RELEASE } from '../compat/released-program.js';
+import { buildCommit, LAST_RELEASE, RELEASE_0_3 } from '../compat/released-program.js';
 import { LAUNCHER as CURRENT } from '../support/launcher.js';
 import { useSharedProcesses } from '../support/node-processes.js';
 import { needOf } from '../support/programs.js';
+import { scaled } from '../support/scale.js';
 import { waitFor } from '../support/wait.js';
 import { lineOf, MixedNetwork, TIMEOUT_MS } from './mixed-network.js';
 import { SteadyWriter } from './steady-writer.js';
 import { expectProofsToVerify, restartUnderLoad, runCommand, skipAfterFailure } from './steps.js';
 
+const RELEASES = scaled([LAST_RELEASE], [LAST_RELEASE, RELEASE_0_3]);
 const MEMBERS = ['acme', 'bolt', 'corp'];
 const MIN_RELEASED_PROOFS = 30;
 
 const git = needOf('git');
 
-describe.skipIf(git.isMissing)(`a network of minichain ${LAST_RELEASE.version} under load${git.note}`, () => {
+describe.skipIf(git.isMissing).each(RELEASES)(`a network of minichain $version under load${git.note}`, (release) => {
   const processes = useSharedProcesses({ NETWORK_NAME: 'upgrade', BLOCKCHAIN_DIFFICULTY: '2' });
   const network = new MixedNetwork(processes);
   const writer = new SteadyWriter(network);
@@ -24,7 +26,7 @@ describe.skipIf(git.isMissing)(`a network of minichain ${LAST_RELEASE.version} u
   let releasedExport: string;
 
   beforeAll(async () => {
-    released = buildLastRelease(processes.path);
+    released = buildCommit(release.version, release.commit, processes.path);
     const list = MEMBERS.map((name) => lineOf(name)).join('');
     for (const name of MEMBERS) await network.create(name, 'member', list);
     await network.start(released, ...MEMBERS);
