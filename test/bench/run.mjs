@@ -41,10 +41,11 @@ const all = readdirSync(new URL('.', import.meta.url))
   .filter((file) => file.endsWith('.ts') && !file.endsWith('.spec.ts'))
   .map((file) => file.slice(0, -3))
   .filter((name) => !SUPPORT.has(name));
-const short = all.filter((name) => !LONG.has(name));
+// `page` needs a browser.
+const short = all.filter((name) => !LONG.has(name) && name !== 'page');
 const USAGE = `npm run bench [-- [--json FILE] [--seconds N] name ...]
   names: ${short.join(', ')}; by default all of these
-  only when named: ${all.filter((name) => LONG.has(name)).join(', ')}
+  only when named: ${all.filter((name) => !short.includes(name)).join(', ')}
   --json FILE  also writes the results there, for npm run bench:compare
   --seconds N  how long the class lasts; by default 600`;
 const { values, positionals } = readOptions(USAGE, {
@@ -81,7 +82,7 @@ save();
 
 const runOne = fileURLToPath(new URL('run-one.mjs', import.meta.url));
 build();
-const output = compile('test/bench', '.bench');
+const output = compile(['test/bench', 'test/web'], '.bench');
 
 /** @returns {Promise<import('./report.js').Report>} */
 async function run(name) {

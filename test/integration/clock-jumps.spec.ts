@@ -65,7 +65,8 @@ describe.skipIf(faketime.isMissing)(`a process whose wall clock jumps${faketime.
     await steady.submit(`after a jump by ${seconds} s`);
     const { uptimeSeconds } = await jumpy.get<Status>('/status');
     expect(uptimeSeconds).toBeGreaterThanOrEqual(1);
-    expect(uptimeSeconds).toBeLessThan(120);
+    // The node is younger than the test's own process, whose clock has not jumped.
+    expect(uptimeSeconds).toBeLessThanOrEqual(Math.ceil(process.uptime()));
     await waitFor('the node reports a plausible latency', async () => {
       const { peers } = await jumpy.get<{ peers: { id: string; latencyMs: number | null }[] }>('/peers');
       const latencyMs = peers.find(({ id }) => id === 'node-1')?.latencyMs ?? -1;

@@ -12,11 +12,20 @@ describe.skipIf(linux.isMissing)(`a node's lifecycle${linux.note}`, () => {
   let parent: ChildProcess;
   let url: string;
   let env: Record<string, string>;
-  let nodePid: number | undefined;
+  let nodePids: number[];
 
   beforeEach(async () => {
     directory = temporaryDirectory();
-    nodePid = undefined;
+    nodePids = [];
+    await prepareNode('data');
+  });
+  afterEach(() => {
+    for (const pid of nodePids) if (existsSync(`/proc/${pid}`)) process.kill(pid, 'SIGKILL');
+    directory.remove();
+  });
+
+  /** Chooses the ports and the data directory for the next start(). */
+  async function prepareNode(folder: string): Promise<void> {
     const port = await freePort();
     url = `http://127.0.0.1:${port}`;
     env = {
@@ -25,20 +34,17 @@ describe.skipIf(linux.isMissing)(`a node's lifecycle${linux.note}`, () => {
       MINICHAIN_NODE_NODE_ID: 'node-1',
       MINICHAIN_NODE_HTTP_PORT: String(port),
       MINICHAIN_NODE_P2P_PORT: String(await freePort()),
-      MINICHAIN_NODE_DATA_DIR: `${directory.path}/data`,
+      MINICHAIN_NODE_DATA_DIR: `${directory.path}/${folder}`,
     };
-  });
-  afterEach(() => {
-    if (nodePid !== undefined && existsSync(`/proc/${nodePid}`)) process.kill(nodePid, 'SIGKILL');
-    directory.remove();
-  });
+  }
 
   /** @returns the process id of the node, once it is ready. */
   async function start(command: string, args: readonly string[]): Promise<number> {
     parent = spawn(command, args, { env, stdio: 'ignore' });
     await waitFor('the node is ready', async () => (await fetch(`${url}/health/ready`)).ok, 60_000);
-    nodePid = pidOfOwner(`${directory.path}/data/`);
-    return nodePid!;
+    const pid = pidOfOwner(`${env['MINICHAIN_NODE_DATA_DIR']}/`)!;
+    nodePids.push(pid);
+    return pid;
   }
 
   async function kill(signal: NodeJS.Signals): Promise<void> {
@@ -47,10 +53,14 @@ describe.skipIf(linux.isMissing)(`a node's lifecycle${linux.note}`, () => {
     await ended;
   }
 
-  it.each(['SIGTERM', 'SIGKILL'] as const)('a node started by npx exits when npx is killed by %s', async (signal) => {
+  async function expectToEndWithNpx(signal: NodeJS.Signals): Promise<void> {
     const pid = await start('npx', ['minichain', 'start']);
     await kill(signal);
     await waitFor('the node has exited', () => !existsSync(`/proc/${pid}`), 20_000);
+  }
+
+  it.each(['SIGTERM', 'SIGKILL'] as const)('a node started by npx exits when npx is killed by %s', async (signal) => {
+    await expectToEndWithNpx(signal);
   });
 
   it('a node started by a shell outlives it, even with inherited npm variables', async () => {
@@ -58,10 +68,11 @@ describe.skipIf(linux.isMissing)(`a node's lifecycle${linux.note}`, () => {
     const pid = await start('/bin/sh', ['-c', `${MINICHAIN} start & wait`]);
     await kill('SIGKILL');
     await waitFor('the node has a new parent process', () => parentOf(pid) !== parent.pid);
-    // Wait longer than the node would take to notice that its parent is gone.
-    const endMs = performance.now() + 1_500;
-    await waitFor('time has passed', () => performance.now() > endMs);
-    expect((await fetch(`${url}/health/ready`)).ok).toBe(true);
+    // Once a node that starts later has noticed the end of its parent, the first node has had its chance too.
+    const survivorUrl = url;
+    await prepareNode('later');
+    await expectToEndWithNpx('SIGKILL');
+    expect((await fetch(`${survivorUrl}/health/ready`)).ok).toBe(true);
   });
 
   it('a node started by nohup survives a hangup', async () => {

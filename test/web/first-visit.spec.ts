@@ -10,7 +10,6 @@ import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
 const MAX_FIRST_VIEW_BYTES = 66_000;
 const MAX_TOTAL_BYTES = 190_000;
-const MAX_FIRST_VIEW_MS = 1_000;
 
 const sidesOf = (shapes: readonly Element[]): { left: number; right: number }[] =>
   shapes.map((shape) => {
@@ -114,21 +113,6 @@ describe('the first visit', () => {
       expect(pointer.left).toBeGreaterThanOrEqual(block!.left);
       expect(pointer.right).toBeLessThanOrEqual(block!.right);
     }
-    await page.context().close();
-  });
-
-  it('is readable within a second', async () => {
-    const { page } = await visit(browser, network.nodes[0]);
-    const times: number[] = [];
-    // Other programs can delay the browser, so use the best of up to ten loads. A slow page would be slow every time.
-    while (times.length < 10 && !times.some((ms) => ms < MAX_FIRST_VIEW_MS)) {
-      await page.reload({ waitUntil: 'commit' });
-      const shown = await page.waitForFunction(
-        () => document.querySelector('h1')?.textContent.startsWith('All 3 nodes agree') === true && performance.now(),
-      );
-      times.push(Number(await shown.jsonValue()));
-    }
-    expect(Math.min(...times)).toBeLessThan(MAX_FIRST_VIEW_MS);
     await page.context().close();
   });
 

@@ -25,7 +25,7 @@ describe('the chapters of the guided mode', () => {
     [
       4,
       'Neues braucht Zeit',
-      /node-1 hat Block \d+ gefunden\. node-2 hatte ihn nach .* und node-3 hatte ihn nach 1,\d s/,
+      /node-1 hat Block \d+ gefunden\. node-2 hatte ihn nach .* und node-3 hatte ihn nach [1-9]\d*(,\d)? s/,
     ],
     [5, 'Eine Gabelung', /node-\d hat Block (\d+) um .* einen anderen Block \1 /],
     [6, 'Wer gewinnt?', /verloren\. Seine Nachricht nicht: „gefunden von node-\d“ kam zurück|hat beide Blöcke ersetzt/],

@@ -134,13 +134,11 @@ it('shows records faithfully, and keeps each inside its row on a phone', async (
   await page.getByText('1 entry found').waitFor();
 });
 
-it('bounds its elements and requests at 1,000 entries a second', async () => {
+it('bounds its elements and requests while 5,000 entries arrive', async () => {
   const { page, faults, requests } = await open();
   await row(page, 'too warm').waitFor();
   requests.length = 0;
-  const startMs = performance.now();
   for (let batch = 0; batch < 50; batch++) {
-    await waitFor('the next batch is due', () => performance.now() >= startMs + batch * 100);
     const texts = Array.from({ length: 100 }, (_, n) => JSON.stringify({ key: `pallet/${n}`, scan: `batch-${batch}` }));
     expect((await post(...texts)).ok).toBe(true);
     expect(await page.locator('main *').count()).toBeLessThan(800);

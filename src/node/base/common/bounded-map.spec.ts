@@ -1,7 +1,20 @@
+import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { collectGarbage } from '../../../../test/support/collect-garbage.js';
 import { SeededRandom, chooseSeed } from '../../../../test/support/seeded-random.js';
 import { BoundedMap } from './bounded-map.js';
+
+const REPEATED_KEYS = `
+import { BoundedMap } from ${JSON.stringify(new URL('bounded-map.ts', import.meta.url).href)};
+
+const map = new BoundedMap(64);
+function heapAfter(count) {
+  for (let step = 0; step < count; step++) map.set(step < 100 ? step : 99 - (step % 8), step);
+  gc();
+  return process.memoryUsage().heapUsed;
+}
+const before = heapAfter(100);
+console.log(JSON.stringify({ addedBytes: heapAfter(1_000_000) - before, size: map.size }));
+`;
 
 describe('BoundedMap', () => {
   it('evicts the entry that was set longest ago', () => {
@@ -14,15 +27,12 @@ describe('BoundedMap', () => {
   });
 
   it('keeps its memory when the same keys are set again and again', () => {
-    const map = new BoundedMap<number, number>(64);
-    const heapAfter = (count: number) => {
-      for (let step = 0; step < count; step++) map.set(step < 100 ? step : 99 - (step % 8), step);
-      collectGarbage();
-      return process.memoryUsage().heapUsed;
-    };
-    const before = heapAfter(100);
-    expect(heapAfter(1_000_000) - before).toBeLessThan(10_000_000);
-    expect(map.size).toBe(64);
+    // The test's own heap is shared with other test files, so measure in a new process.
+    const flags = ['--expose-gc', '--experimental-transform-types', '--no-warnings', '--input-type=module'];
+    const output = execFileSync(process.execPath, [...flags, '--eval', REPEATED_KEYS], { encoding: 'utf8' });
+    const { addedBytes, size } = JSON.parse(output);
+    expect(addedBytes).toBeLessThan(10_000_000);
+    expect(size).toBe(64);
   });
 
   const seed = chooseSeed();
