@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { Faults } from '../../src/node/base/common/faults.js';
 import { DATABASE } from '../../src/node/base/common/injection-keys.js';
 import { PeerStore } from '../../src/node/core/peers/connections/peer.store.js';
 import {
@@ -30,6 +31,16 @@ describe('the invariants of a simulation', () => {
 
   it('hold for two idle nodes', async () => {
     await checkInvariants(net);
+  });
+
+  it('include that no node logs an unexpected fault', async () => {
+    net.expectFaults(/the disk is on fire/);
+    net.node('a').app.get(Faults).report(new Error('the disk is on fire'));
+    net.node('b').chain.events.once('tip', () => {
+      throw new Error('a broken listener');
+    });
+    await net.mine('b', 1);
+    await expect(net.close()).rejects.toThrow(/^seed 24: b logged an unexpected fault: .*a broken listener/);
   });
 
   it('detect different tips, and the height at which the chains diverge', async () => {

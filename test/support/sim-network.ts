@@ -18,6 +18,8 @@ import { addressOf, createSimNode, type SimNodeOptions } from './sim-node.js';
 import { SettableClock } from './settable-clock.js';
 import { VirtualClock } from './virtual-clock.js';
 
+const ERROR_LEVEL = 50;
+
 export interface SimOptions {
   /** Defaults to the result of `drawSeed()`. */
   readonly seed?: number;
@@ -70,6 +72,9 @@ export class SimNetwork {
   readonly startWatchers: ((node: Node) => void)[] = [];
   /** Counters for events that a scenario wants to report. */
   readonly counts = new Map<string, number>();
+  /** The errors that nodes have logged, other than alarms and the expected ones. */
+  readonly #faults: string[] = [];
+  readonly #expectedFaults: RegExp[] = [];
   readonly #members = new Map<string, Member>();
   readonly #isRecording: boolean;
   readonly #settings: Readonly<Record<string, string>>;
@@ -161,8 +166,14 @@ export class SimNetwork {
     this.counts.set(what, (this.counts.get(what) ?? 0) + times);
   }
 
+  /** Allows nodes to log errors with such a message from now on. Any other error fails the run; see close(). */
+  expectFaults(message: RegExp): void {
+    this.#expectedFaults.push(message);
+  }
+
   /** Gives one member a disk that can fail. Add the member's node after this call, with the option `isDurable`. */
   simulateDisk(name: string, memberFolder: string): SimDisk {
+    this.expectFaults(/simulated disk fault|disk is full/);
     return (this.#disk = new SimDisk(memberFolder, join(this.directory, name)));
   }
 
@@ -306,10 +317,13 @@ export class SimNetwork {
     }
   }
 
+  /** @throws Error if a node has logged an unexpected fault. Nodes survive most faults, so no other check may notice. */
   async close(): Promise<void> {
     for (const member of this.#members.values()) await this.#end(member);
     this.#disk?.close();
     if (this.#directory !== undefined) rmSync(this.#directory, { recursive: true, force: true });
+    const [first, ...others] = this.#faults.splice(0);
+    if (first !== undefined) throw new Error(`seed ${this.seed}: ${first}\n${others.length} more faults followed`);
   }
 
   async #start(name: string, member: Member): Promise<Node> {
@@ -326,7 +340,7 @@ export class SimNetwork {
         clock: member.clock,
         random: this.random.fork(),
         dialer: { ...dialer, dial: (address) => spoken(dialer.dial(address)) },
-        logger: this.#logger(),
+        logger: this.#loggerOf(name),
       },
     );
     if (node.app.get(MembersService).finalBlock === undefined) this.#watchWork(name, member, node);
@@ -407,13 +421,20 @@ export class SimNetwork {
     this.onAction(action, this.clock.monotonicMs());
   }
 
-  #logger(): pino.Logger {
-    if (!this.#isRecording) return pino({ level: 'silent' });
-    const options = { level: 'debug', base: {}, timestamp: () => `,"time":${this.clock.nowMs()}` };
+  #loggerOf(name: string): pino.Logger {
+    const level = this.#isRecording ? 'debug' : 'error';
+    const options = { level, base: {}, timestamp: () => `,"time":${this.clock.nowMs()}` };
+    return pino(options, { write: (line) => this.#onLogLine(name, line) });
+  }
+
+  #onLogLine(name: string, line: string): void {
     // Strip the directory name, which is the only difference between two runs with the same seed.
-    const withoutDirectory = (line: string): string =>
-      this.#directory === undefined ? line : line.replaceAll(this.#directory, '');
-    return pino(options, { write: (line) => void this.log.push(withoutDirectory(line)) });
+    if (this.#isRecording) this.log.push(this.#directory === undefined ? line : line.replaceAll(this.#directory, ''));
+    const { level, msg, err } = JSON.parse(line) as { level: number; msg: string; err?: { stack?: string } };
+    // An alarm reports what other nodes have done, and the invariants check whether it is justified.
+    if (level < ERROR_LEVEL || msg.startsWith('ALARM')) return;
+    if (this.#expectedFaults.some((expected) => expected.test(msg))) return;
+    this.#faults.push(`${name} logged an unexpected fault: ${msg}\n${err?.stack ?? ''}`);
   }
 }
 
