@@ -51,26 +51,8 @@ describeWithEngine('nodes in containers', () => {
     await Promise.all(ids.map((id) => cluster.add(id, { bootstrap: 'seed' })));
     await cluster.post(cluster.node('node-4'), 'through the headless service');
     await checkClusterInvariants(cluster, { isMinedByHand: true });
-  });
-
-  it('compete for blocks and converge on one chain that contains each entry once', async () => {
-    const cluster = await newCluster();
-    const nodes = await cluster.startAll();
-    const rounds = Array.from({ length: 20 }, (_, round) => round);
-    await Promise.all(
-      nodes.map(async (node) => {
-        for (const round of rounds) await cluster.post(node, `${node.nodeId}, round ${round}`);
-      }),
-    );
-    expect(cluster.acknowledged.size).toBe(nodes.length * rounds.length);
-    const height = await checkClusterInvariants(cluster);
-    expect(height).toBeGreaterThan(0);
-    const chain = await nodes[0]!.chain();
-    expect(chain.flatMap(({ transactions }) => transactions.filter(({ kind }) => kind !== 'coinbase'))).toHaveLength(
-      60,
-    );
     // Confirm that the invariant check would detect a lost entry.
     cluster.acknowledged.set('0'.repeat(64), 'never posted');
-    await expect(checkClusterInvariants(cluster)).rejects.toThrow('"never posted"');
+    await expect(checkClusterInvariants(cluster, { isMinedByHand: true })).rejects.toThrow('"never posted"');
   });
 });

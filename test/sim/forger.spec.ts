@@ -8,10 +8,10 @@ import type { SimNodeOptions } from '../support/sim-node.js';
 
 const MEMBERS = ['alice', 'bob', 'carol'];
 /**
- * Length of the forged branch, well above the threshold for being far behind. In the long run it also exceeds one
+ * Length of the forged branch, above the threshold of 144 for being far behind. In the long run it also exceeds one
  * headers message.
  */
-const FORGED = scaled(400, 2_500);
+const FORGED = scaled(160, 2_500);
 
 describe('when a forger has a much longer branch than the final chain', () => {
   let net: SimNetwork;

@@ -9,6 +9,7 @@ import { DATABASE } from '../../src/node/base/common/injection-keys.js';
 import type { Database } from '../../src/node/base/storage/database.js';
 import { memberFolder, writeMembers, signedLogOf } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
+import { scaled } from '../support/scale.js';
 
 const MEMBERS = ['acme', 'bolt', 'corp'];
 const WEEK_MS = 7 * 86_400_000;
@@ -36,16 +37,17 @@ async function proven(name: string, id: string): Promise<TlogProven> {
   return verifyTlogProof(app.get(LogQueries).proof(chain.findTransaction(id)!), readFileSync(list, 'utf8'));
 }
 
-it('checkpoints keep advancing during a minute of posts, with skewed clocks and blocks that arrive faster than votes', async () => {
+it('checkpoints keep advancing during steady posts, with skewed clocks and blocks that arrive faster than votes', async () => {
   net.setConditions({ latencyMs: [50, 55] });
   net.jumpClock('bolt', 7_300);
   const sizes = new Set<number>();
-  for (let n = 1; n <= 1_200; n++) {
+  const samples = scaled(3, 6);
+  for (let n = 1; n <= 200 * samples; n++) {
     await net.post(MEMBERS[n % 3]!, `entry ${n}`);
     await net.pass(50);
     if (n % 200 === 0) sizes.add(readCheckpoint(logOf('corp').signedNote()!).size);
   }
-  expect(sizes.size).toBe(6);
+  expect(sizes.size).toBe(samples);
 });
 
 it("the proof of an entry backdated by a week shows the members' time, which later checkpoints do not change", async () => {

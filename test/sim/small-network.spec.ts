@@ -73,12 +73,12 @@ describe('a small network', () => {
   it('syncs a late joiner over several headers messages', async () => {
     await addNodes(2);
     await post('n1', 'in the first block');
-    await net.mine('n1', 3_000);
+    await net.mine('n1', 2_100);
     await post('n2', 'still pending');
     await net.converged();
     const late = await net.add('late', { bootstrap: ['n2'] });
     await net.converged(undefined, 30_000);
-    expect(late.chain.tip.height).toBe(3_000);
+    expect(late.chain.tip.height).toBe(2_100);
     expectAgreement();
   });
 

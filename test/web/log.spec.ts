@@ -6,7 +6,6 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { Members, Status } from '../../src/client/answers.js';
 import type { ClusterProcess } from '../support/cluster-process.js';
 import { temporaryDirectory } from '../support/node-process.js';
-import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit, type Visit, type VisitOptions } from './browser.js';
 import { startShipmentLog } from './shipment-log.js';

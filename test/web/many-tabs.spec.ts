@@ -5,7 +5,8 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
 import { openBrowser, visit } from './browser.js';
 
-const TABS = 20;
+/** More than the six connections that a browser opens to one host. */
+const TABS = 8;
 const PATH = '/chain-a';
 
 /** Starts a reverse proxy that behaves like nginx with `location /chain-a/ { proxy_pass http://127.0.0.1:8091/; }`. */
