@@ -7,108 +7,106 @@ type ProjectOptions = NonNullable<TestProjectInlineConfiguration['test']>;
 
 const MINUTE_MS = 60_000;
 
-/** Tests that run in the worker's own process. */
-const UNITS = [
-  'src/**/*.spec.ts',
-  'test/{bench,compat,contract,fuzz,sim,soak}/**/*.spec.ts',
-  'test/finality/checks.spec.ts',
-];
-/** Unit tests that mock a module or change the PATH, and therefore need their own worker. */
-const ISOLATED_UNITS = globSync(UNITS).filter((path) => /\bvi\.mock\(|\bneedOf\w*\(/.test(readFileSync(path, 'utf8')));
-/** The process tests in `npm test`. They include clusters of three nodes, with and without members. */
-const FAST_PROCESSES = ['test/integration/{anchors,class,cluster,completion,environment,ssh-keygen,tlog}.spec.ts'];
-const SLOW_SIMULATIONS = ['test/sim/{bad-votes,proposer,scenarios,small-network,versions}.spec.ts'];
-const EXECUTED_MANUALS = ['test/contract/{commands,members-guide,readme}.spec.ts'];
-/** Tests that attack or kill processes, or put them under load. */
-const STRESS = [
-  'test/attack/**/*.spec.ts',
-  'test/finality/finality.spec.ts',
-  'test/integration/{audit-log,backup,blocked-log,clock-jumps,crash-*,events,lab-chains,lingering-*,play}.spec.ts',
-];
-/** Tests that measure the speed of the page. No other test may run at the same time. */
-const PAGE_SPEED = ['test/web/{first-visit,large-tree}.spec.ts'];
+/** A test file belongs to the first suite that matches its path. test/README.md says which command runs which. */
+const SUITES = [
+  ['web', /^test\/web\//],
+  ['kubernetes', /^test\/kubernetes\//],
+  ['nightly-containers', /^test\/containers\/.*\.nightly\./],
+  ['containers', /^test\/containers\//],
+  ['nightly', /\.nightly\./],
+  ['package', /^test\/package\//],
+  ['long', /\.long\./],
+  ['upgrade', /^test\/upgrade\//],
+  ['fast', /\.fast\./],
+  ['slow-stress', /\.stress\.|^test\/attack\//],
+  ['slow', /\.slow\.|^test\/(fuzz|integration|safety|sim)\//],
+  ['fast', /./],
+] as const;
+
+type Suite = (typeof SUITES)[number][0];
+
+const FILES = globSync('{src,test}/**/*.spec.ts').map((path) => path.replaceAll('\\', '/'));
+
+function filesOf(suite: Suite): string[] {
+  return FILES.filter((path) => SUITES.find(([, pattern]) => pattern.test(path))?.[0] === suite);
+}
 
 /** Starts the longest files first, so that they are not left running alone at the end. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const longest = /(web\/(learn|learn-network|lab)|members-guide|sim\/scenarios)\.spec\.ts$/;
-    const rank = ({ moduleId }: TestSpecification): number => Number(longest.test(moduleId));
+    const longest = /web\/(learn|lab|projector)|members-guide|sim\/(scenarios|proposer)|finality\.stress|\.fast\./;
+    // A shared worker is discarded when an isolated file follows, so the isolated files must not come in between.
+    const rank = (file: TestSpecification): number =>
+      (file.project.config.isolate ? 2 : 0) + Number(longest.test(file.moduleId));
     return (await super.sort(files)).toSorted((a, b) => rank(b) - rank(a));
   }
 }
 
 /** Projects in the same group share their workers. The groups run sequentially. */
 const GROUPS = {
+  fast: { maxWorkers: 3, sequence: { groupOrder: 1 } },
   // Use more workers than cores, because most of the longer tests wait for child processes.
-  ordinary: { maxWorkers: 4, sequence: { groupOrder: 1 } },
+  ordinary: { maxWorkers: 4, sequence: { groupOrder: 2 } },
   // Attacks get only spare CPU time, so they reach full strength only on an otherwise idle machine.
-  stress: { maxWorkers: IS_LONG ? 1 : 3, sequence: { groupOrder: 2 } },
-  twoAtATime: { maxWorkers: 2, sequence: { groupOrder: 3 } },
-  alone: { maxWorkers: 1, sequence: { groupOrder: 4 } },
+  stress: { maxWorkers: IS_LONG ? 1 : 3, sequence: { groupOrder: 3 } },
+  twoAtATime: { maxWorkers: 2, sequence: { groupOrder: 4 } },
+  alone: { maxWorkers: 1, sequence: { groupOrder: 5 } },
 } satisfies Record<string, ProjectOptions>;
+
+const CLEAN_UP = 'test/support/clean-up.ts';
 
 /**
  * Options for tests that need only Node.js. These tests have fixed seeds, and can use only the tools that they declare.
  */
 const SELF_CONTAINED = {
   globalSetup: ['test/support/skip-summary.ts', 'test/support/hidden-tools.ts'],
-  setupFiles: ['test/support/name-seeds.ts'],
+  setupFiles: [CLEAN_UP, 'test/support/name-seeds.ts'],
 } satisfies ProjectOptions;
 
+const IN_CONTAINERS = { ...GROUPS.twoAtATime, globalSetup: 'test/containers/global-setup.ts' } satisfies ProjectOptions;
+
 /** @param timeoutMinutes should be many times a test's duration on an idle machine, because CI machines are busy. */
-function project(name: string, timeoutMinutes: number, options: ProjectOptions): TestProjectInlineConfiguration {
-  const timeoutMs = timeoutMinutes * MINUTE_MS;
-  return { test: { name, testTimeout: timeoutMs, hookTimeout: timeoutMs, ...options } };
+function project(suite: Suite, timeoutMinutes: number, options: ProjectOptions): TestProjectInlineConfiguration {
+  const timeouts = { testTimeout: timeoutMinutes * MINUTE_MS, hookTimeout: timeoutMinutes * MINUTE_MS };
+  return { test: { name: suite, include: filesOf(suite), setupFiles: [CLEAN_UP], ...timeouts, ...options } };
 }
 
-const ordinary = (name: string, options: ProjectOptions): TestProjectInlineConfiguration =>
-  project(name, IS_LONG ? 15 : 5, { ...SELF_CONTAINED, ...GROUPS.ordinary, ...options });
+/** Files share a worker unless they mock a module, because loading the modules again takes longer than most tests. */
+function ordinary(suite: Suite, group: ProjectOptions): TestProjectInlineConfiguration[] {
+  return [false, true].map((isolate) =>
+    project(suite, IS_LONG ? 15 : 5, {
+      ...SELF_CONTAINED,
+      ...group,
+      name: `${suite}-${isolate ? 'isolated' : 'shared'}`,
+      include: filesOf(suite).filter((path) => readFileSync(path, 'utf8').includes('vi.mock(') === isolate),
+      isolate,
+    }),
+  );
+}
 
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
+    // Keeps the compiled test files and sources for the next run.
+    fsModuleCache: true,
+    coverage: {
+      include: ['src/**/*.{ts,tsx}'],
+      exclude: ['**/generated/**', '**/kernel/assembly/**', '**/*.d.ts', '**/*vite.config.ts'],
+      reporter: ['text-summary', 'html', 'json-summary'],
+    },
     projects: [
-      // `npm test` runs these two projects. Unit tests are not isolated, because reloading the modules for each file
-      // would take longer than most of the tests.
-      ordinary('fast-units', {
-        include: UNITS,
-        exclude: [...ISOLATED_UNITS, ...SLOW_SIMULATIONS, ...EXECUTED_MANUALS],
-        isolate: false,
-      }),
-      ordinary('fast-processes', { include: [...ISOLATED_UNITS, ...FAST_PROCESSES], exclude: EXECUTED_MANUALS }),
-
-      // `npm run test:all` adds these four projects.
-      ordinary('slow-safety', { include: ['test/safety/**/*.spec.ts'] }),
-      ordinary('slow-simulations', { include: SLOW_SIMULATIONS, isolate: false }),
-      ordinary('slow-processes', {
-        include: [...EXECUTED_MANUALS, 'test/integration/**/*.spec.ts'],
-        exclude: [...FAST_PROCESSES, ...STRESS],
-      }),
-      project('slow-stress', 15, { ...SELF_CONTAINED, ...GROUPS.stress, include: STRESS }),
-
-      // `npm run test:long` adds this project, which builds released versions from the git history.
-      // `npm run test:upgrade` runs one of its files.
-      project('releases', 15, { ...SELF_CONTAINED, ...GROUPS.alone, include: ['test/upgrade/**/*.spec.ts'] }),
-
-      // `npm run test:web` runs these two projects. Isolation is off, because reloading Playwright for each file would
-      // take seconds.
-      project('web', 4, {
-        ...GROUPS.ordinary,
-        include: ['test/web/**/*.spec.ts'],
-        exclude: PAGE_SPEED,
-        isolate: false,
-      }),
-      project('web-speed', 4, { ...GROUPS.alone, include: PAGE_SPEED }),
-
-      // `npm run test:e2e` needs a Docker engine, `npm run test:package` needs npm's registry.
-      project('containers', 10, {
-        ...GROUPS.twoAtATime,
-        include: ['test/containers/**/*.spec.ts'],
-        globalSetup: 'test/containers/global-setup.ts',
-      }),
-      // `npm run test:kubernetes` needs the cluster that KUBECONFIG names.
-      project('kubernetes', 10, { ...GROUPS.alone, include: ['test/kubernetes/**/*.spec.ts'] }),
-      project('package', 15, { ...GROUPS.twoAtATime, include: ['test/package/**/*.spec.ts'] }),
+      ...ordinary('fast', GROUPS.fast),
+      ...ordinary('slow', GROUPS.ordinary),
+      project('slow-stress', 15, { ...SELF_CONTAINED, ...GROUPS.stress }),
+      project('upgrade', 15, { ...SELF_CONTAINED, ...GROUPS.alone }),
+      project('long', 15, { ...SELF_CONTAINED, ...GROUPS.alone }),
+      // Loading Playwright again for each file would take seconds.
+      project('web', 4, { ...GROUPS.ordinary, isolate: false }),
+      project('package', 15, GROUPS.twoAtATime),
+      project('containers', 10, IN_CONTAINERS),
+      project('nightly', 15, GROUPS.alone),
+      project('nightly-containers', 10, IN_CONTAINERS),
+      project('kubernetes', 10, GROUPS.alone),
     ],
   },
 });

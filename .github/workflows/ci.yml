@@ -4,12 +4,16 @@ on:
   pull_request:
 permissions: { contents: read }
 jobs:
-  all:
+  stage:
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [checks, fast, slow, upgrade, package, containers, web]
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v7
         with: { node-version: 24 }
-      - run: sudo --preserve-env=PATH .ci/run
+      - run: sudo --preserve-env=PATH .ci/run ${{ matrix.stage }}

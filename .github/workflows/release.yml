@@ -17,9 +17,12 @@ jobs:
         with: { node-version: 24 }
       - run: scripts/release.sh check "$GITHUB_REF_NAME"
       - run: sudo --preserve-env=PATH .ci/run
+      - run: sudo --preserve-env=PATH .ci/run nightly
       - run: npm ci
       - run: npm run test:long
       - run: npm run bench -- attacks
+        # The times depend on the runner, so they are only reported. test:long has checked that the attacks fail.
+        continue-on-error: true
       - run: scripts/release.sh package
       - run: scripts/release.sh windows
       - uses: docker/setup-qemu-action@v4

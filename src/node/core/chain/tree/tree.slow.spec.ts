@@ -27,6 +27,7 @@ import { ChainStore } from '../store/chain.store.js';
 import { loadChain } from '../store/load-chain.js';
 import { PageLinksStore } from './page-links.store.js';
 import { TreePages } from './tree-pages.js';
+import { scaled } from '../../../../../test/support/scale.js';
 
 const params = createParams({ network: 'test', difficulty: 0, retargetInterval: 7, targetSpacingSeconds: 10 });
 const NEW_TABLES = ['tree_bases', 'tree_heights', 'tree_tips', 'active_marks', 'block_hashes'];
@@ -165,7 +166,7 @@ describe('the block index with a tiny cache', () => {
       expectSameTips(rig);
       rig.node.database.close();
     });
-    await fc.assert(property, { numRuns: 40 });
+    await fc.assert(property, { numRuns: scaled(15, 40) });
   });
 
   it('finds new blocks at a height that it has just looked up, after their pages are saved', async () => {

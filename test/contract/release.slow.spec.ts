@@ -31,6 +31,15 @@ describe('a release', () => {
     }
   });
 
+  it('runs every stage of .ci/run on GitHub', () => {
+    const { status, stderr } = spawnSync('.ci/run', ['unknown'], { encoding: 'utf8' });
+    const { stage } = parse(readFileSync('.github/workflows/ci.yml', 'utf8')).jobs.stage.strategy.matrix;
+    expect([status, stderr.split('\n')[1]!.trim()]).toEqual([2, [...stage, 'nightly'].join(' ')]);
+    for (const name of ['nightly', 'release']) {
+      expect(readFileSync(`.github/workflows/${name}.yml`, 'utf8')).toContain('.ci/run nightly');
+    }
+  });
+
   it('installs the packages before the first step that builds', () => {
     const { jobs } = parse(readFileSync('.github/workflows/release.yml', 'utf8')) as Workflow;
     const commands = jobs['release']!.steps.flatMap(({ run }) => run ?? []);
