@@ -9,17 +9,17 @@ const MINUTE_MS = 60_000;
 
 /** A test file belongs to the first suite that matches its path. test/README.md says which command runs which. */
 const SUITES = [
-  ['web', /^test\/web\//],
-  ['kubernetes', /^test\/kubernetes\//],
   ['nightly-containers', /^test\/containers\/.*\.nightly\./],
-  ['containers', /^test\/containers\//],
   ['nightly', /\.nightly\./],
-  ['package', /^test\/package\//],
   ['long', /\.long\./],
-  ['upgrade', /^test\/upgrade\//],
   ['fast', /\.fast\./],
   ['slow-stress', /\.stress\.|^test\/attack\//],
   ['slow', /\.slow\.|^test\/(fuzz|integration|safety|sim)\//],
+  ['containers', /^test\/containers\//],
+  ['kubernetes', /^test\/kubernetes\//],
+  ['package', /^test\/package\//],
+  ['upgrade', /^test\/upgrade\//],
+  ['web', /^test\/web\//],
   ['fast', /./],
 ] as const;
 

@@ -24,7 +24,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/--members (members|auditor)/, 'needs members: test/integration/tlog.fast.spec.ts runs these'],
   [/wait=proof/, 'needs members: src/node/api/entries/waiting.slow.spec.ts runs this'],
   [/--prove /, 'needs members: the tests of examples/shipments run these'],
-  [/minichain play/, 'starts its own nodes: play.spec.ts runs these'],
+  [/minichain play/, 'starts its own nodes: play.stress.spec.ts runs these'],
   [/completion (bash|zsh|fish)/, 'for an interactive shell: src/cli/completion runs these'],
   [/^npx node examples|\.git\/hooks|<id>/, 'examples.spec.ts runs these'],
   [/submit --lines|private\.log/, 'test/integration/log-recipes.spec.ts runs these'],

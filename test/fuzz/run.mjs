@@ -1,4 +1,4 @@
-// npm run fuzz -- [--inputs 500000] [--seed N] [--only header,block,...]: runs many more inputs than npm test has time
+// npm run fuzz -- [--inputs 500000] [--seed N] [--only header,block,...]: runs many more inputs than test:all has time
 // for.
 import { compile } from '../support/compile.mjs';
 import { readOptions, stop } from '../support/options.mjs';

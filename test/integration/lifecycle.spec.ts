@@ -68,7 +68,7 @@ describe.skipIf(linux.isMissing)(`a node's lifecycle${linux.note}`, () => {
     const pid = await start('/bin/sh', ['-c', `${MINICHAIN} start & wait`]);
     await kill('SIGKILL');
     await waitFor('the node has a new parent process', () => parentOf(pid) !== parent.pid);
-    // Once a node that starts later has noticed the end of its parent, the first node has had its chance too.
+    // A second node exits with its parent, which shows that the first had time to do the same.
     const survivorUrl = url;
     await prepareNode('later');
     await expectToEndWithNpx('SIGKILL');

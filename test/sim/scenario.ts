@@ -72,7 +72,8 @@ export async function playScenario(
     const virtualMs = net.clock.monotonicMs() - startMs;
     return { virtualMs, height, entries: net.acknowledged.size, log: net.log, counts: net.counts };
   } catch (error) {
-    throw new Error(`seed ${seed}: ${(error as Error).message}`, { cause: error });
+    const problems = [(error as Error).message, ...net.takeFaults()];
+    throw new Error(`seed ${seed}: ${problems.join('\n')}`, { cause: error });
   } finally {
     onLog?.(net.log);
     await net.close();

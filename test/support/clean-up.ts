@@ -1,9 +1,12 @@
-// Vitest's setup file for all suites. When a test file ends, it undoes what would affect the worker's next file.
+// Vitest's setup file for all suites. It keeps a test file from affecting the worker's next one.
 import type { ChildProcess } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { afterAll } from 'vitest';
 
-const path = process.env['PATH'];
+// Hide the tools again that the previous file has declared with needOf(). A skipped file runs no afterAll.
+process.env['TEST_ORIGINAL_PATH'] ??= process.env['PATH'];
+process.env['PATH'] = process.env['TEST_ORIGINAL_PATH'];
+
 const running = new Set<ChildProcess>();
 
 function noteChild(message: unknown): void {
@@ -29,6 +32,4 @@ afterAll(() => {
   unsubscribe('child_process', noteChild);
   // A test that fails or times out may not reach the line that stops its processes.
   for (const child of running) kill(child);
-  // Hide the tools again that the file has declared with needOf().
-  process.env['PATH'] = path;
 });

@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { afterEach } from 'vitest';
+import { onTestFinished } from 'vitest';
 import type { StoredBlock } from '../../src/node/core/chain/views/chain-schemas.js';
 import { runCli } from '../../src/run-cli.js';
 import { encodeDataTransaction } from '../../src/consensus/data-transaction.js';
@@ -73,11 +73,11 @@ export type Route = (body: string, request: IncomingMessage) => Reply;
 
 let server: Server | undefined;
 
-afterEach(() => {
+function closeServer(): void {
   server?.closeAllConnections();
   server?.close();
   server = undefined;
-});
+}
 
 /** Stops the current server and closes its connections immediately. */
 export async function stopServing(): Promise<void> {
@@ -116,6 +116,7 @@ function notFound({ url }: IncomingMessage): ReturnType<Route> {
 
 /** Starts a real HTTP server and returns its URL. Routes have keys such as "GET /status" or "GET /transactions/:id". */
 export async function serve(routes: Record<string, Route>, ports: readonly number[] = [0]): Promise<string> {
+  onTestFinished(closeServer);
   const own = createServer((request, response) => void answer(request, response));
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const body = await text(request);

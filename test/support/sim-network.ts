@@ -19,6 +19,7 @@ import { SettableClock } from './settable-clock.js';
 import { VirtualClock } from './virtual-clock.js';
 
 const ERROR_LEVEL = 50;
+const SHOWN_FAULTS = 3;
 
 export interface SimOptions {
   /** Defaults to the result of `drawSeed()`. */
@@ -166,9 +167,14 @@ export class SimNetwork {
     this.counts.set(what, (this.counts.get(what) ?? 0) + times);
   }
 
-  /** Allows nodes to log errors with such a message from now on. Any other error fails the run; see close(). */
+  /** Allows nodes to log errors that match `message` from now on. Any other error fails the run; see close(). */
   expectFaults(message: RegExp): void {
     this.#expectedFaults.push(message);
+  }
+
+  /** Returns the first few unexpected faults, and forgets all of them. */
+  takeFaults(): string[] {
+    return this.#faults.splice(0).slice(0, SHOWN_FAULTS);
   }
 
   /** Gives one member a disk that can fail. Add the member's node after this call, with the option `isDurable`. */
@@ -322,8 +328,8 @@ export class SimNetwork {
     for (const member of this.#members.values()) await this.#end(member);
     this.#disk?.close();
     if (this.#directory !== undefined) rmSync(this.#directory, { recursive: true, force: true });
-    const [first, ...others] = this.#faults.splice(0);
-    if (first !== undefined) throw new Error(`seed ${this.seed}: ${first}\n${others.length} more faults followed`);
+    const faults = this.takeFaults();
+    if (faults.length > 0) throw new Error(`seed ${this.seed}: ${faults.join('\n')}`);
   }
 
   async #start(name: string, member: Member): Promise<Node> {
@@ -431,7 +437,7 @@ export class SimNetwork {
     // Strip the directory name, which is the only difference between two runs with the same seed.
     if (this.#isRecording) this.log.push(this.#directory === undefined ? line : line.replaceAll(this.#directory, ''));
     const { level, msg, err } = JSON.parse(line) as { level: number; msg: string; err?: { stack?: string } };
-    // An alarm reports what other nodes have done, and the invariants check whether it is justified.
+    // An alarm is not a fault, but the correct response to what many scenarios do.
     if (level < ERROR_LEVEL || msg.startsWith('ALARM')) return;
     if (this.#expectedFaults.some((expected) => expected.test(msg))) return;
     this.#faults.push(`${name} logged an unexpected fault: ${msg}\n${err?.stack ?? ''}`);

@@ -86,8 +86,8 @@ export class Tmux {
     return execFileSync('tmux', ['-u', '-L', this.#socket, ...args], {
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'pipe'],
-      // The test decides whether to use colours, regardless of the developer's environment.
-      env: { ...process.env, NO_COLOR: undefined, FORCE_COLOR: undefined },
+      // The test decides on colours and on the shell, regardless of the developer's environment.
+      env: { ...process.env, NO_COLOR: undefined, FORCE_COLOR: undefined, SHELL: '/bin/sh' },
     });
   }
 }

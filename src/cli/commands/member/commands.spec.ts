@@ -1,4 +1,4 @@
-// Tests the commands against a scripted node. member.spec.ts runs them against a real node.
+// Tests the commands against a scripted node. member.slow.spec.ts runs them against a real node.
 import { chmodSync, chownSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
