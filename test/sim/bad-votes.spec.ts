@@ -4,7 +4,7 @@ import { signVote, type SignedVote } from '../../src/consensus/vote.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import type { BodyOf } from '../../src/node/core/peers/link/messages.js';
 import { encodeVote } from '../../src/node/members/gossip/vote-codec.js';
-import { memberFolder, writeMembers, partsOf, signedLogOf } from '../support/members.js';
+import { memberFolder, writeMembers, membershipOf, signedLogOf } from '../support/members.js';
 import { ScriptedPeer, serving } from '../support/scripted-peer.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { addressOf } from '../support/sim-node.js';
@@ -46,7 +46,7 @@ beforeEach(async () => {
 });
 afterEach(() => net.close());
 
-const versionId = (): string => partsOf(net.node('alice')).voters.version.id;
+const versionId = (): string => membershipOf(net.node('alice')).voters.version.id;
 const send = (value: Partial<BodyOf<'votes'>>): void =>
   mallory.session.notify({ $case: 'votes', value: { ...EMPTY, version: hashToBytes(versionId()), ...value } });
 const sendVotes = (...votes: readonly SignedVote[]): void => send({ votes: votes.map(encodeVote) });
@@ -56,7 +56,9 @@ const signed = (name: string, round: number, key = ownKey(name)): SignedVote => 
   return signVote({ member: name, kind: 'prepare', round, source: 0, hash: tip.hash }, key, versionId());
 };
 const lastRoundOf = (name: string): number =>
-  Math.max(...partsOf(net.node('alice')).voting.view.flatMap(({ member, round }) => (member === name ? round : [])));
+  Math.max(
+    ...membershipOf(net.node('alice')).voting.view.flatMap(({ member, round }) => (member === name ? round : [])),
+  );
 
 it.each<[string, Partial<SignedVote>]>([
   ['another round', { round: 9 }],
@@ -64,10 +66,10 @@ it.each<[string, Partial<SignedVote>]>([
   ['another kind', { kind: 'prepare' }],
 ])('rejects a known signature on a vote for %s as a forgery', async (_, change) => {
   // Any two members may have made the block final, because a member that recovers late skips that round.
-  const known = partsOf(net.node('alice')).voting.view.find(
+  const known = membershipOf(net.node('alice')).voting.view.find(
     ({ member, kind }) => member !== 'alice' && kind === 'commit',
   )!;
-  const before = partsOf(net.node('alice')).voting.view;
+  const before = membershipOf(net.node('alice')).voting.view;
   sendVotes({ ...known, ...change });
   await net.until('mallory is banned', () => mallory.closedBecause !== undefined);
   expect(net.node('alice').peers.bans()).toMatchObject([{ code: 'wrong-proof' }]);
@@ -76,7 +78,7 @@ it.each<[string, Partial<SignedVote>]>([
       .members()
       .map(({ evidence }) => evidence),
   ).toEqual([null, null, null]);
-  expect(partsOf(net.node('alice')).voting.view).toEqual(before);
+  expect(membershipOf(net.node('alice')).voting.view).toEqual(before);
 });
 
 it.each([
@@ -94,10 +96,10 @@ it.each([
 });
 
 it('ignores votes from unknown keys without penalising the sender', async () => {
-  const before = partsOf(net.node('alice')).voting.view;
+  const before = membershipOf(net.node('alice')).voting.view;
   sendVotes(...['mallory', 'trudy', 'eve'].map((name) => signed(name, 7)));
   await net.pass(10_000);
-  expect(partsOf(net.node('alice')).voting.view).toEqual(before);
+  expect(membershipOf(net.node('alice')).voting.view).toEqual(before);
   expect(mallory.closedBecause).toBeUndefined();
 });
 

@@ -14,7 +14,7 @@ import {
   REQUEST_RATE,
 } from '../../src/node/members/history-proofs/limits.js';
 import { HistoryQueries } from '../../src/node/history/history-queries.js';
-import { memberFolder, partsOf } from '../support/members.js';
+import { memberFolder, membershipOf } from '../support/members.js';
 import { armourOf, signedEntry, testKey } from '../support/signing.js';
 import { SimNetwork } from '../support/sim-network.js';
 
@@ -260,7 +260,7 @@ it('members keep answering while block time does not advance', async () => {
 });
 
 it('members answer a request whose block is dated hours behind, also after a restart', async () => {
-  const gates = MEMBERS.map((name) => vi.spyOn(partsOf(net.node(name)).gate, 'isOpen').mockReturnValue(false));
+  const gates = MEMBERS.map((name) => vi.spyOn(membershipOf(net.node(name)).gate, 'isOpen').mockReturnValue(false));
   const { id, status } = await prove('acme');
   expect(status).toBe(202);
   await net.kill('corp');
@@ -297,7 +297,7 @@ it('a member that syncs the chain answers only the latest requests, although its
   index.mockRestore();
   await net.pass(20_000);
   const answered = [
-    ...indexOf('acme').entries({ authors: [fingerprintOfKey(partsOf(net.node('corp')).gate.key!)] }),
+    ...indexOf('acme').entries({ authors: [fingerprintOfKey(membershipOf(net.node('corp')).gate.key!)] }),
   ].flatMap((entry) => (entry && readStatement(entry.data)?.requestId) ?? []);
   expect(answered).toEqual(ids.slice(-MAX_OPEN_REQUESTS).reverse());
 });
@@ -326,7 +326,7 @@ it('a follower refuses to request a proof and names the members, but serves thei
 });
 
 it('a member answers recent requests after a restart, but not those that are too many blocks old', async () => {
-  const gate = vi.spyOn(partsOf(net.node('bolt')).gate, 'isOpen').mockReturnValue(false);
+  const gate = vi.spyOn(membershipOf(net.node('bolt')).gate, 'isOpen').mockReturnValue(false);
   await net.kill('corp');
   const old = await prove('acme');
   for (let block = 0; block < MAX_REQUEST_AGE_BLOCKS; block++) {
@@ -342,7 +342,7 @@ it('a member answers recent requests after a restart, but not those that are too
 });
 
 it('members sign nothing while their gate is closed or their index is behind, and the 202 names them', async () => {
-  const gate = vi.spyOn(partsOf(net.node('bolt')).gate, 'isOpen').mockReturnValue(false);
+  const gate = vi.spyOn(membershipOf(net.node('bolt')).gate, 'isOpen').mockReturnValue(false);
   const index = vi.spyOn(indexOf('corp'), 'indexedHeight', 'get').mockReturnValue(0);
   expect(await prove('corp')).toMatchObject({ status: 503, code: 'history-indexing' });
   const pending = await prove('acme');
@@ -362,7 +362,7 @@ it('an index that is briefly behind delays a proof, but does not refuse it', asy
 });
 
 it('the version at the request decides who answers, and a key that was declared stolen does not count', async () => {
-  const gate = vi.spyOn(partsOf(net.node('bolt')).gate, 'isOpen').mockReturnValue(false);
+  const gate = vi.spyOn(membershipOf(net.node('bolt')).gate, 'isOpen').mockReturnValue(false);
   const before = await prove('acme');
   expect(signersOf(before)).toEqual(['acme', 'corp']);
   const stolen = `# stolen ${line('corp', 'valid-before="20260101Z" ')}`;

@@ -6,7 +6,7 @@ import { versionText } from '../../src/consensus/membership/version.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import { DATABASE } from '../../src/node/base/common/injection-keys.js';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { memberFolder, partsOf } from '../support/members.js';
+import { memberFolder, membershipOf } from '../support/members.js';
 import { signedEntry, testKey } from '../support/signing.js';
 import { SimNetwork } from '../support/sim-network.js';
 
@@ -192,7 +192,7 @@ async function addWithoutCorp(newcomer: string): Promise<void> {
   give(lines(...names), ...others);
   await net.inVersion(next, others);
   const { version, versions } = members('acme').membership!;
-  const endorsements = others.flatMap((node) => members(node).membership!.endorsements);
+  const endorsements = others.flatMap((node) => members(node).membership!.endorse());
   members('corp').membership!.acceptOffer(version.id, versions.slice(1).map(versionText), endorsements, () => {});
   expect(versionOf('corp')).toBe(next);
 }
@@ -203,7 +203,7 @@ async function expectFinalBlockKeptWhenAdding(newcomer: string): Promise<void> {
   expect(members('corp').finalBlock!.height).toBe(height);
   await net.kill('corp');
   await net.restart('corp');
-  expect(partsOf(net.node('corp')).voting.missingFinalBlock).toBeDefined();
+  expect(membershipOf(net.node('corp')).voting.missingFinalBlock).toBeDefined();
   expect(members('corp').finalBlock!.height).toBe(height);
   net.heal();
   await postUntilFinal(...THREE);
@@ -266,7 +266,7 @@ it('approvals by unknown keys and malformed approvals have no effect', async () 
   const removal = approvalText({ ...wish.proposal, members: wish.proposal.members.slice(1) }, 1);
   for (const key of THREE) await post(removal.replace('serial 1', 'serial 01'), key);
   await net.final();
-  expect([partsOf(net.node('bolt')).scan.counted, versionOf('bolt')]).toEqual([[], 1]);
+  expect([membershipOf(net.node('bolt')).scan.counted, versionOf('bolt')]).toEqual([[], 1]);
 });
 
 it('a key moves to a new machine while a member that caught up with the last handover is down', async () => {
@@ -327,7 +327,7 @@ it('two nodes with one key and different files do not fill the chain with approv
   await net.inVersion(1);
   // Disables voting, because two nodes voting with one key would raise an alarm and intermittently close their signing
   // gates.
-  for (const node of ['acme', 'twin']) partsOf(net.node(node)).gate.vote = () => [];
+  for (const node of ['acme', 'twin']) membershipOf(net.node(node)).gate.vote = () => [];
   const { height } = net.node('acme').chain.tip;
   give(lines(...THREE, 'dora', 'erin'), 'acme');
   await net.pass(4_000);

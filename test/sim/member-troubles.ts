@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { readOwnKey, type OwnKey } from '../../src/consensus/private-key.js';
 import { signVote } from '../../src/consensus/vote.js';
-import { partsOf } from '../support/members.js';
+import { membershipOf } from '../support/members.js';
 import { keyFileOf, testKey } from '../support/signing.js';
 import { DISK_FAULTS, type SimDisk } from '../support/sim-disk.js';
 import { deal, type Stage } from './scenario.js';
@@ -26,7 +26,7 @@ export async function restoreRecord(net: Stage['net'], name: string, path: strin
   if (!net.dead.includes(name)) await net.kill(name);
   const isOlder = readFileSync(path, 'utf8') !== record;
   writeFileSync(path, record);
-  const { rebuild } = partsOf(await net.restart(name));
+  const { rebuild } = membershipOf(await net.restart(name));
   if (isOlder && !rebuild.hasGap) net.violations.push(`${name} trusts a record that is older than its database`);
 }
 
@@ -58,8 +58,8 @@ export function injectJunkVotes(net: Stage['net'], dice: Stage['dice'], member: 
     const kind = dice.pick(['prepare', 'commit'] as const);
     const round = dice.pick([dice.below(40), dice.below(40), 0xffff_ffff]);
     const source = kind === 'commit' ? round : dice.below(round + 1);
-    partsOf(node).voting.accept([
-      signVote({ member, kind, round, source, hash }, key, partsOf(node).voters.version.id),
+    membershipOf(node).voting.accept([
+      signVote({ member, kind, round, source, hash }, key, membershipOf(node).voters.version.id),
     ]);
   }
 }

@@ -2,7 +2,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { memberFolder, writeMembers, partsOf } from '../support/members.js';
+import { memberFolder, writeMembers, membershipOf } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
@@ -83,7 +83,7 @@ it('votes are on disk before they are sent, and a member that lost them first qu
   await net.restart('alice');
   await net.post('bob', 'more');
   await net.pass(60_000);
-  expect([!partsOf(net.node('alice')).rebuild.isComplete, finalHeight('bob')]).toEqual([true, 1]);
+  expect([!membershipOf(net.node('alice')).rebuild.isComplete, finalHeight('bob')]).toEqual([true, 1]);
   net.heal();
   await final(...MEMBERS);
   expect(finalHeight('bob')).toBe(2);
@@ -128,7 +128,9 @@ it("two nodes with one key can split three members, who then name the key's owne
   await final(...MEMBERS, 'twin');
   // A node that sees unknown votes by its own key stops voting until the other members have responded.
   await net.pass(1_000);
-  await net.until('both vote', () => ['alice', 'twin'].every((name) => partsOf(net.node(name)).rebuild.isComplete));
+  await net.until('both vote', () =>
+    ['alice', 'twin'].every((name) => membershipOf(net.node(name)).rebuild.isComplete),
+  );
   const sides = [
     ['alice', 'bob'],
     ['twin', 'carol'],

@@ -108,13 +108,13 @@ const MUTANTS = [
       [
         'handover?.block.hash !== voting.finalBlock.hash',
         '!handover || handover.block.height > voting.finalBlock.height',
-        `${MEMBERS}/membership.js`,
+        `${MEMBERS}/membership/membership.js`,
       ],
     ],
   },
   {
     fault: 'no waiting: hands over before the block is final',
-    file: `${MEMBERS}/membership.js`,
+    file: `${MEMBERS}/membership/membership.js`,
     variant: 'none',
     changes: [['handover?.block.hash !== voting.finalBlock.hash', '!handover']],
   },
@@ -142,7 +142,7 @@ const MUTANTS = [
         'if (number === 0) return ',
         'if (number === 0) return offered[1].members.filter(({ key }) => endorsers.includes(key)).length >= quorumOf(offered[1].members.length) || ',
       ],
-      ['endorsements.filter(isTrusted)', 'endorsements', `${MEMBERS}/membership.js`],
+      ['endorsements.filter(isTrusted)', 'endorsements', `${MEMBERS}/membership/membership.js`],
     ],
   },
   {
@@ -153,9 +153,9 @@ const MUTANTS = [
   },
   {
     fault: 'no following: keeps version 0 after released members have changed theirs',
-    file: `${MEMBERS}/membership.js`,
+    file: `${MEMBERS}/version-zero/version-zero.js`,
     variant: 'mixed releases',
-    changes: [['this.#isOvertakenBy(response)', 'false']],
+    changes: [['this.#isOvertakenBy(digest)', 'false']],
   },
   {
     fault: 'work chooses the tip although the rule is on',
@@ -173,7 +173,7 @@ const MUTANTS = [
     fault: 'no allowance for unproposed blocks',
     file: `${MEMBERS}/gossip/block-allowance.js`,
     proposer: 'outmining without a key',
-    changes: [['.debt < MAX_DEBT', '.debt < Infinity']],
+    changes: [[' < MAX_DEBT', ' < Infinity']],
   },
   {
     fault: 'no refund for final blocks',
@@ -189,9 +189,9 @@ const MUTANTS = [
   },
   {
     fault: 'a proposer may leave an entry out for ever',
-    file: `${MEMBERS}/proposer/proposer-rule.js`,
+    file: `${MEMBERS}/proposer/decision.js`,
     proposer: 'censoring',
-    changes: [['this.#omitsEntry(block, round, base);', 'false;']],
+    changes: [['if (isEntryOmitted(situation))', 'if (false)']],
   },
   {
     fault: 'the time for an omission restarts without a certificate',
@@ -199,8 +199,8 @@ const MUTANTS = [
     proposer: 'censoring with hidden votes',
     changes: [
       [
-        'if (round !== this.#waiting.value)',
-        'if (base && termOf(round, base) !== this.#term.value) this.#term = { ...this.#term, sinceMs: this.#deps.clock.monotonicMs() }; $&',
+        'const situation =',
+        'if (termOf(round, base) !== this.#progress.term.number) this.#progress.term.sinceMs = this.#deps.clock.monotonicMs(); $&',
       ],
     ],
   },
@@ -215,9 +215,12 @@ const MUTANTS = [
   },
   {
     fault: 'waits for a proposal for ever',
-    file: `${MEMBERS}/proposer/proposer-rule.js`,
+    file: `${MEMBERS}/proposer/decision.js`,
     proposer: 'silent',
-    changes: [['excuse === undefined ? this.#timeoutMs + processingMs : 0', 'Infinity']],
+    changes: [
+      ['timeoutMs + processingMs', 'Infinity'],
+      [/passRoleAfter\(0/g, 'passRoleAfter(Infinity'],
+    ],
   },
   {
     fault: 'no upper limit for block time',
@@ -241,7 +244,7 @@ const MUTANTS = [
     fault: 'accepts a proposal of several blocks',
     file: `${MEMBERS}/proposer/proposer-rule.js`,
     proposer: 'forcing timeouts',
-    changes: [['block.parent?.hash !== base.block.hash ||', 'block.height <= base.block.height ||']],
+    changes: [['block.parent?.hash !== base.block.hash', 'block.height <= base.block.height']],
   },
   {
     fault: 'the role moves in every round',
@@ -251,9 +254,9 @@ const MUTANTS = [
   },
   {
     fault: 'the timer runs in an idle network',
-    file: `${MEMBERS}/proposer/proposer-rule.js`,
+    file: `${MEMBERS}/proposer/decision.js`,
     proposer: 'none',
-    changes: [['!hasEntries && this.#isIdle(round, base)', 'false']],
+    changes: [['isIdle(situation) ?', 'false ?']],
   },
   {
     fault: 'the rule needs all members',
@@ -281,7 +284,7 @@ const MUTANTS = [
   },
   {
     fault: 'heartbeats never expire',
-    file: `${MEMBERS}/voting/presence.js`,
+    file: `${MEMBERS}/proposer/presence.js`,
     proposer: 'blocks from a time without a quorum become final',
     changes: [['heard === undefined || this.#ageMs(heard) >= HEARTBEAT_LIFE_MS', 'heard === undefined']],
   },

@@ -170,7 +170,7 @@ describe('the proposer of three members', () => {
     node.chain.events.on('tip', ({ tip }) => heights.push(tip.height - height));
     await storeFollowerBranch([1, 1, 1], [network.proposer]);
     // A busy machine can take longer to mine the block than the interval between reviews.
-    membersOf(node).membership!.parts.voting.review();
+    membersOf(node).membership!.voting.review();
     await net.until('the entries are final', () => heights.length > 2 && node.chain.isFinal(node.chain.tip) === true);
     expect(heights).toEqual([3, 0, 1]);
   });

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { HealthService } from '../../src/node/api/ops/health.service.js';
 import { MemberStatus } from '../../src/node/members/member-status.js';
-import { memberFolder, partsOf, writeMembers } from '../support/members.js';
+import { memberFolder, membershipOf, writeMembers } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
@@ -71,8 +71,8 @@ it.each([
   net.partition(['alice', 'bob'], ['carol']);
   await net.post('alice', 'only here');
   await net.final(['alice', 'bob']);
-  const votes = partsOf(net.node('alice')).voting.view.filter((vote) => vote.kind === kind);
-  const { voting } = partsOf(net.node('carol'));
+  const votes = membershipOf(net.node('alice')).voting.view.filter((vote) => vote.kind === kind);
+  const { voting } = membershipOf(net.node('carol'));
   voting.accept(votes);
   expect(voting.missingBlock).toBeDefined();
   await net.pass(4_000);

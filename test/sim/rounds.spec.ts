@@ -145,7 +145,7 @@ it('after the last round nothing fails, even with a lost vote record, and a reco
   await net.restart('cyd');
   await net.pass(10_000);
   for (const name of NAMES) {
-    expect(members(name).membership?.parts.scan.handover).toBeDefined();
+    expect(members(name).membership?.scan.handover).toBeDefined();
     expect(reasonsOf(name)).toEqual(['rounds']);
     expect(members(name).problem).toContain('`minichain member recover`');
     expect(await metricOf(name, 'minichain_faults_total')).toMatch(/ 0$/);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { MembersService } from '../../src/node/members/members.service.js';
 import { HealthService } from '../../src/node/api/ops/health.service.js';
-import { memberFolder, partsOf, writeMembers } from '../support/members.js';
+import { memberFolder, membershipOf, writeMembers } from '../support/members.js';
 import { DISK_FAULTS, type SimDisk } from '../support/sim-disk.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { watchDisk } from './disk-watch.js';
@@ -19,7 +19,7 @@ let disk: SimDisk;
 const members = (name: string): MembersService => net.node(name).app.get(MembersService);
 /** Returns the final height relative to `start`. */
 const finalHeight = (name: string): number => members(name).finalBlock!.height - start;
-const reasons = (name: string): string[] => partsOf(net.node(name)).obstacles.all.map(({ reason }) => reason);
+const reasons = (name: string): string[] => membershipOf(net.node(name)).obstacles.all.map(({ reason }) => reason);
 const warnings = (name: string): string => net.node(name).app.get(HealthService).warnings().join('\n');
 const folderOf = (name: string, key = name): string => memberFolder(join(net.directory, 'keys'), name, key);
 
@@ -181,7 +181,7 @@ it('after a contradiction a member casts no votes and serves no proofs, even aft
   const query = { key: 'shipment/4711' };
   const refusal = await app.inject({ method: 'POST', url: '/history/proofs', payload: query });
   expect([refusal.statusCode, refusal.json()]).toMatchObject([409, { code: 'log-split' }]);
-  const { gate, voting } = partsOf(net.node('bolt'));
+  const { gate, voting } = membershipOf(net.node('bolt'));
   const statement = {
     requestId: id,
     query,

@@ -8,7 +8,7 @@ import { voteFileOf } from '../../src/node/members/record/open-record.js';
 import type { KeptVotes } from '../../src/node/members/record/vote-file.js';
 import type { Node } from '../../src/node/node.js';
 import { DATABASE } from '../../src/node/base/common/injection-keys.js';
-import { partsOf } from '../support/members.js';
+import { membershipOf } from '../support/members.js';
 import type { SimNetwork } from '../support/sim-network.js';
 
 /**
@@ -32,7 +32,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean, faulty: ReadonlySe
     const members = node.app.get(MembersService);
     const membership = members.membership!;
     const name = node.config.node.nodeId;
-    const { key, member } = membership.parts.gate;
+    const { key, member } = membership.gate;
     const hasCommits = (hash: string): boolean =>
       agreed(members).some((vote) => vote.kind === 'commit' && vote.hash === hash);
     members.events.on('final', ({ hash }) => {
@@ -46,10 +46,10 @@ export function watchVotes(net: SimNetwork, isPlain: boolean, faulty: ReadonlySe
     if (members.problem !== undefined || !castByKey.has(key)) castByKey.set(key, new Map());
     const castByVersion = castByKey.get(key)!;
     members.events.on('votes', (votes) => {
-      const { parts, version } = membership;
+      const { version, voting } = membership;
       const kept = readFileSync(node.config.members.votesPath!, 'utf8');
       if (!kept.includes(votes.at(-1)!.signature)) report('sent a vote that is not on disk');
-      if (parts.voting.contradiction !== undefined) report('voted after a contradiction');
+      if (voting.contradiction !== undefined) report('voted after a contradiction');
       const cast = castByVersion.get(version.id) ?? [];
       castByVersion.set(version.id, cast);
       for (const vote of votes) {
@@ -87,7 +87,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean, faulty: ReadonlySe
 }
 
 function isPastHandover(node: Node, { hash }: Vote): boolean {
-  const [handover, block] = [partsOf(node).scan.handover?.block, node.chain.node(hash)!];
+  const [handover, block] = [membershipOf(node).scan.handover?.block, node.chain.node(hash)!];
   return handover !== undefined && block !== handover && node.chain.contains(block, handover);
 }
 
@@ -98,7 +98,7 @@ function storedVersionOf({ app, chain, config }: Node): Version | undefined {
 function* faultsOf(node: Node, { member, round, hash }: Vote): Generator<string, undefined> {
   const { app, chain } = node;
   const members = app.get(MembersService);
-  const near = members.membership!.parts.voting.view.filter((vote) => vote.round >= round - 1);
+  const near = members.membership!.voting.view.filter((vote) => vote.round >= round - 1);
   // New members skip the rounds in which an earlier key may have voted.
   const { forgotten } = recordOf(node);
   const others = near.filter((vote) => vote.kind === 'prepare' && vote.round === round && vote.member !== member);
@@ -129,15 +129,12 @@ function recordOf({ config, chain }: Node): KeptVotes {
 /** During a change by the procedure of minichain 0.2, a quorum of either list counts. */
 function isQuorum({ membership }: MembersService, votes: readonly Vote[]): boolean {
   const hasVoted = (name: string): boolean => votes.some(({ member }) => member === name);
-  return membership!.parts.voting.state.lists.some((list) => list.filter(hasVoted).length >= QUORUMS[list.length]!);
+  return membership!.voting.state.lists.some((list) => list.filter(hasVoted).length >= QUORUMS[list.length]!);
 }
 
 /** Returns one vote from each quorum that the node knows, highest round first. */
 function agreed(members: MembersService): Vote[] {
-  const groups = Map.groupBy(
-    members.membership!.parts.voting.view,
-    ({ kind, round, hash }) => `${kind} ${round} ${hash}`,
-  );
+  const groups = Map.groupBy(members.membership!.voting.view, ({ kind, round, hash }) => `${kind} ${round} ${hash}`);
   const quorums = [...groups.values()].filter((votes) => isQuorum(members, votes));
   return quorums.map(([vote]) => vote!).sort((one, other) => other.round - one.round);
 }
@@ -145,6 +142,6 @@ function agreed(members: MembersService): Vote[] {
 /** Returns the certified block, or undefined while the node is still fetching it. */
 function certifiedOf({ app, chain }: Node): BlockNode | undefined {
   const members = app.get(MembersService);
-  const { parts, version } = members.membership!;
-  return parts.voting.missingBlock === undefined ? chain.node(agreed(members)[0]?.hash ?? version.block) : undefined;
+  const { version, voting } = members.membership!;
+  return voting.missingBlock === undefined ? chain.node(agreed(members)[0]?.hash ?? version.block) : undefined;
 }

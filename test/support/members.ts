@@ -4,7 +4,7 @@ import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import { EMPTY_VOTES, MEMBER_VOTES } from '../../src/node/base/config/member-files.js';
 import type { SignedLog } from '../../src/node/members/log/signed-log.js';
 import { LogService } from '../../src/node/members/log/log.service.js';
-import type { MemberParts } from '../../src/node/members/assemble-members.js';
+import type { Membership } from '../../src/node/members/membership/membership.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';
 import { keyFileOf, testKey } from './signing.js';
@@ -41,5 +41,5 @@ export function asReleasedRecord(record: object): string {
 }
 
 /** Accessors for the internals of a node that has a member list. */
-export const partsOf = ({ app }: Node): MemberParts => app.get(MembersService).membership!.parts;
+export const membershipOf = ({ app }: Node): Membership => app.get(MembersService).membership!;
 export const signedLogOf = ({ app }: Node): SignedLog => app.get(LogService).signedLog!;

@@ -9,7 +9,7 @@ import { MembersService } from '../../src/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';
 import type { Channel } from '../../src/node/core/peers/link/channel.js';
 import { DialectChannel } from './dialects.js';
-import { signedLogOf, partsOf } from './members.js';
+import { signedLogOf, membershipOf } from './members.js';
 import { GOOD_LINK, MemoryNetwork, type LinkConditions } from './memory-network.js';
 import { SeededRandom, drawSeed } from './seeded-random.js';
 import { signedEntry, testKey } from './signing.js';
@@ -297,7 +297,7 @@ export class SimNetwork {
   /** Waits until these nodes (by default all) use this version of the member list and everything is final. */
   async inVersion(number: number, names?: readonly string[], limitMs?: number): Promise<void> {
     const nodes = names === undefined ? this.nodes : names.map((name) => this.node(name));
-    const isThere = (node: Node): boolean => partsOf(node).voters.version.number === number;
+    const isThere = (node: Node): boolean => membershipOf(node).voters.version.number === number;
     await this.until(`version ${number} of the member list is in force`, () => nodes.every(isThere), limitMs);
     await this.final(names, limitMs);
   }

@@ -33,15 +33,15 @@ export class CoreExtensions implements Service {
 
   start(): void {
     const { chain, clock, mempool, miner, peers, random } = this;
-    const { events, membership } = this.members;
+    const { claims, events, membership } = this.members;
     const { signedLog } = this.logService;
-    if (membership === undefined || signedLog === undefined) return;
-    miner.usePermission(new MemberMining({ chain, clock, events, membership, mempool, miner }));
+    if (claims === undefined || membership === undefined || signedLog === undefined) return;
+    miner.usePermission(new MemberMining({ chain, claims, clock, events, membership, mempool, miner }));
     const nodeKey = peers.key;
     peers.useExtension(
-      (host) => new MemberExtension({ ...host, chain, clock, events, membership, nodeKey, random, signedLog }),
+      (host) => new MemberExtension({ ...host, chain, claims, clock, events, membership, nodeKey, random, signedLog }),
     );
-    peers.events.on('futureBlock', (time) => membership.parts.obstacles.noteFutureBlock(time));
+    peers.events.on('futureBlock', (time) => membership.obstacles.noteFutureBlock(time));
     events.on('needsBlock', () => void this.#mineBlock());
   }
 

@@ -15,7 +15,7 @@ export class MembersMetrics {
   constructor(@Inject(REGISTRY) registry: Registry, members: MembersService) {
     const { membership } = members;
     if (membership === undefined) return;
-    const finalHeight = (): number => membership.parts.voting.finalBlock.height;
+    const finalHeight = (): number => membership.voting.finalBlock.height;
     const gauge = (name: string, help: string, read: () => number): void => mirrorGauge(registry, name, help, read);
     gauge('minichain_final_height', 'Height of the highest final block.', finalHeight);
     gauge(
@@ -53,7 +53,7 @@ export class MembersMetrics {
     const obstacle =
       '1 while this reason keeps blocks from becoming final here, or the member of this node from voting.';
     labelled('minichain_finality_obstacle', obstacle, ['reason'], () => {
-      const present = new Set(membership.parts.obstacles.all.map(({ reason }) => reason));
+      const present = new Set(membership.obstacles.all.map(({ reason }) => reason));
       return OBSTACLE_REASONS.map((reason) => [{ reason }, present.has(reason)]);
     });
     labelled('minichain_member_state', "1 for the member's state, as this node sees it.", ['member', 'state'], () =>

@@ -17,18 +17,20 @@ import { MinerService } from '../core/miner/miner.service.js';
 import type { Database } from '../base/storage/database.js';
 import { FinalityWait } from './health/finality-wait.js';
 import { conditionOf, healthOf } from './health/log-health.js';
-import { ListWatch } from './list/list-watch.js';
+import { ListWatch } from './membership/list-watch.js';
 import type { ListSummary, LogHealth, MemberView, Members, ProposerRuleView, VersionView } from './members-schemas.js';
 import type { MembersEventMap } from './members.events.js';
 import type { MemberStatus } from './member-status.js';
-import type { Membership } from './membership.js';
-import { clockWarningOf, ruleViewOf } from './proposer/rule-view.js';
-import { LagWatch } from './voting/lag-watch.js';
+import type { Membership } from './membership/membership.js';
+import { MiningClaims } from './mining/mining-claims.js';
+import { clockWarningOf, ruleViewOf } from './health/rule-view.js';
+import { LagWatch } from './health/lag-watch.js';
 
 /** Runs the members' part of a node. Without a member list nobody votes, and chain work alone selects the chain. */
 @Injectable()
 export class MembersService implements MemberStatus, Service {
   readonly events: EventSource<MembersEventMap>;
+  readonly claims: MiningClaims | undefined;
   readonly #watch: ListWatch | undefined;
   readonly #wait: FinalityWait;
   readonly #lag: LagWatch | undefined;
@@ -50,12 +52,13 @@ export class MembersService implements MemberStatus, Service {
     this.#wait = new FinalityWait({ chain, clock, events, mempool });
     this.#watch = list && new ListWatch(list, { chain, clock, config, database, events, faults, log, mempool, miner });
     const { membership } = this;
+    this.claims = membership && new MiningClaims({ clock, events, membership, network: chain.genesis.hash });
     this.#lag =
       membership &&
       new LagWatch({
         clock,
-        missingFinalBlock: () => membership.parts.voting.missingFinalBlock,
-        hasHeardMembers: () => membership.parts.voting.hasHeardMembers,
+        missingFinalBlock: () => membership.voting.missingFinalBlock,
+        hasHeardMembers: () => membership.voting.hasHeardMembers,
         hasBlock: (hash) => chain.node(hash) !== undefined,
         onChange: (isBehind) => events.emit('behind', isBehind),
       });
@@ -67,29 +70,29 @@ export class MembersService implements MemberStatus, Service {
   }
 
   get memberNames(): readonly string[] {
-    return this.membership?.parts.voters.names ?? [];
+    return this.membership?.voters.names ?? [];
   }
 
   get finalBlock(): BlockNode | undefined {
-    return this.membership?.parts.voting.finalBlock;
+    return this.membership?.voting.finalBlock;
   }
 
   get round(): number | undefined {
-    return this.membership?.parts.voting.round;
+    return this.membership?.voting.round;
   }
 
   /** Why this node's member does not vote, and what to do. */
   get problem(): string | undefined {
-    return this.membership?.parts.obstacles.problem;
+    return this.membership?.obstacles.problem;
   }
 
   get summary(): string | undefined {
-    return this.membership?.parts.obstacles.summary;
+    return this.membership?.obstacles.summary;
   }
 
   get health(): LogHealth | undefined {
     if (this.membership === undefined) return undefined;
-    const { obstacles, voting } = this.membership.parts;
+    const { obstacles, voting } = this.membership;
     return healthOf({
       members: this.members(),
       isSplit: this.isSplit,
@@ -126,12 +129,12 @@ export class MembersService implements MemberStatus, Service {
   /** The member that mines everybody's entries, as far as this node knows. */
   get miningMember(): string | undefined {
     if (this.membership === undefined) return undefined;
-    const { claims, parts, ruleSwitch } = this.membership;
-    return ruleSwitch.isOn ? parts.voting.rule.proposer : (ruleSwitch.miners[0] ?? claims.member);
+    const { ruleSwitch, voting } = this.membership;
+    return ruleSwitch.isOn ? voting.rule.proposer : (ruleSwitch.miners[0] ?? this.claims?.member);
   }
 
   get isSplit(): boolean {
-    return this.membership?.parts.voting.contradiction !== undefined;
+    return this.membership?.voting.contradiction !== undefined;
   }
 
   get isBehind(): boolean {
@@ -143,7 +146,7 @@ export class MembersService implements MemberStatus, Service {
   }
 
   get warnings(): string[] {
-    const obstacles = this.membership?.parts.obstacles.all.map(({ text }) => text) ?? [];
+    const obstacles = this.membership?.obstacles.all.map(({ text }) => text) ?? [];
     const clocks = (this.membership && clockWarningOf(this.membership)) ?? [];
     return [this.alarms, obstacles, clocks, this.#watch?.report.warnings ?? []]
       .flat()
@@ -152,8 +155,7 @@ export class MembersService implements MemberStatus, Service {
 
   members(): MemberView[] {
     if (this.membership === undefined) return [];
-    const { losses, parts, presence } = this.membership;
-    const { voting } = parts;
+    const { losses, presence, voting } = this.membership;
     const behind = presence.behind();
     const proposer = this.proposerRule?.proposer;
     return presence.members().map((member) => ({
@@ -181,13 +183,13 @@ export class MembersService implements MemberStatus, Service {
       summary,
       ...(health && { health }),
       final: finalBlock === undefined ? null : heightAndHashOf(finalBlock),
-      list: this.membership?.parts.voters.digest ?? null,
+      list: this.membership?.voters.digest ?? null,
       members: this.members(),
       miner: this.miningMember ?? null,
       ...(proposerRule && { proposerRule }),
       ...(report && { versions: report.versions, pending: report.pending, file: report.file, notes: report.notes }),
       problem,
-      obstacles: this.membership?.parts.obstacles.all ?? [],
+      obstacles: this.membership?.obstacles.all ?? [],
       alarms: [...this.alarms],
     };
   }
@@ -208,7 +210,7 @@ export class MembersService implements MemberStatus, Service {
    * @throws HttpProblem 409 `no-members`
    */
   migrate(): void {
-    this.#required.migration.force();
+    this.#required.zero?.migration.force();
     this.#watch?.update();
   }
 

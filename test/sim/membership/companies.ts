@@ -4,7 +4,7 @@ import { fileKeysOfVersions } from '../../../src/consensus/membership/export.js'
 import { hasKey, inForce, type ListVersions, type MemberKey } from '../../../src/consensus/membership/version.js';
 import type { NodeConfig } from '../../../src/node/base/config/node-config.js';
 import { MembersService } from '../../../src/node/members/members.service.js';
-import type { Membership } from '../../../src/node/members/membership.js';
+import type { Membership } from '../../../src/node/members/membership/membership.js';
 import type { Dialect } from '../../support/dialects.js';
 import { memberFolder } from '../../support/members.js';
 import type { SeededRandom } from '../../support/seeded-random.js';

@@ -36,7 +36,7 @@ export async function mishap(companies: Companies, step: number): Promise<void> 
 export async function passWithAmbush(companies: Companies, durationMs: number): Promise<void> {
   const { net, dice } = companies;
   const handovers = (): number =>
-    companies.alive.filter((name) => companies.membershipOf(name).parts.scan.handover !== undefined).length;
+    companies.alive.filter((name) => companies.membershipOf(name).scan.handover !== undefined).length;
   const measure = dice.next() < 0.5 ? handovers : (): number => companies.newest.length;
   const before = measure();
   const endMs = net.clock.monotonicMs() + durationMs;

@@ -55,7 +55,7 @@ export async function upgradeFromRelease(
 
   await heal(companies);
   const hasFollowed = (name: string): boolean =>
-    companies.membershipOf(name).parts.voters.digest === digestOf(votersIn(file));
+    companies.membershipOf(name).voters.digest === digestOf(votersIn(file));
   await net.until('upgraded nodes follow the change', () => companies.names.every(hasFollowed), CONVERGENCE_MS);
   await companies.post(founders.at(-1)!, 'posted to mixed releases');
   await net.final(undefined, CONVERGENCE_MS).catch((error: unknown) => outmine(companies, error));
@@ -76,8 +76,7 @@ export async function upgradeFromRelease(
  */
 async function outmine(companies: Companies, error: unknown): Promise<void> {
   const { names, net } = companies;
-  const certifiedOf = (name: string): Certificate<SignedVote> =>
-    companies.membershipOf(name).parts.voting.state.certified;
+  const certifiedOf = (name: string): Certificate<SignedVote> => companies.membershipOf(name).voting.state.certified;
   const leader = names.reduce((one, other) => (certifiedOf(other).round > certifiedOf(one).round ? other : one));
   const { version } = companies.membershipOf(leader);
   const isOfOldList = certifiedOf(leader).votes.length < quorumOf(version.members.length);
@@ -106,8 +105,8 @@ function emulateOldRelease(companies: Companies, old: ReadonlySet<string>): void
     if (!old.has(config.node.nodeId)) return;
     const membership = companies.membershipOf(config.node.nodeId);
     membership.poll = () => {};
-    membership.parts.gate.approve = () => undefined;
-    membership.parts.gate.approveAsNewcomer = () => undefined;
+    membership.gate.approve = () => undefined;
+    membership.gate.approveAsNewcomer = () => undefined;
   });
 }
 

@@ -73,7 +73,7 @@ const split: Variant = {
       if (net.contradictions.length > 0) net.count('splits recovered');
       for (const name of [equivocator, 'twin']) await companies.remove(name);
       const author = dice.pick([left, right]);
-      await recover(run, author, { at: companies.membershipOf(author).parts.voting.finalBlock.hash });
+      await recover(run, author, { at: companies.membershipOf(author).voting.finalBlock.hash });
       watch.maySplit = false;
     },
   }),
@@ -120,7 +120,7 @@ async function awaitStableList(companies: Companies): Promise<void> {
 
 /** Returns the node with the highest final block. */
 function furthest(companies: Companies): string {
-  const heightOf = (name: string): number => companies.membershipOf(name).parts.voting.finalBlock.height;
+  const heightOf = (name: string): number => companies.membershipOf(name).voting.finalBlock.height;
   return companies.names.reduce((one, other) => (heightOf(other) > heightOf(one) ? other : one));
 }
 

@@ -8,7 +8,7 @@ import { every, type Timer } from '../../../src/node/base/common/clock.js';
 import { buildTemplate, sealTemplate } from '../../../src/node/core/miner/block-template.js';
 import type { Body } from '../../../src/node/core/peers/link/messages.js';
 import type { Node } from '../../../src/node/node.js';
-import { partsOf } from '../../support/members.js';
+import { membershipOf } from '../../support/members.js';
 import type { SeededRandom } from '../../support/seeded-random.js';
 import type { MemberNetwork } from './network.js';
 
@@ -32,7 +32,7 @@ export class Culprit {
   }
 
   get certified(): BlockNode | undefined {
-    return this.node.chain.node(partsOf(this.node).voting.certifiedHash);
+    return this.node.chain.node(membershipOf(this.node).voting.certifiedHash);
   }
 
   /** Returns the other nodes' entries that the branch of `block` lacks. */
@@ -77,7 +77,7 @@ export class Culprit {
    * @param isImpatient whether it gives up every other member's round at once.
    */
   propose(intervalMs: number, make: (parent: BlockNode) => BlockNode, isImpatient = false): void {
-    const { voting } = partsOf(this.node);
+    const { voting } = membershipOf(this.node);
     const { members } = this.network;
     const { choose } = voting.rule;
     let proposal: { readonly parent: BlockNode; readonly hash: Hash } | undefined;

@@ -9,7 +9,7 @@ import type { Body } from '../../../src/node/core/peers/link/messages.js';
 import { LIMITS, decodeHashes } from '../../../src/node/core/peers/link/wire.js';
 import { decodeVote, encodeVote, hexOf } from '../../../src/node/members/gossip/vote-codec.js';
 import type { LossReason } from '../../../src/node/members/members-schemas.js';
-import { partsOf } from '../../support/members.js';
+import { membershipOf } from '../../support/members.js';
 import { keyFileOf, testKey } from '../../support/signing.js';
 import { Attacker } from '../hold-back.js';
 import type { Culprit } from './culprit.js';
@@ -105,7 +105,7 @@ function equivocate(culprit: Culprit): void {
       const vote = decodeVote(encoded);
       const hash = vote.key === hexOf(testKey(name).publicKey) ? twins.get(vote.hash) : undefined;
       if (hash === undefined) return encoded;
-      return encodeVote(signVote({ ...vote, member: name, hash }, key, partsOf(node).voters.version.id));
+      return encodeVote(signVote({ ...vote, member: name, hash }, key, membershipOf(node).voters.version.id));
     });
     return { ...body, value: { ...body.value, votes } };
   });

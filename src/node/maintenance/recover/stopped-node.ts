@@ -12,7 +12,7 @@ import type { MembersSection, NodeConfig } from '../../base/config/node-config.j
 import { VERSIONS_FILE, VersionKeeper } from '../../members/list/version-keeper.js';
 import { ListFile } from '../../members/list/list-file.js';
 import { voteFileOf } from '../../members/record/open-record.js';
-import { openPastVotes } from '../../members/voting/past-votes.store.js';
+import { openPastVotes } from '../../members/record/past-votes.store.js';
 import { openSaveCounter } from '../../members/record/save-counter.store.js';
 import { UnfinishedInstall } from '../../members/record/unfinished-install.js';
 import { pinnedListOf } from '../../members/version-zero/pinned-list.js';

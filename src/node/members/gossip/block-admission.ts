@@ -7,7 +7,9 @@ import type { ChainService } from '../../core/chain/chain.service.js';
 import type { BlockPolicy } from '../../core/peers/block-policy.js';
 import type { KeyId } from '../../core/peers/link/node-key.js';
 import type { Peer } from '../../core/peers/link/peer.js';
-import type { Membership } from '../membership.js';
+import type { ProposerRule } from '../proposer/proposer-rule.js';
+import type { RuleSwitch } from '../proposer/rule-switch.js';
+import type { Voting } from '../voting/voting.js';
 import { BlockAllowance } from './block-allowance.js';
 import type { Links } from './links.js';
 
@@ -19,7 +21,12 @@ export interface BlockAdmissionDeps {
   readonly chain: ChainService;
   readonly clock: Clock;
   readonly links: Links;
-  readonly membership: Membership;
+  readonly membership: {
+    readonly ruleSwitch: Pick<RuleSwitch, 'isOn' | 'vouchedHeight'>;
+    readonly voting: Pick<Voting, 'certifiedHash' | 'finalBlock' | 'missingBlock' | 'missingFinalBlock'> & {
+      readonly rule: Pick<ProposerRule, 'proposals'>;
+    };
+  };
 }
 
 /**
@@ -40,9 +47,9 @@ export class BlockAdmission implements BlockPolicy {
   }
 
   syncWith(peer: Peer): ReturnType<BlockPolicy['syncWith']> {
-    const { parts, ruleSwitch } = this.#deps.membership;
+    const { ruleSwitch, voting } = this.#deps.membership;
     this.#noteNamed();
-    if (parts.voting.missingBlock === undefined) return ruleSwitch.isOn ? 'never' : 'if not behind';
+    if (voting.missingBlock === undefined) return ruleSwitch.isOn ? 'never' : 'if not behind';
     return peer.supports('finality') ? 'whatever its work' : 'if not behind';
   }
 
@@ -58,6 +65,7 @@ export class BlockAdmission implements BlockPolicy {
   }
 
   admits(peer: Peer, hash: Hash, header: BlockHeader): boolean {
+    this.#noteNamed();
     const isAdmitted = this.#isWanted(hash, header) || this.#isTolerated(peer, header);
     if (!isAdmitted) this.#declined.set(hash, peer.key);
     return isAdmitted;
@@ -88,9 +96,8 @@ export class BlockAdmission implements BlockPolicy {
   }
 
   #isWanted(hash: Hash, { previousHash }: BlockHeader): boolean {
-    const { parts, ruleSwitch } = this.#deps.membership;
-    const { certifiedHash, rule } = parts.voting;
-    this.#noteNamed();
+    const { ruleSwitch, voting } = this.#deps.membership;
+    const { certifiedHash, rule } = voting;
     // Votes other than the proposal justify nothing, because a faulty member can sign any number of them.
     return (
       this.#named.has(hash) || (ruleSwitch.isOn && previousHash === certifiedHash && rule.proposals.includes(hash))
@@ -107,11 +114,11 @@ export class BlockAdmission implements BlockPolicy {
   /** Reports whether a new child of `parent` conflicts with the final block. */
   #isRival(parent: BlockNode): boolean {
     const { chain, membership } = this.#deps;
-    return !chain.contains(parent, membership.parts.voting.finalBlock);
+    return !chain.contains(parent, membership.voting.finalBlock);
   }
 
   #noteNamed(): void {
-    const { missingBlock, missingFinalBlock } = this.#deps.membership.parts.voting;
+    const { missingBlock, missingFinalBlock } = this.#deps.membership.voting;
     for (const hash of [missingFinalBlock, missingBlock]) if (hash !== undefined) this.#named.set(hash, true);
   }
 }

@@ -33,13 +33,16 @@ export class BlockAllowance {
   constructor(private readonly clock: Clock) {}
 
   isLeft(peer: Peer): boolean {
-    return this.#accountOf(peer).debt < MAX_DEBT;
+    return this.#debtOf(peer) < MAX_DEBT;
   }
 
   charge(peer: Peer, hash: Hash, bytes: number): void {
-    const charge = { account: this.#accountOf(peer), cost: BLOCK_COST + bytes };
-    charge.account.debt += charge.cost;
-    this.#charges.set(hash, charge);
+    const cost = BLOCK_COST + bytes;
+    const account = this.#accounts.get(peer.allowances) ?? { debt: 0, atMs: 0 };
+    account.debt = this.#debtOf(peer) + cost;
+    account.atMs = this.clock.monotonicMs();
+    this.#accounts.set(peer.allowances, account);
+    this.#charges.set(hash, { account, cost });
   }
 
   refundUpTo(final: BlockNode): void {
@@ -54,12 +57,9 @@ export class BlockAllowance {
     }
   }
 
-  #accountOf({ allowances }: Peer): Account {
-    const nowMs = this.clock.monotonicMs();
-    const account = this.#accounts.get(allowances) ?? { debt: 0, atMs: nowMs };
-    account.debt = Math.max(0, account.debt - (nowMs - account.atMs) * REFILL_PER_MS);
-    account.atMs = nowMs;
-    this.#accounts.set(allowances, account);
-    return account;
+  #debtOf({ allowances }: Peer): number {
+    const account = this.#accounts.get(allowances);
+    if (account === undefined) return 0;
+    return Math.max(0, account.debt - (this.clock.monotonicMs() - account.atMs) * REFILL_PER_MS);
   }
 }

@@ -4,8 +4,8 @@ import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Peer } from '../../core/peers/link/peer.js';
 import type { ExtensionHost } from '../../core/peers/peer-extension.js';
 import type { BlockRequest } from '../../core/peers/relay/block-receiver.js';
-import type { Membership } from '../membership.js';
-import type { LiveMember } from '../voting/presence.js';
+import type { Membership } from '../membership/membership.js';
+import type { LiveMember } from '../proposer/presence.js';
 import type { BlockAdmission } from './block-admission.js';
 
 const FIRST_WAIT_MS = 150;
@@ -18,7 +18,7 @@ export interface GapRepairDeps extends Pick<ExtensionHost, 'fetchBlocks' | 'isVe
   readonly admission: BlockAdmission;
   readonly chain: ChainService;
   readonly clock: Clock;
-  readonly membership: Membership;
+  readonly membership: Pick<Membership, 'ruleSwitch' | 'voters' | 'voting'>;
   readonly requestVotes: (peers: readonly Peer[]) => void;
 }
 
@@ -53,7 +53,7 @@ export class GapRepair {
       if (sender !== undefined) this.#fetch(sender, { hashes: [hash] });
     }
     this.#fetchUnproposed();
-    const { certifiedRound, finalRound } = membership.parts.voting;
+    const { certifiedRound, finalRound } = membership.voting;
     const progress = [finalRound, certifiedRound, ...wanted].join();
     if (progress !== this.#progress) {
       this.stop();
@@ -90,10 +90,10 @@ export class GapRepair {
   #fetchUnproposed(): void {
     const { admission, chain, membership, peers } = this.#deps;
     const { tip } = chain;
-    if (!membership.ruleSwitch.isOn || !membership.parts.voting.isTipFinal) return;
+    if (!membership.ruleSwitch.isOn || !membership.voting.isTipFinal) return;
     for (const peer of peers()) {
       if (peer.tip.length <= tip.height + 1 || this.#busy.has(peer) || !admission.hasAllowance(peer)) continue;
-      if (membership.parts.voting.rule.proposals.includes(peer.tip.hash)) continue;
+      if (membership.voting.rule.proposals.includes(peer.tip.hash)) continue;
       const tips = `${peer.tip.hash} ${tip.hash}`;
       if (this.#requestedAt.get(peer) === tips || chain.node(peer.tip.hash) !== undefined) continue;
       this.#requestedAt.set(peer, tips);
@@ -109,14 +109,13 @@ export class GapRepair {
 
   get #wantedBlocks(): Hash[] {
     const { chain, membership } = this.#deps;
-    const { missingBlock, rule } = membership.parts.voting;
+    const { missingBlock, rule } = membership.voting;
     const proposals = membership.ruleSwitch.isOn ? rule.proposals : [];
     return [...new Set([missingBlock ?? [], proposals].flat())].filter((hash) => chain.node(hash) === undefined);
   }
 
   get #hasGap(): boolean {
-    const { parts, ruleSwitch } = this.#deps.membership;
-    const { voters, voting } = parts;
+    const { ruleSwitch, voters, voting } = this.#deps.membership;
     if (voting.missingBlock !== undefined) return true;
     // While the rule is off, an open round is normal, and its timeout requests votes.
     if (ruleSwitch.isOn && voters.names.some((name) => voting.hasVotedSinceFinal(name))) return true;

@@ -4,7 +4,7 @@ import { MemberState as WireState } from '../../core/peers/generated/minichain/v
 import { WireError } from '../../core/peers/link/messages.js';
 import type { KeyId } from '../../core/peers/link/node-key.js';
 import { checkCount } from '../../core/peers/link/wire.js';
-import type { MemberState } from '../voting/presence.js';
+import type { MemberState } from '../proposer/presence.js';
 
 const MAX_STATE_BYTES = 1_024;
 /** The release is shown to operators, so other characters are dropped. */

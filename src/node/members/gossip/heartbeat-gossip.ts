@@ -9,8 +9,8 @@ import { costOf } from '../../core/peers/link/budget.js';
 import { WireError, type BodyOf } from '../../core/peers/link/messages.js';
 import type { KeyId } from '../../core/peers/link/node-key.js';
 import type { Peer } from '../../core/peers/link/peer.js';
-import type { Membership } from '../membership.js';
-import { HEARTBEAT_MS, type MemberState } from '../voting/presence.js';
+import type { Membership } from '../membership/membership.js';
+import { HEARTBEAT_MS, type MemberState } from '../proposer/presence.js';
 import { decodeState, encodeState } from './heartbeat-codec.js';
 import type { Links } from './links.js';
 import { SIGNATURE_COST, decodeSigned } from './vote-codec.js';
@@ -22,7 +22,7 @@ export interface HeartbeatGossipDeps {
   readonly clock: Clock;
   readonly genesis: Hash;
   readonly links: Links;
-  readonly membership: Membership;
+  readonly membership: Pick<Membership, 'gate' | 'ownState' | 'presence' | 'ruleSwitch' | 'voters' | 'voting'>;
   readonly nodeKey: KeyId;
   readonly peers: () => Iterable<Peer>;
 }
@@ -51,7 +51,7 @@ export class HeartbeatGossip {
     const behindMs = (this.#sent?.clockMs ?? 0) + 1 - own.clockMs;
     this.#sent = { ...own, clockMs: own.clockMs + (behindMs > 0 && behindMs < HEARTBEAT_MS ? behindMs : 0) };
     const state = encodeState(this.#sent, nodeKey);
-    const signed = membership.parts.gate.signHeartbeat(state);
+    const signed = membership.gate.signHeartbeat(state);
     if (signed === undefined) return;
     const heartbeat = { key: Buffer.from(signed.publicKey), state, signature: Buffer.from(signed.signature) };
     send(peers, { heartbeat });
@@ -79,7 +79,7 @@ export class HeartbeatGossip {
   #accept(peer: Peer, heartbeat: Heartbeat): void {
     const { clock, genesis, membership, peers } = this.#deps;
     const { key } = decodeSigned(heartbeat);
-    const { gate, voters, voting } = membership.parts;
+    const { gate, voters, voting } = membership;
     const member = voters.voterOf(key);
     if (member === undefined || key === gate.key) return;
     const { state, node } = decodeState(heartbeat.state);

@@ -8,8 +8,9 @@ import type { HandlerTable } from '../../core/peers/link/session.js';
 import type { ExtensionHost, PeerExtension } from '../../core/peers/peer-extension.js';
 import type { SignedLog } from '../log/signed-log.js';
 import type { MembersEventMap } from '../members.events.js';
-import type { Membership } from '../membership.js';
-import { HEARTBEAT_MS } from '../voting/presence.js';
+import type { Membership } from '../membership/membership.js';
+import type { MiningClaims } from '../mining/mining-claims.js';
+import { HEARTBEAT_MS } from '../proposer/presence.js';
 import { BlockAdmission } from './block-admission.js';
 import { GapRepair } from './gap-repair.js';
 import { HeartbeatGossip } from './heartbeat-gossip.js';
@@ -18,6 +19,7 @@ import { VoteGossip } from './vote-gossip.js';
 
 export interface MemberExtensionDeps extends ExtensionHost {
   readonly chain: ChainService;
+  readonly claims: MiningClaims;
   readonly clock: Clock;
   readonly events: EventSource<MembersEventMap>;
   readonly membership: Membership;
@@ -74,7 +76,7 @@ export class MemberExtension implements PeerExtension {
   /** Only members hold entries back. A chain of followers would otherwise add up their delays while a proposer censors. */
   canWaitForEntries(peer: Peer): boolean {
     const { membership, peers } = this.#deps;
-    const { gate, voting } = membership.parts;
+    const { gate, voting } = membership;
     if (!membership.ruleSwitch.isOn || gate.member === undefined) return false;
     const { proposer } = voting.rule;
     if (proposer === undefined || !membership.ruleSwitch.miners.includes(proposer)) return false;
@@ -101,7 +103,7 @@ export class MemberExtension implements PeerExtension {
 
   #onInterval(): void {
     const { membership, peers } = this.#deps;
-    membership.parts.voting.review();
+    membership.voting.review();
     this.#heartbeats.beat();
     // Older releases send no heartbeats, so their responses show whether they are there.
     const older = [...peers()].filter((peer) => peer.supports('finality') && !peer.supports('proposer'));

@@ -18,7 +18,8 @@ import type { Random } from '../../base/common/random.js';
 import { RateLimiter } from '../../base/common/token-bucket.js';
 import type { SignedLog } from '../log/signed-log.js';
 import type { MembersEventMap } from '../members.events.js';
-import type { Membership } from '../membership.js';
+import type { Membership } from '../membership/membership.js';
+import type { MiningClaims } from '../mining/mining-claims.js';
 import type { MemberAnswer, Vote } from '../../core/peers/generated/minichain/v1/peer.js';
 import { costOf } from '../../core/peers/link/budget.js';
 import { WireError, type BodyOf } from '../../core/peers/link/messages.js';
@@ -39,6 +40,10 @@ import {
   hexOf,
 } from './vote-codec.js';
 
+type VersionExchange = Pick<
+  Membership,
+  'acceptOffer' | 'acceptResponse' | 'commitsThatEnded' | 'endorse' | 'version' | 'versions'
+>;
 type Message = BodyOf<'votes'>;
 
 /**
@@ -67,9 +72,10 @@ const MAX_NOTE_CHARS = 32_768;
 const MAX_VERSIONS_CHARS = 1_500_000;
 
 export interface VoteGossipDeps extends Pick<ExtensionHost, 'considerSync' | 'peers'> {
+  readonly claims: MiningClaims;
   readonly clock: Clock;
   readonly links: Links;
-  readonly membership: Membership;
+  readonly membership: VersionExchange & Pick<Membership, 'file' | 'gate' | 'ownState' | 'voters' | 'voting' | 'zero'>;
   readonly events: EventSource<MembersEventMap>;
   readonly signedLog: SignedLog;
   readonly genesis: string;
@@ -94,7 +100,8 @@ export class VoteGossip {
   start(): void {
     const { events, membership, peers, signedLog } = this.#deps;
     signedLog.onSigned = (note) => this.#sendAll(peers(), { ...this.#emptyMessage, checkpoints: [note] });
-    membership.migration.oldPeers = () => [...peers()].filter(isOld).map(({ nodeId }) => nodeId);
+    if (membership.zero)
+      membership.zero.migration.oldPeers = () => [...peers()].filter(isOld).map(({ nodeId }) => nodeId);
     this.#unsubscribe = [
       // A sole member can make many blocks final in one step, but peers need only its latest votes.
       events.on('votes', (votes) =>
@@ -107,7 +114,7 @@ export class VoteGossip {
         if (commits.length > 0) this.#sendAll(peers(), this.#messageOf(after, commits));
         // Peers that entered the version earlier may not ask again while blocks become final. They need this member's
         // endorsement, to pass it to new nodes while the member is down.
-        this.request(peers(), membership.endorsements.map(encodeSigned));
+        this.request(peers(), membership.endorse().map(encodeSigned));
       }),
     ];
   }
@@ -118,7 +125,7 @@ export class VoteGossip {
 
   /** Both sides of a new session send the votes that they know, and request the other side's. */
   connected(peer: Peer): void {
-    if (isOld(peer)) this.#deps.membership.migration.poll();
+    if (isOld(peer)) this.#deps.membership.zero?.migration.poll();
     this.request([peer]);
   }
 
@@ -130,12 +137,12 @@ export class VoteGossip {
     this.#acceptOffer(peer, versionId, message);
     const unseen = versionId === membership.version.id ? this.#acceptVotes(peer, message.votes) : [];
     const checkpoints = this.#acceptSignatures(peer, message.checkpoints);
-    const claim = this.#isNewClaim(peer, message) ? message.claim : undefined;
+    const claim = this.#acceptClaim(peer, message);
     if (unseen.length + checkpoints.length > 0 || claim !== undefined) {
       this.#sendAll(links.beyond(peer), { ...this.#messageOf(versionId, unseen), checkpoints, claim });
     }
     if (message.answer !== undefined) this.#acceptResponse(message.answer, versionId, message.votes);
-    if (membership.parts.voting.missingBlock !== undefined) considerSync(peer);
+    if (membership.voting.missingBlock !== undefined) considerSync(peer);
     if (message.asks !== 0n) this.#respond(peer, versionId, message.asks);
     // A peer that uses a member-list version unknown to us may be ahead of us, so send it a request, once per version.
     // If it is ahead, its response contains the commit votes that ended our current version.
@@ -162,13 +169,13 @@ export class VoteGossip {
    */
   #acceptVotes(peer: Peer, votes: readonly Vote[]): readonly SignedVote[] {
     const { clock, membership } = this.#deps;
-    if (membership.needsConfirmation) return [];
+    if (membership.zero?.needsConfirmation) return [];
     // While we are on version 0 of the member list, an honest peer may have a longer list and hence more votes than we
     // allow. Ignore such a message instead of penalising the peer.
     const isExcess = membership.version.number === 0 && !isOld(peer) && votes.length > this.#maxVotes;
     if (isExcess) return [];
     checkCount(votes.length, this.#maxVotes, 'votes');
-    const { voting } = membership.parts;
+    const { voting } = membership;
     const unseen = voting.accept(votes.flatMap((vote) => this.#check(peer, vote) ?? []));
     // Refund only votes up to one round past the last certified round. A member can sign any number of votes for later
     // rounds, so refunding those would let it flood us for free.
@@ -182,13 +189,13 @@ export class VoteGossip {
    * @throws WireError
    */
   #check(peer: Peer, encoded: Vote): SignedVote | undefined {
-    const { parts, version } = this.#deps.membership;
+    const { version, voters, voting } = this.#deps.membership;
     const decoded = decodeVote(encoded);
-    const member = parts.voters.nameOf(decoded.key);
+    const member = voters.nameOf(decoded.key);
     if (member === undefined) return undefined;
     const vote = { member, ...decoded };
     const id = version.id + vote.signature;
-    if (parts.voting.isKnown(vote) || isDeepStrictEqual(this.#checked.get(id), vote)) return vote;
+    if (voting.isKnown(vote) || isDeepStrictEqual(this.#checked.get(id), vote)) return vote;
     peer.budget.charge(SIGNATURE_COST);
     if (!isGenuine(vote, version.id)) throw new WireError('wrong-proof', `a vote that ${member} has not signed`);
     this.#checked.set(id, vote);
@@ -214,12 +221,15 @@ export class VoteGossip {
     });
   }
 
-  /** @throws WireError */
-  #isNewClaim(peer: Peer, { claim }: Message): boolean {
-    if (claim === undefined) return false;
-    const outcome = this.#deps.membership.claims.accept(decodeClaim(claim), () => peer.budget.charge(SIGNATURE_COST));
+  /**
+   * Returns the claim if it should be relayed.
+   * @throws WireError
+   */
+  #acceptClaim(peer: Peer, { claim }: Message): Message['claim'] {
+    if (claim === undefined) return undefined;
+    const outcome = this.#deps.claims.accept(decodeClaim(claim), () => peer.budget.charge(SIGNATURE_COST));
     if (outcome === 'forged') throw new WireError('wrong-proof', 'a mining claim that its member has not signed');
-    return outcome === 'relay';
+    return outcome === 'relay' ? claim : undefined;
   }
 
   /** @param votes the votes in the same message as the response. */
@@ -228,7 +238,7 @@ export class VoteGossip {
     const { asked, key, list, signature } = answer;
     const status = decodeListStatus(list);
     if (!this.#nonces.includes(asked) || status === undefined || key.length !== 32 || signature.length !== 64) return;
-    if (membership.parts.voters.voterOf(hexOf(key)) === undefined) return;
+    if (membership.voters.voterOf(hexOf(key)) === undefined) return;
     if (!isSignedBy(responseBytes(genesis, asked, list, signaturesOf(votes)), key, signature)) return;
     membership.acceptResponse({
       ...status,
@@ -247,8 +257,8 @@ export class VoteGossip {
   }
 
   #respond(peer: Peer, peerVersionId: string, asked: bigint): void {
-    const { genesis, membership, signedLog } = this.#deps;
-    const { gate } = membership.parts;
+    const { claims, genesis, membership, signedLog } = this.#deps;
+    const { gate } = membership;
     const own = this.#messageOf(membership.version.id, this.#view);
     const list = encodeListStatus(membership.ownState);
     const signed = gate.signResponse(asked, list, signaturesOf(own.votes));
@@ -256,8 +266,8 @@ export class VoteGossip {
       ...own,
       checkpoints: signedLog.view,
       history: peerVersionId === membership.version.id ? [] : membership.versions.slice(1).map(versionText),
-      endorsements: membership.endorsements.map(encodeSigned),
-      claim: membership.claims.latest && encodeClaim(membership.claims.latest),
+      endorsements: membership.endorse().map(encodeSigned),
+      claim: claims.latest && encodeClaim(claims.latest),
       answer: signed && {
         asked,
         list,
@@ -320,7 +330,7 @@ export class VoteGossip {
   }
 
   get #view(): SignedVote[] {
-    const distinct = new Map(this.#deps.membership.parts.voting.view.map((vote) => [vote.signature, vote]));
+    const distinct = new Map(this.#deps.membership.voting.view.map((vote) => [vote.signature, vote]));
     return [...distinct.values()].slice(0, this.#maxVotes);
   }
 }

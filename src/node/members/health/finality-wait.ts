@@ -1,5 +1,5 @@
 import type { BlockNode } from '../../../consensus/block-tree.js';
-import type { MemberDeps } from '../assemble-members.js';
+import type { MemberDeps } from '../member-deps.js';
 
 type FinalityWaitDeps = Pick<MemberDeps, 'chain' | 'clock' | 'events' | 'mempool'>;
 

@@ -16,7 +16,7 @@ import { CLOCK, LOGGER } from '../../base/common/injection-keys.js';
 import { RateLimiter } from '../../base/common/token-bucket.js';
 import { HistoryQueries } from '../../history/history-queries.js';
 import { MembersService } from '../members.service.js';
-import type { Membership } from '../membership.js';
+import type { Prover } from './refusals.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
 import { secondsUntilProvable, statementFor, trustedMembers, versionAt, type FinalRequest } from './final-request.js';
 import { HistoryReader, endOfBlock } from './history-reader.js';
@@ -68,7 +68,7 @@ export class Answerer implements Service {
   start(): void {
     const { membership, events } = this.members;
     if (membership === undefined) return;
-    this.#startHeight = membership.parts.voting.finalBlock.height;
+    this.#startHeight = membership.voting.finalBlock.height;
     const wake = (): void => void this.#run(membership);
     for (const event of ['final', 'recordComplete', 'version'] as const) events.on(event, wake);
     this.queries.events.on('indexed', wake);
@@ -84,7 +84,7 @@ export class Answerer implements Service {
     return comparePositions(position, this.#cursor) <= 0 && !this.#open.has(id);
   }
 
-  async #run(membership: Membership): Promise<void> {
+  async #run(membership: Prover): Promise<void> {
     if (!this.#hasWork(membership)) return;
     const isRunning = this.#state !== 'idle';
     this.#state = 'run again';
@@ -113,8 +113,8 @@ export class Answerer implements Service {
     });
   }
 
-  #hasWork({ parts, version }: Membership): boolean {
-    const { finalBlock, contradiction } = parts.voting;
+  #hasWork({ version, voting }: Prover): boolean {
+    const { finalBlock, contradiction } = voting;
     if (this.reader.stopped.aborted || version.number === 0 || contradiction !== undefined) return false;
     if (!this.chain.isActive(finalBlock)) return false;
     const isTargetRead = this.#cursor.height > this.#targetHeight;
@@ -127,8 +127,8 @@ export class Answerer implements Service {
    * Reads the members' new final entries. The search selects by author only, so entries that non-members post under the
    * reserved keys are never read.
    */
-  async #readFinalEntries({ versions, parts }: Membership): Promise<void> {
-    const finalHeight = parts.voting.finalBlock.height;
+  async #readFinalEntries({ versions, voting }: Prover): Promise<void> {
+    const finalHeight = voting.finalBlock.height;
     const lowestHeight = finalHeight - MAX_REQUEST_AGE_BLOCKS;
     this.#open.dropBelow(lowestHeight);
     if (this.#cursor.height < lowestHeight) this.#cursor = { height: lowestHeight, index: 0 };
@@ -157,10 +157,10 @@ export class Answerer implements Service {
     );
   }
 
-  async #answerOpenRequests(membership: Membership): Promise<void> {
+  async #answerOpenRequests(membership: Prover): Promise<void> {
     for (const open of this.#open.unhandled) {
       if (this.#owesStatement(open, membership)) {
-        const { gate, voting } = membership.parts;
+        const { gate, voting } = membership;
         if (this.#isBackingOff || !gate.isOpen(voting.state)) return;
         if (secondsUntilProvable(open.request, this.clock) > 0 || !this.#takeToken(open.requester.name)) continue;
         this.#isBackingOff = !(await this.#answer(open.request, membership));
@@ -172,8 +172,8 @@ export class Answerer implements Service {
     if (this.#open.unhandled.length === 0) this.#delayed.clear();
   }
 
-  #owesStatement({ request, requester, texts }: OpenRequest, { versions, parts }: Membership): boolean {
-    const own = trustedMembers(request.version, versions).find(({ key }) => key === parts.gate.key);
+  #owesStatement({ request, requester, texts }: OpenRequest, { gate, versions }: Prover): boolean {
+    const own = trustedMembers(request.version, versions).find(({ key }) => key === gate.key);
     return own !== undefined && !texts.has(own.name) && !stolenIn(versions).includes(requester.key);
   }
 
@@ -187,7 +187,7 @@ export class Answerer implements Service {
   }
 
   /** Signs and posts the statement for a request. Returns false if the request must be tried again. */
-  async #answer(request: FinalRequest, membership: Membership): Promise<boolean> {
+  async #answer(request: FinalRequest, membership: Prover): Promise<boolean> {
     const statement = statementFor(request, await this.reader.digest(request));
     if (statement === undefined) {
       this.#log.warn(`Request ${request.id} gets no statement, because its history must be requested in parts`);
@@ -195,7 +195,7 @@ export class Answerer implements Service {
     }
     // Fetch the signing gate again: the list version, and with it the gate, may have changed while the digest was
     // computed.
-    const { gate, voting } = membership.parts;
+    const { gate, voting } = membership;
     const signed = gate.signHistoryStatement(statement, voting.state);
     if (signed === undefined) return false;
     try {

@@ -71,7 +71,7 @@ export class HistoryProofsService {
   }
 
   async #untilIndexed(timeoutMs: number, caller: AbortSignal): Promise<void> {
-    const { height } = provingMembership(this.members).parts.voting.finalBlock;
+    const { height } = provingMembership(this.members).voting.finalBlock;
     const endMs = this.clock.monotonicMs() + Math.min(INDEX_WAIT_MS, Math.max(MIN_INDEX_WAIT_MS, timeoutMs));
     while (this.queries.indexedHeight < height) {
       const leftMs = Math.ceil(endMs - this.clock.monotonicMs());

@@ -2,13 +2,16 @@ import { count } from '../../../common/words.js';
 import { momentInWords } from '../../../consensus/proofs/log/sentence.js';
 import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
 import type { MembersService } from '../members.service.js';
-import type { Membership } from '../membership.js';
+import type { Membership } from '../membership/membership.js';
 import { MAX_HISTORY_ENTRIES, MAX_HISTORY_MIB } from './limits.js';
+
+/** The part of the membership that history proofs need. */
+export type Prover = Pick<Membership, 'gate' | 'version' | 'versions' | 'voting'>;
 
 export const RETRY_AFTER_SECONDS = 5;
 
 /** @throws HttpProblem 409 `no-members`, `log-split`, `not-migrated` */
-export function provingMembership(members: MembersService): Membership {
+export function provingMembership(members: MembersService): Prover {
   const { membership } = members;
   if (membership === undefined) {
     const detail = 'this node has no member list (members.list), so nobody can sign that a history is complete';

@@ -10,7 +10,6 @@ import type { Random } from '../../base/common/random.js';
 import { TokenBucket } from '../../base/common/token-bucket.js';
 import { CLOCK, RANDOM } from '../../base/common/injection-keys.js';
 import { MembersService } from '../members.service.js';
-import type { Membership } from '../membership.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
 import { cutOffOf, secondsUntilProvable, type WantedHistory } from './final-request.js';
 import { HistoryReader, endOfBlock } from './history-reader.js';
@@ -22,6 +21,7 @@ import {
   historyTooLarge,
   provingMembership,
   queryTooBroad,
+  type Prover,
 } from './refusals.js';
 
 const NONCE_BYTES = 16;
@@ -50,12 +50,12 @@ export class Requester {
    */
   async post(wanted: WantedHistory, caller: AbortSignal): Promise<Hash> {
     const query = canonicalQuery(wanted.query);
-    const { versions, parts } = this.#checkedMembership();
+    const membership = this.#checkedMembership();
     const isWhole = wanted.part === undefined;
     if (isWhole && query.key === undefined && query.authors === undefined) {
       throw queryTooBroad('this history is not limited to a key or an author');
     }
-    const cutOff = cutOffOf(wanted, endOfBlock(parts.voting.finalBlock.height), versions, this.chain);
+    const cutOff = cutOffOf(wanted, endOfBlock(membership.voting.finalBlock.height), membership.versions, this.chain);
     if (cutOff === undefined) throw badCutOff();
     const { before, time } = cutOff;
     const waitSeconds = secondsUntilProvable({ query, time }, this.clock);
@@ -66,7 +66,7 @@ export class Requester {
     if (isWhole && (await this.reader.digest({ query, before }, { caller })).next !== undefined)
       throw historyTooLarge();
     const request = { query, part: wanted.part, nonce: Buffer.from(this.random.bytes(NONCE_BYTES)).toString('hex') };
-    const { gate, voting } = this.#checkedMembership().parts;
+    const { gate, voting } = this.#checkedMembership();
     const signed = gate.signHistoryRequest(request, voting.state);
     if (signed === undefined) {
       const reason = `this member may not sign at present (${this.members.problem ?? '`minichain status` says why'}); another member may be able to`;
@@ -77,9 +77,9 @@ export class Requester {
     return id;
   }
 
-  #checkedMembership(): Membership {
+  #checkedMembership(): Prover {
     const membership = provingMembership(this.members);
-    if (membership.parts.gate.member !== undefined) return membership;
+    if (membership.gate.member !== undefined) return membership;
     const members = membership.version.members.map(({ name }) => name).sort();
     const detail = `this node only follows the log, and only a member can request a proof; ask the node of one of the members: ${list(members)}`;
     throw new HttpProblem(409, 'not-a-member', detail, {}, { members });

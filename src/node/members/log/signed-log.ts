@@ -5,7 +5,7 @@ import type { ChainService } from '../../core/chain/chain.service.js';
 import { nowSeconds, type Clock } from '../../base/common/clock.js';
 import type { Faults } from '../../base/common/faults.js';
 import { SteppedJob } from '../../base/common/stepped-job.js';
-import type { Membership } from '../membership.js';
+import type { Membership } from '../membership/membership.js';
 import type { ChainLog } from './chain-log.js';
 import { CheckpointSchedule } from './checkpoint-schedule.js';
 import { Cosigners, type CheckedCosignature } from './cosigners.js';
@@ -49,7 +49,7 @@ export class SignedLog {
     private readonly clock: Clock,
     faults: Faults,
     private readonly chain: ChainService,
-    private readonly membership: Membership,
+    private readonly membership: Pick<Membership, 'alarms' | 'gate' | 'roster' | 'version' | 'versions' | 'voting'>,
   ) {
     this.#keys = keysOf(membership);
     this.schedule = new CheckpointSchedule(clock, () => this.wake());
@@ -148,7 +148,7 @@ export class SignedLog {
 
   #step(): void {
     const { log } = this;
-    const final = this.membership.parts.voting.finalBlock;
+    const final = this.membership.voting.finalBlock;
     if (this.chain.isActive(final)) {
       // The log is about to be rewound, so the checkpoint that this member signed last may no longer match it.
       if (log.isOffActiveChain) this.#signedText = undefined;
@@ -163,7 +163,7 @@ export class SignedLog {
 
   #sign(): void {
     const { log, membership } = this;
-    const { gate, voting } = membership.parts;
+    const { gate, voting } = membership;
     const { key, member, lastCheckpoint: last } = gate;
     const size = this.schedule.takeDueSize(log, voting.finalBlock.height, this.#signedSize);
     if (key === undefined || member === undefined || size <= this.#signedSize || size < (last?.size ?? 0)) return;
@@ -226,7 +226,7 @@ export class SignedLog {
   }
 }
 
-function keysOf({ roster, version }: Membership): Keys {
+function keysOf({ roster, version }: Pick<Membership, 'roster' | 'version'>): Keys {
   const everyone = [...roster.lists.flat(), ...roster.dated].filter(({ key }) => !roster.stolen.includes(key));
   const distinct = new Map([...everyone, ...version.members].map((member) => [member.key, member]));
   return { roster, current: new Cosigners(version.members), all: new Cosigners([...distinct.values()]) };

@@ -3,10 +3,11 @@ import type { TipChange } from '../../core/chain/chain.events.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock, Timer } from '../../base/common/clock.js';
 import { Deadline } from '../../base/common/deadline.js';
-import type { Membership } from '../membership.js';
+import type { Membership } from '../membership/membership.js';
 import type { MempoolService } from '../../core/mempool/mempool.service.js';
 import { forcedBlockTimeMs, spacingMs } from './block-time-pace.js';
-import { blockTimeoutMs, expectedMiningMs } from './mining-time.js';
+import type { MiningClaims } from './mining-claims.js';
+import { blockTimeoutMs, expectedMiningMs } from '../proposer/mining-time.js';
 import type { MinerService } from '../../core/miner/miner.service.js';
 import type { MiningPermission, MiningRole } from '../../core/miner/mining-permission.js';
 import type { EventSource } from '../../base/common/event-hub.js';
@@ -21,7 +22,8 @@ const MAX_COLLECTING_MS = 200;
 const RETURN_MS_PER_WRITER = 1;
 
 export interface MemberMiningOptions {
-  readonly membership: Membership;
+  readonly membership: Pick<Membership, 'gate' | 'ruleSwitch' | 'version' | 'voting'>;
+  readonly claims: MiningClaims;
   readonly chain: ChainService;
   readonly mempool: MempoolService;
   readonly clock: Clock;
@@ -65,11 +67,11 @@ export class MemberMining implements MiningPermission {
   }
 
   get role(): MiningRole {
-    const { clock, membership } = this.#options;
-    const { claims, parts, ruleSwitch } = membership;
+    const { claims, clock, membership } = this.#options;
+    const { ruleSwitch, voting } = membership;
     const hasMiner = ruleSwitch.miners.length > 0 || (!ruleSwitch.isOn && claims.member !== undefined);
     if (!hasMiner) return 'alone';
-    const isDue = ruleSwitch.isOn ? parts.voting.rule.needsOwnBlock : clock.monotonicMs() >= this.#takeoverMs;
+    const isDue = ruleSwitch.isOn ? voting.rule.needsOwnBlock : clock.monotonicMs() >= this.#takeoverMs;
     return isDue ? 'lead' : 'standby';
   }
 
@@ -108,14 +110,14 @@ export class MemberMining implements MiningPermission {
 
   #onFinal(): void {
     const { clock, membership, mempool } = this.#options;
-    if (!membership.parts.voting.isTipFinal) return;
+    if (!membership.voting.isTipFinal) return;
     const { atMs, entries } = this.#tip;
     const afterTipMs = clock.monotonicMs() - atMs + entries * RETURN_MS_PER_WRITER;
     this.#expected = { entries: mempool.size + entries, afterTipMs };
   }
 
   onMiningEntries(): void {
-    this.#options.membership.claims.claim();
+    this.#options.claims.claim();
   }
 
   /**
@@ -125,7 +127,7 @@ export class MemberMining implements MiningPermission {
   get #mustWait(): boolean {
     const { chain, membership, mempool } = this.#options;
     if (!membership.ruleSwitch.isOn) return false;
-    return chain.tip.hash !== membership.parts.voting.certifiedHash || (this.role === 'standby' && mempool.size > 0);
+    return chain.tip.hash !== membership.voting.certifiedHash || (this.role === 'standby' && mempool.size > 0);
   }
 
   /**
@@ -134,7 +136,7 @@ export class MemberMining implements MiningPermission {
    */
   get #takeoverMs(): number {
     const { chain, membership, mempool, miner } = this.#options;
-    const place = membership.ruleSwitch.miners.indexOf(membership.parts.gate.member ?? '');
+    const place = membership.ruleSwitch.miners.indexOf(membership.gate.member ?? '');
     const timeouts = place < 0 ? membership.version.members.length : place;
     return mempool.pendingSinceMs + timeouts * blockTimeoutMs(chain, miner);
   }
@@ -161,7 +163,7 @@ export class MemberMining implements MiningPermission {
     // There is no need to pause before a long search, because entries accumulate during the search anyway.
     const isSearchLong = expectedMiningMs(chain, miner) >= MAX_COLLECTING_MS;
     if (this.role !== 'lead' || this.#hasBacklog || !isUnderLoad || isSearchLong) return 0;
-    if (!membership.parts.voting.isTipFinal) return MAX_COLLECTING_MS;
+    if (!membership.voting.isTipFinal) return MAX_COLLECTING_MS;
     const expected = this.#expected;
     return expected === undefined || mempool.size >= expected.entries
       ? 0

@@ -3,8 +3,7 @@ import { isSignedBy } from '../../../consensus/ed25519.js';
 import { claimBytes, type MiningClaim } from '../../../consensus/vote.js';
 import type { Clock } from '../../base/common/clock.js';
 import type { MembersEvents } from '../members.events.js';
-import type { SigningGate } from '../record/signing-gate.js';
-import type { Voters } from '../voting/voters.js';
+import type { Membership } from '../membership/membership.js';
 
 /** A member that mines renews its claim at this interval. */
 const RENEWAL_MS = 10_000;
@@ -17,11 +16,7 @@ export interface MiningClaimsDeps {
   readonly clock: Clock;
   readonly events: MembersEvents;
   readonly network: Hash;
-  /** Returns the components of the list version in force. */
-  readonly parts: () => {
-    readonly gate: Pick<SigningGate, 'key' | 'signMiningClaim'>;
-    readonly voters: Pick<Voters, 'voterOf'>;
-  };
+  readonly membership: Pick<Membership, 'gate' | 'voters'>;
 }
 
 /**
@@ -45,13 +40,13 @@ export class MiningClaims {
   /** The name of the member with the latest claim. */
   get member(): string | undefined {
     const { latest } = this;
-    return latest && this.#deps.parts().voters.voterOf(latest.key);
+    return latest && this.#deps.membership.voters.voterOf(latest.key);
   }
 
   /** Signs a claim, unless this node's member has a recent one. Does nothing on a node without a member. */
   claim(): void {
-    const { clock, events, parts } = this.#deps;
-    const { gate } = parts();
+    const { clock, events, membership } = this.#deps;
+    const { gate } = membership;
     if (gate.key === undefined || (this.latest?.key === gate.key && this.#ageMs < RENEWAL_MS)) return;
     const term = Math.max(Math.floor(clock.nowMs()), (this.latest?.term ?? 0) + 1);
     const signature = gate.signMiningClaim(term)?.signature;
@@ -79,8 +74,8 @@ export class MiningClaims {
   }
 
   #isPlausible({ key, term }: MiningClaim): boolean {
-    const { clock, parts } = this.#deps;
-    return parts().voters.voterOf(key) !== undefined && term <= clock.nowMs() + MAX_TERM_AHEAD_MS;
+    const { clock, membership } = this.#deps;
+    return membership.voters.voterOf(key) !== undefined && term <= clock.nowMs() + MAX_TERM_AHEAD_MS;
   }
 
   #isLater({ key, term }: MiningClaim): boolean {

@@ -1,7 +1,7 @@
 import { quorumOf } from '../../../consensus/finality.js';
 import type { Version } from '../../../consensus/membership/version.js';
 import type { Clock } from '../../base/common/clock.js';
-import { HEARTBEAT_LIFE_MS, type LiveMember } from '../voting/presence.js';
+import { HEARTBEAT_LIFE_MS, type LiveMember } from './presence.js';
 
 /** The rule is on only if the clocks of some quorum are at most this far apart. */
 export const CLOCK_SPREAD_MS = 8 * 60_000;

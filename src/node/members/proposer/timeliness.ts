@@ -5,6 +5,8 @@ import type { ConsensusParams } from '../../../consensus/params.js';
 /** Exceeds CLOCK_SPREAD_MS by more than the 60 s by which block time may lead the clock without fast blocks. */
 const TIME_TOLERANCE_MS = 10 * 60_000;
 
+export type Timeliness = 'timely' | 'forced' | 'wrong';
+
 /**
  * Compares a block's time with the clock. `forced` means that the block is too far ahead, but has the earliest valid
  * time. Such a block must be accepted, because the final block may already be dated far ahead.
@@ -14,7 +16,7 @@ export function timelinessOf(
   parent: BlockNode,
   params: ConsensusParams,
   nowMs: number,
-): 'timely' | 'forced' | 'wrong' {
+): Timeliness {
   const aheadMs = time * 1000 - nowMs;
   if (Math.abs(aheadMs) <= TIME_TOLERANCE_MS) return 'timely';
   return aheadMs > 0 && time === earliestBlockTime(parent, params) ? 'forced' : 'wrong';

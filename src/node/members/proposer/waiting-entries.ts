@@ -19,6 +19,12 @@ const MAX_PROCESSING_MS = MAX_BLOCK_TRANSACTIONS * PROCESSING_MS_PER_ENTRY;
 /** A block is `full` if the next entry may not have fitted. */
 export type BlockLoad = 'empty' | 'some' | 'full';
 
+/** The branch that ends at `block` must contain every entry that was already waiting at the monotonic `cutoffMs`. */
+export interface OmissionCheck {
+  readonly block: BlockNode;
+  readonly cutoffMs: number;
+}
+
 interface BlockSize {
   readonly entries: number;
   readonly bytes: number;
@@ -74,6 +80,13 @@ export class WaitingEntries {
     return hasRoom ? 'some' : 'full';
   }
 
+  /** Reports whether the branch lacks the watched entry, although it is overdue. Call `watchOldest` first. */
+  isOneOmitted({ block, cutoffMs }: OmissionCheck): boolean {
+    const { chain } = this;
+    if (this.#watched === undefined || this.#watched.sinceMs > cutoffMs) return false;
+    return chain.findStoredTransaction(this.#watched.id, (node) => chain.contains(block, node)) === undefined;
+  }
+
   /** Call this after the mempool may have changed. */
   update(): void {
     const [first] = this.mempool.list(0, 1);
@@ -85,16 +98,22 @@ export class WaitingEntries {
     for (const { id } of entries) this.#note(id, this.clock.monotonicMs());
   }
 
-  /** Reports whether the branch that ends at `block` lacks an entry that was already waiting at `cutoffMs`. */
-  isOneOmitted(block: BlockNode, cutoffMs: number): boolean {
-    if (this.#isWatchedOmitted(block, cutoffMs)) return true;
+  /** Replaces the watched entry with the oldest one that may be missing from the branch. */
+  watchOldest(check: OmissionCheck): void {
+    this.#dropIfIncluded(check);
+    if (this.isOneOmitted(check)) return;
     this.update();
     // A proposer can put an entry at the end of a long branch, and propose that branch slowly.
-    const later = this.#lastWithEntries(block);
+    const later = this.#lastWithEntries(check.block);
     const transactions = later && this.chain.transactionsOf(later);
     const [, first] = [transactions?.next(), transactions?.next()];
     if (first?.done === false) this.#note(first.value.id, this.clock.monotonicMs());
-    return this.#isWatchedOmitted(block, cutoffMs);
+    this.#dropIfIncluded(check);
+  }
+
+  #dropIfIncluded(check: OmissionCheck): void {
+    const isOverdue = this.#watched !== undefined && this.#watched.sinceMs <= check.cutoffMs;
+    if (isOverdue && !this.isOneOmitted(check)) this.#watched = undefined;
   }
 
   /** Returns the highest block with entries among the active blocks that are higher than `block`. */
@@ -109,14 +128,6 @@ export class WaitingEntries {
       const later = chain.nodeAt(height);
       if (later !== undefined) yield later;
     }
-  }
-
-  #isWatchedOmitted(block: BlockNode, cutoffMs: number): boolean {
-    const { chain } = this;
-    if (this.#watched === undefined || this.#watched.sinceMs > cutoffMs) return false;
-    if (chain.findStoredTransaction(this.#watched.id, (node) => chain.contains(block, node)) === undefined) return true;
-    this.#watched = undefined;
-    return false;
   }
 
   #note(id: Hash, latestMs: number): void {

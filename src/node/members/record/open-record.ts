@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { ListVersions } from '../../../consensus/membership/version.js';
 import { ConfigError, type NodeConfig } from '../../base/config/node-config.js';
-import type { MemberDeps } from '../assemble-members.js';
-import { openPastVotes } from '../voting/past-votes.store.js';
+import type { MemberDeps } from '../member-deps.js';
+import { openPastVotes } from './past-votes.store.js';
 import { RecordKeeper } from './record-keeper.js';
 import type { RebuildState } from './record-rebuild.js';
 import { openSaveCounter } from './save-counter.store.js';
@@ -24,7 +24,7 @@ export function voteFileOf({ members: { votesPath }, node: { dataDir } }: NodeCo
  * @throws ConfigError if the record is corrupt, or a recovery is only partly installed.
  */
 export function openRecord(
-  deps: MemberDeps,
+  deps: Pick<MemberDeps, 'chain' | 'config' | 'database' | 'log'>,
   versions: ListVersions | undefined,
 ): { keeper: RecordKeeper; state: RebuildState } {
   const { chain, config, database, log } = deps;

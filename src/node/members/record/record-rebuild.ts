@@ -1,6 +1,5 @@
 import { list } from '../../../common/words.js';
 import { quorumOf } from '../../../consensus/finality.js';
-import type { Voters } from '../voting/voters.js';
 
 /**
  * The reason why the vote record may lack votes of this member. Even the record of a new key may lack votes, because
@@ -41,7 +40,7 @@ export class RecordRebuild {
 
   /** @param member undefined if this node's key is not in the list. */
   constructor(
-    private readonly voters: Pick<Voters, 'names'>,
+    private readonly voters: { readonly names: readonly string[] },
     private readonly member: string | undefined,
     state: RebuildState,
   ) {

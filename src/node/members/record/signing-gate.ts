@@ -14,8 +14,7 @@ import { bytesToSign, signatureNamespace, type KeyAndSignature } from '../../../
 import { responseBytes, claimBytes, heartbeatBytes, signVote, type SignedVote } from '../../../consensus/vote.js';
 import type { RecordKeeper } from './record-keeper.js';
 import type { RecordRebuild } from './record-rebuild.js';
-import { isPinned, type PinnedList } from '../version-zero/pinned-list.js';
-import type { KeptVotes } from './vote-file.js';
+import { isPinned, type KeptVotes, type PinnedList } from './vote-file.js';
 
 /** The part of the vote record that `Voting` maintains. */
 export type VotingState = VoteRecord<SignedVote> & Pick<KeptVotes, 'lists'>;

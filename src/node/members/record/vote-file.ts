@@ -52,6 +52,14 @@ const schema = z.object({
 });
 
 export type KeptVotes = VoteRecord<SignedVote> & Omit<z.output<typeof schema>, keyof VoteRecord<SignedVote>>;
+export type PinnedList = NonNullable<KeptVotes['zero']>;
+
+/**
+ * Reports whether the record pins a list. Records of minichain 0.2, which have no save counter, always count as pinned.
+ */
+export function isPinned(record: KeptVotes | undefined): record is KeptVotes {
+  return record !== undefined && (record.zero !== undefined || record.saves === undefined);
+}
 
 /**
  * A new file is padded with spaces, which later records overwrite. The file does not grow, so a sync writes no file

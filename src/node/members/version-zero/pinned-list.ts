@@ -3,16 +3,7 @@
 import { createHash } from 'node:crypto';
 import { votersIn, type FileKey } from '../../../consensus/membership/member-file.js';
 import { fingerprintOfKey, hasKey, type ListedMember } from '../../../consensus/membership/version.js';
-import type { KeptVotes } from '../record/vote-file.js';
-
-export type PinnedList = NonNullable<KeptVotes['zero']>;
-
-/**
- * Reports whether the record pins a list. Records of minichain 0.2, which have no save counter, always count as pinned.
- */
-export function isPinned(record: KeptVotes | undefined): record is KeptVotes {
-  return record !== undefined && (record.zero !== undefined || record.saves === undefined);
-}
+import { isPinned, type KeptVotes, type PinnedList } from '../record/vote-file.js';
 
 /** Returns the list with which the node last cast or counted votes. */
 export function pinnedListOf(record: KeptVotes | undefined, file: readonly FileKey[]): PinnedList | undefined {

@@ -6,7 +6,7 @@ import type { SignedVote } from '../../../consensus/vote.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { ApprovalScan } from '../list/approval-scan.js';
 import type { ProposerRule } from '../proposer/proposer-rule.js';
-import type { PastVotes } from './past-votes.store.js';
+import type { PastVotes } from '../record/past-votes.store.js';
 
 /** Returns the stored blocks that a recovery has barred. Nodes must not follow a branch that contains one of them. */
 export function barredBlocks(chain: ChainService, versions: ListVersions): BlockNode[] {

@@ -3,7 +3,7 @@ import type { ChainService } from '../../core/chain/chain.service.js';
 import { nowSeconds, type Clock } from '../../base/common/clock.js';
 import type { Obstacle } from '../members-schemas.js';
 import type { RecordRebuild } from '../record/record-rebuild.js';
-import type { Presence } from './presence.js';
+import type { Presence } from '../proposer/presence.js';
 import { ROUND_PROBLEMS } from './round-supply.js';
 import type { SigningGate } from '../record/signing-gate.js';
 import type { Voting } from './voting.js';

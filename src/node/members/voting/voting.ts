@@ -1,41 +1,69 @@
+/*
+ * How an entry becomes final. The node that accepts the entry sends it to the proposer, where it wakes the loop below.
+ * The proposer rule (proposer/decision.ts) asks for a block, the miner finds one, and the new tip wakes the loop again.
+ * The proposer now prepares its block, and that vote is the proposal. Each other member that has the block and the
+ * proposal makes the block its tip and prepares it too. A quorum of prepares certifies the block. Every node then
+ * follows its branch, the members commit to it, and the proposer may start on the next block. A quorum of commits makes
+ * the block final. While the rule is off (proposer/rule-switch.ts), nobody proposes, and chain work selects the block.
+ *
+ * `Finality` counts the votes and knows which ones are safe to cast, `SigningGate` saves each vote before it may leave
+ * the node, and `VoteGossip` carries the votes. This file drives them. A vote, block, entry, heartbeat or timer that may
+ * change the outcome calls `#wake`. Only `#step` moves the tip, casts votes and announces final blocks.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { Finality, quorumOf, type Turn, type Vote } from '../../../consensus/finality.js';
 import type { ForkRule } from '../../../consensus/fork-choice.js';
+import type { ListVersions } from '../../../consensus/membership/version.js';
 import type { SignedVote } from '../../../consensus/vote.js';
 import type { Timer } from '../../base/common/clock.js';
-import type { Faults } from '../../base/common/faults.js';
-import type { Logger } from '../../base/common/logger.js';
+import { Deadline } from '../../base/common/deadline.js';
 import type { Alarms } from '../alarms.js';
+import type { ApprovalScan } from '../list/approval-scan.js';
+import type { Voters } from '../list/voters.js';
+import type { MemberDeps } from '../member-deps.js';
+import type { Presence } from '../proposer/presence.js';
+import { ProposerRule } from '../proposer/proposer-rule.js';
+import type { RoleLosses } from '../proposer/role-losses.js';
+import type { RuleSwitch } from '../proposer/rule-switch.js';
+import type { PastVotes } from '../record/past-votes.store.js';
+import type { RecordRebuild } from '../record/record-rebuild.js';
+import type { SigningGate, VotingState } from '../record/signing-gate.js';
+import type { KeptVotes } from '../record/vote-file.js';
 import { barredBlocks, earlierFinalBlock, forkRuleOf, votablePartOf } from './fork-rule.js';
-import type { MembersEvents } from '../members.events.js';
-import type { ProposerRule } from '../proposer/proposer-rule.js';
-import { RuleDriver, type RuleDriverDeps } from '../proposer/rule-driver.js';
-import type { PastVotes } from './past-votes.store.js';
 import { roundSupplyOf, type RoundSupply } from './round-supply.js';
 import { FIRST_TIMEOUT_MS, RoundTimer } from './round-timer.js';
-import type { VotingState } from '../record/signing-gate.js';
-import type { KeptVotes } from '../record/vote-file.js';
 
-export interface VotingDeps extends RuleDriverDeps {
+export interface VotingDeps extends Omit<MemberDeps, 'config' | 'database'> {
   readonly alarms: Alarms;
-  readonly events: MembersEvents;
-  readonly faults: Pick<Faults, 'report'>;
-  readonly log: Logger;
-  /** Called when all changes are processed. It may stop and replace this object, so it is the last step of a run. */
-  readonly onIdle: () => void;
+  readonly gate: SigningGate;
+  readonly losses: RoleLosses;
   readonly pastVotes: PastVotes;
+  readonly presence: Presence;
+  readonly rebuild: RecordRebuild;
+  readonly ruleSwitch: RuleSwitch;
+  readonly scan: ApprovalScan;
+  readonly versions: ListVersions;
+  readonly voters: Voters;
+  /** Called when the loop has ended. It may stop and replace this object. */
+  readonly onIdle: () => void;
 }
 
-/** Runs `Finality` for one version of the member list: passes it blocks, votes and timeouts, and emits the resulting votes and final blocks. */
+/**
+ * Why a step is due. After `votes` or a `review`, fork choice may prefer another tip. A `timeout` ends the round while
+ * the proposer rule is off.
+ */
+type Cause = 'change' | 'votes' | 'review' | 'timeout';
+
+/** Runs the rounds of one version of the member list. */
 export class Voting {
   readonly forkRule: ForkRule;
   readonly rule: ProposerRule;
   readonly #deps: VotingDeps;
-  readonly #driver: RuleDriver;
   readonly #finality: Finality<SignedVote>;
   readonly #timer: RoundTimer;
+  readonly #ruleDeadline: Deadline;
   /**
    * The round of the final block at start-up. That block became final before the current list was read, so it does not
    * count as final under that list.
@@ -50,7 +78,10 @@ export class Voting {
   #isOverdue = false;
   #finalAtMs = -Infinity;
   #hasHeardMembers = false;
-  #update: 'idle' | 'running' | 'run again' = 'idle';
+  /** Whether the mempool had entries in the last step. */
+  #sawEntries = false;
+  #due = new Set<Cause>();
+  #isStepping = false;
   #isStopped = false;
   #scanTimer: Timer | undefined;
   #unsubscribe: (() => void)[] = [];
@@ -72,8 +103,10 @@ export class Voting {
     this.#isContradictionSaved = finality.contradiction !== undefined;
     this.#firstRound = finality.final.round;
     this.#timer = new RoundTimer(clock, () => this.#onTimeout());
-    this.#driver = new RuleDriver(deps, finality, () => this.#run());
-    this.rule = this.#driver.rule;
+    this.#ruleDeadline = new Deadline(clock, () => this.#wake('change'));
+    const isBarred = (block: BlockNode): boolean =>
+      barredBlocks(chain, versions).some(({ hash }) => hash === block.hash);
+    this.rule = new ProposerRule({ ...deps, finality, isBarred, names: voters.names, self: gate.member });
     const ruleIfOn = (): ProposerRule | undefined => (ruleSwitch.isOn ? this.rule : undefined);
     this.forkRule = forkRuleOf(chain, versions, finality, () => this.finalBlock, ruleIfOn);
   }
@@ -187,21 +220,28 @@ export class Voting {
   }
 
   start(): void {
-    const { chain, rebuild, ruleSwitch } = this.#deps;
+    const { chain, mempool, rebuild, ruleSwitch } = this.#deps;
     this.#unsubscribe = [
-      chain.events.on('tip', () => this.#run()),
+      chain.events.on('tip', () => this.#wake('change')),
       chain.events.on('block', ({ outcome }) => {
         // `tip` covers the active blocks, once per commit. A node that joins would otherwise run for every block.
         const isActive = 'node' in outcome && chain.isActive(outcome.node);
-        if (!isActive && (this.missingBlock !== undefined || ruleSwitch.isOn)) this.#run();
+        if (!isActive && (this.missingBlock !== undefined || ruleSwitch.isOn)) this.#wake('change');
       }),
+      mempool.events.on('added', ({ transactions, isReturned }) => {
+        if (isReturned) this.rule.entries.noteReturned(transactions);
+        // Entries that join others change no decision.
+        if (ruleSwitch.isOn && !this.#sawEntries) this.#wake('change');
+      }),
+      mempool.events.on('removed', () => (this.#sawEntries &&= mempool.size > 0)),
+      // The mempool may have turned out to be empty, which ends the wait for a proposal.
+      mempool.events.on('reconciled', () => this.#wake('change')),
     ];
-    this.#driver.start();
+    // A sole member needs no responses, and must count as a voter when the first step turns the proposer rule on.
+    this.#completeRecord();
     // While the vote record is incomplete, the node may not know all final blocks. It therefore stays on its branch,
     // instead of switching to one with more work and possibly leaving a final block.
-    if (!rebuild.hasGap || !chain.isActive(this.finalBlock)) chain.follow();
-    this.#tryToCompleteRecord();
-    this.#run();
+    this.#wake(rebuild.hasGap && chain.isActive(this.finalBlock) ? 'change' : 'votes');
   }
 
   stop(): void {
@@ -209,12 +249,12 @@ export class Voting {
     this.#scanTimer?.cancel();
     for (const unsubscribe of this.#unsubscribe) unsubscribe();
     this.#timer.stop();
-    this.#driver.stop();
+    this.#ruleDeadline.cancel();
   }
 
   /** Call this after news in a heartbeat. Also call it periodically, because heartbeats expire and blocks grow too old. */
   review(): void {
-    this.#driver.review();
+    this.#wake('review');
   }
 
   /** Accepts votes whose signatures have been verified. Returns the unseen votes, which should be relayed. */
@@ -235,8 +275,7 @@ export class Voting {
     const isSameOutcome = own.length === 0 && this.#outcome.every((part, at) => part === before[at]);
     const isRoutine = isSameOutcome && unseen.length > 0 && this.canVote && !this.isChangingList;
     if (isRoutine && unseen.every((vote) => this.#isMerelyCounted(vote))) return unseen;
-    if (!isRoutine || unseen.some(({ hash }) => hash !== chain.tip.hash)) chain.follow();
-    this.#run();
+    this.#wake(isRoutine && unseen.every(({ hash }) => hash === chain.tip.hash) ? 'change' : 'votes');
     return unseen;
   }
 
@@ -244,7 +283,7 @@ export class Voting {
   noteResponse(member: string, hasLostVotes: boolean): void {
     this.#hasHeardMembers = true;
     this.#deps.rebuild.noteResponse(member, hasLostVotes);
-    this.#tryToCompleteRecord();
+    if (this.#completeRecord()) this.#wake('votes');
   }
 
   get #latestFinal(): BlockNode {
@@ -273,25 +312,24 @@ export class Voting {
       alarms.raise(`another node votes with the key of ${gate.member}, or its vote record here is an old copy`);
     }
     rebuild.noteUnknownVote();
-    this.#tryToCompleteRecord();
+    this.#completeRecord();
     // After a restart, an old record that is not marked would look complete again.
     if (rebuild.hasGap) gate.save(this.state);
   }
 
-  #tryToCompleteRecord(): void {
-    const { chain, events, gate, log, rebuild } = this.#deps;
+  /** Ends the wait for the other members' votes if it can, and returns whether it did so now. */
+  #completeRecord(): boolean {
+    const { events, gate, log, rebuild } = this.#deps;
     const left = rebuild.tryToComplete({
       lacksBlocks: this.missingBlock !== undefined,
       certifiedRound: this.certifiedRound,
       othersRound: this.#finality.othersRound,
     });
-    if (left === undefined || this.#isStopped) return;
+    if (left === undefined || this.#isStopped) return false;
     if (left.name === 'rebuilding') this.#finality.assumeLostVotes();
     if (gate.member !== undefined) log.info(`${gate.member} votes: its vote record is complete`);
     events.emit('recordComplete', undefined);
-    // The other members' votes may have made a block on another branch final.
-    chain.follow();
-    this.#run();
+    return true;
   }
 
   #onTimeout(): void {
@@ -303,30 +341,28 @@ export class Voting {
     this.#isOverdue = isStalled && (!this.isTipFinal || this.missingBlock !== undefined);
     events.emit('overdue', undefined);
     if (rebuild.awaitsCertificate && this.isTipFinal) events.emit('needsBlock', undefined);
-    this.#run(true);
+    this.#wake('timeout');
   }
 
-  /**
-   * Repeats `#step` until nothing changes. A step can move the tip, and the resulting event calls this method again.
-   * Such a nested call only requests one more step.
-   */
-  #run(isOverdue = false): void {
+  /** Runs steps until none is due. A step's own effects, such as a new tip, arrive here too, and wait for their turn. */
+  #wake(cause: Cause): void {
     const { clock, events, faults, gate, onIdle, rebuild, scan } = this.#deps;
-    if (this.#isStopped) return;
-    const isNested = this.#update !== 'idle';
-    this.#update = 'run again';
-    if (isNested) return;
+    this.#due.add(cause);
+    if (this.#isStopped || this.#isStepping) return;
+    this.#isStepping = true;
     try {
-      while (this.#update === 'run again') {
-        this.#update = 'running';
-        this.#step(isOverdue);
+      while (this.#due.size > 0) {
+        const causes = this.#due;
+        this.#due = new Set();
+        // A timeout applies to every step of the loop, because the first may only move the tip.
+        this.#step(causes, cause === 'timeout');
       }
       this.#scanTimer?.cancel();
-      if (scan.isBehind) this.#scanTimer = clock.after(0, () => this.#run());
+      if (scan.isBehind) this.#scanTimer = clock.after(0, () => this.#wake('change'));
     } catch (error) {
       faults.report(error as Error);
     } finally {
-      this.#update = 'idle';
+      this.#isStepping = false;
     }
     // Reset the timeout, so that a failed save is retried soon.
     if (gate.diskFailure !== undefined) this.#timer.resetTimeout();
@@ -336,34 +372,80 @@ export class Voting {
     onIdle();
   }
 
-  #step(isOverdue: boolean): void {
-    const { chain, events, gate, rebuild, ruleSwitch, versions, scan } = this.#deps;
-    const stateBefore = ruleSwitch.state;
-    this.#driver.beginStep();
+  /**
+   * One step. It is synchronous, never runs inside another, and is harmless if nothing has changed. Its order ensures:
+   * 1. The tip reflects every known certificate before the member votes, because a vote must extend the certified block.
+   * 2. The approvals on that branch are read before the member votes, so that no vote goes past a handover block.
+   * 3. A vote is on disk before it is emitted.
+   * 4. Fork choice runs again after the decision, because a proposer that must mine returns to the certified block.
+   * 5. A final block is on disk before it is announced. After a crash, the node must not abandon a block that it
+   *    reported as final, or forget a contradiction.
+   */
+  #step(causes: ReadonlySet<Cause>, hasTimedOut: boolean): void {
+    const { chain, events, ruleSwitch, scan } = this.#deps;
+    if (causes.has('votes')) chain.follow();
+    this.#updateRule(causes.has('review'));
+    this.#followCertificates();
+    this.#raiseAlarms();
+    scan.step();
+    const votes = ruleSwitch.isOn ? this.#voteByRule() : this.#vote({ isOverdue: hasTimedOut });
+    if (votes.length > 0) events.emit('votes', votes);
+    if (ruleSwitch.isOn) this.#followProposal();
+    if (!this.#saveOutcome(votes.length > 0)) return;
+    this.#announceFinal();
+    this.#keepCertificates();
+    scan.noteFinal(this.finalBlock);
+  }
+
+  /** Turns the proposer rule on or off, and updates what it knows. */
+  #updateRule(isReview: boolean): void {
+    const { chain, mempool, presence, rebuild, ruleSwitch, voters } = this.#deps;
+    const { isOn: wasOn, state: stateBefore } = ruleSwitch;
+    ruleSwitch.update(voters.version, presence.live());
+    // A proposer that has left a branch to mine its entries again must not return to it.
+    const isTipDue = wasOn !== ruleSwitch.isOn || (isReview && wasOn && !this.rule.needsOwnBlock);
+    this.rule.begin();
+    if (isTipDue && !rebuild.hasGap) chain.follow();
+    this.rule.entries.update();
+    this.#sawEntries = mempool.size > 0;
+    if (!ruleSwitch.isOn) this.#ruleDeadline.cancel();
     // The timeout may have grown while the rule was off, and could then outlast the warm-up.
     if (ruleSwitch.state === 'warming-up' && stateBefore !== 'warming-up') this.#timer.resetTimeout();
+  }
+
+  /** Leaves the branches that a recovery has barred, and applies the certificates whose blocks have now arrived. */
+  #followCertificates(): void {
+    const { chain, rebuild, versions } = this.#deps;
     for (const block of barredBlocks(chain, versions))
       chain.leaveBranch(block, 'were dropped by `minichain member recover`');
     if (this.missingBlock !== undefined) {
       this.#finality.onBlocks();
       chain.follow();
     }
-    if (!rebuild.isComplete) this.#tryToCompleteRecord();
-    this.#raiseAlarms();
-    scan.step();
-    const votes = this.#vote(this.#driver.turn ?? { isOverdue });
-    if (votes.length > 0) events.emit('votes', votes);
-    this.#driver.afterVotes(votes);
-    const isListFinal = this.isChangingList && this.#isFinalByNewList();
-    if (isListFinal) this.#finality.dropPreviousList();
-    const isSaved = !isListFinal && (votes.length > 0 || !this.#hasUnsavedState());
-    // Save before announcing. After a crash, the node must not abandon a block that it reported as final, or forget a
-    // contradiction.
-    if (!isSaved && !gate.save(this.state)) return;
-    this.#isContradictionSaved = this.contradiction !== undefined;
-    this.#announceFinal();
-    this.#keepCertificates();
-    scan.noteFinal(this.finalBlock);
+    if (rebuild.isComplete || !this.#completeRecord()) return;
+    // The other members' votes may have made a block on another branch final, and this member now counts for the rule.
+    chain.follow();
+    this.#due.add('change');
+  }
+
+  #voteByRule(): readonly SignedVote[] {
+    const { clock, gate } = this.#deps;
+    const { choose, roundEndMs } = this.rule;
+    const isOverdue = clock.monotonicMs() >= roundEndMs;
+    const votes = this.#vote({ isOverdue, choose });
+    if (gate.member === undefined) this.rule.observe();
+    this.#ruleDeadline.set(Math.min(this.rule.wakeAtMs, isOverdue ? Infinity : roundEndMs));
+    // This member's own vote may have completed a quorum, which starts a timeout.
+    if (votes.length > 0) this.#due.add('change');
+    return votes;
+  }
+
+  #followProposal(): void {
+    const { chain, gate, rebuild } = this.#deps;
+    if (!rebuild.hasGap && this.rule.prefersOtherTip) chain.follow();
+    // A block arrives while its proposer is still saving the proposal, so this sync costs the round no time.
+    const isNext = chain.tip.parent?.hash === this.certifiedHash;
+    if (isNext && gate.member !== undefined && gate.diskFailure === undefined) gate.syncBlocks();
   }
 
   #vote(turn: Turn): readonly SignedVote[] {
@@ -381,6 +463,16 @@ export class Voting {
         }
       },
     });
+  }
+
+  /** Returns whether the vote record on disk is up to date. Casting a vote has already saved it. */
+  #saveOutcome(hasVoted: boolean): boolean {
+    const isListFinal = this.isChangingList && this.#isFinalByNewList();
+    if (isListFinal) this.#finality.dropPreviousList();
+    const isSaved = !isListFinal && (hasVoted || !this.#hasUnsavedState());
+    if (!isSaved && !this.#deps.gate.save(this.state)) return false;
+    this.#isContradictionSaved = this.contradiction !== undefined;
+    return true;
   }
 
   #hasUnsavedState(): boolean {

@@ -13,7 +13,7 @@ import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock } from '../../base/common/clock.js';
 import type { Logger } from '../../base/common/logger.js';
 import type { MempoolService } from '../../core/mempool/mempool.service.js';
-import type { Membership } from '../membership.js';
+import type { Membership } from './membership.js';
 
 const RETRY_MS = 5_000;
 const MAX_REPEAT_DELAY_MS = 3_600_000;
@@ -30,7 +30,7 @@ export interface ApproverDeps {
   readonly chain: ChainService;
   readonly clock: Clock;
   readonly log: Logger;
-  readonly membership: Membership;
+  readonly membership: Pick<Membership, 'file' | 'gate' | 'rebuild' | 'scan' | 'versions' | 'voting' | 'wish' | 'zero'>;
   readonly mempool: MempoolService;
 }
 
@@ -54,7 +54,7 @@ export class Approver {
   /** Posts an approval if one is due. Call this after any change of the file, the chain or the signing gate. */
   update(): void {
     const { clock, membership } = this.#deps;
-    const { gate, scan } = membership.parts;
+    const { gate, scan } = membership;
     if (gate.key === undefined || this.#isPosting || clock.monotonicMs() < this.#retryAtMs) return;
     if (scan.position === undefined || scan.isBehind || scan.handover !== undefined) return;
     const own = scan.counted.find(({ key }) => key === gate.key);
@@ -76,13 +76,18 @@ export class Approver {
     return mempool.has(id) || clock.monotonicMs() < atMs + delayMs;
   }
 
+  /** Whether this node has a new key that cannot take part in version 0, because the other members have another list. */
+  get #isNewcomer(): boolean {
+    const { rebuild, zero } = this.#deps.membership;
+    return zero?.isProvisional === true && !rebuild.isComplete;
+  }
+
   #due(key: MemberKey, own: Approval | undefined): Proposal | undefined {
-    const { membership } = this.#deps;
-    const { versions, wish } = membership;
+    const { versions, wish, zero } = this.#deps.membership;
     if (wish.kind === 'stale') return undefined;
-    const { members, number } = inForce(versions);
-    if (!hasKey(members, key) || membership.isNewcomer) return this.#invitation(key, wish.proposal);
-    const isMigration = number === 0 && !membership.isMigrationWaiting;
+    const { members } = inForce(versions);
+    if (!hasKey(members, key) || this.#isNewcomer) return this.#invitation(key, wish.proposal);
+    const isMigration = zero !== undefined && !zero.isMigrationWaiting;
     // If this key has already approved a proposal, post a new approval even if members.txt matches the list in force.
     // The new approval withdraws the earlier one, whose proposal could otherwise still reach a quorum months later.
     return wish.kind === 'change' || isMigration || own !== undefined ? wish.proposal : undefined;
@@ -94,9 +99,9 @@ export class Approver {
    * record.
    */
   #invitation(key: MemberKey, wished: Proposal): Proposal | undefined {
-    const { file, versions, parts } = this.#deps.membership;
+    const { file, scan, versions } = this.#deps.membership;
     if (!hasKey(wished.members, key)) return undefined;
-    const byOthers = parts.scan.counted.filter((approval) => approval.key !== key);
+    const byOthers = scan.counted.filter((approval) => approval.key !== key);
     return pendingChanges(versions, byOthers)
       .filter(({ approved }) => approved.some((member) => hasKey(file.keys, member.key)))
       .find(({ proposal }) => hasSameMembers(proposal.members, votersIn(file.keys)))?.proposal;
@@ -104,14 +109,14 @@ export class Approver {
 
   async #post(proposal: Proposal, firstSerial: number): Promise<void> {
     const { chain, clock, log, membership, mempool } = this.#deps;
-    const { gate, voting } = membership.parts;
+    const { gate, voting } = membership;
     this.#isPosting = true;
     try {
       // The chain may already contain an identical approval that did not count when it was posted. The chain never
       // accepts an entry twice, so in that case try the next serial number.
       for (let serial = firstSerial; ; serial++) {
         const data = approvalText(proposal, serial);
-        const signed = membership.isNewcomer ? gate.approveAsNewcomer(data) : gate.approve(data, voting.state);
+        const signed = this.#isNewcomer ? gate.approveAsNewcomer(data) : gate.approve(data, voting.state);
         if (signed === undefined) return;
         const { id } = encodeSignedTransaction(data, signed);
         if (chain.hasTransaction(id)) continue;

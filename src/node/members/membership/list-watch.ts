@@ -1,10 +1,10 @@
 import { every, type Timer } from '../../base/common/clock.js';
 import type { MembersSection } from '../../base/config/node-config.js';
 import { Approver } from './approver.js';
-import type { MemberDeps } from '../assemble-members.js';
-import { ListFile } from './list-file.js';
+import type { MemberDeps } from '../member-deps.js';
+import { ListFile } from '../list/list-file.js';
 import { ListReport } from './list-report.js';
-import { Membership } from '../membership.js';
+import { Membership } from './membership.js';
 
 const POLL_MS = 1_000;
 
@@ -29,7 +29,7 @@ export class ListWatch {
   start(): void {
     const { chain, clock, events, faults, log } = this.deps;
     this.membership.start();
-    const { problem } = this.membership.parts.obstacles;
+    const { problem } = this.membership.obstacles;
     if (problem !== undefined) log.warn(problem);
     this.#unsubscribe = [
       events.on('recordComplete', () => this.#approver.update()),

@@ -1,26 +1,56 @@
-import { VERSION } from '../../common/version.js';
-import { confirmersOf, type Endorsement } from '../../consensus/membership/endorsement.js';
-import { votersIn } from '../../consensus/membership/member-file.js';
-import { rosterOfFile, rosterOfVersions, type Roster } from '../../consensus/membership/roster.js';
-import { hasKey, inForce, lastRecoveryTime, readVersions } from '../../consensus/membership/version.js';
-import { versionOf, versionZero } from '../../consensus/membership/version.js';
-import type { ListVersions, MemberKey, Version } from '../../consensus/membership/version.js';
-import { intentOf, type MemberFileIntent } from '../../consensus/membership/intent.js';
-import type { SignedVote } from '../../consensus/vote.js';
-import { Alarms } from './alarms.js';
-import { assembleMembers, type MemberDeps, type MemberParts } from './assemble-members.js';
-import { Endorsements } from './list/endorsements.js';
-import { VersionKeeper, type KeptVersions } from './list/version-keeper.js';
-import type { ListFile } from './list/list-file.js';
-import { Migration } from './version-zero/migration.js';
-import { MiningClaims } from './mining/mining-claims.js';
-import { RoleLosses } from './proposer/role-losses.js';
-import { RuleSwitch } from './proposer/rule-switch.js';
-import { Presence, type MemberState, type ReportedList } from './voting/presence.js';
-import { openRecord } from './record/open-record.js';
-import type { RecordKeeper } from './record/record-keeper.js';
-import type { RebuildState } from './record/record-rebuild.js';
-import { differsByOneMember, digestOf, isPinned, pinnedListOf, type PinnedList } from './version-zero/pinned-list.js';
+/*
+ * How the member list changes. The list has numbered versions, and each version has its own votes, rounds and `Voting`.
+ * An operator edits members.txt, `ListWatch` notices, and `Approver` posts a signed approval of that list as an ordinary
+ * entry. Every node's `ApprovalScan` counts the approvals along the active chain. The first block at which a proposal has
+ * enough of them is the handover block. The old members vote for no block beyond it, so no height can become final
+ * under two lists. Once the handover block is final, `#handOver` saves the new version and `#enter` replaces the parts.
+ * The new members start at round 1, with the handover block as their final block. Votes sign the version's id, so none
+ * counts in another version.
+ *
+ * A node that was away gets the commits that ended its version from a peer, and hands over in the same way. It may also
+ * adopt the versions that a quorum of its list has endorsed (`acceptOffer`). A new node relies on endorsements by the
+ * keys in its members.txt, because retired keys may have been stolen. If no quorum is left, the operators install a
+ * version on stopped nodes with `member recover`. Before the list is in the log, the rules of `VersionZero` apply.
+ */
+import { VERSION } from '../../../common/version.js';
+import type { Endorsement } from '../../../consensus/membership/endorsement.js';
+import { intentOf, type MemberFileIntent } from '../../../consensus/membership/intent.js';
+import { votersIn } from '../../../consensus/membership/member-file.js';
+import { rosterOfFile, rosterOfVersions, type Roster } from '../../../consensus/membership/roster.js';
+import { hasKey, inForce, lastRecoveryTime, readVersions } from '../../../consensus/membership/version.js';
+import { versionOf, versionZero } from '../../../consensus/membership/version.js';
+import type { ListVersions, MemberKey, Version } from '../../../consensus/membership/version.js';
+import type { SignedVote } from '../../../consensus/vote.js';
+import { openStoredText } from '../../base/storage/stored-text.js';
+import { Alarms } from '../alarms.js';
+import { ApprovalScan } from '../list/approval-scan.js';
+import { Endorsements } from '../list/endorsements.js';
+import type { ListFile } from '../list/list-file.js';
+import { VersionKeeper, type KeptVersions } from '../list/version-keeper.js';
+import { Voters } from '../list/voters.js';
+import type { MemberDeps } from '../member-deps.js';
+import { Presence, type MemberState, type ReportedList } from '../proposer/presence.js';
+import { RoleLosses } from '../proposer/role-losses.js';
+import { RuleSwitch } from '../proposer/rule-switch.js';
+import { openRecord } from '../record/open-record.js';
+import { openPastVotes, type PastVotes } from '../record/past-votes.store.js';
+import type { RecordKeeper } from '../record/record-keeper.js';
+import { RecordRebuild, type RebuildState } from '../record/record-rebuild.js';
+import { SigningGate } from '../record/signing-gate.js';
+import { VersionZero } from '../version-zero/version-zero.js';
+import { Obstacles } from '../voting/obstacles.js';
+import { Voting } from '../voting/voting.js';
+
+/** The components that belong to one version of the member list. They are recreated for each new version. */
+interface Parts {
+  readonly gate: SigningGate;
+  readonly obstacles: Obstacles;
+  readonly pastVotes: PastVotes;
+  readonly rebuild: RecordRebuild;
+  readonly scan: ApprovalScan;
+  readonly voters: Voters;
+  readonly voting: Voting;
+}
 
 /** A member's signed response to this node's request for votes. */
 export interface MemberResponse extends ReportedList {
@@ -30,13 +60,11 @@ export interface MemberResponse extends ReportedList {
 }
 
 /**
- * Decides which version of the member list is in force on this node, and replaces the voting components when the
- * version changes.
+ * Decides which version of the member list is in force on this node. Its parts can be replaced during any `await` or
+ * voting step, so other classes read them when they need them, and never keep one.
  */
 export class Membership {
   readonly alarms: Alarms;
-  readonly migration: Migration;
-  readonly claims: MiningClaims;
   readonly losses: RoleLosses;
   readonly presence: Presence;
   readonly ruleSwitch: RuleSwitch;
@@ -44,16 +72,10 @@ export class Membership {
   readonly #versionKeeper: VersionKeeper;
   readonly #keeper: RecordKeeper;
   readonly #endorsements = new Endorsements();
-  /** The keys of members whose nodes have reported the same member list as this node has. Used only in version 0. */
-  readonly #confirmers = new Set<MemberKey>();
+  readonly #ownKey: MemberKey | undefined;
+  readonly #zero: VersionZero;
   #kept: KeptVersions;
-  #isReleased = false;
-  /**
-   * Whether a key in members.txt has endorsed a later version of the member list than this node has. If so, the network
-   * already has versions of the list, and nodes with new keys must not start a second series among themselves.
-   */
-  #hasSeenLaterVersion = false;
-  #parts: MemberParts;
+  #parts: Parts;
   #wish: MemberFileIntent;
   #uninstalledRecovery: number | undefined;
   #hasRepairFailed = false;
@@ -66,10 +88,8 @@ export class Membership {
     this.#deps = deps;
     const { chain, clock, config, database, events, log } = deps;
     this.alarms = new Alarms(log, events);
-    this.migration = new Migration(clock);
-    this.claims = new MiningClaims({ clock, events, network: chain.genesis.hash, parts: () => this.#parts });
     this.losses = new RoleLosses(clock, log);
-    this.presence = new Presence({ clock, parts: () => this.#parts, ownState: () => this.ownState });
+    this.presence = new Presence(clock, this);
     this.ruleSwitch = new RuleSwitch(clock, (isOn) => {
       log.info(`The proposer rule is ${isOn ? 'on' : 'off'}`);
       events.emit('rule', isOn);
@@ -78,15 +98,40 @@ export class Membership {
     const stored = this.#versionKeeper.load();
     const { keeper, state } = openRecord(deps, stored?.versions);
     this.#keeper = keeper;
-    const pinned = pinnedListOf(keeper.record, file.keys);
-    this.#isReleased = pinned?.isReleased ?? false;
-    this.#kept = stored ?? this.#versionZero(pinned?.members ?? votersIn(file.keys));
+    this.#ownKey = config.members.key && Buffer.from(config.members.key.publicKey).toString('hex');
+    this.#zero = new VersionZero(clock, file, keeper, this.#ownKey);
+    this.#kept = stored ?? this.#onlyVersionZero;
     this.#wish = intentOf(this.versions, file.keys);
     this.#parts = this.#assemble(state);
   }
 
-  get parts(): MemberParts {
-    return this.#parts;
+  get gate(): SigningGate {
+    return this.#parts.gate;
+  }
+
+  get obstacles(): Obstacles {
+    return this.#parts.obstacles;
+  }
+
+  get rebuild(): RecordRebuild {
+    return this.#parts.rebuild;
+  }
+
+  get scan(): ApprovalScan {
+    return this.#parts.scan;
+  }
+
+  get voters(): Voters {
+    return this.#parts.voters;
+  }
+
+  get voting(): Voting {
+    return this.#parts.voting;
+  }
+
+  /** Undefined once the member list is in the log. */
+  get zero(): VersionZero | undefined {
+    return this.version.number === 0 ? this.#zero : undefined;
   }
 
   get versions(): ListVersions {
@@ -129,42 +174,13 @@ export class Membership {
     return { ...dated, lists: [...dated.lists.slice(0, -1), this.version.members] };
   }
 
-  get isMigrationWaiting(): boolean {
-    return this.version.number === 0 && this.#isReleased && this.migration.isWaiting;
-  }
-
-  /**
-   * Whether the node is in version 0 and its vote record does not yet pin the members. In that state, version 0 changes
-   * whenever members.txt does.
-   */
-  get isProvisional(): boolean {
-    return this.version.number === 0 && !isPinned(this.#keeper.record);
-  }
-
-  /**
-   * Whether this node has a new key that cannot take part in version 0, because the other members have a different
-   * list.
-   */
-  get isNewcomer(): boolean {
-    return this.isProvisional && !this.#parts.rebuild.isComplete;
-  }
-
-  /**
-   * Whether the node must ignore votes until other members confirm its member list. Confirmation is needed if
-   * members.txt has retired keys. Such a file cannot belong to a new network, so a later list may already be in force.
-   */
-  get needsConfirmation(): boolean {
-    if (!this.isProvisional || votersIn(this.file.keys).length === this.file.keys.length) return false;
-    return this.#confirmers.size < confirmersOf(this.file.keys, this.#parts.gate.key).needed;
-  }
-
   /** The number of a version that other members have installed with `member recover`, and this node has not. */
   get uninstalledRecovery(): number | undefined {
     return this.#uninstalledRecovery;
   }
 
-  /** The endorsements of the version in force, including the one by this node's member. */
-  get endorsements(): Endorsement[] {
+  /** Adds this member's endorsement of the version in force, and returns all known endorsements of that version. */
+  endorse(): Endorsement[] {
     const { gate } = this.#parts;
     if (this.version.number === 0) return [];
     const isKnown = this.#endorsements.of(this.version.id).some(({ key }) => key === gate.key);
@@ -180,21 +196,21 @@ export class Membership {
 
   start(): void {
     this.#repairVersions();
-    this.#deps.chain.useForkRule(this.#parts.voting.forkRule);
-    this.#parts.voting.start();
+    this.#deps.chain.useForkRule(this.voting.forkRule);
+    this.voting.start();
   }
 
   stop(): void {
-    this.#parts.voting.stop();
+    this.voting.stop();
   }
 
   /** Checks members.txt for changes, and retries a handover or a copy of the versions that could not be saved. */
   poll(): void {
-    if (this.version.number === 0) this.migration.poll();
+    this.zero?.migration.poll();
     if (this.file.poll()) {
       this.#deps.log.info(`${this.file.path} has changed`);
       this.#wish = intentOf(this.versions, this.file.keys);
-      if (this.isProvisional) this.#enter(this.#versionZero(votersIn(this.file.keys)));
+      if (this.zero?.isProvisional) this.#followFile();
       // Request votes again. The responses show whether members on minichain 0.2 have already changed their list.
       else if (this.version.number === 0) this.#deps.events.emit('version', this.version);
     }
@@ -207,17 +223,12 @@ export class Membership {
     const member = voters.voterOf(response.key);
     if (member === undefined) return;
     this.presence.noteReport(response.key, response);
-    if (response.versionId !== this.version.id || response.key === this.#parts.gate.key) return;
-    if (this.isProvisional && this.#hasSeenLaterVersion) return;
-    const hasSameList = response.digest === voters.digest;
-    if (this.needsConfirmation) {
-      if (hasSameList) this.#confirmers.add(response.key);
-      if (!this.needsConfirmation) this.#deps.events.emit('version', this.version);
-    } else if (!hasSameList && this.#isOvertakenBy(response)) {
-      this.#enter(this.#versionZero(votersIn(this.file.keys)));
-    } else if (hasSameList || (this.version.number === 0 && !this.isProvisional)) {
-      voting.noteResponse(member, response.hasLostVotes);
-    }
+    if (response.versionId !== this.version.id || response.key === this.#ownKey) return;
+    const byDigest = response.digest === voters.digest ? 'count' : 'ignore';
+    const outcome = this.zero?.acceptResponse(response.key, response.digest, voting.isChangingList) ?? byDigest;
+    if (outcome === 'count') voting.noteResponse(member, response.hasLostVotes);
+    else if (outcome === 'request votes') this.#deps.events.emit('version', this.version);
+    else if (outcome === 'follow the file') this.#followFile();
   }
 
   /**
@@ -231,14 +242,14 @@ export class Membership {
     endorsements: readonly Endorsement[],
     onCheck: () => void,
   ): void {
-    const fileKeys = this.isProvisional ? this.file.keys : votersIn(this.file.keys);
+    const fileKeys = this.zero?.isProvisional ? this.file.keys : votersIn(this.file.keys);
     const isTrusted = ({ key }: Endorsement): boolean => hasKey(this.version.members, key) || hasKey(fileKeys, key);
     const isPast = this.versions.slice(0, -1).some(({ id }) => id === versionId);
     if (!isPast) this.#endorsements.accept(versionId, endorsements.filter(isTrusted), onCheck);
     if (isPast || texts.length === 0 || this.#endorsements.of(versionId).length === 0) return;
     const offered = readVersions(this.versions[0], texts);
     if (offered === undefined || inForce(offered).id !== versionId) return;
-    this.#hasSeenLaterVersion ||= offered.length > this.versions.length;
+    if (offered.length > this.versions.length) this.zero?.noteLaterVersion();
     // Look for a recovery that this node has not installed. Version numbers alone are not enough, so times are compared
     // too: if the recovery abandoned this node's branch, this node may have the higher version number.
     const installedAt = lastRecoveryTime(this.versions);
@@ -247,21 +258,15 @@ export class Membership {
         version.recovery !== undefined && (version.number > this.version.number || version.time > installedAt),
     );
     // A recovery may undo final blocks, so only the operator can install it.
-    if (recovery !== undefined && !this.isProvisional) this.#uninstalledRecovery = recovery.number;
-    else if (this.#endorsements.vouchFor(offered, this.versions, this.file.keys, this.#parts.gate.key)) {
+    if (recovery !== undefined && !this.zero?.isProvisional) this.#uninstalledRecovery = recovery.number;
+    else if (this.#endorsements.vouchFor(offered, this.versions, this.file.keys, this.#ownKey)) {
       this.#saveAndEnter({ versions: offered, commits: this.#kept.commits });
     }
   }
 
-  /**
-   * Reports whether the responding member already uses the changed list in this node's members.txt, while this node
-   * still uses the old list. This happens because a member on minichain 0.2 switches lists when it restarts. If this
-   * node kept the old list, the two nodes could lock on different certificates.
-   */
-  #isOvertakenBy({ digest }: MemberResponse): boolean {
-    if (this.version.number > 0 || this.#parts.voting.isChangingList) return false;
-    const wished = votersIn(this.file.keys);
-    return digest === digestOf(wished) && differsByOneMember(this.version.members, wished);
+  #followFile(): void {
+    this.#zero.followFile();
+    this.#enter(this.#onlyVersionZero);
   }
 
   /** Moves to the next version once the handover block is final. */
@@ -306,7 +311,6 @@ export class Membership {
     const { rebuild, voting } = this.#parts;
     voting.stop();
     this.#kept = kept;
-    this.#confirmers.clear();
     this.#uninstalledRecovery = undefined;
     this.#wish = intentOf(this.versions, this.file.keys);
     this.#parts = this.#assemble(rebuild.state);
@@ -321,25 +325,28 @@ export class Membership {
     next.start();
   }
 
-  #assemble(rebuildState: RebuildState): MemberParts {
-    const { members, number } = this.version;
-    const zero: PinnedList | undefined =
-      number === 0 ? { members: [...members], isReleased: this.#isReleased } : undefined;
-    return assembleMembers(this.#deps, {
-      alarms: this.alarms,
-      file: this.file.keys,
-      versions: this.versions,
-      keeper: this.#keeper,
-      losses: this.losses,
-      presence: this.presence,
-      ruleSwitch: this.ruleSwitch,
-      onIdle: () => this.#handOver(),
-      rebuildState,
-      zero,
-    });
+  #assemble(rebuildState: RebuildState): Parts {
+    const { chain, clock, config, database } = this.#deps;
+    const { alarms, losses, presence, ruleSwitch, version, versions } = this;
+    const { key } = config.members;
+    const keeper = this.#keeper;
+    const network = chain.genesis.hash;
+    const voters = new Voters(version, this.file.keys);
+    const member = this.#ownKey && voters.voterOf(this.#ownKey);
+    const rebuild = new RecordRebuild(voters, member, rebuildState);
+    const zero = this.zero?.list;
+    const gate = new SigningGate({ key, member, network, versionId: version.id, zero, keeper, rebuild });
+    const pastVotes = openPastVotes(database, version.id, network);
+    const scan = new ApprovalScan(chain, versions, voters.digest, openStoredText(database, 'member_approvals'));
+    const parts = { gate, pastVotes, rebuild, scan, voters };
+    const voting = new Voting(
+      { ...this.#deps, ...parts, alarms, losses, presence, ruleSwitch, versions, onIdle: () => this.#handOver() },
+      keeper.record?.genesis === version.id ? keeper.record : undefined,
+    );
+    return { ...parts, voting, obstacles: new Obstacles({ chain, clock, gate, presence, rebuild, voting }) };
   }
 
-  #versionZero(members: Version['members']): KeptVersions {
-    return { versions: [versionZero(this.#deps.chain.genesis.hash, members)], commits: {} };
+  get #onlyVersionZero(): KeptVersions {
+    return { versions: [versionZero(this.#deps.chain.genesis.hash, this.#zero.list.members)], commits: {} };
   }
 }

@@ -12,7 +12,7 @@ import {
 } from '../../../consensus/membership/version.js';
 import type { Approver } from './approver.js';
 import type { ChangeView, Members, VersionView } from '../members-schemas.js';
-import type { Membership } from '../membership.js';
+import type { Membership } from './membership.js';
 
 const viewOf = ({ name, key }: ListedMember): { name: string; key: string } => ({ name, key: fingerprintOfKey(key) });
 const undated = ({ name, key }: ListedMember): FileKey => ({
@@ -30,7 +30,10 @@ export class ListReport {
   readonly #fingerprints = new Map<string, string>();
 
   constructor(
-    private readonly membership: Membership,
+    private readonly membership: Pick<
+      Membership,
+      'file' | 'gate' | 'presence' | 'scan' | 'uninstalledRecovery' | 'version' | 'versions' | 'wish' | 'zero'
+    >,
     private readonly approver: Approver,
   ) {}
 
@@ -51,8 +54,8 @@ export class ListReport {
   }
 
   get pending(): ChangeView[] {
-    const { versions, parts, wish } = this.membership;
-    const changes = pendingChanges(versions, parts.scan.counted);
+    const { scan, versions, wish } = this.membership;
+    const changes = pendingChanges(versions, scan.counted);
     const wished = wish.kind === 'stale' ? undefined : proposalText(wish.proposal);
     const isOwn = ({ proposal }: PendingChange): boolean => proposalText(proposal) === wished;
     if (wish.kind === 'change' && !changes.some(isOwn)) changes.push(changeOf(versions, wish.proposal, []));
@@ -79,14 +82,14 @@ export class ListReport {
   }
 
   get notes(): string[] {
-    const { file, isMigrationWaiting, migration, version, wish } = this.membership;
+    const { file, version, wish, zero } = this.membership;
     const advice =
       version.number === 0 ? "Copy another member's file" : '`minichain member export` writes the current list';
     return [
       ...this.warnings,
       wish.kind === 'stale' && `${file.path} is stale and approves nothing: ${wish.reason}. ${advice}`,
       this.#otherFiles(),
-      isMigrationWaiting && wish.kind === 'same' && migration.reason,
+      zero?.isMigrationWaiting && wish.kind === 'same' && zero.migration.reason,
       this.#unconfirmed(),
     ].filter((text) => typeof text === 'string');
   }
@@ -101,8 +104,8 @@ export class ListReport {
   }
 
   #keyProblem(): string | undefined {
-    const { file, parts, wish } = this.membership;
-    const { key, member } = parts.gate;
+    const { file, gate, wish } = this.membership;
+    const { key, member } = gate;
     if (key === undefined || member !== undefined) return undefined;
     const start = `the key of this node (${fingerprintOfKey(key)}) has no vote`;
     if (wish.kind !== 'stale' && hasKey(votersIn(file.keys), key)) return `${start} until the members have approved it`;
@@ -117,10 +120,10 @@ export class ListReport {
   }
 
   #unconfirmed(): string | undefined {
-    const { file, isProvisional, needsConfirmation, parts } = this.membership;
+    const { file, gate, zero } = this.membership;
     const hasOtherList = this.membership.presence.members().some(({ hasSameList }) => hasSameList === false);
-    if (!isProvisional || !(needsConfirmation || hasOtherList)) return undefined;
-    const { needed } = confirmersOf(file.keys, parts.gate.key);
+    if (!zero?.isProvisional || !(zero.needsConfirmation || hasOtherList)) return undefined;
+    const { needed } = confirmersOf(file.keys, gate.key);
     const advice =
       'If their nodes are running, start this node with the current list, which `minichain member export` writes on their nodes';
     return `this node waits until ${needed} of the members in ${file.path} confirm which list is in force. ${advice}`;

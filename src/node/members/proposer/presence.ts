@@ -4,7 +4,7 @@ import type { ListStatus } from '../../../consensus/vote.js';
 import type { Clock } from '../../base/common/clock.js';
 import type { MemberView, Obstacle } from '../members-schemas.js';
 import type { SigningGate } from '../record/signing-gate.js';
-import { Voters } from './voters.js';
+import { Voters } from '../list/voters.js';
 
 export const HEARTBEAT_MS = 2_000;
 /** A member counts as present for this long after its last heartbeat. */
@@ -50,11 +50,11 @@ interface Heartbeat extends Heard<MemberState> {
   readonly goal: { readonly height: number; readonly atMs: number };
 }
 
-export interface PresenceDeps {
-  readonly clock: Clock;
-  /** Returns the components of the list version in force. */
-  readonly parts: () => { readonly gate: Pick<SigningGate, 'key'>; readonly voters: Voters };
-  readonly ownState: () => MemberState;
+/** This node in the list version in force. */
+export interface OwnMembership {
+  readonly gate: Pick<SigningGate, 'key'>;
+  readonly ownState: MemberState;
+  readonly voters: Voters;
 }
 
 /**
@@ -62,13 +62,14 @@ export interface PresenceDeps {
  * votes also counts, but not for the proposer rule. The maps hold only keys of the list in force.
  */
 export class Presence {
-  readonly #deps: PresenceDeps;
   readonly #heartbeats = new Map<MemberKey, Heartbeat>();
   readonly #reports = new Map<MemberKey, Heard<ReportedList> & { readonly wallMs: number }>();
   #since: { readonly atMs: number; readonly wallMs: number };
 
-  constructor(deps: PresenceDeps) {
-    this.#deps = deps;
+  constructor(
+    private readonly clock: Clock,
+    private readonly membership: OwnMembership,
+  ) {
     this.#since = this.#now;
   }
 
@@ -76,7 +77,7 @@ export class Presence {
   onVersion(): void {
     this.#since = this.#now;
     for (const known of [this.#heartbeats, this.#reports]) {
-      for (const key of known.keys()) if (this.#deps.parts().voters.voterOf(key) === undefined) known.delete(key);
+      for (const key of known.keys()) if (this.membership.voters.voterOf(key) === undefined) known.delete(key);
     }
   }
 
@@ -98,7 +99,7 @@ export class Presence {
     const heard = this.#heard(state);
     const previous = this.#heartbeats.get(key)?.goal;
     const isOpen = previous !== undefined && state.finalHeight < previous.height;
-    const goal = isOpen ? previous : { height: this.#deps.ownState().finalHeight, atMs: heard.atMs };
+    const goal = isOpen ? previous : { height: this.membership.ownState.finalHeight, atMs: heard.atMs };
     this.#heartbeats.set(key, { ...heard, isDirect, goal });
     this.noteReport(key, state);
   }
@@ -109,10 +110,10 @@ export class Presence {
 
   /** The live members in the order of the list, including this node's own. */
   live(): LiveMember[] {
-    const { clock, ownState, parts } = this.#deps;
-    const { gate, voters } = parts();
+    const { clock, membership } = this;
+    const { gate, voters } = membership;
     return voters.version.members.flatMap(({ key, name }): LiveMember | [] => {
-      if (key === gate.key) return { ...ownState(), name, clockAheadMs: 0 };
+      if (key === gate.key) return { ...membership.ownState, name, clockAheadMs: 0 };
       const heard = this.#heartbeats.get(key);
       if (heard === undefined || this.#ageMs(heard) >= HEARTBEAT_LIFE_MS) return [];
       // A heartbeat outlasts a handover, so that the rule stays on while the members switch one after another.
@@ -122,12 +123,11 @@ export class Presence {
   }
 
   members(): Omit<MemberView, 'evidence' | 'lastVoteRound' | 'lostRole'>[] {
-    const { gate } = this.#deps.parts();
-    if (gate.key !== undefined) this.noteReport(gate.key, this.#deps.ownState());
+    const { gate } = this.membership;
     const live = this.live();
-    return this.#deps.parts().voters.version.members.map((member) => {
+    return this.membership.voters.version.members.map((member) => {
       const { key, name } = member;
-      const heard = this.#reports.get(key);
+      const heard = key === gate.key ? this.#heard(this.membership.ownState) : this.#reports.get(key);
       const seen = new Date((heard ?? this.#since).wallMs).toISOString();
       const hasSameList = heard === undefined ? null : this.#hasSameList(heard);
       const state = live.find((other) => other.name === name);
@@ -152,7 +152,7 @@ export class Presence {
 
   /** Returns the other members whose heartbeats show that they do not keep up with this node's final blocks. */
   behind(): string[] {
-    return this.#deps.parts().voters.version.members.flatMap(({ key, name }) => {
+    return this.membership.voters.version.members.flatMap(({ key, name }) => {
       const heard = this.#heartbeats.get(key);
       const isRecent = heard !== undefined && this.#ageMs(heard) < HEARTBEAT_LIFE_MS;
       return isRecent && heard.atMs - heard.goal.atMs >= CATCH_UP_MS ? name : [];
@@ -162,7 +162,7 @@ export class Presence {
   withOtherFile(fingerprint: string): string[] {
     const differs = (key: MemberKey): boolean =>
       (this.#reports.get(key)?.report.fileFingerprint ?? fingerprint) !== fingerprint;
-    return this.#deps.parts().voters.version.members.flatMap(({ key, name }) => (differs(key) ? name : []));
+    return this.membership.voters.version.members.flatMap(({ key, name }) => (differs(key) ? name : []));
   }
 
   /** Returns an obstacle for unreachable members and one for members with a different list. */
@@ -188,24 +188,24 @@ export class Presence {
 
   /** Returns null if the report is older than this node's list, because the member may have switched too. */
   #hasSameList({ report, ownDigest }: Heard<ReportedList>): boolean | null {
-    const { digest } = this.#deps.parts().voters;
+    const { digest } = this.membership.voters;
     return report.digest === digest || (ownDigest === digest ? false : null);
   }
 
   #heard<Report>(report: Report): Heard<Report> & { readonly wallMs: number } {
-    return { report, ...this.#now, ownDigest: this.#deps.parts().voters.digest };
+    return { report, ...this.#now, ownDigest: this.membership.voters.digest };
   }
 
   get #now(): { readonly atMs: number; readonly wallMs: number } {
-    return { atMs: this.#deps.clock.monotonicMs(), wallMs: this.#deps.clock.nowMs() };
+    return { atMs: this.clock.monotonicMs(), wallMs: this.clock.nowMs() };
   }
 
   #ageMs({ atMs }: { readonly atMs: number }): number {
-    return this.#deps.clock.monotonicMs() - atMs;
+    return this.clock.monotonicMs() - atMs;
   }
 
   #timeOf(iso: string): string {
-    const today = new Date(this.#deps.clock.nowMs()).toISOString().slice(0, 11);
+    const today = new Date(this.clock.nowMs()).toISOString().slice(0, 11);
     return `${iso.slice(0, 16).replace(today, '').replace('T', ' ')} UTC`;
   }
 }

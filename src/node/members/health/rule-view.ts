@@ -1,14 +1,14 @@
 import { list } from '../../../common/words.js';
 import { quorumOf } from '../../../consensus/finality.js';
 import type { MemberView, ProposerRuleView } from '../members-schemas.js';
-import type { Membership } from '../membership.js';
-import { CLOCK_SPREAD_MS, type RuleState } from './rule-switch.js';
+import type { Membership } from '../membership/membership.js';
+import { CLOCK_SPREAD_MS, type RuleState } from '../proposer/rule-switch.js';
 
 /** Says who proposes, or why the proposer rule is off. */
-export function ruleViewOf(membership: Membership): ProposerRuleView {
+export function ruleViewOf(membership: Pick<Membership, 'presence' | 'ruleSwitch' | 'voting'>): ProposerRuleView {
   const { state } = membership.ruleSwitch;
   if (state !== 'on') return { isOn: false, proposer: null, summary: `the rule is off: ${whyOff(state, membership)}` };
-  const { proposer = null } = membership.parts.voting.rule;
+  const { proposer = null } = membership.voting.rule;
   if (proposer === null) return { isOn: true, proposer, summary: 'unknown until this node has the certified block' };
   const isLive = membership.ruleSwitch.live.some(({ name }) => name === proposer);
   const summary = isLive ? proposer : `${proposer}, which loses the role with the next entry`;
@@ -16,7 +16,7 @@ export function ruleViewOf(membership: Membership): ProposerRuleView {
 }
 
 /** Returns a warning if the clocks of other members differ from this node's by more than the rule tolerates. */
-export function clockWarningOf({ ruleSwitch }: Membership): string | undefined {
+export function clockWarningOf({ ruleSwitch }: Pick<Membership, 'ruleSwitch'>): string | undefined {
   const wrong = ruleSwitch.live.filter(({ clockAheadMs }) => Math.abs(clockAheadMs) > CLOCK_SPREAD_MS);
   if (wrong.length === 0) return undefined;
   const clocks = wrong.map(({ name, clockAheadMs }) => {
@@ -26,7 +26,7 @@ export function clockWarningOf({ ruleSwitch }: Membership): string | undefined {
   return `compared with the clock of this node, ${list(clocks)}: set the clock that is wrong`;
 }
 
-function whyOff(state: Exclude<RuleState, 'on'>, { presence }: Membership): string {
+function whyOff(state: Exclude<RuleState, 'on'>, { presence }: Pick<Membership, 'presence'>): string {
   if (state === 'version-zero') return 'the member list is not in the log yet';
   if (state === 'warming-up') return 'existing blocks are becoming final first';
   if (state === 'clocks') return `no quorum has clocks within ${CLOCK_SPREAD_MS / 60_000} minutes of each other`;

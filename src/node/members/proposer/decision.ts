@@ -1,0 +1,149 @@
+/*
+ * What a member prepares while the proposer rule is on. `decide` reads no clock and changes nothing: the state and the
+ * time go in, and the block to prepare, whether to mine and when to wake up come out.
+ *
+ * The proposer's own prepare is its proposal, and the others repeat it if its block is acceptable. No message deposes a
+ * proposer. A member that gives up on it prepares the certified block again. If a quorum does so, the round ends without
+ * a new block, and that alone gives the next round to the next member (see `termOf`). If the votes are split, the round
+ * times out (see `roundEndMs`), with the same effect.
+ *
+ * So when the proposer dies, nothing happens as long as the network is idle. A new entry that gets no block is soon sent
+ * to all members (see `EntryHold`). They give up after one timeout, or at once if the proposer's heartbeat has expired.
+ * The next member finds that it is the proposer, mines the entries on the certified block, and keeps the role for as
+ * long as its rounds succeed. A wrong decision here costs only time, because `Finality` refuses every unsafe vote.
+ */
+import type { BlockNode } from '../../../consensus/block-tree.js';
+import { quorumOf } from '../../../consensus/finality.js';
+import type { LossReason } from '../members-schemas.js';
+import type { LiveMember } from './presence.js';
+import { termOf, type Base, type Progress } from './terms.js';
+import type { Timeliness } from './timeliness.js';
+import type { OmissionCheck, WaitingEntries } from './waiting-entries.js';
+
+/** How many timeouts a proposer may leave an entry out. The second limit applies if its block is full. */
+const OMISSION_TIMEOUTS = 3;
+const BACKLOG_TIMEOUTS = 10;
+/** The pause before a block that is empty, or that is forced ahead of the clock. */
+const SLOW_SPACING_MS = 200;
+
+export interface Candidate {
+  readonly block: BlockNode;
+  /** A block is `unfit` if it is not a child of the certified block, follows the handover block, or is barred. */
+  readonly verdict: Timeliness | 'unfit';
+  /** Whether it is the last block that this node has mined. */
+  readonly isOwn: boolean;
+}
+
+/** All times are monotonic. */
+export interface Situation {
+  readonly nowMs: number;
+  readonly timeoutMs: number;
+  readonly round: number;
+  readonly base: Base;
+  readonly isBaseFinal: boolean;
+  readonly progress: Progress;
+  /** From the previous decision in this round. */
+  readonly waitingSinceMs: number | undefined;
+  /** `unknown` while the node lacks the newest certified block, whose height selects the proposer. */
+  readonly proposer: 'self' | 'other' | 'unknown';
+  /** The proposer's heartbeat, unless it has expired. */
+  readonly heartbeat: Pick<LiveMember, 'canVote' | 'mines'> | undefined;
+  /** The block that the proposer has prepared in this round. */
+  readonly proposal: Candidate | 'not arrived' | undefined;
+  /** The block above the certified one in the active chain. */
+  readonly next: Candidate | undefined;
+  /** Whether entries wait for a block that some member could mine. */
+  readonly hasEntries: boolean;
+  /** Read-only queries. They may read blocks, so they run only when the decision depends on them. */
+  readonly entries: Pick<WaitingEntries, 'existAfter' | 'isOneOmitted' | 'loadOf' | 'processingMs'>;
+  readonly memberCount: number;
+  /** The number of members that have prepared in this round or a later one. */
+  readonly preparedCount: number;
+}
+
+export interface Decision {
+  /** The proposal, or the certified block to pass the role on. Without it, the member does not vote yet. */
+  readonly prepare?: BlockNode;
+  /** Whether this node must mine a block on the certified one. */
+  readonly mines?: boolean;
+  /** The time at which the decision changes even if nothing else does. */
+  readonly wakeAtMs?: number;
+  /** Since when the member has waited for an acceptable proposal. */
+  readonly waitingSinceMs?: number | undefined;
+  /** The reason to report if the proposer loses the role after this round. */
+  readonly suspicion?: LossReason;
+}
+
+export function decide(situation: Situation): Decision {
+  if (situation.proposer === 'unknown') return passRoleAfter(situation.timeoutMs, situation);
+  const proposal = situation.proposer === 'self' ? ownProposal(situation) : situation.proposal;
+  if (proposal !== 'not arrived' && proposal !== undefined && isAcceptable(proposal)) {
+    return { ...answer(proposal, situation), waitingSinceMs: situation.waitingSinceMs };
+  }
+  return isIdle(situation) ? {} : awaitProposal(proposal, situation);
+}
+
+export function isAcceptable({ verdict }: Candidate): boolean {
+  return verdict === 'timely' || verdict === 'forced';
+}
+
+/** Returns which entries another member's proposal is expected to contain, if it can be blamed for any. */
+export function omissionCheckOf(situation: Situation): OmissionCheck | undefined {
+  const { base, entries, hasEntries, nowMs, progress, proposal, round, timeoutMs, waitingSinceMs = nowMs } = situation;
+  if (situation.proposer !== 'other' || proposal === undefined || isIdle(situation)) return undefined;
+  // The extra time for a block that the proposer may never send must not exceed its time for including an entry.
+  if (proposal === 'not arrived') return { block: base.block, cutoffMs: waitingSinceMs - timeoutMs };
+  // A new proposer starts afresh. Its time counts from a certificate, because a proposer that withholds its votes can
+  // make a member believe for a moment that the role has moved.
+  if (!hasEntries || !isAcceptable(proposal) || termOf(round, base) !== progress.term?.number) return undefined;
+  const timeouts = entries.loadOf(proposal.block) === 'full' ? BACKLOG_TIMEOUTS : OMISSION_TIMEOUTS;
+  const cutoffMs = nowMs - timeouts * timeoutMs;
+  return progress.term.sinceMs <= cutoffMs ? { block: proposal.block, cutoffMs } : undefined;
+}
+
+/** Entries come first. Without any, or without `auto_mine`, the proposer takes a block from `POST /mine`. */
+function ownProposal({ entries, hasEntries, next }: Situation): Candidate | undefined {
+  if (next === undefined || !hasEntries) return next;
+  return isAcceptable(next) && (next.isOwn || !entries.existAfter(next.block)) ? next : undefined;
+}
+
+function answer({ block, verdict }: Candidate, situation: Situation): Decision {
+  const { base, entries, nowMs, progress } = situation;
+  if (isEntryOmitted(situation)) return { prepare: base.block, suspicion: 'omitted-entry' };
+  const needsPause = entries.loadOf(block) === 'empty' || verdict === 'forced';
+  const atMs = needsPause ? progress.certified.sinceMs + SLOW_SPACING_MS : nowMs;
+  return { ...prepareAt(atMs, block, nowMs), suspicion: 'no-quorum' };
+}
+
+/** An idle network runs no timer. One member's vote does not start it either, because that member may be faulty. */
+function isIdle({ hasEntries, isBaseFinal, memberCount, next, preparedCount }: Situation): boolean {
+  if (hasEntries || !isBaseFinal || (next !== undefined && isAcceptable(next))) return false;
+  return preparedCount <= memberCount - quorumOf(memberCount);
+}
+
+function awaitProposal(proposal: Situation['proposal'], situation: Situation): Decision {
+  const { base, entries, hasEntries, heartbeat, proposer, timeoutMs } = situation;
+  if (heartbeat === undefined) return { ...passRoleAfter(0, situation), suspicion: 'no-heartbeat' };
+  if (!heartbeat.canVote || (hasEntries && !heartbeat.mines)) {
+    return { ...passRoleAfter(0, situation), suspicion: 'cannot-propose' };
+  }
+  const processingMs = entries.processingMs(base.block, proposal === 'not arrived' && !isEntryOmitted(situation));
+  return {
+    ...passRoleAfter(timeoutMs + processingMs, situation),
+    mines: proposer === 'self' && hasEntries,
+    suspicion: proposal !== 'not arrived' && proposal?.verdict === 'wrong' ? 'wrong-time' : 'no-block',
+  };
+}
+
+function isEntryOmitted(situation: Situation): boolean {
+  const check = omissionCheckOf(situation);
+  return check !== undefined && situation.entries.isOneOmitted(check);
+}
+
+function passRoleAfter(waitMs: number, { base, nowMs, waitingSinceMs = nowMs }: Situation): Decision {
+  return { ...prepareAt(waitingSinceMs + waitMs, base.block, nowMs), waitingSinceMs };
+}
+
+function prepareAt(atMs: number, block: BlockNode, nowMs: number): Decision {
+  return nowMs >= atMs ? { prepare: block } : { wakeAtMs: atMs };
+}
