@@ -1,0 +1,82 @@
+import { expect, it } from 'vitest';
+import { HEALTHY, listOf, memberKeyOf } from '../../../../test/support/heartbeats.js';
+import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { Voters } from '../list/voters.js';
+import { Presence } from './presence.js';
+
+const NAMES = ['acme', 'bolt', 'corp'];
+const bolt = memberKeyOf('bolt');
+
+function atAcme() {
+  const clock = new VirtualClock();
+  const own = { gate: { key: memberKeyOf('acme') }, ownState: HEALTHY, voters: new Voters(listOf(NAMES), []) };
+  const presence = new Presence(clock, own);
+  return { clock, own, presence, liveNames: () => presence.live().map(({ name }) => name) };
+}
+
+it.each([
+  ['direct', 1, 0, 'direct', true],
+  ['direct', -1, 0, 'direct', true],
+  ['direct', 0, 60_000, 'direct', false],
+  ['relayed', 1, 0, 'relayed', true],
+  ['relayed', 1, 3_000, 'direct', false],
+  ['relayed', 1, 3_001, 'direct', true],
+  ['relayed', -1, 4_999, 'relayed', false],
+  ['relayed', -1, 5_000, 'relayed', true],
+])('a %s heartbeat dated %i ms later, %i ms after a %s one, is news: %s', (way, clockMs, afterMs, firstWay, isNews) => {
+  const { clock, presence } = atAcme();
+  expect(presence.isNews(bolt, HEALTHY, false)).toBe(true);
+  presence.noteHeartbeat(bolt, HEALTHY, firstWay === 'direct');
+  clock.work(afterMs);
+  expect(presence.isNews(bolt, { ...HEALTHY, clockMs }, way === 'direct')).toBe(isNews);
+});
+
+it('a member is live for 5 s after its heartbeat, and its clock keeps its lead', () => {
+  const { clock, presence, liveNames } = atAcme();
+  presence.noteHeartbeat(bolt, { ...HEALTHY, clockMs: clock.nowMs() + 700 }, true);
+  clock.work(4_999);
+  expect(presence.live()[1]).toMatchObject({ name: 'bolt', clockAheadMs: 700 });
+  expect(presence.obstacles()).toEqual([]);
+  clock.work(1);
+  expect(liveNames()).toEqual(['acme']);
+  expect(presence.obstacles()).toEqual([{ reason: 'unreachable', text: expect.stringMatching(/^bolt and corp /) }]);
+});
+
+it('a response without a heartbeat makes a member reachable, but not live', () => {
+  const { clock, presence, liveNames } = atAcme();
+  clock.work(7_000);
+  presence.noteReport(bolt, HEALTHY);
+  expect(presence.members().map(({ missingSeconds }) => missingSeconds)).toEqual([null, null, 7]);
+  expect(liveNames()).toEqual(['acme']);
+});
+
+it('a heartbeat outlasts a handover, but a later one for the old list does not count', () => {
+  const { own, presence, liveNames } = atAcme();
+  presence.noteHeartbeat(bolt, HEALTHY, true);
+  own.voters = new Voters(listOf(NAMES, 2), []);
+  presence.onVersion();
+  expect([liveNames(), presence.members()[1]!.hasSameList]).toEqual([['acme', 'bolt'], null]);
+  presence.noteHeartbeat(bolt, HEALTHY, true);
+  expect([liveNames(), presence.members()[1]!.hasSameList]).toEqual([['acme'], false]);
+});
+
+it.each([
+  [9, 9_999, []],
+  [9, 10_000, ['bolt']],
+  [10, 10_000, []],
+])('with height %i of 10 after %i ms, the members that are behind are %j', (finalHeight, afterMs, behind) => {
+  const { clock, own, presence } = atAcme();
+  own.ownState = { ...HEALTHY, finalHeight: 10 };
+  presence.noteHeartbeat(bolt, HEALTHY, true);
+  clock.work(afterMs);
+  own.ownState = { ...HEALTHY, finalHeight: 500 };
+  presence.noteHeartbeat(bolt, { ...HEALTHY, finalHeight }, true);
+  expect(presence.behind()).toEqual(behind);
+});
+
+it('only other members have a different file after members.txt was edited', () => {
+  const { presence } = atAcme();
+  presence.noteReport(bolt, HEALTHY);
+  presence.members();
+  expect(presence.withOtherFile('edited')).toEqual(['bolt']);
+});
