@@ -1,5 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import type { LogHealth } from '../../src/node/members/members-schemas.js';
+import { accept, mineOn, storedBlock } from '../support/chain-builders.js';
 import { memberFolder, writeMembers } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
@@ -64,6 +65,34 @@ it('the log is stalled if all members are there and nobody mines the waiting ent
   expect(health('acme')).toMatchObject({ state: 'stalled', margin: 1 });
   await net.mine('acme', 1);
   await net.until('the log is healthy', () => health('acme').state === 'healthy');
+});
+
+it('the log is stalled although new blocks keep taking the waiting entry and replacing each other', async () => {
+  await start();
+  const { chain } = net.node('acme');
+  const final = chain.tip;
+  const gates = net.nodes.map((node) => vi.spyOn(membersOf(node).membership!.gate, 'vote').mockReturnValue([]));
+  await net.post('acme', 'waiting');
+  await net.mine('acme', 1);
+  await net.pass(1_000);
+  const entries = storedBlock(chain, chain.tip.hash).transactions.slice(1);
+  for (let length = 2; length <= 5; length++) {
+    await net.pass(5_000);
+    let parent = final;
+    for (let at = 0; at < length; at++) {
+      const time = Math.floor(net.clock.nowMs() / 1000) + at;
+      const block = mineOn(parent, at === 0 ? entries : [], { params: chain.params, time });
+      accept(chain, block);
+      parent = chain.node(block.hash)!;
+    }
+    expect(chain.tip.hash).toBe(parent.hash);
+  }
+  expect(health('acme')).toMatchObject({ state: 'stalled', waitingSeconds: 20 });
+  for (const gate of gates) gate.mockRestore();
+  await net.final();
+  await net.pass(30_000);
+  await net.post('acme', 'after a quiet time');
+  expect(health('acme')).toMatchObject({ state: 'healthy', waitingSeconds: 0 });
 });
 
 it('a busy log stays healthy, although heartbeats carry old heights', async () => {

@@ -224,9 +224,12 @@ export class MembersService implements MemberStatus, Service {
   start(): void {
     this.#watch?.start();
     this.#lag?.start();
+    const { membership } = this;
+    if (membership !== undefined) this.#wait.start(() => membership.voting.finalBlock);
   }
 
   stop(): void {
+    this.#wait.stop();
     this.#lag?.stop();
     this.#watch?.stop();
   }

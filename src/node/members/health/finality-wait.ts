@@ -1,5 +1,8 @@
 import type { BlockNode } from '../../../consensus/block-tree.js';
+import { every, type Timer } from '../../base/common/clock.js';
 import type { MemberDeps } from '../member-deps.js';
+
+const POLL_MS = 1_000;
 
 type FinalityWaitDeps = Pick<MemberDeps, 'chain' | 'clock' | 'events' | 'mempool'>;
 
@@ -7,12 +10,27 @@ type FinalityWaitDeps = Pick<MemberDeps, 'chain' | 'clock' | 'events' | 'mempool
 export class FinalityWait {
   /** Monotonic: when a block last became final, or when the node started. */
   #progressMs: number;
+  /**
+   * Monotonic: the start of the current uninterrupted wait, or Infinity. The ages of entries and blocks alone would
+   * hide a stall, because they start again whenever one uncertified block replaces another.
+   */
+  #waitingSinceMs = Infinity;
+  #timer: Timer | undefined;
 
   constructor(private readonly deps: FinalityWaitDeps) {
     this.#progressMs = deps.clock.monotonicMs();
     deps.events.on('final', () => {
       this.#progressMs = deps.clock.monotonicMs();
     });
+  }
+
+  start(finalBlock: () => BlockNode): void {
+    // Events cannot replace the poll: during a reorganisation, entries are briefly in neither the chain nor the mempool.
+    this.#timer = every(this.deps.clock, POLL_MS, () => (this.#waitingSinceMs = this.#startOfWaitMs(finalBlock())));
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
   }
 
   /** Returns the age of the block after `final`, or 0 if there is none. */
@@ -25,9 +43,13 @@ export class FinalityWait {
 
   /** Returns how long something has waited while nothing became final. A backlog that moves does not count. */
   withoutProgressMs(final: BlockNode): number {
-    const { clock, mempool } = this.deps;
-    const nowMs = clock.monotonicMs();
-    const entryMs = mempool.size === 0 ? 0 : nowMs - mempool.pendingSinceMs;
-    return Math.min(nowMs - this.#progressMs, Math.max(entryMs, this.ofBlockMs(final)));
+    const nowMs = this.deps.clock.monotonicMs();
+    return Math.min(nowMs - this.#progressMs, Math.max(nowMs - this.#startOfWaitMs(final), this.ofBlockMs(final)));
+  }
+
+  #startOfWaitMs(final: BlockNode): number {
+    const { chain, clock, mempool } = this.deps;
+    if (mempool.size === 0 && !mempool.isReturning && chain.tip.height <= final.height) return Infinity;
+    return Math.min(this.#waitingSinceMs, mempool.pendingSinceMs, clock.monotonicMs());
   }
 }
