@@ -82,7 +82,7 @@ save();
 
 const runOne = fileURLToPath(new URL('run-one.mjs', import.meta.url));
 build();
-const output = compile(['test/bench', 'test/web'], '.bench');
+const output = compile(['test/bench', 'test/sim', 'test/web'], '.bench');
 
 /** @returns {Promise<import('./report.js').Report>} */
 async function run(name) {

@@ -1,5 +1,7 @@
+import type { Timer } from '../../src/node/base/common/clock.js';
 import type { Channel, ChannelEvents, Dialer } from '../../src/node/core/peers/link/channel.js';
 import type { SeededRandom } from './seeded-random.js';
+import type { SimMachine } from './sim-machine.js';
 import type { VirtualClock } from './virtual-clock.js';
 
 /**
@@ -9,16 +11,26 @@ import type { VirtualClock } from './virtual-clock.js';
  */
 export interface LinkConditions {
   readonly latencyMs: readonly [low: number, high: number];
+  /** The bandwidth in each direction. */
+  readonly bytesPerSecond: number;
   readonly lossRate: number;
   readonly duplicationRate: number;
   /** Whether a message may overtake an earlier one. */
   readonly isReordering: boolean;
 }
 
-export const GOOD_LINK: LinkConditions = { latencyMs: [1, 5], lossRate: 0, duplicationRate: 0, isReordering: false };
+export const GOOD_LINK: LinkConditions = {
+  latencyMs: [1, 5],
+  bytesPerSecond: Infinity,
+  lossRate: 0,
+  duplicationRate: 0,
+  isReordering: false,
+};
 
 /** Number of initial messages that are exempt from faults: Hello and Proof. */
 const SPARED_MESSAGES = 2;
+/** What a gRPC channel and its socket accept before they push back. */
+const BUFFER_BYTES = (256 + 64) * 1024;
 
 type Accept = (channel: Channel) => void;
 
@@ -33,6 +45,8 @@ export class MemoryNetwork {
   readonly names = new Map<string, readonly string[]>();
   /** A custom resolver that replaces `names`, for example to simulate slow lookups. */
   resolver: ((name: string) => Promise<readonly string[]>) | undefined;
+  /** The hosts whose work takes time. */
+  readonly machines = new Map<string, SimMachine>();
   readonly #listeners = new Map<string, Accept>();
   readonly #pipes = new Set<Pipe>();
   readonly #links = new Map<string, LinkConditions>();
@@ -152,8 +166,8 @@ class Pipe {
     readonly from: string,
     readonly to: string,
   ) {
-    this.diallingEnd = new End(this, to);
-    this.acceptingEnd = new End(this, from);
+    this.diallingEnd = new End(this, from, to);
+    this.acceptingEnd = new End(this, to, from);
   }
 
   otherEnd(end: End): End {
@@ -183,6 +197,12 @@ class Pipe {
   }
 }
 
+/** Bytes that were sent, and the time at which the last of them leaves the sender. */
+interface Transfer {
+  readonly bytes: number;
+  readonly untilMs: number;
+}
+
 class End implements Channel {
   #events: ChannelEvents | undefined;
   #endedBecause: string | undefined;
@@ -193,11 +213,26 @@ class End implements Channel {
   /** Arrival time of the last handshake message (Hello or Proof) sent from this end. */
   #sparedUntilMs = 0;
   #lastDeliveryMs = 0;
+  readonly #inTransit = new Set<Transfer>();
+  /** All messages from this end together. */
+  #written: Transfer = { bytes: 0, untilMs: 0 };
+  #drainTimer: Timer | undefined;
 
   constructor(
     private readonly pipe: Pipe,
+    private readonly host: string,
     readonly remoteHost: string,
   ) {}
+
+  /** Lets a session see that a large message is still arriving. Undefined on a link without a limit. */
+  get receivedBytes(): number | undefined {
+    const { network, from, to } = this.pipe;
+    if (this.#bytesPerMs === Infinity || !network.isLinked(from, to)) return undefined;
+    const sender = this.pipe.otherEnd(this);
+    const unsentOf = ({ bytes, untilMs }: Transfer): number =>
+      Math.min(bytes, Math.max(0, untilMs - network.clock.monotonicMs()) * this.#bytesPerMs);
+    return sender.#inTransit.values().reduce((sum, transfer) => sum - unsentOf(transfer), sender.#written.bytes);
+  }
 
   open(events: ChannelEvents): void {
     this.#events = events;
@@ -213,7 +248,11 @@ class End implements Channel {
     this.#post(bytes);
     if (isSpared) this.#sparedUntilMs = this.#lastDeliveryMs;
     if (!isSpared && network.random.next() < duplicationRate) this.#post(bytes);
-    return true;
+    const fullMs = this.#written.untilMs - BUFFER_BYTES / this.#bytesPerMs - network.clock.monotonicMs();
+    if (fullMs <= this.#busyMs) return true;
+    this.#drainTimer?.cancel();
+    this.#drainTimer = network.clock.after(fullMs, () => this.#onMachine(() => this.#events?.drained()));
+    return false;
   }
 
   pause(): void {
@@ -233,6 +272,7 @@ class End implements Channel {
 
   ended(reason: string): void {
     this.#endedBecause = reason;
+    this.#drainTimer?.cancel();
     if (this.#events !== undefined) this.#emitClosed();
   }
 
@@ -240,15 +280,24 @@ class End implements Channel {
     const { network, from, to } = this.pipe;
     const { latencyMs, isReordering } = network.conditionsOf(from, to);
     const nowMs = network.clock.monotonicMs();
-    const dueMs = nowMs + latencyMs[0] + network.random.next() * (latencyMs[1] - latencyMs[0]);
+    const untilMs = Math.max(nowMs + this.#busyMs, this.#written.untilMs) + bytes.length / this.#bytesPerMs;
+    this.#written = { bytes: this.#written.bytes + bytes.length, untilMs };
+    const dueMs = untilMs + latencyMs[0] + network.random.next() * (latencyMs[1] - latencyMs[0]);
     const atMs = Math.ceil(Math.max(dueMs, isReordering ? this.#sparedUntilMs : this.#lastDeliveryMs));
     this.#lastDeliveryMs = Math.max(this.#lastDeliveryMs, atMs);
-    this.pipe.after(atMs - nowMs, () => this.pipe.otherEnd(this).#deliver(bytes));
+    const transfer = { bytes: bytes.length, untilMs };
+    this.#inTransit.add(transfer);
+    this.pipe.after(atMs - nowMs, () => {
+      this.#inTransit.delete(transfer);
+      this.pipe.otherEnd(this).#deliver(bytes);
+    });
   }
 
   #deliver(bytes: Uint8Array): void {
-    this.#early.push(bytes);
-    this.#deliverEarly();
+    this.#onMachine(() => {
+      this.#early.push(bytes);
+      this.#deliverEarly();
+    });
   }
 
   #deliverEarly(): void {
@@ -260,6 +309,20 @@ class End implements Channel {
   #emitClosed(): void {
     const events = this.#events!;
     const reason = this.#endedBecause!;
-    this.pipe.network.clock.after(0, () => events.closed(reason));
+    this.pipe.network.clock.after(0, () => this.#onMachine(() => events.closed(reason)));
+  }
+
+  #onMachine(task: () => void): void {
+    const machine = this.pipe.network.machines.get(this.host);
+    if (machine === undefined) task();
+    else machine.run(task);
+  }
+
+  get #busyMs(): number {
+    return this.pipe.network.machines.get(this.host)?.busyMs ?? 0;
+  }
+
+  get #bytesPerMs(): number {
+    return this.pipe.network.conditionsOf(this.pipe.from, this.pipe.to).bytesPerSecond / 1000;
   }
 }

@@ -14,6 +14,7 @@ import { GOOD_LINK, MemoryNetwork, type LinkConditions } from './memory-network.
 import { SeededRandom, drawSeed } from './seeded-random.js';
 import { signedEntry, testKey } from './signing.js';
 import { SimDisk } from './sim-disk.js';
+import { SimMachine, type MachineCosts } from './sim-machine.js';
 import { addressOf, createSimNode, type SimNodeOptions } from './sim-node.js';
 import { SettableClock } from './settable-clock.js';
 import { VirtualClock } from './virtual-clock.js';
@@ -26,6 +27,8 @@ export interface SimOptions {
   readonly seed?: number;
   /** Keeps every log line of every node, for comparing runs. */
   readonly isRecording?: boolean;
+  /** Gives each node a SimMachine, for `setCosts`. */
+  readonly hasCosts?: boolean;
   /** Settings for all nodes, in the format of SimNodeOptions.settings. */
   readonly settings?: Readonly<Record<string, string>>;
 }
@@ -79,13 +82,16 @@ export class SimNetwork {
   readonly #members = new Map<string, Member>();
   readonly #isRecording: boolean;
   readonly #settings: Readonly<Record<string, string>>;
+  /** Undefined if work is free. */
+  readonly #stopCharging: (() => void) | undefined;
   #directory: string | undefined;
   #disk: SimDisk | undefined;
 
-  constructor({ seed, isRecording = false, settings = {} }: SimOptions = {}) {
+  constructor({ seed, isRecording = false, hasCosts = false, settings = {} }: SimOptions = {}) {
     this.seed = seed ?? drawSeed();
     this.#isRecording = isRecording;
     this.#settings = settings;
+    this.#stopCharging = hasCosts ? SimMachine.chargeSyncs() : undefined;
     this.random = new SeededRandom(this.seed);
     this.net = new MemoryNetwork(this.clock, this.random.fork());
   }
@@ -107,9 +113,10 @@ export class SimNetwork {
   }
 
   async add(name: string, options: SimNodeOptions = {}): Promise<Node> {
+    if (this.#stopCharging !== undefined) this.net.machines.set(name, new SimMachine(this.clock));
     const member: Member = {
       options,
-      clock: new SettableClock(this.clock, options.clockOffsetMs),
+      clock: new SettableClock(this.net.machines.get(name) ?? this.clock, options.clockOffsetMs),
       node: undefined,
       unlisten: () => {},
       bestWork: 0n,
@@ -179,6 +186,7 @@ export class SimNetwork {
 
   /** Gives one member a disk that can fail. Add the member's node after this call, with the option `isDurable`. */
   simulateDisk(name: string, memberFolder: string): SimDisk {
+    if (this.#stopCharging !== undefined) throw new Error('a network with costs cannot simulate a failing disk');
     this.expectFaults(/simulated disk fault|disk is full/);
     return (this.#disk = new SimDisk(memberFolder, join(this.directory, name)));
   }
@@ -223,6 +231,17 @@ export class SimNetwork {
   link(a: string, b: string, conditions: Partial<LinkConditions>): void {
     this.#trace(`link ${a} ${b} ${JSON.stringify(conditions)}`);
     this.net.setLink(a, b, { ...GOOD_LINK, ...conditions });
+  }
+
+  /** Sets how long work takes on these nodes (by default all that have been added). */
+  setCosts(costs: MachineCosts, names: readonly string[] = [...this.#members.keys()]): void {
+    this.#trace(`costs ${names.join(' ')} ${JSON.stringify(costs)}`);
+    for (const name of names) {
+      const machine = this.net.machines.get(name);
+      if (machine === undefined)
+        throw new Error(`${name} has no simulated machine: add it to a network with the option hasCosts`);
+      machine.costs = costs;
+    }
   }
 
   /** Sets the wall clock of a node forward, or back if negative. */
@@ -327,6 +346,7 @@ export class SimNetwork {
   async close(): Promise<void> {
     for (const member of this.#members.values()) await this.#end(member);
     this.#disk?.close();
+    this.#stopCharging?.();
     if (this.#directory !== undefined) rmSync(this.#directory, { recursive: true, force: true });
     const faults = this.takeFaults();
     if (faults.length > 0) throw new Error(`seed ${this.seed}: ${faults.join('\n')}`);
@@ -352,6 +372,7 @@ export class SimNetwork {
     if (node.app.get(MembersService).finalBlock === undefined) this.#watchWork(name, member, node);
     else this.#watchFinal(name, member, node);
     member.node = node;
+    this.net.machines.get(name)?.chargeEntriesOf(node);
     for (const watch of this.startWatchers) watch(node);
     if (member.options.isBehindNat !== true) {
       member.unlisten = this.net.listen(addressOf(name), (channel) => node.peers.acceptInbound(spoken(channel)));
