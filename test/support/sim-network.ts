@@ -460,8 +460,9 @@ export class SimNetwork {
     const { level, msg, err } = JSON.parse(line) as { level: number; msg: string; err?: { stack?: string } };
     // An alarm is not a fault, but the correct response to what many scenarios do.
     if (level < ERROR_LEVEL || msg.startsWith('ALARM')) return;
-    if (this.#expectedFaults.some((expected) => expected.test(msg))) return;
-    this.#faults.push(`${name} logged an unexpected fault: ${msg}\n${err?.stack ?? ''}`);
+    const fault = `${msg}\n${err?.stack ?? ''}`;
+    if (this.#expectedFaults.some((expected) => expected.test(fault))) return;
+    this.#faults.push(`${name} logged an unexpected fault: ${fault}`);
   }
 }
 
