@@ -41,7 +41,7 @@ async function compare(label: string, measure: () => Promise<number>, baseline: 
 }
 
 async function untilShownMs(browser: Browser, node: NodeProcess, path: string, text: string): Promise<number> {
-  const { page } = await visit(browser, node, { path });
+  const { page } = await visit(browser, node, { path, bypassCSP: true });
   const shown = await page.waitForFunction(`document.body.innerText.includes('${text}') && performance.now()`);
   const timeMs = Number(await shown.jsonValue());
   await page.context().close();
