@@ -8,7 +8,8 @@
  *
  * `Finality` counts the votes and knows which ones are safe to cast, `SigningGate` saves each vote before it may leave
  * the node, and `VoteGossip` carries the votes. This file drives them. A vote, block, entry, heartbeat or timer that may
- * change the outcome calls `#wake`. Only `#step` moves the tip, casts votes and announces final blocks.
+ * change the outcome calls `#wake`. Within a list version, only `#step` reruns fork choice, casts votes and announces
+ * final blocks.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { BlockNode } from '../../../consensus/block-tree.js';
