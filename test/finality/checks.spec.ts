@@ -12,6 +12,7 @@ import {
   type Block,
   type EndState,
   type FinalClaim,
+  type Overload,
   type Recording,
 } from './recording.js';
 import { prefixRoots } from './merkle-root.js';
@@ -75,6 +76,14 @@ function ackOf(data: string, postedBefore: number, change: Partial<Acknowledgeme
   return { node: 'acme', id: entryId(data), data, postedBefore, wasSentElsewhere: false, ...change };
 }
 
+const OVERLOAD: Overload = {
+  node: 'acme',
+  ids: ['a', 'b'].map(entryId),
+  retryAfters: ['10'],
+  postedBefore: 1,
+  finalsAtEnd: 2,
+};
+
 /** Entries "a" and "b" are final on all nodes. The post of "unanswered" failed, and that entry was never stored. */
 function correctRecording(): Recording {
   return {
@@ -93,6 +102,7 @@ function correctRecording(): Recording {
     checkpoints: [{ node: 'acme', note: checkpointOf(chainOf('a').leaves) }],
     proofs: [{ node: 'bolt', id: entryId('a'), text: proofOf('a') }],
     outages: [{ cause: 'all links were cut', postedBefore: 1, finalsAtEnd: 1 }],
+    overloads: [OVERLOAD],
     endStates: MEMBERS.map((node) => endStateOf(node, 'a', 'b')),
   };
 }
@@ -100,6 +110,8 @@ function correctRecording(): Recording {
 const addCheckpoint = (note: string) => (recording: Recording) => recording.checkpoints.push({ node: 'corp', note });
 const addProof = (data: string, text: string) => (recording: Recording) =>
   recording.proofs.push({ node: 'corp', id: entryId(data), text });
+const addOverload = (change: Partial<Overload>) => (recording: Recording) =>
+  recording.overloads.push({ ...OVERLOAD, ...change });
 const changeEndState = (change: Partial<EndState>) => (recording: Recording) =>
   recording.endStates.splice(2, 1, { ...endStateOf('corp', 'a', 'b'), ...change });
 
@@ -162,6 +174,10 @@ const CASES: Case[] = [
     'block 2 final while two disks were full',
     ({ outages }) => outages.push({ cause: 'two disks were full', postedBefore: 1, finalsAtEnd: 2 }),
   ],
+  ['a flood without a refusal', 'mishandledOverloads', 'never refused', addOverload({ retryAfters: [] })],
+  ['a bare 503', 'mishandledOverloads', 'without a valid Retry-After', addOverload({ retryAfters: ['10', null] })],
+  ['finality only after an overload', 'mishandledOverloads', 'nothing new', addOverload({ finalsAtEnd: 1 })],
+  ['a reordered flood', 'mishandledOverloads', '"a" is out of order', addOverload({ ids: OVERLOAD.ids.toReversed() })],
   ['a wrong leaf', 'logsThatDifferFromTheChain', 'leaf 3', changeEndState({ leaves: chainOf('a', 'c').leaves })],
   ['a short log', 'logsThatDifferFromTheChain', 'has 3 leaves', changeEndState({ leaves: chainOf('a').leaves })],
   ['a checkpoint of a fork', 'invalidCheckpoints', 'not a prefix', addCheckpoint(checkpointOf(chainOf('b').leaves))],

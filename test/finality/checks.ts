@@ -4,7 +4,7 @@ import { readCheckpoint, type Checkpoint } from '../../src/consensus/proofs/log/
 import { checkCosignatures } from '../../src/consensus/proofs/log/cosignatures.js';
 import { ProofError } from '../../src/consensus/proofs/proof-error.js';
 import { readTlogProof } from '../../src/consensus/proofs/log/tlog-proof.js';
-import type { Acknowledgement, Block, BlockId, Entry, From, Recording } from './recording.js';
+import type { Acknowledgement, Block, BlockId, Entry, From, Outage, Overload, Recording } from './recording.js';
 import { prefixRoots, sha256 } from './merkle-root.js';
 
 const HEADER_BYTES = 80;
@@ -19,6 +19,7 @@ const CHECKS = {
   misplacedFinalEntries,
   finalHeightRegressions,
   finalityWithoutQuorum,
+  mishandledOverloads,
   logsThatDifferFromTheChain,
   invalidCheckpoints,
   invalidProofs,
@@ -136,14 +137,37 @@ function* finalHeightRegressions({ finals, endStates }: Recording): Iterable<str
 
 /** An entry that was first posted during an outage must not become final before the outage ends. */
 function* finalityWithoutQuorum(recording: Recording): Iterable<string> {
-  const { blocks } = referenceOf(recording);
-  for (const { cause, postedBefore, finalsAtEnd } of recording.outages) {
-    const postedLater = new Set(recording.posted.slice(postedBefore));
-    const firstNew = blocks.find(({ entries }) => entries.some(({ data }) => postedLater.has(data)));
-    if (firstNew === undefined) continue;
-    const claim = recording.finals.slice(0, finalsAtEnd).find(({ height }) => height >= firstNew.height);
-    if (claim !== undefined) yield `${claim.node} called the new block ${claim.height} final while ${cause}`;
+  for (const outage of recording.outages) {
+    const claim = newFinalBlockDuring(outage, recording);
+    if (claim !== undefined) yield `${claim.node} called the new block ${claim.height} final while ${outage.cause}`;
   }
+}
+
+function* mishandledOverloads(recording: Recording): Iterable<string> {
+  const entries = referenceOf(recording).blocks.flatMap((block) => block.entries);
+  for (const overload of recording.overloads) {
+    const { node, ids, retryAfters } = overload;
+    if (retryAfters.length === 0) yield `${node} never refused its flood`;
+    if (!retryAfters.every((value) => Number(value) > 0)) yield `${node} sent a 503 without a valid Retry-After`;
+    if (newFinalBlockDuring(overload, recording) === undefined)
+      yield `nothing new became final while ${node} was overloaded`;
+    // reorderedEntries allows any order within one request.
+    const flooded = new Set(ids);
+    const misplaced = entries.filter(({ id }) => flooded.has(id)).find(({ id }, at) => id !== ids[at]);
+    if (misplaced !== undefined) yield `"${misplaced.data}" is out of order in the flood of ${node}`;
+  }
+}
+
+/** Returns the first claim within a period that covers an entry that was first posted in that period. */
+function newFinalBlockDuring(
+  { postedBefore, finalsAtEnd }: Outage | Overload,
+  recording: Recording,
+): From<BlockId> | undefined {
+  const postedLater = new Set(recording.posted.slice(postedBefore));
+  const firstNew = referenceOf(recording).blocks.find(({ entries }) =>
+    entries.some(({ data }) => postedLater.has(data)),
+  );
+  return firstNew && recording.finals.slice(0, finalsAtEnd).find(({ height }) => height >= firstNew.height);
 }
 
 /** The log has the entries of each final block, followed by a leaf that ends with the block's header. */

@@ -15,7 +15,7 @@ export async function readEndState(member: Member): Promise<EndState> {
   return { node: member.name, blocks, finalHeight, leaves, checkpoint, memberList };
 }
 
-async function readChain(member: Member): Promise<{ blocks: Block[]; finalHeight: number }> {
+export async function readChain(member: Member): Promise<{ blocks: Block[]; finalHeight: number }> {
   const blocks: Block[] = [];
   for (;;) {
     const page = await member.getJson<ChainPage>(`/chain?from=${blocks.length}&limit=1000`);

@@ -1,4 +1,5 @@
 // The faults that the nemesis causes. To add one, write a Fault and put it into one of the two lists at the end.
+import { Flood } from './flood.js';
 import type { Member } from './member.js';
 import type { Fault, Nemesis } from './nemesis.js';
 
@@ -53,6 +54,29 @@ const partition: Fault = {
       hasQuorum ? nemesis.holdWithout(side) : nemesis.holdWithoutQuorum(side, effect),
     );
     return effect;
+  },
+};
+
+/** Ends by killing a member whose mempool has just been full, so that it has to read its backlog from disk. */
+const overload: Fault = {
+  kind: 'overload',
+  async run(nemesis) {
+    const { cluster, recording } = nemesis;
+    const victims = nemesis.shuffled(cluster.members).slice(0, 2);
+    const floods = victims.map((victim) => new Flood(victim, recording));
+    const last = nemesis.random.pick(floods);
+    try {
+      for (const flood of floods) await awaitFinalAfterRefusal(nemesis, flood);
+      await nemesis.holdWithout([], 1);
+      await nemesis.awaitFinality();
+      const { refusals } = last;
+      await nemesis.until(`${last.member.name} refuses its flood again`, () => last.refusals > refusals);
+    } finally {
+      const stopping = floods.map(async (flood) => recording.overloads.push(await flood.stop()));
+      await Promise.all([...stopping, last.member.kill()]);
+      await cluster.start(last.member);
+    }
+    return `${namesOf(victims)} refused a flood with 503, and ${last.member.name} was then killed`;
   },
 };
 
@@ -174,10 +198,21 @@ async function awaitNewFinalBlock(nemesis: Nemesis, member: Member): Promise<voi
   });
 }
 
+async function awaitFinalAfterRefusal(nemesis: Nemesis, flood: Flood): Promise<void> {
+  const { member } = flood;
+  await nemesis.until(
+    `${member.name} refuses its flood, and accepts it again`,
+    () => flood.idAfterRefusal !== undefined,
+  );
+  await nemesis.until(`the flood of ${member.name} becomes final`, async () => {
+    return (await member.getJson<{ final: boolean | null }>(`/transactions/${flood.idAfterRefusal}`))?.final === true;
+  });
+}
+
 function namesOf(members: readonly Member[]): string {
   return members.map(({ name }) => name).join(' and ');
 }
 
-export const PORTABLE_FAULTS: readonly Fault[] = [killOne, killAll, pause, partition];
+export const PORTABLE_FAULTS: readonly Fault[] = [killOne, killAll, pause, partition, overload];
 /** Faults that require `smallDisks` from disks.ts. */
 export const DISK_FAULTS: readonly Fault[] = [fullDataDirectory, fullMemberFolder, fullMemberFolderInQuorum];

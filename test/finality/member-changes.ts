@@ -1,6 +1,7 @@
 // Changes of the member list, which the nemesis makes under load and during other faults.
 import { quorumOf } from '../../src/consensus/finality.js';
 import type { Members } from '../../src/node/members/members-schemas.js';
+import { readChain } from './end-state.js';
 import type { Member } from './member.js';
 import { missingWorkOf } from './missing-work.js';
 import type { MemberChange, Nemesis, PreparedChange } from './nemesis.js';
@@ -96,17 +97,19 @@ class ListChange implements PreparedChange {
   }
 }
 
-/** Shuts a machine down permanently, once the entries that it acknowledged no longer depend on it. */
+/** Shuts a machine down permanently, once its entries are final. Until then, its disk may have their only copy. */
 async function shutDown(nemesis: Nemesis, leaving: Member): Promise<void> {
   const { cluster, recording, workload } = nemesis;
   cluster.members.splice(cluster.members.indexOf(leaving), 1);
   await nemesis.until(`no post to ${leaving.name} is open`, () => !workload.hasOpenPostTo(leaving));
   const observer = nemesis.random.pick(cluster.members);
-  for (const { id, data } of recording.acknowledged.filter(({ node }) => node === leaving.name)) {
-    await nemesis.until(`"${data}" of ${leaving.name} is final`, async () => {
-      return (await observer.getJson<{ final: boolean | null }>(`/transactions/${id}`))?.final === true;
-    });
-  }
+  await nemesis.until(`the entries of ${leaving.name} are final on ${observer.name}`, async () => {
+    const { blocks, finalHeight } = await readChain(observer);
+    const final = new Set(blocks.slice(0, finalHeight + 1).flatMap(({ entries }) => entries.map(({ id }) => id)));
+    const missing = recording.acknowledged.find(({ node, id }) => node === leaving.name && !final.has(id));
+    if (missing !== undefined) throw new Error(`"${missing.data}" is not final`);
+    return true;
+  });
   await leaving.kill();
 }
 

@@ -9,9 +9,12 @@ import type { Network } from './network.js';
 
 /** Upper bound for every wait and request. It only ends a run that is stuck; it is not an assertion about speed. */
 export const TIMEOUT_MS = 120_000;
+/** Small, so that an overload takes seconds. */
+export const MEMPOOL_ENTRIES = 1_000;
 
 export interface Reply {
   readonly status: number;
+  readonly headers: Headers;
   readonly body: Buffer;
 }
 
@@ -38,6 +41,7 @@ export class Member {
       NODE_ADVERTISED_ADDRESS: p2pAddress,
       NETWORK_NAME: 'finality',
       BLOCKCHAIN_DIFFICULTY: '2',
+      MEMPOOL_MAX_TRANSACTIONS: String(MEMPOOL_ENTRIES),
       MEMBERS_LIST: listPath,
       MEMBERS_FOLDER: memberFolder,
     };
@@ -94,7 +98,7 @@ export class Member {
   async request(path: string, init: RequestInit = {}): Promise<Reply | undefined> {
     try {
       const response = await fetch(this.node.url + path, { ...init, signal: AbortSignal.timeout(TIMEOUT_MS) });
-      return { status: response.status, body: Buffer.from(await response.arrayBuffer()) };
+      return { status: response.status, headers: response.headers, body: Buffer.from(await response.arrayBuffer()) };
     } catch {
       return undefined;
     }

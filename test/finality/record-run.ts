@@ -9,6 +9,8 @@ import { Nemesis, type Fault, type MemberChange } from './nemesis.js';
 import { Recorder } from './recorder.js';
 import { Workload } from './workload.js';
 
+const FLOOD_ENTRIES_PER_PROOF = 200;
+
 export interface Plan {
   readonly seed: number;
   readonly faults: readonly Fault[];
@@ -41,7 +43,7 @@ export async function recordRun(cluster: Cluster, { seed, faults, changes, round
     await readEndState(member).then((state) => recording.endStates.push(state), recordError);
   }
   recording.memberList = recording.endStates[0]?.memberList ?? '';
-  await recordAllProofs(cluster.members, recording, random).catch(recordError);
+  await recordProofs(cluster.members, recording, random).catch(recordError);
   return recording;
 }
 
@@ -60,9 +62,13 @@ async function hasConverged({ members }: Cluster): Promise<boolean> {
   return tips.size === 1;
 }
 
-/** Requests a proof of every acknowledged entry from a random member. */
-async function recordAllProofs(members: readonly Member[], recording: Recording, random: SeededRandom): Promise<void> {
+/** Requests a proof of every acknowledged entry from a random member. Floods are only sampled. */
+async function recordProofs(members: readonly Member[], recording: Recording, random: SeededRandom): Promise<void> {
+  const skipped = new Set(
+    recording.overloads.flatMap(({ ids }) => ids.filter((_, at) => at % FLOOD_ENTRIES_PER_PROOF !== 0)),
+  );
   for (const { id, data } of recording.acknowledged) {
+    if (skipped.has(id)) continue;
     const member = random.pick(members);
     const text = await member.getText(`/transactions/${id}/proof?format=tlog`);
     if (text === undefined) throw new Error(`${member.name} serves no proof of "${data}"`);

@@ -42,6 +42,19 @@ export interface Outage {
   readonly finalsAtEnd: number;
 }
 
+/** A period in which a sender posted to one node faster than the log drained. */
+export interface Overload {
+  readonly node: string;
+  /** The sender's acknowledged entries, in its order. They are also in `Recording.acknowledged`. */
+  readonly ids: readonly string[];
+  /** The Retry-After header of each 503 for a full mempool. */
+  readonly retryAfters: readonly (string | null)[];
+  /** Length of `Recording.posted` at the first 503. */
+  readonly postedBefore: number;
+  /** Length of `Recording.finals` when the sender stopped. */
+  readonly finalsAtEnd: number;
+}
+
 /** What a node serves at the end of the run. */
 export interface EndState {
   readonly node: string;
@@ -68,6 +81,7 @@ export interface Recording {
   /** Faults whose effect was observed, in order. */
   readonly faults: { readonly kind: string; readonly effect: string }[];
   readonly outages: Outage[];
+  readonly overloads: Overload[];
   readonly endStates: EndState[];
   /** Reasons why the run could not finish, such as a wait that timed out. */
   readonly errors: string[];
@@ -84,6 +98,7 @@ export function emptyRecording(): Recording {
     alarms: [],
     faults: [],
     outages: [],
+    overloads: [],
     endStates: [],
     errors: [],
   };

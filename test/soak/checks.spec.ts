@@ -19,12 +19,17 @@ function historyOf(...ids: readonly string[]): Pick<Recording, 'histories'> {
   return { histories: [{ key: keyOf('app', 0), before: { height: 2, index: 1 }, ids }] };
 }
 
+function overloadOf(heights: readonly number[], retryAfter: string | null = '10'): Pick<Recording, 'overloads'> {
+  return { overloads: [{ sender: 'app', refusals: heights.map((finalHeight) => ({ retryAfter, finalHeight })) }] };
+}
+
 const GOOD: Recording = {
   sent: [{ sender: 'app', maxCopies: ONCE.with(9, 2) }],
   logs: [logOf(NUMBERS), logOf(NUMBERS)],
   proofs: { entries: 5 },
   limitMiB: 512,
   errors: [],
+  ...overloadOf([3, 5, 8]),
   ...historyOf('id0', 'id1'),
   ...memoryOf(() => 100),
 };
@@ -34,6 +39,7 @@ describe('the checks of the soak test', () => {
     ['a faultless run', {}],
     ['a second copy of a record that was repeated without a key', { logs: [logOf([...NUMBERS, 9])] }],
     ['caches that fill at the start', memoryOf((at) => Math.min(60 + 3 * at, 120))],
+    ['one slow round in an overload', overloadOf([3, 3, 8])],
     ['a short peak of memory', memoryOf((at) => (at === 55 ? 300 : 100))],
   ])('accept %s', (_, change) => {
     expect(problemsOf({ ...GOOD, ...change })).toEqual([]);
@@ -54,6 +60,9 @@ describe('the checks of the soak test', () => {
     ['no process lived long enough to judge its memory', memoryOf(() => 100, false)],
     ['only 0 proofs of entries were verified', { proofs: { entries: 0 } }],
     ['idle sent only 0 records', { sent: [{ sender: 'idle', maxCopies: [] }] }],
+    ['no flood was refused three times', overloadOf([3, 5])],
+    ['app got a 503 without a valid Retry-After', overloadOf([3, 5, 8], null)],
+    ['finality stayed at block 5 while app was refused three times', overloadOf([3, 5, 5, 5, 8])],
     ['nobody sent records', { sent: [] }],
   ])('report that %s', (problem, change) => {
     expect(problemsOf({ ...GOOD, ...change })).toEqual([problem]);

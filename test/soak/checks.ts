@@ -1,6 +1,14 @@
 import { comparePositions } from '../../src/consensus/history/line.js';
 import { median } from '../bench/report.js';
-import { keyOf, readRecord, type LogEntry, type MemorySeries, type Recording, type Sent } from './recording.js';
+import {
+  keyOf,
+  readRecord,
+  type LogEntry,
+  type MemorySeries,
+  type Overload,
+  type Recording,
+  type Sent,
+} from './recording.js';
 
 /** With less than this, a run shows nothing. */
 const MINIMUM = { recordsPerSender: 50, proofsPerKind: 5, memorySamples: 30 };
@@ -10,7 +18,7 @@ const MAX_SHARE_OF_LIMIT = 0.85;
 
 /** Returns one line for each broken promise. */
 export function problemsOf(recording: Recording): string[] {
-  const { sent, logs, memory, limitMiB, errors } = recording;
+  const { sent, overloads, logs, memory, limitMiB, errors } = recording;
   const [log = []] = logs;
   const records = log.flatMap(({ data }) => readRecord(data) ?? []);
   const numbersOf = ({ sender }: Sent): number[] =>
@@ -20,6 +28,7 @@ export function problemsOf(recording: Recording): string[] {
     ...missingWork(recording),
     ...(logs.every((other) => idsOf(other) === idsOf(log)) ? [] : ['the members have different logs']),
     ...sent.flatMap((one) => [...recordProblems(one, numbersOf(one))]),
+    ...overloads.flatMap((overload) => [...overloadProblems(overload)]),
     ...historyProblems(recording, log),
     ...memory.flatMap((series) => [...memoryProblems(series, limitMiB)]),
   ];
@@ -32,8 +41,9 @@ export function thirdsOf(samples: readonly number[]): [number, number, number] {
   return [third(0), third(1), third(2)];
 }
 
-function* missingWork({ sent, proofs, memory }: Recording): Generator<string> {
+function* missingWork({ sent, overloads, proofs, memory }: Recording): Generator<string> {
   if (sent.length === 0) yield 'nobody sent records';
+  if (!overloads.some(({ refusals }) => refusals.length >= 3)) yield 'no flood was refused three times';
   for (const { sender, maxCopies } of sent) {
     if (maxCopies.length < MINIMUM.recordsPerSender) yield `${sender} sent only ${maxCopies.length} records`;
   }
@@ -62,6 +72,15 @@ function* recordProblems({ sender, maxCopies }: Sent, logged: readonly number[])
     if (count === 0) yield `record ${number} of ${sender} is lost`;
     if (count > max) yield `record ${number} of ${sender} is in the log ${count} times`;
   }
+}
+
+function* overloadProblems({ sender, refusals }: Overload): Generator<string> {
+  if (!refusals.every(({ retryAfter }) => Number(retryAfter) > 0))
+    yield `${sender} got a 503 without a valid Retry-After`;
+  const heights = refusals.map(({ finalHeight }) => finalHeight);
+  // The sender obeys Retry-After, so the log has had at least that long between two refusals.
+  const stuck = heights.find((height, at) => height === heights[at + 2]);
+  if (stuck !== undefined) yield `finality stayed at block ${stuck} while ${sender} was refused three times`;
 }
 
 function* historyProblems({ histories }: Recording, log: readonly LogEntry[]): Generator<string> {

@@ -22,8 +22,21 @@ export interface MemorySeries {
   readonly samplesMiB: number[];
 }
 
+/** A 503 for a full mempool, and the node's final height at that time. */
+export interface Refusal {
+  readonly retryAfter: string | null;
+  readonly finalHeight: number;
+}
+
+/** What a sender saw while it posted faster than the log drained. Its records are in `Recording.sent`. */
+export interface Overload {
+  readonly sender: string;
+  readonly refusals: readonly Refusal[];
+}
+
 export interface Recording {
   readonly sent: readonly Sent[];
+  readonly overloads: readonly Overload[];
   /** The final entries of the run, as each member serves them. */
   readonly logs: readonly (readonly LogEntry[])[];
   /** The number of verified proofs of each kind. */

@@ -33,8 +33,14 @@ export const ROUTES: Readonly<Record<string, Route>> = {
 /** Resolves when the records are acknowledged, with the number of copies that the log may contain. */
 export type Deliver = (records: readonly LogRecord[]) => Promise<number>;
 
-export async function sendBatch({ sender, maxCopies }: Sent, deliver: Deliver, random: SeededRandom): Promise<void> {
-  const numbers = Array.from({ length: 1 + random.below(MAX_BATCH) }, (_, at) => maxCopies.length + at);
+type OnFullMempool = (retryAfter: string | null) => Promise<void>;
+
+export function sendBatch(sent: Sent, deliver: Deliver, random: SeededRandom): Promise<void> {
+  return sendRecords(sent, deliver, 1 + random.below(MAX_BATCH));
+}
+
+export async function sendRecords({ sender, maxCopies }: Sent, deliver: Deliver, count: number): Promise<void> {
+  const numbers = Array.from({ length: count }, (_, at) => maxCopies.length + at);
   const copies = await deliver(numbers.map((at) => ({ key: keyOf(sender, at), text: recordText(sender, at) })));
   maxCopies.push(...numbers.map(() => copies));
 }
@@ -62,12 +68,17 @@ export function byClient(url: string): Deliver {
   };
 }
 
-export function byRoute(url: string, { path, hasKey, bodyOf }: Route, random: SeededRandom): Deliver {
+export function byRoute(
+  url: string,
+  { path, hasKey, bodyOf }: Route,
+  random: SeededRandom,
+  onFull?: OnFullMempool,
+): Deliver {
   let previous: RequestInit | undefined;
   return async (records) => {
     const headers = { 'content-type': 'application/json', ...(hasKey && { 'idempotency-key': randomUUID() }) };
     const request = { method: 'POST', headers, body: JSON.stringify(bodyOf(records)) };
-    const attempts = await postUntilStored(url + path, request);
+    const attempts = await postUntilStored(url + path, request, onFull);
     if (!hasKey) return attempts;
     // A kill rarely falls between storing and responding, so act as if the last response before an outage was lost.
     if (previous && (attempts > 1 || random.next() < REPLAYED_SHARE)) await postUntilStored(url + path, previous);
@@ -77,7 +88,7 @@ export function byRoute(url: string, { path, hasKey, bodyOf }: Route, random: Se
 }
 
 /** Returns the number of attempts that may have been stored. */
-async function postUntilStored(url: string, request: RequestInit): Promise<number> {
+async function postUntilStored(url: string, request: RequestInit, onFull?: OnFullMempool): Promise<number> {
   const endMs = performance.now() + PATIENCE_MS;
   let unanswered = 0;
   while (performance.now() < endMs) {
@@ -86,6 +97,8 @@ async function postUntilStored(url: string, request: RequestInit): Promise<numbe
     if (response === undefined) unanswered++;
     else if (response.ok) return unanswered + 1;
     else if (![429, 503].includes(response.status)) throw new Error(`${response.status} ${text}`);
+    else if (response.status === 503 && text?.includes('mempool-full'))
+      await onFull?.(response.headers.get('retry-after'));
     await sleep(Number(response?.headers.get('retry-after')) * 1000 || RETRY_MS);
   }
   throw new Error(`no acknowledgement within ${PATIENCE_MS} ms`);

@@ -5,7 +5,8 @@ import { Auditor } from './auditor.js';
 import { Background } from './background.js';
 import { kill, partition, REKEYED, replaceKey } from './faults.js';
 import { NODES, PATIENCE_MS, type Members, type NodeName } from './members.js';
-import type { LogEntry, MemorySeries, Recording, Sent } from './recording.js';
+import { flood } from './overload.js';
+import type { LogEntry, MemorySeries, Overload, Recording, Sent } from './recording.js';
 import { byClient, byRoute, ROUTES, sendBatch, sendOneUntilFinal, type Deliver } from './sender.js';
 
 /** Senders pause longer in a long run, because the test keeps every record in memory. */
@@ -21,6 +22,7 @@ const MIXED_HOLD_MS = 5_000;
 export class SoakRun {
   readonly #background = new Background();
   readonly #sent: Sent[] = [];
+  readonly #overloads: Overload[] = [];
   readonly #memory: MemorySeries[] = [];
   readonly #auditor: Auditor;
   /** Only these are killed after their upgrade, because a restart would hide a leak. */
@@ -59,7 +61,16 @@ export class SoakRun {
     const { proofs, histories, unanswered } = this.#auditor;
     this.log(`audits that got no proof: ${JSON.stringify(unanswered)}`);
     const { errors } = this.#background;
-    return { sent: this.#sent, logs, proofs, histories, memory: this.#memory, limitMiB: members.shippedMiB, errors };
+    return {
+      sent: this.#sent,
+      overloads: this.#overloads,
+      logs,
+      proofs,
+      histories,
+      memory: this.#memory,
+      limitMiB: members.shippedMiB,
+      errors,
+    };
   }
 
   async #upgradeAll(): Promise<void> {
@@ -90,7 +101,8 @@ export class SoakRun {
       (ms: number) => this.#fault(partition, [random.pick(NODES)], ms),
     ];
     const required = [
-      // The longest faults come first, because only a large backlog fills some caches. Later, that would look like a leak.
+      // The largest backlogs come first, because only they fill some caches. Later, that would look like a leak.
+      () => this.#step('overload all members', () => this.#overload()),
       ...faults.map((fault) => () => fault(longestMs)),
       () => this.#step(`replace the key of ${REKEYED}`, () => replaceKey(members)),
       // Without another member, the quorum needs the new key.
@@ -100,6 +112,15 @@ export class SoakRun {
       await (required.shift()?.() ?? random.pick(faults)(holdMs()));
       await sleep(holdMs());
     }
+  }
+
+  async #overload(): Promise<void> {
+    const floods = NODES.map((node) => {
+      const sent: Sent = { sender: `${node}/flood`, maxCopies: [] };
+      this.#sent.push(sent);
+      return flood(this.members.url(node), sent, this.random.fork());
+    });
+    this.#overloads.push(...(await Promise.all(floods)));
   }
 
   #fault(fault: typeof kill, victims: readonly NodeName[], holdMs: number): Promise<void> {

@@ -1,0 +1,79 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { MEMPOOL_ENTRIES, type Member } from './member.js';
+import type { Overload, Recording } from './recording.js';
+
+const LIST_ENTRIES = MEMPOOL_ENTRIES / 4;
+/** A full mempool then holds several of the smallest windows, so most of its entries are on no other node. */
+const ENTRY_CHARACTERS = 100;
+/** Much shorter than Retry-After, in which the small mempool would drain. */
+const RETRY_MS = 200;
+
+/** Posts lists of entries to one member, each as soon as the last is acknowledged. */
+export class Flood {
+  readonly #ids: string[] = [];
+  readonly #retryAfters: (string | null)[] = [];
+  readonly #sending: Promise<void>;
+  #firstRefusal: { readonly postedBefore: number; readonly acknowledged: number } | undefined;
+  #isStopping = false;
+
+  constructor(
+    readonly member: Member,
+    private readonly recording: Recording,
+  ) {
+    this.#sending = this.#send();
+  }
+
+  get refusals(): number {
+    return this.#retryAfters.length;
+  }
+
+  /** The first acknowledged entry that was created after a refusal. The refused list itself is older. */
+  get idAfterRefusal(): string | undefined {
+    return this.#firstRefusal && this.#ids[this.#firstRefusal.acknowledged + LIST_ENTRIES];
+  }
+
+  async stop(): Promise<Overload> {
+    const finalsAtEnd = this.recording.finals.length;
+    this.#isStopping = true;
+    await this.#sending;
+    const postedBefore = this.#firstRefusal?.postedBefore ?? this.recording.posted.length;
+    return { node: this.member.name, ids: this.#ids, retryAfters: this.#retryAfters, postedBefore, finalsAtEnd };
+  }
+
+  /** The lists have no salt, so if the node stores part of a refused list, the next attempt creates duplicates. */
+  async #send(): Promise<void> {
+    const { member, recording } = this;
+    let data: string[] | undefined;
+    while (!this.#isStopping) {
+      data ??= this.#newList();
+      const reply = await member.request('/blocks', { method: 'POST', body: JSON.stringify({ data }) });
+      if (reply?.status === 202) {
+        this.#acknowledge(data, (JSON.parse(reply.body.toString()) as { ids: string[] }).ids);
+        data = undefined;
+      } else if (reply?.status === 503 && reply.body.includes('mempool-full')) {
+        this.#firstRefusal ??= { postedBefore: recording.posted.length, acknowledged: this.#ids.length };
+        this.#retryAfters.push(reply.headers.get('retry-after'));
+        await sleep(RETRY_MS);
+      } else if (!this.#isStopping) {
+        recording.errors.push(`${member.name} responded to a flood with ${reply?.body.toString() ?? 'nothing'}`);
+        return;
+      }
+    }
+  }
+
+  #newList(): string[] {
+    const { posted } = this.recording;
+    const list = Array.from({ length: LIST_ENTRIES }, (_, at) =>
+      `flood ${posted.length + at}`.padEnd(ENTRY_CHARACTERS, '.'),
+    );
+    posted.push(...list);
+    return list;
+  }
+
+  #acknowledge(list: readonly string[], ids: readonly string[]): void {
+    const { acknowledged, posted } = this.recording;
+    const shared = { node: this.member.name, postedBefore: posted.length, wasSentElsewhere: false };
+    acknowledged.push(...list.map((data, at) => ({ ...shared, id: ids[at]!, data })));
+    this.#ids.push(...ids);
+  }
+}
