@@ -699,6 +699,18 @@ tests:
               description: The node has requested headers or blocks for 2 minutes and received none.
               runbook: docs/alerts.md#minichainsyncstuck
 
+  - name: does not report old blocks while they become final one after another
+    interval: 5s
+    input_series:
+      - series: minichain_not_final_seconds{job="minichain",instance="node-1:8091",node="node-1"}
+        values: 600+1x60
+      - series: minichain_final_height{job="minichain",instance="node-1:8091",node="node-1"}
+        values: 10+1x60
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MinichainNotFinal
+        exp_alerts: []
+
   - name: reports a mempool at 75% of its entry limit or byte limit
     interval: 5s
     input_series:
@@ -746,7 +758,7 @@ tests:
               node: node-1
             exp_annotations:
               summary: The mempool of node-1 is 80% full
-              description: Above 80% the node accepts no entries from peers; when the mempool is full, posts get 503. Blocks are mined too slowly, or not at all.
+              description: When the mempool is full, posts get 503. Entries arrive faster than they are mined, no node mines, or the members lack a quorum.
               runbook: docs/alerts.md#minichainmempoolnearfull
           - exp_labels:
               severity: warning
@@ -755,7 +767,7 @@ tests:
               node: node-2
             exp_annotations:
               summary: The mempool of node-2 is 90% full
-              description: Above 80% the node accepts no entries from peers; when the mempool is full, posts get 503. Blocks are mined too slowly, or not at all.
+              description: When the mempool is full, posts get 503. Entries arrive faster than they are mined, no node mines, or the members lack a quorum.
               runbook: docs/alerts.md#minichainmempoolnearfull
 
   - name: reports a post that is refused because the mempool is full, but not refused gossip

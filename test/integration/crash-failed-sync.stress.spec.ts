@@ -51,7 +51,9 @@ describe.skipIf(compiler.isMissing)(`a failed sync${compiler.note}`, () => {
 
   async function expectStop(node: NodeProcess): Promise<void> {
     expect(await waitFor('the node exits', () => node.exit ?? undefined)).toBe(1);
-    expect(node.output).toMatch(/Disk failure: cannot sync .*repair or replace the disk, and start the node again/);
+    expect(node.output).toMatch(
+      /Disk failure: cannot sync .*repair the disk or move the data to another, and start the node again/,
+    );
   }
 
   async function expectToSurvivePowerCut(node: NodeProcess, ids: readonly string[]): Promise<void> {

@@ -167,6 +167,18 @@ it('words a stall with enough members, and a member that cannot vote', async () 
   expect((await cellsOf(page, 'node-2')).slice(0, 2)).toEqual(['yes', 'no']);
 });
 
+it('shows the backlog and the age of the oldest entry, unless the node is too old to report them', async () => {
+  const json = await cluster.get<Status>(1, '/status');
+  json.mempool = { transactions: 900, bytes: 90_000, backlog: 700, oldestAgeSeconds: 720 };
+  const { page, faults } = await open({
+    prepare: async (fresh) => void (await fresh.route('**/status', (route) => route.fulfill({ json }))),
+  });
+  await page.getByText(/not shared 700 entries yet.* has waited 12 min/).waitFor();
+  json.mempool = { transactions: 900, bytes: 90_000 };
+  await page.getByText('The oldest pending entry').waitFor({ state: 'detached' });
+  expect(faults).toEqual([]);
+});
+
 it('reports a dead member while idle, a stopped log, its recovery, and the loss of its own node', async () => {
   const { page } = await open();
   await headline(page, /All 3 members vote/);

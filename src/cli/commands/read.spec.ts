@@ -22,6 +22,15 @@ describe('read-only commands', () => {
     expect((await run(['status', '--url', alone])).out).toContain('sync        no peers\n');
   });
 
+  it('status shows the backlog and the age of the oldest entry', async () => {
+    const mempool = { transactions: 1500, bytes: 2048, backlog: 1200, oldestAgeSeconds: 125 };
+    const url = await serve({ 'GET /status': () => ({ body: { ...STATUS, mempool } }) });
+    expect((await run(['status', '--url', url])).out).toContain(
+      'mempool     1,500 entries, 2.0 KiB; the oldest has waited 2 min 5 s\n' +
+        'backlog     1,200 of them, not yet shared with other nodes\n',
+    );
+  });
+
   it('chain lists the newest blocks with control characters escaped', async () => {
     const body = { length: 13, tip: HASH, from: 12, blocks: [BLOCK] };
     const url = await serve({ 'GET /chain?from=12&limit=1': () => ({ body }) });

@@ -54,7 +54,7 @@ function showStatus(status: Status, width: number): string {
       ...(memberList === undefined ? [] : [['list', listText(memberList)] as const]),
       ['difficulty', String(status.difficulty)],
       ['peers', `${count(peers.connected)} connected, ${count(peers.known)} known`],
-      ['mempool', `${plural(mempool.transactions, 'entry', 'entries')}, ${bytes(mempool.bytes)}`],
+      ...mempoolRows(mempool),
       ['mining', showMining(mining)],
       ['sync', describeSync(status)],
     ],
@@ -85,6 +85,15 @@ function showStatus(status: Status, width: number): string {
 function finalText({ final, height, members = '' }: Status): string {
   const isBehind = final !== null && final.height < height;
   return `${printable(members, MAX_PROBLEM)}${isBehind ? `; the last final block is ${count(final.height)}` : ''}`;
+}
+
+function mempoolRows(mempool: Status['mempool']): (readonly [string, string])[] {
+  const { transactions, backlog = 0, oldestAgeSeconds = 0 } = mempool;
+  const age = oldestAgeSeconds > 0 ? `; the oldest has waited ${duration(oldestAgeSeconds * 1000)}` : '';
+  return [
+    ['mempool', `${plural(transactions, 'entry', 'entries')}, ${bytes(mempool.bytes)}${age}`],
+    ...(backlog > 0 ? [['backlog', `${count(backlog)} of them, not yet shared with other nodes`] as const] : []),
+  ];
 }
 
 function listText({ version, fingerprint }: NonNullable<Status['memberList']>): string {

@@ -26,7 +26,7 @@ import { IdRanges } from '../base/storage/id-ranges.js';
 import { keepOwner } from '../base/storage/keep-owner.js';
 import { Salvage } from '../base/storage/salvage.js';
 import { checkSelfContained, mergeWal } from '../base/storage/spare-wal.js';
-import { translatingDiskErrors } from '../base/storage/storage-errors.js';
+import { ONLY_COPY, translatingDiskErrors } from '../base/storage/storage-errors.js';
 import { BlockCopier } from './block-copier.js';
 import { offlineChain } from './offline-chain.js';
 
@@ -93,7 +93,7 @@ export async function reindex(options: ReindexOptions): Promise<ReindexSummary> 
   if (!existsSync(file)) throw new NothingToReindexError(`there is no database ${file}`);
   if (!hasDatabase(file)) {
     throw new NothingToReindexError(
-      `database ${file} is empty: restore a backup, or delete the file to fetch the chain from the peers`,
+      `database ${file} is empty: restore a backup, or delete the file to fetch the chain from the peers. ${ONLY_COPY}`,
     );
   }
   const handOver = keepOwner(dataDir);
@@ -192,7 +192,7 @@ async function copyBlocks(old: Salvage, database: Database, options: Options): P
     throw new NothingToReindexError(
       `none of the ${detached + refused} readable blocks in ${old.file} is valid in network ` +
         `"${params.network}" as it is configured. Use the configuration that this data directory was created with. ` +
-        'If this is that configuration, move the file away, and the node will download the chain again',
+        `If this is that configuration, move the file away, and the node will download the chain again. ${ONLY_COPY}`,
     );
   }
   return { chain, copied, refused: refused + undecodable, detached };

@@ -10,6 +10,7 @@ import { home, HOME_URL } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import { request } from '../model/rest.js';
 import { route } from '../model/route.js';
+import { BacklogNote } from '../panels/backlog-note.jsx';
 import { EntryPage } from '../panels/entry-page.jsx';
 import { MembersPanel, Sentences } from '../panels/members-panel.jsx';
 import { ProofPage } from '../proof/lazy-proof.jsx';
@@ -41,6 +42,7 @@ export function LogView(): JSX.Element {
       <h1 class={`is-${mood}`}>
         {wholeWords(verdict)} <span class="health-reason">{wholeWords(reason)}</span>
       </h1>
+      {to.name === 'overview' && !isLost && <BacklogNote />}
       <Sentences title={t('log.problems')} texts={value?.alarms ?? []} />
       <SearchForm key={`form ${query}`} hint={t('log.search.hint')} query={query}>
         <button type="submit" class="primary">

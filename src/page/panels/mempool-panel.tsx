@@ -5,6 +5,7 @@ import { excerpt } from '../model/printable.js';
 import { hrefOf } from '../model/route.js';
 import { Panel } from '../ui/panel.jsx';
 import { Author } from './author.jsx';
+import { BacklogNote } from './backlog-note.jsx';
 
 const MAX_SHOWN = 6;
 const MAX_TEXT_CHARS = 44;
@@ -39,6 +40,7 @@ export function MempoolPanel(): JSX.Element {
         )}
         {waiting > MAX_SHOWN && <p class="faint">{t('mempool.more', { n: waiting - MAX_SHOWN })}</p>}
       </div>
+      {waiting > 0 && <BacklogNote />}
     </Panel>
   );
 }

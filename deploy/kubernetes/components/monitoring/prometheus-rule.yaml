@@ -134,9 +134,13 @@ spec:
             description: The witness key has stopped signing. Find out which chain is correct, then continue with a new key.
             runbook: docs/alerts.md#minichainwitnessalarm
 
-        # Syncing nodes are excluded, because they fetch blocks that became final long ago.
+        # Syncing nodes are excluded, because they fetch blocks that became final long ago. So are nodes whose final
+        # height rises, because blocks from an outage are old when their turn comes.
         - alert: MinichainNotFinal
-          expr: minichain_not_final_seconds > 120 unless on (job, instance) minichain_sync_active == 1
+          expr: |
+            minichain_not_final_seconds > 120
+            unless on (job, instance) minichain_sync_active == 1
+            unless on (job, instance) delta(minichain_final_height[1m]) > 0
           for: 30s
           labels:
             severity: critical
@@ -240,7 +244,7 @@ spec:
             severity: warning
           annotations:
             summary: The mempool of {{ $labels.node }} is {{ $value | humanizePercentage }} full
-            description: Above 80% the node accepts no entries from peers; when the mempool is full, posts get 503. Blocks are mined too slowly, or not at all.
+            description: When the mempool is full, posts get 503. Entries arrive faster than they are mined, no node mines, or the members lack a quorum.
             runbook: docs/alerts.md#minichainmempoolnearfull
 
         - alert: MinichainMempoolFull

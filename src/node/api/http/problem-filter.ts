@@ -171,7 +171,7 @@ function refusalOfCorruptBlock({ node, isRepairable }: BlockDamagedError): Refus
     const detail = `${what} and cannot be repaired while the node runs: use another node, or stop this one and run \`minichain reindex\``;
     return { ...facts, detail };
   }
-  const detail = `${what}; it is being fetched from a peer: try again, or ask another node. If no peer has the block, stop the node and restore a backup`;
+  const detail = `${what}; it is being fetched from a peer: try again, or ask another node. If no peer has the block, stop the node and restore a backup, but keep the old database for its pending entries`;
   return { ...facts, detail, headers: { 'Retry-After': '5' } };
 }
 

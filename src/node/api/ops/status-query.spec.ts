@@ -45,7 +45,11 @@ it("combines the state of the node's services, and reports uptime in whole secon
     peers: alone,
     health: { problems: () => ['clock: ahead'] },
   });
+  expect(query.status().mempool).toEqual({ transactions: 0, bytes: 0, backlog: 0, oldestAgeSeconds: 0 });
+  mempool.useWindow(() => 1);
+  const posted = mempool.post(['shared', 'second', 'third'].map((data) => mempool.maker.unsigned(data)));
   await clock.advance(61_999);
+  await posted;
   const status = query.status();
   expect(statusSchema.parse(status)).toEqual(status);
   expect(status).toMatchObject({
@@ -57,7 +61,7 @@ it("combines the state of the node's services, and reports uptime in whole secon
     tip: chain.tip.hash,
     genesis: chain.genesis.hash,
     peers: { connected: 1, known: 4 },
-    mempool: { transactions: 0, bytes: 0 },
+    mempool: { transactions: 3, backlog: 2, oldestAgeSeconds: 61 },
     mining: idle.status,
     sync: alone.syncStatus(),
     problems: ['clock: ahead'],

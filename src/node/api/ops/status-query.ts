@@ -24,7 +24,7 @@ export interface StatusDeps {
     MemberStatus,
     'health' | 'listSummary' | 'summary' | 'memberNames' | 'members' | 'proposerRule'
   >;
-  readonly mempool: Pick<MempoolService, 'size' | 'bytes'>;
+  readonly mempool: Pick<MempoolService, 'size' | 'bytes' | 'backlogSize' | 'oldestAgeMs'>;
   readonly miner: Pick<MinerService, 'status'>;
   readonly peers: Pick<PeersService, 'key' | 'summary' | 'syncStatus'>;
 }
@@ -56,7 +56,12 @@ export class StatusQuery {
       chainWork: viewWork(tip.chainWork),
       difficulty: difficultyOf(tip.bits),
       peers: { connected, known, problem },
-      mempool: { transactions: mempool.size, bytes: mempool.bytes },
+      mempool: {
+        transactions: mempool.size,
+        bytes: mempool.bytes,
+        backlog: mempool.backlogSize,
+        oldestAgeSeconds: Math.floor(mempool.oldestAgeMs / 1000),
+      },
       mining: miner.status,
       sync: peers.syncStatus(),
       problems: health.problems(),

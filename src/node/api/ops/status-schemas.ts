@@ -26,7 +26,18 @@ export const statusSchema = z
         .nullable()
         .meta({ description: 'If the node has no peer: an address that it dialled, and why there is no session.' }),
     }),
-    mempool: z.object({ transactions: z.int(), bytes: z.int() }),
+    mempool: z.object({
+      transactions: z.int(),
+      bytes: z.int(),
+      backlog: z.int().optional().meta({
+        description:
+          'How many of the entries this node has not shared with its peers yet. Always 0 without members. Absent in 0.4.0 and older.',
+      }),
+      oldestAgeSeconds: z.int().optional().meta({
+        description:
+          'How long the oldest entry has been in the mempool, at most since the node started; 0 if there is none. Absent in 0.4.0 and older.',
+      }),
+    }),
     mining: z.object({
       auto: z.boolean().meta({ description: 'Whether the node mines entries automatically.' }),
       active: z.boolean().meta({ description: 'Whether the node is hashing now.' }),

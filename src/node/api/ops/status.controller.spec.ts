@@ -28,7 +28,7 @@ describe('GET /status', () => {
       chainWork: rest.node.chain.tip.chainWork.toString(16).padStart(64, '0'),
       difficulty: 0,
       peers: { connected: 0, known: 0, problem: null },
-      mempool: { transactions: 1, bytes: rest.node.mempool.bytes },
+      mempool: { transactions: 1, bytes: rest.node.mempool.bytes, backlog: 0, oldestAgeSeconds: expect.any(Number) },
       mining: {
         auto: false,
         active: false,

@@ -181,10 +181,13 @@ export const SECTIONS = {
     ),
   },
   mempool: {
-    maxTransactions: wholeNumber(1, 10_000_000, { default: 50_000, doc: 'Maximum number of pending entries.' }),
+    maxTransactions: wholeNumber(1, 10_000_000, {
+      default: 50_000,
+      doc: 'Maximum number of pending entries. With members, entries from peers do not count, and may add a fifth.',
+    }),
     maxBytes: wholeNumber(65_536, 17_179_869_184, {
       default: 67_108_864,
-      doc: 'Maximum total size of pending entries, in bytes.',
+      doc: 'Maximum total size of pending entries, in bytes. With members, entries from peers do not count, and may add a fifth.',
     }),
   },
   http: {

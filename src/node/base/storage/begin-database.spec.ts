@@ -83,7 +83,9 @@ describe('a missing or empty database file', () => {
       for (let time = 0; time < 2; time++) {
         expect(lost.start).toThrow(DatabaseDamagedError);
         expect(lost.start).toThrow(/^database \S+node\.db is corrupt: it is empty, but .*node\.key shows/);
-        expect(lost.start).toThrow(/restore a backup with `minichain restore`, or delete the empty file/);
+        expect(lost.start).toThrow(
+          /restore a backup with `minichain restore`, or delete the empty file.*Peers may lack entries/,
+        );
       }
       expect(statSync(lost.file).size).toBe(bytes);
       rmSync(lost.file);

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import type { Logger } from '../common/logger.js';
 import { renameDurably } from '../../../common/sync-file.js';
 import { Connection, hasContent, hasDatabase, removeDatabaseFile } from './database-file.js';
-import { DatabaseDamagedError } from './storage-errors.js';
+import { DatabaseDamagedError, ONLY_COPY } from './storage-errors.js';
 
 /**
  * Creates the database file on a first start, but refuses to start at height 0 if a database was lost. The cases are
@@ -21,9 +21,9 @@ export function beginDatabase(file: string, key: string, log: Logger): void {
   if (hasDatabase(file)) return;
   const isMissing = !existsSync(file);
   const state = isMissing ? 'it is missing' : 'it is empty';
-  const again = 'and the node will fetch the chain from its peers again';
+  const again = `and the node will fetch the chain from its peers again. ${ONLY_COPY}`;
   if (hasContent(`${file}-wal`)) {
-    const remedy = `put the file back, or restore a backup; or delete ${file}-wal${isMissing ? '' : ' and the empty file'}, ${again}`;
+    const remedy = `put the file back, or restore a backup; or move ${file}-wal${isMissing ? '' : ' and the empty file'} away, ${again}`;
     throw new DatabaseDamagedError(file, `${state}, but its write-ahead log ${file}-wal exists`, { remedy });
   }
   if (existsSync(`${file}.restore`)) {
@@ -38,7 +38,7 @@ export function beginDatabase(file: string, key: string, log: Logger): void {
   if (existsSync(key)) {
     log.warn(
       { file },
-      `There is a key but no database ${file}: this node begins at height 0 and fetches the chain from its peers`,
+      `There is a key but no database ${file}: this node begins at height 0 and fetches the chain from its peers. ${ONLY_COPY}`,
     );
   }
   create(file);

@@ -10,6 +10,7 @@ import { DATABASE_FILE } from './data-files.js';
 import { lockDirectory, prepareFiles } from './database.js';
 import { keepOwner } from './keep-owner.js';
 import { checkSelfContained } from './spare-wal.js';
+import { ONLY_COPY } from './storage-errors.js';
 
 interface RestoreOptions {
   readonly file: string;
@@ -110,7 +111,7 @@ function checkEmpty(database: string): void {
   const present = hasDatabase(database) ? database : log;
   if (present === undefined) return;
   throw new BackupError(
-    `${present} already exists: restore into an empty data directory, or move the node.db files away first`,
+    `${present} already exists: restore into an empty data directory, or move the node.db files away first, and keep them. ${ONLY_COPY}`,
   );
 }
 

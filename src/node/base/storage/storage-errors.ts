@@ -40,9 +40,13 @@ export class DatabaseTooNewError extends Error {
   }
 }
 
+/** Ends every message that advises the operator to do without a database. */
+export const ONLY_COPY =
+  'Peers may lack entries that were pending on this node: see "Save pending entries" in docs/operations.md';
+
 const REINDEX =
   "run `minichain reindex` with this node's configuration: it rebuilds the database from what is still readable " +
-  'and keeps the corrupt file; lost blocks are fetched from peers again';
+  'and keeps the corrupt file. Do not delete the database: peers have its blocks, but may lack its pending entries';
 
 /** A database file is corrupt. The message names the file and the remedy. */
 export class DatabaseDamagedError extends Error {
