@@ -7,10 +7,11 @@ import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
 import { CLOCK, NODE_CONFIG, RANDOM } from '../../base/common/injection-keys.js';
 import { mediaTypeOf } from '../../base/common/media-type.js';
 import type { Random } from '../../base/common/random.js';
-import { Turns } from '../../base/common/turns.js';
+import { Slice, Turns } from '../../base/common/turns.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { EntryPoster } from '../entries/entry-poster.js';
 import { retryOf } from '../entries/idempotency.js';
+import { NamedLocks } from '../entries/named-locks.js';
 import type { IngestQuery } from './ingest-schemas.js';
 import { MAX_BODY_BYTES, checkRecordCount, tooLarge } from './limits.js';
 import { decodeOtlp } from './otlp-decode.js';
@@ -37,6 +38,7 @@ interface Format {
 @Injectable()
 export class IngestService {
   readonly #turns: Turns;
+  readonly #parsing = new NamedLocks();
   #heldBytes = 0;
 
   constructor(
@@ -83,26 +85,40 @@ export class IngestService {
     };
     try {
       const sent = await readBody(request.raw, hold);
-      // Nothing yields from here to storeTexts(), so requests are stored in the order in which they were received.
-      await this.#turns.next(caller);
-      const body = decompress(sent, request.headers['content-encoding']);
-      if (body !== sent) hold(body.length);
-      const retry = retryOf(request, () => [JSON.stringify([fallbackKey, query]), body]);
-      const records = this.#wrap(parse(body), fallbackKey, hold);
-      await this.poster.storeTexts(records.flat(), { holder: request.holder, caller, retry });
-      return records.length;
+      // Parsing one request at a time keeps their order, and bounds the memory for decoded bodies.
+      return await this.#parsing.hold('', async (release) => {
+        await this.#turns.next(caller);
+        const body = decompress(sent, request.headers['content-encoding']);
+        if (body !== sent) hold(body.length);
+        const retry = retryOf(request, () => [JSON.stringify([fallbackKey, query]), body]);
+        const records = await this.#wrap(parse(body), fallbackKey, hold, caller);
+        const stored = this.poster.storeTexts(records.flat(), { holder: request.holder, caller, retry });
+        release();
+        await stored;
+        return records.length;
+      });
     } finally {
       this.#heldBytes -= ownBytes;
     }
   }
 
   /** Returns the entries of each record. Stops at the limits, because OTLP repeats a resource in all its records. */
-  #wrap(records: Iterable<SentRecord>, fallbackKey: string, hold: (bytes: number) => void): string[][] {
+  async #wrap(
+    records: Iterable<SentRecord>,
+    fallbackKey: string,
+    hold: (bytes: number) => void,
+    caller: AbortSignal,
+  ): Promise<string[][]> {
     const { maxTransactions, maxBytes } = this.config.mempool;
     const run = Buffer.from(this.random.bytes(RUN_ID_BYTES)).toString('hex');
     const wrapped: string[][] = [];
     const total = { entries: 0, bytes: 0 };
+    const slice = new Slice();
     for (const { keys, content } of records) {
+      if (slice.isOver) {
+        await this.#turns.next(caller);
+        slice.restart();
+      }
       const seq = wrapped.length + 1;
       checkRecordCount(seq);
       const texts = wrapRecord({ keys: keys.length > 0 ? keys : [fallbackKey], run, seq }, fromByteText(content));
