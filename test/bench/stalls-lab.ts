@@ -85,7 +85,7 @@ export async function announce({ bytes }: Served, tip = lab.tip): Promise<void> 
 
 /** Announces a block whose entries the node has. */
 export async function announceCompact(block: Block): Promise<void> {
-  const compact = new CompactBlocks({ size: 0 }).announcementFor({ supports: () => true, has: () => true }, block);
+  const compact = new CompactBlocks({ queueSize: 0 }).announcementFor({ supports: () => true, has: () => true }, block);
   await announceAs({ $case: 'newCompactBlock', value: { ...compact!, tip: encodeTip(lab.tip) } });
 }
 

@@ -382,7 +382,7 @@ it('the version at the request decides who answers, and a key that was declared 
 });
 
 it('retries a refused statement every 5 s, however many blocks become final in between', async () => {
-  const submit = vi.spyOn(net.node('corp').mempool, 'submitSigned').mockRejectedValue(new Error('mempool is full'));
+  const submit = vi.spyOn(net.node('corp').mempool, 'submitUrgent').mockRejectedValue(new Error('mempool is full'));
   const startMs = net.clock.monotonicMs();
   await postAs('acme', request(1));
   for (let block = 0; block < 12; block++) {

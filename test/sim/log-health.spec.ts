@@ -71,6 +71,11 @@ it('the log is stalled although new blocks keep taking the waiting entry and rep
   await start();
   const { chain } = net.node('acme');
   const final = chain.tip;
+  // With the proposer rule on, the node would change its branch only once.
+  for (const node of net.nodes) {
+    vi.spyOn(membersOf(node).membership!.ruleSwitch, 'isOn', 'get').mockReturnValue(false);
+    node.miner.setSettings({ autoMine: false, mineEmptyBlocks: 'never' });
+  }
   const gates = net.nodes.map((node) => vi.spyOn(membersOf(node).membership!.gate, 'vote').mockReturnValue([]));
   await net.post('acme', 'waiting');
   await net.mine('acme', 1);

@@ -191,7 +191,7 @@ const MUTANTS = [
     fault: 'a proposer may leave an entry out for ever',
     file: `${MEMBERS}/proposer/decision.js`,
     proposer: 'censoring',
-    changes: [['if (isEntryOmitted(situation))', 'if (false)']],
+    changes: [['if (isEntryOmitted)', 'if (false)']],
   },
   {
     fault: 'the time for an omission restarts without a certificate',
@@ -218,7 +218,7 @@ const MUTANTS = [
     file: `${MEMBERS}/proposer/decision.js`,
     proposer: 'silent',
     changes: [
-      ['timeoutMs + processingMs', 'Infinity'],
+      ['passRoleAfter(timeoutMs,', 'passRoleAfter(Infinity,'],
       [/passRoleAfter\(0/g, 'passRoleAfter(Infinity'],
     ],
   },
@@ -310,13 +310,13 @@ const MUTANTS = [
     fault: 'holds entries back for ever',
     file: HOLD,
     proposer: 'censoring',
-    changes: [['mempool.pendingSinceMs + holdMs', 'Infinity']],
+    changes: [['mempool.pendingSinceMs + HOLD_MS', 'Infinity']],
   },
   {
     fault: 'holds returned entries back',
     file: HOLD,
     proposer: "a proposer shows an entry's block only to the member that accepted the entry",
-    changes: [['!this.isSuspended && ', '']],
+    changes: [['this.isSuspended || ', '']],
   },
   {
     fault: 'trusts any block with a held entry',

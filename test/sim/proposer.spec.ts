@@ -175,17 +175,6 @@ describe('the proposer of three members', () => {
     expect(heights).toEqual([3, 0, 1]);
   });
 
-  it('gets more time for the entries of uncertified blocks', async () => {
-    await start();
-    const { proposer, successors } = network;
-    const role = (): string | null => membersOf(net.node(successors[0]!)).proposerRule!.proposer;
-    network.tap = (body, from) => (from === proposer && body.$case !== 'presence' ? undefined : body);
-    await storeFollowerBranch([2_500, 2_500], successors);
-    await net.pass(1_450);
-    expect(role()).toBe(proposer);
-    await net.until('the role has moved', () => role() !== proposer, 100);
-  });
-
   it('keeps the role when another node mines on request', async () => {
     await start();
     const { proposer } = network;

@@ -11,6 +11,8 @@ export interface Scenario {
   readonly nodes: number;
   /** Settings for all nodes; see SimNodeOptions. */
   readonly settings?: Readonly<Record<string, string>>;
+  /** Whether the nodes' work can take virtual time; see SimMachine. */
+  readonly hasCosts?: boolean;
   /** Names of the attackers, which nodes are allowed to ban. */
   readonly banned?: readonly string[];
   /** Performs the scenario's events. playScenario then checks the end state, which is the same for all scenarios. */
@@ -57,7 +59,8 @@ export async function playScenario(
   scenario: Scenario,
   { seed, nodes, isRecording, onVerb, onLog }: Play,
 ): Promise<PlayResult> {
-  const net = new SimNetwork({ seed, isRecording: isRecording ?? false, settings: scenario.settings ?? {} });
+  const { hasCosts = false, settings = {} } = scenario;
+  const net = new SimNetwork({ seed, hasCosts, isRecording: isRecording ?? false, settings });
   const startMs = net.clock.monotonicMs();
   if (onVerb !== undefined) net.onAction = (verb, atMs) => onVerb(verb, atMs - startMs);
   const names = Array.from({ length: nodes ?? scenario.nodes }, (_, index) => `n${index + 1}`);

@@ -33,6 +33,8 @@ const PLAYS: Readonly<Record<string, { readonly nodes: number; readonly seeds: r
   members: { nodes: 5, seeds: [27, 28, 29] },
   membership: { nodes: 7, seeds: [1, 8, 13, 35, 504] },
   proposer: { nodes: 4, seeds: [1] },
+  // backlog.spec.ts plays each case.
+  backlog: { nodes: 5, seeds: [] },
 };
 const NEW_SEEDS = [chooseSeed(), chooseSeed()];
 

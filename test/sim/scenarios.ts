@@ -1,4 +1,5 @@
 import { deal, grow, type Scenario, type Stage } from './scenario.js';
+import { backlog } from './backlog/scenario.js';
 import { bigBlocks } from './big-blocks.js';
 import { eclipse } from './eclipse.js';
 import { drip, silentHeavyBranch } from './hold-back.js';
@@ -252,4 +253,5 @@ export const SCENARIOS: readonly Scenario[] = [
   members,
   membership,
   proposer,
+  backlog,
 ];

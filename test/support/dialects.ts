@@ -128,6 +128,10 @@ export class DialectChannel implements Channel {
     return this.channel.remoteHost;
   }
 
+  get receivedBytes(): number | undefined {
+    return this.channel.receivedBytes;
+  }
+
   open(events: ChannelEvents): void {
     this.channel.open({
       message: (bytes) => {

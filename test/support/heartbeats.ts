@@ -24,4 +24,5 @@ export const HEALTHY: MemberState = {
   mines: true,
   isRuleOn: false,
   hasBacklog: false,
+  acceptsSmallBlocks: true,
 };

@@ -13,7 +13,7 @@ import { MembersService } from './members.service.js';
 import { MemberMining } from './mining/member-mining.js';
 
 /**
- * Gives the miner its permission to mine, and the peers their additional messages. The third extension, the fork rule,
+ * Gives the mempool its window, the miner its permission to mine, and the peers their additional messages. The fork rule
  * changes with each version of the member list, so Membership sets it.
  */
 @Injectable()
@@ -36,6 +36,7 @@ export class CoreExtensions implements Service {
     const { claims, events, membership } = this.members;
     const { signedLog } = this.logService;
     if (claims === undefined || membership === undefined || signedLog === undefined) return;
+    mempool.useWindow(() => membership.voting.rule.blockBytes);
     miner.usePermission(new MemberMining({ chain, claims, clock, events, membership, mempool, miner }));
     const nodeKey = peers.key;
     peers.useExtension(

@@ -103,20 +103,6 @@ export const CASES = {
     assert.deepEqual(sent, [`${successors[0]} to ${proposer}`]);
   },
 
-  async 'a proposer keeps the role while its block takes longer than the timeout to arrive'(network) {
-    const { net, members, proposer, successors } = network;
-    const { chain } = net.node(proposer);
-    const { height } = chain.tip;
-    network.tap = (body, from) => (from === proposer && ['newBlock', 'blocks'].includes(body.$case) ? undefined : body);
-    for (const name of members) await net.post(name, `written by ${name}`);
-    await net.pass(1_600);
-    network.tap = undefined;
-    const block = decodeBlock(chain.getBlockBytes(chain.nodeAt(height + 1)!.hash)!);
-    for (const name of successors) accept(net.node(name).chain, block);
-    await net.final();
-    assert.equal(network.proposer, proposer);
-  },
-
   async 'a node asks for what a sender left out'(network) {
     const { net, follower, proposer, successors } = network;
     await net.remove(successors[0]!);
@@ -162,7 +148,8 @@ export const CASES = {
     // The entry leaves the origin's mempool before its hold ends, and returns whenever the next proposal replaces the hidden block.
     culprit.propose(100, (parent) => {
       const proposal = culprit.publish(parent, [culprit.newEntry()]);
-      net.clock.after(50, () => hide(proposal));
+      const timer = net.clock.after(50, () => hide(proposal));
+      culprit.onRemove(() => timer.cancel());
       return proposal;
     });
     const id = await net.post(origin, 'hidden');

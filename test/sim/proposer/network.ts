@@ -27,15 +27,18 @@ export class MemberNetwork {
   /** Nodes whose votes are not checked. */
   readonly faulty = new Set<string>();
 
-  private constructor({ net, names }: Pick<Stage, 'net' | 'names'>) {
+  private constructor(
+    { net, names }: Pick<Stage, 'net' | 'names'>,
+    private readonly isDurable: boolean,
+  ) {
     this.net = net;
     this.members = names.slice(0, Math.min(MAX_MEMBERS, Math.max(3, names.length - 1)));
     this.follower = names[this.members.length] ?? 'follower';
   }
 
   /** Resolves when the proposer rule is on at every node, and the network is idle. */
-  static async start(stage: Pick<Stage, 'net' | 'names'>): Promise<MemberNetwork> {
-    const network = new MemberNetwork(stage);
+  static async start(stage: Pick<Stage, 'net' | 'names'>, isDurable = false): Promise<MemberNetwork> {
+    const network = new MemberNetwork(stage, isDurable);
     const { net, members, follower, votes } = network;
     watchVotes(net, true, network.faulty);
     net.startWatchers.push((node) => {
@@ -66,6 +69,7 @@ export class MemberNetwork {
     return net.add(name, {
       bootstrap: members.filter((other) => other !== name),
       autoMine: true,
+      isDurable: this.isDurable,
       dialect: { outgoing: (bytes) => [bytes], incoming: (bytes, from) => this.#deliver(bytes, from, name) },
       settings: {
         MEMBERS_LIST: writeMembers(net.directory, members),

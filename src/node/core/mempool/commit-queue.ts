@@ -34,6 +34,7 @@ export interface CommitQueueOptions {
    * them, or undefined if they were posted to this node.
    */
   readonly added: (transactions: readonly Entry[], origin: string | undefined) => void;
+  readonly queued: (entries: readonly Entry[]) => void;
 }
 
 interface Request extends Submission {
@@ -108,7 +109,7 @@ export class CommitQueue {
   }
 
   #commit(requests: readonly Request[]): void {
-    const { pool, limits, chain, store, metrics, added } = this.#options;
+    const { pool, limits, chain, store, metrics, added, queued } = this.#options;
     const commit = new GroupedCommit(pool, limits, store);
     const admissions: Admission[][] = [];
     // The node promises durability only for entries posted to it, which have no `origin`. Peers keep their own copy of
@@ -130,7 +131,7 @@ export class CommitQueue {
       return;
     }
     const seconds = (performance.now() - startedMs) / 1000;
-    commit.apply();
+    queued(commit.apply());
     commit.report(metrics, seconds);
     for (const [index, { resolve }] of requests.entries()) resolve(admissions[index]!);
     for (const [origin, transactions] of commit.addedByOrigin) added(transactions, origin);

@@ -2,7 +2,7 @@ import type { Hash } from '../../../consensus/codec.js';
 import type { Entry } from '../../../consensus/transaction.js';
 import type { MempoolMetrics, RefusalReason } from './mempool.metrics.js';
 import type { MempoolStore } from './mempool.store.js';
-import { hasCapacity, limitsForGossip, type MempoolLimits } from './policy.js';
+import { Capacity, usageOf, type MempoolLimits } from './policy.js';
 import type { Pool, PoolEntry } from './pool.js';
 
 export type Admission = 'accepted' | 'duplicate' | 'full';
@@ -16,6 +16,8 @@ export interface Submission {
   readonly origin: string | undefined;
   /** If true, the transactions are accepted only if all of them fit into the mempool. */
   readonly isAtomic?: boolean;
+  /** If true, the transactions are exempt from the window and from the mempool's limits. */
+  readonly isUrgent?: boolean;
   /** Writes more rows in the same SQLite transaction, unless an entry does not fit. It runs again after a rollback. */
   readonly alongside?: (() => void) | undefined;
 }
@@ -26,15 +28,16 @@ export class GroupedCommit {
   readonly #acknowledged: Hash[] = [];
   readonly #refusals: RefusalReason[] = [];
   readonly addedByOrigin = new Map<string | undefined, Entry[]>();
-  #addedBytes = 0;
-  readonly #gossipLimits: MempoolLimits;
+  /** The entries that do not wait in the backlog. */
+  readonly #unheld: Hash[] = [];
+  readonly #capacity: Capacity;
 
   constructor(
     private readonly pool: Pool,
-    private readonly limits: MempoolLimits,
+    limits: MempoolLimits,
     private readonly store: MempoolStore,
   ) {
-    this.#gossipLimits = limitsForGossip(limits);
+    this.#capacity = new Capacity(pool, limits);
   }
 
   /**
@@ -43,29 +46,39 @@ export class GroupedCommit {
    * @param mined contains the ids of the submitted transactions that are already on the active chain. It may contain
    * other ids too.
    */
-  admit({ transactions, origin, isAtomic = false, alongside }: Submission, mined: ReadonlySet<Hash>): Admission[] {
-    const limits = origin === undefined ? this.limits : this.#gossipLimits;
+  admit(submission: Submission, mined: ReadonlySet<Hash>): Admission[] {
+    const { transactions, origin, isAtomic = false, isUrgent = false, alongside } = submission;
+    const source = origin === undefined ? 'post' : 'peer';
     const isKnown = (id: Hash): boolean => mined.has(id) || this.#added.has(id) || this.pool.has(id);
     const known = new Set(transactions.map(({ id }) => id).filter(isKnown));
     const fresh = new Map(transactions.filter(({ id }) => !known.has(id)).map((item) => [item.id, item]));
-    let isFull = isAtomic && !this.#hasCapacity([...fresh.values()], limits);
+    let isFull = isAtomic && !this.#capacity.fits(source, usageOf([...fresh.values()]));
     const admissions = transactions.map((transaction): Admission => {
       if (known.has(transaction.id)) return this.#acceptDuplicate(transaction.id, origin);
       // The transaction appears twice in this submission.
       if (this.#added.has(transaction.id)) return 'duplicate';
-      isFull ||= !this.#hasCapacity([transaction], limits);
-      if (!isFull) return this.#accept(transaction, origin);
-      this.#refusals.push(origin === undefined ? 'full' : 'full-for-gossip');
-      return 'full';
+      const usage = usageOf([transaction]);
+      isFull ||= !isUrgent && !this.#capacity.fits(source, usage);
+      if (isFull) {
+        this.#refusals.push(source === 'post' ? 'full' : 'full-for-gossip');
+        return 'full';
+      }
+      this.#capacity.take(source, usage);
+      return this.#accept(transaction, origin);
     });
-    if (!admissions.includes('full')) alongside?.();
+    const firstRefused = admissions.indexOf('full');
+    if (firstRefused < 0) alongside?.();
+    if (this.pool.hasWindow && (isUrgent || source === 'peer')) {
+      for (const { id } of firstRefused < 0 ? transactions : transactions.slice(0, firstRefused)) this.#unheld.push(id);
+    }
     return admissions;
   }
 
-  /** Updates the in-memory pool. Call this after the commit. */
-  apply(): void {
+  /** Updates the in-memory pool. Call this after the commit. Returns the entries that have entered the queue. */
+  apply(): Entry[] {
     for (const entry of this.#added.values()) this.pool.append(entry);
     for (const id of this.#acknowledged) this.pool.acknowledge(id);
+    return [...this.pool.enqueue(this.#unheld), ...this.pool.release()];
   }
 
   /**
@@ -83,18 +96,8 @@ export class GroupedCommit {
     for (const reason of this.#refusals) metrics.refused.inc({ reason });
   }
 
-  #hasCapacity(more: readonly Entry[], limits: MempoolLimits): boolean {
-    const usage = {
-      transactions: this.pool.size + this.#added.size,
-      bytes: this.pool.bytes + this.#addedBytes,
-    };
-    const bytes = more.reduce((sum, transaction) => sum + transaction.bytes.length, 0);
-    return hasCapacity(usage, { transactions: more.length, bytes }, limits);
-  }
-
   #accept(transaction: Entry, origin: string | undefined): Admission {
     this.#added.set(transaction.id, this.store.append(transaction, origin === undefined));
-    this.#addedBytes += transaction.bytes.length;
     const sameOrigin = this.addedByOrigin.get(origin);
     if (sameOrigin === undefined) this.addedByOrigin.set(origin, [transaction]);
     else sameOrigin.push(transaction);

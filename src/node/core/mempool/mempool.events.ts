@@ -24,6 +24,8 @@ export interface MempoolEventMap {
     readonly origin: string | undefined;
     readonly isReturned: boolean;
   };
+  /** Entries entered the part of the mempool that is shared with peers, at its front if `isReturned`. */
+  readonly queued: { readonly entries: readonly Entry[]; readonly isReturned: boolean };
   /** Entries left the mempool because a block from any miner contains them. Emitted after the commit. */
   readonly removed: readonly Hash[];
   /** The mempool matches the active chain again after a reorganisation. See MempoolService.isReconciling. */

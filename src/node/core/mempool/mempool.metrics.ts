@@ -8,13 +8,15 @@ import type { MempoolLimits } from './policy.js';
 export interface MempoolGauges {
   readonly size: number;
   readonly acknowledgedCount: number;
+  readonly backlogSize: number;
+  readonly oldestAgeMs: number;
   readonly bytes: number;
   readonly limits: MempoolLimits;
 }
 
 /**
- * Reasons for refusing a valid transaction. `full-for-gossip` applies to transactions from peers. They are refused
- * before the mempool is full, because part of its capacity is reserved for entries posted to this node.
+ * Reasons for refusing a valid transaction. `full-for-gossip` applies to transactions from peers. They have
+ * a limit of their own (see Capacity).
  */
 const ADMISSION_REFUSALS = ['full', 'full-for-gossip', 'duplicate'] as const;
 
@@ -81,6 +83,16 @@ export class MempoolMetrics {
     const mirror = (name: string, help: string, read: () => number): void =>
       mirrorGauge(this.registry, name, help, read);
     mirror('minichain_mempool_bytes', 'Encoded bytes of all waiting transactions.', () => mempool.bytes);
+    mirror(
+      'minichain_mempool_backlog_transactions',
+      'Waiting transactions that this node has not shared with its peers yet.',
+      () => mempool.backlogSize,
+    );
+    mirror(
+      'minichain_mempool_oldest_age_seconds',
+      'How long the oldest transaction has been waiting, at most since the start of the node.',
+      () => mempool.oldestAgeMs / 1000,
+    );
     mirror(
       'minichain_mempool_max_transactions',
       'Maximum number of waiting transactions (max_transactions).',

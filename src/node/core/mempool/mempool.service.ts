@@ -24,7 +24,7 @@ import type { Admission } from './grouped-commit.js';
 import { MempoolFullError, type MempoolEventMap, type PeerTransactionResult } from './mempool.events.js';
 import { MempoolMetrics } from './mempool.metrics.js';
 import { MempoolStore } from './mempool.store.js';
-import { RETRY_AFTER_SECONDS, hasCapacity, limitsForGossip, type MempoolLimits, type MempoolUsage } from './policy.js';
+import { Capacity, RETRY_AFTER_SECONDS, usageOf, type MempoolLimits, type MempoolUsage } from './policy.js';
 import { Pool, type PoolEntry } from './pool.js';
 import { Reconciler } from './reconciler.js';
 import { TipFollower } from './tip-follower.js';
@@ -70,8 +70,12 @@ export class MempoolService implements Service {
       reconciler: this.#reconciler,
       metrics,
       fault: faults.report,
-      removed: (mined) => this.#events.emit('removed', mined),
+      removed: (mined) => {
+        this.#announceQueued(this.#pool.release());
+        this.#events.emit('removed', mined);
+      },
       returned: (transactions) => this.#events.emit('added', { transactions, origin: undefined, isReturned: true }),
+      prepended: (entries) => this.#events.emit('queued', { entries, isReturned: true }),
       reconciled: () => this.#events.emit('reconciled', undefined),
     });
     this.#turns = new Turns((task) => void clock.after(0, task));
@@ -82,14 +86,11 @@ export class MempoolService implements Service {
       turns: this.#turns,
       nextStep: () => this.#follower.nextStep(),
     });
-    const gossipLimits = limitsForGossip(this.limits);
     this.#checks = new EntryChecks({
       chain,
       metrics,
-      hasCapacity: ({ bytes }) => {
-        const usage = { transactions: this.size, bytes: this.bytes };
-        return hasCapacity(usage, { transactions: 1, bytes: bytes.length }, gossipLimits);
-      },
+      hasCapacity: (entry) =>
+        this.has(entry.id) || new Capacity(this.#pool, this.limits).fits('peer', usageOf([entry])),
     });
     this.maker = new EntryMaker({ chain, checks: this.#checks, clock, random, turns: this.#turns });
     chain.signatures.trust(this.#pool);
@@ -102,6 +103,7 @@ export class MempoolService implements Service {
       metrics,
       fault: faults.report,
       added: (transactions, origin) => this.#events.emit('added', { transactions, origin, isReturned: false }),
+      queued: (entries) => this.#announceQueued(entries),
     });
     this.#load(log.child({ module: 'mempool' }));
     metrics.watch(this);
@@ -121,11 +123,25 @@ export class MempoolService implements Service {
   }
 
   get acknowledgedCount(): number {
-    return this.#pool.acknowledgedCount;
+    return this.#pool.acknowledged.transactions;
+  }
+
+  /** The number of entries that are not shared with peers yet. pool.ts explains the backlog and the queue. */
+  get backlogSize(): number {
+    return this.#pool.backlogSize;
+  }
+
+  get queueSize(): number {
+    return this.size - this.backlogSize;
+  }
+
+  /** How long the oldest entry has been pending in this process, or 0. */
+  get oldestAgeMs(): number {
+    return this.#pool.oldestAgeMs;
   }
 
   /**
-   * The monotonic time at which the first entry in mining order entered the mempool, or Infinity if the mempool is
+   * The monotonic time at which the first entry in mining order entered the queue, or Infinity if the mempool is
    * empty. An entry that returned from a disconnected block counts from its return.
    */
   get pendingSinceMs(): number {
@@ -153,13 +169,19 @@ export class MempoolService implements Service {
     return this.#pool.list(offset, limit, author);
   }
 
-  /** Returns these entries in mining order, skipping ids that are not pending. */
-  inOrder(ids: Iterable<Hash>): Entry[] {
-    return this.#pool.inOrder(ids);
+  isQueued(id: Hash): boolean {
+    return this.#pool.isQueued(id);
   }
 
+  /** Returns the ids in the queue, in mining order. */
   ids(): Hash[] {
-    return this.#pool.ids();
+    return [...this.#pool.queuedIds()];
+  }
+
+  /** Limits the bytes of this node's entries in the queue. Call this before any peer connects. */
+  useWindow(bytes: () => number): void {
+    this.#pool.useWindow(bytes);
+    this.#announceQueued(this.#pool.release());
   }
 
   /**
@@ -210,6 +232,11 @@ export class MempoolService implements Service {
     return entry;
   }
 
+  /** Like `submitSigned`, but the entry overtakes the backlog and always fits. The caller must limit how many are pending. */
+  async submitUrgent(data: string, signed: KeyAndSignature): Promise<void> {
+    await this.#queue.submit({ transactions: [this.maker.signed(data, signed)], origin: undefined, isUrgent: true });
+  }
+
   async submitAll(
     data: readonly (string | ListedEntry)[],
     choices?: EntryChoices,
@@ -223,7 +250,7 @@ export class MempoolService implements Service {
 
   /** @throws MempoolFullError if this much would not fit now. */
   checkCapacity(more: MempoolUsage): void {
-    if (hasCapacity({ transactions: this.size, bytes: this.bytes }, more, this.limits)) return;
+    if (new Capacity(this.#pool, this.limits).fits('post', more)) return;
     this.metrics.refused.inc({ reason: 'full' }, more.transactions);
     throw this.#fullError(more.transactions);
   }
@@ -272,6 +299,10 @@ export class MempoolService implements Service {
     }));
   }
 
+  #announceQueued(entries: readonly Entry[]): void {
+    if (entries.length > 0) this.#events.emit('queued', { entries, isReturned: false });
+  }
+
   #fullError(refused: number): MempoolFullError {
     const many = refused === 1 ? '' : `, and has no space for ${refused} more`;
     return new MempoolFullError(`the mempool is full (${this.size} transactions)${many}`, RETRY_AFTER_SECONDS);
@@ -283,6 +314,7 @@ export class MempoolService implements Service {
     const isMined = ({ transaction }: PoolEntry): boolean => mined.has(transaction.id);
     this.#store.transact(() => this.#store.delete(stored.filter(isMined).map(({ sequence }) => sequence)));
     for (const entry of stored) if (!isMined(entry)) this.#pool.append(entry);
+    this.#pool.release();
     this.#follower.resume();
     if (mined.size > 0 || this.size > 0) {
       log.info({ transactions: this.size, mined: mined.size }, `Mempool loaded: ${this.size} entries pending`);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { entry } from '../../../../test/support/chain-builders.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
-import { hasCapacity } from './policy.js';
+import { Capacity } from './policy.js';
 import { Pool, type PoolEntry } from './pool.js';
 
 function entriesOf(...data: string[]): PoolEntry[] {
@@ -20,12 +20,13 @@ describe('Pool', () => {
     const entries = entriesOf('a', 'posted b', 'c');
     for (const item of entries) pool.append(item);
     expect(dataOf(pool)).toEqual(['a', 'posted b', 'c']);
-    expect(pool.ids()).toEqual(entries.map(({ transaction }) => transaction.id));
+    pool.release();
+    expect([...pool.queuedIds()]).toEqual(entries.map(({ transaction }) => transaction.id));
     expect(pool.bytes).toBe(entries.reduce((sum, { transaction }) => sum + transaction.bytes.length, 0));
-    expect(pool.acknowledgedCount).toBe(1);
+    expect(pool.acknowledged.transactions).toBe(1);
     for (const { transaction } of entries) expect(pool.delete(transaction.id)).toBe(true);
     expect(pool.delete(entries[0]!.transaction.id)).toBe(false);
-    expect([pool.size, pool.bytes, pool.acknowledgedCount]).toEqual([0, 0, 0]);
+    expect([pool.size, pool.bytes, pool.acknowledged.transactions]).toEqual([0, 0, 0]);
   });
 
   it('puts returned entries before the rest, keeping their order', () => {
@@ -81,16 +82,59 @@ describe('Pool', () => {
   });
 });
 
-describe('hasCapacity', () => {
-  const limits = { maxTransactions: 2, maxBytes: 100 };
+describe('a Pool with a window', () => {
+  function poolOf(...data: string[]) {
+    const clock = new VirtualClock();
+    const pool = new Pool(clock);
+    const entries = entriesOf(...data);
+    for (const item of entries) pool.append(item);
+    pool.release();
+    pool.useWindow(() => 2 * entries[0]!.transaction.bytes.length);
+    const release = () => pool.release().map((released) => released.data);
+    return { clock, pool, entries, release, ids: entries.map(({ transaction }) => transaction.id) };
+  }
+
+  it('moves the window as entries leave, and counts returned entries towards it', () => {
+    const { pool, entries, ids, release } = poolOf('a', 'b', 'c', 'd');
+    expect([release(), release(), pool.backlogSize]).toEqual([['a', 'b'], [], 2]);
+    pool.delete(ids[0]!);
+    expect(release()).toEqual(['c']);
+    pool.prepend([entries[0]!]);
+    pool.delete(ids[0]!);
+    expect(release()).toEqual([]);
+  });
+
+  it('lets other entries pass the backlog without using the window', () => {
+    const { pool, ids, release } = poolOf('a', 'b', 'c', 'd');
+    expect(pool.enqueue([ids[3]!, ids[3]!])).toHaveLength(1);
+    expect(release()).toEqual(['a', 'b']);
+    expect(dataOf(pool)).toEqual(['d', 'a', 'b', 'c']);
+  });
+
+  it("counts the time in the backlog for an entry's age, but not for its wait in the queue", async () => {
+    const { clock, pool, release } = poolOf('a');
+    await clock.advance(500);
+    release();
+    expect([pool.oldestAgeMs, pool.pendingSinceMs]).toEqual([500, clock.monotonicMs()]);
+  });
+});
+
+describe.each(['transactions', 'bytes'] as const)('a Capacity of 100 %s', (unit) => {
+  const usage = (amount: number) => ({ transactions: Math.sign(amount), bytes: 0, [unit]: amount });
 
   it.each([
-    [0, 0, 100, true],
-    [0, 0, 101, false],
-    [1, 40, 60, true],
-    [1, 41, 60, false],
-    [2, 2, 1, false],
-  ])('with %d transactions of %d bytes and %d more: %s', (transactions, bytes, more, expected) => {
-    expect(hasCapacity({ transactions, bytes }, { transactions: 1, bytes: more }, limits)).toBe(expected);
+    { hasWindow: false, posted: 30, gossiped: 10, room: { post: 60, peer: 40 } },
+    { hasWindow: true, posted: 30, gossiped: 10, room: { post: 70, peer: 10 } },
+    { hasWindow: true, posted: 100, gossiped: 1, room: { post: 0, peer: 19 } },
+  ])('has room for $room with $posted posted, $gossiped gossiped, window: $hasWindow', (given) => {
+    const occupancy = {
+      acknowledged: usage(given.posted),
+      gossiped: usage(given.gossiped),
+      hasWindow: given.hasWindow,
+    };
+    const capacity = new Capacity(occupancy, { maxTransactions: 100, maxBytes: 100 });
+    for (const source of ['post', 'peer'] as const) {
+      expect([0, 1].map((more) => capacity.fits(source, usage(given.room[source] + more)))).toEqual([true, false]);
+    }
   });
 });

@@ -1,7 +1,19 @@
+/*
+ * The mempool has two parts. The queue is shared with peers. The backlog follows it in mining order, and no other node
+ * knows of it. In a network without members, the backlog is always empty.
+ *
+ * With members, a posted entry starts in the backlog. It moves to the queue once the entries that this node has put
+ * there fit into a window, and the window moves as they enter blocks. The proposer's queue therefore holds about one
+ * window of each node, however much is waiting. That bounds the work of a round, and the wait of a quiet node's entry.
+ *
+ * The database does not record the parts, so all entries start in the backlog after a restart. One that a peer sends
+ * again moves to the queue at once, because the peer's later entries would otherwise overtake it.
+ */
 import type { Clock } from '../../base/common/clock.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { fingerprintOf } from '../../../consensus/ssh-signature.js';
 import type { Entry } from '../../../consensus/transaction.js';
+import type { MempoolUsage } from './policy.js';
 
 /**
  * A pending transaction. `isAcknowledged` means that this node has promised to keep it, either because it was posted
@@ -15,24 +27,29 @@ export interface PoolEntry {
 }
 
 interface PlacedEntry extends PoolEntry {
-  /** The segment of `#order` that contains the entry. */
-  readonly list: Set<Hash>;
-  /** Monotonic time. */
+  isAcknowledged: boolean;
+  /** The backlog, or the segment of the queue that contains the entry. */
+  list: Set<Hash>;
+  isInWindow: boolean;
+  /** The monotonic times at which the entry entered the mempool and `list`. */
   readonly addedAtMs: number;
+  listedAtMs: number;
 }
 
 /** The in-memory mempool, in mining order. */
 export class Pool {
+  /** In the order of arrival. */
   readonly #entries = new Map<Hash, PlacedEntry>();
-  /**
-   * The ids in mining order, in segments. Each prepend() adds a segment at the front, so its cost depends only on the
-   * number of entries added.
-   */
-  #order: Set<Hash>[] = [new Set()];
+  /** Each prepend() adds a segment at the front of the queue, so its cost depends only on the number of entries added. */
+  #front: Set<Hash>[] = [];
+  readonly #tail = new Set<Hash>();
+  readonly #backlog = new Set<Hash>();
   /** Ids of signed entries, by the fingerprints of their keys. */
   readonly #authors = new Map<string, Set<Hash>>();
-  #bytes = 0;
-  #acknowledged = 0;
+  readonly #acknowledged = { transactions: 0, bytes: 0 };
+  readonly #gossiped = { transactions: 0, bytes: 0 };
+  #windowBytes: (() => number) | undefined;
+  #bytesInWindow = 0;
 
   constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
 
@@ -41,17 +58,38 @@ export class Pool {
   }
 
   get bytes(): number {
-    return this.#bytes;
+    return this.#acknowledged.bytes + this.#gossiped.bytes;
   }
 
-  get acknowledgedCount(): number {
+  get acknowledged(): MempoolUsage {
     return this.#acknowledged;
+  }
+
+  get gossiped(): MempoolUsage {
+    return this.#gossiped;
+  }
+
+  get hasWindow(): boolean {
+    return this.#windowBytes !== undefined;
+  }
+
+  get backlogSize(): number {
+    return this.#backlog.size;
   }
 
   /** See MempoolService.pendingSinceMs. */
   get pendingSinceMs(): number {
     const [first] = this.#ids();
-    return first === undefined ? Infinity : this.#entries.get(first)!.addedAtMs;
+    return first === undefined ? Infinity : this.#entries.get(first)!.listedAtMs;
+  }
+
+  get oldestAgeMs(): number {
+    const [oldest] = this.#entries.values();
+    return oldest === undefined ? 0 : this.clock.monotonicMs() - oldest.addedAtMs;
+  }
+
+  isQueued(id: Hash): boolean {
+    return this.#entries.has(id) && !this.#backlog.has(id);
   }
 
   has(id: Hash): boolean {
@@ -67,14 +105,9 @@ export class Pool {
     return ids.flatMap((id) => this.#entries.get(id)?.sequence ?? []);
   }
 
-  ids(): Hash[] {
-    return [...this.#ids()];
-  }
-
-  /** Returns these entries in mining order, skipping ids that are not in the pool. */
-  inOrder(ids: Iterable<Hash>): Entry[] {
-    const entries = [...ids].flatMap((id) => this.#entries.get(id) ?? []);
-    return entries.sort((a, b) => a.sequence - b.sequence).map(({ transaction }) => transaction);
+  *queuedIds(): Generator<Hash> {
+    for (const ids of this.#front) yield* ids;
+    yield* this.#tail;
   }
 
   /** @param author if given, lists only entries signed by the key with this fingerprint. */
@@ -107,25 +140,48 @@ export class Pool {
     return selected;
   }
 
-  append(entry: PoolEntry): void {
-    this.#add(entry, this.#order.at(-1)!);
+  /** Moves all entries to the backlog, and limits `release` from now on. */
+  useWindow(bytes: () => number): void {
+    this.#windowBytes = bytes;
+    for (const id of this.queuedIds()) this.#move(this.#entries.get(id)!, this.#backlog, false);
   }
 
-  /** Puts entries before all others, keeping their relative order. */
+  /** Adds an entry to the backlog. */
+  append(entry: PoolEntry): void {
+    this.#add(entry, this.#backlog, false);
+  }
+
+  /** Puts entries before all others, keeping their relative order. They count towards the window. */
   prepend(entries: readonly PoolEntry[]): void {
     if (entries.length === 0) return;
-    const front = new Set<Hash>();
-    // Drop empty segments, except the last one, which append() uses.
-    this.#order = [front, ...this.#order.filter((ids, index) => ids.size > 0 || index === this.#order.length - 1)];
-    for (const entry of entries) this.#add(entry, front);
+    const segment = new Set<Hash>();
+    this.#front = [segment, ...this.#front.filter((ids) => ids.size > 0)];
+    for (const entry of entries) this.#add(entry, segment, true);
+  }
+
+  /** Moves entries from the backlog to the queue until the window is full, and returns them. */
+  release(): Entry[] {
+    const windowBytes = this.#windowBytes?.() ?? Infinity;
+    const released: Entry[] = [];
+    for (const id of this.#backlog) {
+      if (this.#bytesInWindow >= windowBytes) break;
+      released.push(this.#move(this.#entries.get(id)!, this.#tail, true));
+    }
+    return released;
+  }
+
+  /** Moves those of these entries that are in the backlog to the queue, past the window, and returns them. */
+  enqueue(ids: readonly Hash[]): Entry[] {
+    return ids.flatMap((id) => (this.#backlog.has(id) ? this.#move(this.#entries.get(id)!, this.#tail, false) : []));
   }
 
   /** Marks the entry as acknowledged. Does nothing if it is not in the pool. */
   acknowledge(id: Hash): void {
     const entry = this.#entries.get(id);
-    if (entry === undefined || entry.isAcknowledged) return;
-    this.#entries.set(id, { ...entry, isAcknowledged: true });
-    this.#acknowledged++;
+    if (entry === undefined) return;
+    this.#count(entry, -1);
+    entry.isAcknowledged = true;
+    this.#count(entry, 1);
   }
 
   /** @returns whether the entry was in the pool. */
@@ -140,14 +196,28 @@ export class Pool {
   }
 
   *#ids(): Generator<Hash> {
-    for (const ids of this.#order) yield* ids;
+    yield* this.queuedIds();
+    yield* this.#backlog;
   }
 
-  #add(entry: PoolEntry, list: Set<Hash>): void {
-    this.#entries.set(entry.transaction.id, { ...entry, list, addedAtMs: this.clock.monotonicMs() });
-    list.add(entry.transaction.id);
-    this.#countAuthor(entry.transaction, 'add');
+  #add({ transaction, isAcknowledged, sequence }: PoolEntry, list: Set<Hash>, isInWindow: boolean): void {
+    const nowMs = this.clock.monotonicMs();
+    const entry = { transaction, isAcknowledged, sequence, list, isInWindow, addedAtMs: nowMs, listedAtMs: nowMs };
+    this.#entries.set(transaction.id, entry);
+    list.add(transaction.id);
+    this.#countAuthor(transaction, 'add');
     this.#count(entry, 1);
+  }
+
+  #move(entry: PlacedEntry, list: Set<Hash>, isInWindow: boolean): Entry {
+    const { transaction } = entry;
+    this.#count(entry, -1);
+    entry.list.delete(transaction.id);
+    entry.list = list.add(transaction.id);
+    entry.listedAtMs = this.clock.monotonicMs();
+    entry.isInWindow = isInWindow;
+    this.#count(entry, 1);
+    return transaction;
   }
 
   #countAuthor(transaction: Entry, change: 'add' | 'delete'): void {
@@ -159,8 +229,10 @@ export class Pool {
     else this.#authors.set(author, ids);
   }
 
-  #count({ transaction, isAcknowledged }: PoolEntry, sign: 1 | -1): void {
-    this.#bytes += sign * transaction.bytes.length;
-    if (isAcknowledged) this.#acknowledged += sign;
+  #count({ transaction, isAcknowledged, isInWindow }: PlacedEntry, sign: 1 | -1): void {
+    const usage = isAcknowledged ? this.#acknowledged : this.#gossiped;
+    usage.transactions += sign;
+    usage.bytes += sign * transaction.bytes.length;
+    if (isInWindow) this.#bytesInWindow += sign * transaction.bytes.length;
   }
 }

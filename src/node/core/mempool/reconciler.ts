@@ -33,6 +33,8 @@ export interface ReconciledStep {
   readonly mined: readonly Hash[];
   /** Entries that returned to the mempool because they are no longer on the active chain, in block order. */
   readonly returned: readonly Entry[];
+  /** The returned entries, and the pending ones that moved to the front with them. */
+  readonly prepended: readonly Entry[];
 }
 
 /**
@@ -141,7 +143,7 @@ export class Reconciler {
     for (const node of done) this.#blocks.delete(node);
     for (const id of outdated) this.pool.delete(id);
     this.pool.prepend(stored);
-    return { mined, returned };
+    return { mined, returned, prepended: unmined };
   }
 
   /** Returns the entries for one step in processing order, starting with the last entry of the highest block. */

@@ -12,8 +12,10 @@ import type { Reconciler } from './reconciler.js';
 
 const RECONCILE_RETRY_MS = 5_000;
 
-/** Storing or deleting more entries than this takes tens of milliseconds. */
+/** Storing more entries than this takes tens of milliseconds. */
 const BIG_ENTRIES = 1_000;
+/** Deleting is cheaper, and reconciling would decode and look up each entry again. This covers a full block of records. */
+const MAX_DELETED_ENTRIES = 5_000;
 
 /** The effect of a tip change on the mempool. */
 interface TipEffect {
@@ -33,10 +35,11 @@ export interface TipFollowerOptions {
   readonly reconciler: Reconciler;
   readonly metrics: MempoolMetrics;
   readonly fault: (error: Error) => void;
-  /** Called with entries that are now on the active chain. Like the next two callbacks, it runs after the commit. */
+  /** Called with entries that are now on the active chain. Like the next callbacks, it runs after the commit. */
   readonly removed: (mined: readonly Hash[]) => void;
   /** Called with entries that left the active chain and are pending again. */
   readonly returned: (entries: readonly Entry[]) => void;
+  readonly prepended: (entries: readonly Entry[]) => void;
   readonly reconciled: () => void;
 }
 
@@ -109,10 +112,11 @@ export class TipFollower {
 
   #reconcile(): void {
     const { metrics, reconciler } = this.#options;
-    const { mined, returned } = reconciler.step();
+    const { mined, returned, prepended } = reconciler.step();
     this.#nextStep.resolve();
     this.#nextStep = Promise.withResolvers();
     metrics.added.inc({ source: 'reorg' }, returned.length);
+    if (prepended.length > 0) this.#options.prepended(prepended);
     this.#reportMined(mined);
     if (returned.length > 0) this.#options.returned(returned);
     if (!reconciler.isDue) this.#options.reconciled();
@@ -139,7 +143,7 @@ function planTipEffect({ connected, disconnected, arrived }: TipChange, pool: Pi
     // The mempool table need not be queried, because the in-memory pool contains every entry in that table. While an
     // earlier tip's events are still being emitted, the pool may also contain entries that the table no longer has.
     const waiting = block?.transactions.filter((item) => isEntry(item) && pool.has(item.id)) ?? [];
-    if (block === undefined || mined.length + waiting.length > BIG_ENTRIES) unreconciled.push(node);
+    if (block === undefined || mined.length + waiting.length > MAX_DELETED_ENTRIES) unreconciled.push(node);
     else for (const { id } of waiting) mined.push(id);
   }
   return { mined, unreconciled, isBig: stored > BIG_ENTRIES };

@@ -93,11 +93,11 @@ export class TemplateSource {
    * Builds the next template. Each has a new extra nonce, so no header is searched twice, even after its nonces are
    * exhausted.
    */
-  async next(): Promise<BlockTemplate> {
+  async next(maxEntryBytes = Infinity): Promise<BlockTemplate> {
     const { chain, mempool, clock, miner } = this.#options;
     const { params } = chain;
     let selected: Selection;
-    do selected = await mempool.select(params.maxBlockBytes, MAX_BLOCK_TRANSACTIONS - 1);
+    do selected = await mempool.select(Math.min(maxEntryBytes, params.maxBlockBytes), MAX_BLOCK_TRANSACTIONS - 1);
     while (selected.parent !== chain.tip);
     this.#extraNonce = BigInt.asUintN(64, this.#extraNonce + 1n);
     return buildTemplate({

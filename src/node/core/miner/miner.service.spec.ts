@@ -99,7 +99,7 @@ const closers: (() => Promise<void>)[] = [];
 
 function startMiner<H extends Hasher>(hasher: H, options: RigOptions = {}): Rig<H> {
   const { auto = true, emptyBlocks = 'on_tie', params, random: next = 0.5, clock = new VirtualClock() } = options;
-  const node = openChain(params === undefined ? { clock } : { clock, params });
+  const node = openChain({ clock, limits: { maxTransactions: 6_000, maxBytes: 2 ** 24 }, ...(params && { params }) });
   const config = {
     node: { nodeId: 'node-1' },
     blockchain: { autoMine: auto, mineEmptyBlocks: emptyBlocks, maxHashRate: 0 },
@@ -433,10 +433,9 @@ describe('a search', () => {
   it('starts with the remaining entries once the mempool has reconciled a big block', async () => {
     const rig = startMiner(new HeldHasher());
     rig.miner.setPaused('test', true);
-    const data = Array.from({ length: 1_200 }, (_, index) => `${index}`);
-    await rig.post(...data.slice(0, 600));
-    await rig.post(...data.slice(600));
-    accept(rig.chain, mineOn(rig.chain.tip, rig.mempool.list(0, 1_150)));
+    const data = Array.from({ length: 5_400 }, (_, index) => `${index}`);
+    for (let at = 0; at < data.length; at += 900) await rig.post(...data.slice(at, at + 900));
+    accept(rig.chain, mineOn(rig.chain.tip, rig.mempool.list(0, 5_350)));
     expect(rig.mempool.isReconciling).toBe(true);
     rig.miner.setPaused('test', false);
     await rig.pass(1_000);

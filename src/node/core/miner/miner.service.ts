@@ -282,7 +282,9 @@ export class MinerService implements Service {
 
   /** Runs one search and handles its result. Throws if no search is possible or the found block is not accepted. */
   async #mineBlock(): Promise<void> {
-    const template = await this.#templates.next();
+    const template = await this.#templates.next(
+      this.#requests.isEmpty ? this.#policy.permission.maxEntryBytes : Infinity,
+    );
     const reason = this.#reason;
     if (reason === undefined) return;
     if (reason === 'own-entries' || reason === 'others-entries') this.#policy.permission.onMiningEntries();

@@ -11,6 +11,8 @@ export interface MiningPermission {
   readonly role: MiningRole;
   /** Whether it is too soon after the previous block for automatic mining. */
   readonly isPausing: boolean;
+  /** Limits the entries in a block that is mined automatically. */
+  readonly maxEntryBytes: number;
   /**
    * @param mayMine whether the settings allow automatic mining.
    * @param hasReason whether automatic mining would run if it were not pausing.
@@ -24,6 +26,7 @@ export interface MiningPermission {
 export const ANYBODY_MINES: MiningPermission = {
   role: 'alone',
   isPausing: false,
+  maxEntryBytes: Infinity,
   update: () => {},
   onTip: () => {},
   onMiningEntries: () => {},

@@ -126,6 +126,8 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
   const entries: EntryGossip = new EntryGossip({
     ...{ chain, mempool, clock, turns, peers },
     canWait: (peer) => extension().canWaitForEntries(peer),
+    hasReceipts: (peer) => peer.supports('receipts') && extension().features.includes('receipts'),
+    isInTransit: (waitedMs) => extension().isInTransit(waitedMs),
     isVerifying: (hash) => receiver.isVerifying(hash),
   });
   const compactBlocks = new CompactBlocks(mempool);

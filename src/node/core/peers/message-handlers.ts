@@ -34,6 +34,7 @@ type Unhandled =
   | 'blocks'
   | 'transactions'
   | 'mempool'
+  | 'receipt'
   | 'verdict';
 /** Messages that Connections or a PeerExtension handles. */
 type HandledElsewhere = 'ping' | 'goodbye' | 'votes' | 'presence';
@@ -74,7 +75,7 @@ export function messageHandlers(peer: Peer, deps: MessageHandlersDeps): Handlers
     getMempool: async () => {
       const bytes = entries.listedCount * ID_BYTES;
       const isAllowed = await peer.budget.answer(() => ({ answer: true, bytes }), none);
-      return isAllowed === undefined ? undefined : { $case: 'mempool', value: await entries.serveMempool() };
+      return isAllowed === undefined ? undefined : { $case: 'mempool', value: await entries.serveMempool(peer) };
     },
   };
 }

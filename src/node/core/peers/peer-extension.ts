@@ -12,6 +12,8 @@ export interface PeerExtension {
   readonly blocks: BlockPolicy;
   /** Reports whether the peer can wait for new entries, because another node is about to mine them. */
   canWaitForEntries(peer: Peer): boolean;
+  /** Reports whether a block that this node has awaited for `waitedMs` is probably still on its way. */
+  isInTransit(waitedMs: number): boolean;
   /** Called before the first session opens. */
   start(): void;
   /** Called before the sessions end, so it can still send. */
@@ -31,6 +33,8 @@ export interface ExtensionHost {
   readonly interruptSyncs: () => void;
   /** Reports whether a block has arrived, and is about to be stored or rejected. */
   readonly isVerifying: (hash: Hash) => boolean;
+  /** Reports whether a large message from the peer is arriving, or one of its blocks is being rebuilt or verified. */
+  readonly isDelivering: (peer: Peer) => boolean;
   /** Fetches a few blocks without a sync, and treats them like announced blocks. Never rejects. */
   readonly fetchBlocks: (peer: Peer, request: BlockRequest) => Promise<void>;
 }
@@ -39,6 +43,7 @@ export const NO_EXTENSION: PeerExtension = {
   features: [],
   blocks: ALL_BLOCKS,
   canWaitForEntries: () => false,
+  isInTransit: () => false,
   start: () => {},
   stop: () => {},
   handlersFor: () => ({}),

@@ -84,6 +84,7 @@ export class PeersService implements Service {
       considerSync: (peer) => sync.consider(peer),
       interruptSyncs: () => sync.interrupt(),
       isVerifying: (hash) => receiver.isVerifying(hash),
+      isDelivering: (peer) => peer.session.isReceiving || receiver.isBusyWith(peer),
       fetchBlocks: (peer, request) => receiver.fetch(peer, request),
     });
   }

@@ -30,6 +30,7 @@ function setUp({ isOn = true, isUsedUp, vouchedHeight = 0, missingBlock, missing
   const voting = { certifiedHash: finalBlock.hash, finalBlock, missingBlock, missingFinalBlock, rule: { proposals } };
   const ruleSwitch = { isOn: true, vouchedHeight };
   const admission = new BlockAdmission({
+    isInTransit: () => false,
     chain,
     clock: new VirtualClock(),
     links: new Links(() => []),

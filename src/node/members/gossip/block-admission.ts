@@ -7,6 +7,7 @@ import type { ChainService } from '../../core/chain/chain.service.js';
 import type { BlockPolicy } from '../../core/peers/block-policy.js';
 import type { KeyId } from '../../core/peers/link/node-key.js';
 import type { Peer } from '../../core/peers/link/peer.js';
+import type { PeerExtension } from '../../core/peers/peer-extension.js';
 import type { ProposerRule } from '../proposer/proposer-rule.js';
 import type { RuleSwitch } from '../proposer/rule-switch.js';
 import type { Voting } from '../voting/voting.js';
@@ -16,10 +17,13 @@ import type { Links } from './links.js';
 /** On a busy network, newer certificates arrive while the headers that lead to an older one are being fetched. */
 const REMEMBERED_CERTIFICATES = 256;
 const REMEMBERED_DECLINES = 64;
+/** The certified block and the next proposal. */
+const BLOCKS_IN_TRANSIT = 2;
 
 export interface BlockAdmissionDeps {
   readonly chain: ChainService;
   readonly clock: Clock;
+  readonly isInTransit: PeerExtension['isInTransit'];
   readonly links: Links;
   readonly membership: {
     readonly ruleSwitch: Pick<RuleSwitch, 'isOn' | 'vouchedHeight'>;
@@ -50,6 +54,9 @@ export class BlockAdmission implements BlockPolicy {
     const { ruleSwitch, voting } = this.#deps.membership;
     this.#noteNamed();
     if (voting.missingBlock === undefined) return ruleSwitch.isOn ? 'never' : 'if not behind';
+    // The slowest member often gets a certificate before its block. GapRepair fetches that block if it does not arrive.
+    if (this.#deps.isInTransit(0) && peer.tip.length <= this.#deps.chain.tip.height + 1 + BLOCKS_IN_TRANSIT)
+      return 'never';
     return peer.supports('finality') ? 'whatever its work' : 'if not behind';
   }
 

@@ -2,7 +2,7 @@ import type { Hash } from '../../../consensus/codec.js';
 import type { Clock, Timer } from '../../base/common/clock.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Peer } from '../../core/peers/link/peer.js';
-import type { ExtensionHost } from '../../core/peers/peer-extension.js';
+import type { ExtensionHost, PeerExtension } from '../../core/peers/peer-extension.js';
 import type { BlockRequest } from '../../core/peers/relay/block-receiver.js';
 import type { Membership } from '../membership/membership.js';
 import type { LiveMember } from '../proposer/presence.js';
@@ -14,10 +14,11 @@ const MAX_WAIT_MS = 2_000;
 /** Number of a peer's unproposed blocks that one request fetches. */
 const UNPROPOSED_BLOCKS = 16;
 
-export interface GapRepairDeps extends Pick<ExtensionHost, 'fetchBlocks' | 'isVerifying' | 'peers'> {
+export interface GapRepairDeps extends Pick<ExtensionHost, 'fetchBlocks' | 'isDelivering' | 'isVerifying' | 'peers'> {
   readonly admission: BlockAdmission;
   readonly chain: ChainService;
   readonly clock: Clock;
+  readonly isInTransit: PeerExtension['isInTransit'];
   readonly membership: Pick<Membership, 'ruleSwitch' | 'voters' | 'voting'>;
   readonly requestVotes: (peers: readonly Peer[]) => void;
 }
@@ -31,6 +32,8 @@ export class GapRepair {
   #timer: Timer | undefined;
   /** The rounds of the certificates, and the wanted blocks, when the wait began. */
   #progress = '';
+  /** The monotonic time at which the wait began. */
+  #sinceMs = 0;
   #waitMs = FIRST_WAIT_MS;
   #turn = 0;
   /** Peers with an open request for blocks. */
@@ -58,6 +61,7 @@ export class GapRepair {
     if (progress !== this.#progress) {
       this.stop();
       this.#progress = progress;
+      this.#sinceMs = clock.monotonicMs();
       this.#waitMs = FIRST_WAIT_MS;
     }
     if (this.#hasGap) this.#timer ??= clock.after(this.#waitMs, () => this.#askNextPeer());
@@ -71,14 +75,10 @@ export class GapRepair {
   #askNextPeer(): void {
     const peers = [...this.#deps.peers()].filter((peer) => peer.supports('finality'));
     const peer = peers[this.#turn++ % peers.length];
-    if (peer !== undefined && this.#hasGap) {
+    if (peer !== undefined && this.#hasGap && !this.#isBlockArriving(peers)) {
       // Once the wait is long, each silent peer in the rotation would add too much to it.
       this.#deps.requestVotes(this.#waitMs < MAX_WAIT_MS ? [peer] : peers);
-      // A compact block that was just announced is probably still being rebuilt.
-      const isArriving = (hash: Hash): boolean =>
-        this.#deps.isVerifying(hash) ||
-        (this.#waitMs === FIRST_WAIT_MS && peers.some(({ announced }) => announced.has(hash)));
-      const hashes = this.#wantedBlocks.filter((hash) => !isArriving(hash));
+      const hashes = this.#wantedBlocks.filter((hash) => !this.#deps.isVerifying(hash));
       if (hashes.length > 0) this.#fetch(peer, { hashes });
     }
     this.#timer = undefined;
@@ -86,11 +86,19 @@ export class GapRepair {
     this.update();
   }
 
+  /** A second copy would only slow down the one from the proposer, or from the peer that was asked before. */
+  #isBlockArriving(peers: readonly Peer[]): boolean {
+    const { clock, isDelivering, isInTransit, membership } = this.#deps;
+    const waitedMs = clock.monotonicMs() - this.#sinceMs;
+    const isResponding = (peer: Peer): boolean => this.#busy.has(peer) && isDelivering(peer);
+    return isInTransit(waitedMs) || (waitedMs < membership.voting.rule.timeoutMs && peers.some(isResponding));
+  }
+
   /** While the rule is on, no sync fetches the rest of a long `POST /mine`, so an idle node requests it in parts. */
   #fetchUnproposed(): void {
     const { admission, chain, membership, peers } = this.#deps;
     const { tip } = chain;
-    if (!membership.ruleSwitch.isOn || !membership.voting.isTipFinal) return;
+    if (!membership.ruleSwitch.isOn || !membership.voting.isTipFinal || this.#deps.isInTransit(0)) return;
     for (const peer of peers()) {
       if (peer.tip.length <= tip.height + 1 || this.#busy.has(peer) || !admission.hasAllowance(peer)) continue;
       if (membership.voting.rule.proposals.includes(peer.tip.hash)) continue;

@@ -30,7 +30,7 @@ export interface MemberExtensionDeps extends ExtensionHost {
 
 /** Everything that a node with a member list adds to the peer protocol. */
 export class MemberExtension implements PeerExtension {
-  readonly features = ['finality', 'member-versions', 'proposer'] as const;
+  readonly features = ['finality', 'member-versions', 'proposer', 'receipts'] as const;
   readonly blocks: BlockAdmission;
   readonly #deps: MemberExtensionDeps;
   readonly #votes: VoteGossip;
@@ -41,12 +41,13 @@ export class MemberExtension implements PeerExtension {
 
   constructor(deps: MemberExtensionDeps) {
     this.#deps = deps;
-    const shared = { ...deps, genesis: deps.chain.genesis.hash, links: new Links(deps.peers) };
+    const isInTransit = this.isInTransit.bind(this);
+    const shared = { ...deps, isInTransit, genesis: deps.chain.genesis.hash, links: new Links(deps.peers) };
     this.blocks = new BlockAdmission(shared);
     this.#votes = new VoteGossip(shared);
     this.#heartbeats = new HeartbeatGossip(shared);
     this.#repair = new GapRepair({
-      ...deps,
+      ...shared,
       admission: this.blocks,
       requestVotes: (peers) => this.#votes.request(peers),
     });
@@ -73,15 +74,19 @@ export class MemberExtension implements PeerExtension {
     this.#votes.stop();
   }
 
-  /** Only members hold entries back. A chain of followers would otherwise add up their delays while a proposer censors. */
+  /** Only the proposer and its peers hold entries back, so the delays do not add up along a line of nodes. */
   canWaitForEntries(peer: Peer): boolean {
-    const { membership, peers } = this.#deps;
-    const { gate, voting } = membership;
-    if (!membership.ruleSwitch.isOn || gate.member === undefined) return false;
+    const { gate, ruleSwitch, voting } = this.#deps.membership;
     const { proposer } = voting.rule;
-    if (proposer === undefined || !membership.ruleSwitch.miners.includes(proposer)) return false;
-    const isProposer = (other: Peer): boolean => this.#heartbeats.memberOf(other) === proposer;
-    return !isProposer(peer) && (proposer === gate.member || [...peers()].some(isProposer));
+    if (!ruleSwitch.isOn || proposer === undefined || !ruleSwitch.miners.includes(proposer)) return false;
+    return proposer === gate.member || (this.#proposerPeer ?? peer) !== peer;
+  }
+
+  /** Only the proposer's link counts, and only for one timeout, because a peer can send as slowly as it likes. */
+  isInTransit(waitedMs: number): boolean {
+    const { ruleSwitch, voting } = this.#deps.membership;
+    const sender = ruleSwitch.isOn && waitedMs < voting.rule.timeoutMs ? this.#proposerPeer : undefined;
+    return sender !== undefined && this.#deps.isDelivering(sender);
   }
 
   connected(peer: Peer): void {
@@ -99,6 +104,13 @@ export class MemberExtension implements PeerExtension {
       ...(peer.supports('finality') && { votes: (message) => this.#votes.receive(peer, message) }),
       ...(peer.supports('proposer') && { presence: (message) => this.#heartbeats.receive(peer, message) }),
     };
+  }
+
+  get #proposerPeer(): Peer | undefined {
+    const { proposer } = this.#deps.membership.voting.rule;
+    return [...this.#deps.peers()].find(
+      (peer) => proposer !== undefined && this.#heartbeats.memberOf(peer) === proposer,
+    );
   }
 
   #onInterval(): void {

@@ -103,7 +103,7 @@ export class Answerer implements Service {
     } finally {
       this.#state = 'idle';
     }
-    // Retry on a timer, because no event announces that a full mempool or a failed disk has recovered, or that a
+    // Retry on a timer, because no event announces that a failed disk has recovered, or that a
     // delayed request is due.
     if (!this.#hasWork(membership)) return;
     this.#retry ??= this.clock.after(RETRY_MS, () => {
@@ -199,7 +199,7 @@ export class Answerer implements Service {
     const signed = gate.signHistoryStatement(statement, voting.state);
     if (signed === undefined) return false;
     try {
-      await this.mempool.submitSigned(statementText(statement), signed);
+      await this.mempool.submitUrgent(statementText(statement), signed);
       return true;
     } catch (error) {
       if (!this.reader.stopped.aborted) {

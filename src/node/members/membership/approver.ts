@@ -120,7 +120,7 @@ export class Approver {
         if (signed === undefined) return;
         const { id } = encodeSignedTransaction(data, signed);
         if (chain.hasTransaction(id)) continue;
-        await mempool.submitSigned(data, signed);
+        await mempool.submitUrgent(data, signed);
         const text = proposalText(proposal);
         const repeats = this.#posted?.text === text ? this.#posted.repeats + 1 : 0;
         this.#posted = { id, text, repeats, atMs: clock.monotonicMs() };

@@ -159,6 +159,7 @@ export class Membership {
       mines: miner.settings.autoMine,
       isRuleOn: this.ruleSwitch.isOn,
       hasBacklog: chain.tip.height > (chain.node(voting.certifiedHash)?.height ?? Infinity) + 1,
+      acceptsSmallBlocks: true,
     };
   }
 

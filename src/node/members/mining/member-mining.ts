@@ -7,6 +7,7 @@ import type { Membership } from '../membership/membership.js';
 import type { MempoolService } from '../../core/mempool/mempool.service.js';
 import { forcedBlockTimeMs, spacingMs } from './block-time-pace.js';
 import type { MiningClaims } from './mining-claims.js';
+import { UncertifiedBytes } from './uncertified-bytes.js';
 import { blockTimeoutMs, expectedMiningMs } from '../proposer/mining-time.js';
 import type { MinerService } from '../../core/miner/miner.service.js';
 import type { MiningPermission, MiningRole } from '../../core/miner/mining-permission.js';
@@ -40,6 +41,7 @@ type Pace =
 export class MemberMining implements MiningPermission {
   readonly #options: MemberMiningOptions;
   readonly #takeover: Deadline;
+  readonly #uncertified: UncertifiedBytes;
   /** The permission that the miner has seen last. */
   #seen: { readonly role: MiningRole; readonly mustWait: boolean } | undefined;
   #pace: Pace = { name: 'undecided' };
@@ -55,7 +57,8 @@ export class MemberMining implements MiningPermission {
 
   constructor(options: MemberMiningOptions) {
     this.#options = options;
-    const { clock, events, miner } = options;
+    const { chain, clock, events, membership, miner } = options;
+    this.#uncertified = new UncertifiedBytes(chain, (block) => membership.voting.rule.entries.bytesOf(block));
     this.#takeover = new Deadline(clock, miner.wake);
     events.on('final', () => {
       this.#onFinal();
@@ -77,6 +80,10 @@ export class MemberMining implements MiningPermission {
 
   get isPausing(): boolean {
     return this.#pace.name === 'pausing' || this.#mustWait;
+  }
+
+  get maxEntryBytes(): number {
+    return this.#options.membership.voting.rule.blockBytes;
   }
 
   update(mayMine: boolean, hasReason: boolean): void {
@@ -122,12 +129,17 @@ export class MemberMining implements MiningPermission {
 
   /**
    * While the rule is on, a block can only be proposed if its parent is certified, and the proposer's entries come before
-   * empty blocks.
+   * empty blocks. A warm-up would not end while the branch keeps growing.
    */
   get #mustWait(): boolean {
     const { chain, membership, mempool } = this.#options;
-    if (!membership.ruleSwitch.isOn) return false;
-    return chain.tip.hash !== membership.voting.certifiedHash || (this.role === 'standby' && mempool.size > 0);
+    const { ruleSwitch, voting } = membership;
+    const isTipCertified = chain.tip.hash === voting.certifiedHash;
+    if (ruleSwitch.isOn) return !isTipCertified || (this.role === 'standby' && mempool.size > 0);
+    if (ruleSwitch.state === 'warming-up') return !isTipCertified;
+    // In these two states, voting may depend on a block with the approvals of the next list version.
+    if (ruleSwitch.state === 'version-zero' || voting.roundSupply !== 'available') return false;
+    return this.#uncertified.isOverLimit(chain.node(voting.certifiedHash) ?? voting.finalBlock);
   }
 
   /**
@@ -171,7 +183,7 @@ export class MemberMining implements MiningPermission {
   }
 
   get #hasBacklog(): boolean {
-    const { chain, mempool } = this.#options;
-    return mempool.bytes >= chain.params.maxBlockBytes || mempool.size >= MAX_BLOCK_TRANSACTIONS;
+    const { mempool } = this.#options;
+    return mempool.bytes >= this.maxEntryBytes || mempool.size >= MAX_BLOCK_TRANSACTIONS;
   }
 }

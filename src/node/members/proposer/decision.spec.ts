@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { genesisNode, mineOn, nodeOf } from '../../../../test/support/chain-builders.js';
-import { decide, type Candidate, type Decision, type Situation } from './decision.js';
+import { decide, omissionCheckOf, type Candidate, type Decision, type Situation } from './decision.js';
 import type { BlockLoad } from './waiting-entries.js';
 
 const NOW = 100_000;
@@ -18,7 +18,7 @@ interface Given extends Partial<Situation> {
 
 /** By default, entries wait in a network of four members, and another member is the proposer. */
 function situationOf({
-  load = 'some',
+  load = 'small',
   omittedForMs,
   termForMs = NOW,
   certifiedForMs = NOW,
@@ -31,7 +31,7 @@ function situationOf({
     base: { block: certified, round: 4 },
     isBaseFinal: true,
     progress: {
-      certified: { hash: certified.hash, round: 4, sinceMs: NOW - certifiedForMs },
+      certified: { hash: certified.hash, sinceMs: NOW - certifiedForMs },
       reached: { round: 4, sinceMs: 0 },
       term: { number: 5, sinceMs: NOW - termForMs },
     },
@@ -43,9 +43,7 @@ function situationOf({
     hasEntries: true,
     entries: {
       existAfter: () => omittedForMs !== undefined,
-      isOneOmitted: ({ cutoffMs }) => omittedForMs !== undefined && NOW - omittedForMs <= cutoffMs,
       loadOf: () => load,
-      processingMs: (_, isProposed) => (isProposed ? 700 : 0),
     },
     memberCount: 4,
     preparedCount: 0,
@@ -119,12 +117,10 @@ describe.each<[string, Given, [string, Given, Decision][]]>([
       ['prepares after the pause', { load: 'empty', certifiedForMs: 200 }, prepares],
       ['waits if it is misdated', { proposal: { ...timely, verdict: 'wrong' } }, { ...waits, suspicion: 'wrong-time' }],
       ['waits if it is unfit', { proposal: { ...timely, verdict: 'unfit' } }, waits],
-      ['waits longer for its block', { proposal: 'not arrived' }, { ...waits, wakeAtMs: NOW + 1_700 }],
-      ['gives no extra time once an entry is overdue', { proposal: 'not arrived', omittedForMs: 1_000 }, waits],
       ['tolerates a short omission', { omittedForMs: 2_999 }, prepares],
       ['refuses an omission of three timeouts', { omittedForMs: 3_000 }, refuses],
-      ['tolerates a longer one in a full block', { omittedForMs: 9_999, load: 'full' }, prepares],
-      ['refuses a full block after ten timeouts', { omittedForMs: 10_000, load: 'full' }, refuses],
+      ['tolerates a longer one in a large block', { omittedForMs: 9_999, load: 'large' }, prepares],
+      ['refuses a large block after ten timeouts', { omittedForMs: 10_000, load: 'large' }, refuses],
       ['gives a new proposer its own time', { omittedForMs: 60_000, termForMs: 2_999 }, prepares],
       ['does not blame a proposer whose term has no certificate', { omittedForMs: 60_000, round: 6 }, prepares],
     ],
@@ -153,6 +149,9 @@ describe.each<[string, Given, [string, Given, Decision][]]>([
   ],
 ])('%s', (_who, common, cases) => {
   it.each(cases)('%s', (_what, given, expected) => {
-    expect(decide(Object.freeze(situationOf({ ...common, ...given })))).toEqual(expected);
+    const situation = Object.freeze(situationOf({ ...common, ...given }));
+    const cutoffMs = omissionCheckOf(situation)?.cutoffMs ?? -Infinity;
+    const isEntryOmitted = given.omittedForMs !== undefined && NOW - given.omittedForMs <= cutoffMs;
+    expect(decide(situation, isEntryOmitted)).toEqual(expected);
   });
 });

@@ -20,7 +20,7 @@ import { termOf, type Base, type Progress } from './terms.js';
 import type { Timeliness } from './timeliness.js';
 import type { OmissionCheck, WaitingEntries } from './waiting-entries.js';
 
-/** How many timeouts a proposer may leave an entry out. The second limit applies if its block is full. */
+/** How many timeouts a proposer may leave an entry out. The second limit applies if its block is large. */
 const OMISSION_TIMEOUTS = 3;
 const BACKLOG_TIMEOUTS = 10;
 /** The pause before a block that is empty, or that is forced ahead of the clock. */
@@ -48,14 +48,14 @@ export interface Situation {
   readonly proposer: 'self' | 'other' | 'unknown';
   /** The proposer's heartbeat, unless it has expired. */
   readonly heartbeat: Pick<LiveMember, 'canVote' | 'mines'> | undefined;
-  /** The block that the proposer has prepared in this round. */
-  readonly proposal: Candidate | 'not arrived' | undefined;
+  /** The block that the proposer has prepared in this round, once it has arrived. */
+  readonly proposal: Candidate | undefined;
   /** The block above the certified one in the active chain. */
   readonly next: Candidate | undefined;
   /** Whether entries wait for a block that some member could mine. */
   readonly hasEntries: boolean;
   /** Read-only queries. They may read blocks, so they run only when the decision depends on them. */
-  readonly entries: Pick<WaitingEntries, 'existAfter' | 'isOneOmitted' | 'loadOf' | 'processingMs'>;
+  readonly entries: Pick<WaitingEntries, 'existAfter' | 'loadOf'>;
   readonly memberCount: number;
   /** The number of members that have prepared in this round or a later one. */
   readonly preparedCount: number;
@@ -74,11 +74,14 @@ export interface Decision {
   readonly suspicion?: LossReason;
 }
 
-export function decide(situation: Situation): Decision {
+/** @param isEntryOmitted the result of the check that `omissionCheckOf` returns. */
+export function decide(situation: Situation, isEntryOmitted: boolean): Decision {
   if (situation.proposer === 'unknown') return passRoleAfter(situation.timeoutMs, situation);
   const proposal = situation.proposer === 'self' ? ownProposal(situation) : situation.proposal;
-  if (proposal !== 'not arrived' && proposal !== undefined && isAcceptable(proposal)) {
-    return { ...answer(proposal, situation), waitingSinceMs: situation.waitingSinceMs };
+  if (proposal !== undefined && isAcceptable(proposal)) {
+    const { base, waitingSinceMs } = situation;
+    if (isEntryOmitted) return { prepare: base.block, suspicion: 'omitted-entry', waitingSinceMs };
+    return { ...accept(proposal, situation), waitingSinceMs };
   }
   return isIdle(situation) ? {} : awaitProposal(proposal, situation);
 }
@@ -89,14 +92,12 @@ export function isAcceptable({ verdict }: Candidate): boolean {
 
 /** Returns which entries another member's proposal is expected to contain, if it can be blamed for any. */
 export function omissionCheckOf(situation: Situation): OmissionCheck | undefined {
-  const { base, entries, hasEntries, nowMs, progress, proposal, round, timeoutMs, waitingSinceMs = nowMs } = situation;
-  if (situation.proposer !== 'other' || proposal === undefined || isIdle(situation)) return undefined;
-  // The extra time for a block that the proposer may never send must not exceed its time for including an entry.
-  if (proposal === 'not arrived') return { block: base.block, cutoffMs: waitingSinceMs - timeoutMs };
+  const { base, entries, hasEntries, nowMs, progress, proposal, round, timeoutMs } = situation;
+  if (situation.proposer !== 'other' || proposal === undefined) return undefined;
   // A new proposer starts afresh. Its time counts from a certificate, because a proposer that withholds its votes can
   // make a member believe for a moment that the role has moved.
   if (!hasEntries || !isAcceptable(proposal) || termOf(round, base) !== progress.term?.number) return undefined;
-  const timeouts = entries.loadOf(proposal.block) === 'full' ? BACKLOG_TIMEOUTS : OMISSION_TIMEOUTS;
+  const timeouts = entries.loadOf(proposal.block) === 'large' ? BACKLOG_TIMEOUTS : OMISSION_TIMEOUTS;
   const cutoffMs = nowMs - timeouts * timeoutMs;
   return progress.term.sinceMs <= cutoffMs ? { block: proposal.block, cutoffMs } : undefined;
 }
@@ -107,9 +108,7 @@ function ownProposal({ entries, hasEntries, next }: Situation): Candidate | unde
   return isAcceptable(next) && (next.isOwn || !entries.existAfter(next.block)) ? next : undefined;
 }
 
-function answer({ block, verdict }: Candidate, situation: Situation): Decision {
-  const { base, entries, nowMs, progress } = situation;
-  if (isEntryOmitted(situation)) return { prepare: base.block, suspicion: 'omitted-entry' };
+function accept({ block, verdict }: Candidate, { entries, nowMs, progress }: Situation): Decision {
   const needsPause = entries.loadOf(block) === 'empty' || verdict === 'forced';
   const atMs = needsPause ? progress.certified.sinceMs + SLOW_SPACING_MS : nowMs;
   return { ...prepareAt(atMs, block, nowMs), suspicion: 'no-quorum' };
@@ -122,22 +121,16 @@ function isIdle({ hasEntries, isBaseFinal, memberCount, next, preparedCount }: S
 }
 
 function awaitProposal(proposal: Situation['proposal'], situation: Situation): Decision {
-  const { base, entries, hasEntries, heartbeat, proposer, timeoutMs } = situation;
+  const { hasEntries, heartbeat, proposer, timeoutMs } = situation;
   if (heartbeat === undefined) return { ...passRoleAfter(0, situation), suspicion: 'no-heartbeat' };
   if (!heartbeat.canVote || (hasEntries && !heartbeat.mines)) {
     return { ...passRoleAfter(0, situation), suspicion: 'cannot-propose' };
   }
-  const processingMs = entries.processingMs(base.block, proposal === 'not arrived' && !isEntryOmitted(situation));
   return {
-    ...passRoleAfter(timeoutMs + processingMs, situation),
+    ...passRoleAfter(timeoutMs, situation),
     mines: proposer === 'self' && hasEntries,
-    suspicion: proposal !== 'not arrived' && proposal?.verdict === 'wrong' ? 'wrong-time' : 'no-block',
+    suspicion: proposal?.verdict === 'wrong' ? 'wrong-time' : 'no-block',
   };
-}
-
-function isEntryOmitted(situation: Situation): boolean {
-  const check = omissionCheckOf(situation);
-  return check !== undefined && situation.entries.isOneOmitted(check);
 }
 
 function passRoleAfter(waitMs: number, { base, nowMs, waitingSinceMs = nowMs }: Situation): Decision {

@@ -27,6 +27,7 @@ export interface MemberState extends ReportedList {
   readonly mines: boolean;
   readonly isRuleOn: boolean;
   readonly hasBacklog: boolean;
+  readonly acceptsSmallBlocks: boolean;
 }
 
 /** A member whose last heartbeat is recent, and is for the list in force. */

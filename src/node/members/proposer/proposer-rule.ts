@@ -7,9 +7,10 @@ import type { MemberDeps } from '../member-deps.js';
 import type { LossReason } from '../members-schemas.js';
 import { decide, isAcceptable, omissionCheckOf, type Candidate, type Situation } from './decision.js';
 import { blockTimeoutMs } from './mining-time.js';
+import { Pace } from './pace.js';
 import type { RoleLosses } from './role-losses.js';
 import type { RuleSwitch } from './rule-switch.js';
-import { NO_PROGRESS, progressAfter, proposerOf, termOf, timeoutFactorOf, type Base } from './terms.js';
+import { NO_PROGRESS, progressAfter, proposerOf, termOf, type Base } from './terms.js';
 import { timelinessOf } from './timeliness.js';
 import { WaitingEntries } from './waiting-entries.js';
 
@@ -32,17 +33,33 @@ export class ProposerRule {
   readonly entries: WaitingEntries;
   readonly #deps: ProposerRuleDeps;
   readonly #names: readonly string[];
+  readonly #pace: Pace;
+  /** The highest term that this node has seen on the certified block, also without a certificate. */
+  #openTerm = Infinity;
   #progress = NO_PROGRESS;
   #waiting: { readonly round: number; readonly sinceMs: number | undefined } | undefined;
   /** What this node last saw of each proposer since the last new block. It becomes the reason if the role moves on. */
   readonly #suspicions = new Map<string, LossReason>();
   #miningOn: BlockNode | undefined;
+  /** The block above which this node last left a branch while the rule was on. */
+  #forkPoint: Hash | undefined;
   #wakeAtMs = Infinity;
 
   constructor(deps: ProposerRuleDeps) {
     this.#deps = deps;
     this.#names = deps.names.toSorted();
     this.entries = new WaitingEntries(deps.chain, deps.mempool, deps.clock);
+    this.#pace = new Pace(deps.names.length, () => blockTimeoutMs(deps.chain, deps.miner));
+  }
+
+  get timeoutMs(): number {
+    return this.#pace.timeoutMs;
+  }
+
+  /** How many bytes of entries this node puts into a block, and into the shared queue. */
+  get blockBytes(): number {
+    const { chain, ruleSwitch } = this.#deps;
+    return Math.min(chain.params.maxBlockBytes, ruleSwitch.allowsSmallBlocks ? this.#pace.blockBytes : Infinity);
   }
 
   /** The proposer of the round after the last certificate. */
@@ -76,7 +93,7 @@ export class ProposerRule {
    */
   get roundEndMs(): number {
     const { round, sinceMs } = this.#progress.reached;
-    return round > this.#deps.finality.certified.round ? sinceMs + this.#timeoutMs : Infinity;
+    return round > this.#deps.finality.certified.round ? sinceMs + this.timeoutMs : Infinity;
   }
 
   /** Whether `rankOf` prefers another block to the tip. */
@@ -89,8 +106,12 @@ export class ProposerRule {
     return proposal !== undefined && !this.needsOwnBlock && !chain.isActive(proposal);
   }
 
-  /** Discards the previous decision. Call this in each step, also while the rule is off. */
-  begin(): void {
+  /**
+   * Discards the previous decision. Call this in each step, also while the rule is off.
+   * @param hasSwitched whether the rule has just turned on or off.
+   */
+  begin(hasSwitched: boolean): void {
+    if (hasSwitched) this.#pace.restart();
     this.#miningOn = undefined;
     this.#wakeAtMs = Infinity;
     if (!this.#deps.ruleSwitch.isOn) this.#waiting = undefined;
@@ -99,20 +120,25 @@ export class ProposerRule {
 
   /** `Finality.next` calls this when the member may prepare in `round`. Returns the block, or undefined to wait. */
   readonly choose = (round: number): Hash | undefined => {
-    this.#noteProgress();
+    this.#noteProgress(round);
     const base = this.#base;
     if (base === undefined) return undefined;
     const proposer = this.#deps.finality.missing === undefined ? this.#proposerIn(round, base) : undefined;
     const situation = this.#situationIn(round, base, proposer);
     const check = omissionCheckOf(situation);
-    if (check !== undefined) this.entries.watchOldest(check);
-    const { prepare, mines, wakeAtMs = Infinity, waitingSinceMs, suspicion } = decide(situation);
+    const isEntryOmitted = check !== undefined && this.entries.findOmitted(check) !== undefined;
+    const { prepare, mines, wakeAtMs = Infinity, waitingSinceMs, suspicion } = decide(situation, isEntryOmitted);
     this.#waiting = { round, sinceMs: waitingSinceMs };
     this.#wakeAtMs = wakeAtMs;
     if (mines) this.#miningOn = base.block;
     if (proposer !== undefined && suspicion !== undefined) this.#suspicions.set(proposer, suspicion);
     return prepare?.hash;
   };
+
+  /** Call this when blocks leave the active chain, highest first. */
+  noteDisconnected(blocks: readonly BlockNode[]): void {
+    if (this.#deps.ruleSwitch.isOn) this.#forkPoint = blocks.at(-1)?.parent?.hash ?? this.#forkPoint;
+  }
 
   /** Lets a node without a vote judge the proposer, so that it can tell its operator why the role has moved. */
   observe(): void {
@@ -131,7 +157,9 @@ export class ProposerRule {
     const [next] = blocksOfBranch(this.#deps.chain, tip, base.block.height + 1, base.block.height + 2);
     if (next?.parent?.hash !== base.block.hash) return 0;
     if (this.needsOwnBlock || (this.#verdictOn(next, base) === 'wrong' && !this.#isBehind(base))) return -1;
-    return next.hash === this.#bestProposal(base)?.hash ? 1 : 0;
+    if (next.hash === this.#bestProposal(base)?.hash) return 1;
+    // Undoing a long branch can take many rounds. Returning to it after a failed one would waste that work every time.
+    return this.#forkPoint === base.block.hash && !this.#deps.chain.isActive(next) && !this.#isBehind(base) ? -1 : 0;
   }
 
   /**
@@ -145,12 +173,12 @@ export class ProposerRule {
   #situationIn(round: number, base: Base, proposer: string | undefined): Situation {
     const { chain, clock, finality, ruleSwitch, self } = this.#deps;
     const hash = this.#proposedHash(round, base);
-    const proposed = hash === undefined ? undefined : (chain.node(hash) ?? 'not arrived');
+    const proposed = hash === undefined ? undefined : chain.node(hash);
     const next = chain.nodeAt(base.block.height + 1);
     const selfOrOther = proposer === self ? 'self' : 'other';
     return {
       nowMs: clock.monotonicMs(),
-      timeoutMs: this.#timeoutMs,
+      timeoutMs: this.timeoutMs,
       round,
       base,
       isBaseFinal: finality.final.hash === base.block.hash,
@@ -158,7 +186,7 @@ export class ProposerRule {
       waitingSinceMs: this.#waiting?.round === round ? this.#waiting.sinceMs : undefined,
       proposer: proposer === undefined ? 'unknown' : selfOrOther,
       heartbeat: ruleSwitch.live.find(({ name }) => name === proposer),
-      proposal: typeof proposed === 'object' ? this.#candidateOf(proposed, base) : proposed,
+      proposal: proposed && this.#candidateOf(proposed, base),
       next: next && this.#candidateOf(next, base),
       hasEntries: !this.#isAtHandover(base) && ruleSwitch.miners.length > 0 && this.entries.existAfter(base.block),
       entries: this.entries,
@@ -179,12 +207,29 @@ export class ProposerRule {
     return timeliness !== 'wrong' && (this.#isAtHandover(base) || isBarred(block)) ? 'unfit' : timeliness;
   }
 
-  #noteProgress(): void {
+  /** @param round the round in which this member is about to prepare. */
+  #noteProgress(round = 0): void {
     const before = this.#progress;
     this.#progress = progressAfter(before, this.#base, this.#reachedRound, this.#deps.clock.monotonicMs());
     const { certified, term } = this.#progress;
     if (before.term !== undefined && term !== undefined) this.#noteLosses(before.term.number, term.number);
-    if (certified.hash !== before.certified.hash) this.#suspicions.clear();
+    const hasNewBlock = certified.hash !== before.certified.hash;
+    if (hasNewBlock) this.#suspicions.clear();
+    this.#updatePace(hasNewBlock, round);
+  }
+
+  #updatePace(hasNewBlock: boolean, round: number): void {
+    const { chain, clock, finality, mempool, ruleSwitch } = this.#deps;
+    const [base, nowMs, previous] = [this.#base, clock.monotonicMs(), this.#openTerm];
+    // While the newest certified block is missing, successful rounds look like failed ones.
+    if (base === undefined || finality.missing !== undefined) return;
+    const term = termOf(Math.max(round, this.#reachedRound, base.round + 1), base);
+    this.#openTerm = hasNewBlock ? term : Math.max(term, previous);
+    if (hasNewBlock) this.#pace.succeed(this.entries.bytesOf(base.block), nowMs);
+    else if (ruleSwitch.isOn && term > previous) this.#pace.fail(proposerOf(previous, this.#names) ?? '', nowMs);
+    const hasEntries = mempool.size > 0 || mempool.isReturning;
+    if (!hasEntries && chain.tip.hash === base.block.hash) this.#pace.rest();
+    this.#pace.tick(hasEntries, nowMs);
   }
 
   #noteLosses(firstTerm: number, newTerm: number): void {
@@ -228,9 +273,5 @@ export class ProposerRule {
   get #reachedRound(): number {
     const { certified, reachedRound } = this.#deps.finality;
     return Math.max(certified.round, reachedRound);
-  }
-
-  get #timeoutMs(): number {
-    return blockTimeoutMs(this.#deps.chain, this.#deps.miner) * timeoutFactorOf(this.#progress, this.#names.length);
   }
 }

@@ -66,3 +66,11 @@ it('a final height needs two members to vouch for it, or one of three', () => {
   expect(play([heard]).rule.vouchedHeight).toBe(10);
   expect(play([heard], listOf(['a', 'b', 'c'])).rule.vouchedHeight).toBe(900);
 });
+
+it.each<[Heard, boolean]>([
+  [[{}], true],
+  [[{ acceptsSmallBlocks: false }, {}, {}], false],
+  [[{ acceptsSmallBlocks: false }, {}, {}, {}], true],
+])('keeps blocks full only if the quorum depends on an older member: %j', (heard, isAllowed) => {
+  expect(play([heard]).rule.allowsSmallBlocks).toBe(isAllowed);
+});

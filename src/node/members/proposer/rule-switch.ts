@@ -20,6 +20,8 @@ export class RuleSwitch {
   #live: readonly LiveMember[] = [];
   #miners: readonly string[] = [];
   #vouchedHeight = 0;
+  /** Whether the quorum depends on a member that expects full blocks. Otherwise one faulty member could demand them. */
+  #needsOlderVoter = false;
   #quorumSinceMs = Infinity;
   #clocksAgreedAtMs = -Infinity;
 
@@ -51,10 +53,19 @@ export class RuleSwitch {
     return this.#vouchedHeight;
   }
 
+  /** Whether blocks may be sized to the network. That needs a proposer, now or after an outage, and members that agree. */
+  get allowsSmallBlocks(): boolean {
+    if (this.#state === 'version-zero' || this.#state === 'clocks' || (this.isOn && this.#miners.length === 0))
+      return false;
+    return !this.#needsOlderVoter;
+  }
+
   update(version: Version, live: readonly LiveMember[]): void {
     const wasOn = this.isOn;
     const voting = live.filter(({ canVote }) => canVote);
     this.#live = live;
+    const accepting = voting.filter(({ acceptsSmallBlocks }) => acceptsSmallBlocks);
+    this.#needsOlderVoter = accepting.length < Math.min(voting.length, quorumOf(version.members.length));
     this.#miners = (voting.length > 0 ? voting : live).filter(({ mines }) => mines).map(({ name }) => name);
     const heights = live.map(({ finalHeight }) => finalHeight).sort((one, other) => other - one);
     // With at most three members, one other member may be all that this node hears.

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { genesisNode, mineOn, nodeOf } from '../../../../test/support/chain-builders.js';
-import { NO_PROGRESS, progressAfter, proposerOf, termOf, timeoutFactorOf } from './terms.js';
+import { NO_PROGRESS, progressAfter, proposerOf, termOf } from './terms.js';
 
 const genesis = genesisNode();
 const first = nodeOf(mineOn(genesis), genesis);
@@ -29,11 +29,4 @@ it.each([
 ])('restarts the right clocks after %s', (_, base, round, restarted) => {
   const clocks = Object.entries(progressAfter(start, base, round, 200));
   expect(clocks.filter(([, { sinceMs }]) => sinceMs === 200).map(([name]) => name)).toEqual(restarted);
-});
-
-it('doubles the timeout with each rotation without a new block, up to 16 times', () => {
-  const factorAt = (round: number, block = genesis) =>
-    timeoutFactorOf(progressAfter(start, { block, round }, round, 200), 4);
-  expect([3, 4, 7, 8, 16, 1_000].map((round) => factorAt(round))).toEqual([1, 2, 2, 4, 16, 16]);
-  expect(factorAt(1_000, first)).toBe(1);
 });

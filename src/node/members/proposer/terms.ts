@@ -1,8 +1,6 @@
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 
-const MAX_TIMEOUT_FACTOR = 16;
-
 /** The block that the members have certified last, and the round in which they did. */
 export interface Base {
   readonly block: BlockNode;
@@ -24,8 +22,7 @@ export function proposerOf(term: number, names: readonly string[]): string | und
 
 /** How far the rounds have come, and since when. The times are monotonic, and every timeout counts from one of them. */
 export interface Progress {
-  /** The certified block, and the round that was reached when this node got it. */
-  readonly certified: { readonly hash: Hash; readonly round: number; readonly sinceMs: number };
+  readonly certified: { readonly hash: Hash; readonly sinceMs: number };
   /** The highest round that is certified, or that a quorum has prepared in or passed. */
   readonly reached: { readonly round: number; readonly sinceMs: number };
   /** The term of the round after the last certificate. */
@@ -33,7 +30,7 @@ export interface Progress {
 }
 
 export const NO_PROGRESS: Progress = {
-  certified: { hash: '', round: 0, sinceMs: 0 },
+  certified: { hash: '', sinceMs: 0 },
   reached: { round: 0, sinceMs: 0 },
 };
 
@@ -44,14 +41,8 @@ export function progressAfter(before: Progress, base: Base | undefined, round: n
   const { hash } = base.block;
   const number = termOf(base.round + 1, base);
   return {
-    certified: hash === before.certified.hash ? before.certified : { hash, round, sinceMs: nowMs },
+    certified: hash === before.certified.hash ? before.certified : { hash, sinceMs: nowMs },
     reached,
     term: number === before.term?.number ? before.term : { number, sinceMs: nowMs },
   };
-}
-
-/** The timeout doubles whenever all members have had a turn without a new block, so that slow links still succeed. */
-export function timeoutFactorOf({ certified, reached }: Progress, memberCount: number): number {
-  const rotations = Math.floor(Math.max(0, reached.round - certified.round) / memberCount);
-  return Math.min(MAX_TIMEOUT_FACTOR, 2 ** rotations);
 }

@@ -7,17 +7,17 @@ import type { Entry } from '../../../consensus/transaction.js';
 import { BoundedMap } from '../../base/common/bounded-map.js';
 import type { Clock } from '../../base/common/clock.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
+import { BlockDamagedError } from '../../core/chain/store/block-damaged-error.js';
 import type { MempoolService } from '../../core/mempool/mempool.service.js';
+import { MIN_BLOCK_BYTES } from './pace.js';
 
 /** Number of uncertified blocks that are searched for entries. One peer cannot add this many at a time. */
 const SEARCHED_BLOCKS = 64;
 /** More than the size of any entry. */
 const ENTRY_BYTES = MAX_DATA_BYTES + 1_024;
-const PROCESSING_MS_PER_ENTRY = 0.1;
-const MAX_PROCESSING_MS = MAX_BLOCK_TRANSACTIONS * PROCESSING_MS_PER_ENTRY;
 
-/** A block is `full` if the next entry may not have fitted. */
-export type BlockLoad = 'empty' | 'some' | 'full';
+/** A block is `large` if an honest proposer may have had no room in it for the next entry. */
+export type BlockLoad = 'empty' | 'small' | 'large';
 
 /** The branch that ends at `block` must contain every entry that was already waiting at the monotonic `cutoffMs`. */
 export interface OmissionCheck {
@@ -58,33 +58,21 @@ export class WaitingEntries {
     return this.mempool.size > 0 || this.mempool.isReconciling || this.#lastWithEntries(block) !== undefined;
   }
 
-  /**
-   * Returns the time that a busy machine may need to build, send and verify the block after `certified`. The entries of
-   * uncertified blocks count too, because the proposer takes them back and mines them again.
-   * @param isProposed whether the block exists already. It may then have any number of entries that this node lacks.
-   * @throws BlockDamagedError once for each damaged block, which is then skipped.
-   */
-  processingMs(certified: BlockNode, isProposed: boolean): number {
-    const { chain, mempool } = this;
-    if (isProposed || mempool.isReturning) return MAX_PROCESSING_MS;
-    const readable = this.#blocksAfter(certified).filter((block) => !chain.damagedBlocks.has(block));
-    const count = readable.reduce((sum, block) => sum + this.#sizeOf(block).entries, mempool.size);
-    return Math.min(count * PROCESSING_MS_PER_ENTRY, MAX_PROCESSING_MS);
-  }
-
   /** @throws BlockDamagedError */
   loadOf(block: BlockNode): BlockLoad {
     const { entries, bytes } = this.#sizeOf(block);
     if (entries === 0) return 'empty';
-    const hasRoom = entries + 1 < MAX_BLOCK_TRANSACTIONS && bytes + ENTRY_BYTES < this.chain.params.maxBlockBytes;
-    return hasRoom ? 'some' : 'full';
+    return bytes + ENTRY_BYTES < MIN_BLOCK_BYTES ? 'small' : 'large';
   }
 
-  /** Reports whether the branch lacks the watched entry, although it is overdue. Call `watchOldest` first. */
-  isOneOmitted({ block, cutoffMs }: OmissionCheck): boolean {
-    const { chain } = this;
-    if (this.#watched === undefined || this.#watched.sinceMs > cutoffMs) return false;
-    return chain.findStoredTransaction(this.#watched.id, (node) => chain.contains(block, node)) === undefined;
+  /** Returns the size of a block, or 0 if it is damaged. */
+  bytesOf(block: BlockNode): number {
+    try {
+      return this.#sizeOf(block).bytes;
+    } catch (error) {
+      if (error instanceof BlockDamagedError) return 0;
+      throw error;
+    }
   }
 
   /** Call this after the mempool may have changed. */
@@ -98,22 +86,25 @@ export class WaitingEntries {
     for (const { id } of entries) this.#note(id, this.clock.monotonicMs());
   }
 
-  /** Replaces the watched entry with the oldest one that may be missing from the branch. */
-  watchOldest(check: OmissionCheck): void {
-    this.#dropIfIncluded(check);
-    if (this.isOneOmitted(check)) return;
+  /** Returns an overdue entry that the branch lacks. Watched entries that it contains are replaced on the way. */
+  findOmitted(check: OmissionCheck): Hash | undefined {
+    const known = this.#testWatched(check);
+    if (known !== undefined) return known;
     this.update();
     // A proposer can put an entry at the end of a long branch, and propose that branch slowly.
     const later = this.#lastWithEntries(check.block);
     const transactions = later && this.chain.transactionsOf(later);
     const [, first] = [transactions?.next(), transactions?.next()];
     if (first?.done === false) this.#note(first.value.id, this.clock.monotonicMs());
-    this.#dropIfIncluded(check);
+    return this.#testWatched(check);
   }
 
-  #dropIfIncluded(check: OmissionCheck): void {
-    const isOverdue = this.#watched !== undefined && this.#watched.sinceMs <= check.cutoffMs;
-    if (isOverdue && !this.isOneOmitted(check)) this.#watched = undefined;
+  #testWatched({ block, cutoffMs }: OmissionCheck): Hash | undefined {
+    const { chain } = this;
+    if (this.#watched === undefined || this.#watched.sinceMs > cutoffMs) return undefined;
+    const found = chain.findStoredTransaction(this.#watched.id, (node) => chain.contains(block, node));
+    if (found !== undefined) this.#watched = undefined;
+    return this.#watched?.id;
   }
 
   /** Returns the highest block with entries among the active blocks that are higher than `block`. */

@@ -223,7 +223,10 @@ export class Voting {
   start(): void {
     const { chain, mempool, rebuild, ruleSwitch } = this.#deps;
     this.#unsubscribe = [
-      chain.events.on('tip', () => this.#wake('change')),
+      chain.events.on('tip', ({ disconnected }) => {
+        this.rule.noteDisconnected(disconnected);
+        this.#wake('change');
+      }),
       chain.events.on('block', ({ outcome }) => {
         // `tip` covers the active blocks, once per commit. A node that joins would otherwise run for every block.
         const isActive = 'node' in outcome && chain.isActive(outcome.node);
@@ -405,7 +408,7 @@ export class Voting {
     ruleSwitch.update(voters.version, presence.live());
     // A proposer that has left a branch to mine its entries again must not return to it.
     const isTipDue = wasOn !== ruleSwitch.isOn || (isReview && wasOn && !this.rule.needsOwnBlock);
-    this.rule.begin();
+    this.rule.begin(wasOn !== ruleSwitch.isOn);
     if (isTipDue && !rebuild.hasGap) chain.follow();
     this.rule.entries.update();
     this.#sawEntries = mempool.size > 0;

@@ -5,7 +5,7 @@ import { RULES, RULE_CODES } from '../../../../consensus/rule-error.js';
 import { difficultyOf } from '../../../../consensus/target.js';
 import { VERSION } from '../../../../common/version.js';
 import type { Database } from '../../../base/storage/database.js';
-import { DatabaseDamagedError } from '../../../base/storage/storage-errors.js';
+import { DatabaseDamagedError, ONLY_COPY } from '../../../base/storage/storage-errors.js';
 import { ChainState } from '../chain-state.js';
 import { ActiveChain } from '../tree/active-chain.js';
 import { BlockIndex } from '../tree/block-index.js';
@@ -40,7 +40,7 @@ export class PinnedBlockConflictError extends Error {
   constructor(file: string, height: number, found: Hash, expected: Hash) {
     super(
       `the active chain in ${file} has block ${found} at height ${height}, the checkpoint there is ${expected}. ` +
-        'Correct the checkpoint, or move the file away to fetch the chain again',
+        `Correct the checkpoint, or move the file away to fetch the chain again. ${ONLY_COPY}`,
     );
   }
 }

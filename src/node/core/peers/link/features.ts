@@ -10,8 +10,9 @@ export const FEATURE_NAMES = ['unsupported', 'compact-blocks'] as const;
  * `finality`: the node follows final blocks, even to a chain with less work.
  * `member-versions`: the node follows the versions of the member list in the log.
  * `proposer`: the node exchanges heartbeats and links, and follows the proposer rule.
+ * `receipts`: the node confirms each message with entries, which lets the sender keep the link free for votes.
  */
-export type Feature = (typeof FEATURE_NAMES)[number] | 'finality' | 'member-versions' | 'proposer';
+export type Feature = (typeof FEATURE_NAMES)[number] | 'finality' | 'member-versions' | 'proposer' | 'receipts';
 
 const MAX_FEATURES = 64;
 const FEATURE_PATTERN = /^[a-z0-9.-]{1,32}$/;

@@ -26,7 +26,12 @@ export class Incoming {
 
   /** Bytes of large messages, including a message that is still arriving. */
   get largeBytes(): number {
-    return this.#largeBytes + Math.max(0, this.bytes - this.#beforeNext);
+    return this.#largeBytes + this.partialBytes;
+  }
+
+  /** Bytes received since the last complete message. */
+  get partialBytes(): number {
+    return Math.max(0, this.bytes - this.#beforeNext);
   }
 
   messageReceived(bytes: number): void {

@@ -22,7 +22,7 @@ const MAX_FIELDS = 60_000;
 const MIN_FIELD_BYTES = 2;
 /** The range of PeerMessage field numbers whose bodies this version can decode. */
 export const FIRST_BODY_FIELD = 3;
-export const LAST_BODY_FIELD = 28;
+export const LAST_BODY_FIELD = 29;
 
 /** The properties of one kind of message. The handlers are in message-handlers.ts. */
 interface MessageFacts {
@@ -69,6 +69,7 @@ export const MESSAGES: Readonly<Record<BodyCase, MessageFacts>> = {
   blockEntries: { isRare: true },
   votes: { feature: 'finality' },
   presence: { feature: 'proposer' },
+  receipt: { feature: 'receipts' },
 };
 
 export function encodeMessage(message: PeerMessage): Uint8Array {

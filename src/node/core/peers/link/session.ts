@@ -22,6 +22,8 @@ const NOT_READ = 'peer does not read';
  * While more bytes than this are queued, announcements to the peer are postponed so that our responses to it go first.
  */
 const BEHIND_BYTES = 512 * 1024;
+/** Fewer bytes than this between two messages may be the transport's own. */
+const PARTIAL_MESSAGE_BYTES = 1024;
 
 /** Handles one kind of message. If the message is a request, the return value is the response. */
 export type Handler<C extends BodyCase> = (value: BodyOf<C>) => Body | void | Promise<Body | void>;
@@ -117,6 +119,11 @@ export class Session {
   /** Whether the queue is so long that a new announcement would only add to the backlog. */
   get isBehind(): boolean {
     return this.#queue.bytes > BEHIND_BYTES;
+  }
+
+  /** Whether a message from the peer has begun to arrive. */
+  get isReceiving(): boolean {
+    return this.#incoming.partialBytes >= PARTIAL_MESSAGE_BYTES;
   }
 
   get remoteHost(): string {

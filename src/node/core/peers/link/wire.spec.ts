@@ -204,6 +204,7 @@ describe('messages', () => {
         claim: { key: raw, term: 2n ** 64n - 1n, signature: raw },
       },
     },
+    { $case: 'receipt', value: {} },
     { $case: 'presence', value: { heartbeat: { key: raw, state: raw, signature: raw }, links: { nodes: ['ab12'] } } },
   ];
 

@@ -112,6 +112,10 @@ export class BlockReceiver {
     return this.#order.isInProgress(hash);
   }
 
+  isBusyWith(peer: Peer): boolean {
+    return !this.#order.isFree(peer, 0);
+  }
+
   /**
    * Handles a NewBlock message.
    * @throws WireError, or an internal error.

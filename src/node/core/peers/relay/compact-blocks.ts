@@ -38,7 +38,7 @@ interface Outline {
 export class CompactBlocks {
   readonly #outlines = new BoundedMap<Hash, Outline>(REMEMBERED_BLOCKS);
 
-  constructor(private readonly mempool: Pick<MempoolService, 'size'>) {}
+  constructor(private readonly mempool: Pick<MempoolService, 'queueSize'>) {}
 
   /** Returns undefined if the peer does not support compact blocks, or if sending the full block is better. */
   announcementFor(peer: Receiver, block: Block): Omit<BodyOf<'newCompactBlock'>, 'tip'> | undefined {
@@ -73,7 +73,7 @@ export class CompactBlocks {
   #lackingAt(peer: Receiver, entries: readonly Transaction[]): number[] {
     // `peer.known` holds only the most recent KNOWN_ITEMS ids. With more pending entries than that, the block's
     // entries, which are the oldest, have already dropped out of it. Assume that the peer has them.
-    if (this.mempool.size + entries.length > KNOWN_ITEMS) return [];
+    if (this.mempool.queueSize + entries.length > KNOWN_ITEMS) return [];
     return entries.flatMap(({ id }, position) => (peer.has(id) ? [] : position));
   }
 

@@ -4,12 +4,13 @@ import type { Hash } from '../../../../consensus/codec.js';
 import type { Peer } from '../link/peer.js';
 import { SeenCache } from '../link/seen-cache.js';
 import type { PeerTip } from '../link/wire.js';
+import type { PeerExtension } from '../peer-extension.js';
 import { nextEvent } from './next-event.js';
 
 const REMEMBERED_BLOCKS = 1_024;
 /** How long to wait for the next block on the way to a peer's tip. */
 const BLOCK_WAIT_MS = 500;
-/** Limit on the whole wait. The chain may be growing on another branch. */
+/** Limit on the whole wait, unless the block is in transit. The chain may be growing on another branch. */
 const MAX_WAIT_MS = 2_000;
 
 /**
@@ -26,6 +27,7 @@ export class CoveredBlocks {
     private readonly chain: Pick<ChainService, 'events' | 'isActive' | 'node' | 'tip'>,
     private readonly clock: Clock,
     private readonly isVerifying: (hash: Hash) => boolean,
+    private readonly isInTransit: PeerExtension['isInTransit'],
   ) {
     chain.events.on('tip', ({ disconnected }) => {
       for (const { hash } of disconnected.slice(0, REMEMBERED_BLOCKS)) this.add(hash);
@@ -42,10 +44,11 @@ export class CoveredBlocks {
     this.#others.add(hash);
   }
 
-  /** Waits while the active chain is growing or the peer's tip is being verified, and reports whether that tip is covered. */
+  /** Waits while the active chain is growing or the peer's tip is arriving, and reports whether that tip is covered. */
   async reach(peer: Peer, tip: PeerTip): Promise<boolean> {
     const { chain, clock } = this;
-    const latestMs = clock.monotonicMs() + MAX_WAIT_MS;
+    const startMs = clock.monotonicMs();
+    const latestMs = startMs + MAX_WAIT_MS;
     let highest = -1;
     let endMs = 0;
     while (!peer.session.isClosed) {
@@ -57,8 +60,10 @@ export class CoveredBlocks {
       if (highest + 1 >= tip.length || this.#overdue.get(peer) === tip.hash) break;
       const leftMs = Math.min(latestMs, endMs) - clock.monotonicMs();
       if (leftMs > 0 && (await nextEvent(chain.events, 'tip', clock, leftMs))) continue;
-      if (endMs >= latestMs || !this.isVerifying(tip.hash)) break;
-      endMs = latestMs;
+      if (this.isInTransit(clock.monotonicMs() - startMs)) {
+        await nextEvent(chain.events, 'tip', clock, BLOCK_WAIT_MS);
+      } else if (endMs < latestMs && this.isVerifying(tip.hash)) endMs = latestMs;
+      else break;
     }
     this.#overdue.set(peer, tip.hash);
     return false;

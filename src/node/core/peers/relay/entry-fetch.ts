@@ -18,12 +18,13 @@ import {
 } from '../link/wire.js';
 import type { CoveredBlocks } from './covered-blocks.js';
 import type { EntryIntake } from './entry-intake.js';
+import { intactBlock } from './serve-blocks.js';
 
 const RESPONSE_TIMEOUT_MS = 10_000;
 const HASH_BYTES = 32;
 
 export interface EntryFetchDeps {
-  readonly chain: Pick<ChainService, 'verifyInSteps'>;
+  readonly chain: Pick<ChainService, 'getBlockBytes' | 'verifyInSteps'>;
   readonly covered: CoveredBlocks;
   readonly intake: EntryIntake;
   readonly turns: Turns;
@@ -116,11 +117,12 @@ export class EntryFetch {
     const { chain, covered, intake, turns } = this.#deps;
     const { session } = this.#peer;
     const request = { $case: 'getBlocks', value: { hashes: encodeHashes([hash]), startIndex: 0, limit: 0 } } as const;
-    const [found] = (await session.request(request, 'blocks', RESPONSE_TIMEOUT_MS)).blocks;
-    if (found === undefined) return false;
-    const block = await new SteppedWork(verifyWireBlock(found.raw, chain)).finish(() => turns.next());
+    const raw =
+      intactBlock(chain, hash) ?? (await session.request(request, 'blocks', RESPONSE_TIMEOUT_MS)).blocks[0]?.raw;
+    if (raw === undefined) return false;
+    const block = await new SteppedWork(verifyWireBlock(raw, chain)).finish(() => turns.next());
     if (block.hash !== hash) throw new WireError('unrequested-data', `block ${block.hash} was not requested`);
-    this.#peer.budget.charge(costOf(found.raw.length, block.transactions.length));
+    this.#peer.budget.charge(costOf(raw.length, block.transactions.length));
     if (!covered.has(block.header.previousHash)) return false;
     await intake.accept(this.#peer, block.transactions.filter(isEntry), 'wait');
     if (session.isClosed) return false;

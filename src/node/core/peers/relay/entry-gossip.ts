@@ -3,9 +3,10 @@ import type { Turns } from '../../../base/common/turns.js';
 import { hashToBytes, type Hash } from '../../../../consensus/codec.js';
 import type { Transaction } from '../../../../consensus/transaction.js';
 import { costOf } from '../link/budget.js';
-import type { BodyOf } from '../link/messages.js';
+import type { Body, BodyOf } from '../link/messages.js';
 import type { Peer } from '../link/peer.js';
 import { LIMITS, decodeHashes, decodeTip, decodeTransactions, encodeTip, inBatches } from '../link/wire.js';
+import type { PeerExtension } from '../peer-extension.js';
 import { CoveredBlocks } from './covered-blocks.js';
 import { EntryInbox } from './entry-inbox.js';
 import { EntryIntake } from './entry-intake.js';
@@ -18,6 +19,7 @@ export interface EntryGossipDeps extends EntrySenderDeps {
   readonly chain: ChainService;
   readonly turns: Turns;
   readonly isVerifying: (hash: Hash) => boolean;
+  readonly isInTransit: PeerExtension['isInTransit'];
 }
 
 /**
@@ -35,7 +37,7 @@ export class EntryGossip {
     this.#deps = deps;
     this.#sender = new EntrySender(deps);
     this.#intake = new EntryIntake(deps);
-    this.#covered = new CoveredBlocks(deps.chain, deps.clock, deps.isVerifying);
+    this.#covered = new CoveredBlocks(deps.chain, deps.clock, deps.isVerifying, deps.isInTransit);
   }
 
   start(): void {
@@ -47,20 +49,24 @@ export class EntryGossip {
   }
 
   /**
-   * Fetches a new peer's pending entries, and accepts its later ones until the session ends.
+   * Exchanges the pending entries with a new peer, and the later ones until the session ends.
    * @param failed receives each WireError, RuleError, RequestFailedError and internal error.
    */
   follow(peer: Peer, failed: (error: unknown) => void): void {
     const inbox = new EntryInbox(peer, { ...this.#deps, covered: this.#covered, intake: this.#intake, failed });
     this.#inboxes.set(peer, inbox);
     inbox.start();
+    if (this.#deps.hasReceipts(peer)) this.#sender.startOver(peer);
   }
 
   /**
    * @throws WireError; RuleError if a transaction breaks a rule. The valid transactions before it are still accepted.
    */
-  receiveTransactions(peer: Peer, message: BodyOf<'newTransactions'>): Promise<void> | void {
-    if (message.tip !== undefined) return this.#inboxes.get(peer)?.receive(message, decodeTip(message.tip));
+  async receiveTransactions(peer: Peer, message: BodyOf<'newTransactions'>): Promise<Body | void> {
+    if (message.tip !== undefined) {
+      await this.#inboxes.get(peer)?.receive(message, decodeTip(message.tip));
+      return this.#deps.hasReceipts(peer) ? { $case: 'receipt', value: {} } : undefined;
+    }
     // Releases up to 0.3.0 name no tip and keep no order, so their entries need not wait for anything.
     peer.budget.charge(costOf(0, message.transactions.length));
     return this.#intake.accept(peer, decodeTransactions(message), 'drop');
@@ -81,12 +87,13 @@ export class EntryGossip {
 
   /** Number of ids in a response to GetMempool. */
   get listedCount(): number {
-    return Math.min(this.#deps.mempool.size, LIMITS.mempoolIds) + this.#ancestorCount;
+    return Math.min(this.#deps.mempool.queueSize, LIMITS.mempoolIds) + this.#ancestorCount;
   }
 
-  async serveMempool(): Promise<BodyOf<'mempool'>> {
-    const { chain, mempool, turns } = this.#deps;
-    const hashes = mempool.ids().slice(0, LIMITS.mempoolIds);
+  async serveMempool(peer: Peer): Promise<BodyOf<'mempool'>> {
+    const { chain, hasReceipts, mempool, turns } = this.#deps;
+    if (hasReceipts(peer)) this.#sender.startOver(peer);
+    const hashes = hasReceipts(peer) ? [] : mempool.ids().slice(0, LIMITS.mempoolIds);
     const below = Array.from({ length: this.#ancestorCount }, (_, n) => chain.nodeAt(chain.tip.height - 1 - n)!);
     const ancestors = Buffer.concat(below.map(({ hash }) => hashToBytes(hash)));
     const state = { tip: encodeTip(chain.tip), ancestors, isReturning: mempool.isReturning };

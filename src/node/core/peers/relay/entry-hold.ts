@@ -2,24 +2,19 @@ import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Clock, Timer } from '../../../base/common/clock.js';
 import type { ChainService } from '../../chain/chain.service.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
-import type { Peer } from '../link/peer.js';
 
-/** Large blocks take longer, so each pending entry adds to the hold. The hold also delays replacing a faulty proposer. */
+/** The hold delays replacing a faulty proposer, so it is short. */
 const HOLD_MS = 200;
-const HOLD_MS_PER_ENTRY = 1;
-const MAX_HOLD_MS = 700;
 
 export interface EntryHoldDeps {
   readonly chain: Pick<ChainService, 'isFinal' | 'tip'>;
-  readonly mempool: Pick<MempoolService, 'pendingSinceMs' | 'size'>;
+  readonly mempool: Pick<MempoolService, 'pendingSinceMs'>;
   readonly clock: Clock;
-  /** See PeerExtension.canWaitForEntries. */
-  readonly canWait: (peer: Peer) => boolean;
 }
 
 /**
  * Decides when new entries are held back from the peers that can wait. Those peers normally get the entries in a block,
- * which saves them a message and a commit. They must still learn of every entry that the proposer does not make final.
+ * which saves them a message and a commit. They must still learn of the oldest entries that the proposer does not make final.
  */
 export class EntryHold {
   /** Set this while returned entries are unsent. Their wait restarts, so a proposer could keep renewing the hold. */
@@ -34,10 +29,9 @@ export class EntryHold {
     private readonly reveal: () => void,
   ) {}
 
-  appliesTo(peer: Peer): boolean {
-    const { canWait, clock, mempool } = this.deps;
-    const holdMs = Math.min(MAX_HOLD_MS, HOLD_MS + mempool.size * HOLD_MS_PER_ENTRY);
-    return !this.isSuspended && clock.monotonicMs() < mempool.pendingSinceMs + holdMs && canWait(peer);
+  get isOver(): boolean {
+    const { clock, mempool } = this.deps;
+    return this.isSuspended || clock.monotonicMs() >= mempool.pendingSinceMs + HOLD_MS;
   }
 
   /** Call this when a new block contains held entries. A proposer may have shown that block to nobody else. */
@@ -47,7 +41,6 @@ export class EntryHold {
   }
 
   stop(): void {
-    this.isSuspended = true;
     this.#timer?.cancel();
   }
 

@@ -22,6 +22,7 @@ const IDS_PER_DECODED = 8;
 
 export interface EntryInboxDeps extends EntryFetchDeps {
   readonly clock: Clock;
+  readonly hasReceipts: (peer: Peer) => boolean;
   readonly failed: (error: unknown) => void;
 }
 
@@ -30,11 +31,13 @@ interface Announcement {
   readonly batch: Promise<Batch>;
   /** A message without entries asks this node to get those of the peer's branch. */
   readonly isEmpty: boolean;
+  readonly confirm: () => void;
 }
 
 /**
  * Accepts one peer's entries in the peer's order, and without gaps. It first fetches the peer's pending entries, and
  * then accepts the announced ones. If it cannot accept or queue an announcement, it ignores the later ones and fetches again.
+ * A peer with receipts announces all its entries, so a fetch only covers its tip and makes it start over.
  */
 export class EntryInbox {
   readonly #peer: Peer;
@@ -43,7 +46,9 @@ export class EntryInbox {
   #queue: Announcement[] = [];
   #queuedBytes = 0;
   /** Whether a fetch is due once the queue is empty. Its list will include whatever the peer announces until then. */
-  #hasGap = true;
+  #hasGap: boolean;
+  /** Whether announcements are ignored until the peer starts over. */
+  #awaitsRestart = false;
   #hasDropped = false;
   #isRunning = false;
   /** Earliest monotonic time for the next fetch. */
@@ -54,24 +59,31 @@ export class EntryInbox {
     this.#peer = peer;
     this.#deps = deps;
     this.#fetch = new EntryFetch(peer, deps);
+    this.#hasGap = !deps.hasReceipts(peer);
   }
 
   start(): void {
     if (!this.#isRunning) void this.#run();
   }
 
-  /** @throws WireError `oversized-message` */
-  receive(message: BodyOf<'newTransactions'>, tip: PeerTip): void {
+  /**
+   * Resolves when the entries are stored or dropped.
+   * @throws WireError `oversized-message`
+   */
+  async receive(message: BodyOf<'newTransactions'>, tip: PeerTip): Promise<void> {
     const transactions = decodeTransactions(message);
     const bytes = message.transactions.reduce((sum, { raw }) => sum + raw.length + OVERHEAD_BYTES, OVERHEAD_BYTES);
     if (this.#queue.length > 0 && this.#queuedBytes + bytes > MAX_QUEUED_BYTES) this.#noteGap();
-    if (this.#hasGap) return;
+    if (this.#hasGap || (this.#awaitsRestart && message.startsOver !== true)) return;
+    this.#awaitsRestart = false;
     this.#peer.budget.charge(costOf(0, message.transactions.length));
     // Read the entries now, because the peer's next block may have to be rebuilt from them.
     const batch = this.#deps.intake.read(this.#peer, transactions);
-    this.#queue.push({ tip, batch, isEmpty: message.transactions.length === 0 });
+    const { promise, resolve: confirm } = Promise.withResolvers<void>();
+    this.#queue.push({ tip, batch, isEmpty: message.transactions.length === 0, confirm });
     this.#queuedBytes += bytes;
     this.start();
+    await promise;
   }
 
   async #run(): Promise<void> {
@@ -137,6 +149,7 @@ export class EntryInbox {
   #noteGap(): void {
     this.#hasGap = true;
     this.#hasDropped = true;
+    this.#awaitsRestart = this.#deps.hasReceipts(this.#peer);
   }
 
   #takeQueue(): Announcement[] {
@@ -145,7 +158,8 @@ export class EntryInbox {
   }
 
   #release(announcements: readonly Announcement[]): void {
-    for (const { batch } of announcements) void batch.then((read) => this.#deps.intake.release(read));
+    for (const { batch, confirm } of announcements)
+      void batch.then((read) => this.#deps.intake.release(read)).then(confirm);
   }
 }
 

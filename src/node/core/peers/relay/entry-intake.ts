@@ -100,10 +100,10 @@ export class EntryIntake {
     }
   }
 
-  /** Returns the ids that are neither in the mempool nor in the chain. */
+  /** Returns the ids that are neither in the mempool's queue nor in the chain. */
   async missing(ids: readonly Hash[]): Promise<Hash[]> {
     const { chain, mempool, turns } = this.#deps;
-    const unknown = ids.filter((id) => !mempool.has(id));
+    const unknown = ids.filter((id) => !mempool.isQueued(id));
     const mined = await chain.lookUpIncrementally(unknown, turns);
     return unknown.filter((id) => !mined.has(id));
   }
@@ -117,21 +117,21 @@ export class EntryIntake {
   }
 
   /**
-   * @returns the transactions that did not fit.
+   * @returns the transactions from the first one that did not fit.
    * @throws RuleError
    */
   async #offer(peer: Peer, transactions: readonly Transaction[]): Promise<Transaction[]> {
     if (transactions.length === 0) return [];
     const results = await this.#deps.mempool.acceptFromPeer(transactions, peer.nodeId);
-    const refused: Transaction[] = [];
     for (const [index, { id, result }] of results.entries()) {
       const transaction = transactions[index]!;
       if (result === 'accepted') {
         peer.usefulAtMs = this.#deps.clock.monotonicMs();
         peer.budget.refund(costOf(transaction.bytes.length, 1));
-      } else if (result === 'full') refused.push(transaction);
-      else if (result !== 'duplicate') throw new RuleError(result, `transaction ${id} breaks a rule`);
+      } else if (result !== 'full' && result !== 'duplicate')
+        throw new RuleError(result, `transaction ${id} breaks a rule`);
     }
-    return refused;
+    const firstRefused = results.findIndex(({ result }) => result === 'full');
+    return firstRefused < 0 ? [] : transactions.slice(firstRefused);
   }
 }

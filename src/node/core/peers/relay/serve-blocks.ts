@@ -49,7 +49,7 @@ function* found(chain: ChainService, { hashes, startIndex, limit }: BodyOf<'getB
 /**
  * Returns the block's bytes, or undefined if they are corrupt on this disk. Peers then get the block from another node.
  */
-export function intactBlock(chain: ChainService, hash: Hash): Buffer | undefined {
+export function intactBlock(chain: Pick<ChainService, 'getBlockBytes'>, hash: Hash): Buffer | undefined {
   try {
     return chain.getBlockBytes(hash);
   } catch (error) {
