@@ -27,6 +27,7 @@ const SUPPORT = new Set([
 /** Benchmarks that take minutes and run only when named. */
 const LONG = new Set([
   'attacks',
+  'backlog',
   'class',
   'faults',
   'final-networks',

@@ -6,12 +6,16 @@ export interface SlowLinkConditions {
   readonly roundTripMs: number;
   /** Bandwidth in each direction, shared by all connections on the link. Unlimited by default. */
   readonly bytesPerSecond?: number;
+  /** Whether each connection has that bandwidth to itself. Its bytes under way then do not count as buffered. */
+  readonly isDedicated?: boolean;
   /** Maximum random extra delay per chunk. Chunks stay in order, as with TCP. */
   readonly jitterMs?: number;
 }
 
 /** Number of bytes that the simulated router buffers before it pauses the sender. */
 const QUEUE_BYTES = 64 * 1024;
+/** A dedicated link delivers pieces of this size. Loopback's pieces would each take a quarter of a second at 2 Mbit/s. */
+const BURST_BYTES = 8 * 1024;
 
 /** One direction of a link. */
 class Direction {
@@ -23,6 +27,7 @@ class Direction {
 
   carry(from: Socket, to: Socket): void {
     const { roundTripMs, bytesPerSecond = Infinity, jitterMs = 0 } = this.conditions;
+    const queueBytes = QUEUE_BYTES + (this.conditions.isDedicated ? (bytesPerSecond * roundTripMs) / 1_000 : 0);
     let waiting = 0;
     let lastAtMs = 0;
     // Timers with different delays may fire out of order. To keep the tasks in order, each timer runs the oldest
@@ -34,18 +39,22 @@ class Direction {
       tasks.push(task);
       setTimeout(() => tasks.shift()!(), Math.max(0, lastAtMs - nowMs));
     };
-    from.on('data', (bytes: Buffer) => {
+    const take = (bytes: Buffer): void => {
       this.#freeAtMs = Math.max(this.#freeAtMs, performance.now()) + (bytes.length / bytesPerSecond) * 1_000;
       waiting += bytes.length;
       this.#inFlight += bytes.length;
       this.maxInFlight = Math.max(this.maxInFlight, this.#inFlight);
-      if (bytesPerSecond < Infinity && waiting > QUEUE_BYTES) from.pause();
+      if (bytesPerSecond < Infinity && waiting > queueBytes) from.pause();
       later(() => {
         waiting -= bytes.length;
         this.#inFlight -= bytes.length;
-        if (waiting <= QUEUE_BYTES) from.resume();
+        if (waiting <= queueBytes) from.resume();
         if (to.writable) to.write(bytes);
       });
+    };
+    from.on('data', (bytes: Buffer) => {
+      const step = this.conditions.isDedicated ? BURST_BYTES : bytes.length;
+      for (let at = 0; at < bytes.length; at += step) take(bytes.subarray(at, at + step));
     });
     from.on('error', () => {}).on('close', () => later(() => to.destroy()));
   }
@@ -58,7 +67,7 @@ export class SlowLink {
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
 
-  constructor(conditions: SlowLinkConditions) {
+  constructor(private readonly conditions: SlowLinkConditions) {
     this.#there = new Direction(conditions);
     this.#back = new Direction(conditions);
   }
@@ -76,8 +85,9 @@ export class SlowLink {
         this.#sockets.add(socket.setNoDelay());
         socket.once('close', () => this.#sockets.delete(socket));
       }
-      this.#there.carry(near, far);
-      this.#back.carry(far, near);
+      const { conditions } = this;
+      (conditions.isDedicated ? new Direction(conditions) : this.#there).carry(near, far);
+      (conditions.isDedicated ? new Direction(conditions) : this.#back).carry(far, near);
     });
     this.#servers.push(server);
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

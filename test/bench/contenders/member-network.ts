@@ -17,6 +17,8 @@ export interface NetworkOptions {
   /** MINICHAIN_* variables, without the prefix. */
   readonly settings?: Readonly<Record<string, string>>;
   readonly roundTripMs?: number;
+  /** The bandwidth between each pair of nodes. It needs `roundTripMs`. */
+  readonly bytesPerSecond?: number;
   readonly hasMembers?: boolean;
   /** scripts/minichain.mjs of another built version. */
   readonly launcher?: string;
@@ -38,11 +40,14 @@ export class MemberNetwork implements ReplicatedLog {
   }
 
   static async start(directory: string, options: NetworkOptions = {}): Promise<MemberNetwork> {
-    const { size = 3, settings = NEW_NETWORK, roundTripMs, hasMembers = true } = options;
+    const { size = 3, settings = NEW_NETWORK, roundTripMs, bytesPerSecond, hasMembers = true } = options;
     mkdirSync(directory, { recursive: true });
     const names = Array.from({ length: size }, (_, n) => `member${n + 1}`);
     const list = writeMembers(directory, names);
-    const links = roundTripMs === undefined ? [] : names.map(() => new SlowLink({ roundTripMs }));
+    const links =
+      roundTripMs === undefined
+        ? []
+        : names.map(() => new SlowLink({ roundTripMs, ...(bytesPerSecond && { bytesPerSecond, isDedicated: true }) }));
     const started = await Promise.all(
       names.map(async (name, n) => {
         const address = await links[n]?.reserveAddress();
