@@ -5,6 +5,7 @@ import { keysOf } from '../../src/consensus/history/keys.js';
 import { decodeOtlp } from '../../src/node/api/ingest/otlp-decode.js';
 import { otlpRecords } from '../../src/node/api/ingest/otlp-records.js';
 import { plainRecords } from '../../src/node/api/ingest/plain-records.js';
+import { RecordKeys } from '../../src/node/api/ingest/record-keys.js';
 import { fromByteText, type SentRecord } from '../../src/node/api/ingest/sent-record.js';
 import { HttpProblem } from '../../src/node/base/common/http-problem.js';
 import { attribute, field, otlpJson, otlpProtobuf } from '../support/otlp.js';
@@ -23,7 +24,7 @@ export function ingestTarget(): FuzzTarget {
     structured: fc.array(fc.json({ stringUnit: 'binary' })).map((lines) => text(lines.join('\n'))),
     run: (input) =>
       outcomeOf([413], () => {
-        const layout = { isJson: input.length % 2 === 0, recordsPath: 'logs', keyPath: 'o.id' };
+        const layout = { isJson: input.length % 2 === 0, recordsPath: 'logs' };
         for (const record of plainRecords(input, layout)) checkStorable(record);
         if (/^(\xff\xfe|\xfe\xff|\W*\[)/.test(input.toString('latin1'))) return;
         const kept = [...plainRecords(input, { isJson: false })].map(({ content }) => content).join('');
@@ -65,8 +66,10 @@ function withoutFraming(bytes: string): string {
   return bytes.replaceAll(/[ \t\r\n\xef\xbb\xbf]/g, '');
 }
 
-function checkStorable({ keys, content }: SentRecord): void {
-  for (const entry of wrapRecord({ keys, run: 'r', seq: 1 }, fromByteText(content))) {
+function checkStorable(record: SentRecord): void {
+  const keys = new RecordKeys('source', { 'key-field': ['o.id', 'key'], 'key-prefix': ['', 'p/'] }).of(record);
+  check(keys[0] === 'source', 'a record lost its source');
+  for (const entry of wrapRecord({ keys, run: 'r', seq: 1 }, fromByteText(record.content))) {
     checkData(entry);
     check(keysOf(entry).length === keys.length, 'an entry lost a key');
   }

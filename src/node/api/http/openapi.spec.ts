@@ -140,7 +140,8 @@ describe('the OpenAPI document', () => {
     for (const [route, { parameters }] of operations()) {
       const named = parameters.filter((parameter) => parameter.in === 'query').map(({ name }) => name);
       const { queryParameters, body } = rest.operations.get(route)!;
-      const ofShippers = body === 'records' ? ['records', 'key-field'] : [];
+      const ofShippers =
+        body === undefined ? [] : ['key-field', 'key-prefix', ...(body === 'records' ? ['records'] : [])];
       expect([route, named]).toEqual([route, queryParameters === 'any' ? ofShippers : queryParameters]);
     }
   });

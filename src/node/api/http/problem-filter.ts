@@ -13,7 +13,7 @@ import { MinerStoppedError } from '../../core/miner/miner.service.js';
 import { isStorageFull } from '../../base/storage/storage-errors.js';
 import { mediaTypeOf } from '../../base/common/media-type.js';
 import { isForShippers, operationOf } from '../../base/common/operation.js';
-import { OTLP_MEDIA_TYPES, otlpEncodingOf, otlpResponse } from '../ingest/otlp-response.js';
+import { OTLP_MEDIA_TYPES, otlpEncodingOf, otlpError } from '../ingest/otlp-response.js';
 import { PROBLEM_MEDIA_TYPE, createProblem, type ProblemFacts } from './problem.js';
 
 /** Retry-After value for a full mining queue. It is a guess, because mining time depends entirely on the difficulty. */
@@ -69,7 +69,7 @@ export class ProblemFilter implements ExceptionFilter {
     void reply.status(facts.status).headers({ ...headers });
     const encoding = operation?.body === 'otlp' ? otlpEncodingOf(mediaTypeOf(request)) : undefined;
     if (encoding !== undefined) {
-      void reply.type(OTLP_MEDIA_TYPES[encoding]).send(otlpResponse(encoding, `${facts.code}: ${facts.detail}`));
+      void reply.type(OTLP_MEDIA_TYPES[encoding]).send(otlpError(encoding, `${facts.code}: ${facts.detail}`));
       return;
     }
     const instance = request.url.split('?', 1)[0]!;

@@ -1,19 +1,46 @@
 import { z } from 'zod';
 import { usableKeys } from '../../../common/envelope.js';
-import { MAX_KEY_BYTES, RESERVED_KEY_PREFIX } from '../../../consensus/history/keys.js';
+import { MAX_KEYS, MAX_KEY_BYTES, RESERVED_KEY_PREFIX } from '../../../consensus/history/keys.js';
 import { expected } from '../../base/common/http-input.js';
 
 const pathError = expected('one path of up to 8 field names with dots between them, such as order.id');
 const path = z.string({ error: pathError }).regex(/^[^.]+(\.[^.]+){0,7}$/, { error: pathError });
 
+const prefixError = expected(
+  `a text of fewer than ${MAX_KEY_BYTES} bytes that does not begin with ${RESERVED_KEY_PREFIX}`,
+);
+const prefix = z
+  .string({ error: prefixError })
+  .refine((text) => usableKeys(`${text}0`).length > 0, { error: prefixError });
+const repeated = (item: z.ZodString) =>
+  z.preprocess(
+    (given) => [given].flat(),
+    z.array(item).max(MAX_KEYS, { error: `may be given at most ${MAX_KEYS} times` }),
+  );
+
 /** Other parameters are ignored, because senders add their own. */
-export const ingestQuerySchema = z.object({
+export const subjectQuerySchema = z
+  .object({
+    'key-field': repeated(path)
+      .optional()
+      .meta({ description: 'The path of a further key in each record, such as `order.id`. May be repeated.' }),
+    'key-prefix': repeated(prefix).optional().meta({
+      description: 'Put before the value of `key-field`, such as `order/`. Give one for each field, or none.',
+    }),
+  })
+  .refine(
+    ({ 'key-field': fields, 'key-prefix': prefixes }) =>
+      fields === undefined || prefixes === undefined || fields.length === prefixes.length,
+    { path: ['key-prefix'], error: 'give one for each key-field, in the same order; a prefix may be empty' },
+  );
+export type SubjectQuery = z.infer<typeof subjectQuerySchema>;
+
+export const ingestQuerySchema = subjectQuerySchema.safeExtend({
   records: path.optional().meta({ description: 'The path of the list of records in a JSON object, such as `logs`.' }),
-  'key-field': path.optional().meta({ description: 'The path of a key in each record, such as `order.id`.' }),
 });
 export type IngestQuery = z.infer<typeof ingestQuerySchema>;
 
-export const fallbackKeySchema = z
+export const sourceKeySchema = z
   .string()
   .refine((key) => key === '' || usableKeys(key).length > 0, {
     error: `the key in the path must have at most ${MAX_KEY_BYTES} bytes, and must not begin with ${RESERVED_KEY_PREFIX}`,
@@ -21,6 +48,9 @@ export const fallbackKeySchema = z
   .meta({ description: 'The key, which may contain slashes.' });
 
 export const ingestedSchema = z
-  .object({ records: z.int().meta({ description: 'The number of records in the request.' }) })
+  .object({
+    records: z.int().meta({ description: 'The number of records in the request.' }),
+    warning: z.string().optional().meta({ description: 'Why some records did not get all of their keys.' }),
+  })
   .meta({ id: 'Ingested' });
 export type Ingested = z.infer<typeof ingestedSchema>;

@@ -5,15 +5,17 @@ import { Caller } from '../../base/common/caller-signal.js';
 import { Writes } from '../../base/common/operation.js';
 import { IDEMPOTENCY_HEADER } from '../entries/idempotency.js';
 import {
-  fallbackKeySchema,
+  sourceKeySchema,
   ingestQuerySchema,
   ingestedSchema,
   type IngestQuery,
   type Ingested,
+  subjectQuerySchema,
+  type SubjectQuery,
 } from './ingest-schemas.js';
 import { IngestService } from './ingest.service.js';
 import { MAX_BODY_BYTES, MAX_RECORDS } from './limits.js';
-import { OTLP_CONTENT, OTLP_MEDIA_TYPES, otlpResponse } from './otlp-response.js';
+import { OTLP_CONTENT, OTLP_MEDIA_TYPES, otlpSuccess } from './otlp-response.js';
 
 const LIMITS = `All records are stored in order, or none is. A request may have ${MAX_RECORDS} records and, after gzip is undone, ${MAX_BODY_BYTES} bytes.`;
 
@@ -36,23 +38,23 @@ export class IngestController {
 
   @Post('ingest')
   @PlainRecords('Store log records')
-  async ingest(
+  ingest(
     @Query({ schema: ingestQuerySchema }) query: IngestQuery,
     @Req() request: FastifyRequest,
     @Caller() caller: AbortSignal,
   ): Promise<Ingested> {
-    return { records: await this.service.storePlain(request, caller, query) };
+    return this.service.storePlain(request, caller, query);
   }
 
   @Post('ingest/*')
-  @PlainRecords('Store log records, under this key unless they have their own')
-  async ingestUnderKey(
-    @Param('*', { schema: fallbackKeySchema }) key: string,
+  @PlainRecords('Store log records under this key, and under their own')
+  ingestUnderKey(
+    @Param('*', { schema: sourceKeySchema }) key: string,
     @Query({ schema: ingestQuerySchema }) query: IngestQuery,
     @Req() request: FastifyRequest,
     @Caller() caller: AbortSignal,
   ): Promise<Ingested> {
-    return { records: await this.service.storePlain(request, caller, query, key) };
+    return this.service.storePlain(request, caller, query, key);
   }
 
   @Post('v1/logs')
@@ -65,12 +67,16 @@ export class IngestController {
   @ApiConsumes(...Object.values(OTLP_MEDIA_TYPES))
   @ApiBody({ description: 'An ExportLogsServiceRequest.', schema: {} })
   @ApiOkResponse({
-    description: 'The records are on disk. The body is an empty ExportLogsServiceResponse',
+    description: 'The records are on disk. The body is an ExportLogsServiceResponse',
     content: OTLP_CONTENT,
   })
-  async exportLogs(@Caller() caller: AbortSignal, @Res({ passthrough: true }) reply: FastifyReply): Promise<Buffer> {
-    const encoding = await this.service.storeOtlp(reply.request, caller);
+  async exportLogs(
+    @Query({ schema: subjectQuerySchema }) query: SubjectQuery,
+    @Caller() caller: AbortSignal,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<Buffer> {
+    const { encoding, warning } = await this.service.storeOtlp(reply.request, caller, query);
     void reply.type(OTLP_MEDIA_TYPES[encoding]);
-    return otlpResponse(encoding);
+    return otlpSuccess(encoding, warning);
   }
 }

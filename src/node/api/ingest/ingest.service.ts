@@ -4,33 +4,36 @@ import { RUN_ID_BYTES, wrapRecord } from '../../../common/envelope.js';
 import { SIGNED_OVERHEAD_BYTES } from '../../../consensus/signed-entry.js';
 import type { Clock } from '../../base/common/clock.js';
 import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
-import { CLOCK, NODE_CONFIG, RANDOM } from '../../base/common/injection-keys.js';
+import { CLOCK, LOGGER, NODE_CONFIG, RANDOM } from '../../base/common/injection-keys.js';
+import { LogLimiter } from '../../base/common/log-limiter.js';
+import type { Logger } from '../../base/common/logger.js';
 import { mediaTypeOf } from '../../base/common/media-type.js';
 import type { Random } from '../../base/common/random.js';
 import { Slice, Turns } from '../../base/common/turns.js';
+import { clientOf } from '../../base/config/client-address.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { EntryPoster } from '../entries/entry-poster.js';
 import { retryOf } from '../entries/idempotency.js';
 import { NamedLocks } from '../entries/named-locks.js';
-import type { IngestQuery } from './ingest-schemas.js';
+import type { Ingested, IngestQuery, SubjectQuery } from './ingest-schemas.js';
 import { MAX_BODY_BYTES, checkRecordCount, tooLarge } from './limits.js';
 import { decodeOtlp } from './otlp-decode.js';
 import { otlpRecords } from './otlp-records.js';
 import { otlpEncodingOf, type OtlpEncoding } from './otlp-response.js';
 import { plainRecords } from './plain-records.js';
 import { decompress, readBody } from './read-body.js';
-import { fromByteText, type SentRecord } from './sent-record.js';
+import { RecordKeys } from './record-keys.js';
+import { DEFAULT_KEY, fromByteText, type SentRecord } from './sent-record.js';
 
-const DEFAULT_KEY = 'ingest';
 /** A request is postponed while the others in progress hold more than this in bodies and entries. */
 const MAX_HELD_BYTES = 3 * MAX_BODY_BYTES;
 /** Formats that would be stored as meaningless lines. */
 const UNREADABLE_TYPE = /^multipart\/|protobuf$|msgpack$/;
 
 interface Format {
-  readonly fallbackKey: string;
-  /** The query parameters that affect what is stored, which a retry must repeat. */
-  readonly query: IngestQuery;
+  readonly keys: RecordKeys;
+  /** The parts of the URL that a retry must repeat. Stored idempotency keys depend on their exact JSON. */
+  readonly target: readonly [key: string, query: object];
   readonly parse: (body: Buffer) => Iterable<SentRecord>;
 }
 
@@ -38,6 +41,7 @@ interface Format {
 @Injectable()
 export class IngestService {
   readonly #turns: Turns;
+  readonly #logLimiter: LogLimiter;
   readonly #parsing = new NamedLocks();
   #heldBytes = 0;
 
@@ -45,36 +49,48 @@ export class IngestService {
     @Inject(NODE_CONFIG) private readonly config: NodeConfig,
     @Inject(CLOCK) clock: Clock,
     @Inject(RANDOM) private readonly random: Random,
+    @Inject(LOGGER) log: Logger,
     private readonly poster: EntryPoster,
   ) {
+    this.#logLimiter = new LogLimiter(log, clock);
     this.#turns = new Turns((task) => void clock.after(0, task));
   }
 
-  /** Resolves with the number of records once they are on disk. */
-  storePlain(request: FastifyRequest, caller: AbortSignal, query: IngestQuery, key = ''): Promise<number> {
+  /** Resolves once the records are on disk. */
+  storePlain(request: FastifyRequest, caller: AbortSignal, query: IngestQuery, key = ''): Promise<Ingested> {
     const type = mediaTypeOf(request);
     if (UNREADABLE_TYPE.test(type)) {
       const detail = `${type} is not supported; send text or JSON as the body, or send OTLP to /v1/logs`;
       throw new HttpProblem(415, 'unsupported-type', detail);
     }
-    const layout = { isJson: type === 'application/json', recordsPath: query.records, keyPath: query['key-field'] };
+    const layout = { isJson: type === 'application/json', recordsPath: query.records };
     const parse = (body: Buffer): Iterable<SentRecord> => plainRecords(body, layout);
-    return this.#store(request, caller, { fallbackKey: key || DEFAULT_KEY, query, parse });
+    const { records, 'key-field': fields } = query;
+    const target = [key || DEFAULT_KEY, { records, 'key-field': fields?.length === 1 ? fields[0] : fields }] as const;
+    return this.#store(request, caller, { keys: new RecordKeys(key, query), target, parse });
   }
 
   /** Resolves with the encoding for the response once the records are on disk. */
-  async storeOtlp(request: FastifyRequest, caller: AbortSignal): Promise<OtlpEncoding> {
+  async storeOtlp(
+    request: FastifyRequest,
+    caller: AbortSignal,
+    query: SubjectQuery,
+  ): Promise<Ingested & { readonly encoding: OtlpEncoding }> {
     let encoding: OtlpEncoding = 'json';
     const parse = (body: Buffer): Iterable<SentRecord> => {
       // In protobuf, a request begins with the tag of its only field.
       encoding = otlpEncodingOf(mediaTypeOf(request)) ?? (body[0] === 0x0a ? 'protobuf' : 'json');
       return otlpRecords(decodeOtlp(body, encoding));
     };
-    await this.#store(request, caller, { fallbackKey: DEFAULT_KEY, query: {}, parse });
-    return encoding;
+    const stored = await this.#store(request, caller, {
+      keys: new RecordKeys('', query),
+      target: [DEFAULT_KEY, {}],
+      parse,
+    });
+    return { ...stored, encoding };
   }
 
-  async #store(request: FastifyRequest, caller: AbortSignal, { fallbackKey, query, parse }: Format): Promise<number> {
+  async #store(request: FastifyRequest, caller: AbortSignal, { keys, target, parse }: Format): Promise<Ingested> {
     let ownBytes = 0;
     const hold = (bytes: number): void => {
       if (this.#heldBytes - ownBytes > MAX_HELD_BYTES) {
@@ -90,22 +106,31 @@ export class IngestService {
         await this.#turns.next(caller);
         const body = decompress(sent, request.headers['content-encoding']);
         if (body !== sent) hold(body.length);
-        const retry = retryOf(request, () => [JSON.stringify([fallbackKey, query]), body]);
-        const records = await this.#wrap(parse(body), fallbackKey, hold, caller);
+        const retry = retryOf(request, () => [JSON.stringify(target), body]);
+        const records = await this.#wrap(parse(body), keys, hold, caller);
         const stored = this.poster.storeTexts(records.flat(), { holder: request.holder, caller, retry });
         release();
         await stored;
-        return records.length;
+        return { records: records.length, warning: this.#warn(request, keys) };
       });
     } finally {
       this.#heldBytes -= ownBytes;
     }
   }
 
+  /** Most senders ignore the body of a 200, so the operator is told too. */
+  #warn({ holder, ip }: FastifyRequest, { warnings }: RecordKeys): string | undefined {
+    if (warnings.size === 0) return undefined;
+    const warning = [...warnings].join('; ');
+    const line = { level: 'warn', kind: 'batches with dropped keys', host: clientOf(ip) } as const;
+    this.#logLimiter.write(line, { sender: holder?.name }, `Stored a batch from ${holder?.name ?? ip}, but ${warning}`);
+    return warning;
+  }
+
   /** Returns the entries of each record. Stops at the limits, because OTLP repeats a resource in all its records. */
   async #wrap(
     records: Iterable<SentRecord>,
-    fallbackKey: string,
+    keys: RecordKeys,
     hold: (bytes: number) => void,
     caller: AbortSignal,
   ): Promise<string[][]> {
@@ -114,14 +139,14 @@ export class IngestService {
     const wrapped: string[][] = [];
     const total = { entries: 0, bytes: 0 };
     const slice = new Slice();
-    for (const { keys, content } of records) {
+    for (const record of records) {
       if (slice.isOver) {
         await this.#turns.next(caller);
         slice.restart();
       }
       const seq = wrapped.length + 1;
       checkRecordCount(seq);
-      const texts = wrapRecord({ keys: keys.length > 0 ? keys : [fallbackKey], run, seq }, fromByteText(content));
+      const texts = wrapRecord({ keys: keys.of(record), run, seq }, fromByteText(record.content));
       const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text) + SIGNED_OVERHEAD_BYTES, 0);
       total.entries += texts.length;
       total.bytes += bytes;

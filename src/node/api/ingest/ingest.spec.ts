@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
@@ -14,6 +15,7 @@ import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { checkSignature } from '../../../consensus/transaction.js';
 import { DATABASE } from '../../base/common/injection-keys.js';
 import type { Database } from '../../base/storage/database.js';
+import { IdempotencyStore } from '../entries/idempotency.store.js';
 import { MAX_BODY_BYTES, MAX_RECORDS, MAX_VALUES } from './limits.js';
 
 const JSON_TYPE = { 'content-type': 'application/json; charset=utf-8' };
@@ -77,16 +79,50 @@ describe('POST /ingest', () => {
     },
   );
 
-  it("keeps a record's usable keys, and otherwise uses the key in the path", async () => {
+  it("files each record under the path's key and its own usable keys", async () => {
     const own = ['{"key":"ö","n":NaN}', '{"k\\u0065y":["a","b","minichain/x"]}', '\0\0{"key":"c","cut":"of'];
     const none = ['{"key":7}', '{"key":"minichain/x"}', `{"key":"${'k'.repeat(257)}"}`, '{"a":{"key":"x"}}'];
     const { keys } = await send('/ingest/app/w%C3%A4b', [...own, ...none].join('\n'));
-    expect(keys).toEqual(['ö', ['a', 'b'], 'c', ...none.map(() => 'app/wäb')]);
+    expect(keys).toEqual([['app/wäb', 'ö'], ['app/wäb', 'a', 'b'], ['app/wäb', 'c'], ...none.map(() => 'app/wäb')]);
   });
 
   it('finds records and keys by path, and keeps an object that lacks the list', async () => {
     const body = '{"a":{"logs":[{"o":{"id":7}},{"o.id":"x","key":"y"},{}]}}\n{"b":1}';
-    expect((await send('/ingest/k?records=a.logs&key-field=o.id', body)).keys).toEqual(['7', ['y', 'x'], 'k', 'k']);
+    expect((await send('/ingest/k?records=a.logs&key-field=o.id', body)).keys).toEqual([
+      ['k', '7'],
+      ['k', 'y', 'x'],
+      'k',
+      'k',
+    ]);
+  });
+
+  it('gives each subject its own prefix', async () => {
+    const query = 'key-field=a&key-prefix=account/&key-field=o&key-prefix=order/&key-field=x&key-prefix=';
+    const { keys, json } = await send(
+      `/ingest/k?${query}`,
+      '{"a":42,"o":[42,"ä"],"x":12345678901234567890}\n{"a":null,"o":""}',
+    );
+    expect(keys).toEqual([['k', 'account/42', 'order/42', 'order/ä', '12345678901234567890'], 'k']);
+    expect(json).toEqual({ records: 2 });
+  });
+
+  it.each([
+    ['more than 8 keys', { key: 'abcdefgh'.split('') }, 'kabcdefg'.split('')],
+    ['not filed under its key-field', { id: 1.5 }, 'k'],
+  ])('warns the sender and the operator: %s', async (warning, record, key) => {
+    const { keys, json } = await send('/ingest/k?key-field=id', JSON.stringify(record));
+    expect([keys, json.warning]).toEqual([[key], expect.stringContaining(warning)]);
+    expect(shared.logged.map(({ msg }) => msg).join()).toContain(warning);
+  });
+
+  it.each([
+    ['/ingest/k?key-field=a&records=r&key-prefix=p', '/ingest/*', '["k",{"records":"r","key-field":"a"}]', 'a'],
+    ['/v1/logs?key-field=a', '/v1/logs', '["ingest",{}]', otlpJson([{}])],
+  ])('keeps the stored form of the idempotency digest for %s', async (url, route, target, body) => {
+    const sha256 = (text: string) => createHash('sha256').update(text).digest();
+    await send(url, body, { 'idempotency-key': url });
+    const { digest } = shared.node.app.get(IdempotencyStore).find(sha256(` ${url}`))!;
+    expect(digest).toEqual(sha256([route, target, body].map((part) => `${part.length}:${part}`).join('')));
   });
 
   it('stores long records in parts, and encodes other bytes than UTF-8', async () => {
@@ -103,6 +139,8 @@ describe('POST /ingest', () => {
 
   it.each([
     ['a reserved key', '/ingest/minichain/x', 'a', {}, 400],
+    ['a reserved prefix', '/ingest?key-field=a&key-prefix=minichain/', 'a', {}, 400],
+    ['too few prefixes', '/ingest?key-field=a&key-field=b&key-prefix=x', 'a', {}, 400],
     ['broken gzip', '/ingest', gzipSync('a\nb').subarray(0, -5), GZIP, 400],
     ['another origin', '/ingest', 'a', { origin: 'https://example.org' }, 403],
     ['a long body', '/ingest', Buffer.alloc(MAX_BODY_BYTES + 1), {}, 413],
@@ -178,7 +216,7 @@ describe('POST /v1/logs', () => {
     });
     await provider.shutdown();
     const { key, line } = JSON.parse(shared.node.mempool.list(size, 1)[0]!.data);
-    expect(key).toBe('büro/😀');
+    expect(key).toEqual([expect.stringContaining('unknown_service'), 'büro/😀']);
     expect(JSON.parse(line)).toEqual({
       time: '2027-01-15T08:00:00.000000012Z',
       severity: 'WARN',
@@ -191,13 +229,13 @@ describe('POST /v1/logs', () => {
     });
   });
 
-  it("falls back to the service's name", async () => {
+  it("files each record under the service's name", async () => {
     const records = ['a', 'minichain/x', ''].map((key) => ({
       attributes: [attribute('minichain.key', key)],
       future: 1,
     }));
     const answer = await send('/v1/logs', otlpJson(records, [attribute('service.name', 'shop')]), JSON_TYPE);
-    expect(answer).toMatchObject({ status: 200, text: '{}', keys: ['a', 'shop', 'shop'] });
+    expect(answer).toMatchObject({ status: 200, text: '{}', keys: [['shop', 'a'], 'shop', 'shop'] });
   });
 
   it.each([
@@ -209,6 +247,25 @@ describe('POST /v1/logs', () => {
     ['{"stringValue":"\\u00e9é\\ud83d\\ude00 \\ud83d \\\\u00e9"}', '"éé😀 \\ud83d \\\\u00e9"'],
   ])('keeps %s exact', async (value, json) => {
     expect((await send('/v1/logs', otlpJson([{ body: 0 }]).replace('0', value))).lines).toEqual([`{"body":${json}}`]);
+  });
+
+  it('finds subjects in the attributes, the resource and the body, and warns in the format of OTLP', async () => {
+    const body = { kvlistValue: { values: [attribute('order', '7')] } };
+    const records = [
+      { attributes: [attribute('account.id', 'ä')], body },
+      { attributes: [attribute('account.id', 'x'.repeat(300))] },
+    ];
+    const resource = [attribute('minichain.key', 'shop'), attribute('host.id', 'h')];
+    const { keys, json } = await send(
+      '/v1/logs?key-field=account.id&key-field=host.id&key-field=body.order',
+      otlpJson(records, resource),
+    );
+    expect(keys).toEqual([
+      ['shop', 'ä', 'h', '7'],
+      ['shop', 'h'],
+    ]);
+    const { text } = await send('/v1/logs?key-field=body', otlpProtobuf('x'.repeat(300)));
+    expect(text).toBe(field(1, field(2, json.partialSuccess.errorMessage)).toString());
   });
 
   it('encodes a record that is not UTF-8, skips unknown fields, and responds in protobuf', async () => {

@@ -1,7 +1,8 @@
 // Converts OTLP log records to plain JSON (docs/ingest.md). The JSON is assembled as text, which keeps 64-bit integers
 // and repeated attributes.
+import { valueAt } from './json-scan.js';
 import { invalidOtlp } from './otlp-decode.js';
-import { keysIn, type ByteText, type SentRecord } from './sent-record.js';
+import { DEFAULT_KEY, keysIn, type ByteText, type SentRecord } from './sent-record.js';
 
 type Message = Readonly<Record<string, unknown>>;
 /** A name and its value as JSON. A field without a value is left out. */
@@ -20,14 +21,17 @@ export function* otlpRecords(decoded: unknown): Generator<SentRecord> {
   if (!('resourceLogs' in request) && Object.keys(request).length > 0) throw invalidOtlp('it has no resourceLogs');
   for (const { resource, scopeLogs } of listOf(request['resourceLogs'])) {
     const shared = fieldsOf(messageOf(resource)['attributes']);
-    const sharedKeys = keysOf(shared, ['minichain.key', 'service.name']) ?? [];
+    const sourceKeys = keysOf(shared, ['minichain.key', 'service.name']) ?? [];
     const resourceField: Field = ['resource', objectJson(shared)];
     for (const { scope, logRecords } of listOf(scopeLogs)) {
       const scopeField: Field = ['scope', scopeJson(messageOf(scope))];
       for (const record of listOf(logRecords)) {
         const attributes = fieldsOf(record['attributes']);
         const content = objectJson([...recordFields(record, attributes), resourceField, scopeField]) ?? '{}';
-        yield { keys: keysOf(attributes, ['minichain.key', 'key']) ?? sharedKeys, content };
+        const ownKeys = keysOf(attributes, ['minichain.key', 'key']) ?? (sourceKeys.length > 0 ? [] : [DEFAULT_KEY]);
+        const fieldAt = (path: ByteText): ByteText | undefined =>
+          valueAt(content, `attributes.${path}`) ?? valueAt(content, `resource.${path}`) ?? valueAt(content, path);
+        yield { content, sourceKeys, ownKeys, fieldAt };
       }
     }
   }

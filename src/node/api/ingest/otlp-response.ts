@@ -9,18 +9,26 @@ export const OTLP_CONTENT = {
   [OTLP_MEDIA_TYPES.protobuf]: { schema: { type: 'string', format: 'binary' } },
 };
 
-/** The number of the field `message` in google.rpc.Status. */
-const STATUS_MESSAGE = 2;
+/** Field numbers: of the text in both Status and ExportLogsPartialSuccess, and of the latter in a response. */
+const MESSAGE = 2;
+const PARTIAL_SUCCESS = 1;
 
 export function otlpEncodingOf(mediaType: string): OtlpEncoding | undefined {
   if (mediaType === OTLP_MEDIA_TYPES.json) return 'json';
   return mediaType.endsWith('protobuf') ? 'protobuf' : undefined;
 }
 
-/** Encodes a Status with this error message or, without one, the empty response that means success. */
-export function otlpResponse(encoding: OtlpEncoding, message?: string): Buffer {
-  if (encoding === 'json') return Buffer.from(JSON.stringify({ message }));
-  const writer = new BinaryWriter();
-  if (message !== undefined) writer.tag(STATUS_MESSAGE, WireType.LengthDelimited).string(message);
-  return Buffer.from(writer.finish());
+/** Encodes a Status. */
+export function otlpError(encoding: OtlpEncoding, message: string): Buffer {
+  return encoding === 'json' ? Buffer.from(JSON.stringify({ message })) : fieldOf(MESSAGE, Buffer.from(message));
+}
+
+/** OTLP reports a warning as a partial success without rejected records. */
+export function otlpSuccess(encoding: OtlpEncoding, warning: string | undefined): Buffer {
+  if (encoding === 'json') return Buffer.from(JSON.stringify({ partialSuccess: warning && { errorMessage: warning } }));
+  return warning === undefined ? Buffer.alloc(0) : fieldOf(PARTIAL_SUCCESS, fieldOf(MESSAGE, Buffer.from(warning)));
+}
+
+function fieldOf(number: number, content: Uint8Array): Buffer {
+  return Buffer.from(new BinaryWriter().tag(number, WireType.LengthDelimited).bytes(content).finish());
 }

@@ -1,5 +1,4 @@
 // Splits a body of POST /ingest into records. Whatever is not understood as JSON is kept as lines.
-import { MAX_KEYS } from '../../../consensus/history/keys.js';
 import { skipSpace, unescapeUnicode, valueAt, valueEnd } from './json-scan.js';
 import { checkRecordCount } from './limits.js';
 import { BYTE_ORDER_MARK, keysIn, parseValue, toByteText, type ByteText, type SentRecord } from './sent-record.js';
@@ -11,18 +10,15 @@ export interface Layout {
   readonly isJson: boolean;
   /** The path of the list of records in each JSON object. */
   readonly recordsPath?: string | undefined;
-  /** The path of a further key in each record. */
-  readonly keyPath?: string | undefined;
 }
 
 /** @throws HttpProblem 413 */
 export function* plainRecords(body: Buffer, layout: Layout): Generator<SentRecord> {
   const text = textOf(body);
   const documents = documentsOf(text);
-  const keyPath = layout.keyPath && toByteText(layout.keyPath);
   for (const piece of documents ?? linesOf(text)) {
     const items = batchIn(piece, layout, documents?.length === 1);
-    for (const content of items?.map(unquote) ?? [piece]) yield { keys: keysOf(content, keyPath), content };
+    for (const content of items?.map(unquote) ?? [piece]) yield recordOf(content);
   }
 }
 
@@ -99,13 +95,8 @@ function unquote(item: ByteText): ByteText {
   return typeof text === 'string' && text.isWellFormed() ? toByteText(text) : item;
 }
 
-function keysOf(content: ByteText, keyPath: ByteText | undefined): string[] {
+function recordOf(content: ByteText): SentRecord {
   // Log rotation with copytruncate leaves zero bytes before a line.
   const record = unescapeUnicode(content.slice(content.search(/\P{Cc}|$/u)));
-  const own = keysIn(valueAt(record, 'key'));
-  const named = keyPath && valueAt(record, keyPath);
-  if (!named) return own;
-  // Order numbers and user ids are often JSON numbers.
-  const further = keysIn(/^-?\d+$/.test(named) ? `"${named}"` : named);
-  return [...new Set([...own, ...further])].slice(0, MAX_KEYS);
+  return { content, sourceKeys: [], ownKeys: keysIn(valueAt(record, 'key')), fieldAt: (path) => valueAt(record, path) };
 }

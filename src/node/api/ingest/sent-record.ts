@@ -5,12 +5,17 @@ import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
 /** A string with one character for each byte. The parsers use these, so that bytes that are not UTF-8 survive. */
 export type ByteText = string;
 
+export const DEFAULT_KEY = 'ingest';
+
 export const BYTE_ORDER_MARK = /^\xef\xbb\xbf/;
 
 export interface SentRecord {
-  /** Empty if the record has no usable key. */
-  readonly keys: readonly string[];
   readonly content: ByteText;
+  /** The source that the request's body names for this record. */
+  readonly sourceKeys: readonly string[];
+  readonly ownKeys: readonly string[];
+  /** Returns the JSON of the field that a `key-field` parameter names. */
+  readonly fieldAt: (path: ByteText) => ByteText | undefined;
 }
 
 export function toByteText(text: string): ByteText {
