@@ -141,7 +141,8 @@ const CASES = {
         if (connected.some((block) => block.hash === hash)) net.violations.push('an undone branch was connected again');
       });
     }
-    net.setCosts({ entryMs: 2 });
+    // Undoing a branch takes longer than the timeout, but heartbeats still arrive in time.
+    net.setCosts({ entryMs: 0.8 });
     net.heal();
     await net.meshed();
     await network.ruleIs('on');
