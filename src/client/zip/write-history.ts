@@ -4,6 +4,8 @@ import { DEFLATED, MAX_ZIP_FILES, zipError } from './entries.js';
 
 /** fflate writes offsets of 32 bits. */
 const MAX_BYTES = 4e9;
+/** The header flag which says that a file's sizes follow its data. */
+const HAS_DATA_DESCRIPTOR = 8;
 
 /** fflate keeps each file's object until the zip ends, and its own ZipDeflate would keep the compressor's buffers. */
 class DeflatedFile extends ZipPassThrough {
@@ -34,6 +36,8 @@ export class HistoryZip {
   add(name: string, text: string): void {
     if (++this.#files > MAX_ZIP_FILES || this.#bytes > MAX_BYTES) throw zipError('is full', 'write a folder instead');
     const file = new DeflatedFile(name);
+    // fflate omits this flag from the directory, and 7-Zip reports the difference. fflate shifts `flag` left by one bit.
+    Object.assign(file, { flag: HAS_DATA_DESCRIPTOR >> 1 });
     this.#zip.add(file);
     file.push(strToU8(text), true);
   }
