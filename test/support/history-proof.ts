@@ -14,6 +14,8 @@ export interface SignedHistory {
 
 interface Choices extends Partial<HistoryStatement> {
   readonly events?: readonly string[];
+  /** Whether the events are the entries' whole texts. */
+  readonly isVerbatim?: boolean;
   readonly author?: string | null;
   readonly genesis?: string;
 }
@@ -21,7 +23,13 @@ interface Choices extends Partial<HistoryStatement> {
 /** Returns a history whose statement is signed with the test keys of the named members. */
 export function signedHistory(
   signers: readonly string[],
-  { events = ['packed', 'left Zürich', 'delivered'], author = null, genesis = GENESIS, ...fields }: Choices = {},
+  {
+    events = ['packed', 'left Zürich', 'delivered'],
+    isVerbatim,
+    author = null,
+    genesis = GENESIS,
+    ...fields
+  }: Choices = {},
 ): SignedHistory {
   const query = fields.query ?? { key: 'shipment/4711' };
   const history = events
@@ -30,9 +38,9 @@ export function signedHistory(
         height: at + 1,
         index: 1,
         time: 900,
-        id: String(at).repeat(64),
+        id: String(at).padStart(64, '0'),
         author,
-        data: JSON.stringify({ key: query.key, event }),
+        data: isVerbatim ? event : JSON.stringify({ key: query.key, event }),
       }),
     )
     .join('');

@@ -136,3 +136,49 @@ it('verify.html accepts a history in parts only if they form the whole', async (
   await page.getByRole('heading', { name: /exactly 6 entries/ }).waitFor();
   await page.getByText('3 consecutive parts').waitFor();
 });
+
+it('verify.html gives access to every record of a history, in full', async () => {
+  const { list, fingerprint } = zippedProof();
+  const envelope = (seq: number, line: string, part?: number): string =>
+    JSON.stringify({ key: ['shipment/4711', 'depot'], run: 'r', seq, part, parts: part && 2, line });
+  const events = [
+    ...Array.from({ length: 400 }, (_, at) => envelope(at + 1, `<b>scan</b> "${at + 1}"`)),
+    envelope(401, 'long '.repeat(300), 1),
+    envelope(401, 'ending', 2),
+    envelope(402, 'half', 1),
+  ];
+  const page = await open();
+  await addFile(page, 'proof.zip', historyZip([signedHistory(['acme', 'bolt'], { events, isVerbatim: true })], list));
+  await page.getByLabel('Fingerprint').fill(fingerprint);
+  await page.locator('section.good').waitFor();
+  await page.getByRole('button', { name: 'Next' }).click();
+  await page.getByText('Records 201 to 400 of 402').waitFor();
+  await page.getByRole('button', { name: 'Last' }).click();
+  await page.getByRole('button', { name: 'Show the whole record' }).click();
+  expect(await page.locator('ol li').allInnerTexts()).toEqual([
+    expect.stringMatching(/long ending\n.*2 unsigned entries/),
+    expect.stringContaining('Not a whole record'),
+  ]);
+  expect(await seriousFaults(page)).toEqual([]);
+  await page.getByLabel('Search the records').fill('"333"');
+  await page.getByText('Records 1 to 1 of 1').waitFor();
+  expect(await page.locator('ol li').innerText()).toMatch(/^<b>scan<\/b> "333"\nStored .* shipment\/4711 and depot$/);
+});
+
+it('verify.html checks histories and documents together', async () => {
+  const { zip, fingerprint } = zippedProof();
+  const page = await open();
+  await page.getByLabel('Fingerprint').fill(fingerprint);
+  await addFile(page, 'proof.zip', zip);
+  await addFile(page, 'a.txt', 'balance');
+  await addFile(page, 'a.txt.tlog-proof', proofSignedAt({ acme: 3_000, bolt: 3_000 }, 'balance'));
+  await page.locator('section.good').getByText('1 of 1 history and 1 of 1 document proven').waitFor();
+  await addFile(page, 'forged.zip', repacked(zip, { 'history.jsonl': Buffer.from('') }));
+  await page.locator('section.bad').getByText('1 of 2 histories and 1 of 1 document proven').waitFor();
+  await addFile(page, 'forged.zip.tlog-proof', '');
+  await page.getByText('unpack it to check its history').waitFor();
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Save the report').click()]);
+  expect(readFileSync(await download.path(), 'utf8')).toMatch(
+    /exactly 3 entries[^]*PROVEN: a.txt[^]*Ignored: [^]*Not everything/,
+  );
+});

@@ -7,6 +7,7 @@ import { missingScopeWarnings, openPeerPortWarning } from '../../node/base/confi
 import { formatAddress, isLoopback, isWildcardHost } from '../../node/base/config/address.js';
 import { paramsOf } from '../../node/base/config/consensus-params.js';
 import { loadConfig } from '../../node/base/config/load-config.js';
+import { signerFileWarnings } from '../../node/base/config/member-files.js';
 import type { NodeConfig } from '../../node/base/config/node-config.js';
 import { needsToken } from '../../node/base/config/token-file.js';
 import { DATABASE_FILE } from '../../node/base/storage/data-files.js';
@@ -86,7 +87,7 @@ export function checkConfigCommand(terminal: Terminal): Command {
 }
 
 function accessNotes(config: NodeConfig): string {
-  const warnings = [openPeerPortWarning(config), ...missingScopeWarnings(config)];
+  const warnings = [openPeerPortWarning(config), ...missingScopeWarnings(config), ...signerFileWarnings(config)];
   return warnings.flatMap((text) => (text === undefined ? [] : `Warning: ${text}.\n`)).join('');
 }
 

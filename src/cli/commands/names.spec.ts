@@ -82,3 +82,25 @@ it('names the author in a .tlog-proof, alone or in a folder that also holds the 
     expect((await run(['verify', path, ...flags, '--json'])).out).toContain('"name":"alice","status":"valid"');
   }
 });
+
+it.each(['history', '.tlog-proof'])(
+  'marks the author of a %s whose key the member list declares stolen',
+  async (form) => {
+    const proof =
+      form === 'history'
+        ? writeHistoryFolder(temporaryDirectory(), signedHistory(['acme', 'bolt', 'corp'], { author: KEY }))
+        : fileWith(proofSignedAt({ acme: 3_000, bolt: 3_000, corp: 3_000 }, signedEntry('text', HASH)));
+    const verify = (mark: string, ...flags: string[]): ReturnType<typeof run> =>
+      run(['verify', proof, '--members', fileWith(`${MEMBERS}${mark} ${ALICE}`), ...flags]);
+    const { out } = await verify('# stolen');
+    expect(out).toContain('was declared stolen');
+    expect(out).not.toContain('The owner of the key');
+    expect((await verify('# stolen', '--names', fileWith(ALICE))).out).toContain(`${KEY}  stolen: alice`);
+    expect((await verify('# stolen', '--names', fileWith(MEMBERS))).out).toContain(`${KEY}  (stolen)`);
+
+    const almost = await verify('# Stolen', '--names', fileWith(`${ALICE}# stolen: ${ALICE}`, 'names'));
+    expect(almost.code).toBe(0);
+    expect(almost.out).toContain('In the member list, line 4 does not declare');
+    expect(almost.err).toContain('names: line 2 does not declare');
+  },
+);

@@ -84,7 +84,7 @@ export function proofCommand(terminal: Terminal): Command {
           throw new CliError('an OpenTimestamps proof is binary: give --out', EXIT.usage);
         }
         if (list !== undefined && from !== 'signed') throw new CliError('--signers requires --from signed', EXIT.usage);
-        const signers = list === undefined ? undefined : keysOf(list, await readSignersFile(list, terminal.stdin));
+        const signers = list === undefined ? undefined : keysOf(list, await readSignersFile(list, terminal));
         const client = clientOf(options, terminal);
         const id = await resolveHash(client, given, 'entry');
         const line = new ProgressLine(terminal, QUIET_MS);

@@ -9,8 +9,10 @@ import {
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../exit.js';
 import { printable } from '../output/format.js';
+import type { Output } from '../output/terminal.js';
 import { readInput } from './files.js';
 import { writeOut } from './out-file.js';
+import { warnAboutList } from './signers-file.js';
 
 const STOLEN_MARK = '# stolen ';
 /**
@@ -38,20 +40,24 @@ export type FileLine = KeyLine | { readonly kind: 'other'; readonly text: string
 
 type DateOption = 'valid-after' | 'valid-before';
 
-/**
- * @param stdin lets `-` name standard input.
- * @throws CliError (usage)
- */
-export async function readMembersFile(path: string, stdin?: Readable): Promise<FileLine[]> {
-  return parseMembersFile(path, await readMembersBytes(path, stdin));
+/** @throws CliError (usage) */
+export async function readMembersFile(path: string, stderr: Output): Promise<FileLine[]> {
+  return parseMembersFile(path, await readMembersBytes(path, stderr));
 }
 
 /**
  * @param stdin lets `-` name standard input.
  * @throws CliError (usage)
  */
-export function readMembersBytes(path: string, stdin?: Readable): Promise<Uint8Array> {
-  return readInput({ path, ...(stdin && { stdin }), what: 'the member list', maxBytes: MAX_SIGNERS_BYTES });
+export async function readMembersBytes(path: string, stderr: Output, stdin?: Readable): Promise<Uint8Array> {
+  const bytes = await readInput({
+    path,
+    ...(stdin && { stdin }),
+    what: 'the member list',
+    maxBytes: MAX_SIGNERS_BYTES,
+  });
+  await warnAboutList(path, bytes, stderr);
+  return bytes;
 }
 
 /**

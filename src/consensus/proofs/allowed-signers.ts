@@ -1,6 +1,7 @@
 // The reader of members.txt, which has OpenSSH's allowed_signers format ("ALLOWED SIGNERS" in the manual of ssh-keygen).
 import type { Hash } from '../codec.js';
 import { fingerprintOf, publicKeyLine, signatureNamespace } from '../ssh-signature.js';
+import { almostStolenWarnings } from './almost-stolen.js';
 import { plainText } from './plain-text.js';
 import { ProofError } from './proof-error.js';
 
@@ -33,6 +34,8 @@ export interface SignerFile {
   readonly lines: readonly NumberedLine[];
   /** The lines that begin with `# stolen`. Other programs treat them as comments. */
   readonly stolen: readonly NumberedLine[];
+  /** One message for each line that almost declares a key stolen. Show them wherever the file is read. */
+  readonly warnings: readonly string[];
 }
 
 export const MAX_SIGNERS_BYTES = 1_048_576;
@@ -67,7 +70,7 @@ export function readSignerFile(file: Uint8Array | string): SignerFile {
   const stolen: NumberedLine[] = [];
   for (const { line, lineNumber, isStolen } of keyLinesOf(file))
     (isStolen ? stolen : lines).push({ ...line, lineNumber });
-  return { lines, stolen };
+  return { lines, stolen, warnings: almostStolenWarnings(decodeSignerText(file), lines, stolen) };
 }
 
 /**

@@ -9,7 +9,7 @@ import {
 } from '../membership/export.js';
 import { fileKeysOf, type FileKey } from '../membership/member-file.js';
 import { rosterOfFile, rosterOfVersions, type Roster } from '../membership/roster.js';
-import type { Version } from '../membership/version.js';
+import { fingerprintOfKey, type Version } from '../membership/version.js';
 import { membersOf, readSignerFile, type SignerLine } from './allowed-signers.js';
 import { ProofError } from './proof-error.js';
 
@@ -21,6 +21,21 @@ export interface MemberList {
   readonly lines: readonly SignerLine[];
   /** The list's versions, starting with version 1. Undefined for a plain members.txt. */
   readonly versions: readonly Version[] | undefined;
+  readonly warnings: readonly string[];
+}
+
+export interface Thefts {
+  /** Fingerprints of the keys that the member list declares stolen, including keys that were never members. */
+  readonly stolenKeys: readonly string[];
+  /** One sentence for each line of the member list that almost declares a key stolen. */
+  readonly listWarnings: readonly string[];
+}
+
+export function theftsIn({ roster, warnings }: MemberList): Thefts {
+  return {
+    stolenKeys: roster.stolen.map(fingerprintOfKey),
+    listWarnings: warnings.map((warning) => `In the member list, ${warning}.`),
+  };
 }
 
 /** @throws ProofError `signers` if the file is invalid, `network` if it is the export of another network. */
@@ -37,6 +52,7 @@ export function readMemberList(members: Uint8Array | string, genesis: Hash): Mem
       fingerprint,
       lines,
       versions: versions.slice(1),
+      warnings: [],
     };
   }
   const keys = fileKeysOf(file, genesis);
@@ -46,6 +62,7 @@ export function readMemberList(members: Uint8Array | string, genesis: Hash): Mem
     fingerprint: fingerprintOfFile(keys, genesis),
     lines,
     versions: undefined,
+    warnings: file.warnings,
   };
 }
 

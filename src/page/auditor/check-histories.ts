@@ -1,5 +1,5 @@
-// Finds the histories among the files that an auditor has added, and checks each.
-import { isHistoryFolder, isPartOfHistory, partsIn } from '../../consensus/proofs/history/folder.js';
+// Checks the histories that an auditor has added.
+import { partsIn } from '../../consensus/proofs/history/folder.js';
 import {
   checkHistoryProof,
   type HistoryFiles,
@@ -11,8 +11,6 @@ import { textOf } from '../../consensus/proofs/log/sentence.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { nameOf } from './read-files.js';
 
-const MAX_SHOWN_ENTRIES = 200;
-
 export type HistoryOutcome =
   | { readonly kind: 'proven'; readonly proven: HistoryProven }
   | { readonly kind: 'failed'; readonly error: ProofError }
@@ -21,27 +19,11 @@ export type HistoryOutcome =
 /** `folder` is the path of a folder or a zip, or is empty for files that were added without their folder. */
 export type HistoryResult = { readonly folder: string } & HistoryOutcome;
 
-const folderOf = ({ path }: GivenFile): string => path.slice(0, path.lastIndexOf('/') + 1);
-
-/** Returns the files that belong to histories, or an empty list if the auditor is checking documents. */
-export function historyFilesIn(files: readonly GivenFile[]): GivenFile[] {
-  if (!isHistoryFolder(files.map(nameOf))) return [];
-  const folders = new Set(files.filter((file) => isHistoryFolder([nameOf(file)])).map(folderOf));
-  return files.filter((file) => folders.has(folderOf(file)) && isPartOfHistory(nameOf(file)));
-}
-
-/**
- * Returns one result per folder.
- * @param files the result of historyFilesIn.
- */
-export function checkHistories(files: readonly GivenFile[], options: CosignatureOptions): HistoryResult[] {
-  return [...new Set(files.map(folderOf))].sort().map((folder) => ({
-    folder,
-    ...outcomeOf(
-      files.filter((file) => folderOf(file) === folder),
-      options,
-    ),
-  }));
+export function checkHistories(
+  folders: ReadonlyMap<string, readonly GivenFile[]>,
+  options: CosignatureOptions,
+): HistoryResult[] {
+  return [...folders].map(([folder, files]) => ({ folder, ...outcomeOf(files, options) }));
 }
 
 function outcomeOf(files: readonly GivenFile[], options: CosignatureOptions): HistoryOutcome {
@@ -60,7 +42,7 @@ function outcomeOf(files: readonly GivenFile[], options: CosignatureOptions): Hi
       const signatures = signed.map((file) => ({ name: nameOf(file), bytes: bytesOf(file) }));
       parts.push({ label, statement: bytesOf(statement), history: bytesOf(history), signatures });
     }
-    return { kind: 'proven', proven: checkHistoryProof(parts, options, MAX_SHOWN_ENTRIES) };
+    return { kind: 'proven', proven: checkHistoryProof(parts, options) };
   } catch (error) {
     if (!(error instanceof ProofError)) throw error;
     return { kind: 'failed', error };

@@ -1,14 +1,14 @@
-// Shows the result of checking a history on verify.html: the verdict, the entries and the member list.
+// Shows the result of checking a history on verify.html: the verdict, the records and the member list.
 import type { JSX } from 'preact';
+import type { HistoryState } from '../../consensus/proofs/history/among-documents.js';
 import { HISTORY_FILE } from '../../consensus/proofs/history/folder.js';
 import type { HistoryProven } from '../../consensus/proofs/history/history-proof.js';
 import { historySentencesOf, historyVerdictOf } from '../../consensus/proofs/history/verdict.js';
-import { momentInWords, say, textOf, visible, type Sentence } from '../../consensus/proofs/log/sentence.js';
+import { say, textOf, visible, type Sentence } from '../../consensus/proofs/log/sentence.js';
 import { conditionOf } from '../../consensus/proofs/log/verdict.js';
 import type { HistoryResult } from './check-histories.js';
-import { Condition, ListedKeys, MARKS, Name, Words } from './report.js';
-
-const MAX_SHOWN_CHARS = 1_000;
+import { RecordList } from './record-list.js';
+import { Condition, ListedKeys, MARKS, Words } from './report.js';
 
 export function HistoryReport({ result, nowSeconds }: { result: HistoryResult; nowSeconds: number }): JSX.Element {
   if (result.kind !== 'proven') {
@@ -42,7 +42,7 @@ export function HistoryReport({ result, nowSeconds }: { result: HistoryResult; n
           <Words sentences={limits} />
         </p>
       </section>
-      {proven.count > 0 && <Entries proven={proven} path={pathOf(folder, proven)} />}
+      {proven.count > 0 && <RecordList key={proven.sha256} proven={proven} path={pathOf(folder, proven)} />}
       <h3>The member list</h3>
       <ListedKeys list={proven} noteOf={(key) => proven.signed.some((signer) => signer.key === key) && 'signed'} />
     </>
@@ -69,23 +69,7 @@ function problemOf(result: Exclude<HistoryResult, { kind: 'proven' }>): string {
   return `The check "${result.error.check}" failed: ${visible(result.error.message, Infinity)}.`;
 }
 
-function Entries({ proven: { entries, count }, path }: { proven: HistoryProven; path: string }): JSX.Element {
-  return (
-    <>
-      <h3>
-        {count > entries.length ? `The first ${entries.length} entries` : 'The entries'} of <Name text={path} />
-      </h3>
-      <ol>
-        {entries.map(({ id, height, time, author, data }) => (
-          <li key={id}>
-            <Name text={data} maxChars={MAX_SHOWN_CHARS} />
-            <br />
-            <small>
-              Block {height}, {momentInWords(time)}; {author === null ? 'unsigned' : `signed by ${visible(author)}`}
-            </small>
-          </li>
-        ))}
-      </ol>
-    </>
-  );
+export function stateOf(result: HistoryResult, nowSeconds: number): HistoryState {
+  if (result.kind !== 'proven') return 'failed';
+  return historyVerdictOf(result.proven, nowSeconds).warnings.length > 0 ? 'warning' : 'proven';
 }

@@ -1,13 +1,15 @@
 // Replaces each zip that holds a history with its files, as if the auditor had added a folder of that name.
-import { readHistoryZip } from '../../client/zip/read-history.js';
+import { readHistoryZip, type ZippedHistory } from '../../client/zip/read-history.js';
 import { sha256 } from '../../consensus/hash.js';
+import { classifyZip } from '../../consensus/proofs/history/among-documents.js';
 import { MAX_BROWSER_HISTORY_BYTES, isZipName } from '../../consensus/proofs/history/folder.js';
-import { pairFiles, type GivenFile } from '../../consensus/proofs/log/pair-files.js';
+import { pairFiles, type GivenFile, type IgnoredFile } from '../../consensus/proofs/log/pair-files.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import type { HistoryResult } from './check-histories.js';
 import { TOO_LARGE, bytesHeldBy, type Source } from './read-files.js';
 
 const MAX_ZIPS = 20;
+export const NOT_IN_HISTORY = 'not part of a history';
 
 export type AddedFile = GivenFile & Source;
 
@@ -15,8 +17,8 @@ export interface Opened {
   readonly files: GivenFile[];
   /** The zips that could not be opened. */
   readonly failures: HistoryResult[];
-  /** Paths of zipped files that are not part of a history. */
-  readonly ignored: string[];
+  /** Zipped files that are not checked. */
+  readonly ignored: IgnoredFile[];
 }
 
 /** Reports whether a new file is one of the zips that `openZips` may open after each change. */
@@ -25,10 +27,19 @@ export function isZipToOpen(file: GivenFile, earlier: Iterable<GivenFile>): bool
 }
 
 export async function openZips(added: readonly AddedFile[]): Promise<Opened> {
-  // Next to a .tlog-proof, a zip is a stamped document.
-  const hasProofs = pairFiles(added).pairs.some(({ proof }) => proof !== undefined);
-  const zips = hasProofs ? [] : added.filter(({ path }) => isZipName(path));
-  const opened: Opened = { files: added.filter((file) => !zips.includes(file)), failures: [], ignored: [] };
+  const { pairs } = pairFiles(added);
+  const stamped = new Set(pairs.flatMap(({ document, proof }) => (proof === undefined ? [] : [document])));
+  const zips: AddedFile[] = [];
+  const ignored: IgnoredFile[] = [];
+  for (const zip of added.filter(({ path }) => isZipName(path))) {
+    const { isHistory, note } =
+      stamped.size === 0
+        ? { isHistory: true }
+        : await classifyZip(zip.path, stamped.has(zip), async () => (await historyIn(zip)) !== undefined);
+    if (isHistory) zips.push(zip);
+    if (note !== undefined) ignored.push(note);
+  }
+  const opened: Opened = { files: added.filter((file) => !zips.includes(file)), failures: [], ignored };
   for (const [at, zip] of zips.entries()) {
     try {
       if (at >= MAX_ZIPS) throw new ProofError('format', `add at most ${MAX_ZIPS} zips at a time`);
@@ -43,14 +54,18 @@ export async function openZips(added: readonly AddedFile[]): Promise<Opened> {
 }
 
 async function openInto({ files, ignored }: Opened, zip: AddedFile): Promise<void> {
-  if (zip.problem !== undefined) throw new ProofError('format', zip.problem);
-  const history = readHistoryZip(zip.bytes ? Buffer.from(zip.bytes) : await readLargeZip(zip));
+  const history = await historyIn(zip);
   if (history === undefined) return void files.push(zip);
   checkFits([...history.files.values()].reduce((sum, { size }) => sum + size, bytesHeldBy(files)));
   // Unpack everything first, so that a damaged zip adds no file.
   const unpacked = [...history.files].map(([name, { unpack }]) => ({ path: `${zip.path}/${name}`, bytes: unpack() }));
   for (const { path, bytes } of unpacked) files.push({ path, sha256: sha256(bytes), bytes });
-  for (const path of history.ignored) ignored.push(`${zip.path}/${path}`);
+  for (const path of history.ignored) ignored.push({ path: `${zip.path}/${path}`, reason: NOT_IN_HISTORY });
+}
+
+async function historyIn(zip: AddedFile): Promise<ZippedHistory | undefined> {
+  if (zip.problem !== undefined) throw new ProofError('format', zip.problem);
+  return readHistoryZip(zip.bytes ? Buffer.from(zip.bytes) : await readLargeZip(zip));
 }
 
 async function readLargeZip({ open }: Source): Promise<Buffer> {

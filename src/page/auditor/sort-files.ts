@@ -1,5 +1,6 @@
-// Finds the member list among the files, and pairs the remaining documents with their proofs.
+// Finds the member list and the histories among the files, and pairs the remaining documents with their proofs.
 import { decodeSignerText, readSigners } from '../../consensus/proofs/allowed-signers.js';
+import { historyFoldersIn } from '../../consensus/proofs/history/among-documents.js';
 import { ENCLOSED_LIST_FILE, isPartOfHistory } from '../../consensus/proofs/history/folder.js';
 import {
   isProof,
@@ -17,6 +18,8 @@ export interface Sorted {
   readonly candidates: readonly GivenFile[];
   /** The member list. Undefined if there is no candidate, or if the auditor has not yet chosen among several. */
   readonly list: GivenFile | undefined;
+  /** The files of each history, by folder. */
+  readonly histories: ReadonlyMap<string, readonly GivenFile[]>;
   readonly pairs: readonly Pair[];
   readonly ignored: readonly IgnoredFile[];
 }
@@ -27,7 +30,9 @@ export interface Sorted {
  * @param chosen the path of the member list that the auditor selected.
  */
 export function sortFiles(files: readonly GivenFile[], chosen: string | undefined): Sorted {
-  const { pairs, ignored } = pairFiles(files);
+  const { pairs } = pairFiles(files);
+  const histories = historyFoldersIn(pairs);
+  const inHistories = new Set([...histories.values()].flat());
   const lists = files.filter(looksLikeList);
   const unproven = lists.filter((file) => pairs.some(({ document, proof }) => document === file && !proof));
   const own = unproven.filter((file) => !isEnclosedList(file));
@@ -38,8 +43,11 @@ export function sortFiles(files: readonly GivenFile[], chosen: string | undefine
   const isOnlyList = (file: GivenFile): boolean =>
     list?.sha256.equals(file.sha256) === true && !files.some(({ path }) => path === `${file.path}${TLOG_SUFFIX}`);
   // Pair the files again without the member list, so that it is not mistaken for the missing document of a proof.
-  const rest = list === undefined ? { pairs, ignored } : pairFiles(files.filter((file) => !isOnlyList(file)));
-  return { candidates, list, ...rest };
+  const rest = pairFiles(files.filter((file) => !isOnlyList(file) && !inHistories.has(file)));
+  const unusedLists = [...inHistories]
+    .filter((file) => isEnclosedList(file) && file !== list)
+    .map(({ path }) => ({ path, reason: 'another list is used' }));
+  return { candidates, list, histories, pairs: rest.pairs, ignored: [...rest.ignored, ...unusedLists] };
 }
 
 /** Keeps only a document's hash, so that memory does not grow with the size of the documents. */
@@ -49,7 +57,7 @@ export function withoutDocumentContent(file: GivenFile): GivenFile {
 }
 
 /** A list that came with a proof is used only if the auditor adds no other. */
-export function isEnclosedList(file: GivenFile): boolean {
+function isEnclosedList(file: GivenFile): boolean {
   return nameOf(file) === ENCLOSED_LIST_FILE;
 }
 

@@ -3,16 +3,17 @@
 import '../../consensus/browser/buffer.js';
 import { render, type JSX } from 'preact';
 import { readFingerprint } from '../../consensus/membership/export.js';
+import { overallResultOf } from '../../consensus/proofs/history/among-documents.js';
 import { reportOf } from '../../consensus/proofs/log/audit-report.js';
-import { auditPair, type AuditOptions, type AuditRow } from '../../consensus/proofs/log/audit.js';
+import { auditPair, type Audit, type AuditRow } from '../../consensus/proofs/log/audit.js';
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { momentInWords, visible } from '../../consensus/proofs/log/sentence.js';
-import { checkHistories, historyFilesIn } from './check-histories.js';
-import { HistoryReport, historyReportLines } from './history-report.js';
-import { isZipToOpen, openZips, type AddedFile, type Opened } from './open-zips.js';
+import { checkHistories, type HistoryResult } from './check-histories.js';
+import { HistoryReport, historyReportLines, stateOf } from './history-report.js';
+import { NOT_IN_HISTORY, isZipToOpen, openZips, type AddedFile, type Opened } from './open-zips.js';
 import { chosenFiles, droppedFiles, readFile, type Source } from './read-files.js';
-import { Ignored, Name, Report } from './report.js';
-import { isEnclosedList, sortFiles, withoutDocumentContent, type Sorted } from './sort-files.js';
+import { Ignored, MARKS, Name, Report } from './report.js';
+import { sortFiles, withoutDocumentContent, type Sorted } from './sort-files.js';
 
 const files = new Map<string, AddedFile>();
 let opened: Opened = { files: [], failures: [], ignored: [] };
@@ -67,30 +68,35 @@ function startAgain(): void {
   });
 }
 
-async function check({ candidates, list, pairs, ignored }: Sorted): Promise<JSX.Element | undefined> {
+async function check({ candidates, list, histories, pairs, ignored }: Sorted): Promise<JSX.Element | undefined> {
   const ask = (text: string): JSX.Element => <p role="status">{text}</p>;
   if (files.size === 0) return undefined;
   if (duplicates.length > 0)
     return ask('Several files have the same name. Start again, and add the folder that contains them.');
-  const histories = historyFilesIn(opened.files);
-  if (histories.length === 0 && opened.failures.length > 0) return <UnopenedZips />;
+  const hasProofs = pairs.some(({ proof }) => proof !== undefined);
+  if (!hasProofs && histories.size === 0 && opened.failures.length > 0) return <UnopenedZips />;
   if (list === undefined)
     return candidates.length > 0 ? <ListChoice lists={candidates} /> : ask('Now add the member list.');
   const fingerprint = readFingerprint(typedFingerprint);
   const options = { members: list.bytes!, fingerprint, nowSeconds: Date.now() / 1000 };
-  if (histories.length > 0) return reportHistories(histories, list, options);
-  if (!pairs.some(({ proof }) => proof !== undefined))
+  if (!hasProofs && histories.size === 0)
     return ask('Now add the proof, which ends in .tlog-proof, or the zip or folder of a history.');
   const rows: AuditRow[] = [];
-  for (const pair of pairs) {
+  for (const pair of hasProofs ? pairs : []) {
     rows.push(await auditPair(pair, options, readAgain));
     // Lets the browser draw and scroll during a long check.
     if (rows.length % 20 === 0) await new Promise((resolve) => setTimeout(resolve));
   }
+  const strays = hasProofs ? [] : pairs.map(({ document }) => ({ path: document!.path, reason: NOT_IN_HISTORY }));
+  const audit = { rows, ignored: [...ignored, ...strays, ...opened.ignored] };
+  const results = [...opened.failures, ...checkHistories(histories, options)];
+  if (results.length > 0) return reportWithHistories(results, audit, options.nowSeconds);
   if (rows.length === 1 && rows[0]!.result === 'no-document') return ask('Now add the document.');
-  const audit = { rows, ignored };
-  const lines = reportOf(audit).map(({ text, isDetail }) => `${isDetail ? '  ' : ''}${text}`);
-  return withActions(<Report audit={audit} />, lines, options.nowSeconds);
+  return withActions(<Report audit={audit} />, reportLines(audit), options.nowSeconds);
+}
+
+function reportLines(audit: Audit, summary?: string): string[] {
+  return reportOf(audit, summary).map(({ text, isDetail }) => `${isDetail ? '  ' : ''}${text}`);
 }
 
 async function readAgain(document: GivenFile): Promise<GivenFile> {
@@ -100,27 +106,41 @@ async function readAgain(document: GivenFile): Promise<GivenFile> {
   return again?.sha256.equals(document.sha256) ? again : document;
 }
 
-function reportHistories(histories: readonly GivenFile[], list: GivenFile, options: AuditOptions): JSX.Element {
-  const { nowSeconds } = options;
-  const results = [...opened.failures, ...checkHistories(histories, options)];
-  const reason = 'not part of a history';
-  const ignored = opened.files
-    .filter((file) => file !== list && !histories.includes(file))
-    .map((file) => ({ path: file.path, reason: isEnclosedList(file) ? 'another list is used' : reason }))
-    .concat(opened.ignored.map((path) => ({ path, reason })));
+function reportWithHistories(results: readonly HistoryResult[], audit: Audit, nowSeconds: number): JSX.Element {
+  const { holds, hasWarnings, summary } = overallResultOf(
+    audit,
+    results.map((result) => stateOf(result, nowSeconds)),
+  );
+  const isPinned = readFingerprint(typedFingerprint) !== undefined;
+  const plainTone = isPinned ? 'good' : 'open';
+  const validTone = hasWarnings ? 'weak' : plainTone;
+  const tone = holds ? validTone : 'bad';
   const report = (
     <>
+      {results.length + audit.rows.length > 1 && (
+        <section class={tone} role="status">
+          <h2>{MARKS[tone] + summary}</h2>
+          {!isPinned && <p>No proof counts until the members confirm the fingerprint below.</p>}
+        </section>
+      )}
+      {audit.rows.length > 0 && (
+        <>
+          <h3>Documents</h3>
+          <Report audit={{ ...audit, ignored: [] }} />
+          <h3>Histories</h3>
+        </>
+      )}
       {results.map((result) => (
         <HistoryReport key={result.folder} result={result} nowSeconds={nowSeconds} />
       ))}
-      <Ignored files={ignored} />
+      <Ignored files={audit.ignored} />
     </>
   );
-  return withActions(
-    report,
-    results.flatMap((result) => historyReportLines(result, nowSeconds)),
-    nowSeconds,
-  );
+  const lines = [
+    ...results.flatMap((result) => historyReportLines(result, nowSeconds)),
+    ...reportLines(audit, summary),
+  ];
+  return withActions(report, lines, nowSeconds);
 }
 
 /** @param lines the report as text, for saving. */
@@ -205,15 +225,16 @@ function Given({ title, paths, hint }: { title: string; paths: (string | undefin
 function show(next: JSX.Element | undefined): void {
   outcome = next;
   const { list, pairs } = sorted;
-  const histories = historyFilesIn(opened.files);
+  const histories = [...sorted.histories.values()].flat();
   const isIncomplete = typedFingerprint.trim() !== '' && readFingerprint(typedFingerprint) === undefined;
   render(
     <>
       <div class="drop">
         <ul>
-          {histories.length > 0 ? (
+          {histories.length > 0 && (
             <Given title="History" paths={histories.map(({ path }) => path)} hint="its folder" />
-          ) : (
+          )}
+          {(histories.length === 0 || pairs.some(({ proof }) => proof !== undefined)) && (
             <>
               <Given
                 title="Documents"

@@ -78,7 +78,7 @@ async function change(terminal: Terminal, options: ChangeOptions, edit: (context
   };
   // The node may take seconds to respond. Reading the file afterwards preserves any edit saved in the meantime.
   const { inForce, genesis, failure } = await queryNode(clientOf(options, terminal));
-  const lines = await readMembersFile(path);
+  const lines = await readMembersFile(path, stderr);
   const keys = keysOfNetwork(lines, genesis);
   let result: Edit;
   try {

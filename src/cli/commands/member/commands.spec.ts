@@ -299,3 +299,8 @@ describe('member migrate and member export', () => {
     });
   });
 });
+
+it.each([[['list']], [['remove', 'corp']]])('%j warns about a line that almost declares a key stolen', async (argv) => {
+  await setUp([...FOUR.map(line), `# Stolen ${line('bolt')}`], viewOf([FOUR, FOUR]));
+  expect((await change(...argv)).err).toContain('line 5 does not declare a key stolen');
+});

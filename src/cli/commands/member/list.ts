@@ -40,7 +40,7 @@ export function listCommand(terminal: Terminal): Command {
       if (options.json) {
         const answer = await client.ask('GET /members', {});
         if (options.members === undefined) return print(terminal, options, answer, () => '');
-        const file = readMembersBytes(options.members, terminal.stdin);
+        const file = readMembersBytes(options.members, terminal.stderr, terminal.stdin);
         // With --json, an unreadable file is reported in the `match` field and does not make the command fail.
         const match = await file.then(
           (bytes) => compare(client, bytes, answer.body),
@@ -53,7 +53,8 @@ export function listCommand(terminal: Terminal): Command {
         return;
       }
       const path = options.members ?? (pathExists(DEFAULT_FILE) ? DEFAULT_FILE : undefined);
-      const file = path === undefined ? undefined : { path, bytes: await readMembersBytes(path, terminal.stdin) };
+      const file =
+        path === undefined ? undefined : { path, bytes: await readMembersBytes(path, terminal.stderr, terminal.stdin) };
       const lines = file === undefined ? [] : parseMembersFile(file.path, file.bytes);
       const keys = lines.filter((line) => line.kind === 'key');
       const toCompare = options.members === undefined ? undefined : file?.bytes;

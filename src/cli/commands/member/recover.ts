@@ -83,6 +83,9 @@ async function recover(options: RecoverOptions, terminal: Terminal): Promise<voi
     throw new CliError('give --without, --add, --at or --before to make a plan, or --sign or --install', EXIT.usage);
   }
   const { config, dataDir } = locateDatabase(options, terminal, { needsMembers: true });
+  for (const warning of config.members.list?.file.warnings ?? []) {
+    await terminal.stderr.write(`minichain: warning: members.list: ${warning}\n`);
+  }
   const line = new ProgressLine(terminal, QUIET_MS);
   const progress: LoadingReport = (text) => (text === undefined ? line.clear() : line.show(text));
   const job: Job = { config: { ...config, node: { ...config.node, dataDir } }, options, terminal, progress };

@@ -6,35 +6,39 @@ import type { TlogProven } from '../../../consensus/proofs/log/tlog-proof.js';
 import { count } from '../../output/format.js';
 import type { VerifyOptions } from './options.js';
 
-type Naming = AuthorName | { readonly name: null; readonly status: 'unlisted' | 'unsigned' };
+type Naming = AuthorName | { readonly name: null; readonly status: 'unlisted' | 'unsigned' | 'stolen' };
 export type Author = Naming & { readonly key: string | null; readonly entries: number };
+
+interface Origin {
+  readonly network: { readonly genesis: Hash };
+  /** From the member list. The names file cannot clear these keys. */
+  readonly stolenKeys: readonly string[];
+}
 
 /** Counts the entries of each key and status, on top of `earlier`. Returns undefined without --names. */
 export function authorsOf(
   entries: readonly { readonly author: string | null; readonly time: number }[],
-  genesis: Hash,
+  { network, stolenKeys }: Origin,
   options: VerifyOptions,
   earlier: readonly Author[] = [],
 ): Author[] | undefined {
   if (options.names === undefined) return undefined;
-  const names = new AuthorNames(options.names, genesis);
+  const names = new AuthorNames(options.names, network.genesis);
   const authors = new Map(earlier.map((author) => [JSON.stringify({ ...author, entries: undefined }), author]));
   for (const { author: key, time } of entries) {
-    const naming: Naming =
+    const listed: Naming =
       key === null
         ? { name: null, status: 'unsigned' }
         : (names.nameOf(key, time) ?? { name: null, status: 'unlisted' });
+    const naming: Naming = key !== null && stolenKeys.includes(key) ? { ...listed, status: 'stolen' } : listed;
     const id = JSON.stringify({ key, ...naming });
     authors.set(id, { key, ...naming, entries: (authors.get(id)?.entries ?? 0) + 1 });
   }
   return [...authors.values()];
 }
 
-export function authorsOfTlog(
-  { author, timeSeconds, network }: TlogProven,
-  options: VerifyOptions,
-): Author[] | undefined {
-  return authorsOf([{ author: author ?? null, time: timeSeconds }], network.genesis, options);
+export function authorsOfTlog(proof: TlogProven, options: VerifyOptions): Author[] | undefined {
+  return authorsOf([{ author: proof.author ?? null, time: proof.timeSeconds }], proof, options);
 }
 
 export function showAuthors(authors: readonly Author[] = [], document?: string): string {

@@ -25,20 +25,20 @@ export interface HistorySource {
   readonly read: (name: string) => Promise<Uint8Array>;
 }
 
-/**
- * @returns the zip or folder that `history --prove` wrote, if `paths` name it or files in it. Otherwise returns
- * undefined.
- * @throws CliError (usage) if `paths` name several histories, or such a folder and also something else.
- */
+/** Returns the zip or folder that `history --prove` wrote, if `paths` name only it or files in it. */
 export function historyPathOf(paths: readonly string[]): string | undefined {
-  if (paths.every(isUnstampedZip)) {
-    if (paths.length === 1) return paths[0];
-    if (paths.some(holdsHistory)) throw new CliError('a history must be checked separately: name one zip', EXIT.usage);
-  }
-  const folders = new Set(paths.map(folderAt));
-  const [folder] = folders;
-  if (folders.size === 1) return folder;
-  throw new CliError('a history must be checked separately: name only its folder', EXIT.usage);
+  const [first, ...others] = new Set(paths.map((path) => (isUnstampedZip(path) ? path : folderAt(path))));
+  return others.length === 0 ? first : undefined;
+}
+
+/** Returns all files of the history that a file is part of, or undefined if there is no such history. */
+export function historyFilesAround(file: string): string[] | undefined {
+  const folder = folderAt(file);
+  return folder === undefined
+    ? undefined
+    : namesIn(folder)
+        .filter(isPartOfHistory)
+        .map((name) => join(folder, name));
 }
 
 function folderAt(path: string): string | undefined {
@@ -57,14 +57,9 @@ function isMeantAsHistory(folder: string): boolean {
   return names.filter(isPartOfHistory).length > 1 || isHistoryFolder(filesBelow(folder).map((path) => basename(path)));
 }
 
-function holdsHistory(zip: string): boolean {
-  try {
-    return readHistoryZip(bytesOnDemand(zip)) !== undefined;
-  } catch (error) {
-    // The report on the documents names a damaged or unreadable zip.
-    if (error instanceof ProofError || error instanceof CliError) return false;
-    throw error;
-  }
+/** @throws ProofError, CliError (usage) */
+export function holdsHistory(zip: string): boolean {
+  return readHistoryZip(bytesOnDemand(zip)) !== undefined;
 }
 
 function namesIn(folder: string): string[] {

@@ -33,7 +33,7 @@ it.each([[['']], [['statement.json']], [['history.jsonl']], [['0.sig', 'history.
     writeFileSync(join(folder, 'notes.txt'), '');
     const { code, out } = await run(['verify', ...names.map((name) => join(folder, name)), ...members]);
     expect(code).toBe(0);
-    expect(out).toMatch(/^This is valid only if[^]*exactly 3 entries[^]*Not part of the proof: notes.txt/);
+    expect(out).toMatch(/^This is valid only if[^]*exactly 3 entries[^]*Not checked, .*: notes.txt/);
   },
 );
 
@@ -47,7 +47,7 @@ it('has the same options and exit codes as other proofs', async () => {
   expect(await json('--need', '1')).toMatchObject({ code: 0, holds: true, form: 'history', grade: 'weak', count: 3 });
   expect(await json('--need', '1', '--strict')).toMatchObject({ code: 1, check: 'signers' });
   expect((await run(['verify', folder])).code).toBe(2);
-  expect((await run(['verify', folder, prepare().folder, ...members])).code).toBe(2);
+  expect((await run(['verify', folder, prepare().folder, ...members])).code).toBe(1);
   rmSync(join(folder, 'history.jsonl'));
   expect(await json()).toMatchObject({ code: 1, reason: 'the folder has no file history.jsonl' });
 });
@@ -78,8 +78,39 @@ it('does not take several zipped histories for documents without proofs', async 
   for (const zip of zips) writeFileSync(zip, 'a document');
   expect((await run(['verify', ...zips, ...prepare().members])).code).toBe(1);
   writeFileSync(zips[1]!, zippedProof().zip);
-  const { code, err } = await run(['verify', ...zips, ...prepare().members]);
-  expect([code, err]).toEqual([2, expect.stringContaining('name one zip')]);
+  const { code, out } = await run(['verify', ...zips, ...prepare().members]);
+  expect([code, out]).toEqual([
+    1,
+    expect.stringMatching(/not checked as a history[^]*1 of 1 history and 0 of 1 document/),
+  ]);
+  writeFileSync(zips[0]!, zippedProof().zip);
+  const pinned = ['--fingerprint', zippedProof().fingerprint];
+  expect((await run(['verify', directory])).code).toBe(2);
+  expect((await run(['verify', directory, ...pinned])).code).toBe(0);
+  writeFileSync(zips[0]!, zippedProof(['mallory']).zip);
+  expect((await run(['verify', directory, ...pinned])).code).toBe(1);
+});
+
+it('checks the documents and histories of a folder together', async () => {
+  const { folder, members } = prepare();
+  writeFileSync(join(folder, 'a.txt'), 'balance');
+  writeFileSync(join(folder, 'a.txt.tlog-proof'), proofSignedAt({ acme: 3_000, bolt: 3_000 }, 'balance'));
+  writeFileSync(join(folder, 'b.zip'), zippedProof().zip);
+  const inner = writeHistoryFolder(join(folder, 'c'), signedHistory(['acme', 'bolt']));
+  const good = await run(['verify', folder, ...members]);
+  expect([good.code, good.out]).toEqual([0, expect.stringContaining('3 of 3 histories and 1 of 1 document proven')]);
+
+  writeFileSync(join(inner, 'history.jsonl'), '');
+  const bad = await run(['verify', folder, ...members, '--json']);
+  expect(bad.code).toBe(1);
+  expect(JSON.parse(bad.out)).toMatchObject({
+    holds: false,
+    documents: [{ holds: true }],
+    histories: [{ count: 3 }, { count: 3 }, { holds: false, check: 'data' }],
+  });
+
+  writeFileSync(join(folder, 'b.zip.tlog-proof'), '');
+  expect((await run(['verify', folder, ...members])).out).toContain('unpack it to check its history');
 });
 
 it.each(['proof.zip', '.'])('does not trust the list in "%s" by itself', async (name) => {

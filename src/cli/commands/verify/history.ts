@@ -16,8 +16,20 @@ import { openHistory, type HistorySource } from './history-files.js';
 import type { VerifyOptions } from './options.js';
 import { framedByList } from './tlog-proof.js';
 
+export interface CheckedHistory {
+  readonly proof: HistorySummary;
+  readonly ignored: readonly string[];
+  readonly authors: Author[] | undefined;
+}
+
 /** @throws ProofError, CliError (usage) */
 export async function verifyHistory(path: string, options: VerifyOptions, { stdout }: Terminal): Promise<void> {
+  const checked = await checkHistory(path, options);
+  stdout.write(options.json ? `${JSON.stringify(historyView(checked))}\n` : showHistory(checked, widthOf(stdout)));
+}
+
+/** @throws ProofError, CliError (usage) */
+export async function checkHistory(path: string, options: VerifyOptions): Promise<CheckedHistory> {
   const { list, need, network, fingerprint, data, tip, headers } = options;
   if ((data ?? tip ?? headers) !== undefined) {
     throw new CliError('a history takes none of --data, --tip and --headers', EXIT.usage);
@@ -28,16 +40,11 @@ export async function verifyHistory(path: string, options: VerifyOptions, { stdo
   let authors: Author[] | undefined;
   for (const names of partsIn(source.names)) {
     const { entries, signers } = check.add(await readPart(source, names));
-    authors = authorsOf(entries, signers.network.genesis, options, authors);
+    authors = authorsOf(entries, signers, options, authors);
   }
   const proof = check.finish();
   if (options.strict) rejectWeak(proof);
-  const { ignored } = source;
-  stdout.write(
-    options.json
-      ? `${JSON.stringify({ ...viewOf(proof, ignored), authors })}\n`
-      : show(proof, ignored, widthOf(stdout)) + showAuthors(authors),
-  );
+  return { proof, ignored: source.ignored, authors };
 }
 
 function enclosedList({ names, read }: HistorySource, fingerprint: string | undefined): Promise<Uint8Array> {
@@ -59,21 +66,23 @@ async function readPart({ read }: HistorySource, names: PartNames): Promise<Hist
   return { label: names.label, statement: await read(names.statement), history: await read(names.history), signatures };
 }
 
-function viewOf(proof: HistorySummary, ignored: readonly string[]): object {
+export function historyView({ proof, ignored, authors }: CheckedHistory): object {
   const now = Date.now() / 1000;
   const proven = historySentencesOf(proof, now).map(textOf);
   const warnings = historyVerdictOf(proof, now).warnings.map(textOf);
-  return { holds: true, form: 'history', ...proof, proven, warnings, ignored };
+  return { holds: true, form: 'history', ...proof, proven, warnings, ignored, authors };
 }
 
-function show(proof: HistorySummary, ignored: readonly string[], width: number): string {
+export function showHistory({ proof, ignored, authors }: CheckedHistory, width: number): string {
   const { warnings, findings, limits } = historyVerdictOf(proof, Date.now() / 1000);
   const [headline, ...details] = findings;
   const others =
-    ignored.length === 0 ? [] : [say`Not part of the proof: ${listOf(ignored.map((name) => [{ name }]))}.`];
+    ignored.length === 0
+      ? []
+      : [say`Not checked, because not part of this history: ${listOf(ignored.map((name) => [{ name }]))}.`];
   // A sentence can quote a history key, which is untrusted text. Indent continuation lines, so that such text cannot
   // imitate a paragraph of the result.
   const item = (sentence: Sentence): string => wrapped(textOf(sentence), width - 2).replaceAll(/\n(?!$)/g, '\n  ');
   const parts = [warnings, [headline], details, limits, others].map((part) => part.map(item).join(''));
-  return framedByList(proof, parts, 'Keys that signed', width);
+  return framedByList(proof, parts, 'Keys that signed', width) + showAuthors(authors);
 }

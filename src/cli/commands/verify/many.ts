@@ -1,10 +1,11 @@
-// Checks several documents, or all documents in a folder.
+// Checks several documents and histories, or all that are in a folder.
 import { normalize, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import { usablePath } from '../../../common/usable-path.js';
 import { sha256 } from '../../../consensus/hash.js';
-import { reportOf, summaryOf } from '../../../consensus/proofs/log/audit-report.js';
-import { auditPair, isAllProven, type Audit, type AuditRow } from '../../../consensus/proofs/log/audit.js';
+import { overallResultOf } from '../../../consensus/proofs/history/among-documents.js';
+import { reportOf } from '../../../consensus/proofs/log/audit-report.js';
+import { auditPair, type Audit, type AuditRow } from '../../../consensus/proofs/log/audit.js';
 import { isProof, pairFiles, type GivenFile, type Pair } from '../../../consensus/proofs/log/pair-files.js';
 import { MAX_TLOG_BYTES, TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
 import { CliError, EXIT } from '../../exit.js';
@@ -12,51 +13,78 @@ import { filesBelow, isFile, isFolder, pathExists, readDataFile } from '../../fi
 import { printable, wrapped } from '../../output/format.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
 import { authorsOfTlog, showAuthors } from './authors.js';
+import { historyFilesAround } from './history-files.js';
+import {
+  auditHistory,
+  findHistories,
+  historyResultView,
+  showHistoryResult,
+  type HistoryResult,
+} from './many-histories.js';
 import type { VerifyOptions } from './options.js';
 import { tlogOptionsOf, viewOf } from './tlog-proof.js';
 
 /** @throws CliError (failed) unless every document and proof is proven, or CliError (usage) for invalid options. */
 export async function verifyMany(paths: readonly string[], options: VerifyOptions, terminal: Terminal): Promise<void> {
   if (options.data !== undefined) throw new CliError('--data works only with a single proof', EXIT.usage);
-  if (options.list === undefined) {
-    const start = paths.length === 1 ? `${printable(paths[0]!)} is not a file; ` : '';
-    throw new CliError(`${start}to check a folder or several files by their .tlog-proof, give --members`, EXIT.usage);
-  }
-  const checks = { ...tlogOptionsOf(options), strict: options.strict, nowSeconds: Date.now() / 1000 };
+  if (options.list === undefined && options.fingerprint === undefined) throw missingList(paths);
+  const checks = options.list && { ...tlogOptionsOf(options), strict: options.strict, nowSeconds: Date.now() / 1000 };
   const files: GivenFile[] = [];
   for (const path of new Map(paths.flatMap(filesAt).map((one) => [resolve(one), one])).values()) {
     const file = await read(path, terminal.stdin);
     // Keep only a document's hash, so that memory does not grow with the size of the documents.
     files.push(isProof(file) ? file : { ...file, bytes: undefined });
   }
-  const { pairs, ignored } = pairFiles(files);
+  const found = await findHistories(files);
+  const { pairs, ignored } = pairFiles(found.otherFiles);
   const lists = [
-    { hash: sha256(options.list.bytes), reason: 'the member list' },
+    ...(options.list === undefined ? [] : [{ hash: sha256(options.list.bytes), reason: 'the member list' }]),
     ...(options.names === undefined ? [] : [{ hash: sha256(options.names.bytes), reason: 'the list of names' }]),
   ];
   const reasonToIgnore = ({ document, proof }: Pair): string | undefined =>
     proof === undefined ? lists.find(({ hash }) => document!.sha256.equals(hash))?.reason : undefined;
   const readAgain = ({ path }: GivenFile): Promise<GivenFile> => read(path, terminal.stdin);
   const rows: AuditRow[] = [];
-  for (const pair of pairs) if (reasonToIgnore(pair) === undefined) rows.push(await auditPair(pair, checks, readAgain));
+  for (const pair of pairs.filter((one) => reasonToIgnore(one) === undefined)) {
+    // Only a history brings its own list.
+    if (checks === undefined) throw missingList(paths);
+    rows.push(await auditPair(pair, checks, readAgain));
+  }
+  const histories: HistoryResult[] = [];
+  for (const path of found.paths) histories.push(await auditHistory(path, options));
   const audit: Audit = {
     rows,
     ignored: [
       ...ignored,
+      ...found.notes,
       ...pairs.flatMap((pair) => {
         const reason = reasonToIgnore(pair);
         return reason === undefined ? [] : { path: pair.document!.path, reason };
       }),
     ],
   };
-  const holds = isAllProven(audit);
+  const { holds, summary } = overallResultOf(
+    audit,
+    histories.map(({ result }) => result),
+  );
+  const width = widthOf(terminal.stdout);
   terminal.stdout.write(
     options.json
-      ? `${JSON.stringify({ holds, summary: summaryOf(audit), documents: audit.rows.map((row) => rowView(row, options)), ignored: audit.ignored })}\n`
-      : show(audit, widthOf(terminal.stdout)) + audit.rows.map((row) => authorText(row, options)).join(''),
+      ? `${JSON.stringify({ holds, summary, documents: audit.rows.map((row) => rowView(row, options)), histories: histories.map(historyResultView), ignored: audit.ignored })}\n`
+      : histories.map((history) => showHistoryResult(history, width)).join('') +
+          show(audit, summary, width) +
+          audit.rows.map((row) => authorText(row, options)).join(''),
   );
   if (!paths.every(pathExists)) throw new CliError('not every file or folder that you named was found', EXIT.usage);
   if (!holds) throw new CliError('not everything is proven', EXIT.failed);
+}
+
+function missingList(paths: readonly string[]): CliError {
+  const start = paths.length === 1 ? `${printable(paths[0]!)} is not a file; ` : '';
+  return new CliError(
+    `${start}to check a folder or several files by their .tlog-proof, give --members; if all are zips of histories, --fingerprint is enough`,
+    EXIT.usage,
+  );
 }
 
 /**
@@ -68,7 +96,7 @@ function filesAt(path: string): string[] {
   if (path === '-') throw new CliError('standard input can only be a single proof: name files', EXIT.usage);
   if (isFolder(path)) return filesBelow(path);
   const partner = path.endsWith(TLOG_SUFFIX) ? path.slice(0, -TLOG_SUFFIX.length) : `${path}${TLOG_SUFFIX}`;
-  return (isFile(partner) ? [path, partner] : [path]).map((one) => normalize(one));
+  return historyFilesAround(path) ?? (isFile(partner) ? [path, partner] : [path]).map((one) => normalize(one));
 }
 
 async function read(path: string, stdin: Readable): Promise<GivenFile> {
@@ -97,8 +125,8 @@ function rowView(row: AuditRow, options: VerifyOptions): object {
 }
 
 /** Formats the report. Continuation lines are indented, so that untrusted text never starts a line. */
-function show(audit: Audit, width: number): string {
-  const lines = reportOf(audit).map(({ text, isDetail }) => {
+function show(audit: Audit, summary: string, width: number): string {
+  const lines = reportOf(audit, summary).map(({ text, isDetail }) => {
     const [first, ...rest] = wrapped(text, width - 4)
       .trimEnd()
       .split('\n');

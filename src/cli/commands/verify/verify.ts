@@ -1,6 +1,5 @@
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Readable } from 'node:stream';
 import { Command } from 'commander';
 import { readFingerprint } from '../../../consensus/membership/export.js';
 import { PROOF_FORMATS, readProofFile } from '../../../consensus/proofs/formats.js';
@@ -41,7 +40,7 @@ export function verifyCommand(terminal: Terminal): Command {
     )
     .argument(
       '<file...>',
-      "files that have a .tlog-proof next to them, a folder of such files, a history's zip or folder, or one proof (- for standard input)",
+      'files that have a .tlog-proof next to them, zips or folders of histories, a folder with any of these, or one proof (- for standard input)',
     )
     .option(
       '--members <file>',
@@ -89,7 +88,7 @@ export function verifyCommand(terminal: Terminal): Command {
         '\nA page of GET /headers has at most 2,000 headers: save the following ones too (?from=2000), and name all files.',
     )
     .action(async (paths: [string, ...string[]], given: GivenOptions) => {
-      const options = await readOptions(given, terminal.stdin);
+      const options = await readOptions(given, terminal);
       const history = historyPathOf(paths);
       if (history === undefined && (paths.length > 1 || isFolder(paths[0])))
         return verifyMany(paths, options, terminal);
@@ -109,7 +108,7 @@ export function verifyCommand(terminal: Terminal): Command {
 }
 
 /** @throws CliError (usage) */
-async function readOptions(given: GivenOptions, stdin: Readable): Promise<VerifyOptions> {
+async function readOptions(given: GivenOptions, terminal: Terminal): Promise<VerifyOptions> {
   const { members, signers, need, fingerprint } = given;
   const tip = given.tip === undefined ? undefined : fullHashOf(given.tip, '--tip');
   const listPath = members ?? signers;
@@ -129,8 +128,8 @@ async function readOptions(given: GivenOptions, stdin: Readable): Promise<Verify
   if (given.names === '-' && listPath === '-') {
     throw new CliError('--names and --members cannot both read standard input', EXIT.usage);
   }
-  const names = given.names === undefined ? undefined : await readListFile(given.names, stdin);
-  return { ...given, tip, names, list: listPath === undefined ? undefined : await readListFile(listPath, stdin) };
+  const names = given.names === undefined ? undefined : await readListFile(given.names, terminal);
+  return { ...given, tip, names, list: listPath === undefined ? undefined : await readListFile(listPath, terminal) };
 }
 
 /**

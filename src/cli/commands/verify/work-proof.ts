@@ -14,6 +14,8 @@ import { stepsOfJsonProof, verifyMerkleBlock, verifyOtsProof } from '../../../co
 import type { Proven, VerifyOptions as Checks } from '../../../consensus/proofs/work/verify-proof.js';
 import { describeProof } from '../../../consensus/proofs/work/words.js';
 import { textOf } from '../../../consensus/proofs/log/sentence.js';
+import { stolenAuthorWarning } from '../../../consensus/proofs/log/verdict.js';
+import { readMemberList, theftsIn } from '../../../consensus/proofs/member-list.js';
 import { bitcoinTimeIn } from '../../ask/anchored-proof.js';
 import { CliError, EXIT } from '../../exit.js';
 import { isFile, readDataFile } from '../../files/files.js';
@@ -60,8 +62,14 @@ export async function verifyWorkProof(
   };
   const proven = await line.during(check());
   const { author, block, network } = proven;
+  const members = list && network && unlessRefused(() => readMemberList(list.bytes, network.genesis));
+  const stolenKeys = members === undefined ? [] : theftsIn(members).stolenKeys;
+  if (author !== undefined && stolenKeys.includes(author)) {
+    stderr.write(`minichain: warning: ${textOf(stolenAuthorWarning(author))}\n`);
+  }
   const authors =
-    network && authorsOf(author === undefined ? [] : [{ author, time: block.timeSeconds }], network.genesis, options);
+    network &&
+    authorsOf(author === undefined ? [] : [{ author, time: block.timeSeconds }], { network, stolenKeys }, options);
   stdout.write(
     options.json
       ? `${JSON.stringify({ ...viewOf(proven, form), authors })}\n`

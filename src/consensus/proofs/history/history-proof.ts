@@ -22,6 +22,8 @@ export interface HistoryFiles {
 export interface HistorySummary extends Omit<HistoryStatement, 'part'>, HistorySigners {
   /** The number of parts; 1 for a short history. */
   readonly parts: number;
+  /** The number of entries whose author is among `stolenKeys`. */
+  readonly stolenEntries: number;
 }
 
 export interface HistoryProven extends HistorySummary {
@@ -42,6 +44,7 @@ export class HistoryCheck {
   #checked: { first: HistoryStatement; latest: HistoryStatement; signers: HistorySigners } | undefined;
   #count = 0;
   #parts = 0;
+  #stolenEntries = 0;
 
   constructor(options: CosignatureOptions) {
     this.#options = options;
@@ -63,6 +66,8 @@ export class HistoryCheck {
     this.#hash.update(files.history);
     this.#count += statement.count;
     this.#parts += 1;
+    const stolen = new Set<string | null>(signers.stolenKeys);
+    this.#stolenEntries += entries.filter(({ author }) => stolen.has(author)).length;
     return { statement, signers, entries };
   }
 
@@ -73,24 +78,14 @@ export class HistoryCheck {
     checkLast(latest);
     const { requestId, query, before, time, listVersion } = first;
     const whole = { count: this.#count, sha256: Buffer.from(this.#hash.digest()).toString('hex'), parts: this.#parts };
-    return { requestId, query, before, time, listVersion, ...whole, ...signers };
+    return { requestId, query, before, time, listVersion, ...whole, ...signers, stolenEntries: this.#stolenEntries };
   }
 }
 
-/**
- * @param maxEntries how many of the entries to return.
- * @throws ProofError unless enough members have signed that the history is complete.
- */
-export function checkHistoryProof(
-  parts: readonly HistoryFiles[],
-  options: CosignatureOptions,
-  maxEntries = Infinity,
-): HistoryProven {
+/** @throws ProofError unless enough members have signed that the history is complete. */
+export function checkHistoryProof(parts: readonly HistoryFiles[], options: CosignatureOptions): HistoryProven {
   const check = new HistoryCheck(options);
-  const entries: HistoryEntry[] = [];
-  for (const part of parts) {
-    for (const entry of check.add(part).entries) if (entries.length < maxEntries) entries.push(entry);
-  }
+  const entries = parts.flatMap((part) => check.add(part).entries);
   return { ...check.finish(), entries };
 }
 

@@ -15,7 +15,7 @@ import { fingerprintOfKey, hasKey, type ListedMember } from '../../membership/ve
 import { bytesToSign, decodeArmour, signatureNamespace, type KeyAndSignature } from '../../ssh-signature.js';
 import { NOT_COUNTED, type CosignatureOptions, type Cosigned } from '../log/cosignatures.js';
 import { textOf } from '../log/sentence.js';
-import { checkFingerprint, readMemberList, type MemberList } from '../member-list.js';
+import { checkFingerprint, readMemberList, theftsIn, type MemberList } from '../member-list.js';
 import { plainText } from '../plain-text.js';
 import { ProofError } from '../proof-error.js';
 
@@ -101,6 +101,7 @@ export function checkSigners(
     fingerprint: list.fingerprint,
     isPinned,
     hasVersions: named !== undefined,
+    ...theftsIn(list),
     listed: list.keys.map((line) => ({ ...line, key: fingerprintOfKey(line.key) })),
   };
 }

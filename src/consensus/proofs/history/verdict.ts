@@ -45,6 +45,10 @@ function warningsOf(proof: HistorySummary, nowSeconds: number): Sentence[] {
   return [
     ...weaknessOf(proof),
     ...(isEarly ? [say`The cut-off is dated in the future: the miner's clock or yours is wrong.`] : []),
+    ...(proof.stolenEntries > 0
+      ? [say`A key that was declared stolen signed ${proof.stolenEntries.toLocaleString('en')} of the entries.`]
+      : []),
+    ...proof.listWarnings.map((warning) => [warning]),
     ...nameWarningsOf(proof, proof.query.key),
   ];
 }

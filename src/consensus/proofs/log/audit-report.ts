@@ -62,7 +62,7 @@ export interface ReportLine {
 }
 
 /** The whole audit as plain text. Empty lines separate its parts. */
-export function reportOf(audit: Audit): ReportLine[] {
+export function reportOf(audit: Audit, summary: string = summaryOf(audit)): ReportLine[] {
   const line = (sentence: Sentence): ReportLine => ({ text: textOf(sentence) });
   const detail = (sentence: Sentence): ReportLine => ({ text: textOf(sentence), isDetail: true });
   const rows = audit.rows.flatMap((row) => [
@@ -76,6 +76,6 @@ export function reportOf(audit: Audit): ReportLine[] {
     detail([fingerprint]),
     line([isPinned ? 'That is the fingerprint that you gave.' : ASK_MEMBERS]),
   ]);
-  const parts = [conditionsOf(audit).map(line), rows, ignored, lists, [line([summaryOf(audit)])]];
+  const parts = [conditionsOf(audit).map(line), rows, ignored, lists, [line([summary])]];
   return parts.filter((part) => part.length > 0).flatMap((part, at) => (at === 0 ? part : [{ text: '' }, ...part]));
 }

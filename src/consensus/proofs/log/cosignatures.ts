@@ -3,7 +3,7 @@ import { quorumOf } from '../../finality.js';
 import { gradeSignatures, gradeWithNeed } from '../../membership/roster.js';
 import type { Grade, Signature, Weakness } from '../../membership/roster.js';
 import { hasKey, type MemberKey, fingerprintOfKey } from '../../membership/version.js';
-import { checkFingerprint, readMemberList, type MemberList } from '../member-list.js';
+import { checkFingerprint, readMemberList, theftsIn, type Thefts, type MemberList } from '../member-list.js';
 import { isCosignedBy, isMislabelled, keyOf, keysNamedBy, type Checkpoint, type Cosignature } from './checkpoint.js';
 import { ProofError } from '../proof-error.js';
 import { textOf } from './sentence.js';
@@ -19,7 +19,7 @@ export interface CosignatureOptions {
   readonly fingerprint?: string | undefined;
 }
 
-export interface Cosigned {
+export interface Cosigned extends Thefts {
   readonly network: { readonly name: string; readonly genesis: string };
   /**
    * The time by which the entry existed, in seconds since the epoch. It can be wrong only if `needed` members lied or
@@ -111,7 +111,19 @@ export function checkCosignatures(checkpoint: Checkpoint, options: CosignatureOp
   }
   const { time: timeSeconds, needed, grade, weakness } = grading;
   const listed = list.keys.map((line) => ({ ...line, key: fingerprintOfKey(line.key) }));
-  return { network, timeSeconds, needed, signed, notCounted, grade, weakness, fingerprint, isPinned, listed };
+  return {
+    network,
+    timeSeconds,
+    needed,
+    signed,
+    notCounted,
+    grade,
+    weakness,
+    fingerprint,
+    isPinned,
+    listed,
+    ...theftsIn(list),
+  };
 }
 
 /**

@@ -43,8 +43,18 @@ export function warningsOf(proof: TlogProven, fileName: string | undefined, nowS
       ({ name, timeSeconds }) =>
         say`The signature of ${memberName(name)} is dated in the future, ${momentInWords(timeSeconds)}: its clock or yours is wrong.`,
     ),
+    ...(isAuthorStolen(proof) ? [stolenAuthorWarning(proof.author!)] : []),
+    ...proof.listWarnings.map((warning) => [warning]),
     ...nameWarningsOf(proof, fileName),
   ];
+}
+
+function isAuthorStolen({ author, stolenKeys }: TlogProven): boolean {
+  return author !== undefined && stolenKeys.includes(author);
+}
+
+export function stolenAuthorWarning(author: string): Sentence {
+  return say`The author's key ${author} was declared stolen, so a thief may have signed the text.`;
 }
 
 /** @param otherName the name of the file or key that the proof is about. */
@@ -70,7 +80,9 @@ export function findingsOf(proof: TlogProven, fileName: string | undefined): [Se
       ? [say`Only ${signersOf(proof)} vouches for this, by its own clock.`]
       : [say`${signersOf(proof)} signed this.`, strength]),
     ...(grade === 'earlier' ? [say`They are a quorum of an earlier member list.`] : []),
-    author === undefined ? say`It does not show who wrote it.` : say`The owner of the key ${author} signed the text.`,
+    author === undefined || isAuthorStolen(proof)
+      ? say`It does not show who wrote it.`
+      : say`The owner of the key ${author} signed the text.`,
     ...[...new Set(notCounted)].map((reason) => say`Not counted: ${reason}.`),
   ];
 }

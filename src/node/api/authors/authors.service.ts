@@ -70,7 +70,8 @@ export class AuthorsService implements Service {
       this.log.warn(this.#warning);
       return;
     }
-    this.#warning = undefined;
+    this.#warning = file.warnings.length === 0 ? undefined : `names: ${path}: ${file.warnings.join('; ')}`;
+    if (this.#warning !== undefined) this.log.warn(this.#warning);
     this.#listed = new AuthorNames(file, this.chain.genesis.hash).all();
   }
 }

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { writeMembers } from '../../../../test/support/members.js';
@@ -24,9 +24,10 @@ it('names authors and members, keeps the names while the file is broken, and rel
   const path = join(directory, 'allowed_signers');
   const lines = [`zoë valid-before="20300101Z" ${keyOf('zoë')}`, `git namespaces="git" ${keyOf('git')}`];
   writeFileSync(path, `\ufeff${lines.join('\r\n')}`, 'utf16le');
+  const members = writeMembers(directory, ['acme']);
   const rest = await startRestApp({
     MINICHAIN_NETWORK_NAME: 'members',
-    MINICHAIN_MEMBERS_LIST: writeMembers(directory, ['acme']),
+    MINICHAIN_MEMBERS_LIST: members,
     MINICHAIN_HTTP_NAMES_FILE: path,
   });
   onTestFinished(() => rest.close());
@@ -44,6 +45,12 @@ it('names authors and members, keeps the names while the file is broken, and rel
     item('acme', { name: 'Acme Ltd' }),
     item('zoë', { isStolen: true }),
   ]);
+
+  for (const file of [path, members]) appendFileSync(file, `\n# Stolen acme ${keyOf('acme')}\n`);
+  await waitFor(
+    'a warning about each file',
+    () => rest.health.problems().filter((text) => text.includes('does not declare a key stolen')).length === 2,
+  );
 });
 
 it.each(['missing', '.'])('refuses to start with the names file "%s"', (name) => {

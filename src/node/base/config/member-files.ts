@@ -5,7 +5,7 @@ import type { OwnKey } from '../../../consensus/private-key.js';
 import { MAX_SIGNERS_BYTES, readSignerFile, type SignerFile } from '../../../consensus/proofs/allowed-signers.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import { readWitnessKey } from './key-files.js';
-import type { MembersSection } from './node-config.js';
+import type { MembersSection, NodeConfig } from './node-config.js';
 import { DEFAULT_NETWORK } from './schema.js';
 import { whyUnreadable } from './wording.js';
 
@@ -68,6 +68,15 @@ export function readSignersAt(path: string): SignerFile | string {
   } catch (error) {
     return error instanceof ProofError ? `cannot be used: ${error.message}` : whyUnreadable(error);
   }
+}
+
+export function signerFileWarnings({ members, http }: NodeConfig): string[] {
+  return [members.list?.path, http.namesFile]
+    .filter((path) => path !== undefined)
+    .flatMap((path) => {
+      const file = readSignersAt(path);
+      return typeof file === 'string' ? [] : file.warnings.map((warning) => `${path}: ${warning}`);
+    });
 }
 
 function readListBytes(path: string): Buffer | string {

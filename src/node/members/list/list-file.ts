@@ -18,6 +18,7 @@ interface Content {
 export class ListFile {
   #content: Content;
   #problem: string | undefined;
+  #warnings: readonly string[];
   readonly #watch: FileWatch;
 
   /** @throws ConfigError if the file names no members of this network. */
@@ -29,6 +30,7 @@ export class ListFile {
     const content = this.#contentOf(atStart);
     if (typeof content === 'string') throw new ConfigError([`${path} ${content}`]);
     this.#content = content;
+    this.#warnings = atStart.warnings;
     this.#watch = new FileWatch(path);
   }
 
@@ -46,10 +48,15 @@ export class ListFile {
     return this.#problem;
   }
 
+  get warnings(): string[] {
+    return this.#warnings.map((warning) => `${this.path}: ${warning}`);
+  }
+
   /** Rereads the file if it has changed, and reports whether the keys have changed. */
   poll(): boolean {
     if (!this.#watch.hasChanged()) return false;
     const file = readMemberList(this.path);
+    this.#warnings = typeof file === 'string' ? [] : file.warnings;
     const content = typeof file === 'string' ? file : this.#contentOf(file);
     this.#problem = typeof content === 'string' ? `${this.path} ${content}` : undefined;
     if (typeof content === 'string' || content.fingerprint === this.fingerprint) return false;

@@ -74,6 +74,7 @@ export class ListReport {
     const { file, uninstalledRecovery } = this.membership;
     return [
       file.problem && `${file.problem}. The node keeps its current list`,
+      ...file.warnings,
       this.approver.failure,
       uninstalledRecovery &&
         `other members have installed version ${uninstalledRecovery} with \`minichain member recover\`: install their file here too`,
