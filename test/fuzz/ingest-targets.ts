@@ -2,7 +2,10 @@ import * as fc from 'fast-check';
 import { wrapRecord } from '../../src/common/envelope.js';
 import { checkData } from '../../src/consensus/data-field.js';
 import { keysOf } from '../../src/consensus/history/keys.js';
-import { decodeOtlp } from '../../src/node/api/ingest/otlp-decode.js';
+import { textOf } from '../../src/node/api/ingest/charset.js';
+import { valueEnd } from '../../src/node/api/ingest/json-scan.js';
+import { decodeOtlpJson } from '../../src/node/api/ingest/otlp-json.js';
+import { decodeOtlpProtobuf } from '../../src/node/api/ingest/otlp-protobuf.js';
 import { otlpRecords } from '../../src/node/api/ingest/otlp-records.js';
 import { plainRecords } from '../../src/node/api/ingest/plain-records.js';
 import { RecordKeys } from '../../src/node/api/ingest/record-keys.js';
@@ -25,9 +28,9 @@ export function ingestTarget(): FuzzTarget {
     run: (input) =>
       outcomeOf([413], () => {
         const layout = { isJson: input.length % 2 === 0, recordsPath: 'logs' };
-        for (const record of plainRecords(input, layout)) checkStorable(record);
+        for (const record of plainRecords(textOf(input), layout)) checkStorable(record);
         if (/^(\xff\xfe|\xfe\xff|\W*\[)/.test(input.toString('latin1'))) return;
-        const kept = [...plainRecords(input, { isJson: false })].map(({ content }) => content).join('');
+        const kept = [...plainRecords(textOf(input), { isJson: false })].map(({ content }) => content).join('');
         check(withoutFraming(kept) === withoutFraming(input.toString('latin1')), 'bytes were lost or changed');
       }),
   };
@@ -53,9 +56,9 @@ export function otlpTarget(): FuzzTarget {
     ),
     run: (input) =>
       outcomeOf([400, 413], () => {
-        for (const one of otlpRecords(decodeOtlp(input, input[0] === 0x7b ? 'json' : 'protobuf'))) {
+        for (const one of otlpRecords(input[0] === 0x7b ? decodeOtlpJson(textOf(input)) : decodeOtlpProtobuf(input))) {
           check(!/[\u0100-\uffff]/.test(one.content), 'a character is not a byte');
-          JSON.parse(one.content);
+          check(valueEnd(one.content, 0) === one.content.length, 'a record is not JSON');
           checkStorable(one);
         }
       }),

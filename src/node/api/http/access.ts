@@ -81,8 +81,8 @@ export class AccessGuard {
     const credentials = this.#identify(request, scope);
     if (credentials instanceof HttpProblem) return credentials;
     const { digest, holder } = credentials;
-    if (!includesScope(holder.scope, scope)) return missingScope(holder, scope);
     request.holder = holder;
+    if (!includesScope(holder.scope, scope)) return missingScope(holder, scope);
     const open = { digest, scope, socket: request.raw.socket };
     this.#open.add(open);
     reply.raw.once('close', () => this.#open.delete(open));

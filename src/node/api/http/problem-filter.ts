@@ -18,7 +18,8 @@ import { PROBLEM_MEDIA_TYPE, createProblem, type ProblemFacts } from './problem.
 
 /** Retry-After value for a full mining queue. It is a guess, because mining time depends entirely on the difficulty. */
 const MINE_RETRY_SECONDS = 5;
-const FAULT_RETRY_SECONDS = 5;
+/** OTLP exporters drop a batch at once if Retry-After exceeds their time limit, which is 10 s by default. */
+const SHIPPER_RETRY_SECONDS = 5;
 
 /** HTTP statuses for malformed and oversized input. All other rule violations are 422. */
 const RULE_STATUS: Readonly<Partial<Record<RuleCode, number>>> = {
@@ -41,6 +42,7 @@ export interface ProblemFilterOptions {
   readonly log: LogLimiter;
   /** Returns the HTTP methods that a path supports, or none if the path is unknown. */
   readonly methodsOf: (path: string) => readonly string[];
+  readonly onRefusal?: (request: FastifyRequest, refusal: Omit<ProblemFacts, 'instance'>) => void;
   /** Receives every error that is not the caller's fault. */
   readonly onFault: (error: unknown) => void;
 }
@@ -66,6 +68,7 @@ export class ProblemFilter implements ExceptionFilter {
     const operation = operationOf(request);
     const refusal = this.#refusalOf(exception, request);
     const { headers, ...facts } = isForShippers(operation) ? retryable(refusal) : refusal;
+    this.#options.onRefusal?.(request, facts);
     void reply.status(facts.status).headers({ ...headers });
     const encoding = operation?.body === 'otlp' ? otlpEncodingOf(mediaTypeOf(request)) : undefined;
     if (encoding !== undefined) {
@@ -158,10 +161,13 @@ export class ProblemFilter implements ExceptionFilter {
   }
 }
 
-/** Turns a fault of this node into a 503, because OTLP senders discard their records after a 500 or 507. */
+/** Shortens Retry-After, and turns a fault of this node into a 503, because OTLP senders discard their records after a 500 or 507. */
 function retryable(refusal: Refusal): Refusal {
-  const { status, code, detail } = refusal;
-  return status < 500 || status === 503 ? refusal : tryAgainLater(503, code, detail, FAULT_RETRY_SECONDS);
+  const { status, code, detail, headers } = refusal;
+  if (status !== 429 && status !== 503)
+    return status < 500 ? refusal : tryAgainLater(503, code, detail, SHIPPER_RETRY_SECONDS);
+  const seconds = Math.min(SHIPPER_RETRY_SECONDS, Number(headers?.['Retry-After'] ?? Infinity));
+  return { ...refusal, headers: { ...headers, 'Retry-After': String(seconds) } };
 }
 
 function refusalOfCorruptBlock({ node, isRepairable }: BlockDamagedError): Refusal {

@@ -93,8 +93,9 @@ export class RestServer {
     const labPageOrigins = labOrigins(config);
     if (!corsOrigins.includes('*')) refuseOtherOrigins(instance, [...corsOrigins, ...labPageOrigins]);
     guardAgainstPages(instance, labPageOrigins);
-    refuseForeignHosts(instance, config);
+    // With tokens, every write needs one, and a page under a foreign host name has none.
     if (needsToken(config.http)) new AccessGuard(tokens, config.http, clock).protect(instance);
+    else refuseForeignHosts(instance, config);
     useJsonBodies(adapter, bodyLimitBytes, queue);
     refuseUnknownParameters(instance);
     boundWork(instance, queue, isBoundedRead);

@@ -7,7 +7,7 @@ import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
 import { CLOCK, LOGGER, NODE_CONFIG, RANDOM } from '../../base/common/injection-keys.js';
 import { LogLimiter } from '../../base/common/log-limiter.js';
 import type { Logger } from '../../base/common/logger.js';
-import { mediaTypeOf } from '../../base/common/media-type.js';
+import { charsetOf, mediaTypeOf } from '../../base/common/media-type.js';
 import type { Random } from '../../base/common/random.js';
 import { Slice, Turns } from '../../base/common/turns.js';
 import { clientOf } from '../../base/config/client-address.js';
@@ -15,9 +15,11 @@ import type { NodeConfig } from '../../base/config/node-config.js';
 import { EntryPoster } from '../entries/entry-poster.js';
 import { retryOf } from '../entries/idempotency.js';
 import { NamedLocks } from '../entries/named-locks.js';
+import { textOf } from './charset.js';
 import type { Ingested, IngestQuery, SubjectQuery } from './ingest-schemas.js';
 import { MAX_BODY_BYTES, checkRecordCount, tooLarge } from './limits.js';
-import { decodeOtlp } from './otlp-decode.js';
+import { decodeOtlpJson } from './otlp-json.js';
+import { decodeOtlpProtobuf } from './otlp-protobuf.js';
 import { otlpRecords } from './otlp-records.js';
 import { otlpEncodingOf, type OtlpEncoding } from './otlp-response.js';
 import { plainRecords } from './plain-records.js';
@@ -26,7 +28,7 @@ import { RecordKeys } from './record-keys.js';
 import { DEFAULT_KEY, fromByteText, type SentRecord } from './sent-record.js';
 
 /** A request is postponed while the others in progress hold more than this in bodies and entries. */
-const MAX_HELD_BYTES = 3 * MAX_BODY_BYTES;
+const MAX_HELD_BYTES = 1.5 * MAX_BODY_BYTES;
 /** Formats that would be stored as meaningless lines. */
 const UNREADABLE_TYPE = /^multipart\/|protobuf$|msgpack$/;
 
@@ -64,7 +66,7 @@ export class IngestService {
       throw new HttpProblem(415, 'unsupported-type', detail);
     }
     const layout = { isJson: type === 'application/json', recordsPath: query.records };
-    const parse = (body: Buffer): Iterable<SentRecord> => plainRecords(body, layout);
+    const parse = (body: Buffer): Iterable<SentRecord> => plainRecords(textOf(body, charsetOf(request)), layout);
     const { records, 'key-field': fields } = query;
     const target = [key || DEFAULT_KEY, { records, 'key-field': fields?.length === 1 ? fields[0] : fields }] as const;
     return this.#store(request, caller, { keys: new RecordKeys(key, query), target, parse });
@@ -80,7 +82,9 @@ export class IngestService {
     const parse = (body: Buffer): Iterable<SentRecord> => {
       // In protobuf, a request begins with the tag of its only field.
       encoding = otlpEncodingOf(mediaTypeOf(request)) ?? (body[0] === 0x0a ? 'protobuf' : 'json');
-      return otlpRecords(decodeOtlp(body, encoding));
+      return otlpRecords(
+        encoding === 'json' ? decodeOtlpJson(textOf(body, charsetOf(request))) : decodeOtlpProtobuf(body),
+      );
     };
     const stored = await this.#store(request, caller, {
       keys: new RecordKeys('', query),

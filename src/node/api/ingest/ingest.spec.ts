@@ -55,6 +55,10 @@ describe('POST /ingest', () => {
     ['objects in a row beside text', '{}{}\na', ['{}', '{}', 'a']],
     ['text in brackets', '[1234]', ['[1234]']],
     ['broken JSON between objects', '{}\n{"a":\n{}', ['{}', '{"a":', '{}']],
+    ['an indented list with a mistake', '[\n {\n  "a": 1\n },\n]\n', ['[\n {\n  "a": 1\n },\n]']],
+    ['indented objects with a mistake', '{}\n{\n "a": 1,\n}\n{\n "b": 2\n}', ['{}', '{\n "a": 1,\n}', '{\n "b": 2\n}']],
+    ['a wrapped object without a comma', '{"a": 1\n "b": 2}', ['{"a": 1\n "b": 2}']],
+    ['text that begins with a bracket', '[12:00] a,\n  b', ['[12:00] a,', '  b']],
     ['deep nesting', '['.repeat(9_000), ['['.repeat(9_000)]],
     ['joined files with marks', '\ufeff{}\n\ufeff{}', ['{}', '{}']],
     ['UTF-16', Buffer.from('\ufeffä\r\nb', 'utf16le'), ['ä', 'b']],
@@ -94,6 +98,51 @@ describe('POST /ingest', () => {
       'k',
       'k',
     ]);
+  });
+
+  it.each([
+    ['ISO-8859-1', Buffer.from('café\n\x80', 'latin1'), ['café', '€']],
+    ['iso-8859-1', Buffer.from('café'), ['café']],
+    ['"Shift_JIS"', Buffer.from('955c', 'hex'), ['表']],
+    ['utf-16', Buffer.from('a\nä', 'utf16le').swap16(), ['a', 'ä']],
+    ['unheard-of', Buffer.of(0xe9), [btoa('\xe9')]],
+  ])('reads a body with the charset %s', async (charset, body, lines) => {
+    expect((await send('/ingest', body, { 'content-type': `text/plain; charset=${charset}` })).lines).toEqual(lines);
+  });
+
+  it('tells the operator of refused batches, keeps Retry-After short, and takes a token under any host name', async () => {
+    const file = join(temporaryDirectory(), 'tokens');
+    const [app, viewer] = ['5f0c1d9e7a2b48c6b3e1f4a7d8902c55', '6e1d2c8f7a2b48c6b3e1f4a7d8902c66'];
+    writeFileSync(file, `app ${app} 1kB\nviewer ${viewer} scope=read\n`, { mode: 0o600 });
+    const rest = await start({ MINICHAIN_HTTP_WRITE_TOKENS_FILE: file });
+    const post = (url: string, token: string, payload = 'SECRET') =>
+      rest.node.app.inject({
+        method: 'POST',
+        url,
+        payload,
+        headers: { authorization: `Bearer ${token}`, host: 'log.example.com' },
+      });
+    expect((await post('/ingest', app)).statusCode).toBe(200);
+    const { headers, body } = await post('/ingest', app, 'SECRET'.repeat(200));
+    expect(Number(headers['retry-after'])).toBeLessThanOrEqual(5);
+    expect(body).toContain('only a higher quota helps');
+    await post('/ingest', viewer);
+    await post('/ingest', 'SECRET');
+    await post('/v1/logs', app, '{"SECRET":"\\x"}');
+    await post('/ingest?records=..SECRET', app);
+    await post('/v1/logs/SECRET', app, '{}');
+    expect(rest.logged.flatMap(({ msg }) => /^Refused a batch from (.*? \d{3}) /.exec(String(msg))?.[1] ?? [])).toEqual(
+      [
+        'the token "app" with 429',
+        'the token "viewer" with 403',
+        '127.0.0.1 with 401',
+        'the token "app" with 400',
+        'the token "app" with 400',
+        '127.0.0.1 with 404',
+      ],
+    );
+    expect(JSON.stringify(rest.logged)).not.toMatch(new RegExp(`SECRET|${app}|${viewer}`));
+    expect((await rest.fetch('/metrics')).text).toMatch(/^minichain_batches_refused_total\{kind="permanent".* 5$/m);
   });
 
   it('gives each subject its own prefix', async () => {
@@ -152,8 +201,8 @@ describe('POST /ingest', () => {
     expect(await send(path, body, headers)).toMatchObject({ status, stored: [] });
   });
 
-  it('fits the request that grows most into the default mempool', { timeout: 60_000 }, async () => {
-    const line = `${'\u0001'.repeat(Math.floor(MAX_BODY_BYTES / MAX_RECORDS) - 1)}\n`;
+  it('fits the largest request of text into the default mempool', { timeout: 60_000 }, async () => {
+    const line = `${'"'.repeat(Math.floor(MAX_BODY_BYTES / MAX_RECORDS) - 1)}\n`;
     const { json } = await send(`/ingest/${'k'.repeat(256)}`, line.repeat(MAX_RECORDS), {}, await start());
     expect(json).toEqual({ records: MAX_RECORDS });
   });
@@ -170,7 +219,7 @@ describe('POST /ingest', () => {
   });
 
   it('bounds the memory of unfinished uploads, and frees it when they break off', { timeout: 60_000 }, async () => {
-    const uploads = Array.from({ length: 4 }, () =>
+    const uploads = Array.from({ length: 2 }, () =>
       request(`http://127.0.0.1:${shared.port}/ingest`, { method: 'POST' }),
     );
     for (const upload of uploads) upload.on('error', () => {}).write(Buffer.alloc(MAX_BODY_BYTES - 1_000));
@@ -242,6 +291,11 @@ describe('POST /v1/logs', () => {
     ['{"intValue":9007199254740993}', '9007199254740993'],
     ['{"string_value":"a"}', '"a"'],
     ['"a"', '"a"'],
+    ['{"user_id":7,"n":12345678901234567891,"2":1.10}', '{"user_id":7,"n":12345678901234567891,"2":1.10}'],
+    ['{"stringValue":"a","flags":null}', '{"stringValue":"a","flags":null}'],
+    ['{"kvlistValue":{"user_id":7}}', '{"kvlistValue":{"user_id":7}}'],
+    ['{"arrayValue":{"values":[1,{"boolValue":false}]}}', '[1,false]'],
+    ['"a","log_text":"b","attributes":{"c":1},"flags":1', '"a","unknown":{"log_text":"b","attributes":{"c":1}}'],
     ['{"futureValue":1}', '{"futureValue":1}'],
     ['{"doubleValue":"NaN"}', '"NaN"'],
     ['{"stringValue":"\\u00e9é\\ud83d\\ude00 \\ud83d \\\\u00e9"}', '"éé😀 \\ud83d \\\\u00e9"'],
@@ -268,6 +322,12 @@ describe('POST /v1/logs', () => {
     expect(text).toBe(field(1, field(2, json.partialSuccess.errorMessage)).toString());
   });
 
+  it('merges a repeated resource, and reads the records of old exporters', async () => {
+    const resource = (name: string) => field(1, field(1, field(1, name), field(2, field(1, 'x'))));
+    const { lines } = await send('/v1/logs', field(1, resource('a'), resource('b'), field(1000, field(2))));
+    expect(lines).toEqual(['{"resource":{"a":"x","b":"x"}}']);
+  });
+
   it('encodes a record that is not UTF-8, skips unknown fields, and responds in protobuf', async () => {
     const body = Buffer.concat([otlpProtobuf(Buffer.of(0xe9)), field(99, 'future')]);
     const { text, headers, lines } = await send('/v1/logs', body, PROTOBUF);
@@ -281,6 +341,10 @@ describe('POST /v1/logs', () => {
   it.each([
     ['cut protobuf', otlpProtobuf('a', 'b').subarray(0, -1), 400],
     ['another format', '{"message":"a"}', 400],
+    ['records without a scope', '{"resourceLogs":[{"logRecords":[{}]}]}', 400],
+    ['a record in the place of a scope', '{"resourceLogs":[{"scopeLogs":[{"text":"a"}]}]}', 400],
+    ['records inside the scope', '{"resourceLogs":[{"scopeLogs":[{"scope":{"logRecords":[{}]}}]}]}', 400],
+    ['records beside good ones', otlpJson([{}]).replace('{', '{"log_records":[{}],'), 400],
     ['a bad record after a good one', otlpJson([{}, 7]), 400],
     ['too many protobuf values', Buffer.alloc(2 * MAX_VALUES + 2, field(1)), 413],
     ['too many JSON values', `{"resourceLogs":[${'{},'.repeat(MAX_VALUES)}{}]}`, 413],

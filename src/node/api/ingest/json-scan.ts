@@ -9,13 +9,10 @@ const LITERAL = /-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null|NaN|-?Infinity
 interface Visitor {
   /** Receives each item or field of the outermost value. A name is given as written between its quotes. */
   readonly onChild?: (value: ByteText, name: ByteText) => void;
-  /** Called for every value at any depth. */
-  readonly onValue?: () => void;
 }
 
 /** Returns the position after the value that begins at `start`, or undefined if no value begins there. */
 export function valueEnd(text: ByteText, start: number, visitor: Visitor = {}, depth = 0): number | undefined {
-  visitor.onValue?.();
   const first = text[start];
   if (first === '"') return stringEnd(text, start);
   if (first === '{' || first === '[') return depth < MAX_DEPTH ? containerEnd(text, start, visitor, depth) : undefined;

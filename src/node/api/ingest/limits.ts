@@ -1,10 +1,10 @@
 import { HttpProblem } from '../../base/common/http-problem.js';
 
-/** Applies before and after decompression. Escaping can make a body six times as long, which the default mempool holds. */
-export const MAX_BODY_BYTES = 8 * 1024 * 1024;
-/** The OpenTelemetry Collector, which has the largest default batches, sends 8,192. */
-export const MAX_RECORDS = 20_000;
-/** Bounds the memory of a decoded OTLP request, in which a value of two bytes becomes an object. */
+/** Applies before and after decompression. Vector's default batches have 10 MB. */
+export const MAX_BODY_BYTES = 16 * 1024 * 1024;
+/** Fluent Bit's 2 MB hold tens of thousands of short lines. */
+export const MAX_RECORDS = 50_000;
+/** Bounds the memory of one decoded OTLP record, and of what surrounds the records. Two bytes can become an object. */
 export const MAX_VALUES = 1_000_000;
 /** Bounds the recursion of the parsers. */
 export const MAX_DEPTH = 512;

@@ -1,31 +1,34 @@
 // Converts OTLP log records to plain JSON (docs/ingest.md). The JSON is assembled as text, which keeps 64-bit integers
 // and repeated attributes.
 import { valueAt } from './json-scan.js';
-import { invalidOtlp } from './otlp-decode.js';
+import { Verbatim, invalidOtlp, type Message } from './otlp-message.js';
 import { DEFAULT_KEY, keysIn, type ByteText, type SentRecord } from './sent-record.js';
 
-type Message = Readonly<Record<string, unknown>>;
 /** A name and its value as JSON. A field without a value is left out. */
 type Field = readonly [name: ByteText, json: ByteText | undefined];
 
 const NANOSECONDS = 1_000_000_000n;
+const RECORD_FIELD = /"(?:body|log_?records?|(?:scope|resource)_?logs?)"\s*:/i;
 const NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+)?$/i;
 
 /**
- * @param decoded the result of decodeOtlp().
+ * @param decoded the result of decodeOtlpJson() or decodeOtlpProtobuf().
  * @throws HttpProblem 400
  */
 export function* otlpRecords(decoded: unknown): Generator<SentRecord> {
   const request = messageOf(decoded);
-  // Success would tell a sender of another format that its records are stored.
-  if (!('resourceLogs' in request) && Object.keys(request).length > 0) throw invalidOtlp('it has no resourceLogs');
-  for (const { resource, scopeLogs } of listOf(request['resourceLogs'])) {
-    const shared = fieldsOf(messageOf(resource)['attributes']);
+  checkPlaces(request, 'resourceLogs');
+  for (const resourceLogs of listOf(request['resourceLogs'])) {
+    checkPlaces(resourceLogs, 'scopeLogs', 'resource');
+    const resource = messageOf(resourceLogs['resource']);
+    const shared = [...fieldsOf(resource['attributes']), ...unknownFields(resource)];
     const sourceKeys = keysOf(shared, ['minichain.key', 'service.name']) ?? [];
     const resourceField: Field = ['resource', objectJson(shared)];
-    for (const { scope, logRecords } of listOf(scopeLogs)) {
-      const scopeField: Field = ['scope', scopeJson(messageOf(scope))];
-      for (const record of listOf(logRecords)) {
+    for (const scopeLogs of listOf(resourceLogs['scopeLogs'])) {
+      checkPlaces(scopeLogs, 'logRecords', 'scope');
+      const scopeField: Field = ['scope', scopeJson(messageOf(scopeLogs['scope']))];
+      for (const decode of scopeLogs.logRecords ?? []) {
+        const record = messageOf(decode());
         const attributes = fieldsOf(record['attributes']);
         const content = objectJson([...recordFields(record, attributes), resourceField, scopeField]) ?? '{}';
         const ownKeys = keysOf(attributes, ['minichain.key', 'key']) ?? (sourceKeys.length > 0 ? [] : [DEFAULT_KEY]);
@@ -35,6 +38,26 @@ export function* otlpRecords(decoded: unknown): Generator<SentRecord> {
       }
     }
   }
+}
+
+/**
+ * Success would tell a sender that its misplaced records are stored. Other unknown fields are ignored beside the
+ * expected list, as the specification demands.
+ * @param header the name of the field that describes the list's records.
+ */
+function checkPlaces(message: Message, list: string, header?: string): void {
+  const isEmpty = ((message[list] ?? []) as unknown[]).length === 0;
+  const inHeader = header === undefined || !isEmpty ? [] : unknownFields(messageOf(message[header]));
+  const unknown = unknownFields(message).filter(([, json]) => json !== 'null' && json !== '[]');
+  if ((isEmpty && unknown.length > 0) || RECORD_FIELD.test(objectJson([...unknown, ...inHeader]) ?? '')) {
+    throw invalidOtlp(
+      `another field takes the place of the list ${list}, and records belong in resourceLogs[].scopeLogs[].logRecords[]`,
+    );
+  }
+}
+
+function unknownFields({ unknown = [] }: Message): Field[] {
+  return unknown.map(([name, { json }]) => [name, json]);
 }
 
 function recordFields(record: Message, attributes: readonly Field[]): Field[] {
@@ -48,14 +71,17 @@ function recordFields(record: Message, attributes: readonly Field[]): Field[] {
     ['attributes', objectJson(attributes)],
     ['traceId', textJson(traceId)],
     ['spanId', textJson(spanId)],
+    ['unknown', objectJson(unknownFields(record))],
   ];
 }
 
-function scopeJson({ name, version, attributes }: Message): ByteText | undefined {
+function scopeJson(scope: Message): ByteText | undefined {
+  const { name, version, attributes } = scope;
   return objectJson([
     ['name', textJson(name)],
     ['version', textJson(version)],
     ['attributes', objectJson(fieldsOf(attributes))],
+    ...unknownFields(scope),
   ]);
 }
 
@@ -67,7 +93,10 @@ function keysOf(attributes: readonly Field[], names: readonly string[]): string[
 }
 
 function fieldsOf(keyValues: unknown): Field[] {
-  return listOf(keyValues).map(({ key, value }) => [scalarOf(key ?? ''), valueJson(value) ?? 'null']);
+  return listOf(keyValues).flatMap((pair): Field[] => [
+    [scalarOf(pair['key'] ?? ''), valueJson(pair['value']) ?? 'null'],
+    ...unknownFields(pair),
+  ]);
 }
 
 function objectJson(fields: readonly Field[]): ByteText | undefined {
@@ -79,10 +108,9 @@ function objectJson(fields: readonly Field[]): ByteText | undefined {
 
 /** A value of an unknown form is kept as it was sent. */
 function valueJson(anyValue: unknown): ByteText | undefined {
-  if (anyValue === undefined || anyValue === null) return undefined;
-  if (typeof anyValue !== 'object' || Array.isArray(anyValue)) return JSON.stringify(anyValue);
-  for (const [kind, value] of Object.entries(anyValue)) {
-    if (value === null) continue;
+  if (anyValue instanceof Verbatim) return anyValue.json;
+  for (const [kind, value] of Object.entries(messageOf(anyValue))) {
+    if (value instanceof Verbatim) return value.json;
     switch (kind) {
       case 'stringValue':
       case 'boolValue':
@@ -93,17 +121,18 @@ function valueJson(anyValue: unknown): ByteText | undefined {
       case 'bytesValue':
         return JSON.stringify({ base64: value });
       case 'arrayValue':
-        return `[${listOf(messageOf(value)['values'])
+        return `[${((messageOf(value)['values'] ?? []) as unknown[])
           .map((item) => valueJson(item) ?? 'null')
           .join(',')}]`;
       case 'kvlistValue':
         return objectJson(fieldsOf(messageOf(value)['values'])) ?? '{}';
     }
   }
-  return Object.keys(anyValue).length === 0 ? undefined : JSON.stringify(anyValue);
+  return undefined;
 }
 
 function textJson(value: unknown): ByteText | undefined {
+  if (value instanceof Verbatim) return value.json;
   return value ? JSON.stringify(value) : undefined;
 }
 
@@ -124,18 +153,15 @@ function timeJson(value: unknown): ByteText | undefined {
 }
 
 function scalarOf(value: unknown): ByteText {
-  if (typeof value === 'string' || typeof value === 'number') return String(value);
-  return JSON.stringify(value);
+  return value instanceof Verbatim ? value.json : String(value);
 }
 
-function messageOf(value: unknown): Message {
-  if (value === undefined || value === null) return {};
-  if (typeof value !== 'object' || Array.isArray(value)) throw invalidOtlp('a message is not an object');
-  return value as Message;
+function messageOf(value: unknown = {}): Message {
+  if (!(value instanceof Verbatim)) return value as Message;
+  if (value.json === 'null') return {};
+  throw invalidOtlp('a message is not an object');
 }
 
-function listOf(value: unknown): Message[] {
-  if (value === undefined || value === null) return [];
-  if (!Array.isArray(value)) throw invalidOtlp('a repeated field is not a list');
-  return value.map(messageOf);
+function listOf(value: unknown = []): Message[] {
+  return (value as unknown[]).map((item) => messageOf(item));
 }

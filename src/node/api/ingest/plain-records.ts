@@ -1,9 +1,11 @@
-// Splits a body of POST /ingest into records. Whatever is not understood as JSON is kept as lines.
+// Splits a body of POST /ingest into records. Whatever does not look like JSON is kept as lines.
 import { skipSpace, unescapeUnicode, valueAt, valueEnd } from './json-scan.js';
-import { checkRecordCount } from './limits.js';
+import { MAX_RECORDS, checkRecordCount } from './limits.js';
 import { BYTE_ORDER_MARK, keysIn, parseValue, toByteText, type ByteText, type SentRecord } from './sent-record.js';
 
 const NON_EMPTY_LINE = /(?!\r\n)[^\n]+/g;
+/** A first line that only opens an object or a list, or that leaves one open for an indented line or a field. */
+const SPREAD_JSON = /^(?:[[{][[{ \t\r]*\n|\[\s*\{[^\n]*,[ \t\r]*\n|[[{][{ ]*["'][^\n]*[^\s}\]][ \t\r]*\n[ \t"'}\]])/;
 
 export interface Layout {
   /** Whether the sender declared the body as `application/json`. */
@@ -13,27 +15,12 @@ export interface Layout {
 }
 
 /** @throws HttpProblem 413 */
-export function* plainRecords(body: Buffer, layout: Layout): Generator<SentRecord> {
-  const text = textOf(body);
+export function* plainRecords(text: ByteText, layout: Layout): Generator<SentRecord> {
   const documents = documentsOf(text);
-  for (const piece of documents ?? linesOf(text)) {
+  for (const piece of documents ?? (isSpreadJson(text) ? spreadDocumentsOf(text) : linesOf(text))) {
     const items = batchIn(piece, layout, documents?.length === 1);
     for (const content of items?.map(unquote) ?? [piece]) yield recordOf(content);
   }
-}
-
-function textOf(body: Buffer): ByteText {
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[body.toString('hex', 0, 2)];
-  if (encoding !== undefined && body.includes(0)) {
-    try {
-      const text = new TextDecoder(encoding, { fatal: true }).decode(body);
-      // Other data may begin like the mark by chance. Decoding it would swallow its line ends.
-      if (text.includes('\n') || !body.includes('\n')) return toByteText(text);
-    } catch {
-      // The bytes are stored encoded.
-    }
-  }
-  return body.toString('latin1').replace(BYTE_ORDER_MARK, '');
 }
 
 /** Returns the parts of a text that is one JSON array, or JSON objects with or without line breaks between them. */
@@ -48,6 +35,26 @@ function documentsOf(text: ByteText): ByteText[] | undefined {
     append(documents, text.slice(start, end));
     start = next;
   }
+  return documents;
+}
+
+/** Reports whether the first document that is not on a single line looks like JSON all the same. */
+function isSpreadJson(text: ByteText): boolean {
+  for (const { 0: line, index } of text.matchAll(/\S[^\n]*/g)) {
+    if (!line.startsWith('{') || valueEnd(line, 0) === undefined) return SPREAD_JSON.test(text.slice(index));
+  }
+  return false;
+}
+
+/** Splits JSON that has a mistake. Its lines would be meaningless, so a document ends only where another one begins. */
+function spreadDocumentsOf(text: ByteText): ByteText[] {
+  const start = skipSpace(text, 0);
+  if (text[start] === '[') return [text.replace(/\r?\n$/, '')];
+  const documents = text
+    .slice(start)
+    .replace(/\r?\n$/, '')
+    .split(/(?<=\})[\r\n]+(?=\{)/, MAX_RECORDS + 1);
+  checkRecordCount(documents.length);
   return documents;
 }
 

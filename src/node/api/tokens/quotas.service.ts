@@ -95,10 +95,13 @@ export class QuotasService implements Service {
     if (bytes > 0 && usedBytes + bytes > dailyBytes) {
       this.#refused.inc({ token: name });
       const retryAfterSeconds = Math.ceil((DAY_MS - (this.clock.nowMs() % DAY_MS)) / 1_000);
-      const advice = bytes > dailyBytes ? 'send less at a time' : 'try again after 00:00 UTC';
+      const advice =
+        bytes > dailyBytes
+          ? "that is more than a whole day's, so only a higher quota helps: set it"
+          : 'try again after 00:00 UTC, or raise the quota';
       const detail =
         `the write token "${name}" has used ${usedBytes} of its ${dailyBytes} bytes for today, and this request needs ` +
-        `${bytes}; ${advice}, or raise the quota in the node's http.write_tokens_file`;
+        `${bytes}; ${advice} in the node's http.write_tokens_file`;
       const data = { token: name, usedBytes, dailyBytes, retryAfterSeconds };
       throw new HttpProblem(429, 'quota-exceeded', detail, { 'Retry-After': String(retryAfterSeconds) }, data);
     }

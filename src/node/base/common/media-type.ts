@@ -11,3 +11,7 @@ declare module 'fastify' {
 export function mediaTypeOf({ sentType, headers }: FastifyRequest): string {
   return (sentType ?? headers['content-type'] ?? '').replace(/;.*/, '').trim().toLowerCase();
 }
+
+export function charsetOf({ sentType, headers }: FastifyRequest): string | undefined {
+  return /;\s*charset\s*=\s*"?([\w.:-]+)/i.exec(sentType ?? headers['content-type'] ?? '')?.[1];
+}

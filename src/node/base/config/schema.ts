@@ -219,7 +219,7 @@ export const SECTIONS = {
     allowedHosts: textList('a host name such as "node.example.org", or "*"', isAllowedHost, {
       default: [],
       shownDefault: 'none',
-      doc: 'Host names, besides the node\'s own, that write requests may use in the Host header; "*" = any.',
+      doc: 'Host names, besides the node\'s own, that write requests may use in the Host header on a node without tokens; "*" = any.',
     }),
     bodyLimitBytes: wholeNumber(1024, 16_777_216, {
       // Enough for a list of 1,000 entries of 1,000 bytes each. It also fits the largest single entry, which takes 96
