@@ -150,9 +150,12 @@ it('bounds its elements and requests while 5,000 entries arrive', async () => {
   await page.getByText(/Searched [\d,]+ entries, back to .* Older entries were not searched/).waitFor();
   const first = await page.locator('.log-entries .entry-key').allInnerTexts();
   await click(page, 'Search older entries');
-  await page.getByRole('link', { name: first[0]!, exact: true }).waitFor({ state: 'detached' });
-  await page.getByText('50 entries found').waitFor();
-  expect(new Set([...first, ...(await page.locator('.log-entries .entry-key').allInnerTexts())]).size).toBe(100);
+  await page.getByText('100 entries found').waitFor();
+  await click(page, 'Search older entries');
+  await page.getByText('Searched back to the start of the log.').waitFor();
+  const all = await page.locator('.log-entries .entry-key').allInnerTexts();
+  expect(all.slice(0, 50)).toEqual(first);
+  expect(new Set(all).size).toBe(100);
   expect(faults).toEqual([]);
 });
 

@@ -1,12 +1,13 @@
 import type { JSX } from 'preact';
 import { loadTexts } from '../language/language.jsx';
+import type { SearchProps } from '../panels/search-page.jsx';
 import { useAnswer } from '../ui/use-answer.js';
 
 /** Search results and the timeline of a key. Their code is loaded on the first search. */
-export function LazySearch({ query }: { readonly query: string }): JSX.Element | null {
+export function LazySearch({ query, period }: SearchProps): JSX.Element | null {
   const { value: SearchPage, error } = useAnswer('', loadSearch);
   if (error !== undefined) return <p class="notice">{error}</p>;
-  return SearchPage === undefined ? null : <SearchPage query={query} />;
+  return SearchPage === undefined ? null : <SearchPage key={query} query={query} period={period} />;
 }
 
 /** Renders links to the timelines of an entry's keys. The component's code is loaded when an entry is first opened. */

@@ -4,12 +4,11 @@ import { useEffect } from 'preact/hooks';
 import { nameAt, type AuthorKey, type AuthorName } from '../../consensus/proofs/author-names.js';
 import { rich, t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
-import { excerpt } from '../model/printable.js';
+import { printable } from '../model/printable.js';
 import { request } from '../model/rest.js';
 import { Author } from '../panels/author.jsx';
 
 const FRESH_MS = 30_000;
-const MAX_NAME_CHARS = 80;
 
 /** The node's names for authors, by fingerprint. */
 export const names = signal<ReadonlyMap<string, readonly AuthorKey[]>>(new Map());
@@ -53,7 +52,7 @@ export function Signer({ author, time }: Signed): JSX.Element {
 export function SignerName({ name, status }: AuthorName): JSX.Element {
   return (
     <>
-      <bdi>{excerpt(name, MAX_NAME_CHARS)}</bdi>
+      <bdi>{printable(name)}</bdi>
       {status !== 'valid' && <b class="error"> ({t(status === 'stolen' ? 'history.stolen' : 'history.outOfDate')})</b>}
     </>
   );

@@ -1,51 +1,93 @@
 import '../../consensus/browser/buffer.js';
 import './timeline.css';
-import type { ComponentChildren, JSX } from 'preact';
+import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { HistoryRow } from '../../client/answers.js';
+import type { JoinedRow } from '../../client/joiner.js';
 import { historyPath } from '../../client/history.js';
 import { utcTime } from '../../client/history-csv.js';
 import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
-import { excerpt } from '../model/printable.js';
+import { printable } from '../model/printable.js';
 import { hrefOf } from '../model/route.js';
 import { Signer } from './signer.jsx';
 import { EntryText } from '../panels/entry-text.jsx';
 import { FinalTag } from '../panels/final-tag.jsx';
 import { Panel } from '../ui/panel.jsx';
+import { isPeriod, readPeriod } from './period.js';
+import { PeriodForm } from './period-form.jsx';
+import type { Selection } from './read-newest.js';
+import { RecordParts } from './record-parts.jsx';
 import { useTimeline } from './use-timeline.js';
 
-const STEP_ENTRIES = 50;
-const MAX_TITLE_KEY = 60;
+const STEP_RECORDS = 50;
 
 interface TimelineProps {
   readonly entryKey: string;
+  /** As written in the link; empty for the whole history. */
+  readonly period: string;
   readonly onFound?: (isFound: boolean) => void;
-  readonly Row?: (props: { readonly entry: HistoryRow }) => JSX.Element;
-  /** Shown above the entries. */
-  readonly children?: ComponentChildren;
+  readonly Row?: (props: { readonly entry: JoinedRow }) => JSX.Element;
+  readonly Downloads?: (props: { readonly selection: Selection }) => JSX.Element;
 }
 
-/** Lists the entries with a key, oldest first. Renders nothing if no entry has the key. */
-export function Timeline({ entryKey: key, onFound, Row = PlainRow, children }: TimelineProps): JSX.Element | null {
-  const [wanted, setWanted] = useState(STEP_ENTRIES);
-  const { entries, hasMore, notice } = useTimeline(key, wanted);
-  const isFound = entries.length > 0;
+/** Lists the records with a key, newest first. Without a period, it renders nothing if no entry has the key. */
+export function Timeline({
+  entryKey: key,
+  period,
+  onFound,
+  Row = PlainRow,
+  Downloads,
+}: TimelineProps): JSX.Element | null {
+  const [wanted, setWanted] = useState(STEP_RECORDS);
+  // A pause only holds back newer records. Older ones still load, and the listed ones still become final.
+  const [pausedUntil, setPausedUntil] = useState<number | undefined>();
+  const bounds = readPeriod(period);
+  const selection = { key, ...bounds };
+  const { records, hasMore, notice } = useTimeline({ ...selection, until: pausedUntil ?? bounds.until }, wanted);
+  const newest = records?.[0];
+  const isFound = newest !== undefined;
+  const isPaused = pausedUntil !== undefined;
   useEffect(() => onFound?.(isFound), [isFound]);
-  if (!isFound && notice === undefined) return null;
-  const title = t('history.title', { key: excerpt(key, MAX_TITLE_KEY) });
+  if (!isFound && !isPaused && notice === undefined && period === '') return null;
+  const title = t('history.title', { key: printable(key) });
+  const whole = period === '' ? 'history.all' : 'history.inPeriod';
   return (
-    <Panel title={title} url={HOME_URL + historyPath({ key })} class="wide timeline">
+    <Panel title={title} url={`${HOME_URL}${historyPath(selection)}&order=newest`} class="wide timeline">
+      <PeriodForm entryKey={key} period={bounds} />
+      <p class="faint">{t('history.stored')}</p>
+      {!isPeriod(bounds) && (
+        <p class="error" role="alert">
+          {t('history.badPeriod')}
+        </p>
+      )}
       {notice !== undefined && <p role="status">{notice}</p>}
-      {isFound && <p class="faint">{t(hasMore ? 'history.oldest' : 'history.all', { n: entries.length })}</p>}
-      {children}
-      <ol>
-        {entries.map((entry) => (
-          <Row key={entry.cursor} entry={entry} />
-        ))}
-      </ol>
+      {records !== undefined && (
+        <>
+          {Downloads && <Downloads selection={selection} />}
+          <p class="row timeline-count">
+            <span>
+              {t(hasMore ? 'history.newest' : whole, { n: records.length })} {isPaused && t('history.paused')}
+            </span>
+            {isPaused && (
+              <button type="button" onClick={() => setPausedUntil(undefined)}>
+                {t('log.resume')}
+              </button>
+            )}
+            {!isPaused && isFound && hasMore && (
+              <button type="button" onClick={() => setPausedUntil(newest.time + 1)}>
+                {t('log.pause')}
+              </button>
+            )}
+          </p>
+          <ol>
+            {records.map((record) => (
+              <Row key={record.cursor} entry={record} />
+            ))}
+          </ol>
+        </>
+      )}
       {hasMore && (
-        <button type="button" onClick={() => setWanted(entries.length + STEP_ENTRIES)}>
+        <button type="button" onClick={() => setWanted(wanted + STEP_RECORDS)}>
           {t('history.more')}
         </button>
       )}
@@ -53,21 +95,19 @@ export function Timeline({ entryKey: key, onFound, Row = PlainRow, children }: T
   );
 }
 
-function PlainRow({
-  entry: { time, height, block, id, author, data, final },
-}: {
-  readonly entry: HistoryRow;
-}): JSX.Element {
+function PlainRow({ entry }: { readonly entry: JoinedRow }): JSX.Element {
+  const { time, height, block, id, author, data, final } = entry;
   const iso = new Date(time * 1_000).toISOString();
   return (
     <li class={final === true ? 'is-final' : ''}>
       <div class="about">
-        <time dateTime={iso}>{utcTime(time)} UTC</time>
+        <time dateTime={iso}>{t('history.storedAt', { time: utcTime(time) })}</time>
         <FinalTag final={final} />
         <a href={hrefOf({ name: 'entry', id })}>{t('entry.title')}</a>
         <a href={hrefOf({ name: 'block', id: block })}>{t('block.title', { height })}</a>
         <Signer author={author} time={time} />
       </div>
+      <RecordParts row={entry} />
       <EntryText text={data} />
     </li>
   );

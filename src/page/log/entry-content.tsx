@@ -2,8 +2,9 @@ import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { decodeRecord, readEnvelope } from '../../common/read-envelope.js';
 import { t } from '../model/format.js';
-import { EntryText } from '../panels/entry-text.jsx';
+import { EntryText, ExactText } from '../panels/entry-text.jsx';
 import { fieldsOf, type Field } from './json-fields.js';
+import type { LogEntry } from './log-entry.js';
 
 const FOLDED_FIELDS = 8;
 
@@ -14,15 +15,15 @@ interface Content {
 }
 
 interface EntryContentProps {
-  readonly text: string;
+  readonly entry: Pick<LogEntry, 'data' | 'record' | 'base64'>;
   /** Keys that are already shown beside the content. */
   readonly keys?: readonly string[];
 }
 
 /** Shows an entry's text, or the record that it wraps. A JSON object appears as fields. */
-export function EntryContent({ text, keys = [] }: EntryContentProps): JSX.Element {
+export function EntryContent({ entry, keys = [] }: EntryContentProps): JSX.Element {
   const [isOpen, setOpen] = useState(false);
-  const content = useMemo(() => contentOf(text), [text]);
+  const content = useMemo(() => contentOf(entry), [entry.data]);
   const fields = withoutKeys(content.fields, keys);
   return (
     <>
@@ -48,11 +49,8 @@ export function EntryContent({ text, keys = [] }: EntryContentProps): JSX.Elemen
 export function ContentAndText({ text }: { readonly text: string }): JSX.Element {
   return (
     <>
-      <EntryContent text={text} />
-      <details>
-        <summary>{t('log.exactText')}</summary>
-        <EntryText text={text} />
-      </details>
+      <EntryContent entry={{ data: text }} />
+      <ExactText text={text} />
     </>
   );
 }
@@ -72,9 +70,11 @@ function FieldView({ name, json }: Field): JSX.Element {
   );
 }
 
-function contentOf(text: string): Content {
-  const envelope = readEnvelope(text);
-  if (envelope === undefined) return { record: text, fields: fieldsOf(text), labels: [] };
+function contentOf({ data, record: joined, base64 }: EntryContentProps['entry']): Content {
+  // A record that looks like an envelope must not be unwrapped a second time.
+  const envelope = joined === undefined ? readEnvelope(data) : undefined;
+  if (envelope === undefined)
+    return { record: data, fields: fieldsOf(data), labels: base64 === undefined ? [] : [t('log.decoded')] };
   const { part, parts, encoding, line } = envelope;
   const record = parts === 1 ? decodeRecord([envelope])?.text : undefined;
   const labels = parts === 1 ? [] : [t('log.part', { part, parts })];

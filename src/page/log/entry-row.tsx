@@ -1,9 +1,10 @@
 import type { JSX } from 'preact';
-import { keysOf } from '../../consensus/history/keys.js';
 import { utcTime } from '../../client/history-csv.js';
+import { keysOfRow } from '../../client/joiner.js';
 import { t } from '../model/format.js';
 import { printable } from '../model/printable.js';
 import { hrefOf } from '../model/route.js';
+import { RecordParts } from '../history/record-parts.jsx';
 import { Signer } from '../history/signer.jsx';
 import { FinalTag } from '../panels/final-tag.jsx';
 import { EntryContent } from './entry-content.jsx';
@@ -19,22 +20,24 @@ export function EntryRows({ entries }: { readonly entries: readonly LogEntry[] }
   );
 }
 
-export function EntryRow({ entry: { id, data, author, time, final } }: { readonly entry: LogEntry }): JSX.Element {
-  const keys = keysOf(data);
+export function EntryRow({ entry }: { readonly entry: LogEntry }): JSX.Element {
+  const { id, author, time, final } = entry;
+  const keys = keysOfRow(entry);
   return (
     <li class={final === true ? 'is-final' : ''}>
       <div class="entry-head">
         {keys.map((key) => (
           <KeyLink key={key} entryKey={key} />
         ))}
-        {time !== undefined && <span>{utcTime(time)} UTC</span>}
+        {time !== undefined && <span>{t('history.storedAt', { time: utcTime(time) })}</span>}
         <Signer author={author} time={time} />
         {final === undefined ? <span class="tag">{t('log.waiting')}</span> : <FinalTag final={final} />}
         <a class="to-entry" href={hrefOf({ name: 'entry', id })}>
           {t('log.open')}
         </a>
       </div>
-      <EntryContent text={data} keys={keys} />
+      <RecordParts row={entry} />
+      <EntryContent entry={entry} keys={keys} />
     </li>
   );
 }

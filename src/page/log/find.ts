@@ -1,12 +1,13 @@
-import { foldText, readPastedHeight } from '../../common/pasted.js';
+import { keysOfRow } from '../../client/joiner.js';
+import { foldText, readPastedHash, readPastedHeight } from '../../common/pasted.js';
 import { matcherOf, mempoolPages } from '../../common/search.js';
-import { isKey, keysOf } from '../../consensus/history/keys.js';
+import { isKey } from '../../consensus/history/keys.js';
 import { loadNames, nameOf } from '../history/signer.jsx';
 import { HOME_URL } from '../model/network.js';
 import { request } from '../model/rest.js';
 import { findBlock, searchBlocks, type Hit } from '../panels/search-page.jsx';
-import { isNodeEntry, searchedText, waitingEntryOf, type LogEntry } from './log-entry.js';
-import { readNewest, type Newest } from './read-newest.js';
+import { idsOf, isNodeEntry, searchedText, waitingEntryOf, type LogEntry } from './log-entry.js';
+import { readNewest, type Progress } from '../history/read-newest.js';
 
 const MAX_HITS = 50;
 const MAX_PAGES = 20;
@@ -16,7 +17,7 @@ const KEY_SEPARATORS = ['/', '-', ':', '_'];
 const HASH_LIKE = /(?=\d*[a-f])[\da-f]{8}|(?:[\da-f]{2} ){31}/i;
 const WHOLE_HASH = /[\da-f]{64}/i;
 
-interface Found extends Omit<Newest, 'entries'> {
+export interface Found extends Progress {
   readonly entries: readonly LogEntry[];
   readonly similarKeys: readonly string[];
   /** Blocks, and entries that were found by their id or as a stamped file. */
@@ -27,8 +28,12 @@ export async function hasHistory(key: string): Promise<boolean> {
   return isKey(key) && (await request(HOME_URL, 'GET /history', { query: { key, limit: 1 } })).entries.length > 0;
 }
 
-/** Finds the newest entries that contain every word of the query, or older ones if `after` is given. */
-export async function findText(query: string, after: string | undefined): Promise<Found> {
+export function isShortenedId(query: string): boolean {
+  return readPastedHash(query)?.isWhole === false && HASH_LIKE.test(query);
+}
+
+/** Finds the newest records that contain every word of the query, or adds older ones to the result `after`. */
+export async function findText(query: string, after: Found | undefined): Promise<Found> {
   await loadNames();
   const words = foldText(query).trim().split(/\s+/);
   const hasWords = (text: string): boolean => {
@@ -36,23 +41,28 @@ export async function findText(query: string, after: string | undefined): Promis
     return words.every((word) => folded.includes(word));
   };
   const { matchesHash } = matcherOf(query);
+  const hasId = (entry: LogEntry): boolean => idsOf(entry).some(matchesHash);
   const matches = (entry: LogEntry): boolean => {
-    const { id, data, author } = entry;
-    if (matchesHash(id)) return true;
+    const { author } = entry;
+    if (hasId(entry)) return true;
     const name = nameOf(entry)?.name ?? '';
     return (
-      (hasWords(`${searchedText(data)} ${name}`) || (author !== null && query.includes(author))) && !isNodeEntry(entry)
+      (hasWords(`${searchedText(entry)} ${name}`) || (author !== null && query.includes(author))) && !isNodeEntry(entry)
     );
   };
-  const waiting = after === undefined ? await findWaiting(matches) : [];
-  const newest = await readNewest({ matches, wanted: MAX_HITS, maxPages: MAX_PAGES, after });
-  const entries = [...new Map([...waiting, ...newest.entries].map((entry) => [entry.id, entry])).values()];
+  const earlier = after?.entries ?? (await findWaiting(matches));
+  const { records, ...progress } = await readNewest({ matches, wanted: MAX_HITS, maxPages: MAX_PAGES, after });
+  const stored = new Set(records.flatMap(idsOf));
+  // The entry that has the id comes before those that only mention it.
+  const entries = [...earlier.filter(({ id }) => !stored.has(id)), ...records].toSorted(
+    (one, other) => Number(hasId(other)) - Number(hasId(one)),
+  );
   const keys = new Set([
-    ...(await guessKeys(query)),
-    ...newest.entries.flatMap(({ data }) => keysOf(data)).filter(hasWords),
+    ...(after?.similarKeys ?? (await guessKeys(query))),
+    ...records.flatMap(keysOfRow).filter(hasWords),
   ]);
-  const others = after === undefined ? await findOthers(query, entries) : [];
-  return { ...newest, entries, similarKeys: [...keys].slice(0, MAX_SIMILAR_KEYS), others };
+  const others = after?.others ?? (await findOthers(query, entries));
+  return { ...progress, entries, similarKeys: [...keys].slice(0, MAX_SIMILAR_KEYS), others };
 }
 
 async function findWaiting(matches: (entry: LogEntry) => boolean): Promise<LogEntry[]> {
@@ -76,7 +86,7 @@ async function guessKeys(query: string): Promise<string[]> {
 
 /** Block hashes and the digests of stamped files are only in whole blocks, which are read as a last resort. */
 async function findOthers(query: string, entries: readonly LogEntry[]): Promise<readonly Hit[]> {
-  const ids = new Set(entries.map(({ id }) => id));
+  const ids = new Set(entries.flatMap(idsOf));
   if (!ids.has(query) && (ids.size === 0 ? HASH_LIKE : WHOLE_HASH).test(query)) {
     return (await searchBlocks(query, (entry) => !ids.has(entry.id) && !isNodeEntry(waitingEntryOf(entry)))).hits;
   }

@@ -1,5 +1,8 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { utcTime } from '../../client/history-csv.js';
+import { BOUNDS } from '../history/period.js';
+import type { Selection } from '../history/read-newest.js';
 import { t } from '../model/format.js';
 import { printable } from '../model/printable.js';
 import { reasonOf } from '../model/rest.js';
@@ -11,14 +14,14 @@ type Step =
 
 const MAX_NAME_CHARS = 60;
 
-export function HistoryDownloads({ entryKey: key }: { readonly entryKey: string }): JSX.Element {
+export function HistoryDownloads({ selection }: { readonly selection: Selection }): JSX.Element {
   const [step, setStep] = useState<Step>({ name: 'idle' });
   const closed = useRef(new AbortController());
   useEffect(() => () => closed.current.abort(), []);
   const run = async (save: typeof saveCsv, text: string): Promise<void> => {
     setStep({ name: 'busy', text });
     try {
-      setStep({ name: 'saved', text: await save(key, closed.current.signal) });
+      setStep({ name: 'saved', text: await save(selection, closed.current.signal) });
     } catch (error) {
       setStep({ name: 'failed', text: printable(reasonOf(error)) });
     }
@@ -42,7 +45,9 @@ export function HistoryDownloads({ entryKey: key }: { readonly entryKey: string 
       </p>
       {step.name === 'warning' && (
         <div class="public-warning">
-          <p role="alert">{t('log.proof.warning')}</p>
+          <p role="alert">
+            {t('log.proof.warning')} {(selection.since ?? selection.until) !== undefined && t('log.proof.period')}
+          </p>
           <p class="row">
             <button type="button" class="primary" onClick={() => void run(saveProof, t('log.proof.busy'))}>
               {t('log.proof.ask')}
@@ -61,23 +66,27 @@ export function HistoryDownloads({ entryKey: key }: { readonly entryKey: string 
 }
 
 /** @returns what to tell the user. */
-async function saveCsv(key: string, signal: AbortSignal): Promise<string> {
+async function saveCsv(selection: Selection, signal: AbortSignal): Promise<string> {
   const { csvOf } = await import('./history-files.js');
-  const file = `history-${fileNameOf(key)}.csv`;
-  saveFile(file, await csvOf(key, signal));
+  const file = `history-${fileNameOf(selection)}.csv`;
+  saveFile(file, await csvOf(selection, signal));
   return t('log.csv.saved', { file });
 }
 
-async function saveProof(key: string, signal: AbortSignal): Promise<string> {
+async function saveProof(selection: Selection, signal: AbortSignal): Promise<string> {
   const { proofOf } = await import('./history-files.js');
-  const { zip, signers, dissenters } = await proofOf(key, signal);
-  const file = `proof-${fileNameOf(key)}.zip`;
+  const { zip, signers, dissenters } = await proofOf(selection, signal);
+  const file = `proof-${fileNameOf(selection)}.zip`;
   saveFile(file, zip);
   const saved = t('log.proof.saved', { file, who: [...signers].map(printable) });
   const who = [...dissenters].map(printable);
   return who.length === 0 ? saved : `${t('log.proof.dissent', { who })} ${saved}`;
 }
 
-function fileNameOf(key: string): string {
-  return key.slice(0, MAX_NAME_CHARS).replaceAll(/[^\p{L}\p{N}]+/gu, '-');
+function fileNameOf({ key = '', ...period }: Selection): string {
+  const bounds = BOUNDS.flatMap((bound) => {
+    const seconds = period[bound];
+    return seconds === undefined ? [] : `${bound}-${utcTime(seconds).replace(' ', 'T').replaceAll(/[-:]/g, '')}Z`;
+  });
+  return [key.slice(0, MAX_NAME_CHARS).replaceAll(/[^\p{L}\p{N}]+/gu, '-'), ...bounds].join('-');
 }

@@ -1,11 +1,14 @@
+import type { HistoryRow } from '../../client/answers.js';
 import { csvHeading, csvRow } from '../../client/history-csv.js';
 import { readHistory } from '../../client/history.js';
+import { joinAll } from '../../client/joiner.js';
 import { requestHistoryParts, type ProofRoutes } from '../../client/prove-history.js';
 import { queryText } from '../../client/routes.js';
 import { HistoryZip } from '../../client/zip/write-history.js';
 import { CSV_START } from '../../common/csv.js';
 import { authorLabel } from '../../consensus/proofs/author-names.js';
 import { MAX_BROWSER_HISTORY_BYTES, filesOfProof } from '../../consensus/proofs/history/folder.js';
+import type { Selection } from '../history/read-newest.js';
 import { loadNames, nameOf, names } from '../history/signer.jsx';
 import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
@@ -14,26 +17,28 @@ import { read, request, send } from '../model/rest.js';
 /** The browser holds the whole file in memory. */
 const MAX_CSV_CHARS = 100_000_000;
 
-export async function csvOf(key: string, signal: AbortSignal): Promise<string[]> {
+export async function csvOf(selection: Selection, signal: AbortSignal): Promise<string[]> {
   await loadNames();
   const hasNames = names.peek().size > 0;
   return read(HOME_URL, async (http) => {
-    let rows: { height: number; line: string }[] = [];
+    let rows: HistoryRow[] = [];
     let chars = 0;
-    for await (const item of readHistory(http, { key }, { pageSize: 1_000, signal })) {
+    for await (const item of readHistory(http, selection, { pageSize: 1_000, signal })) {
       if (item.type === 'undone') {
         rows = rows.filter(({ height }) => height <= item.height);
         continue;
       }
-      const named = nameOf(item.entry);
-      const signer = named === undefined ? '' : authorLabel(named);
-      const line = csvRow(item.entry, hasNames ? signer : undefined);
-      chars += line.length;
+      chars += JSON.stringify(item.entry).length;
       if (chars > MAX_CSV_CHARS) throw new Error(t('log.tooLong', { option: '--csv' }));
-      rows.push({ height: item.entry.height, line });
+      rows.push(item.entry);
     }
     signal.throwIfAborted();
-    return [CSV_START, csvHeading(hasNames), ...rows.map(({ line }) => line)];
+    const lines = joinAll(rows).map((row) => {
+      const named = nameOf(row);
+      const signer = named === undefined ? '' : authorLabel(named);
+      return csvRow(row, hasNames ? signer : undefined, true);
+    });
+    return [CSV_START, csvHeading(hasNames, true), ...lines];
   });
 }
 
@@ -53,12 +58,12 @@ interface ZippedProof {
 }
 
 /** Asks the members to sign the history, which adds permanent entries to the log. */
-export async function proofOf(key: string, signal: AbortSignal): Promise<ZippedProof> {
+export async function proofOf(selection: Selection, signal: AbortSignal): Promise<ZippedProof> {
   const proof: ZippedProof = { zip: [], signers: new Set(), dissenters: new Set() };
   const zip = new HistoryZip((chunk) => proof.zip.push(chunk));
   let number = 0;
   let bytes = 0;
-  for await (const part of requestHistoryParts(ROUTES, { key }, { signal, timeoutMs: PROOF_TIMEOUT_MS })) {
+  for await (const part of requestHistoryParts(ROUTES, selection, { signal, timeoutMs: PROOF_TIMEOUT_MS })) {
     bytes += Buffer.byteLength(part.history);
     if (bytes > MAX_BROWSER_HISTORY_BYTES) throw new Error(t('log.tooLong', { option: '--prove' }));
     for (const [name, text] of filesOfProof(part, ++number)) zip.add(name, text);

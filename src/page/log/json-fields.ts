@@ -6,7 +6,7 @@ export interface Field {
   readonly json: string;
 }
 
-const TOKEN = /"(?:[^"\\]|\\.)*"|[{}[\]:,]/g;
+const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\]:,]/g;
 
 /**
  * Returns the fields of a JSON object in order, and none for any other text. JSON.parse alone would round large numbers

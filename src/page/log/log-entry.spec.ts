@@ -21,7 +21,7 @@ it.each([
   ['Rotterdam', Buffer.from('Müller Rotterdam', 'latin1')],
   ['app/web', 'a'],
 ])('finds %s in a wrapped record, but not the fields of its envelope', (word, record) => {
-  const text = searchedText(wrapRecord({ keys: ['app/web'], run: 'r', seq: 302 }, record)[0]!);
+  const text = searchedText({ data: wrapRecord({ keys: ['app/web'], run: 'r', seq: 302 }, record)[0]! });
   expect(text).toContain(word);
   expect(text).not.toMatch(/302|line/);
 });

@@ -5,34 +5,23 @@ import { utcTime } from '../../client/history-csv.js';
 import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
-import { Hits } from '../panels/search-page.jsx';
+import { Hits, IdHits, type SearchProps } from '../panels/search-page.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
 import { EntryRow, EntryRows, KeyLink } from './entry-row.jsx';
-import { findText, hasHistory } from './find.js';
+import { findText, hasHistory, isShortenedId, type Found } from './find.js';
 import { HistoryDownloads } from './history-downloads.jsx';
 import { usePolled } from './use-polled.js';
 
-interface TextSearchProps {
-  readonly query: string;
-  readonly isKey: boolean;
-  readonly after: string | undefined;
-  readonly onOlder: (after: string | undefined) => void;
-}
-
 /** Opens the history if the query is a key, or becomes one. Any other query is searched for as text. */
-export function LogSearch({ query }: { readonly query: string }): JSX.Element {
+export function LogSearch({ query, period }: SearchProps): JSX.Element {
   const { value: isKey, error } = usePolled<boolean>(query, async (last) => last === true || hasHistory(query));
-  const [after, setAfter] = useState<string | undefined>();
-  const [wantsText, setWantsText] = useState(false);
+  const [wantsText, setWantsText] = useState(isShortenedId(query));
   if (isKey === undefined) return <p class="notice">{error ?? t('search.busy')}</p>;
   return (
     <>
-      {isKey && (
-        <Timeline entryKey={query} Row={EntryRow}>
-          <HistoryDownloads entryKey={query} />
-        </Timeline>
-      )}
+      {isKey && <IdHits query={query} />}
+      {isKey && <Timeline key={period} entryKey={query} period={period} Row={EntryRow} Downloads={HistoryDownloads} />}
       {isKey && !wantsText ? (
         <p>
           <button type="button" onClick={() => setWantsText(true)}>
@@ -40,14 +29,16 @@ export function LogSearch({ query }: { readonly query: string }): JSX.Element {
           </button>
         </p>
       ) : (
-        <TextSearch key={after} query={query} isKey={isKey} after={after} onOlder={setAfter} />
+        <TextSearch query={query} isKey={isKey} />
       )}
     </>
   );
 }
 
-function TextSearch({ query, isKey, after, onOlder }: TextSearchProps): JSX.Element {
-  const { value, error } = useAnswer(query, () => findText(query, after));
+function TextSearch({ query, isKey }: { readonly query: string; readonly isKey: boolean }): JSX.Element {
+  const [after, setAfter] = useState<Found | undefined>();
+  const { value = after, error } = useAnswer(after?.next ?? '', () => findText(query, after));
+  const isBusy = value === after;
   if (value === undefined) return <p class="notice">{error ?? t('search.busy')}</p>;
   const { entries, similarKeys, others, examined, time, next } = value;
   return (
@@ -69,9 +60,10 @@ function TextSearch({ query, isKey, after, onOlder }: TextSearchProps): JSX.Elem
           : t('log.search.some', { n: examined, time: time === undefined ? '–' : utcTime(time) })}
       </p>
       <EntryRows entries={entries} />
-      {next !== undefined && (
-        <button type="button" onClick={() => onOlder(next)}>
-          {t('log.search.older')}
+      {error !== undefined && <p class="error">{error}</p>}
+      {next !== undefined && error === undefined && (
+        <button type="button" aria-busy={isBusy} onClick={() => setAfter(value)}>
+          {t(isBusy ? 'search.busy' : 'log.search.older')}
         </button>
       )}
     </Panel>

@@ -56,7 +56,9 @@ export function LogView(): JSX.Element {
         </MembersPanel>
       )}
       {to.name === 'overview' && value !== undefined && <NewestEntries />}
-      {to.name === 'search' && value !== undefined && <LogSearch key={`results ${query}`} query={query} />}
+      {to.name === 'search' && value !== undefined && (
+        <LogSearch key={`results ${query}`} query={query} period={to.period ?? ''} />
+      )}
       {to.name === 'entry' && (
         <EntryPage id={to.id} Text={ContentAndText} Signer={EntrySigner} isBrief={!showsDetails.value} />
       )}

@@ -5,8 +5,8 @@ import { home, HOME_URL } from '../model/network.js';
 import { request } from '../model/rest.js';
 import { Panel } from '../ui/panel.jsx';
 import { EntryRows } from './entry-row.jsx';
-import { isNodeEntry, waitingEntryOf, type LogEntry } from './log-entry.js';
-import { readNewest } from './read-newest.js';
+import { idsOf, isNodeEntry, waitingEntryOf, type LogEntry } from './log-entry.js';
+import { readNewest } from '../history/read-newest.js';
 import { usePolled } from './use-polled.js';
 
 const ROWS = 25;
@@ -58,9 +58,9 @@ async function load(last: Listing | undefined, showsAll: boolean): Promise<Listi
   // The mempool is read first, so that an entry that moves into a block meanwhile is not missed.
   const query = { offset: Math.max(0, waitingCount - WAITING_ROWS), limit: WAITING_ROWS };
   const pending = waitingCount === 0 ? [] : (await request(HOME_URL, 'GET /mempool', { query })).entries;
-  const { entries, next } = await readNewest({ matches, wanted: ROWS, maxPages: MAX_PAGES });
+  const { records, next } = await readNewest({ matches, wanted: ROWS, maxPages: MAX_PAGES });
   const waiting = pending
     .map(waitingEntryOf)
-    .filter((entry) => matches(entry) && !entries.some(({ id }) => id === entry.id));
-  return { state, waitingCount, entries: [...waiting.toReversed(), ...entries], hasOlder: next !== undefined };
+    .filter((entry) => matches(entry) && !records.some((row) => idsOf(row).includes(entry.id)));
+  return { state, waitingCount, entries: [...waiting.toReversed(), ...records], hasOlder: next !== undefined };
 }

@@ -4,7 +4,8 @@ import { readPastedHash } from '../../common/pasted.js';
 /** Selects the view. In a network with members, `overview` is the log and `blocks` is the tree with its panels. */
 export type Route =
   | { readonly name: 'overview' | 'blocks' }
-  | { readonly name: 'block' | 'past' | 'entry' | 'proof' | 'search'; readonly id: string };
+  | { readonly name: 'block' | 'past' | 'entry' | 'proof'; readonly id: string }
+  | { readonly name: 'search'; readonly id: string; readonly period?: string };
 
 const DETAIL_ROUTES = ['block', 'past', 'entry', 'proof', 'search'] as const;
 
@@ -68,6 +69,7 @@ function numberOf(text: string | undefined): number | undefined {
 }
 
 export function hrefOf(to: Route): string {
+  if (to.name === 'search' && to.period) return `#/search/${encodeURIComponent(to.id)}?${to.period}`;
   if ('id' in to) return `#/${to.name}/${encodeURIComponent(to.id)}`;
   return to.name === 'blocks' ? '#/blocks' : '#/';
 }
@@ -78,6 +80,8 @@ export function goTo(to: Route): void {
 
 function parse(hash: string): Route {
   if (hash === '#/blocks') return { name: 'blocks' };
+  const [, key, period] = /^#\/search\/(.+)\?((?:since|until)=.*)$/.exec(hash) ?? [];
+  if (key && period) return { name: 'search', id: decode(key), period };
   const [, place, id] = /^#\/(\w+)\/(.+)$/.exec(hash) ?? [];
   const name = DETAIL_ROUTES.find((known) => known === place);
   if (name === undefined || id === undefined) return { name: 'overview' };

@@ -5,6 +5,7 @@ import { loadConsensus } from '../browser/load-consensus.js';
 import { t } from '../model/format.js';
 import { finalBlock, home, HOME_URL, nodes } from '../model/network.js';
 import { request, getBytes } from '../model/rest.js';
+import { recordText } from '../model/record-text.js';
 import { hrefOf } from '../model/route.js';
 import { NodeName } from '../ui/node-badge.jsx';
 import { Panel } from '../ui/panel.jsx';
@@ -53,7 +54,7 @@ export function BlockPage({ id }: { readonly id: string }): JSX.Element {
         <ol class="entries">
           {entries.slice(0, MAX_ENTRIES).map((entry) => (
             <li key={entry.id}>
-              <EntryText text={entry.data ?? ''} />
+              <EntryText text={recordText(entry.data ?? '')} />
               <span class="links-row">
                 <a href={hrefOf({ name: 'entry', id: entry.id })}>{entry.id.slice(0, 12)}…</a>
                 <Author entry={entry} />

@@ -4,18 +4,34 @@ import { LazyKeyLinks } from '../history/lazy-history.jsx';
 import { t } from '../model/format.js';
 import { finalBlock, home, HOME_URL, labChanges, nodes } from '../model/network.js';
 import { request } from '../model/rest.js';
+import { recordText } from '../model/record-text.js';
 import { hrefOf } from '../model/route.js';
 import { NodeName } from '../ui/node-badge.jsx';
 import { LazyProof } from '../proof/lazy-proof.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
-import { EntryText } from './entry-text.jsx';
+import { EntryText, ExactText } from './entry-text.jsx';
 import { FinalTag } from './final-tag.jsx';
 import { safetyText } from './safety-text.js';
 import { DownloadLink } from '../ui/download-link.jsx';
 
-function untimed({ kind }: TransactionStatus): string {
-  return t(kind === 'signed' ? 'entry.untimed' : 'entry.byMiner');
+function readableTime(iso: string): string {
+  return `${iso.slice(0, 19).replace('T', ' ')} UTC`;
+}
+
+function BlockTime({ id }: { readonly id: string }): JSX.Element {
+  const { value, error = '…' } = useAnswer(id, () => request(HOME_URL, 'GET /blocks/:id', { params: { id } }));
+  return <>{value === undefined ? error : readableTime(value.timestamp)}</>;
+}
+
+function RecordAndText({ text }: { readonly text: string }): JSX.Element {
+  const record = recordText(text);
+  return (
+    <>
+      <EntryText text={record} />
+      {record !== text && <ExactText text={text} />}
+    </>
+  );
 }
 
 function Place({ status: { block } }: { readonly status: TransactionStatus }): JSX.Element {
@@ -31,7 +47,7 @@ interface EntryPageProps {
   readonly isBrief?: boolean;
 }
 
-export function EntryPage({ id, Text = EntryText, Signer, isBrief = false }: EntryPageProps): JSX.Element {
+export function EntryPage({ id, Text = RecordAndText, Signer, isBrief = false }: EntryPageProps): JSX.Element {
   const tips = nodes.value.map(({ tip, link }) => `${tip?.hash} ${link}`).join();
   const url = `${HOME_URL}/transactions/${encodeURIComponent(id)}`;
   const now = `${id} ${home.value?.tip?.hash} ${home.value?.mempool.transactions} ${finalBlock.value?.hash}`;
@@ -62,9 +78,23 @@ export function EntryPage({ id, Text = EntryText, Signer, isBrief = false }: Ent
             <dd class="hash">{value.id}</dd>
           </div>
           <div>
-            <dt>{t('entry.posted')}</dt>
-            <dd>{value.timestamp?.replace('T', ' ').replace('Z', ' UTC') ?? untimed(value)}</dd>
+            <dt>{t('entry.stored')}</dt>
+            <dd>
+              {value.block === null ? t('entry.noBlock') : <BlockTime key={value.block.hash} id={value.block.hash} />}
+            </dd>
           </div>
+          {value.timestamp !== null && (
+            <div>
+              <dt>{t('entry.claimed')}</dt>
+              <dd>{readableTime(value.timestamp)}</dd>
+            </div>
+          )}
+          {value.author === undefined && value.kind !== 'coinbase' && (
+            <div>
+              <dt>{t('entry.writer')}</dt>
+              <dd>{t('entry.unsigned')}</dd>
+            </div>
+          )}
           {value.author !== undefined && (
             <div>
               <dt>{t('entry.signedBy')}</dt>

@@ -25,3 +25,12 @@ export function EntryText({ text }: { readonly text: string }): JSX.Element {
     </>
   );
 }
+
+export function ExactText({ text }: { readonly text: string }): JSX.Element {
+  return (
+    <details>
+      <summary>{t('entry.exactText')}</summary>
+      <EntryText text={text} />
+    </details>
+  );
+}

@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { count, t } from '../model/format.js';
 import { home, HOME_URL } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
+import { recordText } from '../model/record-text.js';
 import { hrefOf } from '../model/route.js';
 import { Panel } from '../ui/panel.jsx';
 import { Author } from './author.jsx';
@@ -31,7 +32,7 @@ export function MempoolPanel(): JSX.Element {
             {entries.slice(0, MAX_SHOWN).map((entry) => (
               <li key={entry.id}>
                 <a href={hrefOf({ name: 'entry', id: entry.id })}>
-                  <bdi>{excerpt(entry.data ?? '', MAX_TEXT_CHARS)}</bdi>
+                  <bdi>{excerpt(recordText(entry.data ?? ''), MAX_TEXT_CHARS)}</bdi>
                 </a>
                 <Author entry={entry} />
               </li>

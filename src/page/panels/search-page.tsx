@@ -8,6 +8,7 @@ import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import { request, MinichainError } from '../model/rest.js';
+import { recordText } from '../model/record-text.js';
 import { hrefOf, type Route } from '../model/route.js';
 import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
@@ -23,6 +24,12 @@ export interface Hit {
   readonly about: string;
 }
 
+export interface SearchProps {
+  readonly query: string;
+  /** The period of the history, as written in the link. */
+  readonly period: string;
+}
+
 type EntryFilter = (entry: TransactionView) => boolean;
 
 interface Result {
@@ -34,13 +41,14 @@ interface Result {
  * Shows search results. A query can be a key, a height, a hash, an id, an author, or the SHA-256 of a stamped file. It
  * can also be free text, which is searched for only in the newest blocks and the mempool.
  */
-export function SearchPage({ query }: { readonly query: string }): JSX.Element {
+export function SearchPage({ query, period }: SearchProps): JSX.Element {
   const { value, error } = useAnswer(query, () => searchBlocks(query));
   const [isKey, setIsKey] = useState(false);
   const title = t('search.title', { query: excerpt(query, 40) });
   return (
     <>
-      <Timeline key={query} entryKey={query} onFound={setIsKey} />
+      {isKey && <IdHits query={query} />}
+      <Timeline key={period} period={period} entryKey={query} onFound={setIsKey} />
       <Panel title={title} url={`${HOME_URL}/chain`} class="wide">
         {error !== undefined && <p class="error">{error}</p>}
         {value === undefined && error === undefined && <p class="faint">{t('search.busy')}</p>}
@@ -49,6 +57,21 @@ export function SearchPage({ query }: { readonly query: string }): JSX.Element {
         {value !== undefined && <p class="faint">{value.scope}</p>}
       </Panel>
     </>
+  );
+}
+
+/** Any writer can use an id as a key, so the entry or block that has the id comes before that key's history. */
+export function IdHits({ query }: { readonly query: string }): JSX.Element | null {
+  const part = readPastedHash(query);
+  const { value: hits = [], error } = useAnswer(query, async () => (part?.isWhole ? findHash(part.start) : []));
+  if (error !== undefined) return <p class="notice">{error}</p>;
+  if (hits.length === 0) return null;
+  const route = hits[0]?.to.name === 'block' ? 'blocks' : 'transactions';
+  return (
+    <Panel title={t('search.byId')} url={`${HOME_URL}/${route}/${part?.start}`} class="wide id-hits">
+      <Hits hits={hits} />
+      <p class="faint">{t('search.idAsKey')}</p>
+    </Panel>
   );
 }
 
@@ -89,7 +112,7 @@ async function findHash(hash: string): Promise<Hit[]> {
           {
             to: { name: 'entry', id: hash },
             title: t('entry.title'),
-            about: excerpt(entry.data ?? t('search.coinbase'), MAX_TEXT_CHARS),
+            about: excerpt(recordText(entry.data ?? t('search.coinbase')), MAX_TEXT_CHARS),
           },
         ];
   return [...(await findBlock(hash)), ...found];
@@ -121,7 +144,7 @@ async function findText(
     hits.push({
       to: { name: 'entry', id },
       title: where,
-      about: excerpt(data ?? t('search.coinbase'), MAX_TEXT_CHARS),
+      about: excerpt(recordText(data ?? t('search.coinbase')), MAX_TEXT_CHARS),
     });
   };
   for await (const entries of mempoolPages((page) => request(HOME_URL, 'GET /mempool', { query: page }))) {
