@@ -40,6 +40,7 @@ export async function run(): Promise<Report> {
       const measured = [...(await indexRows(dataDir, size)), await queryRow(dataDir, size)];
       rows.push(...measured.map((row) => ({ ...row, label: `${size.toLocaleString('en')} entries: ${row.label}` })));
     }
+    rows.push(...(await latestRows(join(directory.path, 'latest'))));
     rows.push(...(await postingRows(directory.path)));
     rows.push(await withNetwork(join(directory.path, 'proofs'), {}, proofRow));
     return { name: 'histories', rows };
@@ -123,6 +124,41 @@ async function queryRow(dataDir: string, size: number): Promise<Row> {
   } finally {
     await node.kill();
   }
+}
+
+/** Grows one key's history, so that its index rows are first in memory and later mostly on disk. */
+async function latestRows(dataDir: string): Promise<Row[]> {
+  const node = openChain({ dataDir, params, clock: systemClock });
+  const { chain, database } = node;
+  const fault = (error: Error): never => {
+    throw error;
+  };
+  const index = new HistoryIndex({ chain, database, clock: systemClock, fault });
+  const pages = new HistoryPages(chain, index, new HistoryQueries(chain, index), systemClock);
+  const latest = (): Promise<HistoryPage> => pages.page({ query: { key: 'shipment/1' }, order: 'newest', limit: 1 });
+  const rows: Row[] = [];
+  let serial = 0;
+  index.start();
+  for (const size of [ENTRIES_PER_BLOCK, ...SIZES]) {
+    for (; serial < size; serial += ENTRIES_PER_BLOCK) {
+      const texts = Array.from({ length: ENTRIES_PER_BLOCK }, (_, n) => eventText(1, serial + n + 1));
+      accept(chain, mineOn(chain.tip, texts, { params }));
+      // The query waits for the index.
+      await latest();
+    }
+    const times: number[] = [];
+    for (let query = 0; query < QUERIES; query++) {
+      const startMs = performance.now();
+      const { entries } = await latest();
+      times.push(performance.now() - startMs);
+      if (entries[0]?.data !== eventText(1, serial)) throw new Error('the first entry is not the latest');
+    }
+    const label = `the latest of a key's ${serial.toLocaleString('en')} entries`;
+    rows.push({ label, value: median(times), unit: 'ms', limit: 2 });
+  }
+  index.stop();
+  node.close();
+  return rows;
 }
 
 async function postingRows(directory: string): Promise<Row[]> {

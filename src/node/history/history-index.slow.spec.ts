@@ -199,6 +199,10 @@ describe('the history index', () => {
       expect(rig.find(query, { after, before })).toEqual(
         expected.filter((found) => comparePositions(found, after) > 0 && comparePositions(found, before) < 0),
       );
+      for (const range of [{}, { before }, { after, before }]) {
+        const backwards = [...rig.queries.search(query, range, -1)].flatMap((step) => step.entry ?? []);
+        expect(backwards).toEqual(rig.find(query, range).toReversed());
+      }
       if (!isCaughtUp) continue;
       const paged: HistoryEntry[] = [];
       let next: string | null = null;

@@ -12,7 +12,7 @@ import { EventHub, type EventSource } from '../base/common/event-hub.js';
 import { SteppedJob } from '../base/common/stepped-job.js';
 import type { Database } from '../base/storage/database.js';
 import { activeAncestor } from '../core/chain/views/active-ancestor.js';
-import { HistoryStore } from './history.store.js';
+import { HistoryStore, type Direction } from './history.store.js';
 import { RowBuffer, type BufferLimits } from './row-buffer.js';
 import { TermReader } from './term-reader.js';
 import { termsOf } from './terms.js';
@@ -106,8 +106,8 @@ export class HistoryIndex implements Service {
   }
 
   /** Returns a reader that is complete up to the currently indexed block. */
-  readerOf(term: number): TermReader {
-    return new TermReader(term, this.#store, this.#buffer.rowsOf(term));
+  readerOf(term: number, direction: Direction): TermReader {
+    return new TermReader(term, this.#store, this.#buffer.rowsOf(term), direction);
   }
 
   start(): void {

@@ -81,7 +81,11 @@ export class HistoryPages {
     let steps = 0;
     let chars = 0;
     const isBackwards = order === 'newest';
-    const search = isBackwards ? this.queries.searchBackwards(start) : this.queries.search(query, { after: start });
+    const isAhead = after !== undefined && start !== undefined && start.height > top.height;
+    if (isBackwards && isAhead) throw stillIndexing(top.height, this.chain.tip.height);
+    const search = isBackwards
+      ? this.queries.search(query, { before: start }, -1)
+      : this.queries.search(query, { after: start });
     for (const { position, entry } of search) {
       const isFull = entry !== undefined && (entries.length >= limit || chars >= MAX_CHARS);
       if (examined !== undefined && (isFull || ++steps >= MAX_STEPS)) {
@@ -100,7 +104,6 @@ export class HistoryPages {
     }
     // A cursor that came from another node can be ahead of this node's index. In that case, return it unchanged so that
     // the client's position does not move backwards.
-    const isAhead = after !== undefined && start !== undefined && start.height > top.height;
     const end = isAhead ? writeCursor(after) : cursorAfterBlock(top.hash);
     const cursor = isBackwards ? end : (next ?? end);
     return { entries, next, cursor, indexedHeight: top.height, height: this.chain.tip.height };

@@ -9,7 +9,8 @@ import { ChainService } from '../core/chain/chain.service.js';
 import type { EventSource } from '../base/common/event-hub.js';
 import { EntryReader } from './entry-reader.js';
 import { HistoryIndex, type HistoryEventMap } from './history-index.js';
-import { earliest, type TermReader } from './term-reader.js';
+import type { Direction } from './history.store.js';
+import { nearest, type TermReader } from './term-reader.js';
 import { authorOf, termOfAuthor, termOfKey } from './terms.js';
 
 /** A range of positions. Both bounds are exclusive. */
@@ -64,8 +65,8 @@ export class HistoryQueries {
     for (const { entry } of this.search(query, range)) yield entry;
   }
 
-  /** Like `entries`, but also reports progress between matches. */
-  *search(query: HistoryQuery, { after, before }: HistoryRange): Generator<SearchStep> {
+  /** Like `entries`, but also reports progress between matches, and can run backwards. */
+  *search(query: HistoryQuery, { after, before }: HistoryRange, direction: Direction = 1): Generator<SearchStep> {
     const { key, authors = [], since, until } = query;
     const top = this.#blockAt(Math.min(this.indexedHeight, before?.height ?? Infinity));
     const start = { height: since === undefined ? 0 : this.#firstHeightAt(since), index: 0 };
@@ -74,25 +75,11 @@ export class HistoryQueries {
     const end = before !== undefined && before.height < endHeight ? before : { height: endHeight, index: 0 };
     const filters = [key === undefined ? [] : [termOfKey(key)], authors.map(termOfAuthor)]
       .filter((terms) => terms.length > 0)
-      .map((terms) => terms.map((term) => this.index.readerOf(term)));
-    for (const step of filters.length === 0 ? this.#scan(from, end) : this.#lookUp(filters, from, end)) {
+      .map((terms) => terms.map((term) => this.index.readerOf(term, direction)));
+    const scan = direction === 1 ? this.#scan(from, end) : this.#scanBackwards(from, end);
+    for (const step of filters.length === 0 ? scan : this.#lookUp(filters, from, end, direction)) {
       yield step.entry === undefined || isMatch(query, step.entry) ? step : { position: step.position };
       if (!this.chain.isActive(top)) throw new RangeUndoneError(`block ${top.height} was undone during a search`);
-    }
-  }
-
-  /** Yields every entry before a position, newest first. It holds one block in memory at a time. */
-  *searchBackwards(before: Position | undefined): Generator<SearchStep> {
-    const top = this.#blockAt(before?.height ?? this.indexedHeight);
-    for (let { height } = top; height > 0; height--) {
-      const end = height === before?.height ? before.index : Infinity;
-      const transactions = Iterator.from(this.chain.transactionsOf(this.#blockAt(height)))
-        .take(end)
-        .toArray();
-      for (let index = transactions.length - 1; index >= 0; index--) {
-        yield this.#stepAt({ height, index }, transactions[index]);
-        if (!this.chain.isActive(top)) throw new RangeUndoneError(`block ${top.height} was undone during a search`);
-      }
     }
   }
 
@@ -111,17 +98,39 @@ export class HistoryQueries {
     }
   }
 
+  /** Like `#scan`, newest first. It holds one block in memory at a time. */
+  *#scanBackwards(from: Position, end: Position): Generator<SearchStep> {
+    for (let { height } = predecessorOf(end); height >= from.height; height--) {
+      const transactions = Iterator.from(this.chain.transactionsOf(this.#blockAt(height)))
+        .take(height === end.height ? end.index : Infinity)
+        .toArray();
+      const lowest = height === from.height ? from.index : 0;
+      for (let index = transactions.length - 1; index >= lowest; index--) {
+        yield this.#stepAt({ height, index }, transactions[index]);
+      }
+    }
+  }
+
   /**
    * Yields the entries that match at least one term of every filter. The filters take turns skipping ahead to their
    * next match, each starting where the previous one stopped. The filter with the fewest matches therefore determines
    * the cost.
    */
-  *#lookUp(filters: readonly (readonly TermReader[])[], from: Position, end: Position): Generator<SearchStep> {
+  *#lookUp(
+    filters: readonly (readonly TermReader[])[],
+    from: Position,
+    end: Position,
+    direction: Direction,
+  ): Generator<SearchStep> {
     const entries = new EntryReader(this.chain);
-    for (let position = from; ; position = successorOf(position)) {
+    const advance = direction === 1 ? successorOf : predecessorOf;
+    for (let position = direction === 1 ? from : predecessorOf(end); ; position = advance(position)) {
       for (const readers of filters) {
-        const next = earliest(readers.map((reader) => reader.seek(position)));
-        if (next === undefined || comparePositions(next, end) >= 0) return;
+        const next = nearest(
+          readers.map((reader) => reader.seek(position)),
+          direction,
+        );
+        if (next === undefined || comparePositions(next, from) < 0 || comparePositions(next, end) >= 0) return;
         position = next;
       }
       const block = this.#blockAt(position.height);
@@ -160,6 +169,10 @@ export class HistoryQueries {
 
 function successorOf({ height, index }: Position): Position {
   return index >= MAX_BLOCK_TRANSACTIONS ? { height: height + 1, index: 0 } : { height, index: index + 1 };
+}
+
+function predecessorOf({ height, index }: Position): Position {
+  return index === 0 ? { height: height - 1, index: MAX_BLOCK_TRANSACTIONS } : { height, index: index - 1 };
 }
 
 function isMatch({ key, authors = [] }: HistoryQuery, { author, data }: HistoryEntry): boolean {

@@ -69,20 +69,14 @@ export const historyQuerySchema = z
     after: parsedText('a cursor from an earlier response', 'Continue after this cursor.', readCursor).optional(),
     order: z
       .enum(['oldest', 'newest'], { error: expected('oldest or newest') })
-      .meta({ description: 'Which entries come first; `oldest` by default. `newest` cannot be combined with filters.' })
+      .meta({ description: 'Which entries come first; `oldest` by default.' })
       .optional(),
     limit: integerText(
       { min: 1, max: MAX_LIMIT },
       { description: 'Maximum number of entries.', default: DEFAULT_LIMIT },
     ).optional(),
   })
-  .superRefine(({ key, author, since, until, order }, context) => {
-    if (order === 'newest' && (key ?? author ?? since ?? until) !== undefined) {
-      context.addIssue({
-        code: 'custom',
-        message: 'order=newest lists all entries: leave out key, author, since and until',
-      });
-    }
+  .superRefine(({ since, until }, context) => {
     const message = problemOfQuery({ since, until });
     if (message !== undefined) context.addIssue({ code: 'custom', message });
   });

@@ -44,7 +44,7 @@ describe('GET /history', () => {
     expect(await textsOf(app, '')).toHaveLength(5);
   });
 
-  it('pages backwards with order=newest, which takes no filter', async () => {
+  it('pages backwards with order=newest', async () => {
     const app = await start();
     expect(await textsOf(app, '?order=newest')).toEqual([]);
     await confirm(app, ['a', 'b', 'c']);
@@ -59,7 +59,9 @@ describe('GET /history', () => {
     const { cursor }: HistoryPage = (await app.get('/history?order=newest&limit=1')).json;
     await confirm(app, 'f');
     expect(await textsOf(app, `?after=${cursor}`)).toEqual(['f']);
-    expect((await app.get('/history?order=newest&key=a')).text).toContain('leave out key');
+    const keyed = [1, 2].map((step) => JSON.stringify({ key: 'a', step }));
+    await confirm(app, [...keyed, 'g']);
+    expect(await textsOf(app, '?order=newest&key=a&since=2020-01-01')).toEqual(keyed.toReversed());
   });
 
   it('accepts several authors', async () => {

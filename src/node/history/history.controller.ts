@@ -15,7 +15,7 @@ export class HistoryController {
   @Get()
   @Reads({ query: historyQuerySchema, repeatableParameters: ['author'] })
   @ApiOperation({
-    summary: 'Entries of the active chain by key, author and time, oldest first',
+    summary: 'Entries of the active chain by key, author and time, oldest or newest first',
     description:
       '409 `cursor-undone` if a reorganisation has undone the block of `after`, 409 `cursor-unknown` if this node does not have that block, 503 `history-indexing` while the node builds its index. Docs: docs/history.md.',
   })

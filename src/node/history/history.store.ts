@@ -15,6 +15,9 @@ export interface IndexRow extends Position {
   readonly idPrefix: number;
 }
 
+/** 1 reads towards newer entries, and -1 towards older ones. */
+export type Direction = 1 | -1;
+
 type StoredBlock = Pick<BlockNode, 'id' | 'hash'>;
 
 /** The part of the history index that is on disk. */
@@ -55,9 +58,10 @@ export class HistoryStore {
     }, 'soon');
   }
 
-  /** The first position of a term at or after `from`, on any branch. */
-  firstPosition(term: number, from: Position): Position | undefined {
-    return translatingCorruption(this.#file, () => this.#statements.first.get(term, from.height, from.index));
+  /** The nearest position of a term at or beyond `from`, on any branch. */
+  nearestPosition(term: number, from: Position, direction: Direction): Position | undefined {
+    const statement = direction === 1 ? this.#statements.first : this.#statements.last;
+    return translatingCorruption(this.#file, () => statement.get(term, from.height, from.index));
   }
 
   find(term: number, { height, index }: Position, blockId: number): IndexRow | undefined {
@@ -80,6 +84,10 @@ function prepareStatements(database: Database) {
     first: database.prepare<[number, number, number], Position>(`
       SELECT height, position AS "index" FROM history_rows
       WHERE term = ? AND (height, position) >= (?, ?) ORDER BY height, position LIMIT 1
+    `),
+    last: database.prepare<[number, number, number], Position>(`
+      SELECT height, position AS "index" FROM history_rows
+      WHERE term = ? AND (height, position) <= (?, ?) ORDER BY height DESC, position DESC LIMIT 1
     `),
     find: database.prepare<[number, number, number, number], Pick<IndexRow, 'offset' | 'idPrefix'>>(`
       SELECT body_offset AS "offset", id_prefix AS idPrefix FROM history_rows

@@ -1,5 +1,5 @@
 import type { BlockNode } from '../../consensus/block-tree.js';
-import { append } from '../core/chain/store/entry-rows.js';
+import { comparePositions } from '../../consensus/history/line.js';
 import type { HistoryStore, IndexRow } from './history.store.js';
 
 export interface BufferLimits {
@@ -32,6 +32,8 @@ interface Batch {
  */
 export class RowBuffer {
   #byTerm: RowsByTerm = new Map();
+  /** Lists that a reorganisation has put out of order. */
+  readonly #unsorted = new WeakSet<IndexRow[]>();
   #rowCount = 0;
   #blockBytes = 0;
   #batch: Batch | undefined;
@@ -51,7 +53,15 @@ export class RowBuffer {
   }
 
   add(row: IndexRow): void {
-    append(this.#byTerm, row.term, row);
+    const rows = this.#byTerm.get(row.term);
+    if (rows === undefined) this.#byTerm.set(row.term, [row]);
+    else if (comparePositions(rows.at(-1)!, row) <= 0 || this.#unsorted.has(rows)) rows.push(row);
+    else {
+      // A paused query may still be searching the sorted list.
+      const copy = [...rows, row];
+      this.#unsorted.add(copy);
+      this.#byTerm.set(row.term, copy);
+    }
     this.#rowCount += 1;
   }
 
@@ -60,11 +70,13 @@ export class RowBuffer {
   }
 
   /**
-   * Returns a copy of the buffered rows of a term. After a reorganisation the rows may be unordered and contain
-   * duplicates.
+   * Returns the buffered rows of a term, in lists that stay sorted by position. They are not copied, so that the cost does
+   * not depend on their length. After a reorganisation they may contain duplicates.
    */
-  rowsOf(term: number): IndexRow[] {
-    return (this.#batch?.byTerm.get(term) ?? []).concat(this.#byTerm.get(term) ?? []);
+  rowsOf(term: number): (readonly IndexRow[])[] {
+    const lists = [this.#batch?.byTerm.get(term), this.#byTerm.get(term)].filter((rows) => rows !== undefined);
+    for (const rows of lists) if (this.#unsorted.delete(rows)) rows.sort(comparePositions);
+    return lists;
   }
 
   /**
