@@ -23,6 +23,8 @@ export type { EventsOptions, ReceivedEvent } from './events.js';
 export type { Followed, FollowedEntry, FollowedUndone, FollowOptions } from './follow.js';
 export type { HistoryQuery } from '../consensus/history/query.js';
 export type { HistoryItem, HistoryItemEntry, HistoryItemUndone, HistoryOptions } from './history.js';
+export type { JoinOptions } from './join-history.js';
+export type { JoinedFields, JoinedRow } from './joiner.js';
 export type { WaitQuery } from './held-requests.js';
 export type { Answer, Fetch, FetchAnswer, FetchInit, HttpOptions, RequestOptions } from './http.js';
 export { MinichainClient, type OtsOptions, type ProofOptions } from './minichain-client.js';

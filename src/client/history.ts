@@ -1,6 +1,7 @@
 import type { HistoryQuery } from '../consensus/history/query.js';
-import type { HistoryPage, HistoryRow } from './answers.js';
+import type { HistoryPage } from './answers.js';
 import type { Http } from './http.js';
+import type { JoinedRow } from './joiner.js';
 import { MinichainError, noMembers } from './minichain-error.js';
 import { pause, pollDelay, retry, type RetryOptions } from './retry.js';
 import { queryText } from './routes.js';
@@ -8,13 +9,17 @@ import { queryText } from './routes.js';
 const MAX_BACK_OFF_MS = 1_000;
 /** How long to retry a node that has stopped responding, unless `follow` is set. */
 const OUTAGE_MS = 30_000;
+/** The cursor before the first entry, in either order. */
+export const START_CURSOR = 'start';
 
 export interface HistoryOptions {
-  /** Continue after the item with this `cursor`. By default the history starts with its oldest entry. */
+  /** Which entries come first; `oldest` by default. `newest` cannot be combined with `follow`. */
+  readonly order?: 'oldest' | 'newest' | undefined;
+  /** Continue after the item with this `cursor`. */
   readonly after?: string | undefined;
   /** Wait for new entries at the end of the history. */
   readonly follow?: boolean | undefined;
-  /** Yield only final entries. Without `follow`, the history ends before the first entry that is not final. */
+  /** Yield only final entries. With `follow`, wait for the others to become final. */
   readonly final?: boolean | undefined;
   /** Entries per request: 100 by default, at most 1,000. */
   readonly pageSize?: number | undefined;
@@ -28,7 +33,7 @@ export interface HistoryOptions {
 
 export interface HistoryItemEntry {
   readonly type: 'entry';
-  readonly entry: HistoryRow;
+  readonly entry: JoinedRow;
   readonly cursor: string;
 }
 
@@ -44,7 +49,7 @@ export type HistoryItem = HistoryItemEntry | HistoryItemUndone;
 type Node = Pick<Http, 'json' | 'url'>;
 
 /**
- * The entries that match a query, oldest first, read page by page.
+ * The entries that match a query, read page by page.
  * @throws MinichainError `no-history` if the node is too old, `no-members` for `final` in a network without members, the node's
  *   refusal, or the failure of the first request. Later failures are retried for 30 s, and without limit when following.
  */
@@ -54,26 +59,35 @@ export async function* readHistory(
   options: HistoryOptions,
 ): AsyncGenerator<HistoryItem, void, void> {
   const { follow = false, final = false, signal } = options;
+  const isBackwards = options.order === 'newest';
+  if (isBackwards && follow) {
+    throw new MinichainError({
+      code: 'bad-query',
+      detail: 'a history can be followed only oldest first: leave out `order` or `follow`',
+    });
+  }
   const reader = new PageReader(node, query, options);
-  let cursor = options.after;
+  let cursor = options.after ?? START_CURSOR;
   // The height of the last entry that the caller has received. A reorganisation is reported only if it undoes blocks at
   // or below this height. If the caller passed `after`, the height is unknown because cursors are opaque, so assume
   // that any reorganisation affects the caller.
-  let yieldedHeight = cursor === undefined ? 0 : Infinity;
+  let yieldedHeight = cursor === START_CURSOR ? 0 : Infinity;
   let idlePolls = 0;
   try {
     if (final) await checkHasMembers(node, signal);
     for (;;) {
-      const page = await reader.read(cursor);
+      const page = await reader.read(cursor === START_CURSOR ? undefined : cursor);
       if ('type' in page) {
-        cursor = page.cursor;
-        if (page.height < yieldedHeight) yield page;
+        // Going backwards, everything read so far was undone, and the new branch has not been read.
+        cursor = isBackwards ? START_CURSOR : page.cursor;
+        if (page.height < yieldedHeight) yield { ...page, cursor };
         yieldedHeight = Math.min(yieldedHeight, page.height);
         continue;
       }
-      const heldAt = final ? page.entries.findIndex((entry) => entry.final !== true) : -1;
+      const heldAt = final && !isBackwards ? page.entries.findIndex((entry) => entry.final !== true) : -1;
       for (const entry of heldAt < 0 ? page.entries : page.entries.slice(0, heldAt)) {
         signal?.throwIfAborted();
+        if (final && entry.final !== true) continue;
         cursor = entry.cursor;
         yieldedHeight = entry.height;
         idlePolls = 0;
@@ -90,8 +104,13 @@ export async function* readHistory(
   }
 }
 
-export function historyPath({ key, authors, since, until }: HistoryQuery, after?: string, limit?: number): string {
-  return `/history${queryText({ key, since, until, after, limit, author: authors })}`;
+export function historyPath(
+  { key, authors, since, until }: HistoryQuery,
+  after?: string,
+  limit?: number,
+  order?: HistoryOptions['order'],
+): string {
+  return `/history${queryText({ key, since, until, after, limit, order: order === 'oldest' ? undefined : order, author: authors })}`;
 }
 
 async function checkHasMembers(node: Node, signal: AbortSignal | undefined): Promise<void> {
@@ -128,14 +147,18 @@ class PageReader {
   }
 
   async #request(cursor: string | undefined): Promise<HistoryPage | HistoryItemUndone> {
-    const { pageSize, signal } = this.options;
-    const path = historyPath(this.query, cursor, pageSize);
+    const { pageSize, order, signal } = this.options;
+    const path = historyPath(this.query, cursor, pageSize, order);
     try {
       return (await this.node.json<HistoryPage>('GET', path, undefined, { signal })).body;
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
       if (error.code === 'not-found') {
         const detail = `the node at ${this.node.url} is too old to read histories: upgrade it, or use another node`;
+        throw new MinichainError({ code: 'no-history', detail, cause: error });
+      }
+      if (error.detail.includes('order=newest lists all entries')) {
+        const detail = `the node at ${this.node.url} is too old to filter a history newest first: upgrade it, or read oldest first`;
         throw new MinichainError({ code: 'no-history', detail, cause: error });
       }
       const { forkHeight, resume } = error.problem;

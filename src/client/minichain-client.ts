@@ -35,6 +35,7 @@ import { continueHeaders } from './header-file.js';
 import { HeldRequests, type WaitQuery } from './held-requests.js';
 import { readHistory, type HistoryItem, type HistoryOptions } from './history.js';
 import { Http, type Answer, type RequestOptions } from './http.js';
+import { readRecords, type JoinOptions } from './join-history.js';
 import { KeyWarnings } from './key-warnings.js';
 import { mineBlocks } from './mine.js';
 import { Nodes, type ClientOptions } from './nodes.js';
@@ -331,12 +332,12 @@ export class MinichainClient {
   }
 
   /**
-   * Yields the entries that match a key, authors or a time range, oldest first, for use with `for await`.
+   * Yields the entries that match a key, authors or a time range, by default oldest first, for use with `for await`.
    * @throws MinichainError `no-history` if the node is too old, `no-members` for `final` in a network without members,
    * the node's refusal, or a connection failure.
    */
-  history(query: HistoryQuery, options: HistoryOptions = {}): AsyncGenerator<HistoryItem, void, void> {
-    return readHistory(this.#http, query, options);
+  history(query: HistoryQuery, options: HistoryOptions & JoinOptions = {}): AsyncGenerator<HistoryItem, void, void> {
+    return (options.join ? readRecords : readHistory)(this.#http, query, options);
   }
 
   /**

@@ -1,4 +1,5 @@
 import { matchesHashPart, foldText, readPastedHash } from './pasted.js';
+import { decodeRecord, readEnvelope } from './read-envelope.js';
 
 const MEMPOOL_PAGE_ENTRIES = 1_000;
 const DIGEST_DIGITS = 64;
@@ -26,15 +27,27 @@ export function matcherOf(query: string): Matcher {
   const part = readPastedHash(text.replace(/^sha-?256[:=]/, ''));
   const digests = new Set(text.match(DIGEST)?.map((digest) => digest.replaceAll(' ', '')));
   const matchesHash = (hash: string): boolean => part !== undefined && matchesHashPart(part, hash);
+  // A text that is JSON has its quotes and backslashes escaped.
+  const spellings = [...new Set([text, JSON.stringify(text).slice(1, -1)])];
+  const contains = (content: string): boolean => {
+    const folded = foldText(content);
+    return spellings.some((spelling) => folded.includes(spelling));
+  };
   return {
     matchesHash,
     matchesEntry: ({ id, data, salt, author }) =>
       matchesHash(id) ||
-      (data !== null && foldText(data).includes(text)) ||
+      (data !== null && (contains(data) || contains(recordTextOf(data) ?? ''))) ||
       (author !== undefined && query.includes(author)) ||
       // An entry that stamps a file has the file's SHA-256 as its salt.
       (salt?.length === DIGEST_DIGITS && (digests.has(salt) || matchesHash(salt))),
   };
+}
+
+/** Returns the record, or the part of one, that an envelope holds. */
+function recordTextOf(data: string): string | undefined {
+  const envelope = readEnvelope(data);
+  return envelope && decodeRecord([envelope])?.text;
 }
 
 /**

@@ -176,7 +176,7 @@ function showBlock(block: StoredBlock, width: number): string {
   const heading = ['transaction', 'kind', ...(hasAuthors ? ['author'] : []), 'data'];
   const fit = {
     width,
-    cuts: { transaction: 'middle', author: 'end', data: 'end' },
+    cuts: { transaction: 'middle', author: 'fingerprint', data: 'end' },
     drops: ['author', 'kind'],
   } as const;
   return `${facts}\n${table([heading, ...rows], fit)}`;

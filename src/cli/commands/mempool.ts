@@ -113,16 +113,16 @@ function idText(id: string, width: number): string {
 function showMempool({ transactions, bytes: size, entries }: MempoolPage, width: number): string {
   const rows = entries.map(({ id, timestamp, author, data }) => [
     printable(id),
-    postedText({ timestamp, author }),
+    timeOrAuthor({ timestamp, author }),
     printable(data ?? '', MAX_DATA),
   ]);
-  const heading = ['entry', 'posted, or signed by', 'data'];
-  const fit = { width, cuts: { entry: 'middle', data: 'end', 'posted, or signed by': 'end' } } as const;
+  const heading = ['entry', 'claimed time or author', 'data'];
+  const fit = { width, cuts: { entry: 'middle', data: 'end', 'claimed time or author': 'fingerprint' } } as const;
   const listed = rows.length > 0 ? table([heading, ...rows], fit) : '';
   const rest = transactions > entries.length ? `, the first ${entries.length} are shown` : '';
   return `${listed}${plural(transactions, 'entry', 'entries')} pending, ${bytes(size)}${rest}\n`;
 }
 
-function postedText({ timestamp, author = '' }: Pick<TransactionView, 'timestamp' | 'author'>): string {
+function timeOrAuthor({ timestamp, author = '' }: Pick<TransactionView, 'timestamp' | 'author'>): string {
   return timestamp === null ? printable(author, MAX_AUTHOR) : moment(timestamp);
 }

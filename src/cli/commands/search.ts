@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { TransactionView } from '../../client/answers.js';
+import { Joiner, type Joinable } from '../../client/joiner.js';
 import { readPastedHash, readPastedHeight } from '../../common/pasted.js';
 import { matcherOf } from '../../common/search.js';
 import { clientCommand, clientOf, wholeNumberArgument, type ClientOptions } from '../ask/client-command.js';
@@ -88,13 +89,24 @@ async function search(client: NodeClient, what: string, { blocks: maxBlocks, lim
     add(await findEntry(client, part.start));
   }
   const { matchesHash, matchesEntry } = matcherOf(what);
+  const joiner = new Joiner<Joinable>();
   let read = 0;
   let hasReadAll = false;
   for await (const { entries, blocks, isLast } of newestEntries(client, maxBlocks)) {
     for (const { hash, index, miner } of blocks) {
       if (matchesHash(hash)) add({ kind: 'block', id: hash, height: index, data: null, miner });
     }
-    for (const { entry, block } of entries) if (matchesEntry(entry)) add(hitOf(entry, block?.index ?? null));
+    for (const { entry, block } of entries) {
+      const { id, data, author = null } = entry;
+      const hit = hitOf(entry, block?.index ?? null);
+      if (matchesEntry(entry)) add(hit);
+      if (data === null) continue;
+      // The text can span two parts of a record. The hit is then the part that was read last, so places do not matter.
+      for (const { record, data: text } of joiner.add({ id, data, author, height: 0, index: 0, time: 0 })) {
+        if (record === undefined || record.ids.length === 1 || record.ids.some((one) => hits.has(one))) continue;
+        if (matchesEntry({ id, data: text, salt: null })) add(hit);
+      }
+    }
     read += blocks.length;
     hasReadAll = isLast;
     if (hits.size >= limit) break;

@@ -25,12 +25,23 @@ export function txCommand(terminal: Terminal): Command {
       const sentence = safety === undefined ? '' : `\n${wrapped(printable(safety.body.sentence), width)}`;
       const isOpen = answer.body.final === false && answer.body.block !== null && !options.json;
       const members = isOpen ? (await client.ask('GET /status', {})).body.members : undefined;
-      print(terminal, options, answer, (body) => showEntry(body, width, members) + sentence);
+      const { block } = answer.body;
+      // The entry is worth showing even if its block cannot be read.
+      const stored =
+        block === null || options.json
+          ? undefined
+          : await client.ask('GET /blocks/:id', { params: { id: block.hash } }).catch(() => undefined);
+      print(terminal, options, answer, (body) => showEntry(body, width, members, stored?.body.timestamp) + sentence);
     });
 }
 
 /** @param members the node's explanation of why the entry's block is not final. */
-function showEntry(entry: TransactionStatus, width: number, members: string | undefined): string {
+function showEntry(
+  entry: TransactionStatus,
+  width: number,
+  members: string | undefined,
+  storedAt: string | undefined,
+): string {
   const { id, kind, status, block, confirmations, final, timestamp, salt, author, publicKey, miner, data } = entry;
   const state = block === null ? `${status}: not in a block yet` : `${status}, ${depth(confirmations, final)}`;
   const facts = pairs(
@@ -45,7 +56,8 @@ function showEntry(entry: TransactionStatus, width: number, members: string | un
             ['block', count(block.index)],
             ['hash', printable(block.hash)],
           ] as const)),
-      ...(timestamp === null ? [] : ([['posted', moment(timestamp)]] as const)),
+      ...(storedAt === undefined ? [] : ([['stored', `${printable(moment(storedAt))} (the block's time)`]] as const)),
+      ...(timestamp === null ? [] : ([['claimed', `${moment(timestamp)} (the writer's time, not checked)`]] as const)),
       ...(salt ? ([['salt', printable(salt)]] as const) : []),
       ...(author === undefined ? [] : ([['author', printable(author)]] as const)),
       ...(publicKey === undefined ? [] : ([['key', printable(publicKey)]] as const)),

@@ -1,8 +1,8 @@
 import { cellsOf, cutEnd, cutMiddle, padEnd, padStart } from './cells.js';
 
 const GAP = '  ';
-/** Minimum width of a shortened column. A hash keeps enough digits to distinguish it from others. */
-const MIN_WIDTHS = { middle: 13, end: 8 } as const;
+/** Minimum width of a shortened column. A hash or fingerprint keeps enough digits to distinguish it from others. */
+const MIN_WIDTHS = { middle: 13, end: 8, fingerprint: 20 } as const;
 
 /** How a table may shrink to the width of a terminal; columns are named by their headings. */
 export interface Fit {

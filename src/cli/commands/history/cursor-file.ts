@@ -7,7 +7,7 @@ import { CliError, EXIT } from '../../exit.js';
 import { isFile, readInput } from '../../files/files.js';
 import { checkOut, regularTarget, unwritable } from '../../files/out-file.js';
 import { printable } from '../../output/format.js';
-import { MAX_HELD_CHARS, type JoinerState } from './joiner.js';
+import { MAX_HELD_CHARS, type JoinerState } from '../../../client/joiner.js';
 
 /** A held character takes at most three bytes. The rest is for the other fields. */
 const MAX_FILE_BYTES = 4 * MAX_HELD_CHARS;
@@ -24,11 +24,16 @@ const rowSchema = z.object({
   cursor: z.string(),
 });
 
+const closedSchema = z.object({ label: z.string(), height: z.int(), time: z.int(), joinedAs: z.string().optional() });
+
 const fileSchema = z.object({
   genesis: z.string(),
   selection: z.record(z.string(), z.unknown()),
+  hasKeysColumn: z.boolean().default(false),
   last: z.object({ cursor: z.string(), height: z.int() }).optional(),
-  joiner: z.object({ held: z.array(rowSchema), spannedHeight: z.int() }).optional(),
+  joiner: z
+    .object({ held: z.array(rowSchema), closed: z.array(closedSchema).optional(), spannedHeight: z.int() })
+    .optional(),
 });
 
 export interface Progress {
@@ -40,6 +45,8 @@ export interface Progress {
 export interface CursorFile {
   /** Undefined if the file was missing or empty. */
   readonly start: Progress | undefined;
+  /** An export that 0.4.0 began has no such column in its CSV, and must keep its columns. */
+  readonly hasKeysColumn: boolean;
   /** @throws CliError */
   save(progress: Progress): void;
 }
@@ -64,12 +71,14 @@ export async function openCursorFile(
     throw refusal(path, `belongs to another query, ${JSON.stringify(start.selection)}`, advice);
   }
   let saved: Progress | undefined = start;
+  const hasKeysColumn = start?.hasKeysColumn ?? join;
   return {
     start,
+    hasKeysColumn,
     save(progress) {
       if (saved !== undefined && saved.last?.cursor === progress.last?.cursor) return;
       try {
-        replacePrivateFile(target, `${JSON.stringify({ genesis, selection, ...progress })}\n`);
+        replacePrivateFile(target, `${JSON.stringify({ genesis, selection, hasKeysColumn, ...progress })}\n`);
       } catch (error) {
         throw unwritable(path, error);
       }

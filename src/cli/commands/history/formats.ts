@@ -1,4 +1,5 @@
 import { csvHeading, csvRow, stateOf, utcTime } from '../../../client/history-csv.js';
+import { keysOfRow, type JoinedRow } from '../../../client/joiner.js';
 import { CSV_START } from '../../../common/csv.js';
 import { authorLabel } from '../../../consensus/proofs/author-names.js';
 import { CliError, EXIT } from '../../exit.js';
@@ -7,7 +8,6 @@ import { joinCells } from '../../output/fit-columns.js';
 import { count, printable, shortHash, wrapped } from '../../output/format.js';
 import { widthOf, type Output } from '../../output/terminal.js';
 import { authorOf, type KnownAuthors } from './authors.js';
-import type { JoinedRow } from './joiner.js';
 
 /** Rows are written as they arrive, so no format may depend on later rows. */
 export interface Format {
@@ -27,22 +27,29 @@ const INDENT = '  ';
 /** Characters that JSON.stringify leaves in place and a terminal may interpret. */
 const UNSAFE_IN_JSON = /[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu;
 
-export function tableFormat(output: Output, authors: KnownAuthors): Format {
+export function tableFormat(output: Output, authors: KnownAuthors, hasKeys: boolean): Format {
   const line = (cells: Record<keyof typeof CELLS, string>, text: string): string => {
     const width = widthOf(output);
+    // A file has room for any name, and keeps one line per row for grep.
+    const authorCells = width === Infinity ? Infinity : CELLS.author;
+    // Two authors can differ in any character, so a name that does not fit is repeated in full.
+    const author = cellsOf(cells.author) > authorCells ? noteLines(`signed by ${cells.author}`, width) : '';
     const columns = joinCells([
       padEnd(cells.time, CELLS.time),
       padStart(cells.block, CELLS.block),
       padEnd(cells.state, CELLS.state),
-      padEnd(cutEnd(cells.author, CELLS.author), CELLS.author),
+      padEnd(cutEnd(cells.author, authorCells), CELLS.author),
       padEnd(cells.id, CELLS.id),
     ]);
     const available = width - cellsOf(columns) - INDENT.length;
-    if (available >= MIN_TEXT_CELLS) return `${joinCells([columns, cutEnd(text, available)])}\n`;
-    return `${cutEnd(columns.trimEnd(), width)}\n${cutEnd(INDENT + text, width)}\n`;
+    if (available >= MIN_TEXT_CELLS) return `${joinCells([columns, cutEnd(text, available)])}\n${author}`;
+    return `${cutEnd(columns.trimEnd(), width)}\n${cutEnd(INDENT + text, width)}\n${author}`;
   };
   return {
-    heading: line({ time: 'time (UTC)', block: 'block', state: 'state', author: 'author', id: 'entry' }, 'text'),
+    heading: line(
+      { time: 'time (UTC)', block: 'block', state: 'state', author: 'author', id: 'entry' },
+      hasKeys ? 'keys and text' : 'text',
+    ),
     row: (row) =>
       line(
         {
@@ -52,8 +59,8 @@ export function tableFormat(output: Output, authors: KnownAuthors): Format {
           author: printable(labelOf(row, authors) ?? row.author ?? 'unsigned'),
           id: shortHash(row.id),
         },
-        printable(row.data),
-      ),
+        printable(hasKeys ? `${JSON.stringify(keysOfRow(row))} ${row.data}` : row.data),
+      ) + noteLines(cautionOf(row), widthOf(output)),
     undone: (height) => wrapped(`UNDONE: ${undoneText(height)}; those still in the chain follow.`, widthOf(output)),
   };
 }
@@ -69,17 +76,30 @@ export function jsonLinesFormat(authors: KnownAuthors): Format {
   };
 }
 
-export function csvFormat({ isTTY = false }: Output, authors: KnownAuthors): Format {
+export function csvFormat({ isTTY = false }: Output, authors: KnownAuthors, hasKeys: boolean): Format {
   const hasNames = authors.listed !== undefined;
   return {
-    heading: (isTTY ? '' : CSV_START) + csvHeading(hasNames),
-    row: (row) => csvRow(row, hasNames ? (labelOf(row, authors) ?? '') : undefined),
+    heading: (isTTY ? '' : CSV_START) + csvHeading(hasNames, hasKeys),
+    row: (row) => csvRow(row, hasNames ? (labelOf(row, authors) ?? '') : undefined, hasKeys),
     undone: (height) => {
       const advice =
         'CSV cannot withdraw rows, so start again (with a new file for any --cursor), with --final if the network has members';
       throw new CliError(`${undoneText(height)}; ${advice}`, EXIT.failed);
     },
   };
+}
+
+function cautionOf({ author, record, disputes }: JoinedRow): string {
+  if (disputes !== undefined) return `disputes the record ${shortHash(disputes)}, which may be forged`;
+  const parts = record?.ids.length ?? 1;
+  return author === null && parts > 1
+    ? `joined from ${count(parts)} unsigned parts, which any writer could have posted`
+    : '';
+}
+
+/** Formats a remark about the row above. It starts in the first column, where an entry's text never appears. */
+function noteLines(text: string, width: number): string {
+  return text === '' ? '' : wrapped(`^ ${text}`, width);
 }
 
 function labelOf(row: JoinedRow, authors: KnownAuthors): string | undefined {

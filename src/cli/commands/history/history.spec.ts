@@ -57,6 +57,16 @@ describe('output', () => {
     expect(err).toContain('could not be joined');
   });
 
+  it.each([80, 160, Infinity])('tells long names apart at %d columns', async (width) => {
+    const members = [ACME, OLD_ACME].map((key, at) => ({ key, name: `accounts-payable-of-${at}.example` }));
+    const url = await serve({
+      'GET /members': () => ({ body: { versions: [{ members }] } }),
+      [FIRST]: () => page(members.map(({ key }) => row(1, { author: key }))),
+    });
+    const { out } = await run(['history', 'k', '--url', url], { width });
+    for (const { name } of members) expect(out).toContain(name);
+  });
+
   it('writes CSV without formulas', async () => {
     const { out } = await history(routes, '--csv');
     expect(out.split('\r\n').slice(0, 2)).toEqual([
@@ -94,6 +104,23 @@ describe('reading', () => {
       [after('fork')]: () => page([]),
     };
     expect(await history(routes, '--csv')).toMatchObject({ code });
+  });
+
+  it('skips entries that are not final when it reads newest first', async () => {
+    const routes = {
+      'GET /status': () => ({ body: { ...STATUS, final: { height: 1, hash: HASH } } }),
+      [`${FIRST}&order=newest`]: () => page([row(2, { final: false }), row(1)]),
+    };
+    expect(lines((await history(routes, '--newest', '--final', '--json')).out)).toMatchObject([{ height: 1 }]);
+  });
+
+  it('starts again after a reorganisation when it reads newest first', async () => {
+    const routes = {
+      [`${FIRST}&order=newest`]: inSequence(page([row(5)], 'c5'), page([row(6), row(4)])),
+      [`${after('c5')}&order=newest`]: () => undone(4),
+    };
+    const { out } = await history(routes, '--newest', '--json');
+    expect(lines(out)).toMatchObject([{ height: 5 }, { undoneAbove: 4 }, { height: 6 }, { height: 4 }]);
   });
 
   it('holds an entry back until it is final', async () => {

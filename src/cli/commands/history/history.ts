@@ -49,6 +49,7 @@ export function historyCommand(terminal: Terminal): Command {
     .option('--until <time>', 'only entries before this time', time)
     .option('--final', 'only final entries')
     .option('--follow', 'keep printing new entries until Ctrl-C')
+    .addOption(new Option('--newest', 'list the newest entries first').conflicts(['follow', 'cursor', 'prove']))
     .option('--join', 'print the records inside envelopes, with their parts joined and decoded')
     .option('--cursor <file>', 'continue where the last run with this file ended, and update the file', singleInput)
     .option('--limit <n>', 'stop after this many entries', wholeNumberArgument(1, MAX_LIMIT))
@@ -72,6 +73,7 @@ export function historyCommand(terminal: Terminal): Command {
         '"2026-03-01 14:30", 2026-03-01T14:30+01:00, today, yesterday, 90m, 2h or 7d.\n' +
         'Exit code 1: no entry matches. With --prove or --cursor, that is a success.\n\n' +
         'Examples:\n  minichain history shipment/4711\n  minichain history shipment/4711 --follow --final --json\n' +
+        '  minichain history shipment/4711 --newest --limit 1\n' +
         '  minichain history shipment/4711 --prove shipment-4711.zip\n' +
         '  minichain history --all --join --json --cursor log.cursor >> log.jsonl\n' +
         '  minichain history --author acme --since 2026-03-01 --csv > acme.csv',
@@ -83,7 +85,7 @@ async function runHistory(key: string | undefined, options: Options, terminal: T
   checkOptions(key, options);
   const { names, cursor, json, timeout, join = false } = options;
   const client = clientOf(options, terminal);
-  const namesFile = names === undefined ? undefined : await readListFile(names, terminal.stdin);
+  const namesFile = names === undefined ? undefined : await readListFile(names, terminal);
   const deadline = new Deadline((timeout ?? Infinity) * 1_000);
   const genesis = async (): Promise<string> => (await client.call((api) => api.status(deadline.request()))).genesis;
   const listed = namesFile === undefined ? undefined : new AuthorNames(namesFile, await genesis());
@@ -94,7 +96,9 @@ async function runHistory(key: string | undefined, options: Options, terminal: T
     return proveHistory(client, query, options.prove, terminal, { json, timeoutMs });
   }
   const cursorFile = cursor === undefined ? undefined : await openCursorFile(cursor, await genesis(), query, join);
-  const plan = { ...options, query, cursorFile, format: formatOf(options, authors, terminal) };
+  // Joining hides the envelope's keys. A table of one key does not need them.
+  const hasKeys = options.csv ? (cursorFile?.hasKeysColumn ?? join) : join && key === undefined;
+  const plan = { ...options, query, cursorFile, format: formatOf(options, authors, hasKeys, terminal) };
   const list = (signal?: AbortSignal): Promise<void> =>
     client.call((api) => new Listing(api, { ...plan, signal }, terminal).run());
   // Ctrl-C is the normal way to end --follow, so it counts as success there. Without --follow it counts as a failure,
@@ -125,7 +129,7 @@ async function queryOf(
   return query;
 }
 
-function formatOf({ json, csv }: Options, authors: KnownAuthors, { stdout }: Terminal): Format {
+function formatOf({ json, csv }: Options, authors: KnownAuthors, hasKeys: boolean, { stdout }: Terminal): Format {
   if (json) return jsonLinesFormat(authors);
-  return csv ? csvFormat(stdout, authors) : tableFormat(stdout, authors);
+  return csv ? csvFormat(stdout, authors, hasKeys) : tableFormat(stdout, authors, hasKeys);
 }

@@ -2,20 +2,22 @@ import { utcTime } from '../../../client/history-csv.js';
 import type { MinichainClient } from '../../../client/minichain-client.js';
 import type { MinichainError } from '../../../client/minichain-error.js';
 import type { HistoryOptions } from '../../../client/history.js';
+import { rewind } from '../../../client/join-history.js';
+import { Joiner, type JoinedRow } from '../../../client/joiner.js';
 import type { HistoryQuery } from '../../../consensus/history/query.js';
 import { reasonOf } from '../../ask/node-client.js';
 import { CliError, EXIT } from '../../exit.js';
-import { count, printable, wrapped } from '../../output/format.js';
+import { count, printable, shortHash, wrapped } from '../../output/format.js';
 import { isDelivered, syncOutput } from '../../output/standard-output.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
 import type { CursorFile, Progress } from './cursor-file.js';
 import type { Format } from './formats.js';
-import { Joiner, type JoinedRow } from './joiner.js';
 
 const PAGE_ENTRIES = 1_000;
 
 export interface ListOptions {
   readonly follow?: boolean;
+  readonly newest?: boolean;
   readonly final?: boolean;
   readonly limit?: number;
   readonly csv?: boolean;
@@ -68,11 +70,12 @@ export class Listing {
   }
 
   async #read(): Promise<void> {
-    const { query, follow, final, cursorFile, signal, limit = Infinity } = this.plan;
+    const { query, follow, final, newest, cursorFile, signal, limit = Infinity } = this.plan;
     const items = this.api.history(query, {
       ...this.#requestOptions(),
       follow,
       final,
+      order: newest ? 'newest' : 'oldest',
       after: this.#last?.cursor,
       pageSize: Math.min(limit, PAGE_ENTRIES),
       // Only --follow saves on the way, because a script discards the output of a run that fails.
@@ -93,22 +96,18 @@ export class Listing {
   async #undo(height: number, cursor: string): Promise<void> {
     if (height >= (this.#last?.height ?? 0)) return;
     const notice = this.plan.format.undone(height);
-    const joiner = this.#joiner && (this.#joiner.rewound(height) ?? (await this.#replayTo(height)));
+    const joiner = this.#joiner && (await this.#rewound(this.#joiner, height));
     if (this.plan.signal?.aborted) return;
     await this.terminal.stdout.write(notice);
+    if (this.plan.newest) this.#rows = 0;
     this.#joiner = joiner;
     this.#last = { cursor, height };
   }
 
-  /** Reads the history again, to recover the first parts of records whose last parts were undone. */
-  async #replayTo(height: number): Promise<Joiner> {
-    const joiner = new Joiner();
-    for await (const item of this.api.history(this.plan.query, this.#requestOptions())) {
-      if (item.type === 'undone') return this.#replayTo(height);
-      if (item.entry.height > height) break;
-      joiner.add(item.entry);
-    }
-    return joiner;
+  async #rewound(joiner: Joiner, height: number): Promise<Joiner> {
+    // A listing that runs backwards starts again.
+    if (this.plan.newest) return new Joiner();
+    return rewind(joiner, height, () => this.api.history(this.plan.query, this.#requestOptions()));
   }
 
   async #print(rows: readonly JoinedRow[]): Promise<void> {
@@ -118,6 +117,11 @@ export class Listing {
       await this.#write(format.row(row));
       this.#rows += 1;
       if (row.partial) this.#partialRows += 1;
+      if (row.disputes !== undefined) {
+        this.#note(
+          `Warning: the record ${shortHash(row.disputes)} may be forged. Entry ${shortHash(row.id)} repeats or contradicts one of its parts.`,
+        );
+      }
     }
   }
 

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { historyRow, partText } from '../../../../test/support/history-rows.js';
-import { wrapRecord } from '../../../common/envelope.js';
-import { Joiner, MAX_HELD_CHARS, type JoinedRow } from './joiner.js';
+import { historyRow, partText } from '../../test/support/history-rows.js';
+import { wrapRecord } from '../common/envelope.js';
+import { Joiner, MAX_HELD_CHARS, joinAll, type JoinedRow } from './joiner.js';
 
 function joined(...texts: string[]): JoinedRow[] {
   const joiner = new Joiner();
@@ -77,4 +77,22 @@ it.each([
     joiner.add(historyRow(at, partText(1, 2, 'x'.repeat(chars), { seq: at + 1 }), { time: at * seconds })),
   );
   expect(rows.flat().map(({ id, partial }) => [id, partial])).toEqual([['e0', true]]);
+});
+
+it('marks contradicting parts in any order', () => {
+  const texts = [partText(1, 2, 'a'), partText(2, 2, 'b'), partText(1, 2, 'x'), partText(2, 2, 'y')];
+  const property = fc.property(fc.shuffledSubarray(texts, { minLength: 3 }), (order) => {
+    const rows = joined(...order);
+    expect(rows.filter(({ id, partial }) => !partial && !rows.some(({ disputes }) => disputes === id))).toEqual([]);
+    expect(joinAll(order.map((text, at) => historyRow(at, text)))).toMatchObject(
+      order.map((data) => ({ data, partial: true })),
+    );
+  });
+  fc.assert(property);
+});
+
+it('gives the same records for a list that is newest first', () => {
+  const entries = [partText(1, 2, 'a'), 'plain', partText(2, 2, 'b')].map((text, at) => historyRow(at, text));
+  expect(joinAll(entries)).toMatchObject([{ data: 'plain' }, { id: 'e2', data: 'ab' }]);
+  expect(joinAll(entries.toReversed())).toEqual(joinAll(entries).toReversed());
 });
