@@ -1281,3 +1281,84 @@ tests:
               summary: Member bolt is reachable but does not vote
               description: For 5 minutes, the member has responded but could not vote. The log can survive one failure fewer.
               runbook: docs/alerts.md#minichainmembernotvoting
+
+  - name: reports a lasting health warning, but not a brief one
+    interval: 1m
+    input_series:
+      - series: minichain_health_warnings{job="minichain",instance="node1:8091",node="node-1"}
+        values: 1 1 2x4 0
+      - series: minichain_health_warnings{job="minichain",instance="node2:8091",node="node-2"}
+        values: 0x3 1x2 0
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MinichainHealthWarning
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: MinichainHealthWarning
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: minichain
+              instance: node1:8091
+              node: node-1
+            exp_annotations:
+              summary: node-1 needs attention
+              description: For 5 minutes, the node has had a warning, such as an expiring certificate or a broken token file. `minichain status` shows it.
+              runbook: docs/alerts.md#minichainhealthwarning
+      - eval_time: 7m
+        alertname: MinichainHealthWarning
+        exp_alerts: []
+
+  - name: reports one refused batch of either kind for 10 minutes, even before the first scrape
+    interval: 1m
+    input_series:
+      - series: minichain_batches_refused_total{job="minichain",instance="node1:8091",node="node-1",kind="temporary"}
+        values: 0 0 1x12
+      - series: minichain_batches_refused_total{job="minichain",instance="node1:8091",node="node-1",kind="permanent"}
+        values: 0x14
+      - series: minichain_batches_refused_total{job="minichain",instance="node2:8091",node="node-2",kind="permanent"}
+        values: 1x14
+      - series: process_start_time_seconds{job="minichain",instance="node1:8091",node="node-1"}
+        values: -3600x14
+      - series: process_start_time_seconds{job="minichain",instance="node2:8091",node="node-2"}
+        values: 0x14
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MinichainBatchesRefused
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: minichain
+              instance: node2:8091
+              node: node-2
+              kind: permanent
+            exp_annotations:
+              summary: node-2 refused a batch of records (permanent)
+              description: The node refused a batch within the last 10 minutes, and the sender may have dropped its records. The node's log names the sender and the reason.
+              runbook: docs/alerts.md#minichainbatchesrefused
+      - eval_time: 3m
+        alertname: MinichainBatchesRefused
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: minichain
+              instance: node1:8091
+              node: node-1
+              kind: temporary
+            exp_annotations:
+              summary: node-1 refused a batch of records (temporary)
+              description: The node refused a batch within the last 10 minutes, and the sender may have dropped its records. The node's log names the sender and the reason.
+              runbook: docs/alerts.md#minichainbatchesrefused
+          - exp_labels:
+              severity: warning
+              job: minichain
+              instance: node2:8091
+              node: node-2
+              kind: permanent
+            exp_annotations:
+              summary: node-2 refused a batch of records (permanent)
+              description: The node refused a batch within the last 10 minutes, and the sender may have dropped its records. The node's log names the sender and the reason.
+              runbook: docs/alerts.md#minichainbatchesrefused
+      - eval_time: 13m
+        alertname: MinichainBatchesRefused
+        exp_alerts: []

@@ -51,6 +51,29 @@ spec:
             description: The node was started {{ $value }} times within 15 minutes. The end of its log shows why it exited.
             runbook: docs/alerts.md#minichainrestartloop
 
+        - alert: MinichainHealthWarning
+          expr: minichain_health_warnings > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: '{{ $labels.node }} needs attention'
+            description: For 5 minutes, the node has had a warning, such as an expiring certificate or a broken token file. `minichain status` shows it.
+            runbook: docs/alerts.md#minichainhealthwarning
+
+        # Temporary refusals count too, because some senders retry only once.
+        - alert: MinichainBatchesRefused
+          expr: |
+            increase(minichain_batches_refused_total[10m]) > 0
+            or minichain_batches_refused_total > 0
+            and on (job, instance) time() - process_start_time_seconds{job="minichain"} < 600
+          labels:
+            severity: warning
+          annotations:
+            summary: '{{ $labels.node }} refused a batch of records ({{ $labels.kind }})'
+            description: The node refused a batch within the last 10 minutes, and the sender may have dropped its records. The node's log names the sender and the reason.
+            runbook: docs/alerts.md#minichainbatchesrefused
+
         - alert: MinichainNoPeers
           # A node that knows no peer addresses is meant to run alone.
           expr: sum without (direction) (minichain_peers_connected) < 1 and minichain_peers_known > 0

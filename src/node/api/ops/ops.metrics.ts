@@ -4,6 +4,7 @@ import type { LogOutput } from '../../base/common/logger.js';
 import { mirrorCounter, mirrorGauge } from '../../base/common/mirror-metrics.js';
 import { LOG_OUTPUT, REGISTRY } from '../../base/common/injection-keys.js';
 import { VERSION } from '../../../common/version.js';
+import { HealthService } from './health.service.js';
 import { registerProcessMetrics } from './process-metrics.js';
 
 /** The counters of a slot pool (connections or long responses) that are read at each scrape. */
@@ -15,14 +16,14 @@ export interface SlotReadings {
   readonly refused: number;
 }
 
-/** Metrics of the process, its log, its connections and its REST server. */
+/** Metrics of the process, its health, its log, its connections and its REST server. */
 @Injectable()
 export class OpsMetrics {
   #connections: Readonly<Record<string, SlotReadings>> = {};
   #longAnswers: SlotReadings = { size: 0, refused: 0, evicted: 0 };
   readonly #requestSeconds: Histogram<'method' | 'route' | 'status'>;
 
-  constructor(@Inject(REGISTRY) registry: Registry, @Inject(LOG_OUTPUT) log: LogOutput) {
+  constructor(@Inject(REGISTRY) registry: Registry, @Inject(LOG_OUTPUT) log: LogOutput, health: HealthService) {
     registerProcessMetrics(registry);
     new Gauge({
       name: 'minichain_build_info',
@@ -35,6 +36,12 @@ export class OpsMetrics {
       'minichain_log_lines_dropped_total',
       'Log lines dropped because standard output did not accept them.',
       () => log.linesDropped,
+    );
+    mirrorGauge(
+      registry,
+      'minichain_health_warnings',
+      'Warnings that /health/ready lists, such as an expiring certificate.',
+      () => health.warnings().length,
     );
     this.#registerConnections(registry);
     this.#registerLongAnswers(registry);
