@@ -98,13 +98,18 @@ services:
     cap_drop: [ALL]
     security_opt: ['no-new-privileges:true']
     environment:
-      # Grafana is published on loopback only, and is read-only without a login. Set GRAFANA_PASSWORD before you expose
-      # it.
+      # Grafana is published on loopback only, and is read-only without a login. GRAFANA_PASSWORD applies only to the
+      # first start; docs/docker.md shows how to change the password later.
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:-admin}
       GF_AUTH_ANONYMOUS_ENABLED: 'true'
       GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
       GF_ANALYTICS_REPORTING_ENABLED: 'false'
       GF_ANALYTICS_CHECK_FOR_UPDATES: 'false'
+      GF_ANALYTICS_CHECK_FOR_PLUGIN_UPDATES: 'false'
+      GF_PLUGINS_PREINSTALL_DISABLED: 'true'
+      GF_PLUGINS_PUBLIC_KEY_RETRIEVAL_DISABLED: 'true'
+      GF_NEWS_NEWS_FEED_ENABLED: 'false'
+      GF_SECURITY_DISABLE_GRAVATAR: 'true'
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /var/lib/minichain/dashboards/network.json
     volumes:
       - ./deploy/grafana/provisioning:/etc/grafana/provisioning:ro
@@ -120,7 +125,7 @@ services:
       start_period: 60s
     deploy:
       resources:
-        limits: { cpus: '0.5', memory: 512M }
+        limits: { cpus: '1.0', memory: 512M }
     logging: *logging
 
 # Peer sessions use their own network, so that a node that is cut off from its peers still serves REST. Docker publishes

@@ -1,7 +1,14 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { parse } from 'yaml';
 import { describe, expect, it } from 'vitest';
-import { loadDashboards, type Panel } from '../support/dashboard-queries.js';
+import {
+  alertQueries,
+  annotationQueries,
+  dashboardQueries,
+  loadDashboards,
+  queryVariablesOf,
+  type Panel,
+} from '../support/dashboard-queries.js';
 
 const PROVISIONING = 'deploy/grafana/provisioning';
 /** The dashboard schema version of Grafana 10.4 and 11. */
@@ -19,9 +26,7 @@ function provisioned<T>(kind: string): T[] {
   );
 }
 
-const datasources = provisioned<{ datasources: { uid: string; url: string }[] }>('datasources').flatMap(
-  (file) => file.datasources,
-);
+const datasources = provisioned<{ datasources: { url: string }[] }>('datasources').flatMap((file) => file.datasources);
 const { services } = parse(readFileSync('docker-compose.yml', 'utf8')) as {
   services: Record<string, { volumes: string[] }>;
 };
@@ -48,6 +53,11 @@ it('the dashboards are Members, Network and Node', () => {
   expect(new Set([...dashboards.values()].map(({ uid }) => uid)).size).toBe(dashboards.size);
 });
 
+it('no query selects a bucket by a whole number, which Prometheus 2 stores as 1 and Prometheus 3 as 1.0', () => {
+  const queries = [...dashboardQueries(), ...annotationQueries(), ...alertQueries()];
+  expect(queries.filter(({ expr }) => /\b(le|quantile)[!=~]+"\d+(\.0)?"/.test(expr))).toEqual([]);
+});
+
 describe.each([...dashboards])('%s', (_, dashboard) => {
   const { panels, templating, annotations, links } = dashboard;
   const contents = panels.filter(({ type }) => type !== 'row');
@@ -57,10 +67,15 @@ describe.each([...dashboards])('%s', (_, dashboard) => {
     expect((dashboard as unknown as { schemaVersion: number }).schemaVersion).toBeGreaterThanOrEqual(MIN_SCHEMA);
   });
 
-  it('has a node variable, and passes it on in links to the other dashboards', () => {
-    expect(templating.list).toMatchObject([{ name: 'node', multi: true, includeAll: true, refresh: 2 }]);
+  it('has variables for the data source and the node, and passes them on in links to the other dashboards', () => {
+    expect(templating.list).toMatchObject([
+      { name: 'datasource', type: 'datasource', query: 'prometheus' },
+      { name: 'node', multi: true, includeAll: true, refresh: 2 },
+    ]);
     const others = [...dashboards.values()].filter(({ uid }) => uid !== dashboard.uid);
     expect(links).toMatchObject(others.map(({ uid }) => ({ url: `/d/${uid}`, includeVars: true, keepTime: true })));
+    const panelLinks = JSON.stringify(panels).match(/"\/d\/[^"]+/g) ?? [];
+    expect(panelLinks.filter((url) => !url.includes('${datasource:queryparam}'))).toEqual([]);
   });
 
   it('has panels with unique ids and titles', () => {
@@ -122,16 +137,23 @@ describe.each([...dashboards])('%s', (_, dashboard) => {
     expect(series.filter(({ interval }) => interval !== '1m').map(({ title }) => title)).toEqual([]);
   });
 
-  it('queries only provisioned data sources', () => {
+  it("shows the present in panels without a time axis, and not a dead node's last values", () => {
+    const ranged = contents
+      .filter(({ type }) => !['timeseries', 'state-timeline', 'heatmap'].includes(type))
+      .filter(({ targets = [] }) => targets.some(({ instant, range }) => instant !== true || range === true));
+    expect(ranged.map(({ title }) => title)).toEqual([]);
+  });
+
+  it('queries only the chosen data source', () => {
     const uids = [
       ...contents.flatMap(({ datasource, targets = [] }) => [
         datasource,
         ...targets.map((target) => target.datasource),
       ]),
-      ...templating.list.map(({ datasource }) => datasource),
+      ...queryVariablesOf(dashboard).map(({ datasource }) => datasource),
       ...annotations.list.map(({ datasource }) => datasource),
     ].map((datasource) => datasource?.uid);
-    expect(new Set(uids)).toEqual(new Set(datasources.map(({ uid }) => uid)));
+    expect(new Set(uids)).toEqual(new Set(['${datasource}']));
   });
 
   it('fits its panels into 24 columns without overlap', () => {

@@ -14,7 +14,7 @@ export interface Dashboard {
   readonly description: string;
   readonly tags: readonly string[];
   readonly links: readonly { readonly url: string }[];
-  readonly templating: { readonly list: readonly Variable[] };
+  readonly templating: { readonly list: readonly [datasource: unknown, ...queried: Variable[]] };
   readonly annotations: { readonly list: readonly (Target & { readonly name: string })[] };
   readonly panels: readonly Panel[];
 }
@@ -46,6 +46,8 @@ interface FieldOverride {
 interface Target {
   readonly datasource?: Datasource;
   readonly refId?: string;
+  readonly instant?: boolean;
+  readonly range?: boolean;
   readonly expr: string;
 }
 
@@ -96,6 +98,11 @@ export function loadDashboards(): Map<string, Dashboard> {
   );
 }
 
+export function queryVariablesOf({ templating }: Dashboard): Variable[] {
+  const [, ...queried] = templating.list;
+  return queried;
+}
+
 export function loadAlerts(): AlertRule[] {
   const { groups } = parse(readFileSync(ALERTS, 'utf8')) as { groups: { rules: AlertRule[] }[] };
   return groups.flatMap(({ rules }) => rules);
@@ -103,11 +110,15 @@ export function loadAlerts(): AlertRule[] {
 
 /** @param nodeIds the values to substitute for `$node`. Defaults to all nodes. */
 export function dashboardQueries(nodeIds: readonly string[] = ['.+']): DashboardQuery[] {
-  return [...loadDashboards()].flatMap(([source, { panels, templating }]) => [
-    ...panels.flatMap(({ title, targets = [] }) =>
+  return [...loadDashboards()].flatMap(([source, dashboard]) => [
+    ...dashboard.panels.flatMap(({ title, targets = [] }) =>
       targets.map(({ expr }) => ({ source, panel: title, expr: substituted(expr, nodeIds) })),
     ),
-    ...templating.list.map(({ name, query }) => ({ source, panel: `$${name}`, expr: seriesOf(query.query) })),
+    ...queryVariablesOf(dashboard).map(({ name, query }) => ({
+      source,
+      panel: `$${name}`,
+      expr: seriesOf(query.query),
+    })),
   ]);
 }
 

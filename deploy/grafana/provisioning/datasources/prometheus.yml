@@ -2,7 +2,6 @@ apiVersion: 1
 
 datasources:
   - name: minichain
-    # The dashboards refer to this id.
     uid: minichain-prometheus
     type: prometheus
     access: proxy
