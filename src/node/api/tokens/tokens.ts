@@ -4,7 +4,13 @@ import { tryAgainLater } from '../../base/common/http-problem.js';
 import type { OwnKey } from '../../../consensus/private-key.js';
 import type { Scope } from '../../../common/scope.js';
 import { ConfigError } from '../../base/config/node-config.js';
-import { UNNAMED_TOKEN, readTokenFile, type NamedToken, type TokenSettings } from '../../base/config/token-file.js';
+import {
+  UNNAMED_TOKEN,
+  readTokenFile,
+  strayPunctuationWarnings,
+  type NamedToken,
+  type TokenSettings,
+} from '../../base/config/token-file.js';
 import { readTokenKey, tokenKeyProblem, type IsMemberKey } from '../../base/config/token-key.js';
 
 const RETRY_AFTER_SECONDS = 10;
@@ -28,6 +34,7 @@ export class Tokens {
    */
   readonly #holders = new Map<string, Holder>();
   #problem: string | undefined;
+  #typos: readonly string[] = [];
 
   /** @throws ConfigError if the file or one of its keys is not usable. */
   constructor(
@@ -50,6 +57,11 @@ export class Tokens {
    */
   get problem(): string | undefined {
     return this.#problem;
+  }
+
+  /** Likely mistakes in a file that is nevertheless in force. */
+  get typos(): readonly string[] {
+    return this.#typos;
   }
 
   /** An unusable key affects only its own token. If it stopped a reload, removed tokens would stay valid. */
@@ -90,6 +102,7 @@ export class Tokens {
     const named = path === undefined ? [] : readTokenFile(path);
     this.#problem = typeof named === 'string' ? `${path} ${named}` : undefined;
     if (typeof named === 'string') return;
+    this.#typos = strayPunctuationWarnings(named);
     this.#holders.clear();
     if (writeToken !== undefined) {
       this.#holders.set(digestOf(writeToken), { name: UNNAMED_TOKEN, scope: 'admin', dailyBytes: undefined });

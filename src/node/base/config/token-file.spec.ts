@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
-import { readTokenFile } from './token-file.js';
+import { readTokenFile, strayPunctuationWarnings, type NamedToken } from './token-file.js';
 
 const [ONE, TWO] = ['a1'.repeat(16), 'b2'.repeat(16)];
 
@@ -67,4 +67,16 @@ it.each([
 
 it('sees no key in a token or a comment', () => {
   expect(read(`# a b key=c\napp key=${ONE} # key=old`)).toEqual([{ name: 'app', spellings: [`key=${ONE}`] }]);
+});
+
+it.each([
+  [`${ONE},`, 1],
+  [`${ONE}; 5MB`, 1],
+  [`"${ONE},"`, 1],
+  [`"${ONE}",`, 0],
+  [`${ONE},x`, 0],
+])('warns of punctuation only if it becomes the end of the token: %s', (words, count) => {
+  const warnings = strayPunctuationWarnings(read(`billing ${words}`) as NamedToken[]);
+  expect(warnings).toHaveLength(count);
+  expect(warnings.join()).not.toContain(ONE);
 });

@@ -77,6 +77,17 @@ export function readTokenLines(path: string): TokenLine[] | string {
   return lines;
 }
 
+/** Commas and semicolons are valid in a token, so a program may be sending them, and the file stays usable. */
+export function strayPunctuationWarnings(tokens: readonly NamedToken[]): string[] {
+  return tokens
+    .filter(({ spellings: [bare = ''] }) => /[,;]$/.test(bare))
+    .map(
+      ({ name }) =>
+        `the token "${name}" ends in a comma or semicolon, and is refused without it: ` +
+        'remove that character in http.write_tokens_file and in any program that sends it',
+    );
+}
+
 function readLine(text: string, folder: string, earlier: readonly TokenLine[]): NamedToken | string | undefined {
   const key = KEY_WORD.exec(text)?.slice(2).join('');
   const content = text
