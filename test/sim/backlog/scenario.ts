@@ -46,15 +46,16 @@ async function slowLinks({ net, network, load, order: [, sender] }: Cast, mbit: 
   limitLinks(net, mbit);
   load.recordBytes = 500 * mbit;
   let bytes = 0;
-  network.tap = (body) => {
-    bytes += encodeMessage({ id: 0, inReplyTo: 0, body }).length;
+  network.tap = (body, from, to) => {
+    if (from !== network.follower && to !== network.follower)
+      bytes += encodeMessage({ id: 0, inReplyTo: 0, body }).length;
     return body;
   };
   await load.keepFilling([sender], 3_000);
   bytes = 0;
   const { perSecond, failedRounds } = await load.measure(() => load.keepFilling([sender], 6_000));
   atMost('70 % of the link', 0.7 * mbit * MBIT, perSecond * load.recordBytes);
-  atMost('copies per node', bytes / (6 * perSecond * load.recordBytes) / (net.nodes.length - 1), 1.5);
+  atMost('copies per member', bytes / (6 * perSecond * load.recordBytes) / (network.members.length - 1), 1.5);
   atMost('failed rounds', failedRounds, 0);
 }
 
