@@ -161,6 +161,7 @@ it('finds an entry whose id another writer has used as a key', async () => {
 it('tells the time of storing from the time that the writer claims', async () => {
   const { id, time } = await post('notice given', { timestamp: Date.UTC(2019, 2, 1), salt: '00'.repeat(8) });
   const page = await open(`#/entry/${id}`);
+  await page.getByRole('figure', { name: 'What the writer states' }).getByText('notice given').waitFor();
   await page.locator('.facts > div', { hasText: 'unverified' }).getByText('2019-03-01').waitFor();
   await page.locator('.facts > div', { hasText: 'Stored' }).getByText(utcTime(time)).waitFor();
 });

@@ -49,7 +49,10 @@ export function EntryContent({ entry, keys = [] }: EntryContentProps): JSX.Eleme
 export function ContentAndText({ text }: { readonly text: string }): JSX.Element {
   return (
     <>
-      <EntryContent entry={{ data: text }} />
+      <figure class="writers-text">
+        <figcaption class="labels">{t('log.writersText')}</figcaption>
+        <EntryContent entry={{ data: text }} />
+      </figure>
       <ExactText text={text} />
     </>
   );
