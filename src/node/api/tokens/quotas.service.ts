@@ -127,11 +127,11 @@ export class QuotasService implements Service {
   }
 
   get fileWarning(): string | undefined {
-    const { problem, keyProblems } = this.tokens;
+    const { problem, keyProblems, typos } = this.tokens;
     const warnings = keyProblems.map((text) => `${text}; the token's records are refused until this is corrected`);
     if (problem !== undefined)
       warnings.unshift(`${problem}; the earlier tokens stay valid until the file is corrected`);
-    return warnings.join('; ') || undefined;
+    return [...warnings, ...typos].join('; ') || undefined;
   }
 
   #reload(): void {

@@ -87,3 +87,11 @@ it('reloads the file without a restart, and keeps the previous tokens while the 
   await waitFor('an empty file permits nothing', async () => (await statusOf(BILLING)) === 401);
   expect((await rest.post('/blocks', { data: 'x' })).status).toBe(401);
 });
+
+it('starts with a comma after a token, and warns of it', async () => {
+  await rest.close();
+  writeFileSync(file(), `billing ${BILLING}, 1MB\n`);
+  await start();
+  expect(rest.health.warnings()).toEqual([expect.stringContaining('"billing" ends in a comma')]);
+  expect([await statusOf(`${BILLING},`), await statusOf(BILLING)]).toEqual([202, 401]);
+});

@@ -1,9 +1,9 @@
 import { isLoopback } from './address.js';
 import type { NodeConfig } from './node-config.js';
-import { readTokenFile } from './token-file.js';
+import { readTokenFile, strayPunctuationWarnings } from './token-file.js';
 
-/** Points out the tokens that can control the node only because they have no scope. */
-export function missingScopeWarnings({ http }: NodeConfig): string[] {
+/** Points out likely typos, and the tokens that can control the node only because they have no scope. */
+export function tokenWarnings({ http }: NodeConfig): string[] {
   const { writeToken, writeTokensFile: path } = http;
   const tokens = path === undefined ? [] : readTokenFile(path);
   if (typeof tokens === 'string') return [];
@@ -13,7 +13,7 @@ export function missingScopeWarnings({ http }: NodeConfig): string[] {
   if (writeToken !== undefined && !tokens.some(({ spellings }) => spellings.includes(writeToken))) {
     warnings.push(`http.write_token ${risk}: give programs their own tokens with \`minichain token add\``);
   }
-  return warnings;
+  return [...strayPunctuationWarnings(tokens), ...warnings];
 }
 
 /** Returns a warning if the peer port gives away what `http.require_read_token` protects. */
