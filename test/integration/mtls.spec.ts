@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect as connectTls } from 'node:tls';
 import { Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { TlsSection } from '../../src/node/base/config/node-config.js';
 import { linkHeader } from '../../src/consensus/block-tree.js';
 import { createParams } from '../../src/consensus/params.js';
@@ -11,9 +11,10 @@ import { serverCredentials } from '../support/server-credentials.js';
 import { createHello } from '../../src/node/core/peers/link/hello.js';
 import { encodeMessage } from '../../src/node/core/peers/link/messages.js';
 import { TestAuthority, validFor } from '../support/certs.js';
-import { connectGrpcPeer } from '../support/grpc-peer.js';
+import { connectGrpcPeer, dialerFor } from '../support/grpc-peer.js';
 import { converged, entriesOf, type NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';
+import { openSilentPort } from '../support/silent-address.js';
 import { identityOf } from '../support/test-identity.js';
 import { waitFor } from '../support/wait.js';
 
@@ -146,6 +147,28 @@ describe('nodes with mTLS', () => {
     expect(peers[0]!.problem).toContain(expected);
     const status = await plain.get<{ peers: { problem: string } }>('/status');
     expect(status.peers.problem).toContain(`${honest.p2pAddress}: ${expected}`);
+  });
+
+  it.each(['HTTP', 'HTTPS'])('recognise a REST port with %s that was given as a peer', async (protocol) => {
+    const { cert, key } = await others.hostFiles(processes.path);
+    const node = await createNode('rest', protocol === 'HTTP' ? {} : { HTTP_TLS_CERT: cert, HTTP_TLS_KEY: key });
+    await node.spawn().says('REST http');
+    for (const tls of [undefined, await network.section('node-7')]) {
+      const reason = await new Promise<string>((closed) => {
+        dialerFor(tls)
+          .dial(`127.0.0.1:${node.httpPort}`)
+          .open({ message: () => {}, drained: () => {}, closed });
+      });
+      expect.soft(reason).toContain('not the REST port');
+    }
+  });
+
+  it('point to the firewall if a port is blocked', async () => {
+    const silent = await openSilentPort();
+    onTestFinished(() => silent.stop());
+    const node = (await certified('honest')).spawn([{ p2pAddress: `127.0.0.1:${silent.port}` }]);
+    await node.says('No peers yet');
+    expect((await node.get<{ peers: { problem: string }[] }>('/peers')).peers[0]!.problem).toContain('firewall');
   });
 
   it('can be dialled by any host name, and are identified by their node id', async () => {

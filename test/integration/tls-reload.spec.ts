@@ -33,7 +33,7 @@ describe('a running node', () => {
     waitFor(`${count} peers`, async () => (await node.get<{ connected: number }>('/peers')).connected === count);
 
   it('renews the certificate of REST, and its warnings follow', async () => {
-    const { cert, key } = await ours.hostFiles(processes.path, [], validFor(-1, 5.5));
+    const { cert, key } = await ours.hostFiles(processes.path, [], validFor(-80, 5.5));
     const node = (await processes.create('hub', { HTTP_TLS_CERT: cert, HTTP_TLS_KEY: key })).spawn();
     const get = (path: string, options?: ConnectionOptions): Promise<string> => {
       const socket = dial(node.httpPort, options);

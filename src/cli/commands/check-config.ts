@@ -3,14 +3,16 @@ import { join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { fileKeysOf, votersIn } from '../../consensus/membership/member-file.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
-import { missingScopeWarnings, openPeerPortWarning } from '../../node/base/config/access-warnings.js';
+import { tokenWarnings, openPeerPortWarning } from '../../node/base/config/access-warnings.js';
 import { formatAddress, isLoopback, isWildcardHost } from '../../node/base/config/address.js';
 import { paramsOf } from '../../node/base/config/consensus-params.js';
 import { loadConfig } from '../../node/base/config/load-config.js';
 import { signerFileWarnings } from '../../node/base/config/member-files.js';
 import type { NodeConfig } from '../../node/base/config/node-config.js';
-import { needsToken } from '../../node/base/config/token-file.js';
+import { needsToken, readTokenFile } from '../../node/base/config/token-file.js';
+import { keyAccessWarning } from '../../node/base/config/token-key.js';
 import { DATABASE_FILE } from '../../node/base/storage/data-files.js';
+import { NodeTls } from '../../node/base/tls/live-tls.js';
 import { fileNotes } from '../open/network-file.js';
 import { pairs, printable } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
@@ -68,13 +70,14 @@ export function checkConfigCommand(terminal: Terminal): Command {
     .option('--config <file>', 'TOML file; without it, all settings come from the environment')
     .option('--json', 'print the summary as JSON')
     .addHelpText('after', '\nExample:\n  minichain check-config --config minichain.toml')
-    .action(({ config: path, json }: Options) => {
+    .action(async ({ config: path, json }: Options) => {
       const config = loadConfig({ path, env: terminal.env });
       const summary = summaryOf(config);
+      const warnings = await warningLines(config);
       const { stdout } = terminal;
       if (json) {
         stdout.write(`${JSON.stringify(summary)}\n`);
-        terminal.stderr.write(accessNotes(config));
+        terminal.stderr.write(warnings);
         return;
       }
       const what =
@@ -82,12 +85,25 @@ export function checkConfigCommand(terminal: Terminal): Command {
           ? 'The settings from the environment are'
           : `${path === '-' ? 'The configuration' : path} is`;
       stdout.write(`${what} valid.\n\n${pairs(describe(summary, config))}`);
-      terminal.stderr.write(fileNotes(path, config, terminal.env) + accessNotes(config));
+      terminal.stderr.write(fileNotes(path, config, terminal.env) + warnings);
     });
 }
 
-function accessNotes(config: NodeConfig): string {
-  const warnings = [openPeerPortWarning(config), ...missingScopeWarnings(config), ...signerFileWarnings(config)];
+function signingKeyWarnings({ http: { writeTokensFile: path }, node }: NodeConfig): string[] {
+  if (path === undefined) return [];
+  const tokens = readTokenFile(path);
+  if (typeof tokens === 'string') return [];
+  return tokens.flatMap(({ keyPath }) => (keyPath && keyAccessWarning(keyPath, [node.dataDir, path])) ?? []);
+}
+
+async function warningLines(config: NodeConfig): Promise<string> {
+  const warnings = [
+    openPeerPortWarning(config),
+    ...tokenWarnings(config),
+    ...signerFileWarnings(config),
+    ...signingKeyWarnings(config),
+  ];
+  for (const tls of new NodeTls(config).sections) warnings.push(...(await tls.warnings(Date.now())));
   return warnings.flatMap((text) => (text === undefined ? [] : `Warning: ${text}.\n`)).join('');
 }
 

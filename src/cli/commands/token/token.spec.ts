@@ -1,4 +1,14 @@
-import { chmodSync, readFileSync, readdirSync, renameSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { generateKeyPairSync } from 'node:crypto';
+import {
+  chmodSync,
+  chownSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { run } from '../../../../test/support/cli-rig.js';
@@ -115,4 +125,17 @@ it("refuses a member's key, and never shows a pasted key", async () => {
   expect((await token('add', 'app', '--scope', 'write', '--key', key)).err).toContain("member's key");
   const pasted = readFileSync(key, 'utf8');
   expect((await token('add', 'app', '--scope', 'write', `--key=${pasted}`)).err).not.toContain(pasted.split('\n')[1]);
+});
+
+it.runIf(process.getuid?.() === 0)('warns root of a signing key that the service cannot read', async () => {
+  const key = join(directory, 'key');
+  writeFileSync(key, generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }), {
+    mode: 0o600,
+  });
+  chownSync(directory, 1234, 1234);
+  expect((await token('add', 'app', '--scope', 'write', '--key', key)).err).toContain(`chown 1234 ${key}`);
+  chownSync(key, 1234, 1234);
+  expect((await run(['check-config'], { env })).err).not.toContain('signing key');
+  chownSync(directory, 0, 0);
+  expect((await run(['check-config'], { env })).err).toContain(`cannot enter "${directory}"`);
 });

@@ -5,7 +5,7 @@ import { SCOPES, type Scope } from '../../../common/scope.js';
 import { loadConfig } from '../../../node/base/config/load-config.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { readTokenWords, type NamedToken } from '../../../node/base/config/token-file.js';
-import { memberKeysIn, tokenKeyProblem } from '../../../node/base/config/token-key.js';
+import { keyAccessWarning, memberKeysIn, tokenKeyProblem } from '../../../node/base/config/token-key.js';
 import { CliError, EXIT } from '../../exit.js';
 import { plural, printable, table } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
@@ -25,7 +25,7 @@ interface AddOptions extends Options {
   readonly key?: string;
 }
 
-interface Located extends Pick<NodeConfig, 'http' | 'members'> {
+interface Located extends Pick<NodeConfig, 'http' | 'members' | 'node'> {
   readonly path: string;
 }
 
@@ -60,6 +60,8 @@ function addCommand(terminal: Terminal): Command {
       });
       terminal.stdout.write(`${token}\n`);
       terminal.stderr.write(`Added ${added.name} to ${path}.\n${WHEN}\n`);
+      const warning = key && keyAccessWarning(resolve(key), [located.node.dataDir, path]);
+      if (warning) terminal.stderr.write(`Warning: ${warning}.\n`);
       if (scope === 'read' && !http.requireReadToken) {
         terminal.stderr.write('Anyone can read without a token until you set http.require_read_token.\n');
       }
@@ -132,8 +134,8 @@ function subcommand(name: string, summary: string, example: string): Command {
 
 /** @throws ConfigError, CliError */
 function locate(options: Options, { env }: Terminal, needsMembers: boolean = false): Located {
-  const { http, members } = loadConfig({ path: options.config, env, needsTls: false, needsMembers });
-  if (http.writeTokensFile !== undefined) return { path: http.writeTokensFile, http, members };
+  const { http, members, node } = loadConfig({ path: options.config, env, needsTls: false, needsMembers });
+  if (http.writeTokensFile !== undefined) return { path: http.writeTokensFile, http, members, node };
   const advice =
     options.config === undefined
       ? "name the node's file with --config, or set MINICHAIN_HTTP_WRITE_TOKENS_FILE"

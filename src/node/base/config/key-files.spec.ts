@@ -100,7 +100,7 @@ describe('[network.tls]', () => {
       'MINICHAIN_NETWORK_TLS_KEY: is not the key of the certificate in network.tls.cert',
     ]);
     expect(problems({ ...own, NETWORK_TLS_CA: others['NETWORK_TLS_CA']! })).toEqual([
-      'MINICHAIN_NETWORK_TLS_CERT: the certificate was not issued by the authority in network.tls.ca',
+      'MINICHAIN_NETWORK_TLS_CERT: the certificate was not issued by the authority in network.tls.ca: add its root there, and append any intermediate authorities to the certificate',
     ]);
     expect(problems(own, 'b')).toEqual([
       'MINICHAIN_NETWORK_TLS_CERT: the certificate is for "a", but this node is "b"',

@@ -44,7 +44,9 @@ export function readPeerTls(source: TlsSource, nodeId: string | undefined, probl
   }
   const identity = readIdentity(source, 'network.tls', chain, problems);
   if (chain !== undefined && authorities !== undefined && !isIssuedBy(chain, authorities)) {
-    problems.push(`${origin('cert')}: the certificate was not issued by the authority in network.tls.ca`);
+    problems.push(
+      `${origin('cert')}: the certificate was not issued by the authority in network.tls.ca: add its root there, and append any intermediate authorities to the certificate`,
+    );
   }
   return authorities && identity && { ...identity, ca: toPem(authorities) };
 }

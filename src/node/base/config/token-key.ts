@@ -1,4 +1,6 @@
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { shellWord } from '../../../common/shell-quote.js';
 import { whyOpenToOthers } from '../../../common/private-file.js';
 import { readOwnKey, type OwnKey } from '../../../consensus/private-key.js';
 import { plainText } from '../../../consensus/proofs/plain-text.js';
@@ -8,6 +10,8 @@ import type { NamedToken } from './token-file.js';
 import { whyUnreadable } from './wording.js';
 
 const MAX_KEY_BYTES = 65_536;
+/** ProtectHome and PrivateTmp in the systemd unit hide these folders, whatever their permissions. */
+const HIDDEN_BY_SYSTEMD = /^\/(root|home|run\/user|tmp|var\/tmp)\//;
 
 export type IsMemberKey = (publicKey: Uint8Array) => boolean;
 
@@ -21,8 +25,32 @@ export function readTokenKey(path: string): OwnKey | string {
     const reason = whyOpenToOthers(path);
     return reason === undefined ? key : `is not used, because ${reason}`;
   } catch (error) {
-    return whyUnreadable(error);
+    const mayBeHidden = process.env['INVOCATION_ID'] !== undefined && HIDDEN_BY_SYSTEMD.test(path);
+    const hint = '; systemd may hide that folder from the service, so keep the key beside the token file';
+    return whyUnreadable(error) + (mayBeHidden ? hint : '');
   }
+}
+
+/**
+ * Warns if root has read a key that the service cannot read.
+ * @param servicePaths the data directory and the token file. Their owner is taken to be the service's user.
+ */
+export function keyAccessWarning(keyPath: string, servicePaths: readonly string[]): string | undefined {
+  if (process.getuid?.() !== 0) return undefined;
+  const user = servicePaths.flatMap((path) => (existsSync(path) ? statSync(path) : [])).find(({ uid }) => uid !== 0);
+  if (user === undefined) return undefined;
+  const allows = (path: string, owner: number, group: number, others: number): boolean => {
+    const { uid, gid, mode } = statSync(path);
+    return (mode & (uid === user.uid ? owner : gid === user.gid ? group : others)) !== 0;
+  };
+  const problem = `a node that runs as uid ${user.uid} cannot read the signing key ${JSON.stringify(keyPath)}`;
+  for (let folder = dirname(realpathSync(keyPath)); folder !== dirname(folder); folder = dirname(folder)) {
+    if (allows(folder, 0o100, 0o010, 0o001)) continue;
+    return `${problem}, because it cannot enter ${JSON.stringify(folder)}: keep the key beside the token file, and chown it to that user`;
+  }
+  return allows(keyPath, 0o400, 0o040, 0o004)
+    ? undefined
+    : `${problem}: run \`chown ${user.uid} ${shellWord(keyPath)}\``;
 }
 
 /**

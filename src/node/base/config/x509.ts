@@ -21,7 +21,8 @@ export function pemOfKey(key: KeyObject): Buffer {
 
 /** The common name of a certificate's subject; undefined unless there is exactly one. */
 export function subjectName(certificate: X509Certificate): string | undefined {
-  const names = certificate.subject.split('\n').filter((line) => line.startsWith('CN='));
+  // Node.js returns undefined for an empty subject.
+  const names = (certificate.subject || '').split('\n').filter((line) => line.startsWith('CN='));
   return names.length === 1 ? names[0]!.slice('CN='.length) : undefined;
 }
 

@@ -1,13 +1,11 @@
-import type { X509Certificate } from 'node:crypto';
 import { Inject, Injectable } from '@nestjs/common';
 import { every, type Clock, type Timer } from '../common/clock.js';
 import { CLOCK, LOGGER } from '../common/injection-keys.js';
 import type { Service } from '../common/lifecycle.js';
 import type { Logger } from '../common/logger.js';
 import { Warnings } from '../common/warnings.js';
-import { parseCertificates } from '../config/x509.js';
-import { NodeTls, type LiveTls, type TlsValues } from './live-tls.js';
-import { expiryWarning } from './validity.js';
+import { NodeTls, type LiveTls } from './live-tls.js';
+import type { TlsValues } from './validity.js';
 
 const POLL_MS = 1_000;
 
@@ -16,8 +14,6 @@ const POLL_MS = 1_000;
 export class CertificateWatch implements Service {
   readonly #sections: readonly LiveTls<TlsValues>[];
   readonly #log: Logger;
-  /** For each setting, the certificate in force that expires first. */
-  readonly #firstToExpire = new Map<string, X509Certificate>();
   #warnings: readonly string[] = [];
   #timer: Timer | undefined;
 
@@ -27,48 +23,31 @@ export class CertificateWatch implements Service {
     @Inject(CLOCK) private readonly clock: Clock,
     @Inject(LOGGER) logger: Logger,
   ) {
-    this.#sections = [tls.rest, tls.peers].filter((section) => section !== undefined);
+    this.#sections = tls.sections;
     this.#log = logger.child({ module: 'tls' });
     warnings.register('certificates', () => this.#warnings.map((text) => `certificates: ${text}`));
   }
 
-  start(): void {
+  async start(): Promise<void> {
     if (this.#sections.length === 0) return;
-    for (const tls of this.#sections) {
-      this.#recordExpiry(tls);
-      tls.onChange(() => {
-        this.#recordExpiry(tls);
-        this.#log.info(`Reloaded the files of ${tls.section}`);
-      });
-    }
-    this.#poll();
-    this.#timer = every(this.clock, POLL_MS, () => this.#poll());
+    for (const tls of this.#sections) tls.onChange(() => this.#log.info(`Reloaded the files of ${tls.section}`));
+    this.#timer = every(this.clock, POLL_MS, () => void this.#poll());
+    await this.#poll();
   }
 
   stop(): void {
     this.#timer?.cancel();
   }
 
-  #poll(): void {
+  async #poll(): Promise<void> {
     const nowMs = this.clock.nowMs();
     const warnings: string[] = [];
     for (const tls of this.#sections) {
-      tls.poll(nowMs);
+      await tls.poll(nowMs);
       if (tls.problem !== undefined) warnings.push(`${tls.problem}; the previous files stay in force`);
-    }
-    for (const [setting, certificate] of this.#firstToExpire) {
-      const warning = expiryWarning(certificate, nowMs);
-      if (warning !== undefined) warnings.push(`${setting}: a certificate ${warning}; see "TLS" in docs/operations.md`);
+      warnings.push(...(await tls.warnings(nowMs)));
     }
     for (const warning of warnings) if (!this.#warnings.includes(warning)) this.#log.warn(warning);
     this.#warnings = warnings;
-  }
-
-  #recordExpiry({ section, current }: LiveTls<TlsValues>): void {
-    for (const key of ['cert', 'ca'] as const) {
-      const certificates = parseCertificates(current[key] ?? '');
-      const [first] = certificates.sort((a, b) => a.validToDate.getTime() - b.validToDate.getTime());
-      if (first !== undefined) this.#firstToExpire.set(`${section}.${key}`, first);
-    }
   }
 }

@@ -16,8 +16,8 @@ describe('LiveTls', () => {
   let initial: TlsSection;
   const path = (name: string): string => join(directory, name);
   /** Polls twice, because a change counts only once the files are stable. */
-  const settle = (afterDays = 0): void => {
-    for (let count = 0; count < 2; count++) tls.poll(Date.now() + afterDays * DAY_MS);
+  const settle = async (afterDays = 0): Promise<void> => {
+    for (let count = 0; count < 2; count++) await tls.poll(Date.now() + afterDays * DAY_MS);
   };
 
   beforeEach(async () => {
@@ -26,7 +26,7 @@ describe('LiveTls', () => {
     const env = Object.fromEntries(settings.map(([name, value]) => [`MINICHAIN_${name}`, value]));
     tls = new NodeTls(parseConfig({ env })).peers!;
     initial = tls.current;
-    settle();
+    await settle();
   });
 
   it.each<[string, () => unknown]>([
@@ -39,26 +39,26 @@ describe('LiveTls', () => {
     ['incomplete certificate', () => appendFileSync(path('ca.crt'), other.authority.cert.slice(0, 200))],
   ])('keeps the old values until this problem is repaired: %s', async (problem, damage) => {
     await damage();
-    settle();
+    await settle();
     expect(tls.problem).toContain(problem);
     expect(tls.current).toBe(initial);
     await own.settings(directory, 'a');
-    settle();
+    await settle();
     expect([tls.problem, tls.current.cert]).toEqual([undefined, readFileSync(path('node.crt'), 'utf8')]);
   });
 
   it('puts a certificate in force when its validity begins', async () => {
     await own.settings(directory, 'a', validFor(1, 9));
-    settle();
+    await settle();
     expect(tls.problem).toContain('is not valid until');
-    settle(2);
+    await settle(2);
     expect(tls.problem).toBeUndefined();
     expect(tls.current.cert).not.toBe(initial.cert);
   });
 
-  it('changes the authorities even if the certificate in force has expired', () => {
+  it('changes the authorities even if the certificate in force has expired', async () => {
     appendFileSync(path('ca.crt'), other.authority.cert);
-    settle(100);
+    await settle(100);
     expect(tls.current.ca).toContain(other.authority.cert);
   });
 });

@@ -8,8 +8,10 @@ describe('expiryWarning', () => {
     const authority = await TestAuthority.create();
     const warning = async (fromDays: number, toDays: number): Promise<string | undefined> =>
       expiryWarning(new X509Certificate((await authority.issue('a', validFor(fromDays, toDays))).cert), Date.now());
-    expect(await warning(-1, 31)).toBeUndefined();
-    expect(await warning(-1, 29.5)).toMatch(/^expires on \d{4}-\d\d-\d\d, in 29 days$/);
+    expect(await warning(-300, 31)).toBeUndefined();
+    expect(await warning(-3, 3)).toBeUndefined();
+    expect(await warning(-4.5, 1.5)).toMatch(/in 1 day$/);
+    expect(await warning(-300, 29.5)).toMatch(/^expires on \d{4}-\d\d-\d\d, in 29 days$/);
     expect(await warning(-3, -1)).toMatch(/^expired on /);
     expect(await warning(1, 400)).toMatch(/^is not valid until /);
   });

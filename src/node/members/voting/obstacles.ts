@@ -104,7 +104,9 @@ export class Obstacles {
   #missingBlock(): Obstacle[] {
     const hash = this.#deps.voting.missingBlock;
     if (hash === undefined) return [];
-    return [{ reason: 'missing-block', text: `this node lacks block ${hash}, which the members have voted for` }];
+    const advice = `. If all members were restored from older backups, nobody has it: ${RUNBOOK}`;
+    const text = `this node lacks block ${hash}, which the members have voted for`;
+    return [{ reason: 'missing-block', text: this.#deps.voting.isOverdue ? text + advice : text }];
   }
 
   /** @param isExplained whether an obstacle on this node already explains the delay. */

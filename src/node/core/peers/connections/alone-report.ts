@@ -10,15 +10,11 @@ const GRACE_PERIOD_MS = 3_000;
 const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   [
     /other network/,
-    'it belongs to another network. Start with all the options that `minichain start --open` prints on that machine, or with the settings of that network',
+    'it belongs to another network. Start with all the options that `minichain start --open` prints on that machine, or correct network.name and [blockchain]: `minichain check-config` must show the same network on both nodes',
   ],
   [
     /ECONNREFUSED/,
     'no node accepts peers at this address (ECONNREFUSED). Start it with `minichain start --open`, or correct the address',
-  ],
-  [
-    /no Hello in time|no way to this host/,
-    'nothing answers. Correct the address, or let this port through the firewall there',
   ],
 ];
 

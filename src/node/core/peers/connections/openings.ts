@@ -8,7 +8,7 @@ import { explainRefusal } from '../link/other-network.js';
 import type { Acceptance, ValidHello, Rejection } from './acceptance.js';
 import { hostOf } from '../link/address.js';
 import type { Channel, ChannelWrapper } from '../link/channel.js';
-import { isForOperators } from '../link/dial-failure.js';
+import { NO_ANSWER, isForOperators } from '../link/dial-failure.js';
 import { NONCE_BYTES, type SelfIdentity } from '../link/hello.js';
 import type { BodyOf } from '../link/messages.js';
 import { MAX_REASON_CHARS, OpeningReports } from './opening-reports.js';
@@ -126,7 +126,7 @@ export class Openings {
           if (peer !== undefined) return events.closed(peer, reason);
           log.debug({ address: dialled ?? session.remoteHost, reason }, `Session not opened: ${reason}`);
           if (dialled === undefined) return;
-          book.noteProblem(dialled, refusal ?? reason);
+          book.noteProblem(dialled, refusal ?? (reason === 'no Hello in time' ? NO_ANSWER : reason));
           if (isForOperators(reason)) this.#reports.notAccepted(session, dialled, reason);
         },
       },

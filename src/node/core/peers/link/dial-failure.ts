@@ -1,9 +1,13 @@
+import { connect as connectTcp } from 'node:net';
 import { connect } from 'node:tls';
 import { parseAddress } from '../../../base/config/address.js';
 import { DialledSockets } from './dialled-sockets.js';
 import { TLS_REASONS, tlsReason } from './tls-refusals.js';
 
-const TLS_PROBE_TIMEOUT_MS = 2_000;
+const PROBE_TIMEOUT_MS = 2_000;
+const HTTP2_PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
+const OPEN_THE_PORT = 'check the address, and that every firewall on the way lets this port through';
+export const NO_ANSWER = `nothing answers: ${OPEN_THE_PORT}`;
 const SPEAKS_TLS =
   "it uses TLS, but this node does not: create a certificate from that network's authority with `minichain certs`, and set network.tls";
 const NOT_A_NODE =
@@ -12,12 +16,13 @@ const NOT_A_NODE =
 /** Maps the error texts of grpc-js to readable reasons. */
 const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
   [
-    /^Protocol error|^Received (RST_STREAM with code 0|HTTP status code|message larger)|does not implement the method/,
+    /^Protocol error|^Received (RST_STREAM with code 0|HTTP status code|message larger)|does not implement the method|no application protocol/,
     NOT_A_NODE,
   ],
   [/ECONNREFUSED/, 'no node runs there (ECONNREFUSED)'],
   [/^Name resolution failed|ENOTFOUND|EAI_AGAIN/, 'no such host name'],
-  [/EHOSTUNREACH|ENETUNREACH/, 'no way to this host'],
+  [/EHOSTUNREACH|ENETUNREACH/, `no way to this host: ${OPEN_THE_PORT}`],
+  [/ETIMEDOUT/, NO_ANSWER],
   [/^Failed to connect|ECONNRESET|socket disconnected|Socket closed/, 'the connection was closed immediately'],
 ];
 const FOR_OPERATORS: ReadonlySet<string> = new Set([SPEAKS_TLS, NOT_A_NODE, ...TLS_REASONS]);
@@ -36,25 +41,35 @@ export async function explainDialFailure(address: string, details: string, hasTl
   const cause = /Last error: (?:Error: )?([^]*?)(?: \([^()]*Z\))?\. Resolution note/.exec(details)?.[1]?.trim();
   // A TLS server silently closes an unencrypted connection, but servers also do that for other reasons. Try a TLS
   // handshake to find out whether this server requires TLS.
-  if (!hasTls && cause?.startsWith('Failed to connect') && (await speaksTls(address))) return SPEAKS_TLS;
+  if (!hasTls && cause?.startsWith('Failed to connect')) {
+    const found = await probe(address, 'tls');
+    if (found !== undefined) return found;
+  }
+  // A server without TLS is either a node or a REST port.
+  if (hasTls && /wrong version|packet length/i.test(details) && (await probe(address, 'plain'))) return NOT_A_NODE;
   const text = cause ?? details;
   const reason = hasTls && cause !== undefined ? tlsReason(cause) : undefined;
   return reason ?? REASONS.find(([pattern]) => pattern.test(text))?.[1] ?? text;
 }
 
-/** Reports whether the server responds to a TLS handshake, even if only to reject it. */
-async function speaksTls(address: string): Promise<boolean> {
+/** Connects in the way that the dial did not, and returns the reason that the response reveals, if any. */
+async function probe(address: string, way: 'tls' | 'plain'): Promise<string | undefined> {
   const { host, port } = parseAddress(address)!;
   const sockets = new DialledSockets();
-  const { promise, resolve } = Promise.withResolvers<boolean>();
-  const timer = setTimeout(() => resolve(false), TLS_PROBE_TIMEOUT_MS).unref();
-  // Nothing is sent to the server, so its certificate does not matter.
+  const { promise, resolve } = Promise.withResolvers<string | undefined>();
+  const timer = setTimeout(() => resolve(undefined), PROBE_TIMEOUT_MS).unref();
+  // Nothing is sent over TLS, so the server's certificate does not matter.
   const options = { host, port, rejectUnauthorized: false, ALPNProtocols: ['h2'] };
-  sockets.collect(() =>
-    connect(options, () => resolve(true))
-      .on('error', ({ code = '' }: NodeJS.ErrnoException) => resolve(code.includes('ALERT')))
-      .on('close', () => resolve(false)),
+  const socket = sockets.collect(() =>
+    way === 'tls' ? connect(options, () => resolve(SPEAKS_TLS)) : connectTcp(port, host),
   );
+  socket
+    .on('data', (bytes: Buffer) => resolve(bytes.toString('latin1').startsWith('HTTP/1') ? NOT_A_NODE : undefined))
+    .on('error', ({ code = '' }: NodeJS.ErrnoException) => {
+      if (code.includes('ALERT')) resolve(code.includes('NO_APPLICATION_PROTOCOL') ? NOT_A_NODE : SPEAKS_TLS);
+    })
+    .on('close', () => resolve(undefined));
+  if (way === 'plain') socket.write(HTTP2_PREFACE);
   try {
     return await promise;
   } finally {

@@ -91,7 +91,11 @@ function reportFailure(refusals: TlsRefusals, error: NodeJS.ErrnoException, sock
   if (reason !== undefined) refusals.report(host, reason, code);
   // A connection that sent nothing is a port scan or a load balancer's probe, so it is not reported.
   else if (tcp !== undefined && tcp.bytesRead > 0) {
-    refusals.report(host, 'it aborted the TLS handshake; its log says why', error.code ?? error.message);
+    refusals.report(
+      host,
+      'it aborted the TLS handshake: check that its network.tls.ca (ca.crt) has our root authority; its log says why',
+      error.code ?? error.message,
+    );
   }
 }
 

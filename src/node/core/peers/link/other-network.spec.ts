@@ -21,9 +21,10 @@ it.each([
   expect(reason.length).toBeLessThanOrEqual(MAX_REASON_CHARS);
 });
 
-it('keeps the released text between networks without fast blocks', () => {
+it('names the settings to compare if the network has another name', () => {
   const reason = otherNetworkReason(unrelated.genesis.hash, plain);
-  expect(reason).toBe(releasedReason(unrelated.genesis.hash, plain.genesis.hash));
+  expect(reason).toContain('network.name and [blockchain]');
+  expect(reason.length).toBeLessThanOrEqual(MAX_REASON_CHARS);
   expect(explainRefusal(reason, unrelated)).toBe(reason);
 });
 

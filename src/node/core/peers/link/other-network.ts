@@ -17,7 +17,7 @@ const FAST_BLOCKS_DIFFER =
  */
 export function otherNetworkReason(peerGenesis: Hash, params: ConsensusParams): string {
   if (differsOnlyInFastBlocks(peerGenesis, params)) return FAST_BLOCKS_DIFFER;
-  const question = '(same network name and rules?)';
+  const question = '(same network.name and [blockchain]?)';
   if (!params.fastBlocks) return `other network: genesis ${peerGenesis}, expected ${params.genesis.hash} ${question}`;
   const [found, expected] = [peerGenesis, params.genesis.hash].map((hash) => hash.slice(0, SHORT_HASH_DIGITS));
   return `other network: genesis ${found}, expected ${expected}, which has blockchain.fast_blocks = true ${question}`;

@@ -12,12 +12,18 @@ const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
   [/CERT_NOT_YET_VALID|not yet valid/i, 'its certificate is not valid yet: compare the clocks of both machines'],
   [
     /SELF_SIGNED|UNABLE_TO_|CERT_SIGNATURE_FAILURE|self.signed|unable to (verify|get)|unknown ca|signature failure/i,
-    "its certificate is not from this network's authority: make one with the authority's files (`minichain certs`)",
+    "its certificate is not from this network's authority: if you trust that node, add its root and issuing authorities to network.tls.ca (ca.crt) on this node",
   ],
-  [/INVALID_PURPOSE|unsuitable|unsupported certificate/i, 'its certificate is not meant for this use'],
+  [
+    /INVALID_PURPOSE|unsuitable|unsupported certificate/i,
+    'its certificate is not meant for this use: it needs the key usages digitalSignature, serverAuth and clientAuth',
+  ],
   // A client gets this generic error if the server rejects its certificate. In TLS 1.3 the client finishes its side of
   // the handshake before the server checks the certificate.
-  [/^Failed to connect/, 'it aborted the TLS handshake and may have rejected our certificate; its log says why'],
+  [
+    /^Failed to connect/,
+    'it aborted the TLS handshake and may have rejected our certificate: check that its network.tls.ca (ca.crt) has our root authority; its log says why',
+  ],
   [
     /HTTP_REQUEST|WRONG_VERSION_NUMBER|wrong version|packet length/i,
     'it does not speak TLS: set network.tls on all nodes of a network, or on none',
