@@ -1,6 +1,24 @@
 // Keeps commands from dropping a part of their command line silently.
+import type { Readable } from 'node:stream';
 import { InvalidArgumentError, type Command } from 'commander';
 import type { Terminal } from './output/terminal.js';
+
+/** Services and CI jobs often inherit a pipe that stays open and empty, so a command cannot wait for its end. */
+const PEEK_MS = 200;
+
+/** Reports whether piped or redirected input has data ready. Such input cannot be read afterwards. */
+export async function carriesData(stdin: Readable): Promise<boolean> {
+  if ('isTTY' in stdin && stdin.isTTY === true) return false;
+  const { promise, resolve } = Promise.withResolvers<unknown>();
+  // After a stall, timers run before pending input is delivered.
+  const timer = setTimeout(() => setImmediate(resolve, undefined), PEEK_MS);
+  stdin.once('readable', resolve).once('end', resolve).once('error', resolve);
+  await promise;
+  clearTimeout(timer);
+  const hasData = stdin.readableLength > 0;
+  stdin.destroy();
+  return hasData;
+}
 
 /**
  * Commander parser for an option that names one input. By default, commander would silently keep only the last value.

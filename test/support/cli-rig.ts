@@ -142,7 +142,7 @@ function listens(own: Server, port: number): Promise<boolean> {
 
 interface CommandOptions {
   readonly env?: Record<string, string>;
-  readonly stdin?: string | Buffer;
+  readonly stdin?: string | Buffer | Readable;
   /** If set, standard error is a terminal of this width. */
   readonly columns?: number;
   /** If set, standard output is a terminal of this width. */
@@ -160,7 +160,7 @@ export function begin(argv: readonly string[], { env = {}, stdin = '', columns, 
   const written = { out: '', err: '' };
   const terminal: Terminal = {
     env,
-    stdin: Readable.from(stdin.length > 0 ? [Buffer.from(stdin)] : []),
+    stdin: stdin instanceof Readable ? stdin : Readable.from(stdin.length > 0 ? [Buffer.from(stdin)] : []),
     stdout: {
       write: (text) => (written.out += textOf(text)),
       ...(width === undefined ? {} : { isTTY: true, columns: width }),

@@ -1,3 +1,4 @@
+import { PassThrough } from 'node:stream';
 import { describe, expect, it, vi } from 'vitest';
 import { encodeDataTransaction } from '../../consensus/data-transaction.js';
 import {
@@ -204,6 +205,20 @@ describe('submit', () => {
     expect(sent).toEqual(['x', 'y', 'final']);
     const wrong = await run(['submit', 'x', '--wait', 'finally', '--url', url]);
     expect([wrong.code, wrong.err]).toEqual([2, 'minichain: the only value that --wait accepts is `final`\n']);
+  });
+
+  it.each(['final', 'Final', '30'])('refuses --wait %s without an entry only if stdin has data', async (word) => {
+    const post = vi.fn<typeof accept>(accept);
+    const url = await serve({
+      'POST /blocks': post,
+      'GET /transactions/:id': () => ({ body: { id: HASH, ...CONFIRMED } }),
+    });
+    const argv = ['submit', '--url', url, '--wait', word];
+    const { code, err } = await run(argv, { stdin: 'invoice 17 paid' });
+    expect([code, err]).toEqual([2, expect.stringContaining('minichain submit - --wait')]);
+    expect(post).not.toHaveBeenCalled();
+    expect((await run(argv, { stdin: new PassThrough() })).code).toBe(0);
+    expect(post).toHaveBeenCalledOnce();
   });
 
   it('--wait final explains why the block is not final', async () => {

@@ -15,7 +15,7 @@ import { Deadline } from '../ask/deadline.js';
 import { submitEntry } from '../ask/submit-entry.js';
 import type { Terminal } from '../output/terminal.js';
 import { waitForEntry } from '../ask/wait-for-entry.js';
-import { singleInput, warnOfUnused } from '../unused-input.js';
+import { carriesData, singleInput, warnOfUnused } from '../unused-input.js';
 
 const DEFAULT_TIMEOUT_SECONDS = 60;
 /**
@@ -78,6 +78,7 @@ export function submitCommand(terminal: Terminal): Command {
         throw new CliError('--under needs --lines; a single entry names its key itself: {"key": "..."}', EXIT.usage);
       }
       const { given, final } = readWait(argument, options);
+      if (given !== undefined && argument === undefined) await checkWordAfterWait(given, options, terminal);
       const data = await entryText(given, options.file, terminal.stdin);
       const deadline = new Deadline(options.wait ? options.timeout * 1_000 : Infinity);
       const signature = await signatureOf(data, options, client, deadline, terminal);
@@ -135,6 +136,23 @@ function readWait(
   if (!isElsewhere) return { given: wait, final: false };
   if (wait === 'final') return { given: argument, final: true };
   throw new CliError('the only value that --wait accepts is `final`', EXIT.usage);
+}
+
+/** A single word after `--wait` may be meant as the option's value, by a user who forgot the entry or the `-`. */
+async function checkWordAfterWait(
+  word: string,
+  { signature }: SubmitOptions,
+  { stdin, stderr }: Terminal,
+): Promise<void> {
+  // A signature may arrive on stdin, and fits only the intended entry.
+  if (!/^\w+$/.test(word) || signature !== undefined) return;
+  if (await carriesData(stdin)) {
+    throw new CliError(
+      `stdin has data, but the entry would be "${word}": post stdin with \`minichain submit - --wait${word === 'final' ? ' final' : ''}\`, or the word with \`minichain submit ${word} --wait\``,
+      EXIT.usage,
+    );
+  }
+  if (word === 'final') stderr.write('minichain: warning: no other entry is given, so the entry is the word "final"\n');
 }
 
 /** Returns the verified signature to post, or undefined for an unsigned entry. */
