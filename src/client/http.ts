@@ -1,4 +1,5 @@
 import { hideSecrets } from '../common/hide-secrets.js';
+import { checkOptions } from './arguments.js';
 import { connectionAdvice, connectionReason } from './connection-reason.js';
 import { concatBytes } from './bytes.js';
 import { JsonNesting } from './json-nesting.js';
@@ -109,6 +110,7 @@ export class Http {
    * @throws MinichainError
    */
   async bytes(path: string, options: RequestOptions = {}): Promise<Uint8Array> {
+    checkOptions(options);
     return (await this.#exchange('GET', path, undefined, options)).bytes;
   }
 

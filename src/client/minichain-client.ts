@@ -29,6 +29,7 @@ import type { HistoryQuery } from '../consensus/history/query.js';
 import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
 import { readHeaders } from '../consensus/proofs/work/read-headers.js';
 import type { HeaderSource } from '../consensus/proofs/work/trusted-headers.js';
+import { checkArgument, checkOptions } from './arguments.js';
 import { readEvents, type EventsOptions, type ReceivedEvent } from './events.js';
 import { followEntries, type Followed, type FollowOptions } from './follow.js';
 import { continueHeaders } from './header-file.js';
@@ -86,6 +87,8 @@ export class MinichainClient {
    * @throws MinichainError `bad-url`, `bad-token`, `bad-ca`
    */
   constructor(url: string | readonly string[], options: ClientOptions = {}) {
+    for (const address of [url].flat()) checkArgument('url', address, 'a string');
+    checkOptions(options);
     const isOne = typeof url === 'string' && options.genesis === undefined;
     const settings = { ...options, fetch: transportOf(options) };
     this.#http = isOne ? new Http(url, settings) : new Nodes([url].flat(), settings);
@@ -109,7 +112,10 @@ export class MinichainClient {
    * Calls any route that returns JSON. Returns the parsed body, the raw text, and `eventId`. The response reflects all
    * events up to the one with that id.
    */
-  ask<R extends Route>(route: R, input: InputOf<R>, options?: RequestOptions): Promise<Answer<AnswerOf<R>>> {
+  async ask<R extends Route>(route: R, input: InputOf<R>, options?: RequestOptions): Promise<Answer<AnswerOf<R>>> {
+    checkArgument('route', route, 'a string');
+    checkArgument('input', input, 'an object');
+    checkOptions(options);
     const { method, path, body } = requestOf(route, input);
     return this.#http.json(method, path, body, options);
   }
@@ -148,7 +154,9 @@ export class MinichainClient {
    * --headers`.
    * @param kept an older header file. Only the headers that it lacks are downloaded.
    */
-  headerFile(kept: Uint8Array = new Uint8Array(), options: RequestOptions = {}): Promise<Uint8Array> {
+  async headerFile(kept: Uint8Array = new Uint8Array(), options: RequestOptions = {}): Promise<Uint8Array> {
+    checkArgument('kept', kept, 'a Uint8Array');
+    checkOptions(options);
     return continueHeaders(this, kept, options);
   }
 
@@ -273,7 +281,7 @@ export class MinichainClient {
    * @throws MinichainError, whose `problem.blocks` lists any blocks that were mined before the failure.
    */
   mine(blocks = 1, options?: RequestOptions): Promise<MinedBlocks> {
-    return mineBlocks((body, request) => this.#call('POST /mine', { body }, request), blocks, options);
+    return mineBlocks((body, request) => this.#call('POST /mine', { body }, request), blocks, checkOptions(options));
   }
 
   /**
@@ -305,7 +313,9 @@ export class MinichainClient {
    * @throws MinichainError `not-confirmed` after the timeout, `no-members` for `final` in a network without members, or
    * the node's refusal, such as `transaction-not-found`.
    */
-  waitFor(id: string, options?: WaitOptions): Promise<Confirmed> {
+  async waitFor(id: string, options?: WaitOptions): Promise<Confirmed> {
+    checkArgument('id', id, 'a string');
+    checkOptions(options);
     const node = {
       held: this.#held,
       status: (request: RequestOptions) => this.status(request),
@@ -320,6 +330,7 @@ export class MinichainClient {
    * @throws MinichainError if the first stream cannot be opened, or a later one is refused permanently.
    */
   events(options: EventsOptions = {}): AsyncGenerator<ReceivedEvent, void, void> {
+    checkOptions(options);
     return readEvents(this.#http, options);
   }
 
@@ -328,6 +339,7 @@ export class MinichainClient {
    * @throws MinichainError `bad-position`, `position-gone`, or the last failure if no node responds in the first 30 s.
    */
   follow(options: FollowOptions = {}): AsyncGenerator<Followed, void, void> {
+    checkOptions(options);
     return followEntries(this, options);
   }
 
@@ -337,6 +349,8 @@ export class MinichainClient {
    * the node's refusal, or a connection failure.
    */
   history(query: HistoryQuery, options: HistoryOptions & JoinOptions = {}): AsyncGenerator<HistoryItem, void, void> {
+    checkArgument('query', query, 'an object');
+    checkOptions(options);
     return (options.join ? readRecords : readHistory)(this.#http, query, options);
   }
 
@@ -348,7 +362,9 @@ export class MinichainClient {
    * the query, `no-history` if the node is too old, or the node's refusal. After `query-too-broad`, use
    * `proveHistoryInParts`.
    */
-  proveHistory(query: HistoryQuery, options: Partial<RetryOptions> = {}): Promise<HistoryProof> {
+  async proveHistory(query: HistoryQuery, options: Partial<RetryOptions> = {}): Promise<HistoryProof> {
+    checkArgument('query', query, 'an object');
+    checkOptions(options);
     return requestHistoryProof(this.#proofRoutes(), query, options);
   }
 
@@ -361,6 +377,8 @@ export class MinichainClient {
     query: HistoryQuery,
     options: Partial<RetryOptions> = {},
   ): AsyncGenerator<HistoryProof, void, void> {
+    checkArgument('query', query, 'an object');
+    checkOptions(options);
     return requestHistoryParts(this.#proofRoutes(), query, options);
   }
 
@@ -379,12 +397,14 @@ export class MinichainClient {
    * Returns a proof that the entry is in the chain, for verifyProof. Fails with 409 `entry-pending` until the entry is
    * in a block, and with 409 `proof-too-long` if it would exceed 500 MiB. The whole proof is held in memory.
    */
-  proof(id: string, { headers, signers, block, ...options }: ProofOptions = {}): Promise<JsonProof> {
+  proof(id: string, given: ProofOptions = {}): Promise<JsonProof> {
+    const { headers, signers, block, ...options } = checkOptions(given);
     return this.#call('GET /transactions/:id/proof', { params: { id }, query: { headers, signers, block } }, options);
   }
 
   /** Like `proof`, but yields the JSON text in parts, so that a proof of any length can be written to a file. */
-  proofParts(id: string, { headers, signers, block, ...options }: ProofOptions = {}): AsyncIterable<Uint8Array> {
+  proofParts(id: string, given: ProofOptions = {}): AsyncIterable<Uint8Array> {
+    const { headers, signers, block, ...options } = checkOptions(given);
     const query = queryText({ headers, signers, block });
     return this.#http.jsonParts(`/transactions/${encodeURIComponent(id)}/proof${query}`, options);
   }
@@ -401,17 +421,19 @@ export class MinichainClient {
    * with 409 `block-unsigned` or `entry-pending`.
    */
   tlogProof(id: string, options?: RequestOptions): Promise<string> {
-    return fetchTlogProof(this.#http, this.#held, id, options);
+    return fetchTlogProof(this.#http, this.#held, id, checkOptions(options));
   }
 
   /** Returns an OpenTimestamps proof: the content of an `.ots` file. */
-  otsProof(id: string, { stamped, anchor, block, ...options }: OtsOptions = {}): Promise<Uint8Array> {
+  otsProof(id: string, given: OtsOptions = {}): Promise<Uint8Array> {
+    const { stamped, anchor, block, ...options } = checkOptions(given);
     const query = queryText({ format: 'ots', stamped, anchor, block });
     return this.#http.bytes(`/transactions/${encodeURIComponent(id)}/proof${query}`, options);
   }
 
   /** Returns a merkleblock in hex, in the format of Bitcoin Core's gettxoutproof. */
-  merkleBlock(id: string, { block, ...options }: Omit<OtsOptions, 'stamped' | 'anchor'> = {}): Promise<string> {
+  merkleBlock(id: string, given: Omit<OtsOptions, 'stamped' | 'anchor'> = {}): Promise<string> {
+    const { block, ...options } = checkOptions(given);
     const query = queryText({ format: 'merkleblock', block });
     return this.#http.text(`/transactions/${encodeURIComponent(id)}/proof${query}`, options);
   }

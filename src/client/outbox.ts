@@ -1,4 +1,5 @@
 import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
+import { checkArgument, checkOptions } from './arguments.js';
 import type { MinichainClient } from './minichain-client.js';
 import { MinichainError } from './minichain-error.js';
 import { hash256 } from '../consensus/hash.js';
@@ -59,6 +60,9 @@ export async function openOutbox(
   store: string | OutboxStore,
   options: OutboxOptions = {},
 ): Promise<Outbox> {
+  checkArgument('client', client, 'a MinichainClient');
+  checkArgument('store', store, 'a string', 'an OutboxStore');
+  checkOptions(options);
   const opened = typeof store === 'string' ? await outboxFolder(store) : store;
   return new Outbox(client, opened, options, await opened.waiting());
 }
@@ -116,6 +120,7 @@ export class Outbox {
    * of prepareEntry.
    */
   async add(entry: string | KeptEntry): Promise<string> {
+    checkArgument('entry', entry, 'a string', 'a result of prepareEntry');
     const { id, body } = typeof entry === 'string' ? prepareEntry(entry) : entry;
     await this.store.keep({ id, body });
     if (!this.#pending.has(id)) this.#added.add(this.#track({ id, body }));

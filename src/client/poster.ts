@@ -1,4 +1,5 @@
 import type { Acknowledgement, ListAcknowledgement, Status, StoredBlock } from './answers.js';
+import { checkArgument, checkOptions } from './arguments.js';
 import type { HeldRequests, WaitQuery } from './held-requests.js';
 import type { RequestOptions } from './http.js';
 import type { KeyWarnings } from './key-warnings.js';
@@ -54,6 +55,8 @@ export class Poster {
   }
 
   async submit(entry: string | Pick<PreparedEntry, 'id' | 'body'>, options: SubmitOptions): Promise<Acknowledgement> {
+    checkArgument('entry', entry, 'a string', 'a result of prepareEntry');
+    checkOptions(options);
     const { final = false, signature, timeoutMs = SUBMIT_TIMEOUT_MS } = options;
     const leftMs = timeLeft(timeoutMs);
     const text = (data: string): PreparedEntry =>
@@ -93,6 +96,8 @@ export class Poster {
     list: readonly (string | Pick<PreparedEntry, 'id' | 'body'>)[] | PreparedEntries,
     options: Omit<SubmitOptions, 'signature' | 'final'>,
   ): Promise<ListAcknowledgement> {
+    checkArgument('list', list, 'an array', 'a result of prepareEntries');
+    checkOptions(options);
     const entries = 'ids' in list ? list : prepareList(list, options);
     this.#deps.keyWarnings.check(entries.body);
     const post = (request: RequestOptions): Promise<PostResponse> => this.#deps.post({ body: entries.body }, request);

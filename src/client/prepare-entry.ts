@@ -9,6 +9,7 @@ import { RuleError } from '../consensus/rule-error.js';
 import { encodeSignedTransaction } from '../consensus/signed-entry.js';
 import { decodeArmour } from '../consensus/ssh-signature.js';
 import { checkTransaction, type Entry } from '../consensus/transaction.js';
+import { checkArgument, checkOptions } from './arguments.js';
 import { hexOf } from './bytes.js';
 import { MinichainError } from './minichain-error.js';
 import type { PostedEntry, PostedList } from './routes.js';
@@ -43,7 +44,9 @@ export interface PreparedEntries {
  * @throws MinichainError with the code of a broken rule, such as `bad-txn-data-length`; RangeError for a timestamp that
  * is not a whole number from 0 to the end of the year 9999.
  */
-export function prepareEntry(data: string, { timestampMs = Date.now(), salt }: EntryChoices = {}): PreparedEntry {
+export function prepareEntry(data: string, choices: EntryChoices = {}): PreparedEntry {
+  checkArgument('data', data, 'a string');
+  const { timestampMs = Date.now(), salt } = checkOptions(choices, 'choices');
   const entry = checked(() =>
     salt === undefined
       ? createDataTransaction(data, timestampMs, randomBytes)
@@ -59,6 +62,8 @@ export function prepareEntry(data: string, { timestampMs = Date.now(), salt }: E
  * @throws MinichainError `bad-signature-armour`, `unsupported-signature`, or the code of a broken rule.
  */
 export function prepareSigned(data: string, signature: string): PreparedEntry {
+  checkArgument('data', data, 'a string');
+  checkArgument('signature', signature, 'a string');
   const decoded = decodeArmour(signature);
   if (decoded.kind !== 'decoded') {
     const code = decoded.kind === 'malformed' ? 'bad-signature-armour' : 'unsupported-signature';
@@ -69,10 +74,10 @@ export function prepareSigned(data: string, signature: string): PreparedEntry {
 }
 
 /** Like prepareEntry, for several texts that share one timestamp and one salt. Throws the same errors. */
-export function prepareEntries(
-  texts: readonly string[],
-  { timestampMs = Date.now(), salt = randomBytes(saltBytesFor(texts)) }: EntryChoices = {},
-): PreparedEntries {
+export function prepareEntries(texts: readonly string[], choices: EntryChoices = {}): PreparedEntries {
+  checkArgument('texts', texts, 'an array');
+  for (const [at, text] of texts.entries()) checkArgument(`texts[${at}]`, text, 'a string');
+  const { timestampMs = Date.now(), salt = randomBytes(saltBytesFor(texts)) } = checkOptions(choices, 'choices');
   const entries = texts.map((data) => checked(() => encodeDataTransaction(data, timestampMs, salt)));
   return { ids: entries.map(({ id }) => id), body: { data: texts, timestamp: timestampMs, salt: hexOf(salt) } };
 }
@@ -82,6 +87,7 @@ export function prepareList(
   list: readonly (string | Pick<PreparedEntry, 'id' | 'body'>)[],
   choices: EntryChoices,
 ): Pick<PreparedEntries, 'ids'> & { readonly body: PostedEntry | PostedList } {
+  for (const [at, item] of list.entries()) checkArgument(`list[${at}]`, item, 'a string', 'a result of prepareEntry');
   const texts = list.filter((item) => typeof item === 'string');
   const { ids, body } = prepareEntries(texts, choices);
   const idsOfTexts = ids.values();

@@ -1,6 +1,7 @@
 import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
 import type { TrustedHeaders } from '../consensus/proofs/work/trusted-headers.js';
 import type { Proven } from '../consensus/proofs/work/verify-proof.js';
+import { checkArgument } from './arguments.js';
 import { trustHeaders, verifyProof } from './verify.js';
 
 /**
@@ -24,5 +25,6 @@ export function receiptOf(proof: JsonProof): JsonProof {
  * @throws ProofError, whose `check` names the check that failed.
  */
 export function verifyReceipt(receipt: JsonProof | string, headers: Uint8Array | TrustedHeaders): Proven {
+  checkArgument('headers', headers, 'a Uint8Array', 'an object');
   return verifyProof(receipt, { headers: ArrayBuffer.isView(headers) ? trustHeaders([headers]) : headers });
 }

@@ -1,3 +1,4 @@
+import { checkOptions } from './arguments.js';
 import type { RequestOptions } from './http.js';
 import { MinichainError } from './minichain-error.js';
 
@@ -35,7 +36,8 @@ export function timeLeft(timeoutMs: number, minMs = 1): () => number {
 }
 
 /** Makes several requests share the caller's time limit, if there is one. Call the result for each request. */
-export function sharedLimit({ signal, timeoutMs }: RequestOptions = {}): () => RequestOptions {
+export function sharedLimit(options: RequestOptions = {}): () => RequestOptions {
+  const { signal, timeoutMs } = checkOptions(options);
   const leftMs = timeoutMs === undefined ? undefined : timeLeft(timeoutMs);
   return () => ({ signal, timeoutMs: leftMs?.() });
 }

@@ -42,6 +42,7 @@ import type {
   Witnesses,
 } from './answers.js';
 import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
+import { checkArgument } from './arguments.js';
 import type { WaitQuery } from './held-requests.js';
 
 /** The request body of POST /blocks. */
@@ -196,6 +197,7 @@ export function requestOf<R extends Route>(
   input: InputOf<R>,
 ): { method: string; path: string; body: unknown } {
   const { params = {}, query = {}, body } = input as AnyInput;
+  checkArgument('query', query, 'an object');
   const [method, template] = route.split(' ') as [string, string];
   const path = template.replace(/:(\w+)/g, (_, name: string) => encodeURIComponent(params[name]!));
   return { method, path: path + queryText(query), body };

@@ -4,6 +4,7 @@ import { RuleError } from '../consensus/rule-error.js';
 import { bytesToSign, encodeArmour, publicKeyLine, signatureNamespace } from '../consensus/ssh-signature.js';
 import { checkSignature, decodeTransaction } from '../consensus/transaction.js';
 import { whyNotToSign } from '../consensus/proofs/witness/statement.js';
+import { checkArgument } from './arguments.js';
 import { bytesOfBase64 } from './bytes.js';
 import { MinichainError } from './minichain-error.js';
 import { prepareSigned, type PreparedEntry } from './prepare-entry.js';
@@ -25,6 +26,7 @@ export interface SigningKey {
  * @throws MinichainError `bad-key`, `bad-genesis`, `witness-statement`, `bad-sig`, or the code of a broken rule.
  */
 export async function signEntry(data: string, key: string | SigningKey, genesis: string): Promise<PreparedEntry> {
+  checkArgument('data', data, 'a string');
   if (!isHash(genesis)) {
     throw new MinichainError({
       code: 'bad-genesis',

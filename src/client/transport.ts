@@ -13,6 +13,9 @@ export function transportOf({ ca, fetch }: ClientOptions): Fetch {
   if (globalThis.process?.getBuiltinModule === undefined) {
     throw badCa('`ca` needs Node.js: in a browser, add the authority to its certificate store');
   }
+  if (typeof ca !== 'string' && (ca as Uint8Array | null)?.byteLength === undefined) {
+    throw badCa('`ca` must be the contents of one PEM file, as a string or as bytes');
+  }
   const pem = typeof ca === 'string' ? ca : new TextDecoder().decode(ca);
   if (!hasCertificate(pem)) throw badCa('`ca` contains no certificate: pass the contents of a PEM file, not its name');
   return (address, init) => nodeFetch(address, init, { ca: pem });

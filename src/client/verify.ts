@@ -19,6 +19,7 @@ import {
   type VerifyOptions,
 } from '../consensus/proofs/work/verify-proof.js';
 import { checkTlogProof, type TlogProven } from '../consensus/proofs/log/tlog-proof.js';
+import { checkArgument, checkOptions } from './arguments.js';
 import { bytesOfHex } from './bytes.js';
 
 export interface ProofChecks {
@@ -45,6 +46,9 @@ export interface ProofChecks {
  * @throws ProofError
  */
 export function trustHeaders(sources: readonly (HeaderSource | Uint8Array)[]): TrustedHeaders {
+  checkArgument('sources', sources, 'an array');
+  for (const [at, source] of sources.entries())
+    checkArgument(`sources[${at}]`, source, 'a Uint8Array', 'a result of allHeaders');
   // Use `ArrayBuffer.isView`, because `instanceof` fails for bytes from another realm, such as those that `readFile`
   // returns in Jest.
   return trust(sources.map((source) => (ArrayBuffer.isView(source) ? parseHeaderFile(source) : source)));
@@ -58,6 +62,9 @@ export function trustHeaders(sources: readonly (HeaderSource | Uint8Array)[]): T
  * @throws ProofError, whose `check` names the check that failed.
  */
 export function verifyProof(proof: JsonProof | string, checks: ProofChecks = {}): Proven {
+  // Any JSON value gets a ProofError, because it may come from an untrusted file.
+  if (proof === undefined) checkArgument('proof', proof, 'a string', 'an object');
+  checkOptions(checks, 'checks');
   return verifyJsonProof(typeof proof === 'string' ? proof : JSON.stringify(proof), optionsOf(checks));
 }
 
@@ -66,6 +73,9 @@ export function verifyProof(proof: JsonProof | string, checks: ProofChecks = {})
  * @throws ProofError
  */
 export function verifyOtsProof(proof: Uint8Array, headers: TrustedHeaders, checks: ProofChecks = {}): Proven {
+  checkArgument('proof', proof, 'a Uint8Array');
+  checkArgument('headers', headers, 'an object');
+  checkOptions(checks, 'checks');
   return checkOtsProof(proof, headers, optionsOf(checks));
 }
 
@@ -75,6 +85,9 @@ export function verifyOtsProof(proof: Uint8Array, headers: TrustedHeaders, check
  * @throws ProofError
  */
 export function verifyMerkleBlock(proof: string, headers: TrustedHeaders, checks: ProofChecks = {}): Proven {
+  checkArgument('proof', proof, 'a string');
+  checkArgument('headers', headers, 'an object');
+  checkOptions(checks, 'checks');
   return checkMerkleBlock(bytesOfHex(proof), headers, optionsOf(checks));
 }
 
@@ -100,6 +113,9 @@ export function verifyTlogProof(
   members: string | Uint8Array,
   checks: TlogChecks = {},
 ): TlogProven {
+  checkArgument('proof', proof, 'a string', 'a Uint8Array');
+  checkArgument('members', members, 'a string', 'a Uint8Array');
+  checkOptions(checks, 'checks');
   const { file, need, network, fingerprint } = checks;
   checkNeed(need);
   return checkTlogProof(proof, { members, need, network, fingerprint, data: optionsOf({ file }).data });
@@ -110,6 +126,7 @@ export function verifyTlogProof(
  * @param fileName the name of the file that was checked against the proof.
  */
 export function describeTlogProof(proof: TlogProven, fileName?: string): string[] {
+  checkArgument('proof', proof, 'a verified proof');
   return verdictOf(proof, fileName, Date.now() / 1000).map(textOf);
 }
 
@@ -133,6 +150,9 @@ export function verifyHistoryProof(
   members: string | Uint8Array,
   checks: Omit<TlogChecks, 'file'> = {},
 ): HistoryProven {
+  for (const part of [proof].flat()) checkArgument('proof', part, 'a result of proveHistory');
+  checkArgument('members', members, 'a string', 'a Uint8Array');
+  checkOptions(checks, 'checks');
   const { need, network, fingerprint } = checks;
   checkNeed(need);
   const parts =
@@ -152,6 +172,7 @@ export function historyFilesOf(proof: HistoryProofParts, label?: string): Histor
 
 /** Describes in sentences what a verified history proof does and does not show. */
 export function describeHistoryProof(proof: HistoryProven): string[] {
+  checkArgument('proof', proof, 'a verified proof');
   return historySentencesOf(proof, Date.now() / 1000).map(textOf);
 }
 
