@@ -53,14 +53,14 @@ const GROUPS = {
   alone: { maxWorkers: 1, sequence: { groupOrder: 5 } },
 } satisfies Record<string, ProjectOptions>;
 
-const CLEAN_UP = 'test/support/clean-up.ts';
+const SETUP_FILES = ['test/support/leak-warnings.ts', 'test/support/clean-up.ts'];
 
 /**
  * Options for tests that need only Node.js. These tests have fixed seeds, and can use only the tools that they declare.
  */
 const SELF_CONTAINED = {
   globalSetup: ['test/support/skip-summary.ts', 'test/support/hidden-tools.ts'],
-  setupFiles: [CLEAN_UP, 'test/support/name-seeds.ts'],
+  setupFiles: [...SETUP_FILES, 'test/support/name-seeds.ts'],
 } satisfies ProjectOptions;
 
 const IN_CONTAINERS = { ...GROUPS.twoAtATime, globalSetup: 'test/containers/global-setup.ts' } satisfies ProjectOptions;
@@ -68,7 +68,7 @@ const IN_CONTAINERS = { ...GROUPS.twoAtATime, globalSetup: 'test/containers/glob
 /** @param timeoutMinutes should be many times a test's duration on an idle machine, because CI machines are busy. */
 function project(suite: Suite, timeoutMinutes: number, options: ProjectOptions): TestProjectInlineConfiguration {
   const timeouts = { testTimeout: timeoutMinutes * MINUTE_MS, hookTimeout: timeoutMinutes * MINUTE_MS };
-  return { test: { name: suite, include: filesOf(suite), setupFiles: [CLEAN_UP], ...timeouts, ...options } };
+  return { test: { name: suite, include: filesOf(suite), setupFiles: SETUP_FILES, ...timeouts, ...options } };
 }
 
 /** Files share a worker unless they mock a module, because loading the modules again takes longer than most tests. */

@@ -13,6 +13,9 @@ import { pemOfKey } from '../../base/config/x509.js';
 import type { LiveTls } from '../../base/tls/live-tls.js';
 import { PROBLEM_MEDIA_TYPE, createProblem, type Problem } from './problem.js';
 
+/** The guards and the streams of one response add more `close` listeners than the 10 at which Node.js suspects a leak. */
+const MAX_RESPONSE_LISTENERS = 20;
+
 const SERVER_OPTIONS = {
   /** Time limit for receiving a whole request, so that a slow sender cannot occupy a connection forever. */
   requestTimeout: 30_000,
@@ -134,6 +137,7 @@ export class HttpConnections {
     const previous = this.#exchanges.get(socket);
     this.#exchanges.set(socket, exchange);
     this.open.begin(socket);
+    response.setMaxListeners(MAX_RESPONSE_LISTENERS);
     response.once('close', () => this.open.end(socket));
     // On a timeout, close the connection only if the client has stalled. Without this listener, Node.js would also
     // close a connection that is silent because this node is still working on the response.
