@@ -47,6 +47,15 @@ async function download(page: Page, button: string): Promise<Download> {
   return file;
 }
 
+it('plays no chapter on a network with members, and says how to start a teaching cluster', async () => {
+  const { page } = await open({ path: '?learn=10' });
+  const panel = page.getByRole('complementary', { name: 'Learn' });
+  await panel.getByText(/has members.*minichain cluster/).waitFor();
+  expect(await panel.getByRole('button').count()).toBe(0);
+  await panel.getByRole('link', { name: 'Close' }).click();
+  await headline(page, /^Entries become final/);
+});
+
 it('opens on the log, hides the nodes’ own entries, and keeps the tree one click away', async () => {
   const { page, faults } = await open();
   await headline(page, /^Entries become final. All 3 members vote; the log can survive one failure/);

@@ -28,6 +28,17 @@ async function showsBlocks(page: Page, count: number): Promise<void> {
   await waitFor(`the page shows ${count} blocks`, async () => (await blockNames(page)).length === count);
 }
 
+it('asks for a write token before it shows the join code of a class', async () => {
+  const node = await startPrivateNode(processes, { LAB_ENABLED: 'true', CLASS_PORT: '0', CLASS_CODE: 'K7M2' });
+  const browser = await openBrowser([trustFlag(node.files.cert)]);
+  onTestFinished(() => browser.close());
+  const { page } = await visit(browser, node);
+  await answer(page, READ_QUESTION, TOKENS.read);
+  await page.getByRole('button', { name: 'Show the join code' }).click();
+  await answer(page, /token/, TOKENS.write);
+  expect(await page.locator('.class-top .link').innerText()).toContain('K7M2');
+});
+
 it('the log works with a read token, and asks for a write token only for a proof', async () => {
   const node = await startPrivateNode(processes, {
     NETWORK_NAME: 'ours',

@@ -2,6 +2,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { Action } from '../lab/page/action.jsx';
 import { chainBefore, toChain } from '../lab/page/lab.js';
+import { finalBlock } from '../../page/model/network.js';
 import { learn, learnHref, sheetHref } from '../../page/model/route.js';
 import { rich, t } from '../../page/model/format.js';
 import type { Guess } from './chapter.js';
@@ -12,6 +13,18 @@ import { WithBadges } from './with-badges.jsx';
 import './learn.css';
 
 export function LearnPanel({ number }: { readonly number: number }): JSX.Element {
+  if (finalBlock.value === undefined) return <Chapters number={number} />;
+  return (
+    <aside class="learn" aria-label={t('learn.name')}>
+      <p>{rich('learn.hasMembers', { cluster: <code>minichain cluster</code> })}</p>
+      <a href={learnHref(undefined)} onClick={(event) => open(event, undefined)}>
+        {t('learn.close')}
+      </a>
+    </aside>
+  );
+}
+
+function Chapters({ number }: { readonly number: number }): JSX.Element {
   useEffect(() => begin(number), [number]);
   useEffect(() => end, []);
   const now = lesson.value;

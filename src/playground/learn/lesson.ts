@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { lab } from '../lab/page/lab.js';
 import { announce } from '../../page/model/announce.js';
-import { home, HOME_URL } from '../../page/model/network.js';
+import { finalBlock, home, HOME_URL } from '../../page/model/network.js';
 import { request, MinichainError, reasonOf } from '../../page/model/rest.js';
 import { goTo } from '../../page/model/route.js';
 import type { Chapter, Play } from './chapter.js';
@@ -88,7 +88,9 @@ export async function press(): Promise<void> {
 async function prepare(chapter: Chapter, ended: AbortSignal): Promise<void> {
   const { mining } = chapter;
   try {
-    await until(() => home.peek()?.link === 'live', ended);
+    await until(() => home.peek()?.link === 'live' && home.peek()?.status !== undefined, ended);
+    // The chapter may have been opened before the page knew that the network has members.
+    if (finalBlock.peek() !== undefined) return;
     if (mining !== undefined) {
       if (!(await hasLab())) return change({ phase: 'no-lab' });
       await until(() => lab.peek() !== undefined, ended);

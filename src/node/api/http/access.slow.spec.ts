@@ -79,6 +79,33 @@ it.each([true, false])('gives each scope exactly its routes (reads need a token:
   }
 });
 
+it.each(['true', 'false'])(
+  'shows the join code of a class only to writers (reads need a token: %s)',
+  async (isClosed) => {
+    await start({
+      MINICHAIN_HTTP_REQUIRE_READ_TOKEN: isClosed,
+      MINICHAIN_LAB_ENABLED: 'true',
+      MINICHAIN_CLASS_PORT: '0',
+      MINICHAIN_CLASS_CODE: 'K7M2',
+    });
+    for (const [token, status] of [
+      [undefined, 401],
+      [TOKENS.read, 403],
+      [TOKENS.write, 200],
+    ] as const) {
+      expect((await rest.get('/class', bearer(token))).text.includes('K7M2')).toBe(status === 200);
+      expect((await rest.get('/class/qr.svg', bearer(token))).status).toBe(status);
+    }
+  },
+);
+
+it('streams a history to a read token without a warning of leaked listeners', async () => {
+  await start();
+  using warn = vi.spyOn(process, 'emitWarning');
+  expect((await rest.get('/history?key=app', bearer(TOKENS.read))).status).toBe(200);
+  expect(warn).not.toHaveBeenCalled();
+});
+
 it('names the missing scope before the body arrives', async () => {
   await start();
   const head = `POST /mine HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: 100\r\n`;

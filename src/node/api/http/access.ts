@@ -29,6 +29,8 @@ declare module 'fastify' {
     holder?: Holder;
     /** Set on a public route if the caller may not read. The response must then reveal nothing about the node. */
     isOutsider?: boolean;
+    /** Set on a node with tokens, for responses of which a part needs more than the route's scope. */
+    refusalFor?: (scope: Scope) => HttpProblem | undefined;
   }
 }
 
@@ -73,6 +75,7 @@ export class AccessGuard {
   #admit(request: FastifyRequest, reply: FastifyReply): HttpProblem | undefined {
     const operation = operationOf(request);
     if (operation === undefined) return undefined;
+    request.refusalFor = (wanted): HttpProblem | undefined => this.#refusalFor(request, wanted);
     const scope = neededScope(operation, this.settings);
     if (scope === undefined) {
       request.isOutsider = this.settings.requireReadToken && this.#identify(request, 'read') instanceof HttpProblem;
@@ -87,6 +90,12 @@ export class AccessGuard {
     this.#open.add(open);
     reply.raw.once('close', () => this.#open.delete(open));
     return undefined;
+  }
+
+  #refusalFor(request: FastifyRequest, scope: Scope): HttpProblem | undefined {
+    const credentials = this.#identify(request, scope);
+    if (credentials instanceof HttpProblem) return credentials;
+    return includesScope(credentials.holder.scope, scope) ? undefined : missingScope(credentials.holder, scope);
   }
 
   #identify({ headers, ip }: FastifyRequest, scope: Scope): Credentials | HttpProblem {

@@ -39,7 +39,9 @@ export const guestNumberSchema = integerText({ min: 1 }, { description: 'The num
 
 export const classSchema = z
   .object({
-    url: z.string().meta({ description: 'The link with which phones join.' }),
+    url: z
+      .string()
+      .meta({ description: 'The link with which phones join. Like `code`, it is empty unless the caller may write.' }),
     code: z.string().meta({ description: 'The room code, which is also part of the link.' }),
     isOpen: z.boolean(),
     mode: z.enum(MODES).meta({

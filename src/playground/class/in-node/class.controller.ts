@@ -1,6 +1,6 @@
-import { Body, Controller, Get, Header, HttpCode, Param, Post, Res } from '@nestjs/common';
+import { Body, Controller, Get, Header, HttpCode, Param, Post, Req, Res } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
-import type { FastifyReply } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { renderSVG } from 'uqr';
 import { Administers, Reads } from '../../../node/base/common/operation.js';
 import {
@@ -28,16 +28,20 @@ export class ClassController {
   @Reads()
   @ApiOperation({ summary: 'List the guests of the class and what each has mined', description: 'Docs: docs/rest.md.' })
   @ApiOkResponse({ description: 'The class', standardSchema: classSchema })
-  getClass(): ClassView {
-    return this.room.view();
+  getClass(@Req() request: FastifyRequest): ClassView {
+    const view = this.room.view();
+    // Guests can post entries, so the join code is only for callers who may write.
+    return request.refusalFor?.('write') === undefined ? view : { ...view, url: '', code: '' };
   }
 
   @Get('qr.svg')
   @Reads()
   @Header('Content-Type', 'image/svg+xml')
-  @ApiOperation({ summary: 'The QR code that phones scan' })
+  @ApiOperation({ summary: 'The QR code that phones scan', description: 'Only for callers who may write.' })
   @ApiOkResponse({ description: 'An SVG image', content: { 'image/svg+xml': { schema: { type: 'string' } } } })
-  getCode(): string {
+  getCode(@Req() request: FastifyRequest): string {
+    const refusal = request.refusalFor?.('write');
+    if (refusal !== undefined) throw refusal;
     return renderSVG(this.room.url, { border: 4 });
   }
 

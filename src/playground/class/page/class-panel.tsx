@@ -10,6 +10,7 @@ import { hrefOf } from '../../../page/model/route.js';
 import { NodeBadge } from '../../../page/ui/node-badge.jsx';
 import { Panel } from '../../../page/ui/panel.jsx';
 import { changeClass, classError } from './watch-class.js';
+import { HiddenCode } from './hidden-code.jsx';
 import { QrCode } from './qr-code.jsx';
 
 const MAX_TEXT = 200;
@@ -26,9 +27,9 @@ export function ClassPanel({ view }: { readonly view: ClassView }): JSX.Element 
       aside={<span class="figure">{t('class.connected', { phones: connected, most: view.most })}</span>}
     >
       <div class="class-top">
-        <QrCode link={view.url} pixels={116} />
+        {view.url !== '' && <QrCode link={view.url} pixels={116} />}
         <div>
-          <p>{rich('class.scan', { link: <b class="link">{view.url}</b> })}</p>
+          {view.url === '' ? <HiddenCode /> : <p>{rich('class.scan', { link: <b class="link">{view.url}</b> })}</p>}
           <Settings view={view} />
         </div>
       </div>

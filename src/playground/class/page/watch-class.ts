@@ -1,9 +1,11 @@
 import { computed, effect, signal, untracked } from '@preact/signals';
+import type { ClassView } from '../../../client/answers.js';
 import type { BodyOf, Route } from '../../../client/routes.js';
 import { announce } from '../../../page/model/announce.js';
 import { classroom } from '../../../page/model/classroom.js';
 import { classChanges, home, homeRestarts, HOME_URL } from '../../../page/model/network.js';
 import { request, reasonOf, send } from '../../../page/model/rest.js';
+import { writeTokens } from '../../../page/model/tokens.js';
 
 /** The reason why the node rejected the last change. */
 export const classError = signal('');
@@ -17,6 +19,7 @@ export function watchClass(): void {
   effect(() => {
     void classChanges.value;
     void homeRestarts.value;
+    writeTokens.of(HOME_URL);
     if (hasClass.value) untracked(() => void readClass());
     else classroom.value = undefined;
   });
@@ -27,7 +30,10 @@ let reading = 0;
 async function readClass(): Promise<void> {
   const own = ++reading;
   try {
-    const view = await request(HOME_URL, 'GET /class', {});
+    // Try the write token first, because a read token does not reveal the join code.
+    const view = await send<ClassView>('GET', `${HOME_URL}/class`, undefined, false).catch(() =>
+      request(HOME_URL, 'GET /class', {}),
+    );
     // Ignore the response if a newer request has been sent.
     if (own === reading) classroom.value = view;
   } catch {
