@@ -8,12 +8,14 @@ import { BYTE_ORDER_MARK, toByteText, type ByteText } from './sent-record.js';
 export function textOf(body: Buffer, charset?: string): ByteText {
   const marked = { fffe: 'utf-16le', feff: 'utf-16be' }[body.toString('hex', 0, 2)];
   const isUtf16 = /^utf-?16/i.test(charset ?? '');
+  // A wrong declaration must not garble UTF-8. In UTF-16, every space, digit and line end has a zero byte.
+  const isMislabelled = body.toString('hex', 0, 3) === 'efbbbf' || (isUtf16 && !body.includes(0) && isUtf8(body));
   let text: string | undefined;
   if (marked !== undefined && (isUtf16 || body.includes(0))) {
     text = decode(body, marked);
     // Other data may begin like the mark by chance. Decoding it would swallow its line ends.
     if (!isUtf16 && body.includes('\n') && !text?.includes('\n')) text = undefined;
-  } else if (charset !== undefined) {
+  } else if (charset !== undefined && !isMislabelled) {
     const label = /^utf-?16$/i.test(charset) ? (body[0] === 0 ? 'utf-16be' : 'utf-16le') : charset;
     text = decode(body, label);
   }

@@ -55,6 +55,7 @@ describe('POST /ingest', () => {
     ['objects in a row beside text', '{}{}\na', ['{}', '{}', 'a']],
     ['text in brackets', '[1234]', ['[1234]']],
     ['broken JSON between objects', '{}\n{"a":\n{}', ['{}', '{"a":', '{}']],
+    ['a line that is cut after its brace', '{\n{}\na\n{}', ['{', '{}', 'a', '{}']],
     ['an indented list with a mistake', '[\n {\n  "a": 1\n },\n]\n', ['[\n {\n  "a": 1\n },\n]']],
     ['indented objects with a mistake', '{}\n{\n "a": 1,\n}\n{\n "b": 2\n}', ['{}', '{\n "a": 1,\n}', '{\n "b": 2\n}']],
     ['a wrapped object without a comma', '{"a": 1\n "b": 2}', ['{"a": 1\n "b": 2}']],
@@ -105,6 +106,8 @@ describe('POST /ingest', () => {
     ['iso-8859-1', Buffer.from('café'), ['café']],
     ['"Shift_JIS"', Buffer.from('955c', 'hex'), ['表']],
     ['utf-16', Buffer.from('a\nä', 'utf16le').swap16(), ['a', 'ä']],
+    ['utf-16', Buffer.from('{"a":1}\n'), ['{"a":1}']],
+    ['windows-1251', Buffer.from('\ufeffда'), ['да']],
     ['unheard-of', Buffer.of(0xe9), [btoa('\xe9')]],
   ])('reads a body with the charset %s', async (charset, body, lines) => {
     expect((await send('/ingest', body, { 'content-type': `text/plain; charset=${charset}` })).lines).toEqual(lines);

@@ -5,6 +5,8 @@ import { toByteText, type ByteText } from './sent-record.js';
 
 /** Includes the words that Python writes for numbers that JSON lacks. */
 const LITERAL = /-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null|NaN|-?Infinity/y;
+/** replaceAll() holds all its matches at once, so a text is converted in parts. No part ends inside a surrogate pair. */
+const SOME_ESCAPES = /(?:\\[^][^\\]*){1,1000}(?:\\u[dD][c-fC-F][\da-fA-F]{2})?/g;
 
 interface Visitor {
   /** Receives each item or field of the outermost value. A name is given as written between its quotes. */
@@ -45,8 +47,10 @@ export function valueAt(json: ByteText, path: ByteText): ByteText | undefined {
 /** Replaces each `\u` escape with the character's UTF-8 bytes, unless JSON requires an escape for it. */
 export function unescapeUnicode(json: ByteText): ByteText {
   if (!json.includes('\\u')) return json;
-  return json.replaceAll(/\\\\|(?:\\u[\da-fA-F]{4}){1,1000}(?:\\u[dD][c-fC-F][\da-fA-F]{2})?/g, (escapes) =>
-    escapes === '\\\\' ? escapes : toByteText(JSON.stringify(JSON.parse(`"${escapes}"`)).slice(1, -1)),
+  return json.replaceAll(SOME_ESCAPES, (part) =>
+    part.replaceAll(/\\\\|(?:\\u[\da-fA-F]{4})+/g, (escapes) =>
+      escapes === '\\\\' ? escapes : toByteText(JSON.stringify(JSON.parse(`"${escapes}"`)).slice(1, -1)),
+    ),
   );
 }
 

@@ -13,6 +13,8 @@ import type { ByteText } from './sent-record.js';
 
 /** Fields of the specification that the node does not keep. */
 const SKIPPED = new Set(['droppedAttributesCount', 'entityRefs', 'flags', 'schemaUrl']);
+/** Far longer than any known name. Converting a name of 16 MiB would take a gigabyte. */
+const MAX_NAME_CHARS = 100;
 const MALFORMED = `its JSON is malformed, or nested more than ${MAX_DEPTH} levels deep`;
 
 /** @throws HttpProblem 400 or 413 */
@@ -49,7 +51,7 @@ class JsonReader {
     const written = stringOf(this.#next());
     this.at = skipSpace(this.text, skipSpace(this.text, this.at) + ':'.length);
     // The specification forbids names such as `log_records`, but ignoring them would lose the records.
-    const name = written.replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
+    const name = written.slice(0, MAX_NAME_CHARS).replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
     const [, type, label] = Object.values(MESSAGES[messageName]).find(([known]) => known === name) ?? [];
     const first = this.text[this.at];
     if (type === undefined ? messageName !== 'AnyValue' && SKIPPED.has(name) : first === 'n') this.#next();

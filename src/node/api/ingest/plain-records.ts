@@ -41,7 +41,10 @@ function documentsOf(text: ByteText): ByteText[] | undefined {
 /** Reports whether the first document that is not on a single line looks like JSON all the same. */
 function isSpreadJson(text: ByteText): boolean {
   for (const { 0: line, index } of text.matchAll(/\S[^\n]*/g)) {
-    if (!line.startsWith('{') || valueEnd(line, 0) === undefined) return SPREAD_JSON.test(text.slice(index));
+    if (line.startsWith('{') && valueEnd(line, 0) !== undefined) continue;
+    const rest = text.slice(index);
+    // An object cannot begin with another one, so that brace is a line that was cut off.
+    return SPREAD_JSON.test(rest) && !/^\{\r?\n\{/.test(rest);
   }
   return false;
 }
