@@ -23,11 +23,24 @@ it.each<[string, (wrong: never) => unknown]>([
   ['store', (wrong) => api.openOutbox(client, wrong)],
   ['members', (wrong) => api.verifyTlogProof('', wrong)],
   ['proof', (wrong) => api.verifyHistoryProof(wrong, '')],
+  ['proof', (wrong) => api.describeProof(wrong)],
+  ['proof', (wrong) => api.describeHistoryProof(wrong)],
+  ['params', (wrong) => client.ask('GET /transactions/:id', { params: wrong })],
 ])('names a wrong argument: %s (%#)', async (name, call) => {
   for (const wrong of [null, 7, Promise.resolve('x')]) {
     const error = { code: 'bad-argument', detail: expect.stringContaining(`\`${name}\` must be`) };
-    await expect(Promise.try(() => call(wrong as never))).rejects.toMatchObject(error);
+    await expect(Promise.resolve().then(() => call(wrong as never))).rejects.toMatchObject(error);
   }
+});
+
+it.each<[string, () => Promise<unknown>]>([
+  ['route', () => client.ask('/status' as 'GET /status', {})],
+  ['route', () => client.ask('GET status' as 'GET /status', {})],
+  ['timestampMs', () => client.submit('x', { timestampMs: null as never })],
+  ['timeoutMs', () => client.submit('x', { timeoutMs: '5s' as never })],
+  ['timeoutMs', () => client.status({ timeoutMs: NaN })],
+])('names a wrong value of %s (%#)', async (name, call) => {
+  await expect(Promise.resolve().then(call)).rejects.toThrow(`\`${name}\` must be`);
 });
 
 it('does not mistake a record for a prepared entry', async () => {

@@ -3,6 +3,8 @@ import { MinichainError } from './minichain-error.js';
 
 const KINDS = {
   'a string': (value) => typeof value === 'string',
+  'a number': (value) => typeof value === 'number',
+  'a number of milliseconds': (value) => typeof value === 'number' && !Number.isNaN(value),
   'a function': (value) => typeof value === 'function',
   'an array': (value) => Array.isArray(value),
   'an object': (value) => has(value) && !Array.isArray(value),
@@ -14,6 +16,7 @@ const KINDS = {
   'a result of prepareEntries': (value) => has(value, 'ids', 'body'),
   'a result of proveHistory': (value) => has(value, 'statement', 'history', 'signatures'),
   'a result of allHeaders': (value) => has(value, 'headers'),
+  'a result of verifyProof': (value) => has(value, 'block', 'tip', 'work'),
   'a verified proof': (value) => has(value, 'grade'),
 } satisfies Record<string, (value: unknown) => boolean>;
 
@@ -22,6 +25,8 @@ type Kind = keyof typeof KINDS;
 /** These options have the same type in every call that takes them. */
 const OPTIONS = Object.entries<Kind>({
   signal: 'an AbortSignal',
+  timeoutMs: 'a number of milliseconds',
+  timestampMs: 'a number',
   token: 'a string',
   genesis: 'a string',
   signers: 'a string',
@@ -30,7 +35,7 @@ const OPTIONS = Object.entries<Kind>({
   onRetry: 'a function',
 });
 /** Callers pass null for these to mean none. */
-const NULLABLE: ReadonlySet<string> = new Set(['token', 'genesis', 'fetch', 'onRetry']);
+const NULLABLE: ReadonlySet<string> = new Set(['timeoutMs', 'token', 'genesis', 'fetch', 'onRetry']);
 
 /** @throws MinichainError `bad-argument`, which omits the value because it may be a secret. */
 export function checkArgument(name: string, value: unknown, ...kinds: readonly Kind[]): void {
@@ -58,6 +63,7 @@ function has<Field extends string>(value: unknown, ...fields: Field[]): value is
 function describe(value: unknown): string {
   if (value === null) return 'null';
   if (value === undefined) return 'undefined';
+  if (Number.isNaN(value)) return 'NaN';
   if (value instanceof Promise) return 'a promise';
   if (ArrayBuffer.isView(value)) return 'bytes';
   if (Array.isArray(value)) return 'an array';

@@ -18,7 +18,6 @@ export { ProofError, type ProofCheck } from '../consensus/proofs/proof-error.js'
 export type { HeaderSource, TrustedHeaders } from '../consensus/proofs/work/trusted-headers.js';
 export type { Proven } from '../consensus/proofs/work/verify-proof.js';
 export type { TlogProven } from '../consensus/proofs/log/tlog-proof.js';
-export { describeProof } from '../consensus/proofs/work/words.js';
 export type { EventsOptions, ReceivedEvent } from './events.js';
 export type { Followed, FollowedEntry, FollowedUndone, FollowOptions } from './follow.js';
 export type { HistoryQuery } from '../consensus/history/query.js';
@@ -49,7 +48,7 @@ export type { PostedList } from './routes.js';
 export { signEntry, type SigningKey } from './sign-entry.js';
 export { trustHeaders, verifyMerkleBlock, verifyOtsProof, verifyProof, type ProofChecks } from './verify.js';
 export { describeTlogProof, verifyTlogProof, type TlogChecks } from './verify.js';
-export { describeHistoryProof, verifyHistoryProof, type HistoryProofParts } from './verify.js';
+export { describeHistoryProof, describeProof, verifyHistoryProof, type HistoryProofParts } from './verify.js';
 export type { HistoryProof } from './answers.js';
 export type { HistoryProven, HistorySummary } from '../consensus/proofs/history/history-proof.js';
 export type { Confirmed, WaitOptions } from './wait-for.js';

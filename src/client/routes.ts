@@ -44,6 +44,7 @@ import type {
 import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
 import { checkArgument } from './arguments.js';
 import type { WaitQuery } from './held-requests.js';
+import { MinichainError } from './minichain-error.js';
 
 /** The request body of POST /blocks. */
 export interface PostedEntry {
@@ -198,7 +199,14 @@ export function requestOf<R extends Route>(
 ): { method: string; path: string; body: unknown } {
   const { params = {}, query = {}, body } = input as AnyInput;
   checkArgument('query', query, 'an object');
-  const [method, template] = route.split(' ') as [string, string];
+  checkArgument('params', params, 'an object');
+  const [method = '', template] = route.split(' ');
+  if (!template?.startsWith('/')) {
+    throw new MinichainError({
+      code: 'bad-argument',
+      detail: '`route` must be a method and a path, as in "GET /status"',
+    });
+  }
   const path = template.replace(/:(\w+)/g, (_, name: string) => encodeURIComponent(params[name]!));
   return { method, path: path + queryText(query), body };
 }

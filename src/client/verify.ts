@@ -19,6 +19,7 @@ import {
   type VerifyOptions,
 } from '../consensus/proofs/work/verify-proof.js';
 import { checkTlogProof, type TlogProven } from '../consensus/proofs/log/tlog-proof.js';
+import { describeProof as wordsOf, type ProofWords } from '../consensus/proofs/work/words.js';
 import { checkArgument, checkOptions } from './arguments.js';
 import { bytesOfHex } from './bytes.js';
 
@@ -66,6 +67,12 @@ export function verifyProof(proof: JsonProof | string, checks: ProofChecks = {})
   if (proof === undefined) checkArgument('proof', proof, 'a string', 'an object');
   checkOptions(checks, 'checks');
   return verifyJsonProof(typeof proof === 'string' ? proof : JSON.stringify(proof), optionsOf(checks));
+}
+
+/** Describes in sentences what a verified proof does and does not show. */
+export function describeProof(proof: Proven): ProofWords {
+  checkArgument('proof', proof, 'a result of verifyProof');
+  return wordsOf(proof);
 }
 
 /**
