@@ -6,18 +6,19 @@ import type { Terminal } from './output/terminal.js';
 /** Services and CI jobs often inherit a pipe that stays open and empty, so a command cannot wait for its end. */
 const PEEK_MS = 200;
 
-/** Reports whether piped or redirected input has data ready. Such input cannot be read afterwards. */
-export async function carriesData(stdin: Readable): Promise<boolean> {
-  if ('isTTY' in stdin && stdin.isTTY === true) return false;
+/** Reports whether piped or redirected input has data ready, or is still open. It cannot be read afterwards. */
+export async function peekAt(stdin: Readable): Promise<'data' | 'open' | 'none'> {
+  if ('isTTY' in stdin && stdin.isTTY === true) return 'none';
   const { promise, resolve } = Promise.withResolvers<unknown>();
   // After a stall, timers run before pending input is delivered.
-  const timer = setTimeout(() => setImmediate(resolve, undefined), PEEK_MS);
+  const timer = setTimeout(() => setImmediate(resolve, 'open'), PEEK_MS);
   stdin.once('readable', resolve).once('end', resolve).once('error', resolve);
-  await promise;
+  const isOpen = (await promise) === 'open';
   clearTimeout(timer);
   const hasData = stdin.readableLength > 0;
   stdin.destroy();
-  return hasData;
+  if (hasData) return 'data';
+  return isOpen ? 'open' : 'none';
 }
 
 /**

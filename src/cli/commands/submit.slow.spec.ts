@@ -207,7 +207,7 @@ describe('submit', () => {
     expect([wrong.code, wrong.err]).toEqual([2, 'minichain: the only value that --wait accepts is `final`\n']);
   });
 
-  it.each(['final', 'Final', '30'])('refuses --wait %s without an entry only if stdin has data', async (word) => {
+  it.each(['final', 'Final', '30'])('refuses --wait %s without an entry if stdin may be meant', async (word) => {
     const post = vi.fn<typeof accept>(accept);
     const url = await serve({
       'POST /blocks': post,
@@ -217,8 +217,8 @@ describe('submit', () => {
     const { code, err } = await run(argv, { stdin: 'invoice 17 paid' });
     expect([code, err]).toEqual([2, expect.stringContaining('minichain submit - --wait')]);
     expect(post).not.toHaveBeenCalled();
-    expect((await run(argv, { stdin: new PassThrough() })).code).toBe(0);
-    expect(post).toHaveBeenCalledOnce();
+    expect((await run(argv, { stdin: new PassThrough() })).code).toBe(word === 'final' ? 2 : 0);
+    expect(post).toHaveBeenCalledTimes(word === 'final' ? 0 : 1);
   });
 
   it('--wait final explains why the block is not final', async () => {

@@ -15,7 +15,7 @@ import { Deadline } from '../ask/deadline.js';
 import { submitEntry } from '../ask/submit-entry.js';
 import type { Terminal } from '../output/terminal.js';
 import { waitForEntry } from '../ask/wait-for-entry.js';
-import { carriesData, singleInput, warnOfUnused } from '../unused-input.js';
+import { peekAt, singleInput, warnOfUnused } from '../unused-input.js';
 
 const DEFAULT_TIMEOUT_SECONDS = 60;
 /**
@@ -146,9 +146,11 @@ async function checkWordAfterWait(
 ): Promise<void> {
   // A signature may arrive on stdin, and fits only the intended entry.
   if (!/^\w+$/.test(word) || signature !== undefined) return;
-  if (await carriesData(stdin)) {
+  const input = await peekAt(stdin);
+  // A slow producer looks like an idle inherited pipe, so only the option's own value is refused on suspicion.
+  if (input === 'data' || (input === 'open' && word === 'final')) {
     throw new CliError(
-      `stdin has data, but the entry would be "${word}": post stdin with \`minichain submit - --wait${word === 'final' ? ' final' : ''}\`, or the word with \`minichain submit ${word} --wait\``,
+      `stdin ${input === 'data' ? 'has data' : 'is an open pipe'}, but the entry would be "${word}": post stdin with \`minichain submit - --wait${word === 'final' ? ' final' : ''}\`, or the word with \`minichain submit ${word} --wait\``,
       EXIT.usage,
     );
   }
