@@ -4,7 +4,8 @@ import { MinichainError } from './minichain-error.js';
 const KINDS = {
   'a string': (value) => typeof value === 'string',
   'a number': (value) => typeof value === 'number',
-  'a number of milliseconds': (value) => typeof value === 'number' && !Number.isNaN(value),
+  // Programs pass timeouts straight from environment variables.
+  'a number of milliseconds': (value) => ['number', 'string'].includes(typeof value) && !Number.isNaN(Number(value)),
   'a function': (value) => typeof value === 'function',
   'an array': (value) => Array.isArray(value),
   'an object': (value) => has(value) && !Array.isArray(value),
