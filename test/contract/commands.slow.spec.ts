@@ -22,6 +22,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/\.cookie/, 'needs a node with JSON-RPC: opentimestamps.spec.ts and rpc-server.spec.ts run these'],
   [/cluster --members|--wait final/, 'needs members: readme.slow.spec.ts runs these'],
   [/--members (members|auditor)/, 'needs members: test/integration/tlog.fast.spec.ts runs these'],
+  [/^go build/, 'needs members and Go: test/integration/tlog.fast.spec.ts runs this'],
   [/wait=proof/, 'needs members: src/node/api/entries/waiting.slow.spec.ts runs this'],
   [/--prove /, 'needs members: the tests of examples/shipments run these'],
   [/minichain play/, 'starts its own nodes: play.stress.spec.ts runs these'],

@@ -1,5 +1,6 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { generateKeyPairSync, sign } from 'node:crypto';
+import { cpSync, existsSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MinichainClient, openOutbox, verifyTlogProof } from '../../src/client/client.js';
@@ -7,7 +8,8 @@ import { encodeVarint } from '../../src/consensus/codec.js';
 import { appendHashes, leafHashes, pathOf, rootOfPath, treeRoot } from '../../src/consensus/proofs/log/log-tree.js';
 import { run } from '../support/cli-rig.js';
 import { ClusterProcess } from '../support/cluster-process.js';
-import { temporaryDirectory } from '../support/node-process.js';
+import { fencesOf } from '../support/manual.js';
+import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
 import { tilesInMemory } from '../support/tlog.js';
 import { waitFor } from '../support/wait.js';
@@ -15,7 +17,7 @@ import { waitFor } from '../support/wait.js';
 const directory = temporaryDirectory();
 const at = (name: string): string => join(directory.path, name);
 const LIST = at('members/members.txt');
-const tools = needOf('go', 'python3-cryptography');
+const tools = needOf('go', 'curl', 'jq', 'python3-cryptography');
 let cluster: ClusterProcess;
 let client: MinichainClient;
 /** The origin, the quorum and the keys, as command-line arguments for the examples. */
@@ -171,6 +173,51 @@ describe.skipIf(tools.isMissing)(`programs in other languages${tools.note}`, () 
       expect([...new Set(seen)]).toEqual([expect.stringMatching(from)]);
     }
     expect(() => output(monitor, [`${cluster.url(1)}/log`, at('kept-1'), ...policy.with(1, '4')])).toThrow('too few');
+  });
+
+  it('the monitor runs with the commands in the README of the examples', async () => {
+    await post(1);
+    const cwd = at('tlog');
+    cpSync('examples/tlog', cwd, { recursive: true });
+    // The system's copy of the module takes the place of a download.
+    execFileSync('go', ['mod', 'edit', '-replace=golang.org/x/mod=/usr/share/gocode/src/golang.org/x/mod'], { cwd });
+    const { text } = fencesOf('examples/README.md').find((fence) => fence.text.startsWith('go build'))!;
+    const env = { ...process.env, GOPROXY: 'off', GOCACHE: at('go'), GOPATH: at('gopath') };
+    const script = text.replaceAll('http://localhost:8091', cluster.url(1));
+    expect(execFileSync('sh', ['-ec', script], { cwd, env, encoding: 'utf8' })).toMatch(/^grown from 0 to/);
+  });
+
+  it("the monitor's exit code tells an unreachable log from a rewritten one", async () => {
+    await post(1);
+    const monitor = built('examples/tlog/monitor.go');
+    // With a quorum of one, an additional key can sign the checkpoint of a conflicting log.
+    const { publicKey, privateKey } = generateKeyPairSync('ed25519');
+    const key = Buffer.concat([Buffer.of(4), publicKey.export({ type: 'spki', format: 'der' }).subarray(-32)]);
+    const trusted = [...policy.with(1, '1'), `other+00000000+${key.toString('base64')}`];
+    const conflicting = (size: number): string => {
+      const text = `${policy[0]}\n${size}\n${Buffer.alloc(32).toString('base64')}\n`;
+      const signature = sign(null, Buffer.from(`cosignature/v1\ntime 0\n${text}`), privateKey);
+      return `${text}\n— other ${Buffer.concat([Buffer.alloc(12), signature]).toString('base64')}\n`;
+    };
+    const url = `${cluster.url(1)}/log`;
+    for (const [code, message, from, saved, args] of [
+      [1, 'too few', url, '', policy.with(1, '4')],
+      [2, 'usage', url, '', []],
+      [2, 'not a verifierKey', url, '', [...policy, 'acme']],
+      [2, 'no valid checkpoint', url, 'corrupt', policy],
+      [3, 'unreachable', `http://127.0.0.1:${await freePort()}/log`, conflicting(1), trusted],
+      [3, '404', `${url}/other`, conflicting(1), trusted],
+      [4, 'rewritten', url, conflicting(1), trusted],
+      [5, 'shorter', url, conflicting(1e9), trusted],
+    ] as const) {
+      writeFileSync(at('state'), saved);
+      const { status, stderr } = spawnSync(monitor, [from, at('state'), ...args], { encoding: 'utf8' });
+      expect([status, stderr, readFileSync(at('state'), 'utf8')]).toEqual([
+        code,
+        expect.stringContaining(message),
+        saved,
+      ]);
+    }
   });
 
   it('the Python example verifies a proof written by stamp', async () => {
