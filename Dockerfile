@@ -13,9 +13,14 @@ COPY LICENSE nest-cli.json .swcrc tsconfig.json tsconfig.build.json buf.yaml buf
 COPY proto proto
 COPY scripts scripts
 COPY src src
+RUN node scripts/build.mjs
+# These files come after the build, so that a change to the manual does not repeat it.
+COPY CHANGELOG.md README.md SECURITY.md ./
+COPY deploy deploy
+COPY docs docs
+COPY examples examples
 # Collect the package's files, plus the required parts of better-sqlite3, the only dependency that is not bundled.
-RUN node scripts/build.mjs \
- && npm pack --silent --ignore-scripts --pack-destination /tmp \
+RUN npm pack --silent --ignore-scripts --pack-destination /tmp \
  && mkdir /tmp/app \
  && tar -xzf /tmp/minichain-*.tgz -C /tmp/app --strip-components=1 \
  && cp --parents -r node_modules/better-sqlite3/package.json node_modules/better-sqlite3/LICENSE \

@@ -22,3 +22,4 @@ const page = readFileSync('src/page/auditor/verify.html', 'utf8')
   .replace('<!-- %SCRIPT% -->', () => `<script>${script}</script>\n<!--\n${licences}\n-->`);
 mkdirSync('dist/auditor', { recursive: true });
 writeFileSync('dist/auditor/verify.html', page);
+writeFileSync('dist/auditor/LICENSES.md', licences);

@@ -1,6 +1,6 @@
 /**
  * Builds what has changed since the last time.
- *   npm run build               the program and its pages
+ *   npm run build               the program, its pages and their bill of materials
  *   node scripts/build.mjs all  these, and what else the package has
  */
 import './check-node.mjs';
@@ -42,7 +42,17 @@ const TARGETS = {
   },
   program: {
     needs: ['protocol', 'kernel'],
-    inputs: ['src', 'proto', 'scripts/bundle.mjs', 'nest-cli.json', '.swcrc', 'package-lock.json'],
+    inputs: [
+      'src',
+      'proto',
+      'scripts/bundle.mjs',
+      'scripts/patch.mjs',
+      'scripts/licences.mjs',
+      'scripts/licences',
+      'nest-cli.json',
+      '.swcrc',
+      'package-lock.json',
+    ],
     except: /^src\/(page|playground\/(learn|\w+\/page|class\/phones)|consensus\/browser)\//,
     outputs: ['dist/bundle', 'dist/client/node.js', 'dist/swagger-ui'],
     // `nest build` does not remove stale output.
@@ -52,7 +62,7 @@ const TARGETS = {
   page: {
     needs: ['protocol'],
     inputs: ['src/page', 'src/client', 'src/common', 'src/consensus', 'src/playground', 'package-lock.json'],
-    outputs: ['dist/page', 'dist/auditor'],
+    outputs: ['dist/page', 'dist/auditor/verify.html', 'dist/auditor/LICENSES.md'],
     commands: [
       'vite build --config src/page/vite.config.ts --logLevel warn',
       'node scripts/compress-page.mjs page',
@@ -85,6 +95,20 @@ const TARGETS = {
       'tsc -p src/client',
       'node scripts/client-types.mjs',
     ],
+  },
+  sbom: {
+    needs: ['program', 'page', 'phone'],
+    inputs: [
+      'dist/bundle',
+      'dist/page',
+      'dist/auditor',
+      'dist/phones',
+      'dist/client',
+      'scripts/sbom.mjs',
+      'package.json',
+    ],
+    outputs: ['dist/sbom.cdx.json'],
+    commands: ['node scripts/sbom.mjs'],
   },
 };
 
@@ -174,5 +198,5 @@ function stop(message) {
 if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href) {
   const [name] = process.argv.slice(2);
   if (name === 'all') build(...Object.keys(TARGETS));
-  else build(...(name === undefined ? ['program', 'page', 'phone'] : process.argv.slice(2)));
+  else build(...(name === undefined ? ['program', 'page', 'phone', 'sbom'] : process.argv.slice(2)));
 }

@@ -3,10 +3,12 @@
  * the time that the 2,300 separate modules need. Also bundles the client library into one file and copies the Swagger
  * UI files.
  */
-import { copyFileSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
+import { licences } from './licences.mjs';
+import { patch } from './patch.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const output = `${root}dist/bundle`;
@@ -54,35 +56,35 @@ const http = {
  * Nest creates two date formatters at load time, for a logger that the node never uses. Creating them loads 8 MiB of
  * locale data, so this plugin defers each formatter until it is used.
  */
-const dates = {
-  name: 'dates',
-  transform(code, id) {
-    if (!/@nestjs\/common\/services\/.*logger\.service\.js$/.test(id)) return null;
-    return code.replace(/(?<== )new Intl\.DateTimeFormat\([^;]*\)/, '{ format: (date) => $&.format(date) }');
-  },
-};
+const dates = ['logger', 'console-logger'].map((name) =>
+  patch(
+    `@nestjs/common/services/${name}.service.js`,
+    /(?<== )new Intl\.DateTimeFormat\([^;]*\)/,
+    '{ format: (date) => $&.format(date) }',
+  ),
+);
 
 /**
  * string-width creates a text segmenter and its emoji patterns at load time, which costs 40 ms and 6 MiB. Most commands
  * print only ASCII, so this plugin wraps the module's body in a function that runs on the first call.
  */
-const widths = {
-  name: 'widths',
-  transform(code, id) {
-    if (!/node_modules[\\/]string-width[\\/]index\.js$/.test(id)) return null;
-    const [, imports, body] = /^((?:import .*\n)+)([^]*\nexport default function [^]*)$/.exec(code) ?? [];
-    if (body === undefined)
-      throw new Error('string-width has changed: update the plugin "widths" in scripts/bundle.mjs');
-    const load = `function load() {${body.replace('export default', 'return')}}`;
-    return `${imports}${load}\nlet loaded;\nexport default (text, options) => (loaded ??= load())(text, options);`;
-  },
-};
+const widths = patch(
+  'string-width/index.js',
+  /^((?:import .*\n)+)([^]*\n)export default (function [^]*)$/,
+  '$1function load() {$2return $3}\nlet loaded;\nexport default (text, options) => (loaded ??= load())(text, options);',
+);
+
+/**
+ * glob's main file is itself a bundle, whose packages would be missing from the licences and the bill of materials.
+ * glob/raw imports the versions in the lock file instead.
+ */
+const glob = patch('@fastify/static/index.js', /require\('glob'\)/, "require('glob/raw')");
 
 const bundle = await rolldown({
   input: `${root}dist/main.js`,
   platform: 'node',
   external: (id, importer) => EXTERNAL.test(id) && !isReflectionModule(importer),
-  plugins: [http, addresses, dates, widths],
+  plugins: [http, addresses, dates, widths, glob],
   logLevel: 'silent',
 });
 const { output: files } = await bundle.generate({
@@ -111,20 +113,9 @@ for (const name of SWAGGER_UI) {
 }
 
 const client = await rolldown({ input: `${root}dist/client/client.js`, platform: 'node', logLevel: 'silent' });
-await client.write({ file: `${root}dist/client/node.js`, format: 'esm' });
+const { output: clientFiles } = await client.write({ file: `${root}dist/client/node.js`, format: 'esm' });
 
-writeFileSync(`${output}/LICENSES.txt`, licences(files.flatMap((file) => file.moduleIds ?? [])));
-
-/** Collects the licence texts of the bundled packages. Most licences must be distributed with the code. */
-function licences(modules) {
-  const packages = new Set(modules.flatMap((id) => /^.*\/node_modules\/(@[^/]+\/)?[^/]+/.exec(id)?.[0] ?? []));
-  const texts = Array.from(packages, (path) => {
-    const { name, version, license } = JSON.parse(readFileSync(`${path}/package.json`, 'utf8'));
-    const file = readdirSync(path).find((entry) => /^(licen[cs]e|copying)/i.test(entry));
-    return `${name}@${version} (${license})\n\n${file === undefined ? '' : readFileSync(`${path}/${file}`, 'utf8').trim()}`;
-  });
-  return `${texts.toSorted((one, other) => one.localeCompare(other)).join(`\n\n${'-'.repeat(80)}\n`)}\n`;
-}
+writeFileSync(`${output}/LICENSES.txt`, licences([...files, ...clientFiles].flatMap((file) => file.moduleIds ?? [])));
 
 /** Escapes non-ASCII characters, because V8 takes twice as long to load a file that contains any. */
 function toAscii(code) {

@@ -48,7 +48,7 @@ function saveMemory() {
 }
 
 if (!existsSync(entry)) {
-  const isCheckout = existsSync(new URL('../src', import.meta.url));
+  const isCheckout = existsSync(new URL('../src/cli', import.meta.url));
   stop(isCheckout ? 'is not built yet: run `npm run build`' : NOT_BUILT);
 } else {
   if (LONG_RUNNING.includes(process.argv[2]) || process.argv.slice(2, 4).join(' ') === 'member recover') saveMemory();

@@ -31,12 +31,14 @@ describe('scripts', () => {
   afterEach(() => rmSync(copy, { recursive: true }));
 
   it('minichain.mjs reports a missing build in one line', async () => {
+    // The package has this folder, for the descriptions of the formats.
+    mkdirSync(join(copy, 'src/consensus'), { recursive: true });
     expect(await run(process.execPath, [join(copy, 'scripts/minichain.mjs'), 'status'])).toEqual({
       code: 1,
       out: '',
       err: expect.stringMatching(/^minichain is not built, .*--ignore-scripts=false\n$/),
     });
-    mkdirSync(join(copy, 'src'));
+    mkdirSync(join(copy, 'src/cli'));
     const { err } = await run(process.execPath, [join(copy, 'scripts/minichain.mjs')]);
     expect(err).toBe('minichain is not built yet: run `npm run build`\n');
   });

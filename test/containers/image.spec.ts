@@ -52,6 +52,14 @@ describeWithEngine('the image', () => {
     expect(writable).toBe('');
   });
 
+  it('contains the manual, and a bill of materials that lists its packages', async () => {
+    await inside('cd /app && ls docs/members.md deploy/prometheus/alerts.yml');
+    const listed = await inside(
+      `node -p 'require("/app/dist/sbom.cdx.json").components.map((c) => c.name + "@" + c.version).join(" ")'`,
+    );
+    expect(listed.split(' ')).toEqual(expect.arrayContaining(await packagesInside()));
+  });
+
   it('contains no compiler', async () => {
     const tools = ['cc', 'gcc', 'g++', 'make', 'python3', 'git', 'curl', 'tsc', 'nest', 'vitest', 'buf'];
     expect(await inside(`for tool in ${tools.join(' ')}; do type -P $tool; done; true`)).toBe('');

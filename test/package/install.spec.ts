@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { fencesOf } from '../support/manual.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 import { expectToWork, installed, run } from './installation.js';
 
@@ -87,10 +88,62 @@ describe('minichain, installed in an empty folder', () => {
     expect(run(folder, 'node', 'out/common.js')).toBe('64\n');
   });
 
-  it('can be installed globally', () => {
-    const prefix = temporaryDirectory();
-    run(prefix, 'npm', 'install', '-g', '--prefix', prefix, tarball);
-    const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
-    expect(run(prefix, join(prefix, 'bin/minichain'), '--version')).toBe(`${version}\n`);
+  describe('globally', () => {
+    const prefix = join(packed, 'global');
+    const root = join(prefix, 'lib/node_modules/minichain');
+    const minichain = (option: string): string => run(prefix, join(prefix, 'bin/minichain'), option);
+    const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+    const missing = (paths: readonly string[]): string[] => paths.filter((path) => !existsSync(join(root, path)));
+
+    beforeAll(() => void run(packed, 'npm', 'install', '-g', '--no-audit', '--prefix', prefix, tarball));
+
+    it('can be installed globally', () => {
+      const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
+      expect(minichain('--version')).toBe(`${version}\n`);
+    });
+
+    it('has the files that --help names, in the folder that it names', () => {
+      const paths = minichain('--help')
+        .split(`${root}/\n`)[1]!
+        .match(/(?<=^ +)\S+/gm)!;
+      expect(paths).toContain('deploy/grafana/dashboards');
+      expect(missing(paths)).toEqual([]);
+    });
+
+    it('has the whole manual, and every page that a message names', () => {
+      const code = globSync('dist/bundle/*.js', { cwd: root }).map(read).join('');
+      const named = code.match(/(?<!\/)docs\/[a-z-]+\.md/g)!;
+      expect(missing([...named, ...globSync(['docs/**', 'examples/tlog/go.*', 'src/consensus/**/*.md'])])).toEqual([]);
+    });
+
+    it('has the files that the members guide links to and copies', () => {
+      const links = read('docs/members.md').match(/(?<=\]\()(?!http)[^)#]+/g)!;
+      expect(missing(links.map((link) => join('docs', link)))).toEqual([]);
+      const lines = fencesOf('docs/members.md').flatMap(({ text }) => text.split('\n'));
+      const copy = lines.find((line) => line.includes('/etc/systemd/system/'))!.replace('/etc/systemd/system/', '.');
+      const units = temporaryDirectory();
+      run(units, 'env', `npm_config_prefix=${prefix}`, 'sh', '-c', copy);
+      expect(readdirSync(units)).toEqual(['minichain.service']);
+    });
+
+    it('has a bill of materials with the packages of the program and of the pages', () => {
+      const bom = JSON.parse(read('dist/sbom.cdx.json')) as {
+        bomFormat: string;
+        components: { name: string; purl: string }[];
+      };
+      const purls = bom.components.map(({ purl }) => purl);
+      expect([bom.bomFormat, new Set(purls).size]).toEqual(['CycloneDX', purls.length]);
+      expect(purls).toContain(`pkg:npm/%40grpc/grpc-js@${versionOf('@grpc/grpc-js')}`);
+      // The source maps are an independent record of what was bundled.
+      const mapped = globSync('dist/bundle/*.map')
+        .flatMap((map) => (JSON.parse(readFileSync(map, 'utf8')) as { sources: string[] }).sources)
+        .flatMap((source) => /.*node_modules\/((@[^/]+\/)?[^/]+)/.exec(source)?.[1] ?? [])
+        // The maps of two packages point outside their own folders.
+        .filter((name) => !['src', '@js-sdsl/.build-data'].includes(name));
+      expect(mapped).toContain('@nestjs/core');
+      const names = new Set(bom.components.map(({ name }) => name));
+      expect([...mapped, 'preact', 'swagger-ui-dist', 'better-sqlite3'].filter((name) => !names.has(name))).toEqual([]);
+      expect(names).not.toContain('vitest');
+    });
   });
 });
