@@ -7,7 +7,7 @@ const UNSAFE = /(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_Control}]/gu;
 
 /** A file needs CSV_START before this line. */
 export function csvHeading(hasSigners: boolean, hasKeys = false): string {
-  return `time_utc,height,index,state,author,id,block,data${hasSigners ? ',signer' : ''}${hasKeys ? ',keys' : ''}\r\n`;
+  return `time_utc,height,index,state,author,id,block,data${hasSigners ? ',signer' : ''}${hasKeys ? ',caution,keys' : ''}\r\n`;
 }
 
 /** @param signer the author's name or an empty string, if the heading has that column. */
@@ -15,8 +15,17 @@ export function csvRow(row: JoinedRow, signer?: string, hasKeys = false): string
   const { time, height, index, author, id, block, data } = row;
   const texts = [author ?? '', id, block, data, ...(signer === undefined ? [] : [signer])];
   // A key can contain any separator, so the cell is a JSON list.
-  if (hasKeys) texts.push(JSON.stringify(keysOfRow(row)));
+  if (hasKeys) texts.push(cautionOf(row), JSON.stringify(keysOfRow(row)));
   return `${[utcTime(time), height, index, stateOf(row), ...texts.map(cellOf)].join()}\r\n`;
+}
+
+/** Says why a row may be forged, or returns an empty string. */
+export function cautionOf({ author, record, disputes }: JoinedRow, showId: (id: string) => string = String): string {
+  if (disputes !== undefined) return `disputes the record ${showId(disputes)}, which may be forged`;
+  const parts = record?.ids.length ?? 1;
+  return author === null && parts > 1
+    ? `joined from ${parts.toLocaleString('en')} unsigned parts, which any writer could have posted`
+    : '';
 }
 
 export function utcTime(seconds: number): string {

@@ -96,3 +96,11 @@ it('gives the same records for a list that is newest first', () => {
   expect(joinAll(entries)).toMatchObject([{ data: 'plain' }, { id: 'e2', data: 'ab' }]);
   expect(joinAll(entries.toReversed())).toEqual(joinAll(entries).toReversed());
 });
+
+it.each([1, 2])('does not let a copy of part %i dispute its record, in either direction', (copied) => {
+  const texts = [1, 2, copied].map((part) => partText(part, 2, String(part)));
+  expect([...joined(...texts), ...joined(...texts.toReversed())].filter(({ disputes }) => disputes)).toEqual([]);
+  const entries = texts.map((text, at) => historyRow(at, text));
+  expect(joinAll(entries)).toMatchObject([{ id: 'e1', data: '12' }, { partial: true }]);
+  expect(joinAll(entries.toReversed())).toEqual(joinAll(entries).toReversed());
+});

@@ -1,4 +1,5 @@
 // Turns entries into records, for the command line, the client, the page and verify.html.
+import { hash } from 'node:crypto';
 import { decodeRecord, readEnvelope, type Envelope } from '../common/read-envelope.js';
 import { keysOf } from '../consensus/history/keys.js';
 import type { HistoryRow } from './answers.js';
@@ -6,8 +7,8 @@ import type { HistoryRow } from './answers.js';
 /** When the held parts exceed either limit, the record that has waited longest is given up. */
 export const MAX_HELD_CHARS = 64 * 1024 * 1024;
 const MAX_HELD_PARTS = 10_000;
-/** Total length of the labels of closed records, which is enough for about 10,000 typical ones. */
-const MAX_CLOSED_CHARS = 1024 * 1024;
+/** Total length of the labels and digests of closed records, which is enough for about 10,000 typical ones. */
+const MAX_CLOSED_CHARS = 2 * 1024 * 1024;
 /** Measured in block time, so that the result does not depend on when the history is read. */
 const MAX_WAIT_SECONDS = 24 * 60 * 60;
 
@@ -24,7 +25,7 @@ export interface JoinedFields {
   readonly base64?: string | undefined;
   /** Marks an envelope that could not be joined or decoded. Its `data` is unchanged. */
   readonly partial?: true;
-  /** On a surplus part, the id of the record that was already joined without it. Either of them may be forged. */
+  /** On a part that contradicts an already joined record, the id of that record. Either of them may be forged. */
   readonly disputes?: string;
 }
 
@@ -37,6 +38,8 @@ interface Closed {
   readonly height: number;
   readonly time: number;
   readonly joinedAs?: string | undefined;
+  /** One for each part, to tell a repetition from a contradiction. */
+  readonly digests?: readonly string[] | undefined;
 }
 
 export interface JoinerState<Row = HistoryRow> {
@@ -57,7 +60,8 @@ interface Part<Row> {
  */
 export function joinAll<Row extends Joinable>(entries: readonly Row[]): JoinedRow<Row>[] {
   const joiner = new Joiner<Row>();
-  const rows = [...entries.flatMap((entry) => joiner.add(entry)), ...joiner.end()];
+  // The oldest copy of a repeated part counts, so that a later copy cannot change a record's time.
+  const rows = [...entries.toSorted(byPlace).flatMap((entry) => joiner.add(entry)), ...joiner.end()];
   const disputed = new Set(rows.map(({ disputes }) => disputes));
   const whole = new Map(rows.filter(({ id, partial }) => !partial && !disputed.has(id)).map((row) => [row.id, row]));
   const joinedIds = new Set([...whole.values()].flatMap(({ record }) => record?.ids ?? []));
@@ -106,10 +110,10 @@ export class Joiner<Row extends Joinable = HistoryRow> {
       if (this.#heldChars <= MAX_HELD_CHARS && this.#heldParts <= MAX_HELD_PARTS && isRecent(time)) break;
       givenUp.push(...this.#giveUp(label, row));
     }
-    for (const [label, { time }] of this.#closed) {
-      if (this.#closedChars <= MAX_CLOSED_CHARS && isRecent(time)) break;
+    for (const [label, record] of this.#closed) {
+      if (this.#closedChars <= MAX_CLOSED_CHARS && isRecent(record.time)) break;
       this.#closed.delete(label);
-      this.#closedChars -= label.length;
+      this.#closedChars -= charsOf(record);
     }
     return [...givenUp, ...ready];
   }
@@ -138,7 +142,8 @@ export class Joiner<Row extends Joinable = HistoryRow> {
     if (parts === 1) return [recordOf([part]) ?? asPartial(part)];
     const label = JSON.stringify([row.author, keys, run, seq, parts, encoding]);
     const closed = this.#closed.get(label);
-    if (closed?.joinedAs !== undefined) return [{ ...asPartial(part), disputes: closed.joinedAs }];
+    if (closed?.joinedAs !== undefined && !closed.digests?.includes(digestOf(part)))
+      return [{ ...asPartial(part), disputes: closed.joinedAs }];
     if (closed !== undefined) return [asPartial(part)];
     const record = this.#open.get(label) ?? { time: row.time, parts: new Map<number, Part<Row>>() };
     const rival = record.parts.get(envelope.part);
@@ -157,7 +162,7 @@ export class Joiner<Row extends Joinable = HistoryRow> {
     const { height, time } = last.row;
     const parts = [...this.#release(label), last];
     const record = recordOf(parts);
-    this.#remember({ label, height, time, joinedAs: record?.id });
+    this.#remember({ label, height, time, joinedAs: record?.id, digests: parts.map(digestOf) });
     if (record === undefined) return parts.map(asPartial);
     if (parts.some(({ row }) => row.height < height)) this.#spannedHeight = height;
     return [record];
@@ -170,7 +175,7 @@ export class Joiner<Row extends Joinable = HistoryRow> {
 
   #remember(record: Closed): void {
     this.#closed.set(record.label, record);
-    this.#closedChars += record.label.length;
+    this.#closedChars += charsOf(record);
   }
 
   #release(label: string): Part<Row>[] {
@@ -185,7 +190,7 @@ export class Joiner<Row extends Joinable = HistoryRow> {
 function recordOf<Row extends Joinable>(parts: readonly Part<Row>[]): JoinedRow<Row> | undefined {
   const content = decodeRecord(parts.map(({ envelope }) => envelope));
   if (content === undefined) return undefined;
-  const rows = parts.map(({ row }) => row).sort((one, other) => one.height - other.height || one.index - other.index);
+  const rows = parts.map(({ row }) => row).sort(byPlace);
   const newest = rows.at(-1)!;
   const { run, seq } = parts[0]!.envelope;
   // An envelope can list keys that the key rule ignores.
@@ -195,4 +200,16 @@ function recordOf<Row extends Joinable>(parts: readonly Part<Row>[]): JoinedRow<
 
 function asPartial<Row>({ row }: { readonly row: Row }): JoinedRow<Row> {
   return { ...row, partial: true };
+}
+
+function byPlace(one: Joinable, other: Joinable): number {
+  return one.height - other.height || one.index - other.index;
+}
+
+function digestOf({ envelope: { part, line } }: Part<unknown>): string {
+  return btoa(hash('sha256', new TextEncoder().encode(JSON.stringify([part, line])), 'binary'));
+}
+
+function charsOf({ label, digests = [] }: Closed): number {
+  return digests.reduce((sum, { length }) => sum + length, label.length);
 }

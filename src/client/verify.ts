@@ -134,7 +134,7 @@ export function verifyTlogProof(
  */
 export function describeTlogProof(proof: TlogProven, fileName?: string): string[] {
   checkArgument('proof', proof, 'a verified proof');
-  return verdictOf(proof, fileName, Date.now() / 1000).map(textOf);
+  return [...verdictOf(proof, fileName, Date.now() / 1000).map(textOf), ...proof.listWarnings];
 }
 
 /** The result of the client's `proveHistory` method, or the content of a history proof's files. */
@@ -180,7 +180,7 @@ export function historyFilesOf(proof: HistoryProofParts, label?: string): Histor
 /** Describes in sentences what a verified history proof does and does not show. */
 export function describeHistoryProof(proof: HistoryProven): string[] {
   checkArgument('proof', proof, 'a verified proof');
-  return historySentencesOf(proof, Date.now() / 1000).map(textOf);
+  return [...historySentencesOf(proof, Date.now() / 1000).map(textOf), ...proof.listWarnings];
 }
 
 function checkNeed(need: number | undefined): void {

@@ -27,12 +27,8 @@ export function matcherOf(query: string): Matcher {
   const part = readPastedHash(text.replace(/^sha-?256[:=]/, ''));
   const digests = new Set(text.match(DIGEST)?.map((digest) => digest.replaceAll(' ', '')));
   const matchesHash = (hash: string): boolean => part !== undefined && matchesHashPart(part, hash);
-  // A text that is JSON has its quotes and backslashes escaped.
-  const spellings = [...new Set([text, JSON.stringify(text).slice(1, -1)])];
-  const contains = (content: string): boolean => {
-    const folded = foldText(content);
-    return spellings.some((spelling) => folded.includes(spelling));
-  };
+  const contains = (content: string): boolean =>
+    foldText(content).includes(text) || (content.includes('\\') && foldText(unescaped(content)).includes(text));
   return {
     matchesHash,
     matchesEntry: ({ id, data, salt, author }) =>
@@ -44,8 +40,16 @@ export function matcherOf(query: string): Matcher {
   };
 }
 
+/** Many programs write "ü" as an escape in JSON. People search for the letter. */
+export function unescaped(json: string): string {
+  return json.replaceAll(
+    /\\(?:u([\da-f]{4})|(["/\\]))/gi,
+    (_, hex: string, plain?: string) => plain ?? String.fromCharCode(Number.parseInt(hex, 16)),
+  );
+}
+
 /** Returns the record, or the part of one, that an envelope holds. */
-function recordTextOf(data: string): string | undefined {
+export function recordTextOf(data: string): string | undefined {
   const envelope = readEnvelope(data);
   return envelope && decodeRecord([envelope])?.text;
 }

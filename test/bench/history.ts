@@ -154,7 +154,8 @@ async function latestRows(dataDir: string): Promise<Row[]> {
       if (entries[0]?.data !== eventText(1, serial)) throw new Error('the first entry is not the latest');
     }
     const label = `the latest of a key's ${serial.toLocaleString('en')} entries`;
-    rows.push({ label, value: median(times), unit: 'ms', limit: 2 });
+    const value = median(times);
+    rows.push({ label, value, unit: 'ms', ratio: value / (rows[0]?.value ?? value), limit: 2 });
   }
   index.stop();
   node.close();

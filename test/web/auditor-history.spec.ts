@@ -12,7 +12,7 @@ import { versionsOf } from '../support/member-versions.js';
 import { needOf } from '../support/programs.js';
 import { runShipments, tamperedCopy } from '../support/shipments.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
-import { proofSignedAt } from '../support/tlog.js';
+import { memberLine, proofSignedAt } from '../support/tlog.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser } from './browser.js';
 
@@ -181,4 +181,27 @@ it('verify.html checks histories and documents together', async () => {
   expect(readFileSync(await download.path(), 'utf8')).toMatch(
     /exactly 3 entries[^]*PROVEN: a.txt[^]*Ignored: [^]*Not everything/,
   );
+});
+
+it('verify.html finds text behind JSON escapes', async () => {
+  const events = ['other', String.raw`M\u00fcller a\/b C:\\Users`].map(
+    (text) => `{"key":"shipment/4711","text":"${text}"}`,
+  );
+  const page = await open();
+  await addFile(
+    page,
+    'proof.zip',
+    historyZip([signedHistory(['acme', 'bolt'], { events, isVerbatim: true })], zippedProof().list),
+  );
+  await page.getByLabel('Search the records').fill('Müller a/b C:\\Users');
+  await page.getByText('Records 1 to 1 of 1').waitFor();
+});
+
+it('verify.html warns once about a line of the list, beside an unchanged result', async () => {
+  const page = await open();
+  await addFile(page, 'members.txt', `${memberLine('acme')}${memberLine('bolt')}# Stolen ${memberLine('alice')}`);
+  await addFile(page, 'a.txt', 'balance');
+  await addFile(page, 'a.txt.tlog-proof', proofSignedAt({ acme: 3_000, bolt: 3_000 }, 'balance'));
+  await page.locator('section.open').getByText('existed by').waitFor();
+  expect(await page.getByText('line 3 does not declare').count()).toBe(1);
 });

@@ -165,3 +165,15 @@ it('tells the time of storing from the time that the writer claims', async () =>
   await page.locator('.facts > div', { hasText: 'unverified' }).getByText('2019-03-01').waitFor();
   await page.locator('.facts > div', { hasText: 'Stored' }).getByText(utcTime(time)).waitFor();
 });
+
+it('looks only once for the start of an orphan part', async () => {
+  const older = Array.from({ length: 120 }, (_, n) => JSON.stringify({ key: 'orphan', n }));
+  await post([...older, part('orphan', 2, 'end')]);
+  const page = await open('#/search/orphan');
+  await page.locator('.timeline').getByText('Not a whole record').waitFor();
+  const urls: string[] = [];
+  page.on('request', (request) => urls.push(request.url()));
+  await post(JSON.stringify({ key: 'orphan', state: 'refreshed' }));
+  await page.locator('.timeline').getByText('refreshed').waitFor();
+  expect(urls.filter((url) => /key=orphan.*after=/.test(url))).toEqual([]);
+});

@@ -8,6 +8,7 @@ import { ProofChain } from '../../../test/support/proof-rig.js';
 import { signedEntry, testKey } from '../../../test/support/signing.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { memberLine, proofSignedAt } from '../../../test/support/tlog.js';
+import { ENCLOSED_LIST_FILE } from '../../consensus/proofs/history/folder.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
 
 const KEY = fingerprintOf(testKey('alice').publicKey);
@@ -51,6 +52,10 @@ it("keeps the members' stolen mark", async () => {
   expect(await history(ALICE, ['--all'], [{ members: [{ name: 'acme', key: KEY }], stolen: [KEY] }])).toContain(
     'stolen: alice',
   );
+});
+
+it('marks a stolen key that was never a member', async () => {
+  expect(await history(ALICE, ['--all'], [{ members: [], stolen: [KEY] }])).toContain('stolen: alice');
 });
 
 it('names the author in a JSON proof', async () => {
@@ -100,7 +105,21 @@ it.each(['history', '.tlog-proof'])(
 
     const almost = await verify('# Stolen', '--names', fileWith(`${ALICE}# stolen: ${ALICE}`, 'names'));
     expect(almost.code).toBe(0);
-    expect(almost.out).toContain('In the member list, line 4 does not declare');
+    expect((almost.out + almost.err).match(/line 4 does not declare/g)).toHaveLength(1);
+    expect(JSON.parse((await verify('# Stolen', '--json')).out)).toMatchObject({
+      warnings: [],
+      listWarnings: [expect.stringContaining('line 4')],
+    });
     expect(almost.err).toContain('names: line 2 does not declare');
   },
 );
+
+it('warns once about a line of the list that came with a history', async () => {
+  const folder = writeHistoryFolder(temporaryDirectory(), signedHistory(['acme', 'bolt']));
+  fileWith(`${MEMBERS}# Stolen ${ALICE}`, ENCLOSED_LIST_FILE, folder);
+  const { fingerprint } = JSON.parse((await run(['verify', folder, '--members', fileWith(MEMBERS), '--json'])).out) as {
+    fingerprint: string;
+  };
+  const { out, err } = await run(['verify', folder, '--fingerprint', fingerprint]);
+  expect((out + err).match(/line 4 does not declare/g)).toHaveLength(1);
+});

@@ -59,6 +59,9 @@ it('warns about swapped parts', async () => {
   const { out, err } = await minichain('history', 'k', '--join');
   expect(out).toMatch(/a forged\n\^ joined from 2 unsigned parts.*\n\^ disputes the record/s);
   expect(err).toContain('may be forged');
+  expect((await minichain('history', 'k', '--join', '--csv')).out).toMatch(
+    /,caution,keys\r\n.*"a forged","joined from 2 unsigned.*\r\n.*,"disputes the record [\da-f]{64}/,
+  );
 });
 
 it('finds text that is escaped, encoded or split between parts', async () => {
@@ -85,4 +88,11 @@ it("labels the writer's time as a claim, beside the time of storing", async () =
   expect((await minichain('mempool')).out).toContain('claimed time');
   await rest.post('/mine', { blocks: 1 });
   expect((await minichain('tx', id)).out).toMatch(/^stored +(?!2019)\d{4}-.*\nclaimed +2019-03-01.*not checked/m);
+});
+
+it('finds text behind JSON escapes, and prints the record', async () => {
+  await store(partText(1, 1, String.raw`["M\u00fcller","a\/b","C:\\Users"]`));
+  for (const text of ['Müller', 'a/b', 'C:\\Users']) {
+    expect((await minichain('search', text)).out, text).toContain('  ["M');
+  }
 });

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import type { TransactionView } from '../../client/answers.js';
 import { Joiner, type Joinable } from '../../client/joiner.js';
 import { readPastedHash, readPastedHeight } from '../../common/pasted.js';
-import { matcherOf } from '../../common/search.js';
+import { matcherOf, recordTextOf } from '../../common/search.js';
 import { clientCommand, clientOf, wholeNumberArgument, type ClientOptions } from '../ask/client-command.js';
 import { CliError, EXIT } from '../exit.js';
 import { count, nodeName, plural, printable, table } from '../output/format.js';
@@ -154,7 +154,11 @@ function show({ hits, blocks, stoppedBy }: Found, width: number): string {
     kind,
     height === null ? 'pending' : count(height),
     printable(id),
-    data === null ? (miner === undefined ? 'a coinbase' : `mined by ${nodeName(miner)}`) : printable(data, MAX_ABOUT),
+    data === null
+      ? miner === undefined
+        ? 'a coinbase'
+        : `mined by ${nodeName(miner)}`
+      : printable(recordTextOf(data) ?? data, MAX_ABOUT),
   ]);
   const fit = { width, cuts: { id: 'middle', about: 'end' }, drops: ['kind'] } as const;
   const listed = table([['kind', 'block', 'id', 'about'], ...rows], fit);

@@ -2,6 +2,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { joinAll, keysOfRow, type JoinedRow } from '../../client/joiner.js';
+import { unescaped } from '../../common/search.js';
 import type { HistoryEntry } from '../../consensus/history/line.js';
 import type { HistoryProven } from '../../consensus/proofs/history/history-proof.js';
 import { listOf, momentInWords, say, visible, type Sentence } from '../../consensus/proofs/log/sentence.js';
@@ -83,8 +84,8 @@ export function RecordList({ proven, path }: { proven: HistoryProven; path: stri
 
 function matches({ data, id, author, record }: Row, search: string): boolean {
   if (search === '') return true;
-  return [data, author ?? '', ...(record === undefined ? [id] : [...record.ids, ...record.keys])].some((text) =>
-    text.toLowerCase().includes(search),
+  return [data, unescaped(data), author ?? '', ...(record === undefined ? [id] : [...record.ids, ...record.keys])].some(
+    (text) => text.toLowerCase().includes(search),
   );
 }
 

@@ -3,11 +3,13 @@
 import '../../consensus/browser/buffer.js';
 import { render, type JSX } from 'preact';
 import { readFingerprint } from '../../consensus/membership/export.js';
+import { readSignerFile } from '../../consensus/proofs/allowed-signers.js';
 import { overallResultOf } from '../../consensus/proofs/history/among-documents.js';
 import { reportOf } from '../../consensus/proofs/log/audit-report.js';
 import { auditPair, type Audit, type AuditRow } from '../../consensus/proofs/log/audit.js';
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { momentInWords, visible } from '../../consensus/proofs/log/sentence.js';
+import { unlessRefused } from '../../consensus/proofs/proof-error.js';
 import { checkHistories, type HistoryResult } from './check-histories.js';
 import { HistoryReport, historyReportLines, stateOf } from './history-report.js';
 import { NOT_IN_HISTORY, isZipToOpen, openZips, type AddedFile, type Opened } from './open-zips.js';
@@ -146,15 +148,20 @@ function reportWithHistories(results: readonly HistoryResult[], audit: Audit, no
 /** @param lines the report as text, for saving. */
 function withActions(report: JSX.Element, lines: readonly string[], nowSeconds: number): JSX.Element {
   const checkedAt = `Checked on ${momentInWords(nowSeconds)}.`;
+  const warnings = unlessRefused(() => readSignerFile(sorted.list?.bytes ?? ''))?.warnings ?? [];
+  const notes = warnings.map((warning) => `In the member list, ${warning}.`);
   return (
     <>
+      {notes.map((note) => (
+        <p key={note}>⚠ {note}</p>
+      ))}
       {report}
       <p>
         <small>{checkedAt}</small>
       </p>
       <p class="actions">
         <button onClick={() => print()}>Print</button>
-        <button onClick={() => save([...lines, checkedAt])}>Save the report</button>
+        <button onClick={() => save([...notes, ...lines, checkedAt])}>Save the report</button>
       </p>
     </>
   );

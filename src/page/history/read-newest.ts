@@ -7,6 +7,10 @@ import { request } from '../model/rest.js';
 const PAGE_ENTRIES = 1_000;
 /** The sizes of the further pages that are read to find the start of a long record. */
 const LOOK_BACK_ENTRIES = [100, PAGE_ENTRIES, PAGE_ENTRIES];
+const MAX_ORPHANS = 10_000;
+
+/** Parts that older pages could not complete. A cursor names its block, so the entries before it never change. */
+const orphans = new Set<string>();
 
 export type Selection = Omit<HistoryQuery, 'authors'>;
 
@@ -76,13 +80,17 @@ async function joinPage(
     new Map(joinAll(entries.filter(({ id }) => !joinedIds.has(id))).map((row) => [row.id, row]));
   let byId = join();
   const isPartial = ({ id }: HistoryRow): boolean => byId.get(id)?.partial === true;
+  const labelOf = ({ cursor }: HistoryRow): string => JSON.stringify([selection, cursor]);
+  const mayJoin = (entry: HistoryRow): boolean => isPartial(entry) && !orphans.has(labelOf(entry));
   for (const limit of LOOK_BACK_ENTRIES) {
-    if (next === null || !page.entries.some(isPartial)) break;
+    if (next === null || !page.entries.some(mayJoin)) break;
     const older = await readPage(selection, next, limit);
     entries = entries.concat(older.entries);
     next = older.next;
     byId = join();
   }
+  if (orphans.size > MAX_ORPHANS) orphans.clear();
+  for (const entry of page.entries.filter(isPartial)) orphans.add(labelOf(entry));
   return byId;
 }
 

@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals';
 import { decodeRecord, readEnvelope } from '../../common/read-envelope.js';
+import { unescaped } from '../../common/search.js';
 import type { JoinedRow } from '../../client/joiner.js';
 import type { TransactionView } from '../../client/answers.js';
 import { keysOf, RESERVED_KEY_PREFIX } from '../../consensus/history/keys.js';
@@ -35,12 +36,4 @@ export function searchedText({ data, record }: Pick<LogEntry, 'data' | 'record'>
   const content = envelope === undefined ? data : (decodeRecord([envelope])?.text ?? envelope.line);
   const text = [...((record ?? envelope)?.keys ?? []), content].join(' ');
   return `${text} ${unescaped(text)}`;
-}
-
-/** Many programs write "ü" as an escape in JSON. People search for the letter that the page shows. */
-function unescaped(json: string): string {
-  return json.replaceAll(
-    /\\(?:u([\da-f]{4})|(["/\\]))/gi,
-    (_, hex: string, plain?: string) => plain ?? String.fromCharCode(Number.parseInt(hex, 16)),
-  );
 }

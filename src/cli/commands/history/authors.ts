@@ -13,6 +13,8 @@ const PUBLIC_KEY = /^ssh-ed25519 (AAAA[A-Za-z0-9+/]+=*)(?:\s|$)/;
 
 export interface KnownAuthors {
   readonly members: readonly NamedKey[];
+  /** Fingerprints that the members have declared stolen, including those of keys that were never members. */
+  readonly stolen: ReadonlySet<string>;
   /** From --names. */
   readonly listed: AuthorNames | undefined;
 }
@@ -21,35 +23,35 @@ interface NamedKey {
   readonly name: string;
   /** The key's fingerprint. */
   readonly key: string;
-  readonly isStolen: boolean;
 }
 
 /**
  * Returns the members' keys from all versions of the member list. Old keys are included so that a search by name also
  * finds entries that were signed before a key rotation.
  */
-export async function memberKeys(client: NodeClient, request: RequestOptions): Promise<NamedKey[]> {
+export async function memberKeys(client: NodeClient, request: RequestOptions): Promise<Omit<KnownAuthors, 'listed'>> {
   try {
     const { body } = await client.ask('GET /members', {}, request);
     const { versions = [] } = body;
     const stolen = new Set(versions.flatMap((version) => version.stolen ?? []));
-    return versions
-      .flatMap(({ members }) => members)
-      .map(({ name, key }) => ({ name, key, isStolen: stolen.has(key) }));
+    return { members: versions.flatMap(({ members }) => members), stolen };
   } catch (error) {
     const isRefusal = error instanceof CliError && error.exitCode === EXIT.failed;
-    if (isRefusal) return [];
+    if (isRefusal) return { members: [], stolen: new Set() };
     throw error;
   }
 }
 
 /** The reader's own file takes precedence, but cannot clear a key that the members have declared stolen. */
-export function authorOf({ author, time }: HistoryRow, { members, listed }: KnownAuthors): AuthorName | undefined {
+export function authorOf(
+  { author, time }: HistoryRow,
+  { members, stolen, listed }: KnownAuthors,
+): AuthorName | undefined {
   if (author === null) return undefined;
   const member = members.findLast(({ key }) => key === author);
   const named = listed?.nameOf(author, time);
-  if (member === undefined) return named;
-  return { name: (named ?? member).name, status: member.isStolen ? 'stolen' : (named?.status ?? 'valid') };
+  const known = named ?? member;
+  return known && { name: known.name, status: stolen.has(author) ? 'stolen' : (named?.status ?? 'valid') };
 }
 
 /**

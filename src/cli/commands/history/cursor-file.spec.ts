@@ -93,7 +93,7 @@ it('prints nothing if the file cannot be written', async () => {
 
 it('keeps the columns that a joined export began with', async () => {
   const csv = async (): Promise<string> => (await history('--all', '--join', '--csv')).out;
-  expect((await csv()) + (await csv())).toMatch(/,keys\r\n.*"one","\[\]"\r\n.*"two","\[\]"\r\n$/);
+  expect((await csv()) + (await csv())).toMatch(/,keys\r\n.*"one","","\[\]"\r\n.*"two","","\[\]"\r\n$/);
   const fromRelease040 = { genesis: STATUS.genesis, selection: { join: true }, joiner: { held: [], spannedHeight: 0 } };
   writeFileSync(file, JSON.stringify(fromRelease040));
   expect((await csv()) + (await csv())).toMatch(/"one"\r\n.*"two"\r\n$/);
@@ -101,9 +101,9 @@ it('keeps the columns that a joined export began with', async () => {
 
 it('reports a part that disputes a record of an earlier run', async () => {
   routes[pageRoute()] = historyPage([historyRow(0, partText(2, 2, 'x')), historyRow(1, partText(1, 2, 'a'))]);
-  routes[pageRoute('c1')] = historyPage([historyRow(2, partText(2, 2, 'b'))]);
+  routes[pageRoute('c1')] = historyPage([historyRow(2, partText(2, 2, 'b')), historyRow(3, partText(2, 2, 'x'))]);
   expect([await rows('--join'), await rows('--join')]).toMatchObject([
     [{ id: 'e1' }],
-    [{ partial: true, disputes: 'e1' }],
+    [{ partial: true, disputes: 'e1' }, expect.not.objectContaining({ disputes: 'e1' })],
   ]);
 });

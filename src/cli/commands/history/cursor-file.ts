@@ -24,7 +24,13 @@ const rowSchema = z.object({
   cursor: z.string(),
 });
 
-const closedSchema = z.object({ label: z.string(), height: z.int(), time: z.int(), joinedAs: z.string().optional() });
+const closedSchema = z.object({
+  label: z.string(),
+  height: z.int(),
+  time: z.int(),
+  joinedAs: z.string().optional(),
+  digests: z.array(z.string()).optional(),
+});
 
 const fileSchema = z.object({
   genesis: z.string(),

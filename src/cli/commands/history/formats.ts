@@ -1,4 +1,4 @@
-import { csvHeading, csvRow, stateOf, utcTime } from '../../../client/history-csv.js';
+import { cautionOf, csvHeading, csvRow, stateOf, utcTime } from '../../../client/history-csv.js';
 import { keysOfRow, type JoinedRow } from '../../../client/joiner.js';
 import { CSV_START } from '../../../common/csv.js';
 import { authorLabel } from '../../../consensus/proofs/author-names.js';
@@ -60,7 +60,7 @@ export function tableFormat(output: Output, authors: KnownAuthors, hasKeys: bool
           id: shortHash(row.id),
         },
         printable(hasKeys ? `${JSON.stringify(keysOfRow(row))} ${row.data}` : row.data),
-      ) + noteLines(cautionOf(row), widthOf(output)),
+      ) + noteLines(cautionOf(row, shortHash), widthOf(output)),
     undone: (height) => wrapped(`UNDONE: ${undoneText(height)}; those still in the chain follow.`, widthOf(output)),
   };
 }
@@ -87,14 +87,6 @@ export function csvFormat({ isTTY = false }: Output, authors: KnownAuthors, hasK
       throw new CliError(`${undoneText(height)}; ${advice}`, EXIT.failed);
     },
   };
-}
-
-function cautionOf({ author, record, disputes }: JoinedRow): string {
-  if (disputes !== undefined) return `disputes the record ${shortHash(disputes)}, which may be forged`;
-  const parts = record?.ids.length ?? 1;
-  return author === null && parts > 1
-    ? `joined from ${count(parts)} unsigned parts, which any writer could have posted`
-    : '';
 }
 
 /** Formats a remark about the row above. It starts in the first column, where an entry's text never appears. */

@@ -89,7 +89,7 @@ async function runHistory(key: string | undefined, options: Options, terminal: T
   const deadline = new Deadline((timeout ?? Infinity) * 1_000);
   const genesis = async (): Promise<string> => (await client.call((api) => api.status(deadline.request()))).genesis;
   const listed = namesFile === undefined ? undefined : new AuthorNames(namesFile, await genesis());
-  const authors = { members: await memberKeys(client, deadline.request()), listed };
+  const authors = { ...(await memberKeys(client, deadline.request())), listed };
   const query = await queryOf(key, options, authors, terminal);
   if (options.prove !== undefined) {
     const timeoutMs = timeout === undefined ? undefined : deadline.leftMs;

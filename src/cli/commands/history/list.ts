@@ -107,7 +107,12 @@ export class Listing {
   async #rewound(joiner: Joiner, height: number): Promise<Joiner> {
     // A listing that runs backwards starts again.
     if (this.plan.newest) return new Joiner();
-    return rewind(joiner, height, () => this.api.history(this.plan.query, this.#requestOptions()));
+    return rewind(
+      joiner,
+      height,
+      () => this.api.history(this.plan.query, this.#requestOptions()),
+      () => new Joiner(),
+    );
   }
 
   async #print(rows: readonly JoinedRow[]): Promise<void> {
@@ -119,7 +124,7 @@ export class Listing {
       if (row.partial) this.#partialRows += 1;
       if (row.disputes !== undefined) {
         this.#note(
-          `Warning: the record ${shortHash(row.disputes)} may be forged. Entry ${shortHash(row.id)} repeats or contradicts one of its parts.`,
+          `Warning: the record ${shortHash(row.disputes)} may be forged. Entry ${shortHash(row.id)} contradicts one of its parts.`,
         );
       }
     }

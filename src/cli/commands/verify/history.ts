@@ -20,6 +20,8 @@ export interface CheckedHistory {
   readonly proof: HistorySummary;
   readonly ignored: readonly string[];
   readonly authors: Author[] | undefined;
+  /** Warnings about an enclosed list. Those about --members are printed when that file is read. */
+  readonly listNotes: readonly string[];
 }
 
 /** @throws ProofError, CliError (usage) */
@@ -44,7 +46,7 @@ export async function checkHistory(path: string, options: VerifyOptions): Promis
   }
   const proof = check.finish();
   if (options.strict) rejectWeak(proof);
-  return { proof, ignored: source.ignored, authors };
+  return { proof, ignored: source.ignored, authors, listNotes: list === undefined ? proof.listWarnings : [] };
 }
 
 function enclosedList({ names, read }: HistorySource, fingerprint: string | undefined): Promise<Uint8Array> {
@@ -73,7 +75,7 @@ export function historyView({ proof, ignored, authors }: CheckedHistory): object
   return { holds: true, form: 'history', ...proof, proven, warnings, ignored, authors };
 }
 
-export function showHistory({ proof, ignored, authors }: CheckedHistory, width: number): string {
+export function showHistory({ proof, ignored, authors, listNotes }: CheckedHistory, width: number): string {
   const { warnings, findings, limits } = historyVerdictOf(proof, Date.now() / 1000);
   const [headline, ...details] = findings;
   const others =
@@ -83,6 +85,8 @@ export function showHistory({ proof, ignored, authors }: CheckedHistory, width: 
   // A sentence can quote a history key, which is untrusted text. Indent continuation lines, so that such text cannot
   // imitate a paragraph of the result.
   const item = (sentence: Sentence): string => wrapped(textOf(sentence), width - 2).replaceAll(/\n(?!$)/g, '\n  ');
-  const parts = [warnings, [headline], details, limits, others].map((part) => part.map(item).join(''));
+  const parts = [warnings, [headline], details, limits, others, listNotes.map((note) => [note])].map((part) =>
+    part.map(item).join(''),
+  );
   return framedByList(proof, parts, 'Keys that signed', width) + showAuthors(authors);
 }

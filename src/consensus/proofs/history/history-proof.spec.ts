@@ -165,3 +165,9 @@ it('names signature files safely', () => {
   const names = ['../x', 'CON', 'Acme', '', '-rf'].map((name) => signatureFileName(name, ['acme.sig']));
   expect(names).toEqual(['_._x.sig', '_CON.sig', 'Acme-2.sig', '_.sig', '_rf.sig']);
 });
+
+it('joins the bounds of a period with "and"', () => {
+  const key = 'shipment/4711';
+  expect(words(signedHistory(['acme', 'bolt'], { query: { key, since: 1, until: 901 } }))).toContain('UTC and before');
+  expect(words(signedHistory(['acme', 'bolt'], { query: { key, until: 901 } }))).not.toContain('and before');
+});

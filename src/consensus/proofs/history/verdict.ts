@@ -48,7 +48,6 @@ function warningsOf(proof: HistorySummary, nowSeconds: number): Sentence[] {
     ...(proof.stolenEntries > 0
       ? [say`A key that was declared stolen signed ${proof.stolenEntries.toLocaleString('en')} of the entries.`]
       : []),
-    ...proof.listWarnings.map((warning) => [warning]),
     ...nameWarningsOf(proof, proof.query.key),
   ];
 }
@@ -81,7 +80,7 @@ function queryInWords({ key, authors, since, until }: HistoryQuery): Sentence {
     authors !== undefined &&
       say` signed by ${authors.length > 1 ? 'one of ' : ''}${listOf(authors.map((author) => [author]))}`,
     since !== undefined && say` from ${momentInWords(since)}`,
-    until !== undefined && say` before ${momentInWords(until)}`,
+    until !== undefined && say`${since === undefined ? '' : ' and'} before ${momentInWords(until)}`,
   ];
   return parts.flatMap((part) => part || []);
 }

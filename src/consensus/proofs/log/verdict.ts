@@ -44,7 +44,6 @@ export function warningsOf(proof: TlogProven, fileName: string | undefined, nowS
         say`The signature of ${memberName(name)} is dated in the future, ${momentInWords(timeSeconds)}: its clock or yours is wrong.`,
     ),
     ...(isAuthorStolen(proof) ? [stolenAuthorWarning(proof.author!)] : []),
-    ...proof.listWarnings.map((warning) => [warning]),
     ...nameWarningsOf(proof, fileName),
   ];
 }
