@@ -47,7 +47,12 @@ export function checkSync(path: string, sync: () => void): void {
 /** Makes a file's content and its directory entry durable. */
 export function syncFile(file: string): void {
   syncContent(file);
-  const directory = dirname(file);
+  syncEntry(file);
+}
+
+/** Makes the creation or removal of a file or folder durable. */
+export function syncEntry(path: string): void {
+  const directory = dirname(path);
   ifSupported(() =>
     withHandle(directory, (handle) => checkSync(directory, () => ifSupported(() => fsyncSync(handle)))),
   );

@@ -7,6 +7,7 @@ import { CountersModule } from './api/counters/counters.module.js';
 import { EntriesModule } from './api/entries/entries.module.js';
 import { WaitingService } from './api/entries/waiting.service.js';
 import { IngestModule } from './api/ingest/ingest.module.js';
+import { PrivateFiles } from './api/ingest/private-files.js';
 import { EventFeed } from './api/events/event-feed.js';
 import { EventsModule } from './api/events/events.module.js';
 import { Reporters } from './api/events/reporters.js';
@@ -49,6 +50,7 @@ const SERVICES: readonly Type<Service>[] = [
   PeersService,
   WitnessService,
   AnchorService,
+  PrivateFiles,
   QuotasService,
   CounterWatch,
   AuthorsService,

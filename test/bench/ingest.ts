@@ -15,13 +15,15 @@ const WARM_UP_ROUNDS = 1;
 const MAX_COST_PERCENT = 30;
 const KEY = 'app';
 const PLAIN_TOKEN = randomBytes(16).toString('hex');
+const PRIVATE_TOKEN = randomBytes(16).toString('hex');
 const SIGNING_TOKEN = randomBytes(16).toString('hex');
 
 interface Route {
   readonly label: string;
   readonly path: string;
   readonly type: string;
-  readonly isSigned?: boolean;
+  /** A token with a signing key. */
+  readonly token?: string;
   readonly encode: (records: string[]) => string | Uint8Array<ArrayBuffer>;
 }
 
@@ -35,7 +37,8 @@ const ROUTES: readonly Route[] = [
   },
   { label: 'POST /ingest', ...LINES },
   { label: 'POST /v1/logs', path: '/v1/logs', type: 'application/x-protobuf', encode: otlpRequest },
-  { label: 'POST /ingest, signed', ...LINES, isSigned: true },
+  { label: 'POST /ingest, signed', ...LINES, token: SIGNING_TOKEN },
+  { label: 'POST /private/ingest', ...LINES, path: `/private${LINES.path}`, token: PRIVATE_TOKEN },
 ];
 
 /** Measures how fast records become final on three members, for each route that accepts batches. */
@@ -43,11 +46,19 @@ export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   try {
     const tokens = join(directory.path, 'tokens.txt');
-    writeFileSync(tokens, `plain ${PLAIN_TOKEN}\nsigning ${SIGNING_TOKEN} key=${makeKey(directory.path)}\n`, {
-      mode: 0o600,
-    });
+    const key = makeKey(directory.path);
+    writeFileSync(
+      tokens,
+      `plain ${PLAIN_TOKEN}\nsigning ${SIGNING_TOKEN} key=${key}\nprivate ${PRIVATE_TOKEN} scope=private key=${key}\n`,
+      {
+        mode: 0o600,
+      },
+    );
     const rates = await withNetwork(join(directory.path, 'members'), {}, async (network) => {
-      await network.restart(network.nodes[0]!, { HTTP_WRITE_TOKENS_FILE: tokens });
+      await network.restart(network.nodes[0]!, {
+        HTTP_WRITE_TOKENS_FILE: tokens,
+        NODE_PRIVATE_DIR: join(directory.path, 'private'),
+      });
       return alternate(network);
     });
     return {
@@ -59,11 +70,11 @@ export async function run(): Promise<Report> {
   }
 }
 
-function rowsOf({ label, isSigned }: Route, rates: number[], baseline: number[]): Row[] {
+function rowsOf({ label, token }: Route, rates: number[], baseline: number[]): Row[] {
   // Compute the ratio per round, because the speed of a shared machine drifts.
   const ratio = median(rates.map((rate, round) => rate / baseline[round]!));
   const row = { label, value: median(rates), unit: 'records/s', ratio };
-  if (isSigned || rates === baseline) return [row];
+  if (token !== undefined || rates === baseline) return [row];
   return [
     row,
     { label: `throughput that ${label} costs`, value: 100 * (1 - ratio), unit: '%', limit: MAX_COST_PERCENT },
@@ -82,9 +93,9 @@ async function alternate(network: MemberNetwork): Promise<number[][]> {
   return rates.map((all) => all.slice(WARM_UP_ROUNDS));
 }
 
-async function rateOf(network: MemberNetwork, { label, path, type, isSigned, encode }: Route): Promise<number> {
+async function rateOf(network: MemberNetwork, { label, path, type, token, encode }: Route): Promise<number> {
   const bodies = Array.from({ length: BATCHES_PER_ROUND }, () => encode(Array.from({ length: BATCH }, newRecord)));
-  const headers = { 'content-type': type, authorization: `Bearer ${isSigned ? SIGNING_TOKEN : PLAIN_TOKEN}` };
+  const headers = { 'content-type': type, authorization: `Bearer ${token ?? PLAIN_TOKEN}` };
   const startMs = performance.now();
   for (const body of bodies) {
     const response = await fetch(network.nodes[0]!.url + path, { method: 'POST', headers, body });

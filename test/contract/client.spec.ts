@@ -175,7 +175,7 @@ beforeAll(async () => {
     ),
   );
   // These routes are for programs that cannot use the client.
-  for (const route of ['POST /ingest', 'POST /ingest/:path', 'POST /v1/logs']) operations.delete(route);
+  for (const route of operations.keys()) if (/ingest|v1\/logs/.test(route)) operations.delete(route);
 });
 
 afterAll(() => rest.close());

@@ -16,7 +16,7 @@ import { ID_BYTES, IdempotencyStore } from './idempotency.store.js';
 import { NamedLocks } from './named-locks.js';
 import { WaitingService, type WaitRequest } from './waiting.service.js';
 
-interface StoreOptions {
+export interface StoreOptions {
   /** The token whose quota pays for the entries, or undefined if the node needs no token. */
   readonly holder: Holder | undefined;
   readonly caller: AbortSignal;
@@ -25,6 +25,14 @@ interface StoreOptions {
 
 interface PostOptions extends StoreOptions {
   readonly wait: Omit<WaitRequest, 'caller'> | undefined;
+}
+
+/** Data outside the database that must be on disk before the entries are. */
+interface Attachment {
+  /** Charged to the quota. */
+  readonly bytes: number;
+  /** Calls must resolve in order. */
+  readonly store: () => Promise<void>;
 }
 
 interface PostResult {
@@ -74,15 +82,18 @@ export class EntryPoster {
    * Stores all texts or none, signed if the token has a key. The calls of one token are stored in order.
    * @param texts must be unique, because equal signed texts are one entry.
    */
-  async storeTexts(texts: readonly string[], options: StoreOptions): Promise<void> {
+  async storeTexts(texts: readonly string[], options: StoreOptions, attachment?: Attachment): Promise<void> {
     if (texts.length === 0) return;
     const { holder, caller } = options;
     await this.#tokenLocks.hold(holder?.name ?? '', (release) =>
       this.#once(options, async (saveKey) => {
         caller.throwIfAborted();
-        const entries = await this.#entriesOfTexts(texts, options);
-        const bytes = entries.reduce((sum, entry) => sum + entry.bytes.length, 0);
-        const stored = this.#charged(holder, bytes, () => this.mempool.post(entries, () => saveKey?.([])));
+        const entries = await this.#entriesOfTexts(texts, attachment?.bytes ?? 0, options);
+        const bytes = entries.reduce((sum, entry) => sum + entry.bytes.length, attachment?.bytes ?? 0);
+        const stored = this.#charged(holder, bytes, async () => {
+          if (attachment !== undefined) await attachment.store();
+          await this.mempool.post(entries, () => saveKey?.([]));
+        });
         // The entries are queued, so the token's next call can share their commit.
         release();
         await stored;
@@ -133,11 +144,15 @@ export class EntryPoster {
     }
   }
 
-  async #entriesOfTexts(texts: readonly string[], { holder, caller }: StoreOptions): Promise<Entry[]> {
+  async #entriesOfTexts(
+    texts: readonly string[],
+    attachedBytes: number,
+    { holder, caller }: StoreOptions,
+  ): Promise<Entry[]> {
     // Senders retry a refused request again and again, so refuse it before the work of signing.
     const overhead = holder?.key === undefined ? 0 : SIGNED_OVERHEAD_BYTES;
     const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text) + overhead, 0);
-    if (holder !== undefined) this.quotas.check(holder, bytes);
+    if (holder !== undefined) this.quotas.check(holder, bytes + attachedBytes);
     this.mempool.checkCapacity({ transactions: texts.length, bytes });
     const entries = await this.mempool.maker.fromTexts(texts, this.tokens.signingKeyOf(holder), caller);
     // Throws if the key has become a member's in the meantime.

@@ -25,7 +25,7 @@ const PUBLIC = new Set([
 ]);
 const SHIPPERS = ['POST /ingest', 'POST /ingest/*', 'POST /v1/logs'];
 const WRITES = new Set([...SHIPPERS, 'POST /blocks', 'POST /history/proofs']);
-const LEVELS = ['public', 'read', 'write', 'admin'];
+const LEVELS = ['public', 'read', 'write', 'admin', 'private'];
 let rest: RestApp;
 let file: string;
 
@@ -40,6 +40,7 @@ async function start(settings: Record<string, string> = {}, clock: Clock = syste
 
 function expectedAccess(route: string): string {
   if (PUBLIC.has(route)) return 'public';
+  if (route.startsWith('POST /private/')) return 'private';
   if (WRITES.has(route)) return 'write';
   return route.startsWith('GET ') ? 'read' : 'admin';
 }

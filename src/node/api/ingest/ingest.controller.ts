@@ -2,7 +2,7 @@ import { Controller, HttpCode, Param, Post, Query, Req, Res, applyDecorators } f
 import { ApiBody, ApiConsumes, ApiHeader, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { Caller } from '../../base/common/caller-signal.js';
-import { Writes } from '../../base/common/operation.js';
+import { Writes, WritesPrivately } from '../../base/common/operation.js';
 import { IDEMPOTENCY_HEADER } from '../entries/idempotency.js';
 import {
   sourceKeySchema,
@@ -19,14 +19,31 @@ import { OTLP_CONTENT, OTLP_MEDIA_TYPES, otlpSuccess } from './otlp-response.js'
 
 const LIMITS = `All records are stored in order, or none is. A request may have ${MAX_RECORDS} records and, after gzip is undone, ${MAX_BODY_BYTES} bytes.`;
 
-function PlainRecords(summary: string): MethodDecorator {
+function PlainRecords(summary: string, declare: typeof WritesPrivately = Writes): MethodDecorator {
   return applyDecorators(
     HttpCode(200),
-    Writes({ body: 'records' }),
+    declare({ body: 'records' }),
     ApiOperation({ summary, description: LIMITS }),
     ApiConsumes('text/plain', 'application/x-ndjson', 'application/json'),
     ApiBody({ description: 'Text lines, JSON lines, a JSON object or a JSON array.', schema: {} }),
     ApiOkResponse({ description: 'The records are on disk', standardSchema: ingestedSchema }),
+  );
+}
+
+function OtlpRecords(summary: string, declare: typeof WritesPrivately = Writes): MethodDecorator {
+  return applyDecorators(
+    HttpCode(200),
+    declare({ body: 'otlp' }),
+    ApiOperation({
+      summary,
+      description: `${LIMITS} If the request has an OTLP content type, an error is a google.rpc.Status of that type.`,
+    }),
+    ApiConsumes(...Object.values(OTLP_MEDIA_TYPES)),
+    ApiBody({ description: 'An ExportLogsServiceRequest.', schema: {} }),
+    ApiOkResponse({
+      description: 'The records are on disk. The body is an ExportLogsServiceResponse',
+      content: OTLP_CONTENT,
+    }),
   );
 }
 
@@ -58,24 +75,59 @@ export class IngestController {
   }
 
   @Post('v1/logs')
-  @HttpCode(200)
-  @Writes({ body: 'otlp' })
-  @ApiOperation({
-    summary: 'Store OpenTelemetry log records (OTLP/HTTP)',
-    description: `${LIMITS} If the request has an OTLP content type, an error is a google.rpc.Status of that type.`,
-  })
-  @ApiConsumes(...Object.values(OTLP_MEDIA_TYPES))
-  @ApiBody({ description: 'An ExportLogsServiceRequest.', schema: {} })
-  @ApiOkResponse({
-    description: 'The records are on disk. The body is an ExportLogsServiceResponse',
-    content: OTLP_CONTENT,
-  })
-  async exportLogs(
+  @OtlpRecords('Store OpenTelemetry log records (OTLP/HTTP)')
+  exportLogs(
     @Query({ schema: subjectQuerySchema }) query: SubjectQuery,
     @Caller() caller: AbortSignal,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<Buffer> {
-    const { encoding, warning } = await this.service.storeOtlp(reply.request, caller, query);
+    return this.#export(reply, caller, query);
+  }
+
+  @Post('private/ingest')
+  @PlainRecords('Keep log records on this node, and store their hashes', WritesPrivately)
+  ingestPrivately(
+    @Query({ schema: ingestQuerySchema }) query: IngestQuery,
+    @Req() request: FastifyRequest,
+    @Caller() caller: AbortSignal,
+  ): Promise<Ingested> {
+    return this.service.storePlain(request, caller, query);
+  }
+
+  @Post('private/ingest/*')
+  @PlainRecords('Keep log records on this node, and store their hashes under this key', WritesPrivately)
+  ingestPrivatelyUnderKey(
+    @Param('*', { schema: sourceKeySchema }) key: string,
+    @Query({ schema: ingestQuerySchema }) query: IngestQuery,
+    @Req() request: FastifyRequest,
+    @Caller() caller: AbortSignal,
+  ): Promise<Ingested> {
+    return this.service.storePlain(request, caller, query, key);
+  }
+
+  @Post('private/v1/logs')
+  @OtlpRecords('Keep OpenTelemetry log records on this node, and store their hashes', WritesPrivately)
+  exportLogsPrivately(
+    @Query({ schema: subjectQuerySchema }) query: SubjectQuery,
+    @Caller() caller: AbortSignal,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<Buffer> {
+    return this.#export(reply, caller, query);
+  }
+
+  @Post('private/v1/logs/*')
+  @OtlpRecords('Keep OpenTelemetry log records on this node, and store their hashes under this key', WritesPrivately)
+  exportLogsPrivatelyUnderKey(
+    @Param('*', { schema: sourceKeySchema }) key: string,
+    @Query({ schema: subjectQuerySchema }) query: SubjectQuery,
+    @Caller() caller: AbortSignal,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<Buffer> {
+    return this.#export(reply, caller, query, key);
+  }
+
+  async #export(reply: FastifyReply, caller: AbortSignal, query: SubjectQuery, key?: string): Promise<Buffer> {
+    const { encoding, warning } = await this.service.storeOtlp(reply.request, caller, query, key);
     void reply.type(OTLP_MEDIA_TYPES[encoding]);
     return otlpSuccess(encoding, warning);
   }

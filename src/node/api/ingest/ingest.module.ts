@@ -1,8 +1,14 @@
 import { Module } from '@nestjs/common';
 import { EntriesModule } from '../entries/entries.module.js';
+import { TokensModule } from '../tokens/tokens.module.js';
 import { IngestController } from './ingest.controller.js';
 import { IngestService } from './ingest.service.js';
+import { PrivateFiles } from './private-files.js';
 
 /** The routes for log shippers, which cannot be taught the format of POST /blocks. */
-@Module({ imports: [EntriesModule], controllers: [IngestController], providers: [IngestService] })
+@Module({
+  imports: [EntriesModule, TokensModule],
+  controllers: [IngestController],
+  providers: [IngestService, PrivateFiles],
+})
 export class IngestModule {}

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
-import { RUN_ID_BYTES, wrapRecord } from '../../../common/envelope.js';
+import { RUN_ID_BYTES } from '../../../common/envelope.js';
 import { SIGNED_OVERHEAD_BYTES } from '../../../consensus/signed-entry.js';
 import type { Clock } from '../../base/common/clock.js';
 import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
@@ -8,13 +8,15 @@ import { CLOCK, LOGGER, NODE_CONFIG, RANDOM } from '../../base/common/injection-
 import { LogLimiter } from '../../base/common/log-limiter.js';
 import type { Logger } from '../../base/common/logger.js';
 import { charsetOf, mediaTypeOf } from '../../base/common/media-type.js';
+import { operationOf } from '../../base/common/operation.js';
 import type { Random } from '../../base/common/random.js';
 import { Slice, Turns } from '../../base/common/turns.js';
 import { clientOf } from '../../base/config/client-address.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
-import { EntryPoster } from '../entries/entry-poster.js';
+import { EntryPoster, type StoreOptions } from '../entries/entry-poster.js';
 import { retryOf } from '../entries/idempotency.js';
 import { NamedLocks } from '../entries/named-locks.js';
+import { Tokens } from '../tokens/tokens.js';
 import { textOf } from './charset.js';
 import type { Ingested, IngestQuery, SubjectQuery } from './ingest-schemas.js';
 import { MAX_BODY_BYTES, checkRecordCount, tooLarge } from './limits.js';
@@ -23,8 +25,10 @@ import { decodeOtlpProtobuf } from './otlp-protobuf.js';
 import { otlpRecords } from './otlp-records.js';
 import { otlpEncodingOf, type OtlpEncoding } from './otlp-response.js';
 import { plainRecords } from './plain-records.js';
+import { PrivateFiles } from './private-files.js';
 import { decompress, readBody } from './read-body.js';
 import { RecordKeys } from './record-keys.js';
+import { PUBLIC_WRAPPER, privateWrapper, type RecordWrapper, type WrappedRecord } from './record-wrapper.js';
 import { DEFAULT_KEY, fromByteText, type SentRecord } from './sent-record.js';
 
 /** A request is postponed while the others in progress hold more than this in bodies and entries. */
@@ -53,6 +57,8 @@ export class IngestService {
     @Inject(RANDOM) private readonly random: Random,
     @Inject(LOGGER) log: Logger,
     private readonly poster: EntryPoster,
+    private readonly tokens: Tokens,
+    private readonly privateFiles: PrivateFiles,
   ) {
     this.#logLimiter = new LogLimiter(log, clock);
     this.#turns = new Turns((task) => void clock.after(0, task));
@@ -69,7 +75,7 @@ export class IngestService {
     const parse = (body: Buffer): Iterable<SentRecord> => plainRecords(textOf(body, charsetOf(request)), layout);
     const { records, 'key-field': fields } = query;
     const target = [key || DEFAULT_KEY, { records, 'key-field': fields?.length === 1 ? fields[0] : fields }] as const;
-    return this.#store(request, caller, { keys: new RecordKeys(key, query), target, parse });
+    return this.#store(request, caller, { keys: new RecordKeys(key, query, isPrivate(request)), target, parse });
   }
 
   /** Resolves with the encoding for the response once the records are on disk. */
@@ -77,24 +83,27 @@ export class IngestService {
     request: FastifyRequest,
     caller: AbortSignal,
     query: SubjectQuery,
+    key = '',
   ): Promise<Ingested & { readonly encoding: OtlpEncoding }> {
     let encoding: OtlpEncoding = 'json';
     const parse = (body: Buffer): Iterable<SentRecord> => {
       // In protobuf, a request begins with the tag of its only field.
       encoding = otlpEncodingOf(mediaTypeOf(request)) ?? (body[0] === 0x0a ? 'protobuf' : 'json');
-      return otlpRecords(
+      const records = otlpRecords(
         encoding === 'json' ? decodeOtlpJson(textOf(body, charsetOf(request))) : decodeOtlpProtobuf(body),
       );
+      return isPrivate(request) && key === '' ? records.map(checkSource) : records;
     };
     const stored = await this.#store(request, caller, {
-      keys: new RecordKeys('', query),
-      target: [DEFAULT_KEY, {}],
+      keys: new RecordKeys(key, query, isPrivate(request)),
+      target: [key || DEFAULT_KEY, {}],
       parse,
     });
     return { ...stored, encoding };
   }
 
   async #store(request: FastifyRequest, caller: AbortSignal, { keys, target, parse }: Format): Promise<Ingested> {
+    const wrapper = isPrivate(request) ? this.#privateWrapper(request) : PUBLIC_WRAPPER;
     let ownBytes = 0;
     const hold = (bytes: number): void => {
       if (this.#heldBytes - ownBytes > MAX_HELD_BYTES) {
@@ -111,8 +120,12 @@ export class IngestService {
         const body = decompress(sent, request.headers['content-encoding']);
         if (body !== sent) hold(body.length);
         const retry = retryOf(request, () => [JSON.stringify(target), body]);
-        const records = await this.#wrap(parse(body), keys, hold, caller);
-        const stored = this.poster.storeTexts(records.flat(), { holder: request.holder, caller, retry });
+        const records = await this.#wrap(parse(body), keys, wrapper, hold, caller);
+        const stored = this.#post(records, {
+          holder: request.holder,
+          caller,
+          retry: retry && wrapper.wrapRetry(retry),
+        });
         release();
         await stored;
         return { records: records.length, warning: this.#warn(request, keys) };
@@ -120,6 +133,29 @@ export class IngestService {
     } finally {
       this.#heldBytes -= ownBytes;
     }
+  }
+
+  /** A node without tokens has no guard that would have refused the request. */
+  #privateWrapper({ holder }: FastifyRequest): RecordWrapper {
+    const key = this.tokens.signingKeyOf(holder);
+    if (key === undefined) {
+      const detail =
+        'private records need a token from `minichain token add --scope private`, and this node has no tokens';
+      throw new HttpProblem(403, 'missing-scope', detail, {}, { scope: 'private' });
+    }
+    this.privateFiles.checkFolder();
+    return privateWrapper(key, this.random);
+  }
+
+  #post(records: readonly WrappedRecord[], options: StoreOptions): Promise<void> {
+    const lines = records.flatMap(({ line }) => line ?? []);
+    const bytes = lines.reduce((sum, line) => sum + Buffer.byteLength(line), 0);
+    const attachment = lines.length === 0 ? undefined : { bytes, store: () => this.privateFiles.append(lines) };
+    return this.poster.storeTexts(
+      records.flatMap(({ texts }) => texts),
+      options,
+      attachment,
+    );
   }
 
   /** Most senders ignore the body of a 200, so the operator is told too. */
@@ -131,16 +167,17 @@ export class IngestService {
     return warning;
   }
 
-  /** Returns the entries of each record. Stops at the limits, because OTLP repeats a resource in all its records. */
+  /** Stops at the limits, because OTLP repeats a resource in all its records. */
   async #wrap(
     records: Iterable<SentRecord>,
     keys: RecordKeys,
+    wrapper: RecordWrapper,
     hold: (bytes: number) => void,
     caller: AbortSignal,
-  ): Promise<string[][]> {
+  ): Promise<WrappedRecord[]> {
     const { maxTransactions, maxBytes } = this.config.mempool;
     const run = Buffer.from(this.random.bytes(RUN_ID_BYTES)).toString('hex');
-    const wrapped: string[][] = [];
+    const wrapped: WrappedRecord[] = [];
     const total = { entries: 0, bytes: 0 };
     const slice = new Slice();
     for (const record of records) {
@@ -150,8 +187,12 @@ export class IngestService {
       }
       const seq = wrapped.length + 1;
       checkRecordCount(seq);
-      const texts = wrapRecord({ keys: keys.of(record), run, seq }, fromByteText(record.content));
-      const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text) + SIGNED_OVERHEAD_BYTES, 0);
+      const one = wrapper.wrap({ keys: keys.of(record), run, seq }, fromByteText(record.content));
+      const { texts, line = '' } = one;
+      const bytes = texts.reduce(
+        (sum, text) => sum + Buffer.byteLength(text) + SIGNED_OVERHEAD_BYTES,
+        Buffer.byteLength(line),
+      );
       total.entries += texts.length;
       total.bytes += bytes;
       if (total.entries > maxTransactions || total.bytes > maxBytes) {
@@ -160,8 +201,20 @@ export class IngestService {
         );
       }
       hold(bytes);
-      wrapped.push(texts);
+      wrapped.push(one);
     }
     return wrapped;
   }
+}
+
+function isPrivate(request: FastifyRequest): boolean {
+  return operationOf(request)?.access === 'private';
+}
+
+/** @throws HttpProblem 400 */
+function checkSource(record: SentRecord): SentRecord {
+  if (record.sourceKeys.length > 0) return record;
+  const detail =
+    'private records need a public source key: send them to /private/v1/logs/KEY, or set the resource attribute minichain.key';
+  throw new HttpProblem(400, 'missing-source', detail);
 }

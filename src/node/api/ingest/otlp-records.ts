@@ -22,7 +22,8 @@ export function* otlpRecords(decoded: unknown): Generator<SentRecord> {
     checkPlaces(resourceLogs, 'scopeLogs', 'resource');
     const resource = messageOf(resourceLogs['resource']);
     const shared = [...fieldsOf(resource['attributes']), ...unknownFields(resource)];
-    const sourceKeys = keysOf(shared, ['minichain.key', 'service.name']) ?? [];
+    const sourceKeys = keysOf(shared, ['minichain.key']) ?? [];
+    const serviceKeys = sourceKeys.length > 0 ? [] : (keysOf(shared, ['service.name']) ?? []);
     const resourceField: Field = ['resource', objectJson(shared)];
     for (const scopeLogs of listOf(resourceLogs['scopeLogs'])) {
       checkPlaces(scopeLogs, 'logRecords', 'scope');
@@ -31,7 +32,8 @@ export function* otlpRecords(decoded: unknown): Generator<SentRecord> {
         const record = messageOf(decode());
         const attributes = fieldsOf(record['attributes']);
         const content = objectJson([...recordFields(record, attributes), resourceField, scopeField]) ?? '{}';
-        const ownKeys = keysOf(attributes, ['minichain.key', 'key']) ?? (sourceKeys.length > 0 ? [] : [DEFAULT_KEY]);
+        const ownKeys = [...serviceKeys, ...(keysOf(attributes, ['minichain.key', 'key']) ?? [])];
+        if (sourceKeys.length + ownKeys.length === 0) ownKeys.push(DEFAULT_KEY);
         const fieldAt = (path: ByteText): ByteText | undefined =>
           valueAt(content, `attributes.${path}`) ?? valueAt(content, `resource.${path}`) ?? valueAt(content, path);
         yield { content, sourceKeys, ownKeys, fieldAt };

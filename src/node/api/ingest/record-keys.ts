@@ -14,10 +14,14 @@ export class RecordKeys {
   readonly warnings = new Set<string>();
   readonly #subjects: readonly { readonly path: ByteText; readonly prefix: string }[];
 
-  /** @param pathKey the key in the request's path, or an empty string. */
+  /**
+   * @param pathKey the key in the request's path, or an empty string.
+   * @param isPrivate whether to use only the keys that the sender has configured, because keys are public.
+   */
   constructor(
     private readonly pathKey: string,
     query: SubjectQuery,
+    private readonly isPrivate = false,
   ) {
     const { 'key-field': paths = [], 'key-prefix': prefixes = [] } = query;
     this.#subjects = paths.map((path, at) => ({ path: toByteText(path), prefix: prefixes[at] ?? '' }));
@@ -26,7 +30,9 @@ export class RecordKeys {
   /** The source comes first, so that nothing can take a record out of its source's history. */
   of({ sourceKeys, ownKeys, fieldAt }: SentRecord): string[] {
     const subjects = this.#subjects.flatMap(({ path, prefix }) => this.#subjectsIn(fieldAt(path), prefix));
-    const keys = [...new Set([...usableKeys(this.pathKey), ...sourceKeys, ...ownKeys, ...subjects])];
+    const keys = [
+      ...new Set([...usableKeys(this.pathKey), ...sourceKeys, ...(this.isPrivate ? [] : ownKeys), ...subjects]),
+    ];
     if (keys.length > MAX_KEYS) this.warnings.add(TOO_MANY);
     return keys.length > 0 ? keys.slice(0, MAX_KEYS) : [DEFAULT_KEY];
   }

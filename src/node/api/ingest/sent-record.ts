@@ -11,8 +11,9 @@ export const BYTE_ORDER_MARK = /^\xef\xbb\xbf/;
 
 export interface SentRecord {
   readonly content: ByteText;
-  /** The source that the request's body names for this record. */
+  /** The source that the sender was configured to name in the body. */
   readonly sourceKeys: readonly string[];
+  /** Keys that the sender may not have meant as keys. */
   readonly ownKeys: readonly string[];
   /** Returns the JSON of the field that a `key-field` parameter names. */
   readonly fieldAt: (path: ByteText) => ByteText | undefined;

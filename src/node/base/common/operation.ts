@@ -72,6 +72,10 @@ export function Writes(declared: Declared = {}): MethodDecorator {
   return declare('write', declared);
 }
 
+export function WritesPrivately(declared: Declared): MethodDecorator {
+  return declare('private', declared);
+}
+
 /** Declares a route that controls the node. */
 export function Administers(declared: Declared = {}): MethodDecorator {
   return declare('admin', declared);
@@ -79,7 +83,7 @@ export function Administers(declared: Declared = {}): MethodDecorator {
 
 /** Reports whether the route changes anything, and therefore needs a trusted origin. */
 export function isWrite(operation: Operation | undefined): boolean {
-  return operation?.access === 'write' || operation?.access === 'admin';
+  return operation !== undefined && operation.access !== 'public' && operation.access !== 'read';
 }
 
 /** Reports whether the route serves log shippers. Such a route reads its own body, and ignores unknown parameters. */

@@ -11,6 +11,7 @@ import { readWitnessKey } from './key-files.js';
 import { readMembers, readSignersAt } from './member-files.js';
 import { shown } from './shown.js';
 import { readHttpTls, readPeerTls, type TlsSource } from './tls-files.js';
+import { checkPrivateDir } from './private-dir.js';
 import { readTokenFile } from './token-file.js';
 import { memberKeysIn, tokenKeyProblem } from './token-key.js';
 import { whyUnreadable } from './wording.js';
@@ -130,6 +131,7 @@ export function parseConfig(input: ConfigInput): NodeConfig {
   if (problems.length > 0) throw new ConfigError(problems);
   const values = config as SettingValues;
   if (values.node.dataDir === '') values.node.dataDir = `data/${values.node.nodeId}`;
+  checkPrivateDir(values.node.privateDir, values.node.dataDir);
   const { 'network.tls': _peerFiles, 'http.tls': _httpFiles, ...sections } = values;
   const whole = freeze({
     ...sections,

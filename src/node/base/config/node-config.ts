@@ -17,6 +17,7 @@ interface NodeSection {
   /** The "host:port" that other nodes can dial. If undefined, it is derived from the listening address. */
   readonly advertisedAddress: string | undefined;
   readonly dataDir: string;
+  readonly privateDir: string | undefined;
   readonly logLevel: LogLevel;
   readonly logFormat: LogFormat;
 }

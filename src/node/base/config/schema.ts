@@ -78,6 +78,11 @@ export const SECTIONS = {
       shownDefault: 'data/<node_id>',
       doc: "Directory for the node's data; a relative path starts at the working directory.",
     }),
+    privateDir: optional(
+      path(undefined, {
+        doc: 'Folder for the texts of private records, outside the data directory. No peer or `minichain backup` has a copy.',
+      }),
+    ),
     logLevel: oneOf(['debug', 'info', 'warn', 'error', 'silent'], {
       default: 'info',
       doc: 'Lowest level that is logged: debug, info, warn, error or silent.',

@@ -99,6 +99,7 @@ function readLine(text: string, folder: string, earlier: readonly TokenLine[]): 
   if (key === '' || words.slice(2).some((word) => /key|^[.~]*[/\\]/i.test(word))) return KEY_ADVICE;
   const token = readTokenWords(words, earlier);
   if (typeof token === 'string') return key === undefined ? token : `${token}; ${KEY_ADVICE}`;
+  if (token.scope === 'private' && key === undefined) return 'scope=private needs a signing key: add key=PATH';
   // Otherwise a rotation could end the signing unnoticed.
   if (earlier.some(({ token: other }) => other?.name === token.name && !other.keyPath !== !key)) {
     return 'all lines with this name need a key if one of them has one';
@@ -129,10 +130,10 @@ export function readTokenWords(words: readonly string[], earlier: readonly Token
 }
 
 function readLimits(words: readonly string[]): Pick<NamedToken, 'dailyBytes' | 'scope'> | string {
-  const isAboutScope = (word: string): boolean => /scope|read|write|admin/i.test(word);
+  const isAboutScope = (word: string): boolean => /scope|read|write|admin|private/i.test(word);
   const given = words.filter(isAboutScope).join(' ').replaceAll(QUOTES, '').toLowerCase();
   const scope = SCOPES.find((each) => given === `scope=${each}`);
-  if (given !== '' && scope === undefined) return 'write one of scope=read, scope=write and scope=admin';
+  if (given !== '' && scope === undefined) return 'write one of scope=read, scope=write, scope=admin and scope=private';
   const quota = words.filter((word) => !isAboutScope(word));
   const dailyBytes = quota.length === 0 ? undefined : bytesOf(quota.join(' '));
   if (Number.isNaN(dailyBytes)) return 'a quota is a number of bytes, such as 500000, 10MB or 1GiB';

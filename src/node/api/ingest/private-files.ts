@@ -1,0 +1,206 @@
+/*
+ * Appends the lines of private records to the files in `node.private_dir`.
+ *
+ * `minichain erase` overwrites lines and deletes past days' files while the node runs, without a lock. That is safe
+ * because the node only appends, only to a file of the current day, and never again to a file in which a write has failed.
+ * It also keeps no file open between writes, and starts a new one if its last is not as it left it.
+ */
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readSync,
+  readdirSync,
+  statSync,
+  truncateSync,
+  type Stats,
+} from 'node:fs';
+import { open, rm, stat, type FileHandle } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Inject, Injectable } from '@nestjs/common';
+import { PRIVATE_FILE_NAME } from '../../../common/private-record.js';
+import { reportSyncFailure, syncEntry } from '../../../common/sync-file.js';
+import type { Clock } from '../../base/common/clock.js';
+import { tryAgainLater } from '../../base/common/http-problem.js';
+import { CLOCK, LOGGER, NODE_CONFIG, RANDOM } from '../../base/common/injection-keys.js';
+import type { Service } from '../../base/common/lifecycle.js';
+import type { Logger } from '../../base/common/logger.js';
+import type { Random } from '../../base/common/random.js';
+import { ConfigError, type NodeConfig } from '../../base/config/node-config.js';
+
+const RETRY_SECONDS = 5;
+const NAME_BYTES = 8;
+const TAIL_BYTES = 64 * 1024;
+
+interface CurrentFile {
+  readonly day: string;
+  readonly path: string;
+  /** The file's state after the last write. Undefined before the first. */
+  readonly left?: Stats;
+}
+
+/** The lines that share the next sync. IngestService limits the bytes of the requests in progress. */
+interface Group {
+  readonly chunks: Buffer[];
+  readonly stored: Promise<void>;
+}
+
+@Injectable()
+export class PrivateFiles implements Service {
+  #file: CurrentFile | undefined;
+  #waiting: Group | undefined;
+  #lastWrite: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    @Inject(NODE_CONFIG) private readonly config: NodeConfig,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(RANDOM) private readonly random: Random,
+    @Inject(LOGGER) private readonly log: Logger,
+  ) {}
+
+  /** @throws ConfigError */
+  start(): void {
+    const { privateDir } = this.config.node;
+    if (privateDir === undefined) return;
+    try {
+      // Missing parents are not created, because they may stand for a volume that is not mounted.
+      if (statSync(privateDir, { throwIfNoEntry: false }) === undefined) {
+        mkdirSync(privateDir, { mode: 0o700 });
+        syncEntry(privateDir);
+      }
+      for (const name of readdirSync(privateDir))
+        if (PRIVATE_FILE_NAME.test(name)) this.#repair(join(privateDir, name));
+    } catch (error) {
+      throw new ConfigError([
+        `node.private_dir must be a folder that the node may write to: ${(error as Error).message}`,
+      ]);
+    }
+  }
+
+  async stop(): Promise<void> {
+    await this.#lastWrite;
+  }
+
+  /**
+   * Returns the folder.
+   * @throws HttpProblem 503, so that senders keep their records until the node is set up.
+   */
+  checkFolder(): string {
+    const { privateDir } = this.config.node;
+    if (privateDir !== undefined) return privateDir;
+    throw tryAgainLater(
+      503,
+      'no-private-dir',
+      'this node stores no private records until node.private_dir is set',
+      RETRY_SECONDS,
+    );
+  }
+
+  /**
+   * Resolves once the lines are on disk. Calls resolve in order.
+   * @throws HttpProblem 503
+   */
+  append(lines: readonly string[]): Promise<void> {
+    if (this.#waiting === undefined) {
+      const chunks: Buffer[] = [];
+      const stored = this.#lastWrite.then(() => this.#store(chunks));
+      this.#waiting = { chunks, stored };
+      this.#lastWrite = stored.catch(() => {});
+    }
+    this.#waiting.chunks.push(Buffer.from([...lines, ''].join('\n')));
+    return this.#waiting.stored;
+  }
+
+  async #store(chunks: readonly Buffer[]): Promise<void> {
+    this.#waiting = undefined;
+    try {
+      const file = await this.#takeFile();
+      const handle = await open(file.path, file.left ? constants.O_WRONLY | constants.O_APPEND : 'ax', 0o600);
+      this.#file = { ...file, left: await appendDurably(file, handle, chunks).finally(() => handle.close()) };
+    } catch (error) {
+      const { code, message } = error as NodeJS.ErrnoException;
+      const reason = `nothing was stored, because the node cannot write to its node.private_dir (${code ?? message})`;
+      throw tryAgainLater(
+        503,
+        code === 'ENOSPC' || code === 'EDQUOT' ? 'disk-full' : 'private-dir-unusable',
+        reason,
+        RETRY_SECONDS,
+      );
+    }
+  }
+
+  async #takeFile(): Promise<CurrentFile> {
+    const file = this.#file;
+    this.#file = undefined;
+    const day = new Date(this.clock.nowMs()).toISOString().slice(0, 'YYYY-MM-DD'.length);
+    if (file?.left !== undefined && file.day === day) {
+      if (await isAt(file.path, file.left)) return file;
+      this.log.warn(`${file.path} was moved, replaced or cut, so the node starts a new file`);
+    }
+    const name = `${day}-${Buffer.from(this.random.bytes(NAME_BYTES)).toString('hex')}.jsonl`;
+    return { day, path: join(this.checkFolder(), name) };
+  }
+
+  /** A crash can leave half a line, which was never acknowledged. */
+  #repair(path: string): void {
+    try {
+      if (cutUnfinishedLine(path)) this.log.info(`Removed the unfinished last line of ${path}`);
+    } catch (error) {
+      this.log.warn(`Cannot check a file of private records: ${(error as Error).message}`);
+    }
+  }
+}
+
+/** Returns the file's new state. */
+async function appendDurably(
+  { path, left }: CurrentFile,
+  handle: FileHandle,
+  chunks: readonly Buffer[],
+): Promise<Stats> {
+  try {
+    for (const chunk of chunks) await handle.appendFile(chunk);
+  } catch (error) {
+    if (left === undefined) await rm(path, { force: true });
+    else truncateSync(path, left.size);
+    throw error;
+  }
+  try {
+    await handle.datasync();
+  } catch (error) {
+    throw reportSyncFailure(path, error as Error);
+  }
+  if (left === undefined) syncEntry(path);
+  const now = await handle.stat();
+  const size = chunks.reduce((sum, { length }) => sum + length, left?.size ?? 0);
+  if (now.size !== size || !(await isAt(path, now))) throw new Error('its file was changed during the write');
+  return now;
+}
+
+async function isAt(path: string, { dev, ino, size }: Stats): Promise<boolean> {
+  const found = await stat(path).catch(() => undefined);
+  return found?.dev === dev && found.ino === ino && found.size === size;
+}
+
+/** Returns whether there was such a line. */
+function cutUnfinishedLine(path: string): boolean {
+  const handle = openSync(path, 'r');
+  try {
+    const { size } = fstatSync(handle);
+    const tail = Buffer.alloc(TAIL_BYTES);
+    // A tool may have removed only the final line feed of an acknowledged record.
+    if (size >= 2 && readSync(handle, tail, 0, 2, size - 2) === 2 && tail.toString('latin1', 0, 2) === '"}')
+      return false;
+    let end = size;
+    for (let lineFeed = -1; lineFeed < 0 && end > 0;) {
+      const start = Math.max(0, end - TAIL_BYTES);
+      lineFeed = tail.subarray(0, readSync(handle, tail, 0, end - start, start)).lastIndexOf('\n');
+      end = start + lineFeed + 1;
+    }
+    if (end < size) truncateSync(path, end);
+    return end < size;
+  } finally {
+    closeSync(handle);
+  }
+}
