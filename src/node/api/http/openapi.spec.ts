@@ -84,7 +84,7 @@ describe('the OpenAPI document', () => {
     for (const [route, { summary, tags, parameters, responses, security }] of operations()) {
       const [success = ''] = Object.keys(responses);
       const { access, isRateLimited } = rest.operations.get(route)!;
-      const isWrite = access === 'write' || access === 'admin';
+      const isWrite = ['write', 'admin', 'private'].includes(access);
       const isDescribed = { 401: '401' in responses, 429: '429' in responses };
       expect({ route, summary, tags, success, security, isDescribed }).toEqual({
         route,
