@@ -9,6 +9,7 @@ import { paramsOf } from '../../node/base/config/consensus-params.js';
 import { loadConfig } from '../../node/base/config/load-config.js';
 import { signerFileWarnings } from '../../node/base/config/member-files.js';
 import type { NodeConfig } from '../../node/base/config/node-config.js';
+import { missingFolderWarnings } from '../../node/base/config/private-dir.js';
 import { needsToken, readTokenFile } from '../../node/base/config/token-file.js';
 import { keyAccessWarning } from '../../node/base/config/token-key.js';
 import { DATABASE_FILE } from '../../node/base/storage/data-files.js';
@@ -102,6 +103,7 @@ async function warningLines(config: NodeConfig): Promise<string> {
     ...tokenWarnings(config),
     ...signerFileWarnings(config),
     ...signingKeyWarnings(config),
+    ...missingFolderWarnings(config),
   ];
   for (const tls of new NodeTls(config).sections) warnings.push(...(await tls.warnings(Date.now())));
   return warnings.flatMap((text) => (text === undefined ? [] : `Warning: ${text}.\n`)).join('');

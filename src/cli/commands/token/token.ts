@@ -10,6 +10,7 @@ import { CliError, EXIT } from '../../exit.js';
 import { plural, printable, table } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
 import { editTokenFile, loadTokenFile } from './edit-file.js';
+import { privateTokenNotes, provideSigningKey } from './private-token.js';
 
 const TOKEN_BYTES = 32;
 const MAX_SHOWN_PATH = 300;
@@ -40,14 +41,14 @@ export function tokenCommand(terminal: Terminal): Command {
 }
 
 function addCommand(terminal: Terminal): Command {
-  const scopes = 'read the log; also write entries; or also control the node';
+  const scopes = 'read the log; also write entries; also control the node; or only send private records';
   return subcommand('add', 'create a token and print it', 'billing --scope write --quota 10MB')
     .argument('<name>', 'the program or person that will use it')
     .addOption(new Option('--scope <scope>', scopes).choices(SCOPES).makeOptionMandatory())
     .option('--quota <size>', 'bytes that it may store per day, such as 10MB')
     .option('--key <file>', 'private Ed25519 key with which the node signs what it sends to /ingest and /v1/logs')
     .action(async (name: string, { scope, quota, key, ...options }: AddOptions) => {
-      const located = locate(options, terminal, key !== undefined);
+      const located = locate(options, terminal, key !== undefined || scope === 'private');
       const { path, http } = located;
       const token = randomBytes(TOKEN_BYTES).toString('hex');
       const words = [name, token, ...(quota === undefined ? [] : [quota]), `scope=${scope}`];
@@ -55,8 +56,13 @@ function addCommand(terminal: Terminal): Command {
       if (typeof added === 'string') throw new CliError(added, EXIT.usage);
       if (key !== undefined) words.push(keyWord(key, added, located));
       await editTokenFile(path, (lines) => {
-        if (!lines.some((line) => line.token?.name === added.name)) return [...lines, { text: words.join(' ') }];
-        throw new CliError(`${path} already has a token with that name: choose another, or remove it`, EXIT.failed);
+        if (lines.some((line) => line.token?.name === added.name)) {
+          throw new CliError(`${path} already has a token with that name: choose another, or remove it`, EXIT.failed);
+        }
+        if (scope === 'private' && key === undefined) {
+          words.push(keyWord(provideSigningKey(added.name, path, located.node.dataDir), added, located));
+        }
+        return [...lines, { text: words.join(' ') }];
       });
       terminal.stdout.write(`${token}\n`);
       terminal.stderr.write(`Added ${added.name} to ${path}.\n${WHEN}\n`);
@@ -65,6 +71,7 @@ function addCommand(terminal: Terminal): Command {
       if (scope === 'read' && !http.requireReadToken) {
         terminal.stderr.write('Anyone can read without a token until you set http.require_read_token.\n');
       }
+      if (scope === 'private') terminal.stderr.write(privateTokenNotes(added.name, path, located));
     });
 }
 

@@ -29,6 +29,7 @@ import type { Service } from '../../base/common/lifecycle.js';
 import type { Logger } from '../../base/common/logger.js';
 import type { Random } from '../../base/common/random.js';
 import { ConfigError, type NodeConfig } from '../../base/config/node-config.js';
+import { missingFolderWarnings } from '../../base/config/private-dir.js';
 
 const RETRY_SECONDS = 5;
 const NAME_BYTES = 8;
@@ -62,6 +63,7 @@ export class PrivateFiles implements Service {
 
   /** @throws ConfigError */
   start(): void {
+    for (const warning of missingFolderWarnings(this.config)) this.log.warn(warning);
     const { privateDir } = this.config.node;
     if (privateDir === undefined) return;
     try {
@@ -118,7 +120,13 @@ export class PrivateFiles implements Service {
     try {
       const file = await this.#takeFile();
       const handle = await open(file.path, file.left ? constants.O_WRONLY | constants.O_APPEND : 'ax', 0o600);
-      this.#file = { ...file, left: await appendDurably(file, handle, chunks).finally(() => handle.close()) };
+      let left: Stats;
+      try {
+        left = await appendDurably(file, handle, chunks);
+      } finally {
+        await handle.close();
+      }
+      this.#file = { ...file, left };
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       const reason = `nothing was stored, because the node cannot write to its node.private_dir (${code ?? message})`;
