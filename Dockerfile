@@ -33,8 +33,9 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* \
  && ln -s /app/scripts/minichain.mjs /usr/local/bin/minichain \
  && install -d -o 1000 -g 1000 /data
-# A new volume inherits the owner of its mount point. deploy/compose.members.yml mounts a volume here.
-RUN install -d -o 1000 -g 1000 /founding
+# A new volume inherits the owner of its mount point. deploy/compose.members.yml mounts a volume at /founding,
+# and /private is for node.private_dir.
+RUN install -d -o 1000 -g 1000 /founding && install -d -o 1000 -g 1000 -m 700 /private
 COPY --from=build /tmp/app /app
 
 ENV NODE_ENV=production \

@@ -1210,6 +1210,49 @@ tests:
               description: All nodes store the same blocks, so disks of the same size fill up together. Enlarge the volumes.
               runbook: docs/alerts.md#minichaindiskfillingup
 
+  - name: reports the disk of the private records separately
+    interval: 1m
+    input_series:
+      - series: minichain_disk_free_bytes{job="minichain",instance="node1:8091",node="node-1"}
+        values: 900x70
+      - series: minichain_disk_free_bytes{job="minichain",instance="node1:8091",node="node-1",volume="private"}
+        values: 50x70
+      - series: minichain_disk_size_bytes{job="minichain",instance="node1:8091",node="node-1"}
+        values: 1000x70
+      - series: minichain_disk_size_bytes{job="minichain",instance="node1:8091",node="node-1",volume="private"}
+        values: 1000x70
+      - series: minichain_disk_full_in_seconds{job="minichain",instance="node1:8091",node="node-1"}
+        values: 864000x70
+      - series: minichain_disk_full_in_seconds{job="minichain",instance="node1:8091",node="node-1",volume="private"}
+        values: 302400x70
+    alert_rule_test:
+      - eval_time: 61m
+        alertname: MinichainDiskSpaceLow
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: minichain
+              instance: node1:8091
+              node: node-1
+              volume: private
+            exp_annotations:
+              summary: The private disk of node-1 has only 5% free
+              description: When the disk is full, the node refuses private records. Enlarge the volume.
+              runbook: docs/alerts.md#minichaindiskspacelow
+      - eval_time: 61m
+        alertname: MinichainDiskFillingUp
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: minichain
+              instance: node1:8091
+              node: node-1
+              volume: private
+            exp_annotations:
+              summary: The private disk of node-1 will be full in 3.5 days
+              description: All private records of this node are on it. Enlarge the volume.
+              runbook: docs/alerts.md#minichaindiskfillingup
+
   - name: reports memory that stays near the limit, but not a short peak
     interval: 1m
     input_series:

@@ -292,8 +292,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The disk of {{ $labels.node }} has only {{ $value | humanizePercentage }} free
-          description: When the disk is full, the node refuses posts and its member cannot vote. Enlarge the volume.
+          summary: The {{ if $labels.volume }}private {{ end }}disk of {{ $labels.node }} has only {{ $value | humanizePercentage }} free
+          description: When the disk is full, the node refuses {{ if $labels.volume }}private records{{ else }}posts and its member cannot vote{{ end }}. Enlarge the volume.
           runbook: docs/alerts.md#minichaindiskspacelow
 
       # A node that downloads the chain fills its disk much faster than it will afterwards.
@@ -305,8 +305,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The disk of {{ $labels.node }} will be full in {{ $value | printf "%.1f" }} days
-          description: All nodes store the same blocks, so disks of the same size fill up together. Enlarge the volumes.
+          summary: The {{ if $labels.volume }}private {{ end }}disk of {{ $labels.node }} will be full in {{ $value | printf "%.1f" }} days
+          description: All {{ if $labels.volume }}private records of this node are on it. Enlarge the volume{{ else }}nodes store the same blocks, so disks of the same size fill up together. Enlarge the volumes{{ end }}.
           runbook: docs/alerts.md#minichaindiskfillingup
 
       - alert: MinichainMemoryNearLimit

@@ -25,7 +25,8 @@ export function backupCommand(terminal: Terminal): Command {
       "Copies a node's database into one file, whether or not the node is running. The copy is a consistent snapshot, and\n" +
         'a running node keeps working. The backup contains all blocks, the mempool, known peers and bans, so\n' +
         'it includes every entry that the node has acknowledged. It does not contain the configuration, the certificates, or\n' +
-        "the node's key and id: if you restore it elsewhere, you get another node with the same chain.",
+        "the node's key and id: if you restore it elsewhere, you get another node with the same chain.\n" +
+        'It also leaves out the private records in node.private_dir, which no peer can restore.',
     )
     .option('--json', 'print the result as JSON')
     .argument('<file>', 'the backup file to write')
@@ -35,7 +36,7 @@ export function backupCommand(terminal: Terminal): Command {
       '\nExamples:\n  minichain backup node-1.backup --config config/node1.toml\n  docker compose exec node1 minichain backup /data/node-1.backup',
     )
     .action(async (file: string, options: Options) => {
-      const { dataDir } = locateDatabase(options, terminal);
+      const { config, dataDir } = locateDatabase(options, terminal);
       const target = regularTarget(file);
       const { backUp } = await import('../../node/base/storage/backup.js');
       const line = new ProgressLine(terminal, QUIET_MS);
@@ -49,6 +50,11 @@ export function backupCommand(terminal: Terminal): Command {
           backUp({ dataDir, file: target, isForced, ...progress, signal: stopped.signal }),
         );
         print(terminal, options, { file, dataDir, ...summary }, `Backed up ${dataDir} to ${file}`);
+        if (config.node.privateDir !== undefined) {
+          terminal.stderr.write(
+            `The backup leaves out the private records in ${config.node.privateDir}.\nNo peer can restore them, so copy that folder too.\n`,
+          );
+        }
       } finally {
         for (const signal of SIGNALS) process.removeListener(signal, stop);
       }

@@ -1,4 +1,4 @@
-import { statfsSync, type StatsFs } from 'node:fs';
+import { statSync, statfsSync, type StatsFs } from 'node:fs';
 import { Inject, Injectable } from '@nestjs/common';
 import { Gauge, type Registry } from 'prom-client';
 import type { Clock } from '../../base/common/clock.js';
@@ -13,6 +13,12 @@ interface DiskSpace {
   readonly freeBytes: number;
 }
 
+interface Volume {
+  readonly directory: string;
+  readonly labels: { readonly volume?: string };
+  readonly forecast: DiskForecast;
+}
+
 /** Metrics of the disk space and memory that the node has left. */
 @Injectable()
 export class CapacityMetrics {
@@ -21,19 +27,28 @@ export class CapacityMetrics {
     @Inject(CLOCK) clock: Clock,
     @Inject(NODE_CONFIG) { node }: NodeConfig,
   ) {
-    const diskGauge = (name: string, help: string, read: (space: DiskSpace) => number): void => {
+    const data: Volume = { directory: node.dataDir, labels: {}, forecast: new DiskForecast() };
+    const volumes = [data];
+    if (node.privateDir !== undefined) {
+      volumes.push({ directory: node.privateDir, labels: { volume: 'private' }, forecast: new DiskForecast() });
+    }
+    const diskGauge = (name: string, help: string, read: (space: DiskSpace, volume: Volume) => number): void => {
       new Gauge({
         name,
-        help,
+        help: `${help} With volume="private", the same for node.private_dir if it is on another file system.`,
+        labelNames: ['volume'],
         registers: [registry],
         collect() {
-          const space = readDiskSpace(node.dataDir);
-          if (space === undefined) this.remove();
-          else this.set(read(space));
+          this.reset();
+          for (const volume of volumes) {
+            // One disk must not raise each alert twice.
+            if (volume !== data && isSameDevice(volume.directory, data.directory)) continue;
+            const space = readDiskSpace(volume.directory);
+            if (space !== undefined) this.set(volume.labels, read(space, volume));
+          }
         },
       });
     };
-    const forecast = new DiskForecast();
     diskGauge(
       'minichain_disk_size_bytes',
       'Size of the file system that holds the data directory.',
@@ -47,7 +62,7 @@ export class CapacityMetrics {
     diskGauge(
       'minichain_disk_full_in_seconds',
       'Time until the disk is full at the rate of the last day. +Inf if it is not filling, and for the first 15 minutes.',
-      ({ freeBytes }) => forecast.secondsLeft(clock.monotonicMs(), freeBytes),
+      ({ freeBytes }, { forecast }) => forecast.secondsLeft(clock.monotonicMs(), freeBytes),
     );
     mirrorGauge(
       registry,
@@ -61,6 +76,14 @@ export class CapacityMetrics {
       'Memory that counts towards the limit, without the page cache. Without a limit, the resident size of the process.',
       () => readMemoryUse().usedBytes,
     );
+  }
+}
+
+function isSameDevice(one: string, other: string): boolean {
+  try {
+    return statSync(one).dev === statSync(other).dev;
+  } catch {
+    return false;
   }
 }
 
