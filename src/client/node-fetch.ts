@@ -35,7 +35,7 @@ export const defaultFetch: Fetch = (address, init) => {
  */
 export function nodeFetch(
   address: string,
-  { method, headers, body, signal }: FetchInit,
+  { method, headers, body, signal }: Omit<FetchInit, 'body'> & { readonly body?: string | Uint8Array },
   trust: Trust = {},
 ): Promise<FetchAnswer> {
   return new Promise((resolve, reject) => {

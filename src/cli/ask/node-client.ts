@@ -1,6 +1,6 @@
 import { connectionReason, isTlsFailure } from '../../client/connection-reason.js';
 import type { EventsOptions, ReceivedEvent } from '../../client/events.js';
-import type { Answer, Fetch, RequestOptions } from '../../client/http.js';
+import { Http, type Answer, type Fetch, type RequestOptions } from '../../client/http.js';
 import { MinichainClient } from '../../client/minichain-client.js';
 import { MinichainError, ResponseCutError } from '../../client/minichain-error.js';
 import { nodeFetch, type Trust } from '../../client/node-fetch.js';
@@ -52,10 +52,12 @@ export class NodeBusyError extends CliError {
 /** A node's REST API for use by commands. Every failure becomes a CliError that says what to do. */
 export class NodeClient {
   readonly #api: MinichainClient;
+  readonly #access: NodeAccess & { readonly url: string };
   readonly #tokenHint: string | undefined;
 
   /** @throws CliError (usage) when `url` is not the address of an HTTP server. */
   constructor(url: string, { token, trust, onWarning, tokenHint }: NodeAccess = {}) {
+    this.#access = { url, token, trust };
     this.#tokenHint = tokenHint;
     const fetch: Fetch = (address, init) => nodeFetch(address, init, trust);
     try {
@@ -90,6 +92,22 @@ export class NodeClient {
    */
   ask<R extends Route>(route: R, input: InputOf<R>, options?: RequestOptions): Promise<Answer<AnswerOf<R>>> {
     return this.call((api) => api.ask(route, input, options));
+  }
+
+  /**
+   * Posts once to a route for log senders, which the client library lacks. Returns the response's JSON.
+   * @throws MinichainError, so use it inside `call`.
+   */
+  async postBytes(
+    path: string,
+    headers: Readonly<Record<string, string>>,
+    body: Uint8Array,
+    options: RequestOptions,
+  ): Promise<unknown> {
+    const { url, token, trust } = this.#access;
+    const fetch: Fetch = (address, init) =>
+      nodeFetch(address, { ...init, headers: { ...init.headers, ...headers }, body }, trust);
+    return (await new Http(url, { token, fetch }).json('POST', path, undefined, options)).body;
   }
 
   events(options: EventsOptions): AsyncGenerator<ReceivedEvent, void, void> {
@@ -147,6 +165,10 @@ function refusal(error: MinichainError, detail: string, tokenHint: string): CliE
   }
   if (status === 401) return new CliError(`${message}; ${tokenHint}`, EXIT.failed);
   if (code === 'missing-scope') {
+    // Advice to get a write token would lead a private sender to publish its texts.
+    if (problem['scope'] === 'write' && detail.includes('has the scope "private"')) {
+      return new CliError(`${message}; add --private to \`minichain submit --lines\``, EXIT.failed);
+    }
     const command = `minichain token add NAME --scope ${printable(String(problem['scope']), 16)}`;
     return new CliError(`${message}; the node's operator creates such a token with \`${command}\``, EXIT.failed);
   }

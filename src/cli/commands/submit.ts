@@ -27,6 +27,7 @@ const MAX_SIGNATURE_BYTES = 65_536;
 interface SubmitOptions extends ClientOptions {
   readonly file?: string;
   readonly lines?: boolean;
+  readonly private?: boolean;
   readonly confirm?: string;
   readonly under?: readonly string[];
   readonly key?: string;
@@ -45,6 +46,12 @@ export function submitCommand(terminal: Terminal): Command {
         '--lines',
         'post each line of stdin as an entry, retrying indefinitely; --json prints the counts',
       ).conflicts(['file', 'signature', 'mine', 'timeout']),
+    )
+    .addOption(
+      new Option('--private', 'with --lines: keep the texts on the node, and publish only their hashes').conflicts([
+        'key',
+        'wait',
+      ]),
     )
     .option('--under <key>', 'with --lines: store the entries under this history key; may be repeated', addKey)
     .addOption(
@@ -73,6 +80,7 @@ export function submitCommand(terminal: Terminal): Command {
       if (!options.wait) warnOfUnused(command, ['--timeout'], 'without --wait', terminal);
       const client = clientOf(options, terminal);
       if (options.lines) return submitLines(client, linesOptionsOf(argument, options), terminal);
+      if (options.private) throw new CliError('--private needs --lines', EXIT.usage);
       if (options.confirm !== undefined) throw new CliError('--confirm needs --lines', EXIT.usage);
       if (options.under) {
         throw new CliError('--under needs --lines; a single entry names its key itself: {"key": "..."}', EXIT.usage);
@@ -120,7 +128,7 @@ function linesOptionsOf(argument: string | undefined, options: SubmitOptions): L
   if (confirm === '-') throw new CliError('--confirm must name a file', EXIT.usage);
   const { final } = readWait('-', options);
   const goal = final ? 'final' : wait ? 'confirmed' : 'stored';
-  return { keys: under, signingKey: key, goal, json, confirm };
+  return { keys: under, signingKey: key, isPrivate: options.private === true, goal, json, confirm };
 }
 
 /**

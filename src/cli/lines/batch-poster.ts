@@ -1,16 +1,14 @@
-import type { MinichainClient } from '../../client/minichain-client.js';
 import { MinichainError } from '../../client/minichain-error.js';
-import type { NoBlocks } from '../../client/no-blocks.js';
 import { reasonOf } from '../ask/node-client.js';
 import { neverArrived } from '../ask/submit-entry.js';
-import { printable } from '../output/format.js';
 import { keepTrying } from './keep-trying.js';
-import type { LineEntry } from './line-entries.js';
 import type { LineReport } from './line-report.js';
 
 /** The most entries that a node accepts in one request. */
 export const MAX_BATCH_ENTRIES = 1_000;
-const REQUEST_MS = 30_000;
+/** Limits the size of a batch of long lines. If a node or proxy has a lower limit, the poster splits the batch. */
+export const MAX_BATCH_CHARS = 250_000;
+export const REQUEST_MS = 30_000;
 /**
  * Error codes after which the batch is split in half. Retrying it unchanged might never succeed, because the batch may
  * be larger than the whole mempool or quota.
@@ -19,46 +17,48 @@ const CAPACITY_CODES: ReadonlySet<string> = new Set(['mempool-full', 'quota-exce
 /** If a node or proxy responds with one of these statuses, it is unknown whether the entries were stored. */
 const UNCERTAIN_STATUSES: ReadonlySet<number> = new Set([500, 502, 504]);
 
-export type Goal = 'stored' | 'confirmed' | 'final';
+interface Numbered {
+  readonly line: number;
+  readonly isLastPart: boolean;
+}
+
+export interface Destination<Entry> {
+  /** Returns a request that stores the batch once, however often it is repeated. */
+  requestFor(batch: readonly Entry[]): () => Promise<void>;
+  afterStored?(batch: readonly Entry[]): Promise<void>;
+}
 
 /** Posts entries in order, with one request in flight. */
-export class BatchPoster {
+export class BatchPoster<Entry extends Numbered> {
   #batchSize = MAX_BATCH_ENTRIES;
 
   constructor(
-    private readonly api: MinichainClient,
-    private readonly goal: Goal,
+    private readonly destination: Destination<Entry>,
     private readonly report: LineReport,
     private readonly signal: AbortSignal,
   ) {}
 
   /** Resolves when every entry has reached the goal or was reported as skipped. */
-  async post(entries: readonly LineEntry[]): Promise<void> {
+  async post(entries: readonly Entry[]): Promise<void> {
     for (let start = 0; start < entries.length;) {
       const batch = entries.slice(start, start + this.#batchSize);
-      const outcome = await keepTrying(() => this.#attempt(batch), this.report, this.signal);
+      const send = this.destination.requestFor(batch);
+      const outcome = await keepTrying(() => this.#attempt(batch, send), this.report, this.signal);
       if (outcome === 'split') {
         this.#batchSize = Math.ceil(batch.length / 2);
         continue;
       }
-      if (outcome === 'stored' && this.goal !== 'stored') await this.#waitFor(batch);
+      if (outcome === 'stored') await this.destination.afterStored?.(batch);
       start += batch.length;
       this.#batchSize = Math.min(MAX_BATCH_ENTRIES, Math.ceil(this.#batchSize * 1.25));
     }
   }
 
-  async #attempt(batch: readonly LineEntry[]): Promise<'stored' | 'split' | 'skipped'> {
+  async #attempt(batch: readonly Entry[], send: () => Promise<void>): Promise<'stored' | 'split' | 'skipped'> {
     this.signal.throwIfAborted();
     const lastLine = batch.at(-1)!.line;
     try {
-      const input = { body: { data: batch.map(({ body }) => body) } };
-      const { body } = await this.api.ask('POST /blocks', input, { signal: this.signal, timeoutMs: REQUEST_MS });
-      if (!('ids' in body) || batch.some(({ id }, index) => body.ids[index] !== id)) {
-        throw new MinichainError({
-          code: 'other-id',
-          detail: 'the node acknowledged different entries from those that were sent',
-        });
-      }
+      await send();
       for (const { line, isLastPart } of batch) this.report.markPosted(line, isLastPart);
       return 'stored';
     } catch (error) {
@@ -69,32 +69,6 @@ export class BatchPoster {
       this.report.markRefused(lastLine, reasonOf(error));
       return 'skipped';
     }
-  }
-
-  async #waitFor(batch: readonly LineEntry[]): Promise<void> {
-    const { api, report, signal } = this;
-    let isReported = false;
-    const options = {
-      final: this.goal === 'final',
-      timeoutMs: Infinity,
-      signal,
-      onNoBlocks: ({ reason }: NoBlocks): void => report.note(`${printable(reason)}; still waiting`),
-      onRetry: (error: MinichainError): void => {
-        if (!isReported) report.note(`${reasonOf(error)}; still waiting`);
-        isReported = true;
-      },
-    };
-    report.markAwaited(batch[0]!.line);
-    const awaited = new Set(batch.map(({ id }) => id));
-    for (const id of awaited) {
-      const { block } = await api.waitFor(id, options);
-      awaited.delete(id);
-      if (awaited.size === 0) break;
-      // Fetch the block, so that one request confirms all other awaited entries in it.
-      const { transactions } = await keepTrying(() => api.block(block.hash, { signal }), report, signal);
-      for (const transaction of transactions) awaited.delete(transaction.id);
-    }
-    report.markAwaited(undefined);
   }
 }
 

@@ -8,6 +8,8 @@ import type { Output } from '../output/terminal.js';
 const KEEP_ALIVE_MS = 5_000;
 /** Starts a saved line, so that a file named by mistake is neither posted nor emptied. */
 const MARK = Buffer.from('minichain unsent line: ');
+/** Keeps a later run without --private, or an older version, from publishing the line. */
+const PRIVATE_MARK = Buffer.from('minichain unsent private line: ');
 
 /**
  * Replies as rsyslog's omprog module expects with confirmMessages="on". When rsyslog stops, it drops the message that
@@ -19,6 +21,7 @@ export class Confirmations {
   constructor(
     private readonly path: string,
     private readonly stdout: Output,
+    private readonly isPrivate: boolean = false,
   ) {
     this.#file = this.#access(() => openSync(path, 'a+', 0o600));
   }
@@ -28,6 +31,10 @@ export class Confirmations {
     return this.#access(() => {
       if (!fstatSync(this.#file).isFile()) throw new Error('it is not a regular file');
       const saved = readFileSync(this.#file);
+      if (saved.subarray(0, PRIVATE_MARK.length).equals(PRIVATE_MARK)) {
+        if (!this.isPrivate) throw new Error('it holds a private line; add --private, or name a new file');
+        return saved.subarray(PRIVATE_MARK.length);
+      }
       if (saved.length > 0 && !saved.subarray(0, MARK.length).equals(MARK)) {
         throw new Error('it has other content; name a new file');
       }
@@ -38,7 +45,8 @@ export class Confirmations {
   save(line: Line): void {
     if (line.kind !== 'text' && line.kind !== 'invalid-utf8') return;
     const bytes = line.kind === 'text' ? Buffer.from(line.text) : line.bytes;
-    this.#access(() => writeFileSync(this.#file, Buffer.concat([MARK, bytes, Buffer.from('\n')])));
+    const mark = this.isPrivate ? PRIVATE_MARK : MARK;
+    this.#access(() => writeFileSync(this.#file, Buffer.concat([mark, bytes, Buffer.from('\n')])));
   }
 
   /** Writes dots while the work runs. If it succeeds, empties the file and writes `OK`. */

@@ -6,7 +6,7 @@ import { MAX_DATA_BYTES } from '../../consensus/data-field.js';
 import { MAX_KEYS, RESERVED_KEY_PREFIX, keyWarningOf, keysOf } from '../../consensus/history/keys.js';
 import type { LineReport } from './line-report.js';
 
-const MAX_WRAPPED_BYTES = 8 * 1024 * 1024;
+export const MAX_WRAPPED_BYTES = 8 * 1024 * 1024;
 const KEYS_DROPPED = `some of its own keys are ignored: an entry has at most ${MAX_KEYS} keys, in UTF-8, and ${RESERVED_KEY_PREFIX} is reserved`;
 
 /** An entry whose id has already been computed, and the number of the input line that it came from. */

@@ -7,11 +7,13 @@ import { untilStopped } from '../live/until-stopped.js';
 import { count } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
 import { openStreamSigner, type StreamSigner } from '../sign/stream-signer.js';
-import { BatchPoster, MAX_BATCH_ENTRIES, type Goal } from './batch-poster.js';
+import { BatchPoster, MAX_BATCH_CHARS, MAX_BATCH_ENTRIES } from './batch-poster.js';
 import { Confirmations } from './confirmations.js';
 import { keepTrying } from './keep-trying.js';
 import { LineEntries, type LineEntry } from './line-entries.js';
 import { LineReport } from './line-report.js';
+import { PrivateLines, privatePathOf } from './private-lines.js';
+import { PublicLog, type Goal } from './public-log.js';
 import { readLines } from './read-lines.js';
 
 /**
@@ -19,13 +21,17 @@ import { readLines } from './read-lines.js';
  * before it kills the process.
  */
 const GRACE_MS = 8_000;
-/** Limits the size of a batch of long lines. If a node or proxy has a lower limit, the poster splits the batch. */
-const MAX_BATCH_CHARS = 250_000;
+
+interface LineSender {
+  readonly maxLineBytes: number;
+  post(lines: Iterable<Line>): Promise<void>;
+}
 
 export interface LinesOptions {
   readonly keys: readonly string[];
   /** Path of the SSH key that signs the entries. */
   readonly signingKey: string | undefined;
+  readonly isPrivate: boolean;
   readonly goal: Goal;
   readonly json: boolean;
   /** Path of the file for the unconfirmed line. If set, stdout carries replies instead of the summary. */
@@ -34,23 +40,25 @@ export interface LinesOptions {
 
 /** @throws CliError if any line was not posted. */
 export async function submitLines(client: NodeClient, options: LinesOptions, terminal: Terminal): Promise<void> {
-  const { keys, signingKey, goal, json, confirm } = options;
+  const { keys, signingKey, isPrivate, goal, json, confirm } = options;
+  const privatePath = isPrivate ? privatePathOf(keys) : undefined;
   const signer = signingKey === undefined ? undefined : await openStreamSigner(signingKey, terminal.env);
   const report = new LineReport(terminal.stderr);
-  const prepare = async (api: MinichainClient, giveUp: AbortSignal): Promise<LineEntries> => {
+  const prepare = async (api: MinichainClient, giveUp: AbortSignal): Promise<LineSender> => {
+    if (privatePath !== undefined) return new PrivateLines(client, privatePath, report, giveUp);
     if (goal === 'final') {
       const { final } = await keepTrying(() => api.status({ signal: giveUp }), report, giveUp);
       if (!final) throw noMembers();
     }
-    return new LineEntries(keys, signer && (await forNetwork(signer, api, report, giveUp)), report);
+    const entries = new LineEntries(keys, signer && (await forNetwork(signer, api, report, giveUp)), report);
+    const poster = new BatchPoster(new PublicLog(api, goal, report, giveUp), report, giveUp);
+    return { maxLineBytes: entries.maxLineBytes, post: (lines) => postLines(lines, entries, poster) };
   };
   const run = async (api: MinichainClient, stop: AbortSignal, giveUp: AbortSignal): Promise<void> => {
-    const poster = new BatchPoster(api, goal, report, giveUp);
-    if (confirm !== undefined) return postConfirming(confirm, () => prepare(api, giveUp), poster, terminal, giveUp);
-    const entries = await prepare(api, giveUp);
-    for await (const lines of readLines(terminal.stdin, entries.maxLineBytes, stop)) {
-      await postLines(checkFormat(lines), entries, poster);
-    }
+    if (confirm !== undefined) return postConfirming(confirm, isPrivate, () => prepare(api, giveUp), terminal, giveUp);
+    const sender = await prepare(api, giveUp);
+    for await (const lines of readLines(terminal.stdin, sender.maxLineBytes, stop))
+      await sender.post(checkFormat(lines));
   };
   try {
     await withGracePeriod((stop, giveUp) => client.call((api) => run(api, stop, giveUp)));
@@ -61,35 +69,37 @@ export async function submitLines(client: NodeClient, options: LinesOptions, ter
     if (json) terminal.stdout.write(`${JSON.stringify({ posted: report.posted, skipped: report.skipped })}\n`);
   }
   if (!json && confirm === undefined)
-    terminal.stdout.write(`${linesOf(report.posted)} ${goal === 'stored' ? 'posted' : goal}\n`);
+    terminal.stdout.write(
+      `${linesOf(report.posted)} ${goal === 'stored' ? 'posted' : goal}${isPrivate ? ' privately' : ''}\n`,
+    );
   if (report.skipped > 0) throw new CliError(`${linesOf(report.skipped)} skipped`, EXIT.skipped);
 }
 
 /** Reads on after a signal until `giveUp`, because systemd signals this process while rsyslog is still writing. */
 async function postConfirming(
   path: string,
-  prepare: () => Promise<LineEntries>,
-  poster: BatchPoster,
+  isPrivate: boolean,
+  prepare: () => Promise<LineSender>,
   { stdin, stdout }: Terminal,
   giveUp: AbortSignal,
 ): Promise<void> {
-  const confirmations = new Confirmations(path, stdout);
+  const confirmations = new Confirmations(path, stdout, isPrivate);
   try {
     const unsent = confirmations.readUnsent();
-    const entries = await confirmations.confirmAfter(async () => {
+    const sender = await confirmations.confirmAfter(async () => {
       const prepared = await prepare();
       // Number 0 keeps the saved line apart from this run's input in reports.
       const lines = Array.from(splitLines(unsent, prepared.maxLineBytes), (line) => ({
         ...asMessage(line),
         number: 0,
       }));
-      await postLines(lines, prepared, poster);
+      await prepared.post(lines);
       return prepared;
     });
-    for await (const lines of readLines(stdin, entries.maxLineBytes, giveUp)) {
+    for await (const lines of readLines(stdin, sender.maxLineBytes, giveUp)) {
       for (const line of Array.from(lines, asMessage)) {
         confirmations.save(line);
-        await confirmations.confirmAfter(() => postLines([line], entries, poster));
+        await confirmations.confirmAfter(() => sender.post([line]));
       }
     }
   } finally {
@@ -112,7 +122,7 @@ function* checkFormat(lines: Iterable<Line>): Generator<Line> {
   }
 }
 
-async function postLines(lines: Iterable<Line>, entries: LineEntries, poster: BatchPoster): Promise<void> {
+async function postLines(lines: Iterable<Line>, entries: LineEntries, poster: BatchPoster<LineEntry>): Promise<void> {
   let batch: LineEntry[] = [];
   let chars = 0;
   for (const line of lines) {
