@@ -1,32 +1,11 @@
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { cpSync, mkdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { cpSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { once } from 'node:events';
 import Sqlite from 'better-sqlite3';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { NodeProcess } from '../support/node-process.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
-import { need } from '../support/programs.js';
+import { mounts, smallDisk } from '../support/small-disk.js';
 import { waitFor } from '../support/wait.js';
-
-/** Creating a mount namespace requires root, and some containers forbid it even then. */
-const mounts = need(
-  spawnSync('unshare', ['-m', 'sh', '-c', 'mount -t tmpfs -o size=64k tmpfs /mnt']).status === 0,
-  'a full disk needs root and `unshare -m`',
-);
-
-/**
- * Mounts a small file system in its own namespace. Processes started with `prefix` see it at `mountPoint`, and the test
- * reaches it through `path`.
- */
-async function smallDisk(mountPoint: string, size: string): Promise<{ path: string; prefix: string[] }> {
-  mkdirSync(mountPoint, { recursive: true });
-  const script = `mount -t tmpfs -o size=${size} tmpfs ${mountPoint} && echo mounted && exec sleep 300`;
-  const keeper: ChildProcess = spawn('unshare', ['-m', 'sh', '-c', script], { stdio: ['ignore', 'pipe', 'inherit'] });
-  onTestFinished(() => void keeper.kill('SIGKILL'));
-  await once(keeper.stdout!, 'data');
-  return { path: `/proc/${keeper.pid}/root${mountPoint}`, prefix: ['nsenter', `--mount=/proc/${keeper.pid}/ns/mnt`] };
-}
 
 describe.skipIf(mounts.isMissing)(`a node on a full disk${mounts.note}`, () => {
   it('reports the problem, stores nothing partially, and recovers automatically once space is free', async () => {

@@ -2,6 +2,7 @@
 // disk unless they are written again. For node.db and its WAL, it keeps the disk's content in FILE.disk.
 // To fail the next sync of a path that ends in SUFFIX, write "SUFFIX ERRNO THREAD" to the file that $FAILING_DISK
 // names. THREAD is "main" or "worker".
+// Each successful sync appends "SIZE PATH" to the file that $SYNC_LOG names, if it is set.
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
@@ -68,11 +69,21 @@ ssize_t pwrite(int handle, const void *bytes, size_t size, off_t offset) {
   return pwrite64(handle, bytes, size, offset);
 }
 
+static void log_sync(int handle, const char *path) {
+  if (getenv("SYNC_LOG") == NULL) return;
+  struct stat status;
+  fstat(handle, &status);
+  int log = open(getenv("SYNC_LOG"), O_WRONLY | O_CREAT | O_APPEND, 0600);
+  dprintf(log, "%lld %s\n", (long long)status.st_size, path);
+  close(log);
+}
+
 int fsync(int handle) {
   char path[PATH_MAX], *dirty = look_up(handle, path);
   int error = take_planned_error(path);
   if (error == 0) {
     if (dirty != NULL) write_back(handle, path, dirty);
+    log_sync(handle, path);
     return 0;
   }
   if (dirty != NULL) memset(dirty, 0, MAX_PAGES);
