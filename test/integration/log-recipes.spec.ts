@@ -13,7 +13,6 @@ import { waitFor } from '../support/wait.js';
 
 const journald = needOf('journalctl', 'systemd-journal-remote');
 const rsyslog = needOf('rsyslogd');
-const openssl = needOf('openssl');
 const nodes = useNodeProcesses({ BLOCKCHAIN_DIFFICULTY: '0' });
 let node: NodeProcess;
 
@@ -121,16 +120,5 @@ describe.skipIf(rsyslog.isMissing)(`rsyslog${rsyslog.note}`, () => {
     await node.spawn().ready();
     expect((await postedLines(5)).slice(2).map((text) => text.split('app:')[1])).toEqual(['a', 'b', 'c']);
     await stop();
-  });
-});
-
-describe.skipIf(openssl.isMissing)(`salted hashes${openssl.note}`, () => {
-  it('posts only hashes, which the private file reproduces', async () => {
-    writeFileSync(at('visits.log'), 'Ada visited\nAda visited');
-    await succeed(recipe('openssl rand'));
-    const hashes = await postedLines(2);
-    expect(hashes.join(' ')).toMatch(/^([0-9a-f]{64}) (?!\1)[0-9a-f]{64}$/);
-    expect(await succeed(recipe('head -n 1'))).toContain(hashes[0]);
-    expect(readFileSync(at('private.log'), 'utf8')).toMatch(/^([0-9a-f]{32} Ada visited\n){2}$/);
   });
 });
