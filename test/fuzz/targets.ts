@@ -7,6 +7,7 @@ import { httpTarget } from './http-target.js';
 import { linesTarget } from './lines-target.js';
 import { ingestTarget, otlpTarget } from './ingest-targets.js';
 import { headersTarget, jsonProofTarget, keyFileTarget, merkleBlockTarget, otsTarget } from './proof-targets.js';
+import { privateTarget } from './private-target.js';
 import { restTarget } from './rest-target.js';
 import { rpcTarget } from './rpc-target.js';
 import { sessionTarget } from './session-target.js';
@@ -34,6 +35,7 @@ export const TARGETS: Readonly<Record<string, Listed>> = {
   'key-file': { make: keyFileTarget, share: 10 },
   envelope: { make: envelopeTarget, share: 10 },
   lines: { make: linesTarget, share: 5 },
+  private: { make: privateTarget, share: 10 },
   message: { make: messageTarget, share: 20 },
   session: { make: sessionTarget, share: 3 },
   toml: { make: tomlTarget, share: 10 },

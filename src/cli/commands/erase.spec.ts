@@ -1,0 +1,139 @@
+import { appendFileSync, existsSync, linkSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { run } from '../../../test/support/cli-rig.js';
+import { blanked, storedLine, storedName } from '../../../test/support/stored-lines.js';
+import { temporaryDirectory } from '../../../test/support/temp-dir.js';
+import { hashOfLine } from '../../common/private-record.js';
+import { ProgressLine } from '../output/progress-line.js';
+import { eraseLines } from '../private/erase-lines.js';
+
+let folder: string;
+beforeEach(() => void (folder = temporaryDirectory()));
+
+const erase = (...args: string[]) => run(['erase', '--private', folder, ...args]);
+const linesOf = (file: string) => readFileSync(file, 'utf8').split('\n');
+function write(lines: readonly string[], name = storedName(), parent = folder): string {
+  writeFileSync(join(parent, name), lines.join('\n'));
+  return join(parent, name);
+}
+
+it('shows what it would erase, and erases only with --yes', async () => {
+  const lines = [storedLine('ü'.repeat(99_000)), storedLine(`ada\x1b[2J${'ü'.repeat(99_000)}`), storedLine('Ada'), ''];
+  const file = write(lines);
+  const out = `${hashOfLine(lines[1]!)}\n`;
+  const shown = await erase('--containing', 'ada');
+  expect(shown).toEqual({ code: 0, out, err: expect.stringMatching(/^Would erase 1 of 3.*app +ada.*--yes/s) });
+  expect(shown.err).not.toContain('\x1b');
+  expect(linesOf(file)).toEqual(lines);
+  expect(await erase('--containing', 'ada', '--yes')).toEqual({ code: 0, out, err: 'Erased 1 of 3 records.\n' });
+  expect(linesOf(file)).toEqual(lines.with(1, blanked(lines[1]!)));
+  expect((await erase('--containing', 'ada', '--ignore-case', '--yes')).err).toBe('Erased 1 of 2 records.\n');
+});
+
+it.each<[string, string | Buffer]>([
+  ['Zoë/😀', String.raw`prefix {"a":"Zo\u00EB\/\ud83d\ude00`],
+  ['Zoë', JSON.stringify(JSON.stringify(String.raw`{"Zoe\u0308":1}`))],
+  ['Zoe\u0308', 'Zoë'],
+  ['CORP\\nancy "N"', JSON.stringify(JSON.stringify('CORP\\nancy "N"'))],
+  ['zoë+1@example.com', 'GET /?next=zo%25C3%25AB%252B1%2540example.com'],
+  ['Zoë Lee', 'name=Zo%C3%AB+Lee'],
+  ['Zoë', String.raw`Zo\xC3\xAB`],
+  ['Zoë', Buffer.from('Zoë', 'latin1')],
+  ['Zoë', Buffer.from('\xffZo\xc3\xab', 'latin1')],
+  ['SHA256', 'SHA256 is in every label'],
+])('finds %s in %s', async (text, content) => {
+  const line = storedLine(content);
+  write([storedLine('Zoe'), line]);
+  expect((await erase('--containing', text)).out).toBe(`${hashOfLine(line)}\n`);
+});
+
+it('erases only what all selectors match', async () => {
+  const lines = [storedLine('ada'), storedLine('bob'), storedLine('ada', 'app/2'), storedLine('ada')];
+  const [old, recent] = [write(lines), write(lines, storedName('2020-01-02'))];
+  const stdin = lines
+    .slice(0, 3)
+    .map((line) => `${hashOfLine(line).toUpperCase()}  -\r\n`)
+    .join('');
+  const selectors = '--containing ada --key app --before 2020-01-02 --hashes - --yes'.split(' ');
+  await run(['erase', '--private', folder, ...selectors], { stdin });
+  expect([linesOf(old), linesOf(recent)]).toEqual([lines.with(0, blanked(lines[0]!)), lines]);
+});
+
+it('erases matching fragments and damaged lines, and reports the others', async () => {
+  const kept = storedLine('bob').slice(0, -2);
+  const lines = [
+    `${storedLine('Zoë')}\r`,
+    `\0\0${storedLine('Zo\\u00eb').slice(20)}`,
+    storedLine(Buffer.from('Zoë and more')).slice(0, -5),
+    storedLine('Zoë and more').slice(0, -5),
+  ];
+  const file = write([kept, ...lines]);
+  const { err } = await erase('--containing', 'Zoë', '--key', 'app', '--yes');
+  expect(err).toMatch(/1 of 1 record, and 3 damaged lines.*Kept 1 unreadable line.*line 1 of/s);
+  expect(linesOf(file)).toEqual([kept, ...lines.map(blanked)]);
+});
+
+it("deletes past days' files, but none that a node may write to around midnight", async () => {
+  vi.setSystemTime('2020-01-03T00:00:01Z');
+  onTestFinished(() => void vi.useRealTimers());
+  const line = storedLine('ada');
+  const [old, ...open] = [1, 2, 3].map((day) => write([line], storedName(`2020-01-0${day}`)));
+  const link = join(temporaryDirectory(), 'link');
+  linkSync(old!, link);
+  expect((await erase('--before', '2020-01-04')).err).toContain('Would delete 1 file.');
+  expect((await erase('--before', '2020-01-04', '--yes')).err).toBe('Erased 3 of 3 records.\nDeleted 1 file.\n');
+  expect(existsSync(old!)).toBe(false);
+  for (const file of [link, ...open]) expect(linesOf(file)).toEqual([blanked(line)]);
+});
+
+it('follows symbolic links, and changes no unrelated file or line', async () => {
+  const line = storedLine('ada');
+  const notes = ['ada', '  indented'];
+  const moved = write([line], storedName(), temporaryDirectory());
+  const unrelated = write(notes, 'notes', temporaryDirectory());
+  const copy = write([line, ...notes], 'copy.jsonl');
+  for (const [at, target] of [moved, unrelated, 'missing'].entries())
+    symlinkSync(target, join(folder, storedName(`2020-01-1${at}`)));
+  expect((await erase('--before', '2021-01-01', '--yes')).err).toContain(`skipped ${copy}`);
+  expect([moved, unrelated, copy].map(linesOf)).toEqual([[blanked(line)], notes, [line, ...notes]]);
+  await run(['erase', '--private', copy, '--containing', 'ada', '--yes']);
+  expect(linesOf(copy)).toEqual([blanked(line), ...notes]);
+});
+
+it('keeps a file that grows or is replaced during the run', async () => {
+  const [first, second] = [storedLine('ada'), storedLine('bob')];
+  const file = write([first, '']);
+  const progress = new ProgressLine({ stderr: process.stderr }, Infinity);
+  const eraseDuring = (change: () => void) =>
+    eraseLines([file], { before: '2021-01-01', yes: true, announce: async () => change() }, progress);
+  await eraseDuring(() => appendFileSync(file, second));
+  expect(linesOf(file)).toEqual([blanked(first), second]);
+  await expect(eraseDuring(() => renameSync(write([second], 'new'), file))).rejects.toThrow('was replaced');
+  expect(linesOf(file)).toEqual([second]);
+});
+
+it('refuses empty, repeated and malformed selectors, and a wrong path', async () => {
+  const lines = [storedLine('a b')];
+  const file = write(lines);
+  const other = temporaryDirectory();
+  const empty = write([], 'empty', other);
+  const selectors = [
+    '',
+    '--containing=',
+    '--containing= ',
+    '--containing',
+    '--key=',
+    '--key=a|--key=app',
+    '--before=',
+    '--before=2021-02-30',
+    '--before=2021-13-01',
+    `--hashes=${empty}`,
+    `--hashes=${file}`,
+    '--key=app|--ignore-case',
+  ];
+  for (const args of selectors) expect((await erase(...args.split('|').filter(Boolean), '--yes')).code, args).toBe(2);
+  for (const path of ['', other, empty, join(other, 'missing')])
+    expect((await run(['erase', '--private', path, '--before=2021-01-01', '--yes'])).code, path).toBe(2);
+  expect(linesOf(file)).toEqual(lines);
+});

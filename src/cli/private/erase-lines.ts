@@ -1,0 +1,159 @@
+/*
+ * Overwrites lines with spaces, in place. That needs no free space, and no lock against a node, which only appends.
+ *
+ * A half overwritten line might no longer match its selector. So each line's first byte is overwritten and synced first,
+ * and every run blanks all lines that begin with a space. That includes lines that look blank: after a failed sync, they
+ * may be blank only in the system's cache.
+ */
+import {
+  closeSync,
+  fstatSync,
+  lstatSync,
+  openSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeSync,
+  type Stats,
+} from 'node:fs';
+import { basename } from 'node:path';
+import { PRIVATE_FILE_NAME } from '../../common/private-record.js';
+import { syncEntry, syncOpenFile } from '../../common/sync-file.js';
+import { CliError, EXIT } from '../exit.js';
+import type { ProgressLine } from '../output/progress-line.js';
+import { SPACE, isErased, scanLines, type StoredLine } from './scan-files.js';
+import { isSelected, legiblePart, type Selectors } from './select-lines.js';
+
+const LINES_PER_SYNC = 10_000;
+const EXAMPLES = 5;
+const SPACES = Buffer.alloc(64 * 1024, SPACE);
+/** A write that began before midnight still goes to the previous day's file. */
+const MIDNIGHT_MARGIN_MS = 3_600_000;
+const RECORD_START = /^\uFEFF?[{ ]"salt":"[0-9a-f]{32}"/;
+
+export interface Erasure extends Selectors {
+  /** A day in UTC, as YYYY-MM-DD. */
+  readonly before?: string;
+  /** Without this, nothing is changed. */
+  readonly yes?: boolean;
+  /** Gets the hashes of selected records before they are overwritten. */
+  readonly announce: (hashes: readonly string[]) => Promise<void>;
+}
+
+export class Tally {
+  records = 0;
+  selected = 0;
+  selectedDamaged = 0;
+  interrupted = 0;
+  deletedFiles = 0;
+  /** Lines that are not records, and stay. */
+  unreadable = 0;
+  firstUnreadable: string | undefined;
+  readonly examples: string[] = [];
+}
+
+interface Target {
+  readonly path: string;
+  /** The state before the scan. */
+  readonly stats: Stats;
+  /** Any other file may have unrelated lines, such as indented ones. */
+  readonly isNodeFile: boolean;
+  readonly isInPeriod: boolean;
+}
+
+interface Span {
+  readonly offset: number;
+  readonly length: number;
+  readonly hash?: string | undefined;
+}
+
+export function dayOfFile(path: string): string | undefined {
+  return PRIVATE_FILE_NAME.exec(basename(path))?.[1];
+}
+
+export async function eraseLines(files: readonly string[], erasure: Erasure, progress: ProgressLine): Promise<Tally> {
+  const targets = new Map(files.map((path) => [path, targetOf(path, erasure)]));
+  const tally = new Tally();
+  const spans: Span[] = [];
+  let target: Target | undefined;
+  const flush = async (): Promise<void> => {
+    if (target === undefined || spans.length === 0) return;
+    await erasure.announce(spans.flatMap(({ hash }) => hash ?? []));
+    if (erasure.yes) overwrite(target, spans);
+    spans.length = 0;
+  };
+  for await (const lines of scanLines(files, progress)) {
+    for (const line of lines) {
+      if (target?.path !== line.file || spans.length === LINES_PER_SYNC) await flush();
+      target = targets.get(line.file)!;
+      const span = judge(line, target, erasure, tally);
+      if (span !== undefined) spans.push(span);
+    }
+  }
+  await flush();
+  for (const { path } of targets.values().filter((one) => isExpired(one, erasure))) {
+    tally.deletedFiles++;
+    if (!erasure.yes) continue;
+    rmSync(path);
+    syncEntry(path);
+  }
+  return tally;
+}
+
+function targetOf(path: string, { before }: Erasure): Target {
+  const isInPeriod = before === undefined || isBefore(path, before);
+  return { path, stats: statSync(path), isNodeFile: dayOfFile(realpathSync(path)) !== undefined, isInPeriod };
+}
+
+function isBefore(path: string, day: string): boolean {
+  return (dayOfFile(path) ?? day) < day;
+}
+
+/** Counts the line, and returns its place if it is to be overwritten. */
+function judge(line: StoredLine, target: Target, selectors: Selectors, tally: Tally): Span | undefined {
+  const { bytes, offset } = line;
+  const { length } = bytes;
+  const isOurs = target.isNodeFile || RECORD_START.test(bytes.toString('utf8', 0, 64));
+  if (bytes.every((byte) => byte === SPACE)) return isOurs && length > 0 ? { offset, length } : undefined;
+  if (isOurs && isErased(line)) {
+    tally.interrupted++;
+    return { offset, length };
+  }
+  const legible = legiblePart(bytes);
+  const hash = isOurs ? legible.hash : undefined;
+  if (hash !== undefined) tally.records++;
+  if (isOurs && target.isInPeriod && isSelected(legible, selectors)) {
+    tally[hash === undefined ? 'selectedDamaged' : 'selected']++;
+    if (tally.examples.length < EXAMPLES) tally.examples.push(`${legible.keys.join(', ')}  ${legible.text}`);
+    return { offset, length, hash };
+  }
+  if (hash === undefined) {
+    tally.unreadable++;
+    tally.firstUnreadable ??= `line ${line.number} of ${line.file}`;
+  }
+  return undefined;
+}
+
+function overwrite({ path, stats }: Target, spans: readonly Span[]): void {
+  const handle = openSync(path, 'r+');
+  try {
+    if (fstatSync(handle).ino !== stats.ino) throw new CliError(`${path} was replaced meanwhile`, EXIT.failed);
+    for (const { offset } of spans) writeSync(handle, SPACES, 0, 1, offset);
+    syncOpenFile(path, handle);
+    for (const { offset, length } of spans) {
+      for (let done = 0; done < length;)
+        done += writeSync(handle, SPACES, 0, Math.min(SPACES.length, length - done), offset + done);
+    }
+    syncOpenFile(path, handle);
+  } finally {
+    closeSync(handle);
+  }
+}
+
+/** Reports whether the date alone selects the whole file, and no node writes to it any more. */
+function isExpired({ path, stats, isInPeriod }: Target, { containing, key, hashes }: Erasure): boolean {
+  if (!isInPeriod || (containing ?? key ?? hashes) !== undefined) return false;
+  const openDay = new Date(Date.now() - MIDNIGHT_MARGIN_MS).toISOString().slice(0, 'YYYY-MM-DD'.length);
+  const now = lstatSync(path);
+  return isBefore(path, openDay) && now.isFile() && now.size === stats.size;
+}
