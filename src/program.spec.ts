@@ -20,8 +20,8 @@ function pathOf(command: Command): string[] {
 const commands = below(program).filter(({ parent }) => parent !== null);
 const paths = commands.map((command) => pathOf(command).join(' '));
 
-/** Commands without --json: they print logs until stopped, print a shell script, or only group subcommands. */
-const NO_JSON = ['start', 'token', 'token add', 'token remove', 'cluster', 'completion', 'member'];
+/** Commands without --json: they print logs, a shell script or another command's input, or only group subcommands. */
+const NO_JSON = ['start', 'token', 'token add', 'token remove', 'cluster', 'completion', 'member', 'erase', 'disclose'];
 
 describe('every command', () => {
   it.each(paths)('%s --help exits with code 0 and prints usage and an example', async (path) => {

@@ -8,6 +8,8 @@ export const EXIT = {
   alarm: 4,
   /** `submit --lines` posted all lines except those that it reported as skipped. */
   skipped: 5,
+  /** `verify --private` found nothing wrong, but some private records were not disclosed. */
+  partial: 6,
   /**
    * The reader of the output closed the pipe. Shells report this code for a process killed by SIGPIPE. Node.js ignores
    * that signal, so the CLI sets the code itself.

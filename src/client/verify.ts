@@ -1,6 +1,6 @@
 import { sha256 } from '../consensus/hash.js';
 import { checkHistoryProof, type HistoryFiles, type HistoryProven } from '../consensus/proofs/history/history-proof.js';
-import { historySentencesOf } from '../consensus/proofs/history/verdict.js';
+import { historySentencesOf, historyVerdictOf } from '../consensus/proofs/history/verdict.js';
 import { textOf } from '../consensus/proofs/log/sentence.js';
 import { verdictOf } from '../consensus/proofs/log/verdict.js';
 import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
@@ -180,7 +180,7 @@ export function historyFilesOf(proof: HistoryProofParts, label?: string): Histor
 /** Describes in sentences what a verified history proof does and does not show. */
 export function describeHistoryProof(proof: HistoryProven): string[] {
   checkArgument('proof', proof, 'a verified proof');
-  return [...historySentencesOf(proof, Date.now() / 1000).map(textOf), ...proof.listWarnings];
+  return [...historySentencesOf(proof, historyVerdictOf(proof, Date.now() / 1000)).map(textOf), ...proof.listWarnings];
 }
 
 function checkNeed(need: number | undefined): void {

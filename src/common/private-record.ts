@@ -7,23 +7,16 @@
  * history's disclosure.
  */
 import { sha256 } from '../consensus/hash.js';
-import { keysOf } from '../consensus/history/keys.js';
+import { keyField, type PrivateEntry } from './private-entry.js';
 import { decodeRecord, readEnvelope, type RecordContent } from './read-envelope.js';
+
+export { privateEntryText, readPrivateEntry, type PrivateEntry } from './private-entry.js';
 
 export const SALT_BYTES = 16;
 /** The names that a node gives its files: the day in UTC, and a random part. */
 export const PRIVATE_FILE_NAME = /^(\d{4}-\d\d-\d\d)-[0-9a-f]{16}\.jsonl$/;
 
-const ENTRY = /^\{"key":.*,"private":"([0-9a-f]{64})"\}$/s;
 const LINE_START = /^\{"salt":"([0-9a-f]{32})","author":"(SHA256:[A-Za-z0-9+/]{43})",/;
-
-/** What the log shows of a private record. */
-export interface PrivateEntry {
-  readonly keys: readonly string[];
-  /** The fingerprint of the signing key. */
-  readonly author: string;
-  readonly hash: string;
-}
 
 export interface PrivateLabel extends Omit<PrivateEntry, 'hash'> {
   readonly salt: string;
@@ -43,18 +36,6 @@ export function hashOfLine(line: string): string {
   return sha256(new TextEncoder().encode(`${line}\n`)).toString('hex');
 }
 
-export function privateEntryText(keys: readonly string[], hash: string): string {
-  return JSON.stringify({ key: keyField(keys), private: hash });
-}
-
-/** Returns undefined unless the entry is signed, and has exactly the form of privateEntryText(). */
-export function readPrivateEntry(data: string, author: string | null | undefined): PrivateEntry | undefined {
-  const hash = author ? ENTRY.exec(data)?.[1] : undefined;
-  if (!author || hash === undefined) return undefined;
-  const keys = keysOf(data);
-  return privateEntryText(keys, hash) === data ? { keys, author, hash } : undefined;
-}
-
 /** Returns undefined unless the line has exactly the form of privateLine(). */
 export function readPrivateLine(line: string): PrivateRecord | undefined {
   const [start, salt, author] = LINE_START.exec(line) ?? [];
@@ -69,8 +50,4 @@ export function readPrivateLine(line: string): PrivateRecord | undefined {
 /** A line and an entry belong together if this is equal for both. */
 export function identityOf({ author, hash, keys }: PrivateEntry): string {
   return JSON.stringify([hash, author, keys]);
-}
-
-function keyField(keys: readonly string[]): string | readonly string[] | undefined {
-  return keys.length > 1 ? keys : keys[0];
 }

@@ -6,6 +6,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { fingerprintOfVersions, writeExport } from '../../src/consensus/membership/export.js';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { LINES, privateCase } from '../support/disclosure.js';
 import { TAMPERINGS, brokenParts, signedHistory, threeParts, writeHistoryFolder } from '../support/history-proof.js';
 import { historyZip, repacked, zippedProof } from '../support/history-zip.js';
 import { versionsOf } from '../support/member-versions.js';
@@ -204,4 +205,21 @@ it('verify.html warns once about a line of the list, beside an unchanged result'
   await addFile(page, 'a.txt.tlog-proof', proofSignedAt({ acme: 3_000, bolt: 3_000 }, 'balance'));
   await page.locator('section.open').getByText('existed by').waitFor();
   expect(await page.getByText('line 3 does not declare').count()).toBe(1);
+});
+
+it('verify.html tells full, partial and changed disclosures apart', async () => {
+  const { zip, fingerprint, save } = privateCase();
+  const page = await open();
+  const add = (path: string): Promise<void> => page.getByLabel('Choose the files').setInputFiles(path);
+  await page.getByLabel('Fingerprint that the members confirmed').fill(fingerprint);
+  await add(zip);
+  await page.getByText('No disclosure was given').waitFor();
+  await add(save(Buffer.from(`\uFEFF${LINES[0]}\r\n${LINES[1]}\r\n`, 'utf16le')));
+  await page.locator('section.weak h2').getByText('2 disclosed and unchanged, 1 not disclosed').waitFor();
+  expect(await page.locator('ol').innerText()).toMatch(/Jürgen[^]*<b>東京[^]*Private record, not disclosed/);
+  expect(await page.getByText('not part of a history').count()).toBe(0);
+  await add(save(LINES[2]!, 'rest.txt'));
+  await page.locator('section.good').getByText('3 disclosed and unchanged, none left out').waitFor();
+  await add(save(LINES[2]!.replace('out', 'off'), 'changed.jsonl'));
+  await page.locator('section.bad').getByText('line 1 of changed.jsonl was changed').waitFor();
 });

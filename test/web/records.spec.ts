@@ -9,6 +9,7 @@ import type { HistoryPage, HistoryRow, Status } from '../../src/client/answers.j
 import { utcTime } from '../../src/client/history-csv.js';
 import type { ClusterProcess } from '../support/cluster-process.js';
 import { temporaryDirectory } from '../support/node-process.js';
+import { armourOf } from '../support/signing.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit } from './browser.js';
@@ -176,4 +177,21 @@ it('looks only once for the start of an orphan part', async () => {
   await post(JSON.stringify({ key: 'orphan', state: 'refreshed' }));
   await page.locator('.timeline').getByText('refreshed').waitFor();
   expect(urls.filter((url) => /key=orphan.*after=/.test(url))).toEqual([]);
+});
+
+it('labels a private record, and shows an unsigned copy of its entry as it is', async () => {
+  const hash = 'ab'.repeat(32);
+  const data = JSON.stringify({ key: 'case/7', private: hash });
+  const { genesis } = await cluster.get<Status>(1, '/status');
+  await post(data);
+  const { id, block } = await post(data, { signature: armourOf(data, genesis) });
+  const page = await open('');
+  const rows = page.locator('.log-entries > li', { hasText: 'case/7' });
+  await rows.nth(1).getByText(hash).waitFor();
+  expect(await rows.first().innerText()).toMatch(/SHA256:[^]*Private record/);
+  for (const path of [`#/entry/${id}`, `#/block/${block}`]) {
+    const detail = await open(path);
+    await detail.getByText('Private record').waitFor();
+    expect(await detail.locator('main').innerText()).not.toContain(hash);
+  }
 });

@@ -10,6 +10,7 @@ import { onChange } from '../live/on-change.js';
 import { untilStopped } from '../live/until-stopped.js';
 import type { Answer, NodeClient } from '../ask/node-client.js';
 import { resolveHash } from '../ask/resolve-hash.js';
+import { shownText } from '../output/shown-text.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
 /** An entry's text is truncated to this length, except with --json. */
@@ -171,7 +172,7 @@ function showBlock(block: StoredBlock, width: number): string {
     printable(id),
     kind,
     ...(hasAuthors ? [printable(author, MAX_NAME)] : []),
-    data === null ? '' : printable(data, MAX_DATA),
+    printable(shownText({ data, author }), MAX_DATA),
   ]);
   const heading = ['transaction', 'kind', ...(hasAuthors ? ['author'] : []), 'data'];
   const fit = {
@@ -184,5 +185,5 @@ function showBlock(block: StoredBlock, width: number): string {
 
 function previewOf(block: BlockView): string {
   const entry = block.transactions.find(({ data }) => data !== null);
-  return printable(entry?.data ?? '', MAX_DATA);
+  return entry === undefined ? '' : printable(shownText(entry), MAX_DATA);
 }

@@ -8,6 +8,7 @@ import { untilStopped } from '../live/until-stopped.js';
 import { showAnswer, withWatch, type Shown, type WatchOptions } from '../live/watch-answer.js';
 import { CliError, EXIT } from '../exit.js';
 import type { NodeClient } from '../ask/node-client.js';
+import { shownText } from '../output/shown-text.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
 /** An entry's text is truncated to this length, except with --json. */
@@ -103,7 +104,7 @@ async function followMempool(
 
 async function textOf(client: NodeClient, id: string, width: number): Promise<string> {
   const answer = await client.ask('GET /transactions/:id', { params: { id } }).catch(() => undefined);
-  return `${idText(id, width)}  ${printable(answer?.body.data ?? '', MAX_DATA)}`;
+  return `${idText(id, width)}  ${printable(answer ? shownText(answer.body) : '', MAX_DATA)}`;
 }
 
 function idText(id: string, width: number): string {
@@ -114,7 +115,7 @@ function showMempool({ transactions, bytes: size, entries }: MempoolPage, width:
   const rows = entries.map(({ id, timestamp, author, data }) => [
     printable(id),
     timeOrAuthor({ timestamp, author }),
-    printable(data ?? '', MAX_DATA),
+    printable(shownText({ data, author }), MAX_DATA),
   ]);
   const heading = ['entry', 'claimed time or author', 'data'];
   const fit = { width, cuts: { entry: 'middle', data: 'end', 'claimed time or author': 'fingerprint' } } as const;

@@ -9,6 +9,7 @@ import { count, nodeName, plural, printable, table } from '../output/format.js';
 import { isTokenRefusal } from '../../client/minichain-error.js';
 import { NodeBusyError, type NodeClient } from '../ask/node-client.js';
 import { newestEntries } from '../ask/search-texts.js';
+import { shownText } from '../output/shown-text.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
 const DEFAULT_BLOCKS = 2_000;
@@ -150,7 +151,7 @@ async function unlessMissing<T>(answer: Promise<{ readonly body: T }>): Promise<
 
 function show({ hits, blocks, stoppedBy }: Found, width: number): string {
   if (hits.length === 0) return '';
-  const rows = hits.map(({ kind, id, height, data, miner }) => [
+  const rows = hits.map(({ kind, id, height, data, author, miner }) => [
     kind,
     height === null ? 'pending' : count(height),
     printable(id),
@@ -158,7 +159,7 @@ function show({ hits, blocks, stoppedBy }: Found, width: number): string {
       ? miner === undefined
         ? 'a coinbase'
         : `mined by ${nodeName(miner)}`
-      : printable(recordTextOf(data) ?? data, MAX_ABOUT),
+      : printable(recordTextOf(data) ?? shownText({ data, author }), MAX_ABOUT),
   ]);
   const fit = { width, cuts: { id: 'middle', about: 'end' }, drops: ['kind'] } as const;
   const listed = table([['kind', 'block', 'id', 'about'], ...rows], fit);

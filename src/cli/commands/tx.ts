@@ -1,8 +1,10 @@
 import type { Command } from 'commander';
 import type { TransactionStatus } from '../../client/answers.js';
+import { privateEntryOf } from '../../client/private-rows.js';
 import { clientCommand, clientOf, print, type ClientOptions } from '../ask/client-command.js';
 import { bytes, count, depth, moment, pairs, printable, wrapped } from '../output/format.js';
 import { resolveHash } from '../ask/resolve-hash.js';
+import { shownText } from '../output/shown-text.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
 export function txCommand(terminal: Terminal): Command {
@@ -61,12 +63,13 @@ function showEntry(
       ...(salt ? ([['salt', printable(salt)]] as const) : []),
       ...(author === undefined ? [] : ([['author', printable(author)]] as const)),
       ...(publicKey === undefined ? [] : ([['key', printable(publicKey)]] as const)),
+      ...(privateEntryOf(entry)?.keys ?? []).map((key) => ['history', printable(key)] as const),
       ...(miner === undefined ? [] : ([['miner', printable(miner)]] as const)),
       ...(data === null ? [] : ([['size', bytes(Buffer.byteLength(data))]] as const)),
     ],
     width,
   );
-  return data === null ? facts : `${facts}\n${printableLines(data)}\n`;
+  return data === null ? facts : `${facts}\n${printableLines(shownText(entry))}\n`;
 }
 
 /**

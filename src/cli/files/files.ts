@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream, lstatSync, readdirSync, statSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../exit.js';
 import { bytes, printable } from '../output/format.js';
 
@@ -126,7 +127,7 @@ async function readAll(
   try {
     for await (const chunk of source) take(Buffer.from(chunk as Uint8Array));
   } catch (error) {
-    throw error instanceof CliError ? error : unreadable(path, what, error);
+    throw error instanceof CliError || error instanceof ProofError ? error : unreadable(path, what, error);
   }
 }
 

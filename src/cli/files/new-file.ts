@@ -27,8 +27,8 @@ export function checkNewFile(path: string): Promise<void> {
 }
 
 /** @throws CliError (failed), or the error of `fill`. */
-export function writeNewFile<T>(path: string, fill: Fill<T>): Promise<T> {
-  return withStaging(path, fill, EXIT.failed, (staging) => {
+export function writeNewFile<T>(path: string, fill: Fill<T>, mode?: number): Promise<T> {
+  const publish = (staging: string): void => {
     syncFile(staging);
     try {
       linkSync(staging, path);
@@ -37,7 +37,8 @@ export function writeNewFile<T>(path: string, fill: Fill<T>): Promise<T> {
       copyFileSync(staging, path, constants.COPYFILE_EXCL);
     }
     syncFile(path);
-  });
+  };
+  return withStaging(path, fill, EXIT.failed, publish, mode);
 }
 
 async function withStaging<T>(
@@ -45,6 +46,7 @@ async function withStaging<T>(
   fill: Fill<T>,
   exitCode: ExitCode,
   use: (staging: string) => void,
+  mode = 0o666,
 ): Promise<T> {
   const staging = join(dirname(path), `.minichain-${randomUUID()}`);
   const writing = (step: () => void): void => {
@@ -59,7 +61,7 @@ async function withStaging<T>(
   });
   return withCleanUp(
     async () => {
-      writing(() => writeFileSync(staging, '', { flag: 'wx' }));
+      writing(() => writeFileSync(staging, '', { flag: 'wx', mode }));
       const result = await fill((bytes) => writing(() => writeFileSync(staging, bytes, { flag: 'a' })));
       writing(() => use(staging));
       return result;

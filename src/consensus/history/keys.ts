@@ -19,7 +19,9 @@ export function keysOf(data: string): string[] {
 }
 
 export function isKey(value: unknown): value is string {
-  return typeof value === 'string' && value !== '' && value.isWellFormed() && Buffer.byteLength(value) <= MAX_KEY_BYTES;
+  if (typeof value !== 'string' || value === '' || !value.isWellFormed()) return false;
+  // A UTF-16 code unit takes at most 3 bytes in UTF-8. The page has no Buffer at startup.
+  return 3 * value.length <= MAX_KEY_BYTES || new TextEncoder().encode(value).length <= MAX_KEY_BYTES;
 }
 
 /** Returns a warning for the submitter if the entry has a `key` field that is ignored in whole or in part. */

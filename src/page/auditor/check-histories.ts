@@ -1,4 +1,6 @@
 // Checks the histories that an auditor has added.
+import { countPrivate, type Disclosed } from '../../common/disclosure.js';
+import type { PrivateRecord } from '../../common/private-record.js';
 import { partsIn } from '../../consensus/proofs/history/folder.js';
 import {
   checkHistoryProof,
@@ -11,8 +13,16 @@ import { textOf } from '../../consensus/proofs/log/sentence.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { nameOf } from './read-files.js';
 
+export interface ProvenHistory {
+  readonly kind: 'proven';
+  readonly proven: HistoryProven;
+  readonly disclosed: Disclosed;
+  /** The disclosed records, by identityOf(). */
+  readonly texts?: ReadonlyMap<string, PrivateRecord>;
+}
+
 export type HistoryOutcome =
-  | { readonly kind: 'proven'; readonly proven: HistoryProven }
+  | ProvenHistory
   | { readonly kind: 'failed'; readonly error: ProofError }
   | { readonly kind: 'incomplete'; readonly missing: string };
 
@@ -42,7 +52,8 @@ function outcomeOf(files: readonly GivenFile[], options: CosignatureOptions): Hi
       const signatures = signed.map((file) => ({ name: nameOf(file), bytes: bytesOf(file) }));
       parts.push({ label, statement: bytesOf(statement), history: bytesOf(history), signatures });
     }
-    return { kind: 'proven', proven: checkHistoryProof(parts, options) };
+    const proven = checkHistoryProof(parts, options);
+    return { kind: 'proven', proven, disclosed: { records: countPrivate(proven.entries), disclosed: 0 } };
   } catch (error) {
     if (!(error instanceof ProofError)) throw error;
     return { kind: 'failed', error };

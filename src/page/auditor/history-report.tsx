@@ -1,12 +1,13 @@
 // Shows the result of checking a history on verify.html: the verdict, the records and the member list.
 import type { JSX } from 'preact';
+import { withDisclosure } from '../../common/disclosure.js';
 import type { HistoryState } from '../../consensus/proofs/history/among-documents.js';
 import { HISTORY_FILE } from '../../consensus/proofs/history/folder.js';
 import type { HistoryProven } from '../../consensus/proofs/history/history-proof.js';
-import { historySentencesOf, historyVerdictOf } from '../../consensus/proofs/history/verdict.js';
+import { historySentencesOf, historyVerdictOf, type HistoryVerdict } from '../../consensus/proofs/history/verdict.js';
 import { say, textOf, visible, type Sentence } from '../../consensus/proofs/log/sentence.js';
 import { conditionOf } from '../../consensus/proofs/log/verdict.js';
-import type { HistoryResult } from './check-histories.js';
+import type { HistoryResult, ProvenHistory } from './check-histories.js';
 import { RecordList } from './record-list.js';
 import { Condition, ListedKeys, MARKS, Words } from './report.js';
 
@@ -23,7 +24,7 @@ export function HistoryReport({ result, nowSeconds }: { result: HistoryResult; n
     );
   }
   const { proven, folder } = result;
-  const { warnings, findings, limits } = historyVerdictOf(proven, nowSeconds);
+  const { warnings, findings, limits } = verdictOf(result, nowSeconds);
   const [heading, ...rest] = [...warnings, ...findings];
   const plainTone = proven.isPinned ? 'good' : 'open';
   const tone = warnings.length > 0 ? 'weak' : plainTone;
@@ -42,7 +43,9 @@ export function HistoryReport({ result, nowSeconds }: { result: HistoryResult; n
           <Words sentences={limits} />
         </p>
       </section>
-      {proven.count > 0 && <RecordList key={proven.sha256} proven={proven} path={pathOf(folder, proven)} />}
+      {proven.count > 0 && (
+        <RecordList key={proven.sha256} proven={proven} texts={result.texts} path={pathOf(folder, proven)} />
+      )}
       <h3>The member list</h3>
       <ListedKeys list={proven} noteOf={(key) => proven.signed.some((signer) => signer.key === key) && 'signed'} />
     </>
@@ -53,7 +56,11 @@ export function historyReportLines(result: HistoryResult, nowSeconds: number): s
   if (result.kind !== 'proven') return [textOf(notProven(result)), problemOf(result), ''];
   const file = say`${{ name: pathOf(result.folder, result.proven) }}${result.proven.parts > 1 ? ', joined in order,' : ''} has the SHA-256 ${result.proven.sha256}.`;
   const list = say`The member list has the fingerprint ${result.proven.fingerprint}.`;
-  return [...[...historySentencesOf(result.proven, nowSeconds), file, list].map(textOf), ''];
+  return [...[...historySentencesOf(result.proven, verdictOf(result, nowSeconds)), file, list].map(textOf), ''];
+}
+
+function verdictOf({ proven, disclosed }: ProvenHistory, nowSeconds: number): HistoryVerdict {
+  return withDisclosure(historyVerdictOf(proven, nowSeconds), disclosed);
 }
 
 function pathOf(folder: string, { parts }: HistoryProven): string {
@@ -71,5 +78,5 @@ function problemOf(result: Exclude<HistoryResult, { kind: 'proven' }>): string {
 
 export function stateOf(result: HistoryResult, nowSeconds: number): HistoryState {
   if (result.kind !== 'proven') return 'failed';
-  return historyVerdictOf(result.proven, nowSeconds).warnings.length > 0 ? 'warning' : 'proven';
+  return verdictOf(result, nowSeconds).warnings.length > 0 ? 'warning' : 'proven';
 }

@@ -8,7 +8,7 @@ import {
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { MAX_TLOG_BYTES } from '../../consensus/proofs/log/tlog-proof.js';
 
-const CHUNK_BYTES = 4 * 1024 * 1024;
+export const CHUNK_BYTES = 4 * 1024 * 1024;
 export const TOO_LARGE = `this page holds at most ${MAX_BROWSER_HISTORY_BYTES / 2 ** 20} MiB of histories; use \`minichain verify\``;
 
 export interface Source {

@@ -2,6 +2,8 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { joinAll, keysOfRow, type JoinedRow } from '../../client/joiner.js';
+import { privateEntryOf, withPrivateText } from '../../client/private-rows.js';
+import { identityOf, type PrivateRecord } from '../../common/private-record.js';
 import { unescaped } from '../../common/search.js';
 import type { HistoryEntry } from '../../consensus/history/line.js';
 import type { HistoryProven } from '../../consensus/proofs/history/history-proof.js';
@@ -11,14 +13,27 @@ import { Name, Words } from './report.js';
 const PAGE_RECORDS = 200;
 const MAX_SHOWN_CHARS = 1_000;
 
-type Row = JoinedRow<HistoryEntry>;
+type Row = JoinedRow<HistoryEntry> & { readonly private?: string };
+
+interface RecordListProps {
+  readonly proven: HistoryProven;
+  readonly texts: ReadonlyMap<string, PrivateRecord> | undefined;
+  readonly path: string;
+}
 
 const count = (value: number): string => value.toLocaleString('en');
 
-export function RecordList({ proven, path }: { proven: HistoryProven; path: string }): JSX.Element {
+export function RecordList({ proven, texts, path }: RecordListProps): JSX.Element {
   const [search, setSearch] = useState('');
   const [page, setPage] = useState(0);
-  const records = useMemo(() => joinAll(proven.entries).map((row, at) => ({ row, number: at + 1 })), [proven]);
+  const records = useMemo(
+    () =>
+      joinAll(proven.entries).map((row, at) => ({
+        row: withPrivateText(row, (entry) => texts?.get(identityOf(entry))),
+        number: at + 1,
+      })),
+    [proven, texts],
+  );
   const found = useMemo(() => records.filter(({ row }) => matches(row, search.toLowerCase())), [records, search]);
   const start = page * PAGE_RECORDS;
   const shown = found.slice(start, start + PAGE_RECORDS);
@@ -75,7 +90,7 @@ export function RecordList({ proven, path }: { proven: HistoryProven; path: stri
       </div>
       <ol class="records" aria-live="off" style={{ paddingLeft: `${String(shown.at(-1)?.number ?? 0).length + 2}ch` }}>
         {shown.map(({ row, number }) => (
-          <RecordItem key={number} row={row} number={number} proven={proven} />
+          <RecordItem key={`${number} ${row.private}`} row={row} number={number} proven={proven} />
         ))}
       </ol>
     </>
@@ -90,20 +105,26 @@ function matches({ data, id, author, record }: Row, search: string): boolean {
 }
 
 function RecordItem({ row, number, proven }: { row: Row; number: number; proven: HistoryProven }): JSX.Element {
-  const [isWhole, setWhole] = useState(row.data.length <= MAX_SHOWN_CHARS);
+  const isHidden = privateEntryOf(row) !== undefined;
+  const [isWhole, setWhole] = useState(isHidden || row.data.length <= MAX_SHOWN_CHARS);
   const keys = keysOfRow(row).map((name): Sentence => [{ name, maxChars: Infinity }]);
   const author = row.author === null ? 'unsigned' : `signed by ${visible(row.author)}`;
   const filed = keys.length === 0 ? '' : say`; filed under ${listOf(keys)}`;
   return (
     <li value={number}>
-      <bdi class="name text">
-        {row.data
-          .slice(0, isWhole ? undefined : MAX_SHOWN_CHARS)
-          .replaceAll('\r\n', '\n')
-          .replaceAll(/[^\n\t]+/g, (piece) => visible(piece, Infinity))}
-        {!isWhole && '…'}
-      </bdi>
+      {isHidden ? (
+        <em>Private record, not disclosed</em>
+      ) : (
+        <bdi class="name text">
+          {row.data
+            .slice(0, isWhole ? undefined : MAX_SHOWN_CHARS)
+            .replaceAll('\r\n', '\n')
+            .replaceAll(/[^\n\t]+/g, (piece) => visible(piece, Infinity))}
+          {!isWhole && '…'}
+        </bdi>
+      )}
       {!isWhole && <button onClick={() => setWhole(true)}>Show the whole record</button>}
+      {row.private !== undefined && <small>Private record, disclosed and unchanged</small>}
       {warningsOf(row, proven).map((warning) => (
         <small key={warning} class="weak">
           ⚠ {warning}
@@ -126,6 +147,6 @@ function warningsOf({ author, partial, base64, data, record }: Row, { stolenKeys
       `Joined from ${record.ids.length} unsigned entries, which different writers could have posted.`,
     base64 !== undefined &&
       data.includes('\ufffd') &&
-      "Bytes that are not UTF-8 appear as \ufffd. The history's file has the exact bytes.",
+      'Bytes that are not UTF-8 appear as \ufffd. The original file has the exact bytes.',
   ].filter((warning) => typeof warning === 'string');
 }

@@ -11,13 +11,14 @@ import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { momentInWords, visible } from '../../consensus/proofs/log/sentence.js';
 import { unlessRefused } from '../../consensus/proofs/proof-error.js';
 import { checkHistories, type HistoryResult } from './check-histories.js';
+import { looksLikeDisclosure, withDisclosures } from './disclosures.js';
 import { HistoryReport, historyReportLines, stateOf } from './history-report.js';
 import { NOT_IN_HISTORY, isZipToOpen, openZips, type AddedFile, type Opened } from './open-zips.js';
 import { chosenFiles, droppedFiles, readFile, type Source } from './read-files.js';
 import { Ignored, MARKS, Name, Report } from './report.js';
 import { sortFiles, withoutDocumentContent, type Sorted } from './sort-files.js';
 
-const files = new Map<string, AddedFile>();
+const files = new Map<string, AddedFile & { readonly isDisclosure: boolean }>();
 let opened: Opened = { files: [], failures: [], ignored: [] };
 let sorted: Sorted = sortFiles([], undefined);
 let chosenList: string | undefined;
@@ -57,7 +58,7 @@ function add(sources: Source[] | Promise<Source[]>): void {
       files.delete(source.path);
       const file = await readFile(source, files.values());
       const kept = isZipToOpen(file, files.values()) ? file : withoutDocumentContent(file);
-      files.set(source.path, { ...source, ...kept });
+      files.set(source.path, { ...source, ...kept, isDisclosure: await looksLikeDisclosure(source) });
     }
   });
 }
@@ -70,7 +71,20 @@ function startAgain(): void {
   });
 }
 
-async function check({ candidates, list, histories, pairs, ignored }: Sorted): Promise<JSX.Element | undefined> {
+/** Without a history, a file of private records is an ordinary document. */
+function disclosures(): AddedFile[] {
+  return sorted.histories.size === 0 ? [] : [...files.values()].filter(({ isDisclosure }) => isDisclosure);
+}
+
+async function check({
+  candidates,
+  list,
+  histories,
+  pairs: allPairs,
+  ignored,
+}: Sorted): Promise<JSX.Element | undefined> {
+  const disclosed = disclosures();
+  const pairs = allPairs.filter(({ document, proof }) => proof || !disclosed.some((file) => file === document));
   const ask = (text: string): JSX.Element => <p role="status">{text}</p>;
   if (files.size === 0) return undefined;
   if (duplicates.length > 0)
@@ -91,7 +105,7 @@ async function check({ candidates, list, histories, pairs, ignored }: Sorted): P
   }
   const strays = hasProofs ? [] : pairs.map(({ document }) => ({ path: document!.path, reason: NOT_IN_HISTORY }));
   const audit = { rows, ignored: [...ignored, ...strays, ...opened.ignored] };
-  const results = [...opened.failures, ...checkHistories(histories, options)];
+  const results = [...opened.failures, ...(await withDisclosures(checkHistories(histories, options), disclosed))];
   if (results.length > 0) return reportWithHistories(results, audit, options.nowSeconds);
   if (rows.length === 1 && rows[0]!.result === 'no-document') return ask('Now add the document.');
   return withActions(<Report audit={audit} />, reportLines(audit), options.nowSeconds);
@@ -240,6 +254,9 @@ function show(next: JSX.Element | undefined): void {
         <ul>
           {histories.length > 0 && (
             <Given title="History" paths={histories.map(({ path }) => path)} hint="its folder" />
+          )}
+          {disclosures().length > 0 && (
+            <Given title="Disclosure" paths={disclosures().map(({ path }) => path)} hint="its file" />
           )}
           {(histories.length === 0 || pairs.some(({ proof }) => proof !== undefined)) && (
             <>

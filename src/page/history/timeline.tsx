@@ -1,3 +1,4 @@
+import { privateEntryOf } from '../../client/private-rows.js';
 import '../../consensus/browser/buffer.js';
 import './timeline.css';
 import type { JSX } from 'preact';
@@ -10,7 +11,7 @@ import { HOME_URL } from '../model/network.js';
 import { printable } from '../model/printable.js';
 import { hrefOf } from '../model/route.js';
 import { Signer } from './signer.jsx';
-import { EntryText } from '../panels/entry-text.jsx';
+import { EntryText, PrivateLabel } from '../panels/entry-text.jsx';
 import { FinalTag } from '../panels/final-tag.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { isPeriod, readPeriod } from './period.js';
@@ -108,7 +109,7 @@ function PlainRow({ entry }: { readonly entry: JoinedRow }): JSX.Element {
         <Signer author={author} time={time} />
       </div>
       <RecordParts row={entry} />
-      <EntryText text={data} />
+      {privateEntryOf(entry) ? <PrivateLabel /> : <EntryText text={data} />}
     </li>
   );
 }

@@ -1,11 +1,13 @@
 import type { JSX } from 'preact';
 import { utcTime } from '../../client/history-csv.js';
 import { keysOfRow } from '../../client/joiner.js';
+import { privateEntryOf } from '../../client/private-rows.js';
 import { t } from '../model/format.js';
 import { printable } from '../model/printable.js';
 import { hrefOf } from '../model/route.js';
 import { RecordParts } from '../history/record-parts.jsx';
 import { Signer } from '../history/signer.jsx';
+import { PrivateLabel } from '../panels/entry-text.jsx';
 import { FinalTag } from '../panels/final-tag.jsx';
 import { EntryContent } from './entry-content.jsx';
 import type { LogEntry } from './log-entry.js';
@@ -37,7 +39,7 @@ export function EntryRow({ entry }: { readonly entry: LogEntry }): JSX.Element {
         </a>
       </div>
       <RecordParts row={entry} />
-      <EntryContent entry={entry} keys={keys} />
+      {privateEntryOf(entry) ? <PrivateLabel /> : <EntryContent entry={entry} keys={keys} />}
     </li>
   );
 }

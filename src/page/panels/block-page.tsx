@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { StoredBlock } from '../../client/answers.js';
+import { privateEntryOf } from '../../client/private-rows.js';
 import type { Block } from '../../consensus/block.js';
 import { loadConsensus } from '../browser/load-consensus.js';
 import { t } from '../model/format.js';
@@ -12,7 +13,7 @@ import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
 import { Author } from './author.jsx';
 import { FinalTag } from './final-tag.jsx';
-import { EntryText } from './entry-text.jsx';
+import { EntryText, PrivateLabel } from './entry-text.jsx';
 import { HashAgainstTarget, HeaderBytes } from './header-bytes.jsx';
 
 interface Found {
@@ -54,7 +55,7 @@ export function BlockPage({ id }: { readonly id: string }): JSX.Element {
         <ol class="entries">
           {entries.slice(0, MAX_ENTRIES).map((entry) => (
             <li key={entry.id}>
-              <EntryText text={recordText(entry.data ?? '')} />
+              {privateEntryOf(entry) ? <PrivateLabel /> : <EntryText text={recordText(entry.data ?? '')} />}
               <span class="links-row">
                 <a href={hrefOf({ name: 'entry', id: entry.id })}>{entry.id.slice(0, 12)}…</a>
                 <Author entry={entry} />

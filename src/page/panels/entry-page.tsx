@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { TransactionStatus } from '../../client/answers.js';
+import { privateEntryOf } from '../../client/private-rows.js';
 import { LazyKeyLinks } from '../history/lazy-history.jsx';
 import { t } from '../model/format.js';
 import { finalBlock, home, HOME_URL, labChanges, nodes } from '../model/network.js';
@@ -10,7 +11,7 @@ import { NodeName } from '../ui/node-badge.jsx';
 import { LazyProof } from '../proof/lazy-proof.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
-import { EntryText, ExactText } from './entry-text.jsx';
+import { EntryText, ExactText, PrivateLabel } from './entry-text.jsx';
 import { FinalTag } from './final-tag.jsx';
 import { safetyText } from './safety-text.js';
 import { DownloadLink } from '../ui/download-link.jsx';
@@ -71,7 +72,14 @@ export function EntryPage({ id, Text = RecordAndText, Signer, isBrief = false }:
   return (
     <>
       <Panel title={t('entry.title')} url={url} class="wide" aside={<FinalTag final={value.final} />}>
-        <Text text={value.data ?? ''} />
+        {privateEntryOf(value) ? (
+          <>
+            <PrivateLabel />
+            <ExactText text={value.data ?? ''} />
+          </>
+        ) : (
+          <Text text={value.data ?? ''} />
+        )}
         <dl class="facts">
           <div>
             <dt>{t('entry.id')}</dt>

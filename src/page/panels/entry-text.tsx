@@ -26,6 +26,11 @@ export function EntryText({ text }: { readonly text: string }): JSX.Element {
   );
 }
 
+/** The italics set the label apart from an entry that has the same words as its text. */
+export function PrivateLabel(): JSX.Element {
+  return <em class="entry-text faint">{t('entry.private')}</em>;
+}
+
 export function ExactText({ text }: { readonly text: string }): JSX.Element {
   return (
     <details>

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { privateEntryOf } from '../../client/private-rows.js';
 import { count, t } from '../model/format.js';
 import { home, HOME_URL } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
@@ -32,7 +33,11 @@ export function MempoolPanel(): JSX.Element {
             {entries.slice(0, MAX_SHOWN).map((entry) => (
               <li key={entry.id}>
                 <a href={hrefOf({ name: 'entry', id: entry.id })}>
-                  <bdi>{excerpt(recordText(entry.data ?? ''), MAX_TEXT_CHARS)}</bdi>
+                  {privateEntryOf(entry) ? (
+                    <em>{t('entry.private')}</em>
+                  ) : (
+                    <bdi>{excerpt(recordText(entry.data ?? ''), MAX_TEXT_CHARS)}</bdi>
+                  )}
                 </a>
                 <Author entry={entry} />
               </li>

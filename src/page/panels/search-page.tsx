@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { BlockView, ChainPage, TransactionView } from '../../client/answers.js';
+import { privateEntryOf } from '../../client/private-rows.js';
 import { readPastedHash, readPastedHeight } from '../../common/pasted.js';
 import { matcherOf, mempoolPages } from '../../common/search.js';
 import { Timeline } from '../history/timeline.jsx';
@@ -112,10 +113,16 @@ async function findHash(hash: string): Promise<Hit[]> {
           {
             to: { name: 'entry', id: hash },
             title: t('entry.title'),
-            about: excerpt(recordText(entry.data ?? t('search.coinbase')), MAX_TEXT_CHARS),
+            about: aboutEntry(entry),
           },
         ];
   return [...(await findBlock(hash)), ...found];
+}
+
+function aboutEntry(entry: TransactionView): string {
+  const author = privateEntryOf(entry)?.author;
+  if (author !== undefined) return `${t('entry.private')}, ${t('entry.author', { author })}`;
+  return excerpt(recordText(entry.data ?? t('search.coinbase')), MAX_TEXT_CHARS);
 }
 
 export async function findBlock(id: string): Promise<Hit[]> {
@@ -138,13 +145,13 @@ async function findText(
   const hits: Hit[] = [];
   const seen = new Set<string>();
   const collect = (entry: TransactionView, where: string): void => {
-    const { id, data } = entry;
+    const { id } = entry;
     if (seen.has(id) || !matchesEntry(entry) || !isShown(entry)) return;
     seen.add(id);
     hits.push({
       to: { name: 'entry', id },
       title: where,
-      about: excerpt(recordText(data ?? t('search.coinbase')), MAX_TEXT_CHARS),
+      about: aboutEntry(entry),
     });
   };
   for await (const entries of mempoolPages((page) => request(HOME_URL, 'GET /mempool', { query: page }))) {

@@ -1,5 +1,6 @@
 import { cautionOf, csvHeading, csvRow, stateOf, utcTime } from '../../../client/history-csv.js';
 import { keysOfRow, type JoinedRow } from '../../../client/joiner.js';
+import { privateEntryOf } from '../../../client/private-rows.js';
 import { CSV_START } from '../../../common/csv.js';
 import { authorLabel } from '../../../consensus/proofs/author-names.js';
 import { CliError, EXIT } from '../../exit.js';
@@ -59,7 +60,7 @@ export function tableFormat(output: Output, authors: KnownAuthors, hasKeys: bool
           author: printable(labelOf(row, authors) ?? row.author ?? 'unsigned'),
           id: shortHash(row.id),
         },
-        printable(hasKeys ? `${JSON.stringify(keysOfRow(row))} ${row.data}` : row.data),
+        printable(textOf(row, hasKeys)),
       ) + noteLines(cautionOf(row, shortHash), widthOf(output)),
     undone: (height) => wrapped(`UNDONE: ${undoneText(height)}; those still in the chain follow.`, widthOf(output)),
   };
@@ -87,6 +88,12 @@ export function csvFormat({ isTTY = false }: Output, authors: KnownAuthors, hasK
       throw new CliError(`${undoneText(height)}; ${advice}`, EXIT.failed);
     },
   };
+}
+
+function textOf(row: JoinedRow, hasKeys: boolean): string {
+  const isPrivate = privateEntryOf(row) !== undefined;
+  const text = isPrivate ? 'private record' : row.data;
+  return hasKeys || isPrivate ? `${JSON.stringify(keysOfRow(row))} ${text}` : text;
 }
 
 /** Formats a remark about the row above. It starts in the first column, where an entry's text never appears. */

@@ -13,6 +13,7 @@ import { CliError, EXIT } from '../../exit.js';
 import { NAMES_HELP, readListFile } from '../../files/signers-file.js';
 import { untilStopped } from '../../live/until-stopped.js';
 import type { Terminal } from '../../output/terminal.js';
+import { StoredRecords, privatePaths } from '../../private/stored-records.js';
 import { singleInput } from '../../unused-input.js';
 import { fingerprintsOf, memberKeys, type KnownAuthors } from './authors.js';
 import { openCursorFile } from './cursor-file.js';
@@ -30,6 +31,7 @@ interface Options extends ClientOptions, ListOptions {
   readonly all?: boolean;
   readonly cursor?: string;
   readonly names?: string;
+  readonly private?: readonly string[];
   readonly prove?: string;
   readonly timeout?: number;
 }
@@ -51,6 +53,14 @@ export function historyCommand(terminal: Terminal): Command {
     .option('--follow', 'keep printing new entries until Ctrl-C')
     .addOption(new Option('--newest', 'list the newest entries first').conflicts(['follow', 'cursor', 'prove']))
     .option('--join', 'print the records inside envelopes, with their parts joined and decoded')
+    .addOption(
+      new Option(
+        '--private <path>',
+        "with --join: read private records from the node's node.private_dir, or a file; may be repeated",
+      )
+        .argParser(privatePaths)
+        .conflicts(['follow', 'prove']),
+    )
     .option('--cursor <file>', 'continue where the last run with this file ended, and update the file', singleInput)
     .option('--limit <n>', 'stop after this many entries', wholeNumberArgument(1, MAX_LIMIT))
     .addOption(new Option('--csv', 'print CSV that is safe to open in a spreadsheet').conflicts('json'))
@@ -75,6 +85,7 @@ export function historyCommand(terminal: Terminal): Command {
         'Examples:\n  minichain history shipment/4711\n  minichain history shipment/4711 --follow --final --json\n' +
         '  minichain history shipment/4711 --newest --limit 1\n' +
         '  minichain history shipment/4711 --prove shipment-4711.zip\n' +
+        '  minichain history case/7 --join --private private/\n' +
         '  minichain history --all --join --json --cursor log.cursor >> log.jsonl\n' +
         '  minichain history --author acme --since 2026-03-01 --csv > acme.csv',
     )
@@ -98,7 +109,11 @@ async function runHistory(key: string | undefined, options: Options, terminal: T
   const cursorFile = cursor === undefined ? undefined : await openCursorFile(cursor, await genesis(), query, join);
   // Joining hides the envelope's keys. A table of one key does not need them.
   const hasKeys = options.csv ? (cursorFile?.hasKeysColumn ?? join) : join && key === undefined;
-  const plan = { ...options, query, cursorFile, format: formatOf(options, authors, hasKeys, terminal) };
+  const texts = options.private && {
+    height: (await client.call((api) => api.status())).height,
+    records: await StoredRecords.scan(options.private, key, terminal),
+  };
+  const plan = { ...options, query, texts, cursorFile, format: formatOf(options, authors, hasKeys, terminal) };
   const list = (signal?: AbortSignal): Promise<void> =>
     client.call((api) => new Listing(api, { ...plan, signal }, terminal).run());
   // Ctrl-C is the normal way to end --follow, so it counts as success there. Without --follow it counts as a failure,
@@ -106,11 +121,13 @@ async function runHistory(key: string | undefined, options: Options, terminal: T
   await (options.follow ? untilStopped(list) : list());
 }
 
-function checkOptions(key: string | undefined, { all, author, cursor, prove, timeout }: Options): void {
+function checkOptions(key: string | undefined, options: Options): void {
+  const { all, author, cursor, prove, timeout, join } = options;
   if (key === undefined && author === undefined && !all) {
     throw new CliError('name a key, or an author with --author, or give --all', EXIT.usage);
   }
   if (key !== undefined && all) throw new CliError('give either a key or --all', EXIT.usage);
+  if (options.private && !join) throw new CliError('--private requires --join', EXIT.usage);
   if (cursor === '') throw new CliError('--cursor takes the name of a file', EXIT.usage);
   if (prove === '') throw new CliError('--prove takes the name of a new .zip file or folder', EXIT.usage);
   if (timeout !== undefined && prove === undefined) throw new CliError('--timeout requires --prove', EXIT.usage);

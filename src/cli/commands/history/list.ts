@@ -4,12 +4,14 @@ import type { MinichainError } from '../../../client/minichain-error.js';
 import type { HistoryOptions } from '../../../client/history.js';
 import { rewind } from '../../../client/join-history.js';
 import { Joiner, type JoinedRow } from '../../../client/joiner.js';
+import { privateEntryOf, withPrivateText } from '../../../client/private-rows.js';
 import type { HistoryQuery } from '../../../consensus/history/query.js';
 import { reasonOf } from '../../ask/node-client.js';
 import { CliError, EXIT } from '../../exit.js';
 import { count, printable, shortHash, wrapped } from '../../output/format.js';
 import { isDelivered, syncOutput } from '../../output/standard-output.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
+import type { StoredRecords } from '../../private/stored-records.js';
 import type { CursorFile, Progress } from './cursor-file.js';
 import type { Format } from './formats.js';
 
@@ -27,6 +29,8 @@ export interface ListOptions {
 interface Plan extends ListOptions {
   readonly query: HistoryQuery;
   readonly format: Format;
+  /** From --private. Blocks above `height` came after the scan began, so their texts would wrongly seem erased. */
+  readonly texts: { readonly records: StoredRecords; readonly height: number } | undefined;
   readonly cursorFile: CursorFile | undefined;
   readonly signal: AbortSignal | undefined;
 }
@@ -38,6 +42,7 @@ export class Listing {
   #heading: string;
   #rows = 0;
   #partialRows = 0;
+  #missingTexts = 0;
   #reportedCode: string | undefined;
 
   constructor(
@@ -64,13 +69,15 @@ export class Listing {
     if (held > 0) this.#note(`Parts that wait in the cursor file for the rest of their record: ${count(held)}.`);
     if (this.#partialRows > 0)
       this.#note(`Parts that could not be joined, marked as partial: ${count(this.#partialRows)}.`);
+    if (this.#missingTexts > 0)
+      this.#note(`Private records that were not found (erased, or stored elsewhere): ${count(this.#missingTexts)}.`);
     if (this.#rows > 0 || follow || cursorFile !== undefined) return;
     if (csv) await this.#write('');
     throw new CliError(emptyText(query, final), EXIT.failed);
   }
 
   async #read(): Promise<void> {
-    const { query, follow, final, newest, cursorFile, signal, limit = Infinity } = this.plan;
+    const { query, follow, final, newest, cursorFile, signal, texts, limit = Infinity } = this.plan;
     const items = this.api.history(query, {
       ...this.#requestOptions(),
       follow,
@@ -86,6 +93,10 @@ export class Listing {
       if (item.type === 'undone') {
         await this.#undo(item.height, item.cursor);
         continue;
+      }
+      if (texts !== undefined && item.entry.height > texts.height) {
+        if (newest) continue;
+        return;
       }
       await this.#print(this.#joiner?.add(item.entry) ?? [item.entry]);
       this.#last = { cursor: item.cursor, height: item.entry.height };
@@ -116,10 +127,12 @@ export class Listing {
   }
 
   async #print(rows: readonly JoinedRow[]): Promise<void> {
-    const { format, cursorFile, limit = Infinity } = this.plan;
+    const { format, cursorFile, texts, limit = Infinity } = this.plan;
     // A cursor moves past all rows that one entry releases, so the limit must not cut them.
     for (const row of cursorFile === undefined ? rows.slice(0, limit - this.#rows) : rows) {
-      await this.#write(format.row(row));
+      const shown = texts ? withPrivateText(row, (entry) => texts.records.find(entry)) : row;
+      if (texts && privateEntryOf(shown)) this.#missingTexts += 1;
+      await this.#write(format.row(shown));
       this.#rows += 1;
       if (row.partial) this.#partialRows += 1;
       if (row.disputes !== undefined) {

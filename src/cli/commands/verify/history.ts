@@ -1,15 +1,29 @@
 // Checks the zip or folder that `minichain history --prove` wrote.
+import { resolve } from 'node:path';
+import {
+  Disclosure,
+  DisclosureReader,
+  countPrivate,
+  isPartial,
+  withDisclosure,
+  type Disclosed,
+} from '../../../common/disclosure.js';
 import { ENCLOSED_LIST_FILE, partsIn, type PartNames } from '../../../consensus/proofs/history/folder.js';
 import {
   HistoryCheck,
   type HistoryFiles,
   type HistorySummary,
 } from '../../../consensus/proofs/history/history-proof.js';
-import { historySentencesOf, historyVerdictOf } from '../../../consensus/proofs/history/verdict.js';
+import {
+  historySentencesOf,
+  historyVerdictOf,
+  type HistoryVerdict,
+} from '../../../consensus/proofs/history/verdict.js';
 import { rejectWeak } from '../../../consensus/proofs/log/audit.js';
 import { listOf, say, textOf, type Sentence } from '../../../consensus/proofs/log/sentence.js';
 import { CliError, EXIT } from '../../exit.js';
-import { wrapped } from '../../output/format.js';
+import { readInputParts } from '../../files/files.js';
+import { count, plural, wrapped } from '../../output/format.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
 import { authorsOf, showAuthors, type Author } from './authors.js';
 import { openHistory, type HistorySource } from './history-files.js';
@@ -22,16 +36,50 @@ export interface CheckedHistory {
   readonly authors: Author[] | undefined;
   /** Warnings about an enclosed list. Those about --members are printed when that file is read. */
   readonly listNotes: readonly string[];
+  readonly disclosed: Disclosed;
+}
+
+/** @throws ProofError, CliError (usage, partial) */
+export async function verifyHistory(path: string, options: VerifyOptions, terminal: Terminal): Promise<void> {
+  const { stdout } = terminal;
+  const checked = await (options.private === undefined
+    ? checkHistory(path, options)
+    : checkDisclosed(path, options.private, options, terminal));
+  await stdout.write(
+    options.json ? `${JSON.stringify(historyView(checked))}\n` : showHistory(checked, widthOf(stdout)),
+  );
+  if (!isPartial(checked.disclosed)) return;
+  const { records, disclosed } = checked.disclosed;
+  throw new CliError(
+    `${count(records - disclosed)} of ${plural(records, 'private record')} not disclosed`,
+    EXIT.partial,
+  );
+}
+
+async function checkDisclosed(
+  path: string,
+  files: readonly string[],
+  options: VerifyOptions,
+  terminal: Terminal,
+): Promise<CheckedHistory> {
+  const disclosure = new Disclosure();
+  const checked = await checkHistory(path, options, disclosure);
+  for (const file of files) {
+    const reader = new DisclosureReader(file === '-' ? 'standard input' : file, (record) => disclosure.accept(record));
+    const input = { path: file, stdin: terminal.stdin, what: 'the disclosure', maxBytes: Infinity };
+    await readInputParts(input, (chunk) => reader.push(chunk));
+    reader.end();
+  }
+  const ignored = checked.ignored.filter((name) => !files.some((file) => resolve(file) === resolve(path, name)));
+  return { ...checked, ignored, disclosed: disclosure.result };
 }
 
 /** @throws ProofError, CliError (usage) */
-export async function verifyHistory(path: string, options: VerifyOptions, { stdout }: Terminal): Promise<void> {
-  const checked = await checkHistory(path, options);
-  stdout.write(options.json ? `${JSON.stringify(historyView(checked))}\n` : showHistory(checked, widthOf(stdout)));
-}
-
-/** @throws ProofError, CliError (usage) */
-export async function checkHistory(path: string, options: VerifyOptions): Promise<CheckedHistory> {
+export async function checkHistory(
+  path: string,
+  options: VerifyOptions,
+  disclosure?: Disclosure,
+): Promise<CheckedHistory> {
   const { list, need, network, fingerprint, data, tip, headers } = options;
   if ((data ?? tip ?? headers) !== undefined) {
     throw new CliError('a history takes none of --data, --tip and --headers', EXIT.usage);
@@ -40,13 +88,17 @@ export async function checkHistory(path: string, options: VerifyOptions): Promis
   const members = list?.bytes ?? (await enclosedList(source, fingerprint));
   const check = new HistoryCheck({ members, need, network, fingerprint });
   let authors: Author[] | undefined;
+  let records = 0;
   for (const names of partsIn(source.names)) {
     const { entries, signers } = check.add(await readPart(source, names));
     authors = authorsOf(entries, signers, options, authors);
+    records += countPrivate(entries);
+    disclosure?.expect(entries);
   }
   const proof = check.finish();
   if (options.strict) rejectWeak(proof);
-  return { proof, ignored: source.ignored, authors, listNotes: list === undefined ? proof.listWarnings : [] };
+  const listNotes = list === undefined ? proof.listWarnings : [];
+  return { proof, ignored: source.ignored, authors, listNotes, disclosed: { records, disclosed: 0 } };
 }
 
 function enclosedList({ names, read }: HistorySource, fingerprint: string | undefined): Promise<Uint8Array> {
@@ -68,15 +120,21 @@ async function readPart({ read }: HistorySource, names: PartNames): Promise<Hist
   return { label: names.label, statement: await read(names.statement), history: await read(names.history), signatures };
 }
 
-export function historyView({ proof, ignored, authors }: CheckedHistory): object {
-  const now = Date.now() / 1000;
-  const proven = historySentencesOf(proof, now).map(textOf);
-  const warnings = historyVerdictOf(proof, now).warnings.map(textOf);
-  return { holds: true, form: 'history', ...proof, proven, warnings, ignored, authors };
+function verdictOf(proof: HistorySummary, disclosed: Disclosed): HistoryVerdict {
+  return withDisclosure(historyVerdictOf(proof, Date.now() / 1000), disclosed);
 }
 
-export function showHistory({ proof, ignored, authors, listNotes }: CheckedHistory, width: number): string {
-  const { warnings, findings, limits } = historyVerdictOf(proof, Date.now() / 1000);
+export function historyView({ proof, ignored, authors, disclosed }: CheckedHistory): object {
+  const verdict = verdictOf(proof, disclosed);
+  const proven = historySentencesOf(proof, verdict).map(textOf);
+  const warnings = verdict.warnings.map(textOf);
+  const isRelevant = disclosed.records > 0 || disclosed.missing !== undefined;
+  const privateRecords = isRelevant ? { complete: disclosed.disclosed === disclosed.records, ...disclosed } : undefined;
+  return { holds: true, form: 'history', ...proof, proven, warnings, ignored, authors, private: privateRecords };
+}
+
+export function showHistory({ proof, ignored, authors, listNotes, disclosed }: CheckedHistory, width: number): string {
+  const { warnings, findings, limits } = verdictOf(proof, disclosed);
   const [headline, ...details] = findings;
   const others =
     ignored.length === 0

@@ -3,6 +3,7 @@ import type { ListFile } from '../../files/signers-file.js';
 
 export interface VerifyOptions {
   readonly data?: string | undefined;
+  readonly private?: readonly string[] | undefined;
   readonly tip?: Hash | undefined;
   readonly headers?: readonly string[] | undefined;
   readonly token?: string;

@@ -15,6 +15,7 @@ import { readPacked } from '../../files/packed-headers.js';
 import { NAMES_HELP, readListFile } from '../../files/signers-file.js';
 import { printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
+import { privatePaths } from '../../private/stored-records.js';
 import { singleInput } from '../../unused-input.js';
 import { historyPathOf } from './history-files.js';
 import { unconfirmedList, verifyHistory } from './history.js';
@@ -36,7 +37,8 @@ export function verifyCommand(terminal: Terminal): Command {
       'Checks a proof of an entry: a .tlog-proof, JSON, an OpenTimestamps file (.ots) or a merkleblock. It also checks\n' +
         'the zip or folder that `history --prove` wrote. It contacts no node unless you name one with --headers.\n\n' +
         'Exit codes: 0 every proof is valid; 1 a proof is invalid or missing, and the message names the failed check; 2 an option is\n' +
-        'missing or wrong; 3 a node that you named with --headers cannot be reached.',
+        'missing or wrong; 3 a node that you named with --headers cannot be reached; 6 the proof is valid, but --private\n' +
+        'discloses only some of its private records.',
     )
     .argument(
       '<file...>',
@@ -59,6 +61,11 @@ export function verifyCommand(terminal: Terminal): Command {
       '--data <file>',
       "the stamped file, or a file with the entry's text or bytes (default for x.ots and x.<network>.ots: x)",
       singleInput,
+    )
+    .option(
+      '--private <file>',
+      'with a history: check the private records that `disclose` wrote; may be repeated',
+      privatePaths,
     )
     .option('--tip <hash>', 'hash of a block that you trust: the chain in the proof must contain it')
     .option(
@@ -84,12 +91,14 @@ export function verifyCommand(terminal: Terminal): Command {
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
-      '\nExamples:\n  minichain verify contract.pdf --members members.txt\n  minichain verify invoices/ --members members.txt --fingerprint "3f9a 07c2 ..."\n  minichain verify shipment-4711.zip --fingerprint "3f9a 07c2 ..."\n  minichain verify entry.proof.json\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091\n  curl -s localhost:8091/headers?from=0 >headers.json && minichain verify entry.merkleblock --headers headers.json\n' +
+      '\nExamples:\n  minichain verify contract.pdf --members members.txt\n  minichain verify invoices/ --members members.txt --fingerprint "3f9a 07c2 ..."\n  minichain verify shipment-4711.zip --fingerprint "3f9a 07c2 ..."\n  minichain verify case-7.zip --members members.txt --private case-7.jsonl\n  minichain verify entry.proof.json\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091\n  curl -s localhost:8091/headers?from=0 >headers.json && minichain verify entry.merkleblock --headers headers.json\n' +
         '\nA page of GET /headers has at most 2,000 headers: save the following ones too (?from=2000), and name all files.',
     )
     .action(async (paths: [string, ...string[]], given: GivenOptions) => {
       const options = await readOptions(given, terminal);
       const history = historyPathOf(paths);
+      if (history === undefined && options.private !== undefined)
+        throw new CliError('--private needs exactly one history: the zip or folder from `history --prove`', EXIT.usage);
       if (history === undefined && (paths.length > 1 || isFolder(paths[0])))
         return verifyMany(paths, options, terminal);
       try {

@@ -7,7 +7,7 @@ import type { CosignatureOptions } from '../log/cosignatures.js';
 import { textOf } from '../log/sentence.js';
 import { signatureFileName } from './folder.js';
 import { checkHistoryProof, type HistoryFiles, type HistoryProven } from './history-proof.js';
-import { historySentencesOf } from './verdict.js';
+import { historySentencesOf, historyVerdictOf } from './verdict.js';
 
 const THREE = ['acme', 'bolt', 'corp'];
 const TWO = ['acme', 'bolt'];
@@ -26,7 +26,10 @@ function check(
   return checkHistoryProof([{ ...files, ...replaced }], { members: EXPORT, ...options });
 }
 
-const words = (proof: SignedHistory): string => historySentencesOf(check(proof), 5_000).map(textOf).join('\n');
+const words = (proof: SignedHistory): string =>
+  historySentencesOf(check(proof), historyVerdictOf(check(proof), 5_000))
+    .map(textOf)
+    .join('\n');
 const exportOf = (...lists: string[][]): { members: string } => ({ members: writeExport(versionsOf(lists)) });
 
 describe.each([

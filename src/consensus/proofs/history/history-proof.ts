@@ -108,7 +108,7 @@ function checkPart(files: HistoryFiles, options: CosignatureOptions): CheckedPar
     );
   }
   const signers = checkSigners(text, statement, files.signatures, options);
-  const entries = checkHistory(files.history, statement);
+  const entries = statedEntries(files.history, statement);
   // This check comes last, because its error tells the user that nothing is wrong except the line endings or the
   // encoding.
   if (Buffer.compare(text, files.statement) !== 0) throw convertedError('format', STATEMENT_FILE);
@@ -119,7 +119,7 @@ function checkPart(files: HistoryFiles, options: CosignatureOptions): CheckedPar
  * @returns the entries.
  * @throws ProofError unless these are the bytes that the statement describes.
  */
-function checkHistory(file: Uint8Array, statement: HistoryStatement): HistoryEntry[] {
+export function statedEntries(file: Uint8Array, statement: HistoryStatement): HistoryEntry[] {
   const lines = linesOf(file);
   if (!isStatedHistory(file, statement)) {
     if (isStatedHistory(Buffer.from(lines.join('')), statement)) throw convertedError('data', HISTORY_FILE);

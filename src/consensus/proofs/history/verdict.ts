@@ -28,8 +28,7 @@ export function historyVerdictOf(proof: HistorySummary, nowSeconds: number): His
  * Returns all sentences of the verdict. If the caller did not supply the list's fingerprint, the first sentence says
  * that the members must confirm it.
  */
-export function historySentencesOf(proof: HistorySummary, nowSeconds: number): Sentence[] {
-  const { warnings, findings, limits } = historyVerdictOf(proof, nowSeconds);
+export function historySentencesOf(proof: HistorySummary, { warnings, findings, limits }: HistoryVerdict): Sentence[] {
   return [...(proof.isPinned ? [] : [conditionOf(proof.fingerprint)]), ...warnings, ...findings, ...limits];
 }
 
@@ -74,7 +73,7 @@ function findingsOf(proof: HistorySummary): [Sentence, ...Sentence[]] {
 }
 
 /** Describes the query, with a leading space. The key is never shortened, because two keys may differ anywhere. */
-function queryInWords({ key, authors, since, until }: HistoryQuery): Sentence {
+export function queryInWords({ key, authors, since, until }: HistoryQuery): Sentence {
   const parts = [
     key !== undefined && say` under the key ${{ name: key, isText: true, maxChars: 2 * MAX_KEY_BYTES }}`,
     authors !== undefined &&

@@ -1,0 +1,27 @@
+// Private records among the rows of a history, for the command line, the page and verify.html.
+import { readPrivateEntry, type PrivateEntry } from '../common/private-entry.js';
+import type { PrivateRecord } from '../common/private-record.js';
+import type { Joinable, JoinedFields, JoinedRow } from './joiner.js';
+
+/** An entry from any route, or a joined record. */
+export interface ShownEntry extends JoinedFields {
+  readonly data: string | null;
+  readonly author?: string | null | undefined;
+}
+
+/** A record's own text never counts as a private entry, because any sender could imitate one. */
+export function privateEntryOf({ data, author, record }: ShownEntry): PrivateEntry | undefined {
+  return record === undefined && data !== null ? readPrivateEntry(data, author) : undefined;
+}
+
+/** Puts a private record's text in place of its entry, if `find` has it. `private` is then the hash. */
+export function withPrivateText<Row extends JoinedRow<Joinable>>(
+  row: Row,
+  find: (entry: PrivateEntry) => PrivateRecord | undefined,
+): Row & { readonly private?: string } {
+  const entry = privateEntryOf(row);
+  const found = entry && find(entry);
+  if (found === undefined) return row;
+  const { text, base64, keys, run, seq, hash } = found;
+  return { ...row, data: text, base64, record: { keys, run, seq, ids: [row.id] }, private: hash };
+}

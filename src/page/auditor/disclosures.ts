@@ -1,0 +1,68 @@
+// Finds the disclosures among an auditor's files, and checks them against the histories.
+import { Disclosure, DisclosureReader, encodingOf } from '../../common/disclosure.js';
+import { identityOf, type PrivateRecord } from '../../common/private-record.js';
+import { MAX_BROWSER_HISTORY_BYTES, isPartOfHistory, isZipName } from '../../consensus/proofs/history/folder.js';
+import { ProofError } from '../../consensus/proofs/proof-error.js';
+import type { HistoryResult } from './check-histories.js';
+import { CHUNK_BYTES, TOO_LARGE, nameOf, type Source } from './read-files.js';
+
+const PROBE_BYTES = 64 * 1024;
+
+/** Also recognises a reformatted disclosure, so that the check can say what is wrong with it. */
+export async function looksLikeDisclosure(source: Source): Promise<boolean> {
+  if (isZipName(source.path) || isPartOfHistory(nameOf(source))) return false;
+  try {
+    const start = await bytesAt(source, 0, PROBE_BYTES);
+    return /\{\s*"salt":\s*"\w*",\s*"author":/.test(new TextDecoder(encodingOf(start)).decode(start));
+  } catch {
+    return false;
+  }
+}
+
+/** Each line must belong to one of the proven histories. Otherwise they all fail, since it could be meant for any. */
+export async function withDisclosures(results: HistoryResult[], files: readonly Source[]): Promise<HistoryResult[]> {
+  if (files.length === 0) return results;
+  const checks = results.map((result) => {
+    const check = new Disclosure();
+    if (result.kind === 'proven') check.expect(result.proven.entries);
+    return check;
+  });
+  const texts = new Map<string, PrivateRecord>();
+  try {
+    await readAll(files, (record) => {
+      texts.set(identityOf(record), record);
+      return checks.map((check) => check.accept(record)).includes(true);
+    });
+  } catch (error) {
+    if (!(error instanceof ProofError)) throw error;
+    return results.map((result) =>
+      result.kind === 'proven' ? { folder: result.folder, kind: 'failed', error } : result,
+    );
+  }
+  return results.map((result, at) =>
+    result.kind === 'proven' ? { ...result, texts, disclosed: checks[at]!.result } : result,
+  );
+}
+
+async function readAll(files: readonly Source[], accept: (record: PrivateRecord) => boolean): Promise<void> {
+  let total = 0;
+  for (const file of files) {
+    const reader = new DisclosureReader(file.path, accept);
+    for (let at = 0; ; at += CHUNK_BYTES) {
+      const chunk = await bytesAt(file, at, CHUNK_BYTES);
+      total += chunk.length;
+      if (total > MAX_BROWSER_HISTORY_BYTES) throw new ProofError('format', TOO_LARGE);
+      reader.push(chunk);
+      if (chunk.length < CHUNK_BYTES) break;
+    }
+    reader.end();
+  }
+}
+
+async function bytesAt({ open }: Source, start: number, length: number): Promise<Uint8Array> {
+  try {
+    return new Uint8Array(await (await open()).slice(start, start + length).arrayBuffer());
+  } catch {
+    throw new ProofError('format', 'the disclosure was moved or changed after you added it; add it again');
+  }
+}
