@@ -167,7 +167,7 @@ function refusal(error: MinichainError, detail: string, tokenHint: string): CliE
   if (code === 'missing-scope') {
     // Advice to get a write token would lead a private sender to publish its texts.
     if (problem['scope'] === 'write' && detail.includes('has the scope "private"')) {
-      return new CliError(`${message}; add --private to \`minichain submit --lines\``, EXIT.failed);
+      return new CliError(`${message}; to send lines, add --private to \`minichain submit --lines\``, EXIT.failed);
     }
     const command = `minichain token add NAME --scope ${printable(String(problem['scope']), 16)}`;
     return new CliError(`${message}; the node's operator creates such a token with \`${command}\``, EXIT.failed);

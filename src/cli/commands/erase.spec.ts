@@ -41,6 +41,9 @@ it.each<[string, string | Buffer]>([
   ['Zoë', String.raw`Zo\xC3\xAB`],
   ['Zoë', Buffer.from('Zoë', 'latin1')],
   ['Zoë', Buffer.from('\xffZo\xc3\xab', 'latin1')],
+  ['Zoë', String.raw`Zo\303\253`],
+  ["Zoë & O'Lee", 'Zo&#xEB; &amp; O&#39;Lee'],
+  ['Lee', `{"body":{"base64":"${btoa('Zoe Lee')}"}}`],
   ['SHA256', 'SHA256 is in every label'],
 ])('finds %s in %s', async (text, content) => {
   const line = storedLine(content);
@@ -99,6 +102,13 @@ it('follows symbolic links, and changes no unrelated file or line', async () => 
   expect([moved, unrelated, copy].map(linesOf)).toEqual([[blanked(line)], notes, [line, ...notes]]);
   await run(['erase', '--private', copy, '--containing', 'ada', '--yes']);
   expect(linesOf(copy)).toEqual([blanked(line), ...notes]);
+});
+
+it('does not report success while a copy that it cannot read remains', async () => {
+  const file = write([storedLine('ada'), '']);
+  writeFileSync(`${file}.bak`, readFileSync(file, 'utf8'), 'utf16le');
+  expect((await erase('--key', 'app', '--yes')).code).toBe(5);
+  expect((await run(['erase', '--private', `${file}.bak`, '--key', 'app', '--yes'])).code).toBe(1);
 });
 
 it('keeps a file that grows or is replaced during the run', async () => {

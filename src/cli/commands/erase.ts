@@ -49,7 +49,7 @@ async function erase(options: Options, terminal: Terminal): Promise<void> {
     throw new CliError('select the records with --containing, --key, --before or --hashes', EXIT.usage);
   if (options.ignoreCase && options.containing === undefined)
     throw new CliError('--ignore-case requires --containing', EXIT.usage);
-  const files = findFiles(options, terminal);
+  const { files, others } = findFiles(options, terminal);
   const hashes = options.hashes === undefined ? undefined : await readHashes(options.hashes, terminal);
   const progress = new ProgressLine(terminal, QUIET_MS);
   const announce = async (selected: readonly string[]): Promise<void> => {
@@ -58,13 +58,19 @@ async function erase(options: Options, terminal: Terminal): Promise<void> {
     if (!(await isDelivered(terminal.stdout))) throw new CliError('cannot print the hashes', EXIT.failed);
     syncOutput(terminal.stdout);
   };
+  let tally: Tally;
   try {
-    report(await eraseLines(files, { ...options, hashes, announce }, progress), options, terminal);
+    tally = await eraseLines(files, { ...options, hashes, announce }, progress);
   } catch (thrown) {
     const error = toCliError(thrown);
     if (!options.yes || !(error instanceof CliError)) throw error;
     throw new CliError(`${error.message}. The erasure is incomplete: fix the cause and run it again`, EXIT.failed);
   }
+  report(tally, options, terminal);
+  if (tally.unreadable > 0 && tally.records + tally.selectedDamaged === 0 && !files.some(dayOfFile))
+    throw new CliError('found no readable record: unpack the file, or convert it to UTF-8', EXIT.failed);
+  if (others.some((other) => basename(other).includes('.jsonl')))
+    throw new CliError('the skipped files may hold copies of the records: erase in each, or delete it', EXIT.skipped);
 }
 
 function oneValue(value: string, previous: string | undefined): string {
@@ -80,16 +86,15 @@ function oneDay(value: string, previous: string | undefined): string {
   throw new InvalidArgumentError('It must be a day, such as 2026-01-31.');
 }
 
-function findFiles({ private: path, before }: Options, { stderr }: Terminal): string[] {
+function findFiles({ private: path, before }: Options, { stderr }: Terminal): ReturnType<typeof listPrivateFiles> {
   const { files, others } = listPrivateFiles(path);
-  const skipped = others.filter((other) => basename(other) !== 'lost+found');
-  if (files.length === 0 ? skipped.length > 0 : files[0] === path && !isNamedFile(path))
+  if (files[0] === path && !isNamedFile(path))
     throw new CliError(`${path} is neither a node's folder of private records nor a regular file`, EXIT.usage);
   if (before !== undefined && !files.every(dayOfFile))
     throw new CliError("--before needs a node's own files, because only their names have a date", EXIT.usage);
-  for (const other of skipped)
+  for (const other of others)
     stderr.write(`minichain: warning: skipped ${printable(other)}: if it has records, name it with --private\n`);
-  return files;
+  return { files, others };
 }
 
 async function readHashes(path: string, { stdin }: Terminal): Promise<Set<string>> {

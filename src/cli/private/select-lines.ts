@@ -7,8 +7,12 @@ import { recordOf } from './scan-files.js';
 /** Bounds the work for a text that was made to unescape into ever new escapes. */
 const MAX_NESTING = 16;
 const JSON_ESCAPE = /\\(?:u[0-9a-fA-F]{4}|["\\/bfnrt])/g;
-/** Bytes as URLs and web servers' logs escape them. */
-const BYTE_ESCAPES = /(?:(?:%|\\x)[0-9a-fA-F]{2}){1,4096}/g;
+/** Bytes as URLs, C and web servers' logs escape them. */
+const BYTE_ESCAPES = /(?:(?:%|\\x)[0-9a-fA-F]{2}|\\[0-3][0-7]{2}){1,4096}/g;
+const XML_ESCAPE = /&(?:#(\d{1,6}|x[0-9a-fA-F]{1,5})|(amp|apos|gt|lt|quot));/g;
+const XML_NAMES: Readonly<Record<string, string>> = { amp: '&', apos: "'", gt: '>', lt: '<', quot: '"' };
+/** How the node writes the byte values of an OTLP record. */
+const OTLP_BYTES = /\{"base64":"([\w+/=-]*)"\}/g;
 
 export interface Selectors {
   readonly containing?: string;
@@ -31,7 +35,7 @@ export function legiblePart(bytes: Buffer): Legible {
   const keyField = /"key":.{1,16384}?(?=,"run":)/s.exec(line)?.[0];
   return {
     keys: keysOf(`{${keyField ?? ''}}`),
-    text: line.replace(/^\{"salt":"\w+","author":"[^"]*"/, ''),
+    text: line.replace(/^\{"salt":"\w+","author":"[^"]*"(?:,"key":[^\0]*?,"line":")?/, ''),
     base64: /"base64","line":"([\w+/]*)/.exec(line)?.[1],
   };
 }
@@ -43,8 +47,9 @@ export function isSelected({ keys, hash, text, base64 }: Legible, selectors: Sel
   if (containing === undefined) return true;
   const fold = (value: string): string => (ignoreCase ? value.toUpperCase() : value).normalize();
   const wanted = fold(containing);
-  const binary = base64 === undefined ? undefined : Buffer.from(base64, 'base64');
-  const texts = binary === undefined ? [text] : [text, binary.toString(), binary.toString('latin1')];
+  const encoded = [base64 ?? [], Array.from(text.matchAll(OTLP_BYTES), ([, value = '']) => value)].flat();
+  const binaries = encoded.map((value) => Buffer.from(value, 'base64'));
+  const texts = [text, ...binaries.flatMap((binary) => [binary.toString(), binary.toString('latin1')])];
   return texts.some((one) => readingsOf(one).some((reading) => fold(reading).includes(wanted)));
 }
 
@@ -52,7 +57,7 @@ export function isSelected({ keys, hash, text, base64 }: Legible, selectors: Sel
 function* readingsOf(text: string): Generator<string> {
   for (let level = 0; level < MAX_NESTING; level++) {
     yield text;
-    const decoded = decodeBytes(text);
+    const decoded = decodeXml(decodeBytes(text));
     if (decoded !== text) yield decoded;
     if (text.includes('+')) yield decodeBytes(text.replaceAll('+', ' '));
     const unescaped = text.replace(JSON_ESCAPE, (escape) => JSON.parse(`"${escape}"`) as string);
@@ -63,7 +68,19 @@ function* readingsOf(text: string): Generator<string> {
 
 function decodeBytes(text: string): string {
   return text.replace(BYTE_ESCAPES, (escapes) => {
-    const bytes = Buffer.from(escapes.replace(/%|\\x/g, ''), 'hex');
+    const bytes = Buffer.from(
+      escapes
+        .split(/%|\\x?/)
+        .slice(1)
+        .map((digits) => parseInt(digits, digits.length === 2 ? 16 : 8)),
+    );
     return bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1');
   });
+}
+
+function decodeXml(text: string): string {
+  return text.replace(
+    XML_ESCAPE,
+    (_, number = '', name = '') => XML_NAMES[name] ?? String.fromCodePoint(Number(`0${number}`)),
+  );
 }

@@ -8,12 +8,14 @@ import { CHUNK_BYTES, TOO_LARGE, nameOf, type Source } from './read-files.js';
 
 const PROBE_BYTES = 64 * 1024;
 
-/** Also recognises a reformatted disclosure, so that the check can say what is wrong with it. */
+/** Also recognises a reformatted or empty disclosure, so that the check can say what is wrong with it. */
 export async function looksLikeDisclosure(source: Source): Promise<boolean> {
   if (isZipName(source.path) || isPartOfHistory(nameOf(source))) return false;
   try {
     const start = await bytesAt(source, 0, PROBE_BYTES);
-    return /\{\s*"salt":\s*"\w*",\s*"author":/.test(new TextDecoder(encodingOf(start)).decode(start));
+    const text = new TextDecoder(encodingOf(start)).decode(start);
+    if (text.trim() === '') return source.path.endsWith('.jsonl');
+    return /"author":\s*"SHA256:/.test(text) && /"line":\s*"/.test(text);
   } catch {
     return false;
   }

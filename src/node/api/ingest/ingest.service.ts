@@ -13,6 +13,7 @@ import type { Random } from '../../base/common/random.js';
 import { Slice, Turns } from '../../base/common/turns.js';
 import { clientOf } from '../../base/config/client-address.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
+import { isStorageFull } from '../../base/storage/storage-errors.js';
 import { EntryPoster, type StoreOptions } from '../entries/entry-poster.js';
 import { retryOf } from '../entries/idempotency.js';
 import { NamedLocks } from '../entries/named-locks.js';
@@ -33,6 +34,8 @@ import { DEFAULT_KEY, fromByteText, type SentRecord } from './sent-record.js';
 
 /** A request is postponed while the others in progress hold more than this in bodies and entries. */
 const MAX_HELD_BYTES = 1.5 * MAX_BODY_BYTES;
+/** While the database's disk is full, each retry of a private batch would leave another copy of its texts. */
+const FULL_DISK_PAUSE_MS = 60_000;
 /** Formats that would be stored as meaningless lines. */
 const UNREADABLE_TYPE = /^multipart\/|protobuf$|msgpack$/;
 
@@ -50,10 +53,11 @@ export class IngestService {
   readonly #logLimiter: LogLimiter;
   readonly #parsing = new NamedLocks();
   #heldBytes = 0;
+  #diskFullAtMs = -Infinity;
 
   constructor(
     @Inject(NODE_CONFIG) private readonly config: NodeConfig,
-    @Inject(CLOCK) clock: Clock,
+    @Inject(CLOCK) private readonly clock: Clock,
     @Inject(RANDOM) private readonly random: Random,
     @Inject(LOGGER) log: Logger,
     private readonly poster: EntryPoster,
@@ -68,7 +72,7 @@ export class IngestService {
   storePlain(request: FastifyRequest, caller: AbortSignal, query: IngestQuery, key = ''): Promise<Ingested> {
     const type = mediaTypeOf(request);
     if (UNREADABLE_TYPE.test(type)) {
-      const detail = `${type} is not supported; send text or JSON as the body, or send OTLP to /v1/logs`;
+      const detail = `${type} is not supported; send text or JSON as the body, or send OTLP to ${isPrivate(request) ? '/private' : ''}/v1/logs`;
       throw new HttpProblem(415, 'unsupported-type', detail);
     }
     const layout = { isJson: type === 'application/json', recordsPath: query.records };
@@ -130,6 +134,9 @@ export class IngestService {
         await stored;
         return { records: records.length, warning: this.#warn(request, keys) };
       });
+    } catch (error) {
+      if (isStorageFull(error)) this.#diskFullAtMs = this.clock.monotonicMs();
+      throw error;
     } finally {
       this.#heldBytes -= ownBytes;
     }
@@ -144,6 +151,9 @@ export class IngestService {
       throw new HttpProblem(403, 'missing-scope', detail, {}, { scope: 'private' });
     }
     this.privateFiles.checkFolder();
+    const pauseMs = this.#diskFullAtMs + FULL_DISK_PAUSE_MS - this.clock.monotonicMs();
+    if (pauseMs > 0)
+      throw tryAgainLater(503, 'disk-full', 'the disk of this node was just full', Math.ceil(pauseMs / 1000));
     return privateWrapper(key, this.random);
   }
 

@@ -79,7 +79,7 @@ export const MESSAGES: Readonly<Record<MessageName, Readonly<Record<number, Fiel
 };
 
 export function invalidOtlp(reason: string): HttpProblem {
-  const detail = `the body is not an OTLP logs request: ${reason}; send other formats to /ingest`;
+  const detail = `the body is not an OTLP logs request: ${reason}; for other formats, replace /v1/logs in the URL with /ingest`;
   return new HttpProblem(400, 'invalid-otlp', detail);
 }
 

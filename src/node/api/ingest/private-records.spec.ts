@@ -109,6 +109,14 @@ it('charges the texts to the quota, and writes none for a refused request', asyn
   expect([statuses, lines().length]).toEqual([[200, 429, 503], 1]);
 });
 
+it("does not store the texts again with each retry while the database's disk is full", async () => {
+  const { lines, post, rest } = await start();
+  rest.node.app.get<Database>(DATABASE).pragma('max_page_count = 1');
+  const url = `/private/ingest/${'k'.repeat(250)}`;
+  for (let retry = 0; retry < 3; retry++) expect(await post(url, 'a\n'.repeat(20))).toBe(503);
+  expect(lines()).toHaveLength(20);
+});
+
 it('posts nothing while the folder is gone, and starts a new file when it is back', async () => {
   const { entries, files, folder, lines, post } = await start();
   await post('/private/ingest', 'a');
