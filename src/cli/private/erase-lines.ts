@@ -17,6 +17,7 @@ import {
   type Stats,
 } from 'node:fs';
 import { basename } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { PRIVATE_FILE_NAME } from '../../common/private-record.js';
 import { syncEntry, syncOpenFile } from '../../common/sync-file.js';
 import { CliError, EXIT } from '../exit.js';
@@ -29,6 +30,8 @@ const EXAMPLES = 5;
 const SPACES = Buffer.alloc(64 * 1024, SPACE);
 /** A write that began before midnight still goes to the previous day's file. */
 const MIDNIGHT_MARGIN_MS = 3_600_000;
+/** A node writes a large batch in pieces, with pauses that are usually shorter than this. */
+const WRITE_PAUSE_MS = 500;
 const RECORD_START = /^\uFEFF?[{ ]"salt":"[0-9a-f]{32}"/;
 
 export interface Erasure extends Selectors {
@@ -86,6 +89,7 @@ export async function eraseLines(files: readonly string[], erasure: Erasure, pro
     for (const line of lines) {
       if (target?.path !== line.file || spans.length === LINES_PER_SYNC) await flush();
       target = targets.get(line.file)!;
+      if (!line.isEnded && (await isBeingWritten(line, target))) continue;
       const span = judge(line, target, erasure, tally);
       if (span !== undefined) spans.push(span);
     }
@@ -98,6 +102,14 @@ export async function eraseLines(files: readonly string[], erasure: Erasure, pro
     syncEntry(path);
   }
   return tally;
+}
+
+/** Half a line is either the remains of a crash, or a record that the node has not acknowledged yet. */
+async function isBeingWritten({ bytes, file, offset }: StoredLine, { stats }: Target): Promise<boolean> {
+  if (bytes[0] === SPACE || legiblePart(bytes).hash !== undefined) return false;
+  await delay(WRITE_PAUSE_MS);
+  const { size } = statSync(file);
+  return size !== stats.size && size !== offset + bytes.length;
 }
 
 function targetOf(path: string, { before }: Erasure): Target {

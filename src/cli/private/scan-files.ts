@@ -2,14 +2,11 @@
 import { isUtf8 } from 'node:buffer';
 import { createReadStream, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { PRIVATE_FILE_NAME, readPrivateLine, type PrivateRecord } from '../../common/private-record.js';
 import { CliError, EXIT } from '../exit.js';
 import { bytes as byteSize, percent } from '../output/format.js';
 import type { ProgressLine } from '../output/progress-line.js';
 
-/** A node writes a large batch in pieces, with pauses that are usually shorter than this. */
-const WRITE_PAUSE_MS = 500;
 const LINE_FEED = 0x0a;
 export const SPACE = 0x20;
 /** Exceeds the largest request with every byte escaped. A longer line is damaged, and is read in pieces. */
@@ -22,6 +19,8 @@ export interface StoredLine {
   readonly offset: number;
   /** Without the line feed. Copy the bytes to keep them, or they hold a larger buffer in memory. */
   readonly bytes: Buffer;
+  /** Whether a line feed follows. */
+  readonly isEnded: boolean;
 }
 
 /** Returns the file at `path`, or a node's files in that folder, oldest day first. `others` is the rest of the folder. */
@@ -82,7 +81,7 @@ async function* linesOf(file: string): AsyncGenerator<StoredLine[]> {
   let number = 1;
   const take = (last: Buffer, isEnded: boolean): StoredLine => {
     const bytes = pending.length === 0 ? last : Buffer.concat([...pending, last]);
-    const line = { file, number, offset, bytes };
+    const line = { file, number, offset, bytes, isEnded };
     pending = [];
     offset += bytes.length + Number(isEnded);
     number += Number(isEnded);
@@ -103,12 +102,5 @@ async function* linesOf(file: string): AsyncGenerator<StoredLine[]> {
     // `erase` may have deleted the file since it was listed.
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
   }
-  if (pending.length === 0) return;
-  const last = take(Buffer.alloc(0), false);
-  // Half a line is either the remains of a crash, or a record that a node is writing and has not acknowledged yet.
-  if (recordOf(last) === undefined) {
-    await delay(WRITE_PAUSE_MS);
-    if (statSync(file, { throwIfNoEntry: false })?.size !== position) return;
-  }
-  yield [last];
+  if (pending.length > 0) yield [take(Buffer.alloc(0), false)];
 }
