@@ -4,7 +4,6 @@ import type { Hash } from '../../../../consensus/codec.js';
 import type { Peer } from '../link/peer.js';
 import { SeenCache } from '../link/seen-cache.js';
 import type { PeerTip } from '../link/wire.js';
-import type { PeerExtension } from '../peer-extension.js';
 import { nextEvent } from './next-event.js';
 
 const REMEMBERED_BLOCKS = 1_024;
@@ -27,7 +26,7 @@ export class CoveredBlocks {
     private readonly chain: Pick<ChainService, 'events' | 'isActive' | 'node' | 'tip'>,
     private readonly clock: Clock,
     private readonly isVerifying: (hash: Hash) => boolean,
-    private readonly isInTransit: PeerExtension['isInTransit'],
+    private readonly isInTransit: (waitedMs: number) => boolean,
   ) {
     chain.events.on('tip', ({ disconnected }) => {
       for (const { hash } of disconnected.slice(0, REMEMBERED_BLOCKS)) this.add(hash);

@@ -6,7 +6,6 @@ import { costOf } from '../link/budget.js';
 import type { Body, BodyOf } from '../link/messages.js';
 import type { Peer } from '../link/peer.js';
 import { LIMITS, decodeHashes, decodeTip, decodeTransactions, encodeTip, inBatches } from '../link/wire.js';
-import type { PeerExtension } from '../peer-extension.js';
 import { CoveredBlocks } from './covered-blocks.js';
 import { EntryInbox } from './entry-inbox.js';
 import { EntryIntake } from './entry-intake.js';
@@ -19,7 +18,7 @@ export interface EntryGossipDeps extends EntrySenderDeps {
   readonly chain: ChainService;
   readonly turns: Turns;
   readonly isVerifying: (hash: Hash) => boolean;
-  readonly isInTransit: PeerExtension['isInTransit'];
+  readonly isInTransit: (waitedMs: number) => boolean;
 }
 
 /**
