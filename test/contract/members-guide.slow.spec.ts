@@ -23,7 +23,13 @@ type Company = (typeof COMPANIES)[number];
 /** Members poll each other once a minute, and the machine may be busy. */
 const TIMEOUT_MS = 120_000;
 
-const fences = fencesOf(PAGE);
+const fences = [
+  ...fencesOf(PAGE),
+  ...['docs/operations.md', 'docs/tls.md']
+    .flatMap((page) => fencesOf(page))
+    .filter(({ text }) => text.includes('/etc/minichain')),
+  ...fencesOf('docs/member-changes.md'),
+];
 const configuration = fences.find(({ language }) => language === 'toml')!.text;
 
 /** Returns the lines of the guide's shell block that contains this text. */

@@ -67,7 +67,7 @@ export function restoreCommand(terminal: Terminal): Command {
       'Restores a file made by `minichain backup` into a data directory that has no database yet. It first\n' +
         'checks that the file is not corrupt and belongs to the configured network. Then start the node: it fetches newer\n' +
         'blocks from its peers. When run as root, it gives the files to the owner of the directory.\n' +
-        'Keep the database that you replace: it may have the only copy of pending entries (docs/operations.md).',
+        'Keep the database that you replace: it may have the only copy of pending entries (docs/backup.md).',
     )
     .option('--json', 'print the result as JSON')
     .argument('<file>', "a backup, or a folder with a mirror of the members' log")

@@ -67,7 +67,7 @@ export class CounterWatch implements Service {
       .filter(({ ratio }) => ratio >= WARNING_RATIO)
       .map(
         ({ plural, ratio }) =>
-          `${Math.floor(ratio * 100)} % of the ${plural} are used, and the chain stops when none are left: see "Counters" in docs/operations.md`,
+          `${Math.floor(ratio * 100)} % of the ${plural} are used, and the chain stops when none are left: see "Counters" in docs/capacity.md`,
       );
   }
 

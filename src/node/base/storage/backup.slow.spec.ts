@@ -273,7 +273,7 @@ describe('backup and restore', () => {
       const image = readFileSync(join(target, DATABASE_FILE));
       expect(await attempt()).toEqual(
         new BackupError(
-          `${join(target, DATABASE_FILE)} already exists: restore into an empty data directory, or move the node.db files away first, and keep them. Peers may lack entries that were pending on this node: see "Save pending entries" in docs/operations.md`,
+          `${join(target, DATABASE_FILE)} already exists: restore into an empty data directory, or move the node.db files away first, and keep them. Peers may lack entries that were pending on this node: see "Save pending entries" in docs/backup.md`,
         ),
       );
       expect(readFileSync(join(target, DATABASE_FILE)).equals(image)).toBe(true);

@@ -42,7 +42,7 @@ export class DatabaseTooNewError extends Error {
 
 /** Ends every message that advises the operator to do without a database. */
 export const ONLY_COPY =
-  'Peers may lack entries that were pending on this node: see "Save pending entries" in docs/operations.md';
+  'Peers may lack entries that were pending on this node: see "Save pending entries" in docs/backup.md';
 
 const REINDEX =
   "run `minichain reindex` with this node's configuration: it rebuilds the database from what is still readable " +

@@ -71,7 +71,7 @@ export function warningsOf(section: string, values: TlsValues, loadedMs: number)
       const warning = expiryWarning(each, nowMs);
       if (warning === undefined) return [];
       const what = index === 0 ? 'a certificate' : nameOf(each);
-      return `${section}.${isIn(all, each) ? 'ca' : 'cert'}: ${what} ${warning}; see "TLS" in docs/operations.md`;
+      return `${section}.${isIn(all, each) ? 'ca' : 'cert'}: ${what} ${warning}; see docs/tls.md`;
     });
   return (nowMs) => [...rootless, ...expiring(nowMs)];
 }

@@ -117,7 +117,7 @@ export class ChainStore {
    */
   nextId(): number {
     if (this.lastId >= MAX_BLOCK_ID) {
-      throw new Error('the block ids are used up, so no block can be stored: see "Counters" in docs/operations.md');
+      throw new Error('the block ids are used up, so no block can be stored: see "Counters" in docs/capacity.md');
     }
     return ++this.#lastId;
   }
