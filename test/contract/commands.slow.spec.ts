@@ -29,7 +29,6 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/completion (bash|zsh|fish)/, 'for an interactive shell: src/cli/completion runs these'],
   [/^npx node examples|\.git\/hooks|<id>/, 'examples.spec.ts runs these'],
   [/submit --lines|private\.log/, 'test/integration/log-recipes.spec.ts runs these'],
-  [/^sqlite3 log\.db/, 'test/integration/history-copy.spec.ts runs this'],
   [/^curl -N/, 'never exits'],
 ];
 

@@ -1,5 +1,5 @@
-// Runs the recipe of docs/history.md, and `history --cursor` with output that fails.
-import { existsSync } from 'node:fs';
+// Runs copy-to-sqlite.sh, and `history --cursor` with output that fails.
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { wrapRecord } from '../../src/common/envelope.js';
@@ -7,7 +7,6 @@ import { startChild } from '../support/child.js';
 import { STATUS, serve, type Route } from '../support/cli-rig.js';
 import { historyPage, historyRow, pageRoute, undoneAbove } from '../support/history-rows.js';
 import { MINICHAIN } from '../support/launcher.js';
-import { fencesOf } from '../support/manual.js';
 import { entriesOf } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';
 import { linux, needOf } from '../support/programs.js';
@@ -15,7 +14,7 @@ import { waitFor } from '../support/wait.js';
 
 const sqlite = needOf('sqlite3');
 const nodes = useNodeProcesses({ BLOCKCHAIN_DIFFICULTY: '0' });
-const recipe = fencesOf('docs/history.md').find(({ text }) => text.includes('sqlite3'))!.text;
+const recipe = readFileSync('examples/shell/copy-to-sqlite.sh', 'utf8');
 const status: Record<string, Route> = { 'GET /status': () => ({ body: STATUS }) };
 
 async function shell(url: string, script: string): Promise<string> {

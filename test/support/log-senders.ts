@@ -1,5 +1,5 @@
 // Real log senders, configured with the text of docs/log-pipes.md. They never read or write the machine's own logs.
-import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startChild, type Child } from './child.js';
 import { MINICHAIN } from './launcher.js';
@@ -29,7 +29,7 @@ const recipe = (part: string): string => fencesOf('docs/log-pipes.md').find(({ t
 export function startOpenTelemetry(exporter: 'proto' | 'http', { url, token }: Target): Sender {
   const key = `app/otel-${exporter}`;
   const program = [
-    recipe('OTLPLogExporter')
+    readFileSync('examples/opentelemetry/audit.mjs', 'utf8')
       .replace('otlp-proto', `otlp-${exporter}`)
       .replace(MANUAL_URL, url)
       .replace('app/otel', key),
