@@ -5,13 +5,17 @@ import { BatchLogRecordProcessor, LoggerProvider } from '@opentelemetry/sdk-logs
 class RetryingExporter extends OTLPLogExporter {
   export(records, done) {
     super.export(records, (result) => {
-      if (!result.error) return done(result);
+      if (!result.error) {
+        done(result);
+        return;
+      }
       console.error(`audit log: ${result.error}`);
       const half = records.length >> 1;
       if (result.error.code === 413 && half > 0) {
-        return this.export(records.slice(0, half), () => this.export(records.slice(half), done));
+        this.export(records.slice(0, half), () => this.export(records.slice(half), done));
+      } else {
+        setTimeout(() => this.export(records, done), 2000);
       }
-      setTimeout(() => this.export(records, done), 2000);
     });
   }
 }
