@@ -9,7 +9,7 @@ import { needOf } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
 interface Envelope {
-  readonly key: string;
+  readonly key: string | string[];
   readonly part?: number;
   readonly line: string;
 }
@@ -119,7 +119,7 @@ function messagesOf(sender: Sender, entries: string[]): string[] {
   // The entries of the member list are not JSON.
   for (const entry of entries.filter((text) => text.startsWith('{'))) {
     const { key, part = 1, line } = JSON.parse(entry) as Envelope;
-    if (key === sender.key) records.push(part === 1 ? line : records.pop()! + line);
+    if ([key].flat().includes(sender.key)) records.push(part === 1 ? line : records.pop()! + line);
   }
   return records.map((record) => sender.messageOf(record));
 }
