@@ -5,10 +5,15 @@ import { expect, it, onTestFinished } from 'vitest';
 import { filesBelow } from '../../src/cli/files/files.js';
 import { readPrivateLine } from '../../src/common/private-record.js';
 import { MemberNetwork } from '../bench/contenders/member-network.js';
+import { startChild } from '../support/child.js';
 import { run } from '../support/cli-rig.js';
+import { MINICHAIN } from '../support/launcher.js';
+import { fencesOf } from '../support/manual.js';
 import { privateSender } from '../support/private-sender.js';
+import { needOf } from '../support/programs.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
+const curl = needOf('curl');
 const [ADA, BOB] = ['MARKER-ada', 'MARKER-bob'];
 
 it('keeps private records on one of three members through a kill, discloses them, and erases every trace', async () => {
@@ -77,4 +82,29 @@ it('keeps private records on one of three members through a kill, discloses them
     const unsalted = createHash('sha256').update(text).digest('hex');
     expect([salt, unsalted].flatMap((hex) => [hex, Buffer.from(hex, 'hex')]).flatMap(placesOf)).toEqual([]);
   }
+});
+
+it.skipIf(curl.isMissing)(`the commands in the manual write, disclose and erase a record${curl.note}`, async () => {
+  const directory = join(temporaryDirectory(), 'Meine Projekte');
+  const network = await MemberNetwork.start(directory);
+  onTestFinished(() => network.stop());
+  const owner = network.nodes[0]!;
+  const at = (name: string): string => join(directory, name);
+  const shell = async (...lines: string[]): Promise<string> => {
+    const script = [`minichain() { ${MINICHAIN} "$@"; }`, ...lines].join('\n').replace('localhost:8091', owner.url);
+    const child = startChild('sh', ['-ec', script], {
+      cwd: directory,
+      env: { PATH: process.env['PATH'], MINICHAIN_URL: owner.url },
+    });
+    expect(await child.code, child.output).toBe(0);
+    return child.output;
+  };
+  const [setUp, write, ...rest] = fencesOf('docs/private-records.md').map(({ text }) => text);
+  await shell(setUp!, 'echo "$token" > sender', 'minichain token add officer --scope write > officer');
+  await network.restart(owner, { NODE_PRIVATE_DIR: at('private'), HTTP_WRITE_TOKENS_FILE: at('tokens.txt') });
+  await shell('token=$(cat sender)', write!);
+  await network.idle();
+  const output = await shell('export MINICHAIN_TOKEN=$(cat officer)', ...rest);
+  expect(output).toMatch(/1 disclosed and unchanged[^]*Erased 1 of 1 record/);
+  expect(output).toContain(`${readFileSync(at('erased.txt'), 'utf8').trim()}  -`);
 });
