@@ -35,6 +35,7 @@ const LONG = new Set([
   'final-soak',
   'growth',
   'history',
+  'private-records',
   'scaling',
   'soak',
 ]);
