@@ -7,6 +7,7 @@ import { HttpProblem } from '../../base/common/http-problem.js';
 import type { EntryInput } from '../../core/mempool/entry-input.js';
 import type { Acknowledgement, ListAcknowledgement } from '../../core/mempool/mempool-schemas.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
+import { usageOf } from '../../core/mempool/policy.js';
 import { readArmour } from '../../core/mempool/signature-input.js';
 import { TransactionQueries } from '../../core/mempool/transaction-queries.js';
 import { QuotasService } from '../tokens/quotas.service.js';
@@ -89,7 +90,7 @@ export class EntryPoster {
       this.#once(options, async (saveKey) => {
         caller.throwIfAborted();
         const entries = await this.#entriesOfTexts(texts, attachment?.bytes ?? 0, options);
-        const bytes = entries.reduce((sum, entry) => sum + entry.bytes.length, attachment?.bytes ?? 0);
+        const bytes = usageOf(entries).bytes + (attachment?.bytes ?? 0);
         const stored = this.#charged(holder, bytes, async () => {
           if (attachment !== undefined) await attachment.store();
           await this.mempool.post(entries, () => saveKey?.([]));

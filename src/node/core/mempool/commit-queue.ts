@@ -5,7 +5,7 @@ import { DatabaseBusyError } from '../../base/storage/storage-errors.js';
 import { GroupedCommit, type Admission, type Submission } from './grouped-commit.js';
 import type { MempoolMetrics } from './mempool.metrics.js';
 import type { MempoolStore } from './mempool.store.js';
-import type { MempoolLimits } from './policy.js';
+import { usageOf, type MempoolLimits } from './policy.js';
 import type { Pool } from './pool.js';
 
 /**
@@ -62,7 +62,7 @@ export class CommitQueue {
    */
   submit(submission: Submission): Promise<readonly Admission[]> {
     return new Promise((resolve, reject) => {
-      const bytes = submission.transactions.reduce((sum, transaction) => sum + transaction.bytes.length, 0);
+      const { bytes } = usageOf(submission.transactions);
       this.#waiting.push({ ...submission, bytes, resolve, reject });
       this.#schedule(0);
     });
