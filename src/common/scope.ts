@@ -1,7 +1,7 @@
 /** Each of these includes those before it. */
 const LEVELS = ['read', 'write', 'admin'] as const;
 
-/** What a token permits. `private` stands alone, so that a wrong URL or token cannot publish a private record. */
+/** What a token permits. `private` is separate, so that a wrong URL or token cannot publish a private record. */
 export const SCOPES = [...LEVELS, 'private'] as const;
 
 export type Scope = (typeof SCOPES)[number];
