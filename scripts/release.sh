@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # The steps of a release. .github/workflows/release.yml calls them when a tag is pushed; each runs on any machine.
 #   scripts/release.sh all [NAME]          builds every artefact: the steps package, windows and image
-#   scripts/release.sh check v0.4.0        checks that the tag matches package.json and the top of the changelog
-#   scripts/release.sh package             release/minichain-0.4.0.tgz, verify.html for auditors, and their SHA-256
-#   scripts/release.sh windows             release/minichain-0.4.0-windows.zip: the package with Node.js, to double-click
+#   scripts/release.sh check v0.5.0        checks that the tag matches package.json and the top of the changelog
+#   scripts/release.sh package             release/minichain-0.5.0.tgz, verify.html for auditors, and their SHA-256
+#   scripts/release.sh windows             release/minichain-0.5.0-windows.zip: the package with Node.js, to double-click
 #   scripts/release.sh notes               the changelog section of this version
 #   scripts/release.sh image NAME [...]    the image, with further options for `docker build`
 set -euo pipefail
@@ -23,7 +23,8 @@ fail() {
 case ${1:-} in
 check)
   [ "${2:-}" = "v$version" ] || fail "the tag is ${2:-missing}, package.json has version $version"
-  [ "$(grep -m 1 '^## ' CHANGELOG.md)" = "## $version" ] || fail "CHANGELOG.md does not begin with version $version"
+  [[ $(grep -m 1 '^## ' CHANGELOG.md) =~ ^"## $version - "[0-9]{4}-[0-9]{2}-[0-9]{2}$ ]] ||
+    fail "the first section of CHANGELOG.md must be \"## $version - YYYY-MM-DD\""
   ;;
 package)
   rm -rf release
@@ -61,7 +62,7 @@ all)
   scripts/release.sh windows
   scripts/release.sh image "${2:-minichain}"
   ;;
-notes) sed -n "/^## $version\$/,/^## /{/^## /d;p;}" CHANGELOG.md ;;
+notes) sed -n "/^## $version - /,/^## /{/^## /d;p;}" CHANGELOG.md ;;
 image)
   [ -n "${2:-}" ] || fail 'give the name of the image'
   # GitHub repository names may contain capital letters, but image names may not.

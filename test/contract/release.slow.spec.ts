@@ -61,8 +61,11 @@ describe('a release', () => {
       writeFileSync(join(copy, 'CHANGELOG.md'), changelog);
       return spawnSync(join(copy, 'scripts/release.sh'), ['check', `v${version}`], { encoding: 'utf8' }).stderr;
     };
-    expect(checkWith(`## ${version}\n`)).toBe('');
-    expect(checkWith(`## Unreleased\n## ${version}\n`)).toContain('does not begin with version');
+    const dated = `## ${version} - 2030-02-01\n`;
+    expect(checkWith(dated)).toBe('');
+    for (const changelog of [`## Unreleased\n${dated}`, `## ${version}\n`]) {
+      expect(checkWith(changelog)).toContain(`must be "## ${version} - YYYY-MM-DD"`);
+    }
     expect(release('check', 'v9.9.9')).toBe(`release.sh: the tag is v9.9.9, package.json has version ${version}\n`);
     expect(release('notes')).toContain('\n- ');
     expect(readFileSync('Dockerfile', 'utf8')).not.toContain(version);
