@@ -15,7 +15,7 @@ function isOlder(version, minimum) {
 }
 
 if (isOlder(process.versions.node, needed)) {
-  const isCheckout = existsSync(new URL('../src', import.meta.url));
+  const isCheckout = existsSync(new URL('../src/cli', import.meta.url));
   const advice = isCheckout
     ? 'start it with `npm start` or `npx minichain`, which use the Node.js that `npm ci` installs on Linux'
     : 'install a newer one from https://nodejs.org';

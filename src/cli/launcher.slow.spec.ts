@@ -47,6 +47,8 @@ describe('scripts', () => {
     'minichain.mjs exits under Node.js %s before it loads the bundle',
     async (version) => {
       writeBuild(copy, 'throw new Error("loaded")');
+      // The package has this folder for the specifications, and must not be mistaken for a clone.
+      mkdirSync(join(copy, 'src/consensus'), { recursive: true });
       const preload = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } })`;
       const args = [
         '--import',
