@@ -100,7 +100,7 @@ describe('errors', () => {
     const { code, err } = await run(['status', '--url', url]);
     expect(code).toBe(3);
     expect(err).toMatch(
-      /^minichain: no node reachable at http:\/\/127\.0\.0\.1:\d+ \(connection refused\): start nodes with `minichain cluster`.*\n$/,
+      /^minichain: no node reachable at http:\/\/127\.0\.0\.1:\d+ \(connection refused\): start the node or check --url.*\n$/,
     );
   });
 

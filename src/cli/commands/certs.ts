@@ -80,7 +80,10 @@ function adviceFor({ nodes, https }: WrittenCerts, { out, days, renew }: Options
   if (renew) return [...lines, 'Give each node its new certificates and keys. It loads them without a restart.'];
   if (nodes.length > 0)
     lines.push('Give each node ca.crt, its own two files and a [network.tls] section with their paths.');
-  if (https) lines.push('Give the node https.crt, https.key and an [http.tls] section, and give its clients ca.crt.');
+  if (https) {
+    lines.push('Give the node https.crt, https.key and an [http.tls] section.');
+    lines.push("Give its clients this folder's ca.crt.");
+  }
   return [...lines, 'Keep ca.key secret: anyone who has it can add nodes.'];
 }
 

@@ -151,13 +151,16 @@ function describeMember({ name, hasVote }: OwnMember): string {
 function describe(summary: ConfigSummary, { node, rpc }: NodeConfig): [string, string][] {
   const { bootstrapNodes, dataDir, difficulty, genesis, hasData, network, nodeId, tls, writeToken } = summary;
   const certificate = tls ? ', with a certificate' : '';
-  const token = writeToken ? `; ${summary.readToken ? 'both need a token' : 'posts need the token'}` : '';
+  const withToken = summary.readToken
+    ? 'can connect, and needs a token to read or post'
+    : 'can read, and needs a token to post';
+  const access = writeToken ? withToken : 'can read and post';
   const rows: [string, string][] = [
     ['node', nodeId],
     ['network', `${network}, difficulty ${difficulty}${summary.fastBlocks ? ', fast blocks' : ''}`],
     ['genesis', genesis],
     ['nodes', `${reachOf(node.p2pHost, node.p2pPort)} can connect${certificate}`],
-    ['REST', `${reachOf(node.httpHost, node.httpPort)} can read and post${token}`],
+    ['REST', `${reachOf(node.httpHost, node.httpPort)} ${access}`],
     ['data', `${dataDir} (${hasData ? 'there is a chain' : 'no chain yet'})`],
     ['bootstrap', bootstrapNodes.length === 0 ? 'none' : bootstrapNodes.join(', ')],
   ];

@@ -57,7 +57,8 @@ function addCommand(terminal: Terminal): Command {
       if (key !== undefined) words.push(keyWord(key, added, located));
       await editTokenFile(path, (lines) => {
         if (lines.some((line) => line.token?.name === added.name)) {
-          throw new CliError(`${path} already has a token with that name: choose another, or remove it`, EXIT.failed);
+          const advice = 'choose another, or revoke it with `minichain token remove`';
+          throw new CliError(`${path} already has a token with that name: ${advice}`, EXIT.failed);
         }
         if (scope === 'private' && key === undefined) {
           words.push(keyWord(provideSigningKey(added.name, path, located.node.dataDir), added, located));
