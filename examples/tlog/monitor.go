@@ -114,7 +114,8 @@ func main() {
 		old = trusted.open(saved, state, usage)
 		require(tree.N >= old.N, shorter, "the log is shorter than before: the node is behind, or the log was cut")
 		proof := must(tlog.ProveTree(tree.N, old.N, hashes))
-		require(tlog.CheckTree(proof, tree.N, tree.Hash, old.N, old.Hash) == nil, rewritten, "the log was rewritten")
+		err := tlog.CheckTree(proof, tree.N, tree.Hash, old.N, old.Hash)
+		require(err == nil, rewritten, "the log was rewritten; its checkpoint is now:\n"+string(checkpoint))
 	}
 	for at := int64(0); at < tree.N; {
 		tile, indexes := tlog.Tile{H: 8, L: -1, N: at / 256}, []int64{}

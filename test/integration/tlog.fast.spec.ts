@@ -207,7 +207,7 @@ describe.skipIf(tools.isMissing)(`programs in other languages${tools.note}`, () 
       [2, 'no valid checkpoint', url, 'corrupt', policy],
       [3, 'unreachable', `http://127.0.0.1:${await freePort()}/log`, conflicting(1), trusted],
       [3, '404', `${url}/other`, conflicting(1), trusted],
-      [4, 'rewritten', url, conflicting(1), trusted],
+      [4, `rewritten; its checkpoint is now:\n${policy[0]}\n`, url, conflicting(1), trusted],
       [5, 'shorter', url, conflicting(1e9), trusted],
     ] as const) {
       writeFileSync(at('state'), saved);
