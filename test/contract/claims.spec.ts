@@ -10,9 +10,9 @@ interface Claim {
   readonly tests: readonly { readonly file: string; readonly titles: readonly string[] }[];
 }
 
-/** Returns the claims under the heading that names the page. */
-function claimsOf(page: string): Claim[] {
-  const section = text.split(/^## /m).find((part) => part.startsWith(`${page}\n`)) ?? '';
+/** Returns the claims under this heading of claims.md. */
+function claimsOf(heading: string): Claim[] {
+  const section = text.split(/^## /m).find((part) => part.startsWith(`${heading}\n`)) ?? '';
   return section
     .split(/^- \*\*/m)
     .slice(1)
@@ -35,7 +35,7 @@ function rowsOf(page: string): string[] {
 }
 
 describe.each([
-  ['security.md', 40],
+  ['security.md', 30],
   ['guarantees.md', 10],
 ])('%s', (page, minClaims) => {
   const claims = claimsOf(page);
@@ -45,9 +45,12 @@ describe.each([
     expect(claims.map(({ name }) => name)).toEqual(rowsOf(page));
     expect(claims.filter(({ tests }) => tests.length === 0)).toEqual([]);
   });
+});
 
+describe.each(['security.md', 'Attacks without a known remaining risk', 'guarantees.md'])('%s', (heading) => {
   it('names only tests that exist', () => {
-    const tests = claims.flatMap((claim) => claim.tests);
+    const tests = claimsOf(heading).flatMap((claim) => claim.tests);
+    expect(tests).not.toEqual([]);
     expect(tests.filter(({ file }) => !existsSync(file))).toEqual([]);
     const missing = tests.flatMap(({ file, titles }) => {
       const code = readFileSync(file, 'utf8');
