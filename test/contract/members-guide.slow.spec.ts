@@ -25,7 +25,7 @@ const TIMEOUT_MS = 120_000;
 
 const fences = [
   ...fencesOf(PAGE),
-  ...['docs/operations.md', 'docs/tls.md']
+  ...['docs/operations.md', 'docs/tls.md', 'docs/backup.md']
     .flatMap((page) => fencesOf(page))
     .filter(({ text }) => text.includes('/etc/minichain')),
   ...fencesOf('docs/member-changes.md'),
@@ -218,6 +218,11 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     }
   });
 
+  it.each(['operator', 'billing'])('repeating the command for the token of %s keeps the saved token', async (name) => {
+    expect(() => run('acme', line(`token add ${name}`))).toThrow('minichain token remove');
+    expect((await request('acme', '/status', `${name}.token`)).resume().statusCode).toBe(200);
+  });
+
   it('an entry that a company posts with its token becomes final and is visible to the others', async () => {
     expect(submit('acme', 'it works')).toContain('final');
     for (const company of FOUNDERS) {
@@ -336,6 +341,15 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
       run(company, line('minichain status --wait'));
       expect(run(company, `minichain search "while ${index} is away"`)).toContain('while');
     }
+  });
+
+  it('a company checks and rebuilds its database', async () => {
+    run('corp', line('minichain check-data'));
+    await stop('corp');
+    expect(run('corp', line('minichain reindex'))).toContain('Nothing was lost');
+    start('corp');
+    await waitForPeers('corp', 2);
+    expect(submit('corp', 'after the repair')).toContain('final');
   });
 
   it('a fourth company joins, and votes once the others have added it', async () => {

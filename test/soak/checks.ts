@@ -97,6 +97,7 @@ function* historyProblems({ histories }: Recording, log: readonly LogEntry[]): G
 function* memoryProblems({ node, isLongLived, samplesMiB }: MemorySeries, limitMiB: number): Generator<string> {
   const peak = Math.max(...samplesMiB);
   if (peak > limitMiB * MAX_SHARE_OF_LIMIT) yield `${node} used ${peak} of ${limitMiB} MiB`;
+  // The caches fill during the first third. Medians ignore the temporary rise during a backlog.
   const [, middle, last] = thirdsOf(samplesMiB);
   if (isLongLived && last > middle * MAX_GROWTH) yield `the memory of ${node} grew from ${middle} to ${last} MiB`;
 }
