@@ -19,6 +19,7 @@ COPY CHANGELOG.md README.md SECURITY.md ./
 COPY deploy deploy
 COPY docs docs
 COPY examples examples
+COPY test/claims.md test/
 # Collect the package's files, plus the required parts of better-sqlite3, the only dependency that is not bundled.
 RUN npm pack --silent --ignore-scripts --pack-destination /tmp \
  && mkdir /tmp/app \
