@@ -7,6 +7,11 @@ const needed = JSON.parse(readFileSync(new URL('../package.json', import.meta.ur
   '',
 );
 
+/** The package has a `src` folder too, but only for documents. */
+export function isCheckout() {
+  return existsSync(new URL('../src/cli', import.meta.url));
+}
+
 function isOlder(version, minimum) {
   const has = version.split('.').map(Number);
   const wants = minimum.split('.').map(Number);
@@ -15,8 +20,7 @@ function isOlder(version, minimum) {
 }
 
 if (isOlder(process.versions.node, needed)) {
-  const isCheckout = existsSync(new URL('../src/cli', import.meta.url));
-  const advice = isCheckout
+  const advice = isCheckout()
     ? 'start it with `npm start` or `npx minichain`, which use the Node.js that `npm ci` installs on Linux'
     : 'install a newer one from https://nodejs.org';
   process.stderr.write(

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // The `minichain` command.
-import './check-node.mjs';
+import { isCheckout } from './check-node.mjs';
 import { existsSync } from 'node:fs';
 import module from 'node:module';
 
@@ -48,8 +48,7 @@ function saveMemory() {
 }
 
 if (!existsSync(entry)) {
-  const isCheckout = existsSync(new URL('../src/cli', import.meta.url));
-  stop(isCheckout ? 'is not built yet: run `npm run build`' : NOT_BUILT);
+  stop(isCheckout() ? 'is not built yet: run `npm run build`' : NOT_BUILT);
 } else {
   if (LONG_RUNNING.includes(process.argv[2]) || process.argv.slice(2, 4).join(' ') === 'member recover') saveMemory();
   module.enableCompileCache();
