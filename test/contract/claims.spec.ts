@@ -36,21 +36,18 @@ function rowsOf(page: string): string[] {
 
 describe.each([
   ['security.md', 30],
+  ['Attacks without a known remaining risk', 20],
   ['guarantees.md', 10],
-])('%s', (page, minClaims) => {
-  const claims = claimsOf(page);
+])('%s', (heading, minClaims) => {
+  const claims = claimsOf(heading);
 
-  it('lists tests for each table row', () => {
+  it('lists tests for each claim', () => {
     expect(claims.length).toBeGreaterThan(minClaims);
-    expect(claims.map(({ name }) => name)).toEqual(rowsOf(page));
     expect(claims.filter(({ tests }) => tests.length === 0)).toEqual([]);
   });
-});
 
-describe.each(['security.md', 'Attacks without a known remaining risk', 'guarantees.md'])('%s', (heading) => {
   it('names only tests that exist', () => {
-    const tests = claimsOf(heading).flatMap((claim) => claim.tests);
-    expect(tests).not.toEqual([]);
+    const tests = claims.flatMap((claim) => claim.tests);
     expect(tests.filter(({ file }) => !existsSync(file))).toEqual([]);
     const missing = tests.flatMap(({ file, titles }) => {
       const code = readFileSync(file, 'utf8');
@@ -58,6 +55,10 @@ describe.each(['security.md', 'Attacks without a known remaining risk', 'guarant
     });
     expect(missing).toEqual([]);
   });
+});
+
+it.each(['security.md', 'guarantees.md'])('each table row of %s has a claim', (page) => {
+  expect(claimsOf(page).map(({ name }) => name)).toEqual(rowsOf(page));
 });
 
 it("the comparison with Bitcoin Core's functional tests names only tests that exist", () => {
