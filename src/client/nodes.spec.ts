@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { freePort } from '../../test/support/node-process.js';
+import { freePort } from '../../test/support/free-port.js';
 import { startRestApp, type RestApp } from '../../test/support/rest-app.js';
 import { MinichainClient, prepareEntry } from './client.js';
 

@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { freePort } from '../../test/support/node-process.js';
+import { freePort } from '../../test/support/free-port.js';
 import { memberFolder, writeMembers } from '../../test/support/members.js';
 import { copyBlocks, startRestApp, type RestApp } from '../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../test/support/temp-dir.js';

@@ -3,7 +3,7 @@ import { connect as connectHttp2, type ClientHttp2Session } from 'node:http2';
 import { connect } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { TestAuthority } from '../support/certs.js';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 import { readMetric, useHonestPair, useHonestPairs } from './support/honest-pair.js';
 import { probeWhile } from './support/probe.js';
@@ -110,7 +110,7 @@ describe('half-open TLS handshakes', () => {
 
   it('time out, and do not lock out peers', async () => {
     const authority = await TestAuthority.create();
-    const directory = temporaryDirectory();
+    const directory = removableDirectory();
     try {
       const [own, common] = await Promise.all(
         ['victim', 'other'].map((nodeId) => authority.settings(`${directory.path}/${nodeId}`, nodeId)),

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { BASELINE_PHASE, LATENCY_FILE_VARIABLE, readLatencies } from '../support/attack-latencies.js';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { unlessInterrupted } from './interruption.js';
 import type { Report, Row } from './report.js';
 
@@ -11,7 +11,7 @@ const LIMIT_MS = 100;
 
 /** Measures health and status requests during each attack, compared with a node that is not under attack. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   try {
     const latencyFile = join(directory.path, 'latencies.ndjson');
     await unlessInterrupted((signal) => runProbedTests(latencyFile, signal));

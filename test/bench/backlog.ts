@@ -4,7 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Status } from '../../src/client/answers.js';
 import { MAX_BODY_BYTES, MAX_RECORDS } from '../../src/node/api/ingest/limits.js';
 import type { MemberView } from '../../src/node/members/members-schemas.js';
-import { temporaryDirectory, type NodeProcess } from '../support/node-process.js';
+import type { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 import { withNetwork, type MemberNetwork } from './contenders/member-network.js';
 import type { Report, Row } from './report.js';
@@ -25,7 +26,7 @@ interface Rate {
 
 /** Measures how four members work through more records than they can make final. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const path = (name: string): string => join(directory.path, name);
   try {
     const rows = await withNetwork(path('all'), { size: 4 }, async (network) => {

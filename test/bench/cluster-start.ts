@@ -1,7 +1,8 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { freePort, temporaryDirectory } from '../support/node-process.js';
+import { freePort } from '../support/free-port.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { median, type Report } from './report.js';
 
 const ROUNDS = 5;
@@ -29,7 +30,7 @@ export async function run(): Promise<Report> {
 }
 
 async function clusterStart(): Promise<number> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const startMs = performance.now();
   const child = spawn(process.execPath, ['scripts/minichain.mjs', 'cluster', '--data-dir', directory.path], {
     stdio: ['ignore', 'pipe', 'inherit'],

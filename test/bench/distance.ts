@@ -1,4 +1,5 @@
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { SlowLink } from '../support/slow-link.js';
 import { cpuMsOf } from './contenders/writers.js';
 import { unlessInterrupted } from './interruption.js';
@@ -16,7 +17,7 @@ const ENTRY_BYTES = 16_000;
 
 /** Measures how fast a new node syncs at various round-trip times, compared with a link without delay. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const nodes: NodeProcess[] = [];
   const create = async (settings: Readonly<Record<string, string>>): Promise<NodeProcess> => {
     const name = `node-${nodes.length}`;

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Status } from '../../src/client/answers.js';
-import { temporaryDirectory, type NodeProcess } from '../support/node-process.js';
+import type { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 import { withNetwork, type MemberNetwork } from './contenders/member-network.js';
 import { measureWrites } from './contenders/writers.js';
@@ -36,7 +37,7 @@ const FAULTS: readonly Fault[] = [
 
 /** Measures the longest time from a write until it is final, in new networks of four members with one fault each. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const rows: Row[] = [];
   try {
     for (const fault of FAULTS) {

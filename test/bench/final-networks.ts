@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { withNetwork, type MemberNetwork, type NetworkOptions } from './contenders/member-network.js';
 import { measureWrites, type WriteFigures } from './contenders/writers.js';
 import type { Report, Row } from './report.js';
@@ -18,7 +18,7 @@ const NETWORKS: Readonly<Record<string, NetworkOptions>> = {
 
 /** Runs the writes of the `final` benchmark in other networks, and compares each with a new three-member network. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const rows: Row[] = [];
   let baseline: Awaited<ReturnType<typeof measure>> | undefined;
   try {

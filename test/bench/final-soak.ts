@@ -1,4 +1,4 @@
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { withNetwork } from './contenders/member-network.js';
 import { measureWrites } from './contenders/writers.js';
 import type { Report, Row } from './report.js';
@@ -9,7 +9,7 @@ const MINUTES = 5;
  * Runs 63 writers that wait for finality, long enough to reveal a slowdown or block times that run ahead of the clock.
  */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   try {
     const rows = await withNetwork(directory.path, {}, async (network) => {
       const minutes: Row[] = [];

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { LAST_RELEASE, buildLastRelease } from '../compat/released-program.js';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { Etcd } from './contenders/etcd.js';
 import { withNetwork, type MemberNetwork } from './contenders/member-network.js';
 import {
@@ -43,7 +43,7 @@ const RATES: readonly { label: string; unit: string; turn: Turn<{ perSecond: num
 
 /** Measures writes that wait for final on three members, compared with the last release and with three etcd nodes. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const etcd = await Etcd.start(directory.path);
   try {
     const launcher = buildLastRelease(directory.path);

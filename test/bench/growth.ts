@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import * as cases from './growth/cases.js';
 import { compareFinal, compareSync } from './growth/comparisons.js';
 import { LongLog } from './growth/long-log.js';
@@ -24,7 +24,7 @@ const ON_LONGEST_CHAIN: Partial<Record<Case, (log: LongLog) => Promise<Row[]>>> 
 
 /** Measures how a member and the commands behave on long chains. test/README.md describes the settings. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const logOf = (blocks: number): LongLog => new LongLog(resolve(KEPT ?? directory.path, String(blocks)), blocks);
   const logs = [...WANTED].every((name) => COMPARISONS.includes(name)) ? [] : LENGTHS.map(logOf);
   const synced = logOf(SYNCED_BLOCKS);

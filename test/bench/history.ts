@@ -6,7 +6,8 @@ import { HistoryPages } from '../../src/node/history/history-pages.js';
 import { HistoryQueries } from '../../src/node/history/history-queries.js';
 import type { HistoryPage } from '../../src/node/history/history-schemas.js';
 import { accept, mineOn, openChain } from '../support/chain-builders.js';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { withNetwork, type MemberNetwork } from './contenders/member-network.js';
 import { postRate } from './post-rate.js';
 import { median, type Report, type Row } from './report.js';
@@ -31,7 +32,7 @@ const SETTINGS = { BLOCKCHAIN_DIFFICULTY: '0', BLOCKCHAIN_AUTO_MINE: 'false', NO
  * completeness proof.
  */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   try {
     const rows: Row[] = [];
     for (const size of SIZES) {

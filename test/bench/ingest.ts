@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { makeKey } from '../support/ssh.js';
 import { withNetwork, type MemberNetwork } from './contenders/member-network.js';
 import { RECORD_BYTES, RECORD_KEY, nextRecord } from './contenders/writers.js';
@@ -46,7 +46,7 @@ const ROUTES: readonly Route[] = [
 
 /** Measures how fast records become final on three members, for each route that accepts batches. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   try {
     const tokens = join(directory.path, 'tokens.txt');
     const key = makeKey(directory.path);

@@ -1,4 +1,5 @@
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { withNetwork } from './contenders/member-network.js';
 import { cpuMsOf } from './contenders/writers.js';
 import { fill, join, SETTINGS } from './distance.js';
@@ -24,7 +25,7 @@ interface Sample {
 
 /** Measures what the lab costs while nobody reads its messages. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   try {
     const rows = await posts(directory.path);
     for (const chain of CHAINS) rows.push(...(await sync(`${directory.path}/${chain.blocks}`, chain)));

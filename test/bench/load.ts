@@ -1,7 +1,8 @@
 import { Agent, get } from 'node:http';
 import { availableParallelism } from 'node:os';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 import { median, percentile, type Report, type Row } from './report.js';
 
@@ -13,7 +14,7 @@ const HARDEST = '16';
 /** Measures a node's response times while it mines on all cores, compared with the same node when idle. */
 export async function run(): Promise<Report> {
   const threads = availableParallelism();
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const node = await NodeProcess.create('node-1', `${directory.path}/node-1`, {
     BLOCKCHAIN_DIFFICULTY: HARDEST,
     BLOCKCHAIN_AUTO_MINE: 'false',

@@ -9,7 +9,7 @@ import { DATABASE } from '../../src/node/base/common/injection-keys.js';
 import type { Database } from '../../src/node/base/storage/database.js';
 import { acceptBatch, mineChain, silentLog } from '../support/chain-builders.js';
 import { memberFolder, writeMembers } from '../support/members.js';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 import { median, type Report } from './report.js';
 
@@ -26,7 +26,7 @@ function cpuMicroseconds(work: () => void): number {
 
 /** Measures a member's costs for a log of a million entries: CPU time to append, disk space, and time per proof. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const list = writeMembers(directory.path, ['acme']);
   const env = {
     MINICHAIN_NODE_DATA_DIR: `${directory.path}/data`,

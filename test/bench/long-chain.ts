@@ -5,7 +5,9 @@ import { systemClock } from '../../src/node/base/common/clock.js';
 import { linkHeader } from '../../src/consensus/block-tree.js';
 import { createParams } from '../../src/consensus/params.js';
 import { acceptBatch, mineChain, openChain } from '../support/chain-builders.js';
-import { NodeProcess, freePort, temporaryDirectory } from '../support/node-process.js';
+import { freePort } from '../support/free-port.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 import { median, type Report } from './report.js';
 import { residentMiB } from './resident-memory.js';
@@ -19,7 +21,7 @@ const SETTINGS = { BLOCKCHAIN_DIFFICULTY: '0', BLOCKCHAIN_AUTO_MINE: 'false', NO
 
 /** Measures sync speed, restart time and memory for a chain of 10,000 one-entry blocks. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const params = createParams({ network: 'minichain', difficulty: 0 });
   const genesis = linkHeader(params.genesis.hash, params.genesis.header, undefined);
   const { blocks } = mineChain(genesis, BLOCKS, (index) => [`entry ${index} ${'x'.repeat(100)}`]);

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { withNetwork, type MemberNetwork } from './contenders/member-network.js';
 import { nextText } from './contenders/writers.js';
 import { postRate } from './post-rate.js';
@@ -12,7 +12,7 @@ const CONNECTIONS = 32;
 
 /** Measures the rate of posts that do not wait for finality, on three members and on three nodes without members. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   try {
     const rates = await withNetwork(join(directory.path, 'members'), {}, (members) =>
       withNetwork(join(directory.path, 'plain'), { hasMembers: false }, (plain) => alternate({ members, plain })),

@@ -1,4 +1,4 @@
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import type { Contender, Delivery } from './contenders/contender.js';
 import { Litecoin, litecoinVersion } from './contenders/litecoin.js';
 import { Minichain } from './contenders/minichain.js';
@@ -24,7 +24,7 @@ class Results {
 /** Compares three connected minichain nodes with three Litecoin Core nodes, if litecoind is installed. */
 export async function run(): Promise<Report> {
   const version = litecoinVersion();
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const started: Contender[] = [];
   const start = (): Contender[] => {
     const at = `${directory.path}/${started.length}`;

@@ -1,7 +1,9 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { NodeProcess, freePort, temporaryDirectory } from '../support/node-process.js';
+import { freePort } from '../support/free-port.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { postRate } from './post-rate.js';
 import { median, type Report } from './report.js';
 
@@ -16,7 +18,7 @@ let posted = 0;
 
 /** Measures durable POST /blocks requests per second over 32 keep-alive connections, compared with two bare servers. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const settings = {
     BLOCKCHAIN_AUTO_MINE: 'false',
     MEMPOOL_MAX_TRANSACTIONS: '1000000',

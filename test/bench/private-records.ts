@@ -3,8 +3,8 @@ import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { LAUNCHER } from '../support/launcher.js';
-import { temporaryDirectory } from '../support/node-process.js';
 import { privateSender } from '../support/private-sender.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { storedLine, storedName } from '../support/stored-lines.js';
 import { withNetwork } from './contenders/member-network.js';
 import type { Report, Row } from './report.js';
@@ -18,7 +18,7 @@ const [KEY, ADDRESS] = ['customer/0', 'user0@example.com'];
 
 /** Only the measured subject's records go through the members. The others are written straight into the folder. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const [folder, proof] = [join(directory.path, 'private'), join(directory.path, 'proof.zip')];
   try {
     return await withNetwork(directory.path, {}, async (network) => {

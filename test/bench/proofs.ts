@@ -12,7 +12,8 @@ import { longAnswerTurns } from '../../src/node/base/common/write-json.js';
 import { BlockHashTree } from '../../src/node/work-proofs/anchors/block-hash-tree.js';
 import { verifyJsonProof } from '../../src/consensus/proofs/work/verify-proof.js';
 import { acceptBatch, mineOn, openChain, silentLog } from '../support/chain-builders.js';
-import { freePort, temporaryDirectory } from '../support/node-process.js';
+import { freePort } from '../support/free-port.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import type { Report, Row } from './report.js';
 import { StallWatch, type Stall } from './stall-watch.js';
 
@@ -42,7 +43,7 @@ export async function run(): Promise<Report> {
 }
 
 async function measure(length: number): Promise<Row[]> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   try {
     const id = build(directory.path, length);
     const { text, servedMs, stall, rootMs, branchMs } = await serve(directory.path, id);

@@ -1,5 +1,6 @@
 import { Agent, get, request } from 'node:http';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { median, percentile, type Report } from './report.js';
 
 const BLOCKS = 100;
@@ -9,7 +10,7 @@ const BLOCKS = 100;
  * itself is the baseline.
  */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const settings = { BLOCKCHAIN_AUTO_MINE: 'false', BLOCKCHAIN_DIFFICULTY: '1', NODE_LOG_LEVEL: 'warn' };
   const nodes: NodeProcess[] = [];
   for (const name of ['node-1', 'node-2', 'node-3']) {

@@ -1,5 +1,6 @@
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 import { postRate } from './post-rate.js';
 import type { Report, Row } from './report.js';
@@ -16,7 +17,7 @@ const CHUNK = 10_000;
 
 /** Checks that a node's memory stays flat while it accepts and mines entries. */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const node = await NodeProcess.create('node-1', `${directory.path}/node-1`, { NODE_LOG_LEVEL: 'warn' });
   const memory: number[] = [];
   const startMs = performance.now();

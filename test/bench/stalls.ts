@@ -8,7 +8,8 @@ import { verifyBlock } from '../../src/consensus/verify-block.js';
 import { createNode } from '../../src/node/node.js';
 import { DATABASE_FILE } from '../../src/node/base/storage/data-files.js';
 import { genesisNode, mineOn, silentLog } from '../support/chain-builders.js';
-import { freePort, temporaryDirectory } from '../support/node-process.js';
+import { freePort } from '../support/free-port.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { median, type Report, type Row } from './report.js';
 import type { ClientData } from './stalls-lab.js';
 import { longestOf, STALL_LIMIT_MS, StallWatch, type Stall } from './stall-watch.js';
@@ -22,7 +23,7 @@ const AFTER_MS = 300;
  * StallWatch for what is counted. The client runs in a separate thread.
  */
 export async function run(): Promise<Report> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const httpPort = await freePort();
   const p2pPort = await freePort();
   const config = parseConfig({

@@ -9,7 +9,8 @@ import { decodeBlock } from '../../src/consensus/block.js';
 import type { Node } from '../../src/node/node.js';
 import type { Body } from '../../src/node/core/peers/link/messages.js';
 import { run } from '../support/cli-rig.js';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { createSimNode } from '../support/sim-node.js';
 import { VirtualClock } from '../support/virtual-clock.js';
 import { RecordedPeer, type Recording, type Role } from './recorded-peer.js';
@@ -42,7 +43,7 @@ describe.each(RELEASES)('data written by minichain %s', (release) => {
 
   /** Creates a directory that is removed when the test ends. */
   const newDirectory = (): string => {
-    const directory = temporaryDirectory();
+    const directory = removableDirectory();
     onTestFinished(() => directory.remove());
     return directory.path;
   };

@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { inject, onTestFinished } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
+import { freePort } from '../support/free-port.js';
 import { fencesOf } from '../support/manual.js';
-import { freePort, temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { imageUnderTest } from './cluster.js';
 
 export const NODES = ['node1', 'node2', 'node3'] as const;
@@ -46,7 +47,7 @@ export class ComposeProject {
   }
 
   static async create(suffix: string): Promise<ComposeProject> {
-    const directory = temporaryDirectory();
+    const directory = removableDirectory();
     for (const file of ['docker-compose.yml', '.env', 'deploy']) {
       cpSync(file, join(directory.path, file), { recursive: true });
     }

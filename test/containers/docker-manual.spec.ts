@@ -1,8 +1,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, inject, it, onTestFinished } from 'vitest';
+import { freePort } from '../support/free-port.js';
 import { fencesOf } from '../support/manual.js';
-import { freePort, temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { describeWithEngine } from './cluster.js';
 import { ComposeProject, manual, runShell } from './compose-project.js';
 
@@ -43,7 +44,7 @@ describeWithEngine('docs/docker.md', () => {
   });
 
   it("runs a company's node with the files and commands of the members guide", async () => {
-    const directory = temporaryDirectory();
+    const directory = removableDirectory();
     const container = `${inject('run')}-acme`;
     const [httpPort, peerPort] = [await freePort(), await freePort()];
     for (const name of ['etc', 'lib', 'bin']) mkdirSync(join(directory.path, name));

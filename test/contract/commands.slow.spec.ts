@@ -6,8 +6,8 @@ import { shellQuote } from '../../src/common/shell-quote.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { MINICHAIN } from '../support/launcher.js';
 import { fencesOf } from '../support/manual.js';
-import { temporaryDirectory } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { makeKey } from '../support/ssh.js';
 
 /** A code block is skipped if one of its lines matches one of these patterns. Each pattern comes with the reason. */
@@ -55,7 +55,7 @@ const scripts = pages
   .filter(([, script]) => script !== '');
 
 describe.skipIf(need.isMissing)(`the commands in the manual${need.note}`, () => {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const home = join(directory.path, 'home');
   let cluster: ClusterProcess;
 

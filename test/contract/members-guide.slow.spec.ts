@@ -9,10 +9,11 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import type { Members } from '../../src/node/members/members-schemas.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
+import { freePort } from '../support/free-port.js';
 import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
 import { fencesOf } from '../support/manual.js';
-import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { onOutput } from '../support/on-output.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 
 const PAGE = 'docs/members.md';
@@ -42,7 +43,7 @@ function block(text: string): string[] {
 const line = (text: string): string => block(text).find((one) => one.includes(text))!;
 
 describe(`${PAGE}, run with local folders and addresses`, () => {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const nodes = new Map<Company, ChildProcess>();
   const urls = new Map<Company, string>();
   /** The guide's `export` line for each company that has reached it. */

@@ -2,6 +2,7 @@ import { cpSync, existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import Sqlite from 'better-sqlite3';
 import { BlockReader } from '../../src/node/core/chain/store/block-reader.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { TINY_TREE } from '../support/tiny-tree.js';
 import { loadChain } from '../../src/node/core/chain/store/load-chain.js';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
@@ -9,7 +10,7 @@ import { hashFromBytes } from '../../src/consensus/codec.js';
 import { createParams } from '../../src/consensus/params.js';
 import { createOptionalTables } from '../../src/node/base/storage/table-schema.js';
 import { DATABASE_FILE } from '../../src/node/base/storage/data-files.js';
-import { NodeProcess, temporaryDirectory, type ChainBody } from '../support/node-process.js';
+import { NodeProcess, type ChainBody } from '../support/node-process.js';
 import { SeededRandom } from '../support/seeded-random.js';
 import { waitFor } from '../support/wait.js';
 import { unfinishedPages } from '../support/write-ahead-log.js';
@@ -47,7 +48,7 @@ export interface CrashOptions {
  * @throws an Error that includes the seed if a guarantee is violated.
  */
 export async function runCrashes({ seed, kills, say = () => undefined }: CrashOptions): Promise<CrashReport> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const run = await CrashRun.create(seed, join(directory.path, 'node'), join(directory.path, 'copy'));
   try {
     for (let done = 0; done < kills;) {

@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { freePort } from '../support/free-port.js';
 import { LAUNCHER } from '../support/launcher.js';
-import { freePort, NodeProcess } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
 import { waitFor } from '../support/wait.js';
 import { createDisks, type Disks } from './disks.js';
 import type { Network } from './network.js';

@@ -7,7 +7,7 @@ import { recordOf, scanLines } from '../../src/cli/private/scan-files.js';
 import { legiblePart, select } from '../../src/cli/private/select-lines.js';
 import { privateEntryText, readPrivateEntry } from '../../src/common/private-record.js';
 import { corrupted } from '../support/arbitraries.js';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { storedLine } from '../support/stored-lines.js';
 import type { FuzzTarget } from './fuzz.js';
 import { check } from './outcome.js';
@@ -17,7 +17,7 @@ const lineOf = (content: string | Buffer): string => storedLine(content, 'app', 
 
 /** Fuzzes the readers of private records. The input is a file, and each line is also read as an entry. */
 export function privateTarget(): FuzzTarget {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const file = join(directory.path, 'records');
   const progress = new ProgressLine({ stderr: process.stderr }, Infinity);
   const texts = [

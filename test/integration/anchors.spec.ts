@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run } from '../support/cli-rig.js';
-import { temporaryDirectory } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { startRestApp, type RestApp } from '../support/rest-app.js';
 import { TimeServers } from '../support/time-servers.js';
 
@@ -17,7 +17,7 @@ async function ots(...args: string[]): Promise<string> {
 }
 
 describe.skipIf(library.isMissing)(`anchored files, checked by python3-opentimestamps${library.note}`, () => {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const contract = `${directory.path}/contract.pdf`;
   let time: TimeServers;
   let rest: RestApp;

@@ -3,7 +3,8 @@ import { readdirSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { afterEach, expect, it } from 'vitest';
 import { MinichainClient, type FollowedEntry } from '../../src/client/client.js';
-import { freePort, type NodeProcess } from '../support/node-process.js';
+import { freePort } from '../support/free-port.js';
+import type { NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';
 import { waitFor } from '../support/wait.js';
 

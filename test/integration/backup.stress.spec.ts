@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import Sqlite from 'better-sqlite3';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { LAUNCHER } from '../support/launcher.js';
-import { NodeProcess, converged, temporaryDirectory, type ChainBody } from '../support/node-process.js';
+import { NodeProcess, converged, type ChainBody } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { scaled } from '../support/scale.js';
 import { waitFor } from '../support/wait.js';
 import { WITHOUT_OVERRIDE } from '../support/without-override.js';
@@ -71,7 +72,7 @@ describe('minichain backup and restore', () => {
   };
 
   it('loses nothing that was acknowledged before the backup began, while clients post and the node mines', async () => {
-    const directory = temporaryDirectory();
+    const directory = removableDirectory();
     onTestFinished(() => directory.remove());
     const node = await start('original', join(directory.path, 'original'));
     await node.spawn().ready();
@@ -129,7 +130,7 @@ describe('minichain backup and restore', () => {
   });
 
   it('reports each failure in one line', async () => {
-    const directory = temporaryDirectory();
+    const directory = removableDirectory();
     onTestFinished(() => directory.remove());
     const path = (name: string): string => join(directory.path, name);
     const node = await start('original', path('original'));

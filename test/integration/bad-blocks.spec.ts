@@ -7,7 +7,8 @@ import type { BodyOf } from '../../src/node/core/peers/link/messages.js';
 import { encodeTip } from '../../src/node/core/peers/link/wire.js';
 import { mineOn } from '../support/chain-builders.js';
 import { connectGrpcPeer } from '../support/grpc-peer.js';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 
 const DIFFICULTY = 2;
@@ -25,11 +26,11 @@ function forge(block: Block, change: Partial<Block['header']>, isMined = true): 
 }
 
 describe('a bad block over a real gRPC session', () => {
-  let directory: ReturnType<typeof temporaryDirectory>;
+  let directory: ReturnType<typeof removableDirectory>;
   let node: NodeProcess;
 
   beforeEach(async () => {
-    directory = temporaryDirectory();
+    directory = removableDirectory();
     const settings = { BLOCKCHAIN_DIFFICULTY: String(DIFFICULTY), BLOCKCHAIN_AUTO_MINE: 'false' };
     node = await NodeProcess.create('victim', `${directory.path}/victim`, settings);
     // Assign `node` before waiting, so that afterEach kills it even if it never becomes ready.

@@ -2,9 +2,10 @@ import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { closeSync, constants, existsSync, openSync, readFileSync, readSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { freePort } from '../support/free-port.js';
 import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
-import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { need, needOf } from '../support/programs.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 
 const LIMIT_MS = 12_000;
@@ -48,7 +49,7 @@ async function run(
 
 /** Starts a node that logs to the file descriptor `stdout`. */
 async function start(stdout: number, logFormat = 'json'): Promise<Logged> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   cleanUp.push(() => directory.remove());
   const port = await freePort();
   const env = {
@@ -106,7 +107,7 @@ class Pipe {
 }
 
 function pipe(): Pipe {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   cleanUp.push(() => directory.remove());
   return new Pipe(directory.path);
 }
@@ -165,7 +166,7 @@ describe('a node whose log cannot be written', () => {
 });
 
 it('a cluster keeps working and stops cleanly while its output is not read', async () => {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   cleanUp.push(() => directory.remove());
   const reader = pipe();
   const args = ['cluster', '--nodes', '1', '--config-dir', directory.path, '--data-dir', directory.path];
@@ -184,7 +185,7 @@ describe('a node that crashes', () => {
 
   /** Prepares a node that can be crashed. Returns its directory, start command and environment. */
   async function crashing(): Promise<{ path: string; command: string[]; env: NodeJS.ProcessEnv }> {
-    const directory = temporaryDirectory();
+    const directory = removableDirectory();
     cleanUp.push(() => directory.remove());
     const crasher = join(directory.path, 'crasher.mjs');
     writeFileSync(crasher, CRASHER);

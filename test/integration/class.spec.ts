@@ -5,16 +5,17 @@ import { guestNumber } from '../../src/common/guest-label.js';
 import type { ClassView } from '../../src/playground/class/in-node/class-schemas.js';
 import type { NetworkView } from '../../src/node/core/chain/views/chain-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
-import { freePort, temporaryDirectory } from '../support/node-process.js';
+import { freePort } from '../support/free-port.js';
 import { Phone } from '../support/phone.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 
-let directory: ReturnType<typeof temporaryDirectory>;
+let directory: ReturnType<typeof removableDirectory>;
 let cluster: ClusterProcess;
 let data: string;
 
 beforeAll(async () => {
-  directory = temporaryDirectory();
+  directory = removableDirectory();
   data = join(directory.path, 'class');
   const options = ['--class-host', '127.0.0.1', '--class-port', String(await freePort()), '--data-dir', data];
   cluster = await ClusterProcess.start(join(directory.path, 'config'), { options });

@@ -1,8 +1,9 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { NodeProcess, converged, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess, converged } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 
 /** Path of Debian's libfaketime, which depends on the architecture. */
@@ -18,12 +19,12 @@ interface Status {
 const faketime = needOf('libfaketime');
 
 describe.skipIf(faketime.isMissing)(`a process whose wall clock jumps${faketime.note}`, () => {
-  let directory: ReturnType<typeof temporaryDirectory>;
+  let directory: ReturnType<typeof removableDirectory>;
   let steady: NodeProcess;
   let jumpy: NodeProcess;
 
   beforeAll(async () => {
-    directory = temporaryDirectory();
+    directory = removableDirectory();
     setClock(0);
     const prefix = [
       'env',

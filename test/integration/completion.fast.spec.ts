@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { shellQuote } from '../../src/common/shell-quote.js';
 import { run } from '../support/cli-rig.js';
-import { temporaryDirectory } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { Tmux } from '../support/tmux.js';
 
-const directory = temporaryDirectory();
+const directory = removableDirectory();
 const screens: Tmux[] = [];
 const scriptOf = (shell: string): string => join(directory.path, `completion.${shell}`);
 

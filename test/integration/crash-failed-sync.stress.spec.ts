@@ -6,9 +6,10 @@ import { fileURLToPath } from 'node:url';
 import Sqlite from 'better-sqlite3';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { memberFolder, writeMembers } from '../support/members.js';
-import { temporaryDirectory, type NodeProcess } from '../support/node-process.js';
+import type { NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';
 import { linux, needOf } from '../support/programs.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 
 const compiler = linux.isMissing ? linux : needOf('cc');
@@ -16,9 +17,9 @@ const SOURCE = fileURLToPath(new URL('../support/failing-disk.c', import.meta.ur
 
 describe.skipIf(compiler.isMissing)(`a failed sync${compiler.note}`, () => {
   const nodes = useNodeProcesses({ BLOCKCHAIN_DIFFICULTY: '1' });
-  let build: ReturnType<typeof temporaryDirectory>;
+  let build: ReturnType<typeof removableDirectory>;
   beforeAll(() => {
-    build = temporaryDirectory();
+    build = removableDirectory();
     execFileSync('cc', ['-shared', '-fPIC', '-o', join(build.path, 'disk.so'), SOURCE]);
   });
   afterAll(() => build.remove());

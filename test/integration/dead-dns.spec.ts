@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 
 /** Longer than a node takes to stop on a busy machine, but shorter than Docker's stop timeout of ten seconds. */
 const LIMIT_MS = 8_000;
@@ -18,7 +19,7 @@ function stuckThread(pipe: string): string {
 }
 
 it.each(['SIGTERM', 'SIGINT'] as const)('a node exits on %s even if a DNS lookup hangs', async (signal) => {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   onTestFinished(() => directory.remove());
   const nodeOptions = `NODE_OPTIONS=${stuckThread(join(directory.path, 'pipe'))}`;
   const node = await NodeProcess.create('node-1', join(directory.path, 'data'), {}, ['env', nodeOptions]);

@@ -3,10 +3,11 @@ import { once } from 'node:events';
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { freePort } from '../support/free-port.js';
 import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
-import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { onOutput } from '../support/on-output.js';
 import { need } from '../support/programs.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 
 /**
@@ -81,12 +82,12 @@ class Machine {
 }
 
 describe('start --open on one machine and start --join on another', () => {
-  let directory: ReturnType<typeof temporaryDirectory>;
+  let directory: ReturnType<typeof removableDirectory>;
   let here: Machine;
   let there: Machine;
 
   beforeEach(async () => {
-    directory = temporaryDirectory();
+    directory = removableDirectory();
     here = await Machine.create(join(directory.path, 'here'), '127.0.0.2');
     there = await Machine.create(join(directory.path, 'there'), '127.0.0.3');
   });
@@ -148,12 +149,12 @@ describe('start --open on one machine and start --join on another', () => {
 });
 
 describe('in an empty folder', () => {
-  let folder: ReturnType<typeof temporaryDirectory>;
-  let log: ReturnType<typeof temporaryDirectory>;
+  let folder: ReturnType<typeof removableDirectory>;
+  let log: ReturnType<typeof removableDirectory>;
   let running: ChildProcess | undefined;
 
   beforeEach(() => {
-    [folder, log] = [temporaryDirectory(), temporaryDirectory()];
+    [folder, log] = [removableDirectory(), removableDirectory()];
   });
   afterEach(() => {
     // Kill the whole process group, including the cluster. Its nodes then exit by themselves.

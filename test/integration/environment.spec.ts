@@ -1,20 +1,22 @@
 import { execFile } from 'node:child_process';
 import { createServer, type Server } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { freePort } from '../support/free-port.js';
 import { LAUNCHER } from '../support/launcher.js';
-import { NodeProcess, freePort, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
 import { linux } from '../support/programs.js';
+import { removableDirectory } from '../support/removable-directory.js';
 
 /** Containers and shells set variables for other programs, and some of our libraries read them too. */
 describe('regardless of environment variables', () => {
-  let directory: ReturnType<typeof temporaryDirectory>;
+  let directory: ReturnType<typeof removableDirectory>;
   let proxy: Server;
   let proxyUrl: string;
   let proxied: number;
   let nodes: NodeProcess[];
 
   beforeEach(async () => {
-    directory = temporaryDirectory();
+    directory = removableDirectory();
     [nodes, proxied] = [[], 0];
     proxy = createServer((socket) => {
       proxied += 1;

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { freePort } from '../support/node-process.js';
+import { freePort } from '../support/free-port.js';
 
 afterEach(() => vi.restoreAllMocks());
 

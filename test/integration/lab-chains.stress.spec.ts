@@ -4,19 +4,19 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { NetworkView } from '../../src/node/core/chain/views/chain-schemas.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 
 const ALL = [1, 2, 3];
 
-let directory: ReturnType<typeof temporaryDirectory>;
+let directory: ReturnType<typeof removableDirectory>;
 let cluster: ClusterProcess;
 /** The tip of the first chain, and the name and tip of the chain that the lab created. */
 let first: string;
 let made: { name: string; tip: string };
 
 beforeAll(async () => {
-  directory = temporaryDirectory();
+  directory = removableDirectory();
   cluster = await ClusterProcess.start(directory.path);
   first = await cluster.mine(1, 3);
   await cluster.agree(first, ...ALL);

@@ -2,14 +2,14 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished }
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import type { Peers } from '../../src/node/core/peers/peers-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 
-let directory: ReturnType<typeof temporaryDirectory>;
+let directory: ReturnType<typeof removableDirectory>;
 let cluster: ClusterProcess;
 
 beforeAll(async () => {
-  directory = temporaryDirectory();
+  directory = removableDirectory();
   cluster = await ClusterProcess.start(directory.path);
 });
 

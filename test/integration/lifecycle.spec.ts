@@ -1,21 +1,22 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync, readlinkSync, readdirSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { freePort } from '../support/free-port.js';
 import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
-import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { linux } from '../support/programs.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 
 /** Covers the ways in which users and their tools start and stop nodes. Needs Linux, to find processes in /proc. */
 describe.skipIf(linux.isMissing)(`a node's lifecycle${linux.note}`, () => {
-  let directory: ReturnType<typeof temporaryDirectory>;
+  let directory: ReturnType<typeof removableDirectory>;
   let parent: ChildProcess;
   let url: string;
   let env: Record<string, string>;
   let nodePids: number[];
 
   beforeEach(async () => {
-    directory = temporaryDirectory();
+    directory = removableDirectory();
     nodePids = [];
     await prepareNode('data');
   });

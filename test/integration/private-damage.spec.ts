@@ -4,10 +4,10 @@ import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { PRIVATE_FILE_NAME } from '../../src/common/private-record.js';
 import { MemberNetwork } from '../bench/contenders/member-network.js';
 import { run } from '../support/cli-rig.js';
-import { temporaryDirectory } from '../support/node-process.js';
 import { privateSender } from '../support/private-sender.js';
+import { removableDirectory } from '../support/removable-directory.js';
 
-const directory = temporaryDirectory();
+const directory = removableDirectory();
 const [original, folder, proof] = ['private', 'copy', 'proof.zip'].map((name) => join(directory.path, name)) as [
   string,
   string,

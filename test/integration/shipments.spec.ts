@@ -8,8 +8,8 @@ import { run } from '../support/cli-rig.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { TAMPERINGS, signedHistory, writeHistoryFolder } from '../support/history-proof.js';
 import { versionsOf, member, successorOf, withVersion } from '../support/member-versions.js';
-import { temporaryDirectory as sharedDirectory } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { runShipments, tamperedCopy, type Handover } from '../support/shipments.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
@@ -23,12 +23,12 @@ function checkScript(folder: string, members: string): { code: number | null; te
 }
 
 describe.skipIf(ssh.isMissing)(`the shipments example${ssh.note}`, () => {
-  let directory: ReturnType<typeof sharedDirectory>;
+  let directory: ReturnType<typeof removableDirectory>;
   let cluster: ClusterProcess;
   let handover: Handover;
 
   beforeAll(async () => {
-    directory = sharedDirectory();
+    directory = removableDirectory();
     cluster = await ClusterProcess.startTemporary(['--members']);
     handover = await runShipments(cluster, join(directory.path, 'audit'));
   }, 180_000);

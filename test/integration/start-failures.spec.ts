@@ -2,7 +2,8 @@ import { chmodSync, chownSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 import { WITHOUT_OVERRIDE } from '../support/without-override.js';
 
@@ -12,11 +13,11 @@ const UID = process.getuid?.() ?? -1;
 const IN_CONTAINER = { NODE_HTTP_HOST: '0.0.0.0', NODE_P2P_HOST: '0.0.0.0', NODE_LOG_FORMAT: 'json' };
 
 describe('a node that cannot start exits with a one-line message', () => {
-  let directory: ReturnType<typeof temporaryDirectory>;
+  let directory: ReturnType<typeof removableDirectory>;
   let held: Server | undefined;
 
   beforeEach(() => {
-    directory = temporaryDirectory();
+    directory = removableDirectory();
   });
 
   afterEach(() => {

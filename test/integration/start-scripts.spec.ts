@@ -3,9 +3,10 @@ import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { startChild } from '../support/child.js';
+import { freePort } from '../support/free-port.js';
 import { MINICHAIN } from '../support/launcher.js';
 import { forkCommands } from '../support/manual.js';
-import { freePort, temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 
 const POLL = { timeout: 60_000, interval: 100 };
@@ -51,7 +52,7 @@ it('a start script with an open http_host starts its node without the lab', asyn
 
 /** Runs a start script with its own ports and data, and waits until the node responds. */
 async function start(n: number, ports: Ports, variables: Record<string, string>): Promise<void> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   onTestFinished(() => directory.remove());
   const env = {
     ...process.env,

@@ -8,13 +8,14 @@ import { encodeVarint } from '../../src/consensus/codec.js';
 import { appendHashes, leafHashes, pathOf, rootOfPath, treeRoot } from '../../src/consensus/proofs/log/log-tree.js';
 import { run } from '../support/cli-rig.js';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { freePort } from '../support/free-port.js';
 import { fencesOf } from '../support/manual.js';
-import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { tilesInMemory } from '../support/tlog.js';
 import { waitFor } from '../support/wait.js';
 
-const directory = temporaryDirectory();
+const directory = removableDirectory();
 const at = (name: string): string => join(directory.path, name);
 const LIST = at('members/members.txt');
 const tools = needOf('go', 'curl', 'jq', 'python3-cryptography');

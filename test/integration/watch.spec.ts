@@ -1,14 +1,15 @@
 import { spawn } from 'node:child_process';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ClusterProcess, runCommand } from '../support/cluster-process.js';
+import { freePort } from '../support/free-port.js';
 import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
-import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { Tmux, type TmuxOptions } from '../support/tmux.js';
 import { waitFor } from '../support/wait.js';
 
 const tmux = needOf('tmux');
-const directory = temporaryDirectory();
+const directory = removableDirectory();
 const screens: Tmux[] = [];
 let cluster: ClusterProcess;
 

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { prepareEntry } from '../../src/client/client.js';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { startRestApp, type RestApp } from '../support/rest-app.js';
 
 const run = promisify(execFile);
@@ -25,12 +25,12 @@ console.log(proven.data);
 `;
 
 describe('the package minichain/client', () => {
-  let directory: ReturnType<typeof temporaryDirectory>;
+  let directory: ReturnType<typeof removableDirectory>;
   let rest: RestApp;
   let url: string;
 
   beforeAll(async () => {
-    directory = temporaryDirectory();
+    directory = removableDirectory();
     mkdirSync(`${directory.path}/node_modules`);
     symlinkSync(ROOT, `${directory.path}/node_modules/minichain`);
     rest = await startRestApp();

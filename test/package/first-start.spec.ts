@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import type { ClassView } from '../../src/playground/class/in-node/class-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
-import { freePort } from '../support/node-process.js';
+import { freePort } from '../support/free-port.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
 // .ci/run runs this right after `npm ci`, when nothing has been built yet.

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { freePort } from '../support/node-process.js';
+import { freePort } from '../support/free-port.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait.js';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Status } from '../../src/client/answers.js';
 import { MinichainClient } from '../../src/client/client.js';
-import { freePort } from '../support/node-process.js';
+import { freePort } from '../support/free-port.js';
 import { waitFor } from '../support/wait.js';
 
 export const NODES = ['node1', 'node2', 'node3', 'node4'] as const;

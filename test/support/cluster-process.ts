@@ -3,9 +3,10 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LabView } from '../../src/playground/lab/in-node/lab-schemas.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
+import { freePort } from './free-port.js';
 import { LAUNCHER } from './launcher.js';
-import { freePort, temporaryDirectory } from './node-process.js';
 import { onOutput } from './on-output.js';
+import { removableDirectory } from './removable-directory.js';
 import { waitFor } from './wait.js';
 
 /** A command's exit code and its combined standard output and error. */
@@ -30,7 +31,7 @@ export async function runCommand(url: string, ...args: readonly string[]): Promi
 export class ClusterProcess {
   readonly #output: string[] = [];
   readonly #child: ChildProcess;
-  #temporary: ReturnType<typeof temporaryDirectory> | undefined;
+  #temporary: ReturnType<typeof removableDirectory> | undefined;
 
   private constructor(
     private readonly directory: string,
@@ -88,7 +89,7 @@ export class ClusterProcess {
 
   /** Starts a cluster in a temporary directory, which stop() removes. */
   static async startTemporary(options: readonly string[] = []): Promise<ClusterProcess> {
-    const directory = temporaryDirectory();
+    const directory = removableDirectory();
     const cluster = await ClusterProcess.start(directory.path, { options });
     cluster.#temporary = directory;
     return cluster;

@@ -1,15 +1,11 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { MALLOC_ENV, NODE_FLAGS } from '../../src/playground/cluster/child-node.js';
+import { freePort } from './free-port.js';
 import { LAUNCHER } from './launcher.js';
 import { onOutput } from './on-output.js';
 import { waitFor } from './wait.js';
 
 /** The fields of a GET /chain response that the tests use. */
-
 export interface ChainBody {
   readonly length: number;
   readonly tip: string;
@@ -25,46 +21,6 @@ export interface ChainBody {
  * reused.
  */
 const NO_KEEP_ALIVE = { connection: 'close' };
-
-/**
- * The ports that test nodes listen on. They are below the ephemeral ports, which start at 32,768 on Linux. A restarted
- * node therefore never finds its port taken by an outgoing connection.
- */
-const PORTS = { min: 12_000, count: 20_000 };
-/**
- * The ports are divided into this many shares. Each Vitest worker uses its own share, so that concurrent test files
- * never pick the same port.
- */
-const PARTS = 16;
-const OWN_PART = Number(process.env['VITEST_POOL_ID'] ?? 0) % PARTS;
-const REMEMBERED_PORTS = 1_000;
-const usedPorts = new Set<number>();
-
-/** Returns a port on 127.0.0.1 that was free a moment ago. No port is returned again soon. */
-export async function freePort(): Promise<number> {
-  for (;;) {
-    const port = PORTS.min + PARTS * Math.floor((Math.random() * PORTS.count) / PARTS) + OWN_PART;
-    if (usedPorts.has(port)) continue;
-    // Reserve the port before awaiting, because other calls may run in the meantime.
-    usedPorts.add(port);
-    // A worker can run many test files, which together would use up its share.
-    if (usedPorts.size > REMEMBERED_PORTS) usedPorts.delete(usedPorts.values().next().value!);
-    if (await isFree(port)) return port;
-  }
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolveFree) => {
-    const server = createServer().once('error', () => resolveFree(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolveFree(true)));
-  });
-}
-
-/** A directory that is removed by `remove()`. */
-export function temporaryDirectory(): { readonly path: string; remove(): void } {
-  const path = mkdtempSync(join(tmpdir(), 'minichain-'));
-  return { path, remove: () => rmSync(path, { recursive: true, force: true }) };
-}
 
 /** A node in a child process, run with `minichain start`, with its own ports and data directory. */
 export class NodeProcess {

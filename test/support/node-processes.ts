@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
-import { NodeProcess, temporaryDirectory } from './node-process.js';
+import { NodeProcess } from './node-process.js';
+import { removableDirectory } from './removable-directory.js';
 
 /** A group of node processes whose data is in one temporary directory. */
 export interface NodeProcesses {
@@ -39,10 +40,10 @@ function keepProcesses(
   before: (task: () => void) => void,
   after: (task: () => Promise<void>) => void,
 ): NodeProcesses {
-  let directory: ReturnType<typeof temporaryDirectory>;
+  let directory: ReturnType<typeof removableDirectory>;
   let created: NodeProcess[];
   before(() => {
-    directory = temporaryDirectory();
+    directory = removableDirectory();
     created = [];
   });
   after(async () => {

@@ -1,5 +1,5 @@
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { freePort } from './node-process.js';
+import { freePort } from './free-port.js';
 
 /** The latency and bandwidth of a link. */
 export interface SlowLinkConditions {

@@ -6,9 +6,9 @@ import { verifyTlogProof } from '../../src/client/verify.js';
 import { signatureNamespace } from '../../src/consensus/ssh-signature.js';
 import { buildCommit } from '../compat/released-program.js';
 import { LAUNCHER as CURRENT } from '../support/launcher.js';
-import { temporaryDirectory } from '../support/node-process.js';
 import { useSharedProcesses } from '../support/node-processes.js';
 import { needOf } from '../support/programs.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { armourOf, testKey } from '../support/signing.js';
 import { ssh } from '../support/ssh.js';
 import { waitFor } from '../support/wait.js';
@@ -29,7 +29,7 @@ describe.skipIf(tools.isMissing)(`a network of minichain 0.2${tools.note}`, () =
   let writer: SteadyWriter;
 
   beforeAll(() => {
-    const temporary = temporaryDirectory();
+    const temporary = removableDirectory();
     directory = temporary.path;
     released = buildCommit('0.2.0', RELEASE_COMMIT, directory);
     return () => temporary.remove();

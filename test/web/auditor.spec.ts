@@ -7,13 +7,13 @@ import { fingerprintOfVersions, writeExport } from '../../src/consensus/membersh
 import { readSigners } from '../../src/consensus/proofs/allowed-signers.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { versionsOf } from '../support/member-versions.js';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { memberLine, proofSignedAt } from '../support/tlog.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser } from './browser.js';
 
-const directory = temporaryDirectory();
+const directory = removableDirectory();
 const DOCUMENT = join(directory.path, 'contract.pdf');
 const PROOF = `${DOCUMENT}.tlog-proof`;
 const LIST = join(directory.path, 'members/members.txt');

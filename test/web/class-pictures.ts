@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import type { ClassView } from '../../src/playground/class/in-node/class-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
-import { freePort } from '../support/node-process.js';
+import { freePort } from '../support/free-port.js';
 import { Phone } from '../support/phone.js';
 import { visit } from './browser.js';
 

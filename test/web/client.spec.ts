@@ -5,7 +5,8 @@ import { resolve } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { build } from 'vite';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { memberLine, proofSignedAt } from '../support/tlog.js';
 import { openBrowser } from './browser.js';
 
@@ -23,10 +24,10 @@ const TEXT = 'from a page of another origin ✓';
 let browser: Browser;
 let node: NodeProcess;
 let server: Server;
-let directory: ReturnType<typeof temporaryDirectory>;
+let directory: ReturnType<typeof removableDirectory>;
 
 beforeAll(async () => {
-  directory = temporaryDirectory();
+  directory = removableDirectory();
   await build({
     configFile: resolve('src/client/browser.vite.config.ts'),
     logLevel: 'error',

@@ -2,7 +2,9 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { MAX } from '../../src/client/lab-limits.js';
 import { ClusterProcess } from '../support/cluster-process.js';
-import { freePort, NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { freePort } from '../support/free-port.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
 import { play } from './chapters.js';
@@ -98,7 +100,7 @@ describe('the chapters that use the lab', () => {
 });
 
 it('under Compose, a chapter says how to start a node that has never responded', async () => {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   onTestFinished(() => directory.remove());
   const settings: Record<string, string> = { LAB_STARTED_BY: 'compose' };
   const node = await NodeProcess.create('node-1', directory.path, settings);

@@ -5,12 +5,12 @@ import type { Browser, Download, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { Members, Status } from '../../src/client/answers.js';
 import type { ClusterProcess } from '../support/cluster-process.js';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit, type Visit, type VisitOptions } from './browser.js';
 import { startShipmentLog } from './shipment-log.js';
 
-const directory = temporaryDirectory();
+const directory = removableDirectory();
 let browser: Browser;
 let cluster: ClusterProcess;
 

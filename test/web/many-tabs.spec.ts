@@ -2,7 +2,8 @@ import { createServer, request as httpRequest, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { openBrowser, visit } from './browser.js';
 
 /** More than the six connections that a browser opens to one host. */
@@ -35,7 +36,7 @@ async function proxyUnderPath(port: number): Promise<{ url: string; missed: stri
 }
 
 describe('the page under everyday conditions', () => {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   let browser: Browser;
   let node: NodeProcess;
   beforeAll(async () => {

@@ -2,7 +2,8 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { MempoolPage } from '../../src/node/core/mempool/mempool-schemas.js';
 import type { Forks } from '../../src/node/core/chain/views/fork-schemas.js';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
@@ -83,7 +84,7 @@ describe('the panels', () => {
   });
 
   it('show how many tries a block takes, even after the difficulty has changed', async () => {
-    const directory = temporaryDirectory();
+    const directory = removableDirectory();
     const node = await NodeProcess.create('alone', directory.path, {
       BLOCKCHAIN_DIFFICULTY: '1',
       BLOCKCHAIN_AUTO_MINE: 'false',

@@ -6,8 +6,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { JsonProof } from '../../src/consensus/proofs/work/json-proof.js';
 import { ProofError } from '../../src/consensus/proofs/proof-error.js';
 import { verifyJsonProof } from '../../src/consensus/proofs/work/verify-proof.js';
-import { converged, temporaryDirectory } from '../support/node-process.js';
+import { converged } from '../support/node-process.js';
 import { ProofChain } from '../support/proof-rig.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { armourOf, testKey } from '../support/signing.js';
 import { fingerprintOf } from '../../src/consensus/ssh-signature.js';
 import { TimeServers } from '../support/time-servers.js';
@@ -55,7 +56,7 @@ describe('the proof of an entry in the page', () => {
   let time: TimeServers;
   let id: string;
   let proof: JsonProof;
-  const files = temporaryDirectory();
+  const files = removableDirectory();
   const open = (route: string, options: Parameters<typeof visit>[2] = {}): ReturnType<typeof visit> =>
     visit(browser, network.nodes[0], { path: route, ...options });
   const checked = async (page: Page): Promise<void> => {

@@ -8,14 +8,14 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { HistoryPage, HistoryRow, Status } from '../../src/client/answers.js';
 import { utcTime } from '../../src/client/history-csv.js';
 import type { ClusterProcess } from '../support/cluster-process.js';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { armourOf } from '../support/signing.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit } from './browser.js';
 import { startShipmentLog } from './shipment-log.js';
 
-const directory = temporaryDirectory();
+const directory = removableDirectory();
 let browser: Browser;
 let cluster: ClusterProcess;
 

@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Forks } from '../../src/node/core/chain/views/fork-schemas.js';
-import { converged, NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { converged, NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 import { blockNames, openBrowser, visit } from './browser.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
@@ -174,7 +175,7 @@ describe('a reorganisation', () => {
 describe('the replays of a chain', () => {
   it('disappear while the node has another chain, and return with the original chain', async () => {
     const browser = await openBrowser();
-    const directory = temporaryDirectory();
+    const directory = removableDirectory();
     const settings: Record<string, string> = { BLOCKCHAIN_DIFFICULTY: '1', BLOCKCHAIN_AUTO_MINE: 'false' };
     const one = await NodeProcess.create('node-1', join(directory.path, '1'), settings);
     const two = await NodeProcess.create('node-2', join(directory.path, '2'), settings);

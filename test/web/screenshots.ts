@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { ClusterProcess } from '../support/cluster-process.js';
-import { temporaryDirectory } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { openBrowser, visit } from './browser.js';
 import { takeClass } from './class-pictures.js';
 import { startShipmentLog } from './shipment-log.js';
@@ -12,7 +12,7 @@ const IMAGES = 'docs/images';
 const TREE = { x: 0, y: 54, width: 1130, height: 350 };
 
 mkdirSync(IMAGES, { recursive: true });
-const directory = temporaryDirectory();
+const directory = removableDirectory();
 const browser = await openBrowser();
 const cluster = await ClusterProcess.start(directory.path);
 try {

@@ -2,10 +2,11 @@ import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { flippedBit } from '../support/damage.js';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { openBrowser, visit } from './browser.js';
 
-const directory = temporaryDirectory();
+const directory = removableDirectory();
 let browser: Browser;
 let node: NodeProcess;
 

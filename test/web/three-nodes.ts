@@ -2,7 +2,8 @@
 // nodes and NodeProcess.create for one. Use ClusterProcess.startTemporary if the lab must stop or start nodes, or give
 // them a new chain.
 import { join } from 'node:path';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 
 /** Startup timeout. It is generous because other tests may be loading the machine. */
 const START_MS = 90_000;
@@ -34,7 +35,7 @@ export async function startThreeNodes({
   first = {},
   labs = [],
 }: ThreeNodesOptions = {}): Promise<ThreeNodes> {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   const settings = [1, 2, 3].map((n): Record<string, string> => ({
     BLOCKCHAIN_DIFFICULTY: '2',
     BLOCKCHAIN_AUTO_MINE: 'false',

@@ -1,13 +1,14 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { NodeProcess } from '../support/node-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
 import { openBrowser, visit } from './browser.js';
 
 const KEY = 'shipment/47 11+ü';
 const event = (text: string, key: string | string[] = KEY): string => JSON.stringify({ key, text });
 
 describe('the timeline of a key', () => {
-  const directory = temporaryDirectory();
+  const directory = removableDirectory();
   let browser: Browser;
   let node: NodeProcess;
   beforeAll(async () => {

@@ -5,17 +5,17 @@ import { ChainService } from '../../node/core/chain/chain.service.js';
 import { ProofQueries } from '../../node/work-proofs/proof-queries.js';
 import { acceptBatch, mineOn, nodeOf } from '../../../test/support/chain-builders.js';
 import { begin, run } from '../../../test/support/cli-rig.js';
-import { temporaryDirectory } from '../../../test/support/node-process.js';
+import { removableDirectory } from '../../../test/support/removable-directory.js';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 
 let rest: RestApp;
 let url: string;
-let directory: ReturnType<typeof temporaryDirectory>;
+let directory: ReturnType<typeof removableDirectory>;
 
 beforeEach(async () => {
   rest = await startRestApp({ MINICHAIN_NETWORK_NAME: 'cli-proofs', MINICHAIN_BLOCKCHAIN_DIFFICULTY: '2' });
   url = `http://127.0.0.1:${rest.port}`;
-  directory = temporaryDirectory();
+  directory = removableDirectory();
 });
 
 afterEach(async () => {

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { GENESIS, versionsOf, successorOf, withVersion } from '../../../test/support/member-versions.js';
 import { needOf } from '../../../test/support/programs.js';
+import { removableDirectory } from '../../../test/support/removable-directory.js';
 import { makeKey, ssh } from '../../../test/support/ssh.js';
-import { temporaryDirectory } from '../../../test/support/node-process.js';
 import { writeExport } from '../membership/export.js';
 import { isValidAt, membersOf, readSigners } from './allowed-signers.js';
 import { ProofError } from './proof-error.js';
@@ -62,11 +62,11 @@ const LINES = [
 ];
 
 describe.skipIf(openssh.isMissing)(`members.txt and ssh-keygen${openssh.note}`, () => {
-  let directory: ReturnType<typeof temporaryDirectory>;
+  let directory: ReturnType<typeof removableDirectory>;
   let key: string;
   const at = (name: string): string => join(directory.path, name);
   beforeAll(() => {
-    directory = temporaryDirectory();
+    directory = removableDirectory();
     const path = makeKey(directory.path);
     key = readFileSync(`${path}.pub`, 'utf8').split(' ').slice(0, 2).join(' ');
     writeFileSync(at('signature'), ssh('ssh-keygen', ['-Y', 'sign', '-f', path, '-n', NAMESPACE], 'data').out);

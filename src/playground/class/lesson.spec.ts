@@ -2,18 +2,18 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { temporaryDirectory } from '../../../test/support/node-process.js';
+import { removableDirectory } from '../../../test/support/removable-directory.js';
 import { planCluster } from '../cluster/plan-cluster.js';
 import type { Terminal } from '../../cli/output/terminal.js';
 import { chooseHost } from './choose-host.js';
 import { ClassData } from './class-data.js';
 import { Lesson } from './lesson.js';
 
-let directory: ReturnType<typeof temporaryDirectory>;
+let directory: ReturnType<typeof removableDirectory>;
 let said: string;
 
 beforeEach(() => {
-  directory = temporaryDirectory();
+  directory = removableDirectory();
   said = '';
 });
 afterEach(() => directory.remove());

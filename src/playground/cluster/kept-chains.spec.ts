@@ -1,16 +1,16 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { temporaryDirectory } from '../../../test/support/node-process.js';
+import { removableDirectory } from '../../../test/support/removable-directory.js';
 import { KeptChains } from './kept-chains.js';
 import { planCluster } from './plan-cluster.js';
 
 const RULES = { difficulty: 2, retargetInterval: 10, targetSpacingSeconds: 5 };
 
-let directory: ReturnType<typeof temporaryDirectory>;
+let directory: ReturnType<typeof removableDirectory>;
 let warnings: string[];
 beforeEach(() => {
-  directory = temporaryDirectory();
+  directory = removableDirectory();
   warnings = [];
 });
 afterEach(() => directory.remove());

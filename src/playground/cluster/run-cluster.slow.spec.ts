@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { freePort } from '../../../test/support/node-process.js';
+import { freePort } from '../../../test/support/free-port.js';
 import type { Terminal } from '../../cli/output/terminal.js';
 import { planCluster, type PlannedNode } from './plan-cluster.js';
 import { askCluster } from './control-socket.js';

@@ -2,7 +2,7 @@ import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, type ClientHttp2Session } from 'node:http2';
 import { join } from 'node:path';
-import { freePort } from '../../support/node-process.js';
+import { freePort } from '../../support/free-port.js';
 import { waitFor } from '../../support/wait.js';
 import type { ComparedLog } from './writers.js';
 

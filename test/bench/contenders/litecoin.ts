@@ -4,7 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { Agent } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { freePort } from '../../support/node-process.js';
+import { freePort } from '../../support/free-port.js';
 import { waitFor } from '../../support/wait.js';
 import { postRate } from '../post-rate.js';
 import { residentMiB } from '../resident-memory.js';

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { afterAll, describe, expect, it } from 'vitest';
 import { run } from '../../../../test/support/cli-rig.js';
-import { temporaryDirectory } from '../../../../test/support/node-process.js';
 import { ProofChain } from '../../../../test/support/proof-rig.js';
+import { removableDirectory } from '../../../../test/support/removable-directory.js';
 import { testKey } from '../../../../test/support/signing.js';
 import { createParams } from '../../../consensus/params.js';
 import { HeaderTree } from '../../../consensus/proofs/work/header-tree.js';
@@ -19,7 +19,7 @@ const proof = chain.json(HEIGHT, 1);
 const text = JSON.stringify(proof);
 const confirmations = LENGTH - HEIGHT + 1;
 const whole = { holds: true, confirmations, work: String(BigInt(confirmations) * workOf(params.limitBits)) };
-const directory = temporaryDirectory();
+const directory = removableDirectory();
 
 afterAll(() => directory.remove());
 

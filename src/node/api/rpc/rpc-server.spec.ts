@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
+import { removableDirectory } from '../../../../test/support/removable-directory.js';
 import { RpcClient } from '../../../../test/support/rpc-client.js';
 import { accept, genesisNode, mineOn } from '../../../../test/support/chain-builders.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
-import { temporaryDirectory } from '../../../../test/support/node-process.js';
 import { waitFor } from '../../../../test/support/wait.js';
 import type { Node } from '../../node.js';
 
@@ -205,7 +205,7 @@ describe('credentials', () => {
   });
 
   it('are in a .cookie file that is created at each start and removed at shutdown, if no user is configured', async () => {
-    const directory = temporaryDirectory();
+    const directory = removableDirectory();
     const { path } = directory;
     closing.push({ close: () => directory.remove() });
     const cookies: string[] = [];

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { versionsOf } from '../../../../test/support/member-versions.js';
 import { linux } from '../../../../test/support/programs.js';
-import { temporaryDirectory } from '../../../../test/support/node-process.js';
+import { removableDirectory } from '../../../../test/support/removable-directory.js';
 import { memberLine } from '../../../../test/support/tlog.js';
 import { writeExport } from '../../../consensus/membership/export.js';
 import { readMemberList } from './member-files.js';
 
-const directory = temporaryDirectory();
+const directory = removableDirectory();
 const path = join(directory.path, 'members.txt');
 afterAll(() => directory.remove());
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { accept, mineChain } from '../../../../test/support/chain-builders.js';
-import { temporaryDirectory } from '../../../../test/support/node-process.js';
+import { removableDirectory } from '../../../../test/support/removable-directory.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { SettableClock } from '../../../../test/support/settable-clock.js';
 import { TimeServers } from '../../../../test/support/time-servers.js';
@@ -13,7 +13,7 @@ import { AnchorService } from './anchor.service.js';
 
 let time: TimeServers;
 let rest: RestApp;
-const directory = temporaryDirectory();
+const directory = removableDirectory();
 
 beforeEach(async () => {
   time = await TimeServers.start(2);

@@ -1,12 +1,13 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { runCommand } from '../../../../test/support/cluster-process.js';
-import { NodeProcess, temporaryDirectory } from '../../../../test/support/node-process.js';
+import { NodeProcess } from '../../../../test/support/node-process.js';
+import { removableDirectory } from '../../../../test/support/removable-directory.js';
 import { startRestApp } from '../../../../test/support/rest-app.js';
 import { waitFor } from '../../../../test/support/wait.js';
 import { readMessages } from '../../../client/server-sent.js';
 
 const ADMIN = 'a'.repeat(32);
-const directory = temporaryDirectory();
+const directory = removableDirectory();
 const started: NodeProcess[] = [];
 let one: NodeProcess, two: NodeProcess, three: NodeProcess;
 

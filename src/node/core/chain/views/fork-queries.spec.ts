@@ -8,7 +8,7 @@ import {
   openChain,
   type TestChain,
 } from '../../../../../test/support/chain-builders.js';
-import { temporaryDirectory } from '../../../../../test/support/node-process.js';
+import { removableDirectory } from '../../../../../test/support/removable-directory.js';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { DEFAULT_HEIGHTS, ForkQueries, MAX_HEIGHTS, type LazyForks } from './fork-queries.js';
 import { forksSchema, type Forks } from './fork-schemas.js';
@@ -120,7 +120,7 @@ describe('the tree', () => {
   });
 
   it('is the same after a restart', () => {
-    const directory = temporaryDirectory();
+    const directory = removableDirectory();
     node.close();
     node = openChain({ clock, dataDir: directory.path });
     queries = new ForkQueries(node.chain);

@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { connect, type Server } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { freePort } from '../../../../../test/support/node-process.js';
+import { freePort } from '../../../../../test/support/free-port.js';
 import { listenOnHost } from './tcp-listeners.js';
 
 vi.mock('node:dns/promises', { spy: true });
