@@ -54,13 +54,14 @@ const GROUPS = {
   alone: { maxWorkers: 1, sequence: { groupOrder: 6 } },
 } satisfies Record<string, ProjectOptions>;
 
+const BUILD = 'test/support/build-for-tests.ts';
 const SETUP_FILES = ['test/support/leak-warnings.ts', 'test/support/clean-up.ts'];
 
 /**
  * Options for tests that need only Node.js. These tests have fixed seeds, and can use only the tools that they declare.
  */
 const SELF_CONTAINED = {
-  globalSetup: ['test/support/skip-summary.ts', 'test/support/hidden-tools.ts'],
+  globalSetup: [BUILD, 'test/support/skip-summary.ts', 'test/support/hidden-tools.ts'],
   setupFiles: [...SETUP_FILES, 'test/support/name-seeds.ts'],
 } satisfies ProjectOptions;
 
@@ -102,7 +103,7 @@ export default defineConfig({
       project('upgrade', 15, { ...SELF_CONTAINED, ...GROUPS.alone }),
       project('long', 15, { ...SELF_CONTAINED, ...GROUPS.alone }),
       // Loading Playwright again for each file would take seconds.
-      project('web', 8, { ...GROUPS.browsers, isolate: false }),
+      project('web', 8, { ...GROUPS.browsers, globalSetup: BUILD, isolate: false }),
       project('package', 15, GROUPS.twoAtATime),
       project('containers', 10, IN_CONTAINERS),
       project('nightly', 15, GROUPS.alone),

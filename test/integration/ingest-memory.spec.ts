@@ -1,3 +1,4 @@
+// @build program
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { MAX_BODY_BYTES } from '../../src/node/api/ingest/limits.js';

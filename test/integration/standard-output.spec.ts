@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { LAUNCHER } from '../support/launcher.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
-const LAUNCHER = join(import.meta.dirname, '../../scripts/minichain.mjs');
 /** More bytes than a pipe can buffer. */
 const SIZE = 900_000;
 

@@ -1,3 +1,4 @@
+// @build program
 import { resolve } from 'node:path';
 import { shellQuote } from '../../src/common/shell-quote.js';
 

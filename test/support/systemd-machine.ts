@@ -1,3 +1,4 @@
+// @build program
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import {
   chmodSync,

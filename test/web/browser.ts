@@ -1,3 +1,4 @@
+// @build program page phone
 import { existsSync } from 'node:fs';
 import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
 

@@ -1,3 +1,4 @@
+// @build program
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { startRestApp, type Answer, type RestApp } from '../../../../test/support/rest-app.js';

@@ -1,4 +1,5 @@
-import { existsSync, readdirSync } from 'node:fs';
+// @build page
+import { readdirSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { PAGE_DIRECTORY } from './page.js';
@@ -9,7 +10,6 @@ describe('the page', () => {
   let rest: RestApp;
   let script: string;
   beforeAll(async () => {
-    if (!existsSync(`${PAGE_DIRECTORY}index.html`)) throw new Error('the page is not built: npm run build');
     script = `/assets/${readdirSync(`${PAGE_DIRECTORY}assets`).find((name) => /^index-.*\.js$/.test(name))}`;
     rest = await startRestApp({ MINICHAIN_HTTP_WRITE_TOKEN: TOKEN });
   });
