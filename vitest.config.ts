@@ -34,7 +34,7 @@ function filesOf(suite: Suite): string[] {
 /** Starts the longest files first, so that they are not left running alone at the end. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const longest = /web\/(learn|lab|projector)|members-guide|sim\/(scenarios|proposer)|finality\.stress|\.fast\./;
+    const longest = /web\/(learn|lab)|members-guide|sim\/(scenarios|proposer)|finality\.stress|\.fast\./;
     // A shared worker is discarded when an isolated file follows, so the isolated files must not come in between.
     const rank = (file: TestSpecification): number =>
       (file.project.config.isolate ? 2 : 0) + Number(longest.test(file.moduleId));
@@ -106,7 +106,7 @@ export default defineConfig({
       project('web', 8, { ...GROUPS.browsers, globalSetup: BUILD, isolate: false }),
       project('package', 15, GROUPS.twoAtATime),
       project('containers', 10, IN_CONTAINERS),
-      project('nightly', 15, GROUPS.alone),
+      project('nightly', 15, { ...GROUPS.alone, globalSetup: BUILD }),
       project('nightly-containers', 10, IN_CONTAINERS),
       project('kubernetes', 10, GROUPS.alone),
     ],

@@ -1,6 +1,6 @@
 /**
- * The oldest supported browsers. docs/page.md lists them, and test/web/old-browsers.spec.ts checks the pages against
- * them.
+ * The oldest supported browsers. docs/page.md lists them, and test/web/old-browsers.nightly.spec.ts checks the
+ * pages against them.
  */
 export const BROWSERS = {
   /** For a node's web page. These are the first versions that support every feature that the page uses. */

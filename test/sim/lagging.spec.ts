@@ -2,6 +2,7 @@
 import { expect, it, vi } from 'vitest';
 import { MAX_LAG_BYTES } from '../../src/node/members/voting/plan.js';
 import { membershipOf } from '../support/members.js';
+import { scaled } from '../support/scale.js';
 import { Load } from './backlog/load.js';
 import { MemberNetwork } from './proposer/network.js';
 import { checkNoPenalty } from './proposer/scenario.js';
@@ -50,7 +51,7 @@ async function leaveBehind(
   await net.pass(3_000);
 }
 
-it.each(['member', 'follower'])("a lagging %s's entries become final while it catches up", (kind) =>
+it.each(scaled(['member'], ['member', 'follower']))("a lagging %s's entries become final while it catches up", (kind) =>
   play(5, async (network, load) => {
     const { net, proposer } = network;
     const slow = kind === 'member' ? network.successors.at(-1)! : network.follower;

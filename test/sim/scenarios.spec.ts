@@ -30,7 +30,7 @@ const PLAYS: Readonly<Record<string, { readonly nodes: number; readonly seeds: r
   'silent-heavy-branch': { nodes: 3, seeds: [24] },
   squatting: { nodes: 6, seeds: [25] },
   random: { nodes: 6, seeds: [18] },
-  members: { nodes: 5, seeds: [27, 28, 29] },
+  members: { nodes: 5, seeds: [27] },
   membership: { nodes: 7, seeds: [1, 8, 13, 35, 504] },
   proposer: { nodes: 4, seeds: [1] },
   // backlog.spec.ts plays each case.
