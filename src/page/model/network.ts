@@ -12,7 +12,7 @@ import { announce } from './announce.js';
 import { minerName } from './classroom.js';
 import { sentence, type NodeTip } from '../../common/network-sentence.js';
 import { capital } from '../../common/words.js';
-import { change, home, HOME_URL, nodes, states } from './node-states.js';
+import { byName, change, home, HOME_URL, nodes, states } from './node-states.js';
 import { drawEntries, refresh } from './refresh.js';
 import { showsLog } from './view.js';
 import type { NodeEvent, PeerEvent, PeerRow, Snapshot } from './wire.js';
@@ -49,8 +49,7 @@ export const reorganised = signal<ReorgRecord | undefined>(undefined);
 /** The tip of every known node, taken from the node's own events or from the home node's peer list. */
 export const nodeTips = computed<readonly NodeTip[]>(() => {
   const followed = nodes.value.filter(({ nodeId }) => nodeId !== '');
-  const [first, ...rest] = followed.map(({ nodeId, link, tip }) => ({ nodeId, isDown: link === 'down', tip }));
-  const own = first === undefined ? [] : [first, ...rest.sort(byName)];
+  const own = followed.map(({ nodeId, link, tip }) => ({ nodeId, isDown: link === 'down', tip }));
   const seen = new Set(own.map(({ nodeId }) => nodeId));
   const others = (home.value?.peers ?? []).filter(({ id, connected }) => connected && id !== null && !seen.has(id));
   // While the home node is down, the tips in its peer list may be stale.
@@ -243,10 +242,6 @@ async function refreshTree(url: string): Promise<void> {
 function announceTip(nodeId: string, { tip }: Extract<NodeEvent, { type: 'tip' }>): void {
   const miner = minerName(blocks.get(tip.hash)?.miner ?? '');
   announce(t(miner === '' ? 'state.tip' : 'state.tipBy', { node: nodeId, height: String(tip.height), miner }));
-}
-
-function byName(a: NodeTip, b: NodeTip): number {
-  return a.nodeId.localeCompare(b.nodeId, 'en', { numeric: true });
 }
 
 function tipOfPeer({ id, height, tip }: PeerRow): NodeTip {

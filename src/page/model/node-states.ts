@@ -24,12 +24,18 @@ export const states = signal<ReadonlyMap<string, NodeState>>(new Map());
 
 export const home = computed(() => states.value.get(HOME_URL));
 /**
- * The nodes that the page follows, home node first. While that node is down, nothing is known about those that the page
- * reaches through it.
+ * The nodes that the page follows: the home node, and then the others by name. While the home node is down, nothing is
+ * known about those that the page reaches through it.
  */
 export const nodes = computed(() =>
-  [...states.value.values()].filter(({ url }) => home.value?.link !== 'down' || !url.startsWith(`${HOME_URL}/`)),
+  [...states.value.values()]
+    .filter(({ url }) => home.value?.link !== 'down' || !url.startsWith(`${HOME_URL}/`))
+    .sort((a, b) => Number(b.url === HOME_URL) - Number(a.url === HOME_URL) || byName(a, b)),
 );
+
+export function byName(a: Pick<NodeState, 'nodeId'>, b: Pick<NodeState, 'nodeId'>): number {
+  return a.nodeId.localeCompare(b.nodeId, 'en', { numeric: true });
+}
 
 export function change(url: string, changes: Partial<NodeState>): void {
   const fresh: NodeState = {
