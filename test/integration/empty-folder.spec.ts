@@ -1,4 +1,4 @@
-// @build page
+// @build page phone
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync } from 'node:fs';

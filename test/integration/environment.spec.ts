@@ -1,3 +1,4 @@
+// @build page phone
 import { execFile } from 'node:child_process';
 import { createServer, type Server } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
