@@ -4,9 +4,9 @@ import { BACKLOG_CASES, backlogWith } from './backlog/scenario.js';
 import { playScenario } from './scenario.js';
 
 /** Each of these is like another case, but takes longer. */
-const LONG_ONLY: typeof BACKLOG_CASES = ['overload', 'links of 10 Mbit/s'];
+const LONG_ONLY = new Set(['overload', 'links of 10 Mbit/s']);
 
-it.each(BACKLOG_CASES.filter((name) => IS_LONG || !LONG_ONLY.includes(name)))(
+it.each(BACKLOG_CASES.filter((name) => IS_LONG || !LONG_ONLY.has(name)))(
   'a backlog drains in order: %s',
   async (name) => {
     await expect(playScenario(backlogWith([name]), { seed: 1 })).resolves.toBeDefined();

@@ -12,7 +12,7 @@ import { freePort } from '../support/free-port.js';
 import { NodeProcess } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
 import { removableDirectory } from '../support/removable-directory.js';
-import { removableDirectory as testDirectory } from '../support/temp-dir.js';
+import { temporaryDirectory } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait.js';
 import { openBrowser, visit, type Visit, type VisitOptions } from './browser.js';
 import { play } from './chapters.js';
@@ -50,7 +50,7 @@ afterAll(async () => {
 
 /** Serves `upstream` with HTTPS under HOST until the test ends, and returns the URL. */
 async function startNginx(upstream: string): Promise<string> {
-  const prefix = testDirectory();
+  const prefix = temporaryDirectory();
   const { cert, key } = await (await TestAuthority.create()).hostFiles(prefix, [HOST]);
   const port = await freePort();
   const temporaryPaths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((use) => `${use}_temp_path ${use};`);
@@ -175,7 +175,7 @@ describe.skipIf(nginx.isMissing)(`the page behind nginx, with HTTPS and a public
 
   it('names http.allowed_hosts before anything is pressed, until the name is allowed', async () => {
     const settings: Record<string, string> = { LAB_ENABLED: 'true', BLOCKCHAIN_DIFFICULTY: '1' };
-    const node = await NodeProcess.create('node-1', testDirectory(), settings);
+    const node = await NodeProcess.create('node-1', temporaryDirectory(), settings);
     await node.spawn().ready();
     onTestFinished(async () => void (await node.kill('SIGKILL')));
     const url = await startNginx(node.url);
