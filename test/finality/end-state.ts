@@ -35,7 +35,7 @@ async function readLeaves(member: Member, size: number): Promise<Buffer[]> {
   const leaves: Buffer[] = [];
   for (let tile = 0; tile * TILE_WIDTH < size; tile++) {
     const width = size - tile * TILE_WIDTH;
-    const path = String(tile).padStart(3, '0') + (width < TILE_WIDTH ? `.p/${width}` : '');
+    const path = pathOf(tile) + (width < TILE_WIDTH ? `.p/${width}` : '');
     let bundle = await member.get(`/log/tile/entries/${path}`);
     if (bundle === undefined) break;
     while (bundle.length > 0) {
@@ -45,4 +45,10 @@ async function readLeaves(member: Member, size: number): Promise<Buffer[]> {
     }
   }
   return leaves;
+}
+
+/** Returns groups of three digits, such as `x001/234` for 1,234. */
+function pathOf(tile: number, prefix = ''): string {
+  const group = prefix + String(tile % 1000).padStart(3, '0');
+  return tile < 1000 ? group : `${pathOf(Math.floor(tile / 1000), 'x')}/${group}`;
 }

@@ -3,6 +3,7 @@ import { Flood } from './flood.js';
 import type { Member } from './member.js';
 import type { Fault, Nemesis } from './nemesis.js';
 
+const FLOOD_ENTRIES_DURING_CHANGE = 5_000;
 const DISK_FULL_STATUS = 507;
 /** Matches a reason or a warning of GET /health/ready. */
 const FAILED_WRITE = /ENOSPC|disk is full|votes\.json/;
@@ -67,8 +68,12 @@ const overload: Fault = {
     const last = nemesis.random.pick(floods);
     try {
       for (const flood of floods) await awaitFinalAfterRefusal(nemesis, flood);
+      // A new member reads the whole chain on the same cores. An endless flood would meanwhile multiply the chain's
+      // length with each such member, until the small disks are full.
+      for (const flood of floods) flood.allow(FLOOD_ENTRIES_DURING_CHANGE);
       await nemesis.holdWithout([], 1);
       await nemesis.awaitFinality();
+      for (const flood of floods) flood.allow(Infinity);
       const { refusals } = last;
       await nemesis.until(`${last.member.name} refuses its flood again`, () => last.refusals > refusals);
     } finally {

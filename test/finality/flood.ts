@@ -15,6 +15,7 @@ export class Flood {
   readonly #sending: Promise<void>;
   #firstRefusal: { readonly postedBefore: number; readonly acknowledged: number } | undefined;
   #isStopping = false;
+  #maxAcknowledged = Infinity;
 
   constructor(
     readonly member: Member,
@@ -32,6 +33,11 @@ export class Flood {
     return this.#firstRefusal && this.#ids[this.#firstRefusal.acknowledged + LIST_ENTRIES];
   }
 
+  /** Pauses the flood after this many further entries, until the next call. */
+  allow(entries: number): void {
+    this.#maxAcknowledged = this.#ids.length + entries;
+  }
+
   async stop(): Promise<Overload> {
     const finalsAtEnd = this.recording.finals.length;
     this.#isStopping = true;
@@ -45,6 +51,10 @@ export class Flood {
     const { member, recording } = this;
     let data: string[] | undefined;
     while (!this.#isStopping) {
+      if (this.#ids.length >= this.#maxAcknowledged) {
+        await sleep(RETRY_MS);
+        continue;
+      }
       data ??= this.#newList();
       const reply = await member.request('/blocks', { method: 'POST', body: JSON.stringify({ data }) });
       if (reply?.status === 202) {
