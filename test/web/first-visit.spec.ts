@@ -56,6 +56,11 @@ describe('the first visit', () => {
       async () => (await journey.getByText('block 1').count()) === 3,
     );
     expect(await journey.innerText()).toMatch(/^“hello”\s+A\s+node-1\s+block 1\s/);
+    const [text, stops] = [
+      await journey.getByRole('link').first().boundingBox(),
+      await journey.getByRole('list').boundingBox(),
+    ];
+    expect(stops!.x, 'the progress is beside the text').toBeGreaterThan(text!.x + text!.width);
     // Each of the other two nodes has a delay, which appears both beside its chip and in the progress text.
     const delays = await page.locator('.chip .delay').allTextContents();
     expect(delays).toHaveLength(2);

@@ -82,6 +82,12 @@ describe('the messages, through a forwarded port', () => {
     for (const peer of ['node-2', 'node-3']) await arrows(page, `node-1 → ${peer}: new block 2`).waitFor();
     await arrows(page, '↩ accepted').nth(1).waitFor();
     expect(await arrows(page, /hello|block [13]/).count()).toBe(0);
+    const topOf = (name: RegExp): Promise<number> =>
+      page
+        .locator('.block-page > *', { hasText: name })
+        .first()
+        .evaluate((panel) => panel.getBoundingClientRect().top);
+    expect(await topOf(/Header: 80 bytes/), 'the header stays beside the block').toBe(await topOf(/Mined by/));
 
     await page.getByRole('listbox', { name: 'The messages about it' }).press('Home');
     await details(page).getByText(hash).waitFor();

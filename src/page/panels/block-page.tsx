@@ -72,7 +72,6 @@ export function BlockPage({ id, Journey }: { readonly id: string; readonly Journ
         </ol>
         {entries.length > MAX_ENTRIES && <p class="faint">{t('block.more', { n: entries.length - MAX_ENTRIES })}</p>}
       </Panel>
-      {view.index > 0 && <Journey id={view.hash} />}
       <Panel
         title={t('block.header')}
         url={view.confirmations > 0 ? `${HOME_URL}/headers?from=${view.index}&limit=1` : url}
@@ -81,6 +80,7 @@ export function BlockPage({ id, Journey }: { readonly id: string; readonly Journ
         <HashAgainstTarget block={block} />
         <HeaderBytes block={block} />
       </Panel>
+      {view.index > 0 && <Journey id={view.hash} />}
     </div>
   );
 }

@@ -166,7 +166,7 @@ function Messages({ view: { messages, guests } }: { readonly view: ClassView }):
   return (
     <div class="scroll" tabIndex={0} role="region" aria-label={t('class.messages')}>
       <h3>{t('class.messages.title')}</h3>
-      <ol class="messages">
+      <ol class="guest-messages">
         {messages.map(({ entryId, number, name, text, atMs }) => (
           <li key={entryId}>
             <NodeBadge id={guestLabel(number)} />

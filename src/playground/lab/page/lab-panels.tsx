@@ -50,7 +50,7 @@ export function Journey({ id }: { readonly id: string }): JSX.Element | null {
   if (lab.value === undefined) return null;
   if (isOpen) return <LazyPanel key={id} panel="messages" about={id} />;
   return (
-    <p class="journey">
+    <p class="lab-opener">
       <button type="button" onClick={() => setOpen(true)}>
         {t('lab.journey')}
       </button>
