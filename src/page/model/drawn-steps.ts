@@ -25,7 +25,8 @@ export class DrawnSteps {
   #waiting: Step[] = [];
   #lastKey: string | undefined;
   #lastMs = Number.NEGATIVE_INFINITY;
-  #isSet = false;
+  /** When the earliest timer fires. */
+  #timerMs = Number.POSITIVE_INFINITY;
 
   /** @param durationMs returns how long a step is shown before the next step is drawn. */
   constructor(timer: Timer, durationMs: (key: string) => number = () => STEP_MS) {
@@ -60,13 +61,13 @@ export class DrawnSteps {
     }
   }
 
-  /** Drops this source's queued events, because a snapshot has superseded them. */
-  clear(source: string): void {
-    const steps = this.#waiting.map(({ key, actions }) => ({
-      key,
-      actions: actions.filter((action) => action.source !== source),
-    }));
-    this.#waiting = steps.filter(({ actions }) => actions.length > 0);
+  /**
+   * Draws all queued steps, and lets the next step follow without a pause. Call this before showing a node's present
+   * state. Otherwise that node would seem to be ahead of the nodes whose events are still queued.
+   */
+  flush(): void {
+    for (const step of this.#waiting.splice(0)) this.#draw(step);
+    this.#lastMs = Number.NEGATIVE_INFINITY;
   }
 
   #catchUp(): void {
@@ -75,11 +76,11 @@ export class DrawnSteps {
   }
 
   #arm(): void {
-    if (this.#isSet || this.#waiting.length === 0) return;
-    this.#isSet = true;
+    if (this.#waiting.length === 0 || this.#timerMs <= this.#nextMs) return;
+    this.#timerMs = this.#nextMs;
     this.#timer.after(Math.max(0, this.#nextMs - this.#timer.nowMs()), () => {
-      this.#isSet = false;
-      // The next step may not be due yet, because #catchUp may have drawn a step since the timer was set.
+      this.#timerMs = Number.POSITIVE_INFINITY;
+      // The next step may not be due yet, because another step may have been drawn since the timer was set.
       const isDue = this.#timer.nowMs() >= this.#nextMs;
       const step = isDue ? this.#waiting.shift() : undefined;
       if (step !== undefined) this.#draw(step);

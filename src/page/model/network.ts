@@ -126,12 +126,12 @@ function lose(url: string): void {
 }
 
 function applySnapshot(url: string, { status, peers, mempool, forks }: Snapshot): void {
+  steps.flush();
   labChanges.value += 1;
   const before = states.value.get(url);
   // Signal a possible restart, because a node that reconnects may have been upgraded.
   if (url === HOME_URL && before?.status !== undefined) homeRestarts.value += 1;
   if (before?.link === 'down' && before.nodeId !== '') announce(t('state.back', { node: status.nodeId }));
-  steps.clear(url);
   const isOtherChain = url === HOME_URL && before?.status !== undefined && before.status.genesis !== status.genesis;
   batch(() => {
     if (isOtherChain) {
