@@ -67,7 +67,7 @@ export interface VisitOptions extends BrowserContextOptions {
   /** Whether the "Details" switch is on, which shows curl commands, JSON and hash rates. */
   readonly details?: boolean;
   /** Called before the page opens. */
-  readonly prepare?: (page: Page) => Promise<void>;
+  readonly prepare?: (page: Page) => Promise<unknown>;
 }
 
 export async function visit(

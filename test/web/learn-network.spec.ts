@@ -1,4 +1,4 @@
-import type { Browser } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { MAX } from '../../src/client/lab-limits.js';
 import { ClusterProcess } from '../support/cluster-process.js';
@@ -37,6 +37,27 @@ describe('the chapters that use the lab', () => {
     await page.getByRole('link', { name: 'Close' }).click();
     await page.getByRole('heading', { name: 'Lab' }).waitFor();
     await waitFor('the nodes mine as configured', async () => (await cluster.lab(2)).mining.hashRate === 0);
+    await page.context().close();
+  });
+
+  it.each([
+    ['a block is still on its way', [3]],
+    ['two branches have the same work', [1, 3]],
+  ])('begin with one chain if %s', async (_, miners) => {
+    const tips = async (): Promise<Set<string>> =>
+      new Set(await Promise.all([1, 2, 3].map(async (n) => (await cluster.get<{ tip: string }>(n, '/status')).tip)));
+    await waitFor('the nodes agree', async () => (await tips()).size === 1);
+    for (const peer of ['node-1', 'node-2']) await cluster.post(3, `/lab/links/${peer}`, { delayMs: MAX.delayMs });
+    for (const n of miners) await cluster.post(n, '/mine');
+    // Only node-3 reports its slow links, and a chapter may begin before the page has read them.
+    const isFarLab = ({ href }: URL): boolean => href.endsWith('/lab') && href !== `${cluster.url(1)}/lab`;
+    const prepare = (page: Page): Promise<unknown> => page.route(isFarLab, (route) => route.abort());
+    const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=6', prepare });
+    await page.locator('.learn .task button.primary:enabled').waitFor();
+    expect((await tips()).size).toBe(1);
+    expect((await cluster.lab(3)).links).toEqual([]);
+    await page.getByRole('link', { name: 'Close' }).click();
+    await waitFor('the nodes mine as configured', async () => (await cluster.lab(3)).mining.mode !== 'off');
     await page.context().close();
   });
 

@@ -1,6 +1,6 @@
 import { processCommand } from '../../common/without-cluster.js';
 import { t } from '../../page/model/format.js';
-import { isCut, triesPerBlock } from '../../page/model/network.js';
+import { isCut, nodeTips, triesPerBlock } from '../../page/model/network.js';
 import {
   addressProblem,
   hasBans,
@@ -16,11 +16,9 @@ import {
 } from '../lab/page/lab.js';
 import { arrange, forgetArrangement } from './arrange.js';
 import type { Mining } from './chapter.js';
-import { agree, liveNodes, mineAt } from './world.js';
+import { agree, branchOf, isTie, liveNodes, mineAt } from './world.js';
 
 const POLL_MS = 250;
-/** If the nodes are still on different branches after this time, a block is mined to break the tie. */
-const DECIDE_AFTER_MS = 3_000;
 const GIVE_UP_MS = 60_000;
 
 /**
@@ -33,18 +31,30 @@ export async function setUp(mining: Mining, signal: AbortSignal): Promise<readon
   checkStartable();
   startLease();
   const notes = describeFaults();
-  if (notes.length > 0) await perform(reset());
+  // Reset even if no fault is known, because the page may not have read every node's lab yet.
+  await perform(reset());
   // Wait for all nodes, because a node that is still starting accepts no requests.
   await until(() => liveNodes().length === labNodes.peek().length, signal);
   if (signal.aborted) return notes;
   forgetArrangement();
   await mineLike('off');
-  if (!(await until(agree, signal, DECIDE_AFTER_MS))) {
-    await mineAt(liveNodes()[0]!);
-    await until(agree, signal);
-  }
+  await until(settle, signal);
   if (!signal.aborted) await mineLike(mining);
   return notes;
+}
+
+/**
+ * Mines a block if the best branches have the same work. With mining off, nothing else would end such a tie.
+ * @returns whether all nodes have the same tip, and the page shows it.
+ */
+async function settle(): Promise<boolean> {
+  const nodes = liveNodes();
+  const branches = await Promise.all(nodes.map(branchOf));
+  if (isTie(branches)) {
+    const best = branches.findIndex(({ work }) => branches.every((other) => other.work <= work));
+    await mineAt(nodes[best]!);
+  }
+  return agree() && branches.every(({ tip }) => tip === nodeTips.peek()[0]?.tip?.hash);
 }
 
 /** @throws Error if a node is down, and no cluster can start it. */
@@ -90,18 +100,14 @@ export async function mineLike(mining: Mining): Promise<void> {
 
 /**
  * Polls until the condition is true.
- * @returns false if `timeoutMs` elapses first.
  * @throws Error after GIVE_UP_MS.
  */
-async function until(condition: () => boolean, signal: AbortSignal, timeoutMs = Infinity): Promise<boolean> {
+async function until(condition: () => boolean | Promise<boolean>, signal: AbortSignal): Promise<void> {
   const beganMs = performance.now();
-  while (!signal.aborted && !condition()) {
-    const tookMs = performance.now() - beganMs;
-    if (tookMs > timeoutMs) return false;
-    if (tookMs > GIVE_UP_MS) throw new Error(t('learn.disagree'));
+  while (!signal.aborted && !(await condition())) {
+    if (performance.now() - beganMs > GIVE_UP_MS) throw new Error(t('learn.disagree'));
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
-  return true;
 }
 
 function describeFaults(): string[] {
