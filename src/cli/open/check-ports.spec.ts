@@ -41,6 +41,6 @@ it("names the window to close, and no settings, if a cluster's ports belong to a
   const { port } = new URL(await serve({ 'GET /status': () => ({ body: STATUS }) }));
   const env = { MINICHAIN_NODE_P2P_PORT: '0', MINICHAIN_NODE_NODE_ID: 'n1', MINICHAIN_NODE_HTTP_PORT: port };
   await expect(checkPorts([loadConfig({ env })], 'cluster')).rejects.toThrow(
-    /^a minichain is running already \(node-1, port \d+\): close the Learn window .* Then try again$/,
+    /^a minichain is running already \(node-1, port \d+\): press Ctrl-C .* close the Learn window .* Then try again$/,
   );
 });

@@ -8,6 +8,7 @@ import { CliError, EXIT } from '../../cli/exit.js';
 import { labCheatCommand } from './lab-cheat.js';
 import { labMessagesCommand } from './lab-messages.js';
 import { labPaceCommand } from './lab-pace.js';
+import { miningText } from '../lab/mining-text.js';
 import { duration, printable, table } from '../../cli/output/format.js';
 import type { Answer, NodeClient } from '../../cli/ask/node-client.js';
 import { reachNode } from '../../cli/ask/reach-node.js';
@@ -251,8 +252,6 @@ function showLab(lab: LabView, width: number): string {
   const sides = groups?.map((group) => printable(group.join(', '))).join(' / ');
   const whole = isAlone ? `${printable(nodeId)} is connected to all nodes` : 'No link is cut or slow';
   const cut = isAlone ? `${printable(nodeId)} is connected only to the nodes of its group` : 'The network is cut';
-  // `share` is missing if the node runs an earlier version of minichain.
-  const share = mining.share == null ? '' : `, ${mining.share} % of the hash rate`;
   const lines = [
     ...(sides === undefined ? [] : [`${cut}: ${sides}, for ${duration((groupsEndInSeconds ?? 0) * 1000)}`]),
     ...(sides === undefined && links.length + banned.length === 0 ? [whole] : []),
@@ -262,7 +261,7 @@ function showLab(lab: LabView, width: number): string {
       const what = link.cut ? 'cut' : `slower by ${link.delayMs}${jitter} ms`;
       return `The link of ${printable(nodeId)} with ${printable(link.nodeId)} is ${what}, for ${duration(link.endsInSeconds * 1000)}`;
     }),
-    `${printable(nodeId)} mines: ${mining.mode}, ${mining.hashRate === 0 ? 'as fast as it can' : `at most ${mining.hashRate} hashes/s`}${share}`,
+    `${printable(nodeId)} mines: ${miningText(mining)}`,
   ];
   const rows = (cluster?.nodes ?? []).map((node) => [printable(node.nodeId), node.state, printable(node.url)]);
   const nodes =

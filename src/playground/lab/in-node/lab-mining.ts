@@ -1,5 +1,6 @@
 import type { BlockchainSection, MineEmptyBlocks } from '../../../node/base/config/node-config.js';
 import type { MinerService } from '../../../node/core/miner/miner.service.js';
+import { miningText } from '../mining-text.js';
 import type { LabView, MiningMode, MiningRequest } from './lab-schemas.js';
 import { LabSetting } from './lab-setting.js';
 
@@ -23,9 +24,7 @@ export class LabMining {
   }
 
   get text(): string {
-    const { mode, hashRate, share } = this.view;
-    const limit = hashRate === 0 ? 'as fast as it can' : `at most ${hashRate} hashes/s`;
-    return `${mode}, ${limit}${share === null ? '' : `, ${share} % of the hash rate`}`;
+    return miningText(this.view);
   }
 
   set({ mode, hashRate, lease }: MiningRequest): void {
