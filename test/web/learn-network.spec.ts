@@ -41,12 +41,14 @@ describe('the chapters that use the lab', () => {
   });
 
   it.each([
-    ['a block is still on its way', [3]],
-    ['two branches have the same work', [1, 3]],
-  ])('begin with one chain if %s', async (_, miners) => {
-    const tips = async (): Promise<Set<string>> =>
-      new Set(await Promise.all([1, 2, 3].map(async (n) => (await cluster.get<{ tip: string }>(n, '/status')).tip)));
+    ['a block is still on its way', [3], 1],
+    ['two branches have the same work', [1, 3], 2],
+  ])('begin with one chain if %s', async (_, miners, newBlocks) => {
+    const status = (n: number) => cluster.get<{ tip: string; height: number }>(n, '/status');
+    const tips = async () => new Set(await Promise.all([1, 2, 3].map(async (n) => (await status(n)).tip)));
+    for (const n of [1, 2, 3]) await cluster.post(n, '/lab/mining', { mode: 'off' });
     await waitFor('the nodes agree', async () => (await tips()).size === 1);
+    const { height } = await status(1);
     for (const peer of ['node-1', 'node-2']) await cluster.post(3, `/lab/links/${peer}`, { delayMs: MAX.delayMs });
     for (const n of miners) await cluster.post(n, '/mine');
     // Only node-3 reports its slow links, and a chapter may begin before the page has read them.
@@ -55,6 +57,7 @@ describe('the chapters that use the lab', () => {
     const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=6', prepare });
     await page.locator('.learn .task button.primary:enabled').waitFor();
     expect((await tips()).size).toBe(1);
+    expect((await status(1)).height).toBe(height + newBlocks);
     expect((await cluster.lab(3)).links).toEqual([]);
     await page.getByRole('link', { name: 'Close' }).click();
     await waitFor('the nodes mine as configured', async () => (await cluster.lab(3)).mining.mode !== 'off');

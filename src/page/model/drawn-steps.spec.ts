@@ -126,22 +126,22 @@ describe('DrawnSteps', () => {
     expect(drawn).toEqual(['a at 0', 'a of node-2 at 0', 'b at 600']);
   });
 
-  it('draws the queued steps of all sources when it is flushed', () => {
+  it('drops the queued events of a source when it is flushed, and draws those of the others', () => {
     const { timer, steps, drawn, push } = start();
     push('slow', 'slow');
     push('a', 'a');
     steps.push('b', 'node-2', () => drawn.push(`b of node-2 at ${timer.nowMs()}`));
     timer.advance(100);
-    steps.flush();
+    steps.flush('node-2');
     timer.advance(10_000);
-    expect(drawn).toEqual(['slow at 0', 'a at 100', 'b of node-2 at 100']);
+    expect(drawn).toEqual(['slow at 0', 'a at 100']);
   });
 
   it('does not keep the next step waiting after it is flushed', () => {
     const { timer, steps, drawn, push } = start();
     for (const key of ['slow', 'a']) push(key, key);
     timer.advance(100);
-    steps.flush();
+    steps.flush('node-2');
     for (const key of ['b', 'c']) push(key, key);
     timer.advance(10_000);
     expect(drawn.slice(2)).toEqual(['b at 100', 'c at 700']);

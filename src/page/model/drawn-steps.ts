@@ -25,7 +25,7 @@ export class DrawnSteps {
   #waiting: Step[] = [];
   #lastKey: string | undefined;
   #lastMs = Number.NEGATIVE_INFINITY;
-  /** When the earliest timer fires. */
+  /** When the current timer fires. An earlier time replaces it. */
   #timerMs = Number.POSITIVE_INFINITY;
 
   /** @param durationMs returns how long a step is shown before the next step is drawn. */
@@ -62,11 +62,13 @@ export class DrawnSteps {
   }
 
   /**
-   * Draws all queued steps, and lets the next step follow without a pause. Call this before showing a node's present
-   * state. Otherwise that node would seem to be ahead of the nodes whose events are still queued.
+   * Prepares for a snapshot of `source`, which supersedes that source's queued events. The other sources' events are
+   * drawn now, and the next step follows without a pause. Otherwise those sources would seem to be behind.
    */
-  flush(): void {
-    for (const step of this.#waiting.splice(0)) this.#draw(step);
+  flush(source: string): void {
+    for (const { key, actions } of this.#waiting.splice(0)) {
+      this.#draw({ key, actions: actions.filter((action) => action.source !== source) });
+    }
     this.#lastMs = Number.NEGATIVE_INFINITY;
   }
 
@@ -76,9 +78,11 @@ export class DrawnSteps {
   }
 
   #arm(): void {
-    if (this.#waiting.length === 0 || this.#timerMs <= this.#nextMs) return;
-    this.#timerMs = this.#nextMs;
-    this.#timer.after(Math.max(0, this.#nextMs - this.#timer.nowMs()), () => {
+    const dueMs = this.#nextMs;
+    if (this.#waiting.length === 0 || this.#timerMs <= dueMs) return;
+    this.#timerMs = dueMs;
+    this.#timer.after(Math.max(0, dueMs - this.#timer.nowMs()), () => {
+      if (this.#timerMs !== dueMs) return;
       this.#timerMs = Number.POSITIVE_INFINITY;
       // The next step may not be due yet, because another step may have been drawn since the timer was set.
       const isDue = this.#timer.nowMs() >= this.#nextMs;

@@ -126,7 +126,7 @@ function lose(url: string): void {
 }
 
 function applySnapshot(url: string, { status, peers, mempool, forks }: Snapshot): void {
-  steps.flush();
+  steps.flush(url);
   labChanges.value += 1;
   const before = states.value.get(url);
   // Signal a possible restart, because a node that reconnects may have been upgraded.

@@ -4,6 +4,7 @@ import { isCut, nodeTips, triesPerBlock } from '../../page/model/network.js';
 import {
   addressProblem,
   hasBans,
+  heal,
   lab,
   labNodes,
   labs,
@@ -16,7 +17,7 @@ import {
 } from '../lab/page/lab.js';
 import { arrange, forgetArrangement } from './arrange.js';
 import type { Mining } from './chapter.js';
-import { agree, branchOf, isTie, liveNodes, mineAt } from './world.js';
+import { branchOf, isTie, liveNodes, mineAt } from './world.js';
 
 const POLL_MS = 250;
 const GIVE_UP_MS = 60_000;
@@ -31,8 +32,8 @@ export async function setUp(mining: Mining, signal: AbortSignal): Promise<readon
   checkStartable();
   startLease();
   const notes = describeFaults();
-  // Reset even if no fault is known, because the page may not have read every node's lab yet.
-  await perform(reset());
+  // Heal even if no fault is known, because the page may not have read every node's lab yet.
+  await perform(notes.length > 0 ? reset() : heal());
   // Wait for all nodes, because a node that is still starting accepts no requests.
   await until(() => liveNodes().length === labNodes.peek().length, signal);
   if (signal.aborted) return notes;
@@ -49,12 +50,14 @@ export async function setUp(mining: Mining, signal: AbortSignal): Promise<readon
  */
 async function settle(): Promise<boolean> {
   const nodes = liveNodes();
+  if (nodes.length === 0) return false;
   const branches = await Promise.all(nodes.map(branchOf));
-  if (isTie(branches)) {
-    const best = branches.findIndex(({ work }) => branches.every((other) => other.work <= work));
-    await mineAt(nodes[best]!);
-  }
-  return agree() && branches.every(({ tip }) => tip === nodeTips.peek()[0]?.tip?.hash);
+  const best = branches.reduce((one, other) => (other.work > one.work ? other : one));
+  const shown = nodeTips.peek().flatMap(({ isDown, tip }) => (isDown ? [] : [tip]));
+  // A peer outside the lab cannot be asked, so only its tip and height are known.
+  const hasRival = shown.some((tip) => tip?.height === best.height && tip.hash !== best.tip);
+  if (isTie(branches) || hasRival) await mineAt(nodes[branches.indexOf(best)]!);
+  return shown.every((tip) => tip?.hash === best.tip);
 }
 
 /** @throws Error if a node is down, and no cluster can start it. */
