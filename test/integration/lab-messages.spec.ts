@@ -101,7 +101,9 @@ describe('the recorded messages', () => {
     const hash = await mineEverywhere();
     const aboutBlock = await messages('--block', hash);
     const announced = aboutBlock.filter(({ kind }) => /^new(Compact)?Block$/.test(kind));
-    expect(new Set(announced.map(({ to }) => to))).toEqual(new Set(['node-2', 'node-3']));
+    // A node that first hears of the block from the other peer may announce it to its miner, too.
+    expect(announced.map(({ to }) => to)).toEqual(expect.arrayContaining(['node-2', 'node-3']));
+    expect(announced[0]!.from).toBe('node-1');
     const verdict = aboutBlock.find(({ kind }) => kind === 'verdict')!;
     expect(announced.find(({ exchange }) => exchange === verdict.exchange)).toMatchObject({
       from: verdict.to,
