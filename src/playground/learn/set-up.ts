@@ -1,6 +1,6 @@
 import { processCommand } from '../../common/without-cluster.js';
 import { t } from '../../page/model/format.js';
-import { isCut, nodeTips, triesPerBlock } from '../../page/model/network.js';
+import { isCut, triesPerBlock } from '../../page/model/network.js';
 import {
   addressProblem,
   hasBans,
@@ -17,7 +17,7 @@ import {
 } from '../lab/page/lab.js';
 import { arrange, forgetArrangement } from './arrange.js';
 import type { Mining } from './chapter.js';
-import { branchOf, isTie, liveNodes, mineAt } from './world.js';
+import { branchOf, isTie, liveNodes, mineAt, shownTips } from './world.js';
 
 const POLL_MS = 250;
 const GIVE_UP_MS = 60_000;
@@ -53,7 +53,7 @@ async function settle(): Promise<boolean> {
   if (nodes.length === 0) return false;
   const branches = await Promise.all(nodes.map(branchOf));
   const best = branches.reduce((one, other) => (other.work > one.work ? other : one));
-  const shown = nodeTips.peek().flatMap(({ isDown, tip }) => (isDown ? [] : [tip]));
+  const shown = shownTips();
   // A peer outside the lab cannot be asked, so only its tip and height are known.
   const hasRival = shown.some((tip) => tip?.height === best.height && tip.hash !== best.tip);
   if (isTie(branches) || hasRival) await mineAt(nodes[branches.indexOf(best)]!);

@@ -1,3 +1,4 @@
+import type { NodeTip } from '../../common/network-sentence.js';
 import { home, nodes, nodeTips } from '../../page/model/network.js';
 import { watchEntry } from '../../page/model/follow.js';
 import { request, send } from '../../page/model/rest.js';
@@ -69,10 +70,15 @@ export function isTie(branches: readonly Branch[]): boolean {
   return new Set(best.map(({ tip }) => tip)).size > 1;
 }
 
+/** Returns the tips that the page shows for the reachable nodes, including peers outside the lab. */
+export function shownTips(): NodeTip['tip'][] {
+  return nodeTips.peek().flatMap(({ isDown, tip }) => (isDown ? [] : [tip]));
+}
+
 /** Reports whether all reachable nodes shown on the page have the same tip. */
 export function agree(): boolean {
-  const up = nodeTips.peek().filter(({ isDown }) => !isDown);
-  return up.every(({ tip }) => tip !== undefined && tip.hash === up[0]!.tip?.hash);
+  const tips = shownTips();
+  return tips.every((tip) => tip !== undefined && tip.hash === tips[0]?.hash);
 }
 
 /** Reports whether all nodes have the same tip and have each of these entries in a block. */
