@@ -8,7 +8,7 @@ export interface Release {
 }
 
 /** The version that CI upgrades from. */
-export const LAST_RELEASE: Release = { version: '0.5.0', commit: '17535bd5beb6a941618b03b089e2a6e49a41edd0' };
+export const LAST_RELEASE: Release = { version: '0.6.0', commit: '374771a844efcfac38a65d98c296affecb6679a3' };
 /** The last version without the proposer rule and the block index tables. */
 export const RELEASE_0_3: Release = { version: '0.3.0', commit: '19ab50ecf505c548c6e6c00439c3924bdbaa7b89' };
 
