@@ -1,6 +1,5 @@
 import type { Hash } from '../../../consensus/codec.js';
 import type { Tiles } from '../../../consensus/proofs/log/log-tree.js';
-import { BoundedMap } from '../../base/common/bounded-map.js';
 import type { Database } from '../../base/storage/database.js';
 import { SET_META, type MetaKey } from '../../base/storage/tables.js';
 import { createTransact, type Transact } from '../../base/storage/transact.js';
@@ -24,8 +23,6 @@ const READ_TO_KEY: MetaKey = 'log_read_to';
  */
 const TILE_LEVELS = 8;
 const MAX_SIGNED_ROWS = 8;
-/** Every step of the signed log asks for the sizes at the same few heights. */
-const CACHED_SIZES = 64;
 
 /** Stores the log's hashes, its size after each block, and the checkpoints that a quorum has signed. */
 export interface LogStore extends Tiles {
@@ -54,7 +51,6 @@ export interface LogStore extends Tiles {
 
 export function openLogStore(database: Database): LogStore {
   const statements = prepareStatements(database);
-  const sizes = new BoundedMap<number, number>(CACHED_SIZES);
   return {
     transact: createTransact(database),
     readTile(level, number) {
@@ -69,14 +65,8 @@ export function openLogStore(database: Database): LogStore {
     setLastBlock(hash) {
       statements.setLastBlock.run(READ_TO_KEY, hash);
     },
-    sizeAt(height) {
-      const size = sizes.get(height) ?? statements.sizeAt.get(height) ?? 0;
-      // What an open transaction reads may still be rolled back.
-      if (!database.inTransaction) sizes.set(height, size);
-      return size;
-    },
+    sizeAt: (height) => statements.sizeAt.get(height) ?? 0,
     setSize(height, size) {
-      sizes.delete(height);
       statements.setSize.run(height, size);
     },
     signedFrom: (size) => statements.signedFrom.all(size, MAX_SIGNED_ROWS),

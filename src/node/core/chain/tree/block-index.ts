@@ -1,18 +1,13 @@
 import { LinkedNode, type BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
-import { BoundedMap } from '../../../base/common/bounded-map.js';
 import type { HashIndex } from './hash-index.js';
 import { NodeCache } from './node-cache.js';
 import { keyOfHash } from './page-links.js';
 import type { TreePages } from './tree-pages.js';
 
-const NEWEST_BLOCKS = 8;
-
 /** The tree of all stored blocks. Its memory does not depend on their number. */
 export class BlockIndex {
   readonly #nodes = new NodeCache((id, height) => this.byId(this.ancestorId(id, height)));
-  /** Each voting step looks up the same few blocks dozens of times. */
-  readonly #newestIds = new BoundedMap<Hash, number>(NEWEST_BLOCKS);
   #topHeight: number;
   #lastUsedId = 0;
 
@@ -30,10 +25,7 @@ export class BlockIndex {
   }
 
   get(hash: Hash): BlockNode | undefined {
-    const id =
-      this.#newestIds.get(hash) ??
-      this.#guessId(hash) ??
-      this.hashes.find(hash, (candidate) => this.byId(candidate)?.hash === hash);
+    const id = this.#guessId(hash) ?? this.hashes.find(hash, (candidate) => this.byId(candidate)?.hash === hash);
     return id === undefined ? undefined : this.byId(id);
   }
 
@@ -76,7 +68,6 @@ export class BlockIndex {
       throw new Error(`parent of ${hash} is not in the tree`);
     this.pages.add(id, { hash, parentId: parent.id, time, bits });
     this.hashes.add(id, hash);
-    this.#newestIds.set(hash, id);
     this.#nodes.add(node as LinkedNode);
     this.#topHeight = Math.max(this.#topHeight, height);
   }

@@ -13,8 +13,6 @@ export class PageSummaryStore {
   readonly #statements: ReturnType<typeof prepareStatements>;
   /** A scan of consecutive heights would otherwise repeat the same query for each of them. */
   #lastBand: { readonly band: number; readonly pages: readonly number[] } | undefined;
-  /** No saved tip has this much work. That is usually true of the final block, for which every voting step asks. */
-  #workAboveTips: bigint | undefined;
 
   /** @param bandHeights the number of heights in a band. */
   constructor(
@@ -60,17 +58,13 @@ export class PageSummaryStore {
 
   /** Returns the ids of the blocks with at least this work that have no child in a saved page. */
   tipsFrom(chainWork: bigint): number[] {
-    if (this.#workAboveTips !== undefined && chainWork >= this.#workAboveTips) return [];
-    const ids = translatingCorruption(this.database.name, () => this.#statements.tipsFrom.all(sortable(chainWork)));
-    if (ids.length === 0) this.#workAboveTips = chainWork;
-    return ids;
+    return translatingCorruption(this.database.name, () => this.#statements.tipsFrom.all(sortable(chainWork)));
   }
 
   /** Adds the next page. */
   add(page: TreePage): void {
     const { addBand, addTip, deleteTip } = this.#statements;
     this.#lastBand = undefined;
-    this.#workAboveTips = undefined;
     this.saveBases(page);
     const bands = new Set(page.heights.map((height) => this.#bandOf(height)));
     for (const band of bands) addBand.run(band, page.links.number);
