@@ -232,11 +232,6 @@ export class Finality<V extends Vote> {
     return unseen;
   }
 
-  /** Reports whether a vote can neither complete a new certificate nor prove equivocation with a known vote. */
-  isSurplus(vote: Vote): boolean {
-    return this.#isTooLate(vote) && !this.votesOf(vote.member).some((known) => provesEquivocation(vote, known));
-  }
-
   /** Records evidence of equivocation if `vote` conflicts with one of `others`. */
   compare(vote: V, others: Iterable<V>): void {
     for (const other of others) if (provesEquivocation(vote, other)) this.evidence.set(vote.member, [vote, other]);
@@ -446,24 +441,19 @@ export class Finality<V extends Vote> {
     return true;
   }
 
-  /** Reports whether a quorum of such votes would add no information. */
-  #isTooLate({ kind, round, hash }: Vote): boolean {
-    return kind === 'prepare' ? round <= this.#certified.round : round <= this.#final.round && this.#isFinal(hash);
-  }
-
   /**
    * Builds a certificate from the votes in `among` that have the given kind, round and hash, if they form a quorum and
    * add new information.
    */
-  #count(counted: V, among: readonly V[]): void {
-    if (this.#isTooLate(counted)) return;
-    const { kind, round, hash } = counted;
+  #count({ kind, round, hash }: V, among: readonly V[]): void {
+    const isOld = round <= (kind === 'prepare' ? this.#certified : this.#final).round;
+    if (isOld && (kind === 'prepare' || this.#isFinal(hash))) return;
     const same = among.filter((vote) => vote.kind === kind && vote.round === round && vote.hash === hash);
     const votes = [...new Map(same.map((vote) => [vote.member, vote])).values()];
     if (!this.#isQuorum(votes)) return;
     const found = { round, hash, votes };
     const node = this.#options.chain.node(hash);
-    if (kind === 'commit' && round <= this.#final.round) this.contradiction ??= found;
+    if (isOld) this.contradiction ??= found;
     else if (node === undefined) {
       if (round >= (this.#missing?.round ?? 0)) this.#missing = found;
       if (kind === 'commit' && round > (this.#committed?.round ?? 0)) this.#committed = found;

@@ -19,7 +19,7 @@ export const CERTIFICATE_NOT_RESTORED = inFinality('record?.certified ?? start',
 export const OWN_COMMIT_IGNORED = inFinality('[hash, commit.hash]', '[hash]');
 export const SECOND_PREPARE = inFinality('Math.max(last + 1, decided + 1, open)', 'Math.max(last, decided + 1, open)');
 export const OLDER_CERTIFICATE_REPLACES = [
-  ...inFinality("'prepare' ? round <= this.#certified.round", "'prepare' ? false"),
+  ...inFinality('const isOld = round <=', "const isOld = kind === 'commit' && round <="),
   ...inFinality('if (round > this.#certified.round) this.#certified = found;', 'this.#certified = found;'),
 ];
 

@@ -27,7 +27,6 @@ import type { Peer } from '../../core/peers/link/peer.js';
 import type { ExtensionHost } from '../../core/peers/peer-extension.js';
 import { checkCount } from '../../core/peers/link/wire.js';
 import type { Links } from './links.js';
-import { SurplusVotes } from './surplus-votes.js';
 import {
   SIGNATURE_COST,
   decodeClaim,
@@ -92,12 +91,10 @@ export class VoteGossip {
   /** Verified votes, keyed by version id and signature. */
   readonly #checked = new BoundedMap<string, SignedVote>(MAX_CHECKED_VOTES);
   readonly #distantVotes = new RateLimiter(DISTANT_VOTES_PER_SECOND);
-  readonly #surplus: SurplusVotes<Peer>;
   #unsubscribe: (() => void)[] = [];
 
   constructor(deps: VoteGossipDeps) {
     this.#deps = deps;
-    this.#surplus = new SurplusVotes(deps.clock, (peer, votes) => this.#acceptSurplus(peer, votes));
   }
 
   start(): void {
@@ -113,8 +110,6 @@ export class VoteGossip {
       events.on('claim', (claim) => this.#sendAll(peers(), { ...this.#emptyMessage, claim: encodeClaim(claim) })),
       events.on('overdue', () => this.request(peers())),
       events.on('version', ({ after }) => {
-        // Under the new version, the waiting votes would look forged.
-        this.#surplus.clear();
         const commits = membership.commitsThatEnded(after);
         if (commits.length > 0) this.#sendAll(peers(), this.#messageOf(after, commits));
         // Peers that entered the version earlier may not ask again while blocks become final. They need this member's
@@ -126,7 +121,6 @@ export class VoteGossip {
 
   stop(): void {
     for (const unsubscribe of this.#unsubscribe) unsubscribe();
-    this.#surplus.clear();
   }
 
   /** Both sides of a new session send the votes that they know, and request the other side's. */
@@ -174,47 +168,15 @@ export class VoteGossip {
    * @throws WireError
    */
   #acceptVotes(peer: Peer, votes: readonly Vote[]): readonly SignedVote[] {
-    const { links, membership } = this.#deps;
+    const { clock, membership } = this.#deps;
     if (membership.zero?.needsConfirmation) return [];
     // While we are on version 0 of the member list, an honest peer may have a longer list and hence more votes than we
     // allow. Ignore such a message instead of penalising the peer.
     const isExcess = membership.version.number === 0 && !isOld(peer) && votes.length > this.#maxVotes;
     if (isExcess) return [];
     checkCount(votes.length, this.#maxVotes, 'votes');
-    const { voters, voting } = membership;
-    const ofMembers = votes.map(decodeVote).flatMap((vote): SignedVote | [] => {
-      const member = voters.nameOf(vote.key);
-      return member === undefined ? [] : { member, ...vote };
-    });
-    const canWait = (vote: SignedVote): boolean =>
-      voting.isSurplus(vote) && !this.#isVerified(vote) && links.beyond(peer).length === 0;
-    const due: SignedVote[] = [];
-    for (const vote of ofMembers) if (!canWait(vote) || !this.#surplus.keep(peer, vote)) due.push(vote);
-    if (due.some((vote) => this.#surplus.hasConflictWith(vote))) this.#surplus.verifyAll();
-    // Counting those votes may have run a step that ended this version.
-    return membership.voting === voting ? this.#verifyAndCount(peer, due) : [];
-  }
-
-  #acceptSurplus(peer: Peer, votes: readonly SignedVote[]): void {
-    const { links, membership } = this.#deps;
-    const versionId = membership.version.id;
-    try {
-      const unseen = this.#verifyAndCount(peer, votes);
-      if (unseen.length > 0) this.#sendAll(links.beyond(peer), this.#messageOf(versionId, unseen));
-    } catch (error) {
-      peer.session.blame(error, 'votes');
-    }
-  }
-
-  /**
-   * Returns the new votes that should be relayed.
-   * @throws WireError
-   */
-  #verifyAndCount(peer: Peer, votes: readonly SignedVote[]): readonly SignedVote[] {
-    const { clock, membership } = this.#deps;
     const { voting } = membership;
-    for (const vote of votes) this.#check(peer, vote);
-    const unseen = voting.accept(votes);
+    const unseen = voting.accept(votes.flatMap((vote) => this.#check(peer, vote) ?? []));
     // Refund only votes up to one round past the last certified round. A member can sign any number of votes for later
     // rounds, so refunding those would let it flood us for free.
     const isNear = ({ round }: SignedVote): boolean => round <= voting.certifiedRound + 1;
@@ -222,18 +184,22 @@ export class VoteGossip {
     return unseen.filter((vote) => isNear(vote) || this.#distantVotes.take(vote.member, clock.monotonicMs()) === 0);
   }
 
-  /** @throws WireError */
-  #check(peer: Peer, vote: SignedVote): void {
-    if (this.#isVerified(vote)) return;
-    const { version } = this.#deps.membership;
+  /**
+   * Verifies a vote. Returns undefined if its key is unknown.
+   * @throws WireError
+   */
+  #check(peer: Peer, encoded: Vote): SignedVote | undefined {
+    const { version, voters, voting } = this.#deps.membership;
+    const decoded = decodeVote(encoded);
+    const member = voters.nameOf(decoded.key);
+    if (member === undefined) return undefined;
+    const vote = { member, ...decoded };
+    const id = version.id + vote.signature;
+    if (voting.isKnown(vote) || isDeepStrictEqual(this.#checked.get(id), vote)) return vote;
     peer.budget.charge(SIGNATURE_COST);
-    if (!isGenuine(vote, version.id)) throw new WireError('wrong-proof', `a vote that ${vote.member} has not signed`);
-    this.#checked.set(version.id + vote.signature, vote);
-  }
-
-  #isVerified(vote: SignedVote): boolean {
-    const { version, voting } = this.#deps.membership;
-    return voting.isKnown(vote) || isDeepStrictEqual(this.#checked.get(version.id + vote.signature), vote);
+    if (!isGenuine(vote, version.id)) throw new WireError('wrong-proof', `a vote that ${member} has not signed`);
+    this.#checked.set(id, vote);
+    return vote;
   }
 
   /**
@@ -298,8 +264,6 @@ export class VoteGossip {
 
   #respond(peer: Peer, peerVersionId: string, asked: bigint): void {
     const { claims, genesis, membership, signedLog } = this.#deps;
-    // The peer may be a member that has lost its record, and needs its own last votes back.
-    this.#surplus.verifyAll();
     const { gate } = membership;
     const own = this.#messageOf(membership.version.id, this.#view);
     const list = encodeListStatus(membership.ownState);

@@ -225,13 +225,6 @@ export class Voting {
       .some((known) => known.signature === vote.signature && isDeepStrictEqual(known, vote));
   }
 
-  /** Reports whether a vote would change nothing but its member's last vote, so that it need not be verified yet. */
-  isSurplus(vote: Vote): boolean {
-    const { gate, rebuild } = this.#deps;
-    const needsEveryVote = !rebuild.isComplete || this.isChangingList || this.contradiction !== undefined;
-    return !needsEveryVote && vote.member !== gate.member && this.#finality.isSurplus(vote);
-  }
-
   start(): void {
     const { chain, mempool, rebuild, ruleSwitch } = this.#deps;
     this.#unsubscribe = [

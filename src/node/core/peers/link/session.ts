@@ -205,13 +205,6 @@ export class Session {
     this.#hangUp(reason);
   }
 
-  /** Reports an error in handling a message of this kind, also if the handler has already returned. */
-  blame(error: unknown, kind: BodyCase | undefined): void {
-    if (this.#closed) return;
-    if (error instanceof WireError || error instanceof RuleError) this.#events.misbehaved(error);
-    else this.#events.failed(error, kind);
-  }
-
   #checkFeature({ $case }: Body): void {
     const feature = this.missingFeature($case);
     if (feature !== undefined) throw new Error(`${$case} for a peer without the feature ${feature}`);
@@ -238,7 +231,7 @@ export class Session {
       // A response that arrives after its request has timed out is ignored without a penalty.
       if (this.gate(body, bytes.length) && inReplyTo === 0) this.#handle(id, body);
     } catch (error) {
-      this.blame(error, kind);
+      this.#blame(error, kind);
     }
   }
 
@@ -255,8 +248,14 @@ export class Session {
       this.#send(0, id, answer);
     };
     const result = handler(body.value);
-    if (result instanceof Promise) result.then(reply).catch((error: unknown) => this.blame(error, body.$case));
+    if (result instanceof Promise) result.then(reply).catch((error: unknown) => this.#blame(error, body.$case));
     else reply(result);
+  }
+
+  #blame(error: unknown, kind: BodyCase | undefined): void {
+    if (this.#closed) return;
+    if (error instanceof WireError || error instanceof RuleError) this.#events.misbehaved(error);
+    else this.#events.failed(error, kind);
   }
 
   #hangUp(reason: string): void {
