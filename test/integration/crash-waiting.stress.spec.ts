@@ -29,7 +29,7 @@ async function crash(node: NodeProcess): Promise<void> {
 describe('a member that is killed between a waiting post and its block', () => {
   const processes = useNodeProcesses({ NETWORK_NAME: 'members', BLOCKCHAIN_AUTO_MINE: 'false' });
 
-  it('keeps each acknowledged entry and all earlier ones, in order', async () => {
+  it('keeps each entry that it has shown as pending, in order', async () => {
     const node = await processes.create('node', {
       MEMBERS_LIST: writeMembers(processes.path, ['alice']),
       MEMBERS_FOLDER: memberFolder(processes.path, 'alice'),
@@ -50,9 +50,8 @@ describe('a member that is killed between a waiting post and its block', () => {
     });
     await startWaiting(node, 'post: unanswered');
     await crash(node);
-    // The node may keep or lose the entry that it never acknowledged.
-    const pending = await pendingOf(node);
-    expect(pending).toBeOneOf([kept, [...kept, 'post: unanswered']]);
+    const pending = [...kept, 'post: unanswered'];
+    expect(await pendingOf(node)).toEqual(pending);
 
     const final = await startWaiting(node, 'post: final');
     await node.post('/mine', {});

@@ -3,9 +3,7 @@ import { Injectable } from '@nestjs/common';
 import type { Hash } from '../../../consensus/codec.js';
 import { SIGNED_OVERHEAD_BYTES } from '../../../consensus/signed-entry.js';
 import type { Entry } from '../../../consensus/transaction.js';
-import { TransientFault } from '../../base/common/faults.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
-import { isStorageFull } from '../../base/storage/storage-errors.js';
 import type { EntryInput } from '../../core/mempool/entry-input.js';
 import type { Acknowledgement, ListAcknowledgement } from '../../core/mempool/mempool-schemas.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
@@ -17,7 +15,7 @@ import { Tokens, type Holder } from '../tokens/tokens.js';
 import type { Retry } from './idempotency.js';
 import { ID_BYTES, IdempotencyStore } from './idempotency.store.js';
 import { NamedLocks } from './named-locks.js';
-import { WaitingService, needsMembers, type WaitOutcome, type WaitRequest } from './waiting.service.js';
+import { WaitingService, type WaitRequest } from './waiting.service.js';
 
 export interface StoreOptions {
   /** The token whose quota pays for the entries, or undefined if the node needs no token. */
@@ -64,7 +62,7 @@ export class EntryPoster {
   ) {}
 
   async post(entry: EntryInput, options: PostOptions): Promise<PostResult> {
-    const { caller, retry, wait } = options;
+    const { caller, wait } = options;
     const store = (): Promise<Hash[]> => this.#once(options, (saveKey) => this.#store(entry, options, saveKey));
     const isList = typeof entry.data !== 'string';
     if (wait === undefined) {
@@ -72,11 +70,7 @@ export class EntryPoster {
       const status = this.queries.statusOf(ids);
       return { body: isList ? { ids, status } : { id: ids[0]!, status }, isReached: false };
     }
-    const request = { ...wait, caller };
-    // An idempotency key must reach the disk together with its entries.
-    const mayDefer = needsMembers(wait.goal) && retry === undefined;
-    const waited = mayDefer ? this.#waitUnsaved(entry, options, request) : this.waiting.wait(request, store);
-    const { ids, isReached, progress, blocks, proofs } = await waited;
+    const { ids, isReached, progress, blocks, proofs } = await this.waiting.wait({ ...wait, caller }, store);
     if (isList)
       return {
         body: { ids: [...ids], ...progress, ...(blocks && { blocks }), ...(proofs && { proofs: [...proofs] }) },
@@ -109,35 +103,6 @@ export class EntryPoster {
     );
   }
 
-  /** A final entry is in a block on disk, so the entries are written to the mempool's table only if the wait ends otherwise. */
-  async #waitUnsaved(input: EntryInput, { holder, caller }: StoreOptions, request: WaitRequest): Promise<WaitOutcome> {
-    let unsaved: readonly Hash[] = [];
-    const isEarlierUnsaved = this.mempool.watchUnsaved();
-    try {
-      const outcome = await this.waiting.wait(request, async () => {
-        const entries = await this.#entriesOf(input, caller);
-        await this.#charged(holder, this.#newBytesOf(entries, holder), () => this.mempool.postDeferred(entries));
-        unsaved = entries.map(({ id }) => id);
-        return unsaved;
-      });
-      // The entries can overtake earlier ones, for example if they were also posted to another node.
-      if (outcome.isReached && !isEarlierUnsaved()) unsaved = [];
-      return outcome;
-    } finally {
-      // Errors count too, because `log-split` lists the ids of entries that the node keeps.
-      if (unsaved.length > 0) await this.#save(unsaved);
-    }
-  }
-
-  /** @throws HttpProblem that lists the ids, because the usual response to a fault says that nothing was stored. */
-  async #save(ids: readonly Hash[]): Promise<void> {
-    try {
-      await this.mempool.save();
-    } catch (error) {
-      throw notSaved(error, ids);
-    }
-  }
-
   /**
    * Runs `store`, or returns the ids of the earlier request with the same idempotency key.
    * @throws HttpProblem 422 `idempotency-key-reused`
@@ -154,7 +119,7 @@ export class EntryPoster {
         throw new HttpProblem(422, 'idempotency-key-reused', detail);
       }
       // The key is readable even if its commit failed to reach the disk. An empty commit fails in that case too.
-      await this.mempool.save();
+      await this.mempool.post([]);
       await this.mempool.maker.preload(earlier.ids, caller);
       return [...earlier.ids];
     });
@@ -163,16 +128,11 @@ export class EntryPoster {
   async #store(input: EntryInput, { holder, caller }: StoreOptions, saveKey: SaveKey | undefined): Promise<Hash[]> {
     const entries = await this.#entriesOf(input, caller);
     const ids = entries.map(({ id }) => id);
-    // Under a new key, even the ids of known entries take space again.
+    // Known entries are free, so that a caller can repeat a request. Under a new key, their ids take space again.
     const leastBytes = saveKey === undefined ? 0 : ids.length * ID_BYTES;
-    const bytes = Math.max(this.#newBytesOf(entries, holder), leastBytes);
+    const bytes = holder === undefined ? 0 : Math.max(this.mempool.newBytesOf(entries), leastBytes);
     await this.#charged(holder, bytes, () => this.mempool.post(entries, () => saveKey?.(ids)));
     return ids;
-  }
-
-  /** Known entries are free, so that a caller can repeat a request. */
-  #newBytesOf(entries: readonly Entry[], holder: Holder | undefined): number {
-    return holder === undefined ? 0 : this.mempool.newBytesOf(entries);
   }
 
   async #charged(holder: Holder | undefined, bytes: number, post: () => Promise<void>): Promise<void> {
@@ -218,13 +178,4 @@ export class EntryPoster {
     });
     return maker.fromList(items, caller);
   }
-}
-
-/** The mempool has already reported the fault. */
-function notSaved(fault: unknown, ids: readonly Hash[]): HttpProblem {
-  const detail = 'the entries could not be written to disk; they may still become final, or be lost in a crash';
-  if (isStorageFull(fault)) return new HttpProblem(507, 'disk-full', detail, {}, { ids });
-  if (!(fault instanceof TransientFault)) return new HttpProblem(500, 'internal-error', detail, {}, { ids });
-  const { code, retryAfterSeconds } = fault;
-  return new HttpProblem(503, code, detail, { 'Retry-After': String(retryAfterSeconds) }, { ids, retryAfterSeconds });
 }

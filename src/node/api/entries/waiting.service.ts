@@ -229,7 +229,7 @@ export class WaitingService implements Service {
   }
 }
 
-export function needsMembers(goal: Goal): goal is 'final' | 'proof' {
+function needsMembers(goal: Goal): goal is 'final' | 'proof' {
   return typeof goal === 'string';
 }
 

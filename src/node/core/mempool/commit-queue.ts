@@ -1,12 +1,10 @@
 /*
- * With members, most entries are in a block within milliseconds, so their rows would be deleted as soon as they were
- * written. An entry therefore stays unsaved, in memory only, while the node has promised nothing about it. That is true
- * of a peer's entry, because the peer sends its queue again in each session. It is also true of a deferred post, whose
- * caller is still waiting for a response.
+ * A posted entry is on disk before it enters the mempool, and thus before any peer or block has it.
  *
- * Every commit writes all unsaved entries. A promised entry thus never reaches the disk without the entries before it,
- * and a crash loses only the most recent arrivals. An unsaved entry that was mined in the meantime is in a stored block,
- * which the commit's sync covers.
+ * With members, most entries are in a block within milliseconds, so their rows would be deleted as soon as they were
+ * written. A peer's entry therefore stays unsaved, in memory only. That is safe, because the peer sends its queue again
+ * in each session. Every commit writes all unsaved entries, so a posted entry never reaches the disk without the entries
+ * before it.
  */
 import type { ChainService } from '../chain/chain.service.js';
 import type { Clock, Timer } from '../../base/common/clock.js';
@@ -67,7 +65,6 @@ export class CommitQueue {
   /** Monotonic time at which the database was first found locked. */
   #busySinceMs: number | undefined;
   #saveTimer: Timer | undefined;
-  #isDiskSuspect = false;
   #isClosing = false;
 
   constructor(options: CommitQueueOptions) {
@@ -84,16 +81,6 @@ export class CommitQueue {
       this.#waiting.push({ ...submission, bytes, resolve, reject });
       this.#schedule(0);
     });
-  }
-
-  /** Resolves once all earlier submissions, and all blocks, are on disk. */
-  async save(): Promise<void> {
-    await this.submit({ transactions: [], origin: undefined });
-  }
-
-  /** Writes each entry before accepting it, until such a write succeeds. A node with a full disk thus refuses posts. */
-  suspectDisk(): void {
-    this.#isDiskSuspect = true;
   }
 
   /** Commits all unsaved entries and queued submissions now, without retrying if the database is locked. */
@@ -141,13 +128,13 @@ export class CommitQueue {
   #commit(requests: readonly Request[]): void {
     const { pool, limits, chain, store, metrics, added, queued } = this.#options;
     const commit = new GroupedCommit(pool, limits, store);
-    const isPromised = requests.some(({ origin, isDeferred }) => origin === undefined && isDeferred !== true);
-    const mustWrite = isPromised || !this.#mayLeaveUnsaved;
+    const hasPost = requests.some(({ origin }) => origin === undefined);
+    const mustWrite = hasPost || !this.#mayLeaveUnsaved;
     let admissions: Admission[][];
     try {
       const mined = chain.hasTransactions(requests.flatMap(({ transactions }) => transactions.map(({ id }) => id)));
       admissions = requests.map((request) => commit.admit(request, mined));
-      if (mustWrite) this.#write(commit, isPromised ? 'now' : 'soon');
+      if (mustWrite) this.#write(commit, hasPost ? 'now' : 'soon');
     } catch (error) {
       this.#failed(requests, error);
       return;
@@ -164,7 +151,7 @@ export class CommitQueue {
   get #mayLeaveUnsaved(): boolean {
     const { pool } = this.#options;
     const isSmall = pool.size < UNSAVED_ENTRIES && pool.bytes < UNSAVED_BYTES;
-    return pool.hasWindow && isSmall && !this.#isDiskSuspect && !this.#isClosing;
+    return pool.hasWindow && isSmall && !this.#isClosing;
   }
 
   #write(commit: GroupedCommit, durability: Durability): void {
@@ -173,9 +160,7 @@ export class CommitQueue {
     store.transact(() => commit.write(), durability);
     this.#busySinceMs = undefined;
     store.checkFiles();
-    // A commit without rows succeeds even on a full disk.
     if (commit.unsavedCount === 0) return;
-    this.#isDiskSuspect = false;
     metrics.commitSize.observe(commit.unsavedCount);
     metrics.commitSeconds.observe((performance.now() - startedMs) / 1000);
   }
@@ -193,7 +178,7 @@ export class CommitQueue {
 
   #saveInBackground(): void {
     // #failed() has reported the fault, and the entries stay unsaved.
-    this.save().catch(() => undefined);
+    this.submit({ transactions: [], origin: undefined }).catch(() => undefined);
   }
 
   #failed(requests: readonly Request[], error: unknown): void {

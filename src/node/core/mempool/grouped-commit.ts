@@ -18,8 +18,6 @@ export interface Submission {
   readonly isAtomic?: boolean;
   /** If true, the transactions are exempt from the window and from the mempool's limits. */
   readonly isUrgent?: boolean;
-  /** If true, the poster gets no promise yet, so the transactions may stay unsaved. */
-  readonly isDeferred?: boolean;
   /** Writes more rows in the same SQLite transaction, unless an entry does not fit. It runs again after a rollback. */
   readonly alongside?: (() => void) | undefined;
 }

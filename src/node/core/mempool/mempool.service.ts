@@ -107,7 +107,6 @@ export class MempoolService implements Service {
       added: (transactions, origin) => this.#events.emit('added', { transactions, origin, isReturned: false }),
       queued: (entries) => this.#announceQueued(entries),
     });
-    faults.on(() => this.#queue.suspectDisk());
     this.#log = log.child({ module: 'mempool' });
     this.#load();
     metrics.watch(this);
@@ -230,28 +229,6 @@ export class MempoolService implements Service {
    */
   post(transactions: readonly Entry[], alongside?: () => void): Promise<void> {
     return this.#post({ transactions, origin: undefined, isAtomic: true, alongside });
-  }
-
-  /**
-   * Like `post`, but the entries may not be on disk yet. The caller must not acknowledge them until they are final, or
-   * `save` has resolved.
-   */
-  postDeferred(transactions: readonly Entry[]): Promise<void> {
-    return this.#post({ transactions, origin: undefined, isAtomic: true, isDeferred: true });
-  }
-
-  /** Resolves once all entries that were posted so far are on disk. If it fails, unsaved entries are still pending. */
-  save(): Promise<void> {
-    return this.#queue.save();
-  }
-
-  /** Returns a function that reports whether any of the entries that are unsaved now still is. */
-  watchUnsaved(): () => boolean {
-    const last = this.#store.lastSequence;
-    return () => {
-      const [first] = this.#pool.unsaved;
-      return first !== undefined && first.sequence <= last;
-    };
   }
 
   /** Makes an entry and posts it. */

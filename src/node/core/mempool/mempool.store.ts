@@ -38,10 +38,6 @@ export class MempoolStore {
     this.#last = last;
   }
 
-  get lastSequence(): number {
-    return this.#last;
-  }
-
   /** See Transact. */
   transact(work: () => void, durability?: Durability): void {
     this.#transact(work, durability);

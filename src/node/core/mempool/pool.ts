@@ -28,7 +28,6 @@ export interface PoolEntry {
 
 interface PlacedEntry extends PoolEntry {
   isAcknowledged: boolean;
-  hasRow: boolean;
   /** The backlog, or the segment of the queue that contains the entry. */
   list: Set<Hash>;
   isInWindow: boolean;
@@ -45,7 +44,7 @@ export class Pool {
   #front: Set<Hash>[] = [];
   readonly #tail = new Set<Hash>();
   readonly #backlog = new Set<Hash>();
-  /** The entries whose row is missing or outdated. commit-queue.ts explains when they are written. */
+  /** The entries that have no row. commit-queue.ts explains when they are written. */
   readonly #unsaved = new Set<PlacedEntry>();
   /** Ids of signed entries, by the fingerprints of their keys. */
   readonly #authors = new Map<string, Set<Hash>>();
@@ -122,7 +121,7 @@ export class Pool {
     const rows: number[] = [];
     for (const id of ids) {
       const entry = this.#entries.get(id);
-      if (entry?.hasRow === true) rows.push(entry.sequence);
+      if (entry !== undefined && !this.#unsaved.has(entry)) rows.push(entry.sequence);
     }
     return rows;
   }
@@ -175,7 +174,6 @@ export class Pool {
 
   /** Call this once the rows of all unsaved entries are committed. */
   markSaved(): void {
-    for (const entry of this.#unsaved) entry.hasRow = true;
     this.#unsaved.clear();
   }
 
@@ -184,7 +182,7 @@ export class Pool {
     if (entries.length === 0) return;
     const segment = new Set<Hash>();
     this.#front = [segment, ...this.#front.filter((ids) => ids.size > 0)];
-    for (const entry of entries) this.#add(entry, segment, true).hasRow = true;
+    for (const entry of entries) this.#add(entry, segment, true);
   }
 
   /** Moves entries from the backlog to the queue until the window is full, and returns them. */
@@ -207,7 +205,6 @@ export class Pool {
   acknowledge(id: Hash): void {
     const entry = this.#entries.get(id);
     if (entry === undefined || entry.isAcknowledged) return;
-    this.#unsaved.add(entry);
     this.#count(entry, -1);
     entry.isAcknowledged = true;
     this.#count(entry, 1);
@@ -236,7 +233,6 @@ export class Pool {
       transaction,
       isAcknowledged,
       sequence,
-      hasRow: false,
       list,
       isInWindow,
       addedAtMs: nowMs,

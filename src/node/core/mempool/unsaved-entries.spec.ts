@@ -26,9 +26,7 @@ function open() {
     ...node,
     clock,
     post: (...entries: Entry[]) => run(mempool.post(entries)),
-    defer: (...entries: Entry[]) => run(mempool.postDeferred(entries)),
     receive: (...entries: Entry[]) => run(mempool.acceptFromPeer(entries, 'peer')),
-    save: () => run(mempool.save()),
     /** The durability of each commit of the mempool. */
     commits: () => transact.mock.calls.map(([, durability]) => durability),
     rows: () =>
@@ -42,44 +40,49 @@ function open() {
 
 const big = (count: number): Entry[] => Array.from({ length: count }, () => entry('x'.repeat(16_000)));
 
-describe("deferred posts and peers' entries", () => {
+it('a posted entry is on disk before it is queued for peers and blocks', async () => {
+  const { commits, mempool, post, rows } = open();
+  const seen: unknown[] = [];
+  mempool.events.on('queued', () => seen.push([rows(), commits()]));
+  await post(entry('one'), entry('two'));
+  expect(seen).toEqual([[['one', 'two'], ['now']]]);
+});
+
+describe("peers' entries", () => {
   it('need no commit if they are mined in time', async () => {
-    const { chain, clock, commits, defer, mempool, receive } = open();
-    const [ours, theirs] = [entry('ours'), entry('theirs')];
-    await defer(ours);
+    const { chain, clock, commits, mempool, receive } = open();
+    const theirs = entry('theirs');
     await receive(theirs);
-    expect(mempool.ids()).toEqual([ours.id, theirs.id]);
-    accept(chain, mineOn(chain.tip, [ours, theirs]));
+    expect(mempool.ids()).toEqual([theirs.id]);
+    accept(chain, mineOn(chain.tip, [theirs]));
     await clock.advance(3 * SAVE_AFTER_MS);
     expect([mempool.size, commits()]).toEqual([0, []]);
   });
 
   it('are written in order, in the synced commit of the next post, and only once', async () => {
-    const { chain, commits, defer, post, receive, rows } = open();
+    const { chain, commits, post, receive, rows } = open();
     const first = entry('first');
-    await defer(first);
-    await receive(entry('second'));
+    await receive(first, entry('second'));
     await post(entry('third'));
-    await defer(entry('fourth'));
-    expect([rows(), commits()]).toEqual([['first', 'second (peer)', 'third'], ['now']]);
+    await receive(entry('fourth'));
+    expect([rows(), commits()]).toEqual([['first (peer)', 'second (peer)', 'third'], ['now']]);
     accept(chain, mineOn(chain.tip, [first]));
     await post(entry('fifth'));
-    expect(rows()).toEqual(['second (peer)', 'third', 'fourth', 'fifth']);
+    expect(rows()).toEqual(['second (peer)', 'third', 'fourth (peer)', 'fifth']);
   });
 
-  it('are written when another caller repeats one of them', async () => {
-    const { commits, defer, post, receive, rows } = open();
-    const [ours, theirs] = [entry('ours'), entry('theirs')];
-    await defer(ours);
-    await receive(theirs);
-    await post(theirs);
-    expect([rows(), commits()]).toEqual([['ours', 'theirs'], ['now']]);
+  it('are written when one of them is also posted', async () => {
+    const { commits, post, receive, rows } = open();
+    const repeated = entry('repeated');
+    await receive(entry('first'), repeated);
+    await post(repeated);
+    expect([rows(), commits()]).toEqual([['first (peer)', 'repeated'], ['now']]);
   });
 
   it('are written if they stay pending', async () => {
-    const { chain, clock, defer, receive, rows } = open();
+    const { chain, clock, receive, rows } = open();
     const mined = entry('mined');
-    await defer(mined);
+    await receive(mined);
     accept(chain, mineOn(chain.tip, [mined]));
     await clock.advance(SAVE_AFTER_MS / 2);
     await receive(entry('slow'));
@@ -90,69 +93,41 @@ describe("deferred posts and peers' entries", () => {
   });
 
   it('are written at shutdown', async () => {
-    const { defer, mempool, receive, rows } = open();
+    const { mempool, receive, rows } = open();
     await receive(entry('theirs'));
-    await defer(entry('ours'));
     mempool.stop();
-    expect(rows()).toEqual(['theirs (peer)', 'ours']);
+    expect(rows()).toEqual(['theirs (peer)']);
   });
 
   it.each([
     ['bytes', () => big(300)],
     ['entries', () => Array.from({ length: 10_000 }, (_, index) => entry(`entry ${index}`))],
   ])('are written at once if the mempool has many %s', async (_unit, many) => {
-    const { defer, mempool, rows } = open();
-    await defer(...many());
-    await defer(entry('last'));
+    const { mempool, receive, rows } = open();
+    await receive(...many());
+    await receive(entry('last'));
     expect(rows()).toHaveLength(mempool.size);
   });
 
   it('return from a disconnected block to the front, on disk', async () => {
-    const { chain, defer, rows, save } = open();
+    const { chain, post, receive, rows } = open();
     const mined = entry('mined');
-    await defer(mined, entry('pending'));
+    await receive(mined, entry('pending'));
     accept(chain, mineOn(chain.genesis, [mined]));
     acceptBatch(chain, mineChain(chain.genesis, 2, () => []).blocks);
     expect(rows()).toEqual(['mined']);
-    await save();
-    expect(rows()).toEqual(['mined', 'pending']);
+    await post();
+    expect(rows()).toEqual(['mined', 'pending (peer)']);
   });
-});
 
-it("a deferred post of a peer's saved entry updates its row, which its block still deletes", async () => {
-  const { chain, defer, receive, rows, save } = open();
-  const [mined, kept] = [entry('mined'), entry('kept')];
-  await receive(mined, kept);
-  await save();
-  await defer(mined, kept);
-  accept(chain, mineOn(chain.tip, [mined]));
-  await save();
-  expect(rows()).toEqual(['kept']);
-});
-
-describe('on a full disk', () => {
-  it('unsaved entries stay pending, and no later post is stored before them', async () => {
-    const { defer, limitPages, mempool, post, rows, save } = open();
-    await defer(...big(10));
+  it('stay pending on a full disk, and no later post is stored before them', async () => {
+    const { limitPages, mempool, post, receive, rows } = open();
+    await receive(...big(10));
     limitPages(2);
-    await expect(save()).rejects.toMatchObject({ code: 'SQLITE_FULL' });
     await expect(post(entry('refused'))).rejects.toMatchObject({ code: 'SQLITE_FULL' });
     expect([mempool.size, rows()]).toEqual([10, []]);
     limitPages(10_000);
     await post(entry('last'));
     expect(rows().indexOf('last')).toBe(10);
-  });
-
-  it('deferred posts are refused from the first fault until a write succeeds', async () => {
-    const { defer, faults, limitPages, mempool, rows, save } = open();
-    limitPages(0);
-    faults.report(new Error('a block could not be stored'));
-    await save();
-    await expect(defer(...big(10))).rejects.toMatchObject({ code: 'SQLITE_FULL' });
-    expect(mempool.size).toBe(0);
-    limitPages(10_000);
-    await defer(entry('written'));
-    await defer(entry('unsaved'));
-    expect(rows()).toEqual(['written']);
   });
 });
