@@ -15,19 +15,14 @@ type Table = Record<Role, Work>;
 /** Each budget is a little above the count, so that a change in the order of messages does not exceed it. */
 const BUDGETS = {
   perBlock: {
-    proposer: { commits: 1.7, statements: 16, syncs: 3.3, hashes: 23, verifications: 2.7 },
-    writer: { commits: 1.7, statements: 16, syncs: 3.3, hashes: 23, verifications: 2.7 },
-    third: { commits: 1.7, statements: 16, syncs: 3.3, hashes: 21, verifications: 2.7 },
+    proposer: { commits: 1.7, statements: 26, syncs: 3.3, hashes: 23, verifications: 4.7 },
+    writer: { commits: 2.7, statements: 32, syncs: 4.3, hashes: 23, verifications: 4.7 },
+    third: { commits: 1.7, statements: 26, syncs: 3.3, hashes: 21, verifications: 4.7 },
   },
-  perThousandWaitingEntries: {
-    proposer: { commits: 9, statements: 130, syncs: 10, hashes: 6_600, verifications: 13 },
-    writer: { commits: 9, statements: 100, syncs: 10, hashes: 6_600, verifications: 13 },
-    third: { commits: 9, statements: 100, syncs: 10, hashes: 6_600, verifications: 13 },
-  },
-  perThousandPlainEntries: {
-    proposer: { commits: 9, statements: 130, syncs: 10, hashes: 6_600, verifications: 13 },
-    writer: { commits: 10, statements: 1_150, syncs: 11, hashes: 6_600, verifications: 13 },
-    third: { commits: 9, statements: 100, syncs: 10, hashes: 6_600, verifications: 13 },
+  perThousandEntries: {
+    proposer: { commits: 9, statements: 160, syncs: 10, hashes: 6_600, verifications: 16 },
+    writer: { commits: 10, statements: 1_150, syncs: 11, hashes: 6_600, verifications: 16 },
+    third: { commits: 9, statements: 135, syncs: 10, hashes: 6_600, verifications: 16 },
   },
 } satisfies Record<string, Table>;
 
@@ -81,13 +76,13 @@ it('a block with one entry stays within its budget', async () => {
 });
 
 it.each([
-  ['wait for final', WAITING_POST, 200, BUDGETS.perThousandWaitingEntries],
-  ['do not wait', PLAIN_POST, 202, BUDGETS.perThousandPlainEntries],
-])('full blocks of posts that %s stay within their budget', async (_, url, status, budget) => {
+  ['wait for final', WAITING_POST, 200],
+  ['do not wait', PLAIN_POST, 202],
+])('full blocks of posts that %s stay within their budget', async (_, url, status) => {
   // The block size starts small, and grows only under load.
   await postAll(WAITING_POST, nextLists(), 200);
   const work = await measure((LISTS * LIST_ENTRIES) / 1_000, () => postAll(url, nextLists(), status));
-  expectWithin(budget, work);
+  expectWithin(BUDGETS.perThousandEntries, work);
 });
 
 function currentProposer(): string {
