@@ -9,6 +9,7 @@ import { findViolations, idOf, type Violations } from './checks.js';
 import {
   emptyRecording,
   type Acknowledgement,
+  type Attempt,
   type Block,
   type EndState,
   type FinalClaim,
@@ -73,12 +74,15 @@ function claim(node: string, source: 'status' | 'event' | 'block', height: numbe
 }
 
 function ackOf(data: string, postedBefore: number, change: Partial<Acknowledgement> = {}): Acknowledgement {
-  return { node: 'acme', id: entryId(data), data, postedBefore, wasSentElsewhere: false, ...change };
+  return { node: 'acme', id: entryId(data), data, postedBefore, ...change };
+}
+
+function attemptOf(texts: string | string[], change: Partial<Attempt> = {}): Attempt {
+  return { node: 'acme', texts: [texts].flat(), firstProcess: 1, lastProcess: 1, ...change };
 }
 
 const OVERLOAD: Overload = {
   node: 'acme',
-  ids: ['a', 'b'].map(entryId),
   retryAfters: ['10'],
   postedBefore: 1,
   finalsAtEnd: 2,
@@ -90,6 +94,7 @@ function correctRecording(): Recording {
     ...emptyRecording(),
     memberList: MEMBER_LIST,
     posted: ['a', 'b', 'unanswered'],
+    attempts: [attemptOf('a'), attemptOf('b'), attemptOf('unanswered')],
     acknowledged: [ackOf('a', 1), ackOf('b', 2)],
     finals: [
       { ...claim('acme', 'block', 1), source: 'entry', id: entryId('a') },
@@ -177,7 +182,6 @@ const CASES: Case[] = [
   ['a flood without a refusal', 'mishandledOverloads', 'never refused', addOverload({ retryAfters: [] })],
   ['a bare 503', 'mishandledOverloads', 'without a valid Retry-After', addOverload({ retryAfters: ['10', null] })],
   ['finality only after an overload', 'mishandledOverloads', 'nothing new', addOverload({ finalsAtEnd: 1 })],
-  ['a reordered flood', 'mishandledOverloads', '"a" is out of order', addOverload({ ids: OVERLOAD.ids.toReversed() })],
   ['a wrong leaf', 'logsThatDifferFromTheChain', 'leaf 3', changeEndState({ leaves: chainOf('a', 'c').leaves })],
   ['a short log', 'logsThatDifferFromTheChain', 'has 3 leaves', changeEndState({ leaves: chainOf('a').leaves })],
   ['a checkpoint of a fork', 'invalidCheckpoints', 'not a prefix', addCheckpoint(checkpointOf(chainOf('b').leaves))],
@@ -217,38 +221,128 @@ describe('the finality checks', () => {
   });
 });
 
+/** The entries were first sent in the order a, b, c. */
+function violationsOf(attempts: Attempt[], acknowledged: Acknowledgement[], end: EndState): Violations {
+  const recording = { ...emptyRecording(), memberList: MEMBER_LIST, posted: ['a', 'b', 'c'] };
+  return findViolations({ ...recording, attempts, acknowledged, endStates: [end] });
+}
+
+const logOf = (...entries: readonly string[]): EndState => endStateOf('corp', ...entries);
+const TO_BOLT = { node: 'bolt' };
+const AFTER_KILL = { firstProcess: 2, lastProcess: 2 };
+
+describe('the checks of lists', () => {
+  const list = attemptOf(['a', 'b', 'c']);
+  const partOf = (count: number): unknown[] => [expect.stringContaining(`has ${count} of the 3 entries`)];
+
+  it.each([[['a']], [['a', 'b']], [['a', 'c']], [['c']]])(
+    'detect that only %j of an unanswered list is final',
+    (log) => {
+      expect(violationsOf([list], [], logOf(...log))).toEqual({ partialLists: partOf(log.length) });
+    },
+  );
+
+  it('detect a part of an acknowledged list', () => {
+    const acknowledged = list.texts.map((text) => ackOf(text, 3));
+    expect(violationsOf([list], acknowledged, logOf('a')).partialLists).toEqual(partOf(1));
+  });
+
+  it('detect a part of a list that went to two nodes', () => {
+    expect(violationsOf([list, { ...list, ...TO_BOLT }], [], logOf('a'))).toEqual({ partialLists: partOf(1) });
+  });
+
+  it('do not count entries above the final block', () => {
+    expect(violationsOf([list], [], { ...logOf('a', 'b', 'c'), finalHeight: 2 }).partialLists).toEqual(partOf(2));
+  });
+
+  it('detect a reordered list, even behind an overlapping post', () => {
+    expect(violationsOf([attemptOf(['a', 'b']), attemptOf('c')], [], logOf('c', 'b', 'a'))).toEqual({
+      reorderedLists: [expect.stringContaining('begins with "a"')],
+    });
+  });
+
+  it.each<[string, Attempt[], string[]]>([
+    ['is final', [list], ['a', 'b', 'c']],
+    ['is missing', [list], []],
+    ['has another entry in between', [attemptOf(['a', 'b']), attemptOf('c', TO_BOLT)], ['a', 'c', 'b']],
+    ['went to two nodes and is reordered', [list, { ...list, ...TO_BOLT }], ['b', 'a', 'c']],
+  ])('accept an unanswered list that %s', (_title, attempts, log) => {
+    expect(violationsOf(attempts, [], logOf(...log))).toEqual({});
+  });
+});
+
 describe('the check of order', () => {
-  /** The entries were first sent in the order a, b, c. */
-  function reorderings(acknowledged: Acknowledgement[], end: EndState): string[] | undefined {
-    const recording = { ...emptyRecording(), memberList: MEMBER_LIST, posted: ['a', 'b', 'c'] };
-    return findViolations({ ...recording, acknowledged, endStates: [end] }).reorderedEntries;
-  }
-  const reversed = endStateOf('corp', 'b', 'a');
-  const violation = (first: string, second: string): unknown =>
-    expect.stringContaining(`acme acknowledged "${first}" before it was sent "${second}"`);
+  type History = [title: string, attempts: Attempt[], acknowledged: Acknowledgement[]];
+  const [a, b, c] = [attemptOf('a'), attemptOf('b'), attemptOf('c')];
+  const bAfterKill = attemptOf('b', AFTER_KILL);
+  const reversed = logOf('b', 'a');
+  const afterAcknowledgement = (first: string, second: string): unknown[] => [
+    expect.stringContaining(`acme acknowledged "${first}" before it was sent "${second}"`),
+  ];
+  const acrossKill = (first: string, second: string): unknown[] => [
+    expect.stringContaining(`acme accepted "${first}" before a kill and "${second}" after it`),
+  ];
 
   it('detects entries that are reversed across blocks or within one', () => {
     const acknowledged = [ackOf('a', 1), ackOf('b', 2)];
     const entries = reversed.blocks.flatMap((block) => block.entries);
     const blocks = reversed.blocks.map((block) => ({ ...block, entries: block.height === 1 ? entries : [] }));
-    expect(reorderings(acknowledged, reversed)).toEqual([violation('a', 'b')]);
-    expect(reorderings(acknowledged, { ...reversed, blocks })).toEqual([violation('a', 'b')]);
+    for (const end of [reversed, { ...reversed, blocks }]) {
+      expect(violationsOf([a, b], acknowledged, end).reorderedEntries).toEqual(afterAcknowledgement('a', 'b'));
+    }
   });
 
-  it.each<[string, Acknowledgement[]]>([
-    ['an entry that overlaps both', [ackOf('a', 2), ackOf('b', 3), ackOf('c', 3)]],
-    ['an entry of another node', [ackOf('a', 1), ackOf('b', 2, { node: 'bolt' }), ackOf('c', 3)]],
-  ])('detects a reversal with %s in between', (_title, acknowledged) => {
-    expect(reorderings(acknowledged, endStateOf('corp', 'c', 'b', 'a'))).toEqual([violation('a', 'c')]);
+  it.each<History>([
+    ['an entry that overlaps both', [a, b, c], [ackOf('a', 2), ackOf('b', 3), ackOf('c', 3)]],
+    [
+      'an entry of another node',
+      [a, attemptOf('b', TO_BOLT), c],
+      [ackOf('a', 1), ackOf('b', 2, TO_BOLT), ackOf('c', 3)],
+    ],
+  ])('detects a reversal with %s in between', (_title, attempts, acknowledged) => {
+    expect(violationsOf(attempts, acknowledged, logOf('c', 'b', 'a'))).toEqual({
+      reorderedEntries: afterAcknowledgement('a', 'c'),
+    });
   });
 
-  it.each<[string, Acknowledgement[]]>([
-    ['the posts overlapped', [ackOf('a', 2), ackOf('b', 2)]],
-    ['they went to different nodes', [ackOf('a', 1), ackOf('b', 2, { node: 'bolt' })]],
-    ['the first also went to another node', [ackOf('a', 1, { wasSentElsewhere: true }), ackOf('b', 2)]],
-    ['the second also went to another node', [ackOf('a', 1), ackOf('b', 2, { wasSentElsewhere: true })]],
-    ['the first was never acknowledged', [ackOf('b', 2)]],
-  ])('allows any order if %s', (_title, acknowledged) => {
-    expect(reorderings(acknowledged, reversed)).toBeUndefined();
+  it('detects an unanswered entry that overtakes an acknowledged one', () => {
+    expect(violationsOf([a, b], [ackOf('a', 1)], reversed)).toEqual({
+      reorderedEntries: afterAcknowledgement('a', 'b'),
+    });
+  });
+
+  it.each<History>([
+    ['an acknowledged entry', [a, bAfterKill], [ackOf('b', 2)]],
+    ['another unanswered entry', [a, bAfterKill], []],
+    ['an entry that was sent while the node was down', [a, attemptOf('b', { firstProcess: 2 }), bAfterKill], []],
+  ])('detects an unanswered entry from before a kill behind %s from after it', (_title, attempts, acknowledged) => {
+    expect(violationsOf(attempts, acknowledged, reversed)).toEqual({ reorderedEntries: acrossKill('a', 'b') });
+  });
+
+  it('detects the rest of an unanswered list behind an entry from after a kill', () => {
+    const attempts = [attemptOf(['a', 'b']), attemptOf('c', AFTER_KILL)];
+    expect(violationsOf(attempts, [ackOf('c', 3)], logOf('a', 'c', 'b'))).toEqual({
+      reorderedEntries: acrossKill('b', 'c'),
+    });
+  });
+
+  it.each([[['a', 'b']], [['b']]])('accepts the log %j if a kill left the first post unanswered', (log) => {
+    expect(violationsOf([a, bAfterKill], [ackOf('b', 2)], logOf(...log))).toEqual({});
+  });
+
+  it.each<History>([
+    ['the posts overlapped', [a, b], [ackOf('a', 2), ackOf('b', 2)]],
+    ['they went to different nodes', [a, attemptOf('b', TO_BOLT)], [ackOf('a', 1), ackOf('b', 2, TO_BOLT)]],
+    ['the first also went to another node', [attemptOf('a', TO_BOLT), a, b], [ackOf('a', 1), ackOf('b', 2)]],
+    ['the second also went to another node', [a, attemptOf('b', TO_BOLT), b], [ackOf('a', 1), ackOf('b', 2)]],
+    ['the first timed out on a process that lived on', [a, b], [ackOf('b', 2)]],
+    ['both were sent after the same kill', [attemptOf('a', AFTER_KILL), bAfterKill], [ackOf('b', 2)]],
+    ['the first was still open at the restart', [attemptOf('a', { lastProcess: 2 }), bAfterKill], [ackOf('b', 2)]],
+    ['the first was repeated after the kill', [a, bAfterKill, attemptOf('a', AFTER_KILL)], [ackOf('b', 2)]],
+    ['the first went to another node after the kill', [a, bAfterKill, attemptOf('a', TO_BOLT)], [ackOf('b', 2)]],
+    ['the second was first sent before the kill', [a, b, bAfterKill], [ackOf('b', 2)]],
+    ['the second went to another node, which was killed', [a, { ...bAfterKill, ...TO_BOLT }], [ackOf('b', 2, TO_BOLT)]],
+  ])('allows any order if %s', (_title, attempts, acknowledged) => {
+    expect(violationsOf(attempts, acknowledged, reversed)).toEqual({});
   });
 });

@@ -4,7 +4,7 @@ import { readCheckpoint, type Checkpoint } from '../../src/consensus/proofs/log/
 import { checkCosignatures } from '../../src/consensus/proofs/log/cosignatures.js';
 import { ProofError } from '../../src/consensus/proofs/proof-error.js';
 import { readTlogProof } from '../../src/consensus/proofs/log/tlog-proof.js';
-import type { Acknowledgement, Block, BlockId, Entry, From, Outage, Overload, Recording } from './recording.js';
+import type { Attempt, BlockId, EndState, Entry, From, Outage, Overload, Recording } from './recording.js';
 import { prefixRoots, sha256 } from './merkle-root.js';
 
 const HEADER_BYTES = 80;
@@ -14,6 +14,8 @@ const CHECKS = {
   lostEntries,
   duplicatedEntries,
   inventedEntries,
+  partialLists,
+  reorderedLists,
   reorderedEntries,
   conflictingFinalBlocks,
   misplacedFinalEntries,
@@ -74,24 +76,81 @@ function isApproval({ data, isSigned }: Entry): boolean {
   return isSigned === true && data.startsWith('minichain members:');
 }
 
+/** A list is stored whole or not at all, whether it was acknowledged, refused or not answered. */
+function* partialLists(recording: Recording): Iterable<string> {
+  const positions = logPositions(recording);
+  for (const { texts } of recording.attempts) {
+    const count = texts.filter((text) => positions.has(text)).length;
+    if (count > 0 && count < texts.length) {
+      yield `the final log has ${count} of the ${texts.length} entries of the list that begins with "${texts[0]}"`;
+    }
+  }
+}
+
+function* reorderedLists(recording: Recording): Iterable<string> {
+  const positions = logPositions(recording);
+  const receivers = soleReceivers(recording);
+  for (const { node, texts } of recording.attempts) {
+    const places = texts.filter((text) => receivers.has(text)).flatMap((text) => positions.get(text) ?? []);
+    if (places.some((place, at) => place < (places[at - 1] ?? 0))) {
+      yield `the final log reorders the list that begins with "${texts[0]}", which only ${node} was sent`;
+    }
+  }
+}
+
 /**
- * If a node acknowledged one entry before another was first sent, and both went to that node only, they must be in the
- * chain in that order. Posts that overlap in time may end up in any order.
+ * Two entries that went to the same node, and to no other, must be in the chain in the order in which that node accepted
+ * them. The recording proves this order if, before the second was first sent, the node had acknowledged the first, or
+ * every process that can have received the first was dead. A failed request alone proves nothing, because a slow or
+ * paused process can still accept it after later ones.
  */
 function* reorderedEntries(recording: Recording): Iterable<string> {
   const postIndexes = new Map(recording.posted.map((data, index) => [data, index]));
-  const ordered = new Map(recording.acknowledged.filter((ack) => !ack.wasSentElsewhere).map((ack) => [ack.id, ack]));
-  // For each node, the entry that was sent last among those seen in the chain so far.
-  const latestByNode = new Map<string, { ack: Acknowledgement; postIndex: number }>();
-  for (const { id, data } of referenceOf(recording).blocks.flatMap(({ entries }) => entries)) {
-    const [ack, postIndex] = [ordered.get(id), postIndexes.get(data)];
-    if (ack === undefined || postIndex === undefined) continue;
-    const latest = latestByNode.get(ack.node);
-    if (latest === undefined || postIndex > latest.postIndex) latestByNode.set(ack.node, { ack, postIndex });
-    else if (latest.postIndex >= ack.postedBefore) {
-      yield `${ack.node} acknowledged "${data}" before it was sent "${latest.ack.data}", but the chain has them in reverse order`;
+  const acknowledgedAt = new Map(recording.acknowledged.map(({ data, postedBefore }) => [data, postedBefore]));
+  const receivers = soleReceivers(recording);
+  // For each node, the entry that was sent last among those seen in the chain so far. It has the highest `firstProcess`.
+  const latestByNode = new Map<string, { data: string; postIndex: number; firstProcess: number }>();
+  for (const { data } of referenceOf(recording).blocks.flatMap(({ entries }) => entries)) {
+    const [receiver, postIndex] = [receivers.get(data), postIndexes.get(data)];
+    if (receiver === undefined || postIndex === undefined) continue;
+    const { node, firstProcess, lastProcess } = receiver;
+    const latest = latestByNode.get(node);
+    if (latest === undefined || postIndex > latest.postIndex) {
+      latestByNode.set(node, { data, postIndex, firstProcess });
+    } else if (latest.postIndex >= (acknowledgedAt.get(data) ?? Infinity)) {
+      yield `${node} acknowledged "${data}" before it was sent "${latest.data}", but the chain has them in reverse order`;
+    } else if (latest.firstProcess > lastProcess) {
+      yield `${node} accepted "${data}" before a kill and "${latest.data}" after it, but the chain has them in reverse order`;
     }
   }
+}
+
+type Receiver = Omit<Attempt, 'texts'>;
+
+/** For each text that went to only one node, returns that node and the range of processes over all attempts. */
+export function soleReceivers({ attempts }: Recording): Map<string, Receiver> {
+  const receivers = new Map<string, Receiver>();
+  const sentToSeveral = new Set<string>();
+  for (const attempt of attempts) {
+    for (const text of attempt.texts) {
+      const earlier = receivers.get(text) ?? attempt;
+      if (earlier.node !== attempt.node) sentToSeveral.add(text);
+      receivers.set(text, {
+        node: attempt.node,
+        firstProcess: Math.min(earlier.firstProcess, attempt.firstProcess),
+        lastProcess: Math.max(earlier.lastProcess, attempt.lastProcess),
+      });
+    }
+  }
+  for (const text of sentToSeveral) receivers.delete(text);
+  return receivers;
+}
+
+/** Maps the text of each final entry to its position among the final entries. */
+function logPositions(recording: Recording): Map<string, number> {
+  const { blocks, finalHeight } = referenceOf(recording);
+  const entries = blocks.slice(0, finalHeight + 1).flatMap((block) => block.entries);
+  return new Map(entries.map(({ data }, position) => [data, position]));
 }
 
 function* conflictingFinalBlocks({ finals, endStates }: Recording): Iterable<string> {
@@ -144,17 +203,12 @@ function* finalityWithoutQuorum(recording: Recording): Iterable<string> {
 }
 
 function* mishandledOverloads(recording: Recording): Iterable<string> {
-  const entries = referenceOf(recording).blocks.flatMap((block) => block.entries);
   for (const overload of recording.overloads) {
-    const { node, ids, retryAfters } = overload;
+    const { node, retryAfters } = overload;
     if (retryAfters.length === 0) yield `${node} never refused its flood`;
     if (!retryAfters.every((value) => Number(value) > 0)) yield `${node} sent a 503 without a valid Retry-After`;
     if (newFinalBlockDuring(overload, recording) === undefined)
       yield `nothing new became final while ${node} was overloaded`;
-    // reorderedEntries allows any order within one request.
-    const flooded = new Set(ids);
-    const misplaced = entries.filter(({ id }) => flooded.has(id)).find(({ id }, at) => id !== ids[at]);
-    if (misplaced !== undefined) yield `"${misplaced.data}" is out of order in the flood of ${node}`;
   }
 }
 
@@ -241,8 +295,8 @@ export function signedSizeOf(note: string | undefined): number {
 }
 
 /** The end state with the most final blocks. Other checks ensure that the remaining nodes agree with it. */
-function referenceOf({ endStates }: Recording): { blocks: readonly Block[]; leaves: readonly Buffer[] } {
-  return endStates.toSorted((a, b) => b.finalHeight - a.finalHeight)[0] ?? { blocks: [], leaves: [] };
+function referenceOf({ endStates }: Recording): Pick<EndState, 'blocks' | 'finalHeight' | 'leaves'> {
+  return endStates.toSorted((a, b) => b.finalHeight - a.finalHeight)[0] ?? { blocks: [], finalHeight: 0, leaves: [] };
 }
 
 /** Returns a function that throws ProofError unless a checkpoint describes a prefix of the final log. */

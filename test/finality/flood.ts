@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MEMPOOL_ENTRIES, type Member } from './member.js';
 import type { Overload, Recording } from './recording.js';
+import { sendPost } from './send-post.js';
 
 const LIST_ENTRIES = MEMPOOL_ENTRIES / 4;
 /** A full mempool then holds several of the smallest windows, so most of its entries are on no other node. */
@@ -43,7 +44,7 @@ export class Flood {
     this.#isStopping = true;
     await this.#sending;
     const postedBefore = this.#firstRefusal?.postedBefore ?? this.recording.posted.length;
-    return { node: this.member.name, ids: this.#ids, retryAfters: this.#retryAfters, postedBefore, finalsAtEnd };
+    return { node: this.member.name, retryAfters: this.#retryAfters, postedBefore, finalsAtEnd };
   }
 
   /** The lists have no salt, so if the node stores part of a refused list, the next attempt creates duplicates. */
@@ -56,9 +57,10 @@ export class Flood {
         continue;
       }
       data ??= this.#newList();
-      const reply = await member.request('/blocks', { method: 'POST', body: JSON.stringify({ data }) });
-      if (reply?.status === 202) {
-        this.#acknowledge(data, (JSON.parse(reply.body.toString()) as { ids: string[] }).ids);
+      const outcome = await sendPost(member, recording, { data });
+      const reply = outcome.kind === 'refused' ? outcome.reply : undefined;
+      if (outcome.kind === 'acknowledged') {
+        this.#ids.push(...outcome.ids);
         data = undefined;
       } else if (reply?.status === 503 && reply.body.includes('mempool-full')) {
         this.#firstRefusal ??= { postedBefore: recording.posted.length, acknowledged: this.#ids.length };
@@ -78,12 +80,5 @@ export class Flood {
     );
     posted.push(...list);
     return list;
-  }
-
-  #acknowledge(list: readonly string[], ids: readonly string[]): void {
-    const { acknowledged, posted } = this.recording;
-    const shared = { node: this.member.name, postedBefore: posted.length, wasSentElsewhere: false };
-    acknowledged.push(...list.map((data, at) => ({ ...shared, id: ids[at]!, data })));
-    this.#ids.push(...ids);
   }
 }

@@ -102,6 +102,8 @@ async function shutDown(nemesis: Nemesis, leaving: Member): Promise<void> {
   const { cluster, recording, workload } = nemesis;
   cluster.members.splice(cluster.members.indexOf(leaving), 1);
   await nemesis.until(`no post to ${leaving.name} is open`, () => !workload.hasOpenPostTo(leaving));
+  // The node may hold the rest of a list that got no response. That rest becomes final before this last post.
+  await nemesis.until(`${leaving.name} acknowledges a last post`, () => workload.postOnce(leaving));
   const observer = nemesis.random.pick(cluster.members);
   await nemesis.until(`the entries of ${leaving.name} are final on ${observer.name}`, async () => {
     const { blocks, finalHeight } = await readChain(observer);

@@ -21,6 +21,9 @@ export interface Reply {
 
 /** One member's machine: a node process, a disk for its data directory and a disk for its member folder. */
 export class Member {
+  #starts = 0;
+  #kills = 0;
+
   private constructor(
     readonly node: NodeProcess,
     /** Address of the proxy in front of the node. */
@@ -59,6 +62,16 @@ export class Member {
     return this.name.replace(/\.\d+$/, '');
   }
 
+  /** Counts a process from before it can listen. */
+  get starts(): number {
+    return this.#starts;
+  }
+
+  /** Counts a process only once it has exited. */
+  get kills(): number {
+    return this.#kills;
+  }
+
   /** Runs `minichain` on this member's machine and returns its standard output. */
   async cli(...args: readonly string[]): Promise<string> {
     const [command = process.execPath, ...rest] = [...this.disks.prefix, process.execPath, LAUNCHER, ...args];
@@ -73,6 +86,7 @@ export class Member {
 
   /** Starts the node and waits until it responds. */
   async start(peers: readonly Member[]): Promise<void> {
+    this.#starts += 1;
     this.node.spawn(peers);
     const hasStartedOrExited = async (): Promise<boolean> =>
       this.node.exit !== null || (await this.get('/health/live')) !== undefined;
@@ -88,6 +102,7 @@ export class Member {
   async kill(): Promise<void> {
     this.checkRunning();
     await this.node.kill('SIGKILL', TIMEOUT_MS);
+    this.#kills += 1;
   }
 
   signal(signal: 'SIGSTOP' | 'SIGCONT'): void {

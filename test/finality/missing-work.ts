@@ -1,12 +1,14 @@
+import { soleReceivers } from './checks.js';
 import type { Recording } from './recording.js';
 
 /** Returns the kinds of observation that are still missing for a node. An empty recording would pass most checks. */
 export function missingWorkOf(name: string, recording: Recording): string[] {
   const ownOf = <T extends { node: string }>(items: readonly T[]): T[] => items.filter(({ node }) => node === name);
   const sources = new Set(ownOf(recording.finals).map(({ source }) => source));
+  const receivers = soleReceivers(recording);
   const isPresent = {
     'acknowledged entries that went to no other node':
-      ownOf(recording.acknowledged).filter((ack) => !ack.wasSentElsewhere).length > 5,
+      ownOf(recording.acknowledged).filter(({ data }) => receivers.has(data)).length > 5,
     checkpoints: ownOf(recording.checkpoints).length > 1,
     proofs: ownOf(recording.proofs).length > 5,
     'final blocks from its status': sources.has('status'),

@@ -9,8 +9,6 @@ import { Nemesis, type Fault, type MemberChange } from './nemesis.js';
 import { Recorder } from './recorder.js';
 import { Workload } from './workload.js';
 
-const FLOOD_ENTRIES_PER_PROOF = 200;
-
 export interface Plan {
   readonly seed: number;
   readonly faults: readonly Fault[];
@@ -62,13 +60,11 @@ async function hasConverged({ members }: Cluster): Promise<boolean> {
   return tips.size === 1;
 }
 
-/** Requests a proof of every acknowledged entry from a random member. Floods are only sampled. */
+/** Requests a proof of every acknowledged post from a random member. A list is represented by its last entry. */
 async function recordProofs(members: readonly Member[], recording: Recording, random: SeededRandom): Promise<void> {
-  const skipped = new Set(
-    recording.overloads.flatMap(({ ids }) => ids.filter((_, at) => at % FLOOD_ENTRIES_PER_PROOF !== 0)),
-  );
+  const lastTexts = new Set(recording.attempts.map(({ texts }) => texts.at(-1)));
   for (const { id, data } of recording.acknowledged) {
-    if (skipped.has(id)) continue;
+    if (!lastTexts.has(data)) continue;
     const member = random.pick(members);
     const text = await member.getText(`/transactions/${id}/proof?format=tlog`);
     if (text === undefined) throw new Error(`${member.name} serves no proof of "${data}"`);

@@ -22,8 +22,19 @@ export type From<T> = T & { readonly node: string };
 export interface Acknowledgement extends From<Entry> {
   /** Length of `Recording.posted` when the response arrived. Entries from that index on were first sent after it. */
   readonly postedBefore: number;
-  /** Whether an earlier attempt went to another node, which may have stored the entry too. */
-  readonly wasSentElsewhere: boolean;
+}
+
+/**
+ * One request that posted an entry or a list, whatever the response. A node's processes are numbered from 1, and only
+ * those from `firstProcess` to `lastProcess` can have received the request.
+ */
+export interface Attempt {
+  readonly node: string;
+  readonly texts: readonly string[];
+  /** The first process that was not known to be dead when the request began. */
+  readonly firstProcess: number;
+  /** The last process that had been started when the request ended. It may accept the entries even after a timeout. */
+  readonly lastProcess: number;
 }
 
 /**
@@ -45,8 +56,6 @@ export interface Outage {
 /** A period in which a sender posted to one node faster than the log drained. */
 export interface Overload {
   readonly node: string;
-  /** The sender's acknowledged entries, in its order. They are also in `Recording.acknowledged`. */
-  readonly ids: readonly string[];
   /** The Retry-After header of each 503 for a full mempool. */
   readonly retryAfters: readonly (string | null)[];
   /** Length of `Recording.posted` at the first 503. */
@@ -73,6 +82,7 @@ export interface Recording {
   memberList: string;
   /** The data of every entry that was sent, acknowledged or not, in the order of the first attempts. */
   readonly posted: string[];
+  readonly attempts: Attempt[];
   readonly acknowledged: Acknowledgement[];
   readonly finals: FinalClaim[];
   readonly checkpoints: From<{ readonly note: string }>[];
@@ -91,6 +101,7 @@ export function emptyRecording(): Recording {
   return {
     memberList: '',
     posted: [],
+    attempts: [],
     acknowledged: [],
     finals: [],
     checkpoints: [],
