@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../test/support/temp-dir.js';
 import * as loadChain from '../node/core/chain/store/load-chain.js';
-import * as nodeKey from '../node/core/peers/link/node-key.js';
+import * as nodeKey from '../node/core/peers/protocol/node-key.js';
 import * as reindex from '../node/maintenance/reindex.js';
 import * as backupFile from '../node/base/storage/backup-file.js';
 import * as dataDir from '../node/base/storage/data-dir.js';

@@ -10,8 +10,8 @@ export type {
   Pace,
   StoredBlock,
   TransactionView,
-} from '../node/core/chain/views/chain-schemas.js';
-export type { Forks, TreeBlock } from '../node/core/chain/views/fork-schemas.js';
+} from '../node/core/chain/rest/chain-schemas.js';
+export type { Forks, TreeBlock } from '../node/core/chain/rest/fork-schemas.js';
 export type { EntryEvent, FeedEvent, PeerEvent, TipEvent } from '../node/api/events/event-schemas.js';
 export type { HistoryPage, HistoryRow } from '../node/history/history-schemas.js';
 export type {
@@ -20,7 +20,7 @@ export type {
   Acknowledgement,
   ListAcknowledgement,
   TransactionStatus,
-} from '../node/core/mempool/mempool-schemas.js';
+} from '../node/core/mempool/rest/mempool-schemas.js';
 export type {
   HistoryProof,
   HistoryProofInput,
@@ -28,9 +28,9 @@ export type {
 } from '../node/members/history-proofs/history-proof-schemas.js';
 export type { Authors } from '../node/api/authors/authors-schemas.js';
 export type { LogHealth, Members } from '../node/members/members-schemas.js';
-export type { EntrySafety, MinedBlocks } from '../node/core/miner/miner-schemas.js';
+export type { EntrySafety, MinedBlocks } from '../node/core/miner/rest/miner-schemas.js';
 export type { Health, Status } from '../node/api/ops/status-schemas.js';
-export type { BanView, Bans, LiftedBans, PeerLink, Peers, SyncView } from '../node/core/peers/peers-schemas.js';
+export type { BanView, Bans, LiftedBans, PeerLink, Peers, SyncView } from '../node/core/peers/rest/peers-schemas.js';
 export type { AnchorView, Anchors } from '../node/work-proofs/anchors/anchor-schemas.js';
 export type { ProofQuery } from '../node/work-proofs/proof-schemas.js';
 export type { Witnesses } from '../node/work-proofs/witness/witness-schemas.js';

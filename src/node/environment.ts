@@ -28,8 +28,8 @@ import { NodeTls } from './base/tls/live-tls.js';
 import { waitingRequestsOf } from './api/http/descriptors.js';
 import { HTTP_SERVER, createHttpServer } from './api/http/http.js';
 import { TREE_SIZES, type TreeSizes } from './core/chain/tree/tree-sizes.js';
-import type { Dialer } from './core/peers/link/channel.js';
-import { TRANSPORT_OPTIONS, type TransportOptions } from './core/peers/link/transport.js';
+import type { Dialer } from './core/peers/sessions/channel.js';
+import { TRANSPORT_OPTIONS, type TransportOptions } from './core/peers/grpc/transport.js';
 
 /** Dependencies that the caller, such as a simulation, may replace. */
 export interface NodeOverrides {

@@ -6,7 +6,7 @@ import { LOGGER } from './base/common/injection-keys.js';
 import { RestServer } from './api/http/rest-server.js';
 import { HealthService } from './api/ops/health.service.js';
 import { OpsMetrics } from './api/ops/ops.metrics.js';
-import { PeerServer } from './core/peers/link/peer-server.js';
+import { PeerServer } from './core/peers/grpc-server/peer-server.js';
 import { RPC_SERVER } from './api/rpc/rpc.provider.js';
 import type { RpcServer } from './api/rpc/rpc-server.js';
 

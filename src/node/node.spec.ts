@@ -11,7 +11,7 @@ import { Faults } from './base/common/faults.js';
 import { paramsOf } from './base/config/consensus-params.js';
 import { parseConfig } from './base/config/load-config.js';
 import { createNode, type Node, type NodeOverrides } from './node.js';
-import { PeerServer } from './core/peers/link/peer-server.js';
+import { PeerServer } from './core/peers/grpc-server/peer-server.js';
 
 /** A channel that discards everything. */
 const silentChannel = {

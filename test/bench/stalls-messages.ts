@@ -1,7 +1,7 @@
 import { hashToBytes } from '../../src/consensus/codec.js';
 import type { DataTransaction } from '../../src/consensus/data-transaction.js';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
-import { encodeTip } from '../../src/node/core/peers/link/wire.js';
+import { encodeTip } from '../../src/node/core/peers/protocol/wire.js';
 import { mineChain } from '../support/chain-builders.js';
 import { waitFor } from '../support/wait.js';
 import {

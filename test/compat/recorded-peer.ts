@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { HEADER_BYTES } from '../../src/consensus/header.js';
-import type { Channel, ChannelEvents } from '../../src/node/core/peers/link/channel.js';
-import { decodeMessage, encodeMessage, type Body, type BodyOf } from '../../src/node/core/peers/link/messages.js';
+import type { Channel, ChannelEvents } from '../../src/node/core/peers/sessions/channel.js';
+import { decodeMessage, encodeMessage, type Body, type BodyOf } from '../../src/node/core/peers/protocol/messages.js';
 
 /**
  * The two sides of a recording: a joiner that had only the genesis block, and the host that it fetched the chain from.

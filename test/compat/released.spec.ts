@@ -7,7 +7,7 @@ import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { Random } from '../../src/node/base/common/random.js';
 import { decodeBlock } from '../../src/consensus/block.js';
 import type { Node } from '../../src/node/node.js';
-import type { Body } from '../../src/node/core/peers/link/messages.js';
+import type { Body } from '../../src/node/core/peers/protocol/messages.js';
 import { run } from '../support/cli-rig.js';
 import { NodeProcess } from '../support/node-process.js';
 import { removableDirectory } from '../support/removable-directory.js';

@@ -6,8 +6,8 @@ import {
   networkSchema,
   paceSchema,
   storedBlockSchema,
-} from '../../src/node/core/chain/views/chain-schemas.js';
-import { forksSchema } from '../../src/node/core/chain/views/fork-schemas.js';
+} from '../../src/node/core/chain/rest/chain-schemas.js';
+import { forksSchema } from '../../src/node/core/chain/rest/fork-schemas.js';
 import {
   historyProofSchema,
   pendingHistoryProofSchema,
@@ -26,9 +26,9 @@ import {
   authorPageSchema,
   mempoolPageSchema,
   transactionStatusSchema,
-} from '../../src/node/core/mempool/mempool-schemas.js';
+} from '../../src/node/core/mempool/rest/mempool-schemas.js';
 import { membersSchema } from '../../src/node/members/members-schemas.js';
-import { entrySafetySchema, minedBlocksSchema } from '../../src/node/core/miner/miner-schemas.js';
+import { entrySafetySchema, minedBlocksSchema } from '../../src/node/core/miner/rest/miner-schemas.js';
 import { toOpenApiSchema } from '../../src/node/api/http/openapi.js';
 import { healthSchema, statusSchema } from '../../src/node/api/ops/status-schemas.js';
 import {
@@ -37,7 +37,7 @@ import {
   linkSchema,
   peersSchema,
   syncSchema,
-} from '../../src/node/core/peers/peers-schemas.js';
+} from '../../src/node/core/peers/rest/peers-schemas.js';
 import { anchorSchema, anchorsSchema } from '../../src/node/work-proofs/anchors/anchor-schemas.js';
 import { jsonProofSchema } from '../../src/node/work-proofs/proof-schemas.js';
 import { witnessesSchema } from '../../src/node/work-proofs/witness/witness-schemas.js';

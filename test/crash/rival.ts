@@ -5,7 +5,7 @@ import { decodeBlock, type Block } from '../../src/consensus/block.js';
 import { hashHeader, decodeHeader } from '../../src/consensus/header.js';
 import type { ConsensusParams } from '../../src/consensus/params.js';
 import type { Transaction } from '../../src/consensus/transaction.js';
-import { encodeHashes, encodeTip, LIMITS } from '../../src/node/core/peers/link/wire.js';
+import { encodeHashes, encodeTip, LIMITS } from '../../src/node/core/peers/protocol/wire.js';
 import { acceptBatch, activeBlocks, mineOn, nodeOf, openChain } from '../support/chain-builders.js';
 import { connectGrpcPeer, type GrpcPeer } from '../support/grpc-peer.js';
 import { serving } from '../support/scripted-peer.js';

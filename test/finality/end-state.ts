@@ -1,5 +1,5 @@
 // Reads what a node serves at the end of a run.
-import type { ChainPage } from '../../src/node/core/chain/views/chain-schemas.js';
+import type { ChainPage } from '../../src/node/core/chain/rest/chain-schemas.js';
 import type { Block, EndState } from './recording.js';
 import type { Member } from './member.js';
 

@@ -1,4 +1,4 @@
-import type { ChainPage } from '../../src/node/core/chain/views/chain-schemas.js';
+import type { ChainPage } from '../../src/node/core/chain/rest/chain-schemas.js';
 import type { Members } from '../../src/node/members/members-schemas.js';
 import { EventClient } from '../support/event-client.js';
 import type { SeededRandom } from '../support/seeded-random.js';

@@ -1,5 +1,5 @@
 import { RuleError } from '../../src/consensus/rule-error.js';
-import { WireError } from '../../src/node/core/peers/link/messages.js';
+import { WireError } from '../../src/node/core/peers/protocol/messages.js';
 import { ProofError } from '../../src/consensus/proofs/proof-error.js';
 import type { Outcome } from './fuzz.js';
 

@@ -1,4 +1,4 @@
-import type { Channel } from '../../src/node/core/peers/link/channel.js';
+import type { Channel } from '../../src/node/core/peers/sessions/channel.js';
 import { MemoryNetwork } from '../support/memory-network.js';
 import { accept, mineOn } from '../support/chain-builders.js';
 import { openHost, waitUntil } from '../support/peers-host.js';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { pino } from 'pino';
-import { encodeTip } from '../../src/node/core/peers/link/wire.js';
+import { encodeTip } from '../../src/node/core/peers/protocol/wire.js';
 import { FakeChannel } from '../support/fake-channel.js';
 import { MemoryNetwork } from '../support/memory-network.js';
 import { openHost, type PeersHost } from '../support/peers-host.js';

@@ -1,9 +1,14 @@
 import * as fc from 'fast-check';
-import { readHello } from '../../src/node/core/peers/link/hello.js';
-import { decodePositions } from '../../src/node/core/peers/relay/entry-positions.js';
+import { readHello } from '../../src/node/core/peers/protocol/hello.js';
+import { decodePositions } from '../../src/node/core/peers/compact-blocks/entry-positions.js';
 import { PeerMessage } from '../../src/node/core/peers/generated/minichain/v1/peer.js';
-import { LAST_BODY_FIELD, decodeMessage, encodeMessage, type Body } from '../../src/node/core/peers/link/messages.js';
-import { SHORT_ID_BYTES } from '../../src/node/core/peers/relay/short-ids.js';
+import {
+  LAST_BODY_FIELD,
+  decodeMessage,
+  encodeMessage,
+  type Body,
+} from '../../src/node/core/peers/protocol/messages.js';
+import { SHORT_ID_BYTES } from '../../src/node/core/peers/compact-blocks/short-ids.js';
 import {
   LIMITS,
   checkBlockCount,
@@ -11,8 +16,8 @@ import {
   decodeHash,
   decodeHashes,
   decodeHeaders,
-} from '../../src/node/core/peers/link/wire.js';
-import { decodeTip, decodeTransactions } from '../../src/node/core/peers/link/wire.js';
+} from '../../src/node/core/peers/protocol/wire.js';
+import { decodeTip, decodeTransactions } from '../../src/node/core/peers/protocol/wire.js';
 import { blocks, corrupted, headers, transactions, uint32, unicode } from '../support/arbitraries.js';
 import { easyParams, genesisNode } from '../support/chain-builders.js';
 import { encodeHeader } from '../../src/consensus/header.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { guestNumber } from '../../src/common/guest-label.js';
 import type { ClassView } from '../../src/playground/class/in-node/class-schemas.js';
-import type { NetworkView } from '../../src/node/core/chain/views/chain-schemas.js';
+import type { NetworkView } from '../../src/node/core/chain/rest/chain-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { freePort } from '../support/free-port.js';
 import { Phone } from '../support/phone.js';

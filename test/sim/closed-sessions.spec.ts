@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import type { Peer } from '../../src/node/core/peers/link/peer.js';
-import { PeerTable } from '../../src/node/core/peers/connections/peer-table.js';
+import type { Peer } from '../../src/node/core/peers/peer.js';
+import { PeerTable } from '../../src/node/core/peers/peer-table.js';
 import { collectGarbage } from '../support/collect-garbage.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { MemberNetwork } from './proposer/network.js';

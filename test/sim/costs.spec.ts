@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { Channel } from '../../src/node/core/peers/link/channel.js';
+import type { Channel } from '../../src/node/core/peers/sessions/channel.js';
 import { SimNetwork } from '../support/sim-network.js';
 
 let net: SimNetwork;

@@ -2,7 +2,7 @@ import { hashFromBytes } from '../../src/consensus/codec.js';
 import { readCheckpoint, type Cosignature } from '../../src/consensus/proofs/log/checkpoint.js';
 import { Cosigners } from '../../src/node/members/log/cosigners.js';
 import type { KeptVotes } from '../../src/node/members/record/vote-file.js';
-import { decodeMessage, type BodyOf } from '../../src/node/core/peers/link/messages.js';
+import { decodeMessage, type BodyOf } from '../../src/node/core/peers/protocol/messages.js';
 import { decodeVersionId } from '../../src/node/members/gossip/vote-codec.js';
 import type { Dialect } from '../support/dialects.js';
 import { testKey } from '../support/signing.js';

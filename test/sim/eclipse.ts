@@ -1,7 +1,7 @@
 import type { BlockNode } from '../../src/consensus/block-tree.js';
 import { Verdict_Result } from '../../src/node/core/peers/generated/minichain/v1/peer.js';
-import type { HandlerTable } from '../../src/node/core/peers/link/session.js';
-import { encodeTip } from '../../src/node/core/peers/link/wire.js';
+import type { HandlerTable } from '../../src/node/core/peers/sessions/session.js';
+import { encodeTip } from '../../src/node/core/peers/protocol/wire.js';
 import { ScriptedPeer } from '../support/scripted-peer.js';
 import { addressOf } from '../support/sim-node.js';
 import type { SimNetwork } from '../support/sim-network.js';

@@ -1,8 +1,8 @@
 import type { BlockNode } from '../../src/consensus/block-tree.js';
 import { Verdict_Result } from '../../src/node/core/peers/generated/minichain/v1/peer.js';
-import type { Body } from '../../src/node/core/peers/link/messages.js';
-import type { HandlerTable } from '../../src/node/core/peers/link/session.js';
-import { LIMITS, decodeHashes, encodeTip } from '../../src/node/core/peers/link/wire.js';
+import type { Body } from '../../src/node/core/peers/protocol/messages.js';
+import type { HandlerTable } from '../../src/node/core/peers/sessions/session.js';
+import { LIMITS, decodeHashes, encodeTip } from '../../src/node/core/peers/protocol/wire.js';
 import { mineChain } from '../support/chain-builders.js';
 import { ScriptedPeer, serving } from '../support/scripted-peer.js';
 import { addressOf } from '../support/sim-node.js';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Faults } from '../../src/node/base/common/faults.js';
 import { DATABASE } from '../../src/node/base/common/injection-keys.js';
-import { PeerStore } from '../../src/node/core/peers/connections/peer.store.js';
+import { PeerStore } from '../../src/node/core/peers/address-book/peer.store.js';
 import {
   boundedMemory,
   checkInvariants,

@@ -1,6 +1,6 @@
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { ChainMetrics } from '../../src/node/core/chain/chain.metrics.js';
+import { ChainMetrics } from '../../src/node/core/chain/reports/chain.metrics.js';
 import type { AcceptOutcome } from '../../src/node/core/chain/chain.events.js';
 import { ChainService } from '../../src/node/core/chain/chain.service.js';
 import type { BatchResult } from '../../src/node/core/chain/chain-writer.js';
@@ -22,7 +22,7 @@ import { isHashBelowTarget } from '../../src/consensus/target.js';
 import { createCoinbase } from '../../src/consensus/coinbase.js';
 import { createDataTransaction, type DataTransaction } from '../../src/consensus/data-transaction.js';
 import { isEntry, type Transaction } from '../../src/consensus/transaction.js';
-import { MempoolMetrics } from '../../src/node/core/mempool/mempool.metrics.js';
+import { MempoolMetrics } from '../../src/node/core/mempool/reports/mempool.metrics.js';
 import { MempoolService } from '../../src/node/core/mempool/mempool.service.js';
 import type { MempoolLimits } from '../../src/node/core/mempool/policy.js';
 import { openDatabase, type Database } from '../../src/node/base/storage/database.js';

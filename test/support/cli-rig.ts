@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
-import type { StoredBlock } from '../../src/node/core/chain/views/chain-schemas.js';
+import type { StoredBlock } from '../../src/node/core/chain/rest/chain-schemas.js';
 import { runCli } from '../../src/run-cli.js';
 import { encodeDataTransaction } from '../../src/consensus/data-transaction.js';
 import type { Terminal } from '../../src/cli/output/terminal.js';

@@ -1,4 +1,4 @@
-import type { Channel, ChannelEvents } from '../../src/node/core/peers/link/channel.js';
+import type { Channel, ChannelEvents } from '../../src/node/core/peers/sessions/channel.js';
 import { numberField, numberOf, readFields, textField, writeFields, type RawField } from './protobuf-fields.js';
 
 /**

@@ -1,11 +1,11 @@
 import { linkHeader, type BlockNode } from '../../src/consensus/block-tree.js';
 import type { Block } from '../../src/consensus/block.js';
 import { BlockDownload, type DownloadResult } from '../../src/node/core/peers/sync/block-download.js';
-import type { Body } from '../../src/node/core/peers/link/messages.js';
-import type { Peer } from '../../src/node/core/peers/link/peer.js';
+import type { Body } from '../../src/node/core/peers/protocol/messages.js';
+import type { Peer } from '../../src/node/core/peers/peer.js';
 import { RequestTuner } from '../../src/node/core/peers/sync/request-tuner.js';
-import type { HandlerTable } from '../../src/node/core/peers/link/session.js';
-import { decodeHashes } from '../../src/node/core/peers/link/wire.js';
+import type { HandlerTable } from '../../src/node/core/peers/sessions/session.js';
+import { decodeHashes } from '../../src/node/core/peers/protocol/wire.js';
 import { mineChain, openChain } from './chain-builders.js';
 import { MemoryNetwork } from './memory-network.js';
 import { linkTo, type PeerLink, type ScriptedPeer } from './scripted-peer.js';

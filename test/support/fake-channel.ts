@@ -1,8 +1,8 @@
-import type { Channel, ChannelEvents } from '../../src/node/core/peers/link/channel.js';
+import type { Channel, ChannelEvents } from '../../src/node/core/peers/sessions/channel.js';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
-import type { SelfIdentity } from '../../src/node/core/peers/link/hello.js';
-import { decodeMessage, encodeMessage, type Body } from '../../src/node/core/peers/link/messages.js';
-import { Handshake } from '../../src/node/core/peers/link/handshake.js';
+import type { SelfIdentity } from '../../src/node/core/peers/protocol/hello.js';
+import { decodeMessage, encodeMessage, type Body } from '../../src/node/core/peers/protocol/messages.js';
+import { Handshake } from '../../src/node/core/peers/protocol/handshake.js';
 
 /** A channel without a real peer. The test inspects the sent messages and plays both the peer and the transport. */
 export class FakeChannel implements Channel {

@@ -1,5 +1,5 @@
 import type { Timer } from '../../src/node/base/common/clock.js';
-import type { Channel, ChannelEvents, Dialer } from '../../src/node/core/peers/link/channel.js';
+import type { Channel, ChannelEvents, Dialer } from '../../src/node/core/peers/sessions/channel.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { SimMachine } from './sim-machine.js';
 import type { VirtualClock } from './virtual-clock.js';

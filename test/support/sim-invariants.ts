@@ -4,7 +4,7 @@ import { ORPHAN_LIMITS } from '../../src/node/core/chain/orphan-pool.js';
 import { DATABASE, REGISTRY } from '../../src/node/base/common/injection-keys.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';
-import { PeerStore } from '../../src/node/core/peers/connections/peer.store.js';
+import { PeerStore } from '../../src/node/core/peers/address-book/peer.store.js';
 import { activeBlocks } from './chain-builders.js';
 import type { SimNetwork } from './sim-network.js';
 

@@ -7,7 +7,7 @@ import type { Entry } from '../../src/consensus/transaction.js';
 import { MAX_MINE_BLOCKS } from '../../src/node/core/miner/mine-queue.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';
-import type { Channel } from '../../src/node/core/peers/link/channel.js';
+import type { Channel } from '../../src/node/core/peers/sessions/channel.js';
 import { DialectChannel } from './dialects.js';
 import { signedLogOf, membershipOf } from './members.js';
 import { GOOD_LINK, MemoryNetwork, type LinkConditions } from './memory-network.js';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { FEATURE_NAMES } from '../../src/node/core/peers/link/features.js';
-import type { SelfIdentity } from '../../src/node/core/peers/link/hello.js';
-import { NodeKey } from '../../src/node/core/peers/link/node-key.js';
+import { FEATURE_NAMES } from '../../src/node/core/peers/protocol/features.js';
+import type { SelfIdentity } from '../../src/node/core/peers/protocol/hello.js';
+import { NodeKey } from '../../src/node/core/peers/protocol/node-key.js';
 
 /** Derives the key of a simulated node from its name. */
 export function keyOf(name: string): NodeKey {

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Peers } from '../../src/node/core/peers/peers-schemas.js';
+import type { Peers } from '../../src/node/core/peers/rest/peers-schemas.js';
 import { converged } from '../support/node-process.js';
 import { waitFor } from '../support/wait.js';
 import { blockNames, openBrowser, visit } from './browser.js';

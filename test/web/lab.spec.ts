@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import type { Forks } from '../../src/node/core/chain/views/fork-schemas.js';
+import type { Forks } from '../../src/node/core/chain/rest/fork-schemas.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import type { NodeProcess } from '../support/node-process.js';

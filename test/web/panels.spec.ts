@@ -1,7 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { MempoolPage } from '../../src/node/core/mempool/mempool-schemas.js';
-import type { Forks } from '../../src/node/core/chain/views/fork-schemas.js';
+import type { MempoolPage } from '../../src/node/core/mempool/rest/mempool-schemas.js';
+import type { Forks } from '../../src/node/core/chain/rest/fork-schemas.js';
 import { NodeProcess } from '../support/node-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Forks } from '../../src/node/core/chain/views/fork-schemas.js';
+import type { Forks } from '../../src/node/core/chain/rest/fork-schemas.js';
 import { converged, NodeProcess } from '../support/node-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';

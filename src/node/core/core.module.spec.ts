@@ -18,7 +18,7 @@ import { CoreModule } from './core.module.js';
 import { MempoolService } from './mempool/mempool.service.js';
 import { MinerPeersBridge } from './miner-peers-bridge.js';
 import { MinerService } from './miner/miner.service.js';
-import { TRANSPORT_OPTIONS } from './peers/link/transport.js';
+import { TRANSPORT_OPTIONS } from './peers/grpc/transport.js';
 import { PeersService } from './peers/peers.service.js';
 
 function configOf(name: string, bootstrap: string[] = []) {

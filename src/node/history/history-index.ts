@@ -11,7 +11,7 @@ import type { Service } from '../base/common/lifecycle.js';
 import { EventHub, type EventSource } from '../base/common/event-hub.js';
 import { SteppedJob } from '../base/common/stepped-job.js';
 import type { Database } from '../base/storage/database.js';
-import { activeAncestor } from '../core/chain/views/active-ancestor.js';
+import { activeAncestor } from '../core/chain/rest/active-ancestor.js';
 import { HistoryStore, type Direction } from './history.store.js';
 import { RowBuffer, type BufferLimits } from './row-buffer.js';
 import { TermReader } from './term-reader.js';

@@ -7,7 +7,7 @@ import { HttpProblem } from '../base/common/http-problem.js';
 import { CLOCK } from '../base/common/injection-keys.js';
 import { Slice } from '../base/common/turns.js';
 import { longAnswerTurns } from '../base/common/write-json.js';
-import { activeAncestor } from '../core/chain/views/active-ancestor.js';
+import { activeAncestor } from '../core/chain/rest/active-ancestor.js';
 import { cursorAfterBlock, writeCursor, type Cursor } from './cursor.js';
 import { HistoryIndex } from './history-index.js';
 import { HistoryQueries, RangeUndoneError } from './history-queries.js';

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { MAX_KEY_BYTES, isKey } from '../../consensus/history/keys.js';
 import { MAX_AUTHORS, problemOfQuery } from '../../consensus/history/query.js';
-import { isFinalSchema } from '../core/chain/views/chain-schemas.js';
+import { isFinalSchema } from '../core/chain/rest/chain-schemas.js';
 import { expected, integerText } from '../base/common/http-input.js';
-import { authorText } from '../core/mempool/signature-input.js';
+import { authorText } from '../core/mempool/rest/signature-input.js';
 import { readCursor } from './cursor.js';
 import { isCompactDate } from '../../common/compact-date.js';
 

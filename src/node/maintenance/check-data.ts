@@ -11,7 +11,7 @@ import { PageLinks, keyOfHash } from '../core/chain/tree/page-links.js';
 import { PageLinksStore } from '../core/chain/tree/page-links.store.js';
 import { PageSummaryStore } from '../core/chain/tree/page-summary.store.js';
 import { TREE_SIZES } from '../core/chain/tree/tree-sizes.js';
-import { MempoolStore } from '../core/mempool/mempool.store.js';
+import { MempoolStore } from '../core/mempool/store/mempool.store.js';
 import { openToRead } from '../base/storage/backup.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';
 import { checkPages, type Database } from '../base/storage/database.js';

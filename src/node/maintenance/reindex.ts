@@ -17,7 +17,7 @@ import {
   isEntry,
   type Entry,
 } from '../../consensus/transaction.js';
-import { MempoolStore } from '../core/mempool/mempool.store.js';
+import { MempoolStore } from '../core/mempool/store/mempool.store.js';
 import type { LostRows, UnknownData } from '../base/storage/copy-tables.js';
 import { hasDatabase, limitCache, removeDatabaseFile } from '../base/storage/database-file.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { finalBlockSchema, hashSchema } from '../core/chain/views/chain-schemas.js';
+import { finalBlockSchema, hashSchema } from '../core/chain/rest/chain-schemas.js';
 
 const voteSchema = z.object({
   member: z.string(),

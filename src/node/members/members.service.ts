@@ -3,7 +3,7 @@ import type { BlockNode } from '../../consensus/block-tree.js';
 import { writeExport } from '../../consensus/membership/export.js';
 import { hasKey } from '../../consensus/membership/version.js';
 import { ChainService } from '../core/chain/chain.service.js';
-import { heightAndHashOf } from '../core/chain/views/block-view.js';
+import { heightAndHashOf } from '../core/chain/rest/block-view.js';
 import type { Clock } from '../base/common/clock.js';
 import type { Service } from '../base/common/lifecycle.js';
 import { EventHub, type EventSource } from '../base/common/event-hub.js';

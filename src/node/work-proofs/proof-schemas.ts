@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { PROOF_FORMS } from '../../consensus/proofs/formats.js';
-import { blockReferenceSchema, hashSchema, networkSchema } from '../core/chain/views/chain-schemas.js';
+import { blockReferenceSchema, hashSchema, networkSchema } from '../core/chain/rest/chain-schemas.js';
 import { expected, hashText } from '../base/common/http-input.js';
 import { JSON_PROOF_VERSIONS } from '../../consensus/proofs/work/json-proof.js';
 

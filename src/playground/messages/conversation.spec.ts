@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { RecordedMessage } from '../../client/answers.js';
 import '../../common/english.js';
 import english from '../../common/languages/en.json' with { type: 'json' };
-import { MESSAGES } from '../../node/core/peers/link/messages.js';
+import { MESSAGES } from '../../node/core/peers/protocol/messages.js';
 import { RULE_FILES } from '../cheats/rules.js';
 import { conversationOf } from './conversation.js';
 import { MESSAGE_KINDS, protoNameOf } from './kinds.js';

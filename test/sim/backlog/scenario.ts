@@ -2,7 +2,7 @@
 // long to simulate.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { encodeMessage } from '../../../src/node/core/peers/link/messages.js';
+import { encodeMessage } from '../../../src/node/core/peers/protocol/messages.js';
 import { membershipOf, writeMembers } from '../../support/members.js';
 import type { SimNetwork } from '../../support/sim-network.js';
 import { Culprit } from '../proposer/culprit.js';

@@ -9,7 +9,7 @@ import { MEMBER_VOTES } from '../../../src/node/base/config/member-files.js';
 import { MembersService } from '../../../src/node/members/members.service.js';
 import type { KeptVotes } from '../../../src/node/members/record/vote-file.js';
 import { digestOf } from '../../../src/node/members/version-zero/pinned-list.js';
-import { decodeMessage, encodeMessage } from '../../../src/node/core/peers/link/messages.js';
+import { decodeMessage, encodeMessage } from '../../../src/node/core/peers/protocol/messages.js';
 import type { Dialect } from '../../support/dialects.js';
 import type { Auditor } from './auditor.js';
 import type { Companies } from './companies.js';

@@ -4,7 +4,7 @@ import { hasKey, inForce, isRetired, versionOf, versionText } from '../../../src
 import type { ListVersions, ListedMember } from '../../../src/consensus/membership/version.js';
 import { readOwnKey, type OwnKey } from '../../../src/consensus/private-key.js';
 import { signVote, type SignedVote } from '../../../src/consensus/vote.js';
-import { decodeMessage, encodeMessage, type BodyOf } from '../../../src/node/core/peers/link/messages.js';
+import { decodeMessage, encodeMessage, type BodyOf } from '../../../src/node/core/peers/protocol/messages.js';
 import { encodeSigned, encodeVersionId, encodeVote, hexOf } from '../../../src/node/members/gossip/vote-codec.js';
 import type { Dialect } from '../../support/dialects.js';
 import { keyFileOf, testKey } from '../../support/signing.js';

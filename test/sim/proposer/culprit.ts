@@ -6,7 +6,7 @@ import { isHashBelowTarget } from '../../../src/consensus/target.js';
 import type { Entry } from '../../../src/consensus/transaction.js';
 import { every, type Timer } from '../../../src/node/base/common/clock.js';
 import { buildTemplate, sealTemplate } from '../../../src/node/core/miner/block-template.js';
-import type { Body } from '../../../src/node/core/peers/link/messages.js';
+import type { Body } from '../../../src/node/core/peers/protocol/messages.js';
 import type { Node } from '../../../src/node/node.js';
 import { membershipOf } from '../../support/members.js';
 import type { SeededRandom } from '../../support/seeded-random.js';

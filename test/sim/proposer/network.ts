@@ -1,6 +1,6 @@
 import { MembersService } from '../../../src/node/members/members.service.js';
 import { PeerMessage } from '../../../src/node/core/peers/generated/minichain/v1/peer.js';
-import type { Body } from '../../../src/node/core/peers/link/messages.js';
+import type { Body } from '../../../src/node/core/peers/protocol/messages.js';
 import type { Node } from '../../../src/node/node.js';
 import { memberFolder, writeMembers } from '../../support/members.js';
 import type { SimNetwork } from '../../support/sim-network.js';

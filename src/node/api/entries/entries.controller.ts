@@ -9,7 +9,7 @@ import { HttpProblem } from '../../base/common/http-problem.js';
 import { Reads, Writes } from '../../base/common/operation.js';
 import { answerBytes, answerText, otherContent } from '../../base/common/raw-format.js';
 import { timeoutLeft } from '../../base/common/request-time.js';
-import { entrySchema, type EntryInput } from '../../core/mempool/entry-input.js';
+import { entrySchema, type EntryInput } from '../../core/mempool/rest/entry-input.js';
 import {
   anyAcknowledgementSchema,
   transactionFormatQuerySchema,
@@ -17,9 +17,9 @@ import {
   type Acknowledgement,
   type ListAcknowledgement,
   type TransactionStatus,
-} from '../../core/mempool/mempool-schemas.js';
-import { transactionNotFound } from '../../core/mempool/transaction-not-found.js';
-import { TransactionQueries } from '../../core/mempool/transaction-queries.js';
+} from '../../core/mempool/rest/mempool-schemas.js';
+import { transactionNotFound } from '../../core/mempool/rest/transaction-not-found.js';
+import { TransactionQueries } from '../../core/mempool/rest/transaction-queries.js';
 import { EntryPoster } from './entry-poster.js';
 import { IDEMPOTENCY_HEADER, retryOf } from './idempotency.js';
 import { waitQuerySchema, type WaitQuery } from './wait-schemas.js';

@@ -14,7 +14,7 @@ import { longAnswerTurns } from '../../base/common/write-json.js';
 import { LogQueries } from '../../members/log/log-queries.js';
 import { LogService } from '../../members/log/log.service.js';
 import { MemberStatus } from '../../members/member-status.js';
-import type { ListAcknowledgement, Progress } from '../../core/mempool/mempool-schemas.js';
+import type { ListAcknowledgement, Progress } from '../../core/mempool/rest/mempool-schemas.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
 import { EntryWatch } from './entry-watch.js';
 import { TimeToFinal } from './time-to-final.js';

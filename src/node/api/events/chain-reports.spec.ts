@@ -12,7 +12,7 @@ import {
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import { EventHub } from '../../base/common/event-hub.js';
 import type { MembersEventMap } from '../../members/members.events.js';
-import { ForkQueries } from '../../core/chain/views/fork-queries.js';
+import { ForkQueries } from '../../core/chain/rest/fork-queries.js';
 import { ChainReports } from './chain-reports.js';
 import type { EmittedEvent } from './event-feed.js';
 import { feedEventSchema, type EntryEvent, type TipEvent } from './event-schemas.js';

@@ -1,8 +1,8 @@
-import { activeAncestor } from '../../core/chain/views/active-ancestor.js';
+import { activeAncestor } from '../../core/chain/rest/active-ancestor.js';
 import type { StoredBlock, TipChange } from '../../core/chain/chain.events.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
-import { heightAndHashOf, viewWork } from '../../core/chain/views/block-view.js';
-import { viewOrphan, type ForkQueries } from '../../core/chain/views/fork-queries.js';
+import { heightAndHashOf, viewWork } from '../../core/chain/rest/block-view.js';
+import { viewOrphan, type ForkQueries } from '../../core/chain/rest/fork-queries.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import type { MemberStatus } from '../../members/member-status.js';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { hashSchema, heightAndHashSchema } from '../../core/chain/views/chain-schemas.js';
-import { treeBlockSchema } from '../../core/chain/views/fork-schemas.js';
+import { hashSchema, heightAndHashSchema } from '../../core/chain/rest/chain-schemas.js';
+import { treeBlockSchema } from '../../core/chain/rest/fork-schemas.js';
 import { SEARCH_ENDS } from '../../core/miner/miner.events.js';
-import { syncSchema } from '../../core/peers/peers-schemas.js';
+import { syncSchema } from '../../core/peers/rest/peers-schemas.js';
 
 /** Maximum number of ids in an `entry` event. A block of 10,000 entries produces one event, not 10,000. */
 export const MAX_NAMED_IDS = 100;

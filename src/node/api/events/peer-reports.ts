@@ -1,4 +1,4 @@
-import { viewWork } from '../../core/chain/views/block-view.js';
+import { viewWork } from '../../core/chain/rest/block-view.js';
 import type { Clock, Timer } from '../../base/common/clock.js';
 import type { PeersEventMap } from '../../core/peers/peers.events.js';
 import type { PeersService } from '../../core/peers/peers.service.js';

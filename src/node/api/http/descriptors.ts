@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { NodeConfig } from '../../base/config/node-config.js';
-import { MORE_THAN_PEERS } from '../../core/peers/link/grpc-connections.js';
+import { MORE_THAN_PEERS } from '../../core/peers/grpc-server/grpc-connections.js';
 
 /** File descriptors reserved for the database, the log, threads, name resolution and the runtime itself. */
 const OWN_DESCRIPTORS = 96;

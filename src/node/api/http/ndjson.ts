@@ -5,7 +5,7 @@ import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import { mediaTypeOf } from '../../base/common/media-type.js';
 import { operationOf } from '../../base/common/operation.js';
-import { MAX_POSTED_ENTRIES } from '../../core/mempool/entry-input.js';
+import { MAX_POSTED_ENTRIES } from '../../core/mempool/rest/entry-input.js';
 
 export const NDJSON_MEDIA_TYPE = 'application/x-ndjson';
 

@@ -1,4 +1,4 @@
-import { heightAndHashOf, viewWork } from '../../core/chain/views/block-view.js';
+import { heightAndHashOf, viewWork } from '../../core/chain/rest/block-view.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock } from '../../base/common/clock.js';
 import { VERSION } from '../../../common/version.js';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { finalBlockSchema, hashSchema } from '../../core/chain/views/chain-schemas.js';
+import { finalBlockSchema, hashSchema } from '../../core/chain/rest/chain-schemas.js';
 import { listSummarySchema, logHealthSchema, memberSchema, proposerRuleSchema } from '../../members/members-schemas.js';
-import { syncSchema } from '../../core/peers/peers-schemas.js';
+import { syncSchema } from '../../core/peers/rest/peers-schemas.js';
 
 /** GET /status */
 export const statusSchema = z

@@ -1,5 +1,5 @@
 import type { ChainService } from '../../core/chain/chain.service.js';
-import { viewWork } from '../../core/chain/views/block-view.js';
+import { viewWork } from '../../core/chain/rest/block-view.js';
 import { medianTimePast, type BlockNode } from '../../../consensus/block-tree.js';
 import { ByteReader, isHash, type Hash } from '../../../consensus/codec.js';
 import { HEADER_BYTES, decodeHeader } from '../../../consensus/header.js';

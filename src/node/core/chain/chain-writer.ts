@@ -9,7 +9,7 @@ import { linkHeader, type BlockNode } from '../../../consensus/block-tree.js';
 import { WORK_DECIDES, planReorg, type ForkRule } from '../../../consensus/fork-choice.js';
 import type { BlockValidator, BlockValidatorOptions } from './block-validator.js';
 import type { AcceptOutcome, ChainEventMap, ChainEvents, StoredBlock, TipChange } from './chain.events.js';
-import type { ChainMetrics } from './chain.metrics.js';
+import type { ChainMetrics } from './reports/chain.metrics.js';
 import { Draft, type StoredOutcome } from './draft.js';
 import type { Orphan } from './orphan-pool.js';
 import { MAX_INDEX_ROWS } from './store/entry-index.store.js';

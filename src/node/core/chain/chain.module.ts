@@ -3,11 +3,11 @@ import type { Clock } from '../../base/common/clock.js';
 import { CLOCK, CONSENSUS_PARAMS, DATABASE, LOADING_REPORT, TREE_SIZES_KEY } from '../../base/common/injection-keys.js';
 import type { ConsensusParams } from '../../../consensus/params.js';
 import type { Database } from '../../base/storage/database.js';
-import { ChainQueries } from './views/chain-queries.js';
-import { ChainController } from './chain.controller.js';
-import { ChainMetrics } from './chain.metrics.js';
+import { ChainQueries } from './rest/chain-queries.js';
+import { ChainController } from './rest/chain.controller.js';
+import { ChainMetrics } from './reports/chain.metrics.js';
 import { ChainService } from './chain.service.js';
-import { ForkQueries } from './views/fork-queries.js';
+import { ForkQueries } from './rest/fork-queries.js';
 import { STORED_CHAIN, loadChainIncrementally, type LoadingReport } from './store/load-incrementally.js';
 import type { TreeSizes } from './tree/tree-sizes.js';
 

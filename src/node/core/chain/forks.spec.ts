@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { accept, acceptBatch, mineChain, mineOn } from '../../../../test/support/chain-builders.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
-import { forksSchema } from './views/fork-schemas.js';
+import { forksSchema } from './rest/fork-schemas.js';
 
 let rest: RestApp;
 

@@ -1,5 +1,5 @@
 import type { ChainService } from '../chain/chain.service.js';
-import { SIGNATURES_PER_ITERATION } from '../chain/signature-memory.js';
+import { SIGNATURES_PER_ITERATION } from '../chain/store/signature-memory.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { RuleError, type RuleCode } from '../../../consensus/rule-error.js';
 import {
@@ -10,7 +10,7 @@ import {
   type Entry,
   type Transaction,
 } from '../../../consensus/transaction.js';
-import type { MempoolMetrics } from './mempool.metrics.js';
+import type { MempoolMetrics } from './reports/mempool.metrics.js';
 
 /** A peer's transactions, classified by the result of checking them. Unchecked ones are in neither collection. */
 export interface SortedTransactions {

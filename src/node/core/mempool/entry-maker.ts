@@ -14,7 +14,7 @@ import type { Clock } from '../../base/common/clock.js';
 import type { Random } from '../../base/common/random.js';
 import { Slice, type Turns } from '../../base/common/turns.js';
 import type { ChainService } from '../chain/chain.service.js';
-import { SIGNATURES_PER_ITERATION } from '../chain/signature-memory.js';
+import { SIGNATURES_PER_ITERATION } from '../chain/store/signature-memory.js';
 import type { EntryChecks } from './entry-checks.js';
 
 /** Optional fields that the submitter of an entry may set. With both set, the id is deterministic. */

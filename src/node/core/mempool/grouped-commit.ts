@@ -1,7 +1,7 @@
 import type { Hash } from '../../../consensus/codec.js';
 import type { Entry } from '../../../consensus/transaction.js';
-import type { MempoolMetrics, RefusalReason } from './mempool.metrics.js';
-import type { MempoolStore } from './mempool.store.js';
+import type { MempoolMetrics, RefusalReason } from './reports/mempool.metrics.js';
+import type { MempoolStore } from './store/mempool.store.js';
 import { Capacity, usageOf, type MempoolLimits } from './policy.js';
 import type { Pool, PoolEntry } from './pool.js';
 

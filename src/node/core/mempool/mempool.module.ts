@@ -1,10 +1,10 @@
 import { Module } from '@nestjs/common';
 import { ChainModule } from '../chain/chain.module.js';
 import { ChainService } from '../chain/chain.service.js';
-import { MempoolController } from './mempool.controller.js';
-import { MempoolMetrics } from './mempool.metrics.js';
+import { MempoolController } from './rest/mempool.controller.js';
+import { MempoolMetrics } from './reports/mempool.metrics.js';
 import { MempoolService } from './mempool.service.js';
-import { TransactionQueries } from './transaction-queries.js';
+import { TransactionQueries } from './rest/transaction-queries.js';
 
 const queries = {
   provide: TransactionQueries,

@@ -3,7 +3,7 @@ import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { isEntry, type Entry, type Transaction } from '../../../consensus/transaction.js';
-import type { MempoolStore } from './mempool.store.js';
+import type { MempoolStore } from './store/mempool.store.js';
 import type { Pool, PoolEntry } from './pool.js';
 
 /** Limits on the number and size of the entries that one step processes, so that it takes tens of milliseconds. */

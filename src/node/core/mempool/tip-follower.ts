@@ -5,8 +5,8 @@ import { SteppedJob } from '../../base/common/stepped-job.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { isEntry, type Entry } from '../../../consensus/transaction.js';
-import type { MempoolMetrics } from './mempool.metrics.js';
-import type { MempoolStore } from './mempool.store.js';
+import type { MempoolMetrics } from './reports/mempool.metrics.js';
+import type { MempoolStore } from './store/mempool.store.js';
 import type { Pool } from './pool.js';
 import type { Reconciler } from './reconciler.js';
 

@@ -10,7 +10,7 @@ import { SteppedWork } from '../../../consensus/steps.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';
 import { isStorageFull } from '../../base/storage/storage-errors.js';
 import type { SearchEnd, SearchStarted } from './miner.events.js';
-import type { MinerMetrics } from './miner.metrics.js';
+import type { MinerMetrics } from './reports/miner.metrics.js';
 
 /**
  * Validating or storing a block with more transactions than this takes tens of milliseconds. `submit` therefore yields

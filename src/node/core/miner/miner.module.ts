@@ -8,8 +8,8 @@ import { MempoolModule } from '../mempool/mempool.module.js';
 import { HashPool } from './hash-pool.js';
 import { HASHER, type Hasher } from './hasher.js';
 import { InlineHasher } from './inline-hasher.js';
-import { MinerController } from './miner.controller.js';
-import { MinerMetrics } from './miner.metrics.js';
+import { MinerController } from './rest/miner.controller.js';
+import { MinerMetrics } from './reports/miner.metrics.js';
 import { MinerService } from './miner.service.js';
 
 /** With `threads = 0` the node mines on its main thread, which suits simulations of many nodes. */

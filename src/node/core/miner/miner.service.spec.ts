@@ -24,7 +24,7 @@ import { DatabaseBusyError } from '../../base/storage/storage-errors.js';
 import type { Hasher, SearchResult } from './hasher.js';
 import { InlineHasher } from './inline-hasher.js';
 import type { MinerEventMap } from './miner.events.js';
-import { MinerMetrics } from './miner.metrics.js';
+import { MinerMetrics } from './reports/miner.metrics.js';
 import { MinerService, MinerStoppedError } from './miner.service.js';
 
 /** A hasher whose searches stay pending until the test ends them. */

@@ -19,7 +19,7 @@ import { FoundBlocks } from './found-blocks.js';
 import { HASHER, type Hasher } from './hasher.js';
 import { MineQueue } from './mine-queue.js';
 import type { MinerEventMap, SearchEnd, SearchStarted } from './miner.events.js';
-import { MinerMetrics } from './miner.metrics.js';
+import { MinerMetrics } from './reports/miner.metrics.js';
 import { handleFailure } from './handle-failure.js';
 import type { MiningPermission } from './mining-permission.js';
 import { MiningPolicy, type MiningReason, type MiningSettings } from './mining-policy.js';

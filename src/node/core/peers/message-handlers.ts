@@ -1,17 +1,17 @@
 import type { ChainService } from '../chain/chain.service.js';
 import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
 import { HEADER_BYTES } from '../../../consensus/header.js';
-import type { CompactBlocks } from './relay/compact-blocks.js';
-import type { Discovery } from './connections/discovery.js';
-import type { EntryGossip } from './entries/entry-gossip.js';
-import type { BlockReceiver } from './relay/block-receiver.js';
-import { serveHeaders } from './sync/header-sync.js';
-import type { Serving } from './link/budget.js';
-import type { Body, BodyOf } from './link/messages.js';
-import type { Peer } from './link/peer.js';
-import { serveBlocks } from './relay/serve-blocks.js';
-import type { HandlerTable } from './link/session.js';
-import { LIMITS, decodeHash, decodeHashes, encodeTip } from './link/wire.js';
+import type { CompactBlocks } from './compact-blocks/compact-blocks.js';
+import type { Discovery } from './discovery.js';
+import type { EntryGossip } from './entry-relay.js';
+import type { BlockReceiver } from './block-receiver.js';
+import { serveHeaders } from './header-sync.js';
+import type { Serving } from './defence/budget.js';
+import type { Body, BodyOf } from './protocol/messages.js';
+import type { Peer } from './peer.js';
+import { serveBlocks } from './sessions/serve-blocks.js';
+import type { HandlerTable } from './sessions/session.js';
+import { LIMITS, decodeHash, decodeHashes, encodeTip } from './protocol/wire.js';
 
 /** Budget cost of one id, including its overhead in a message. */
 const ID_BYTES = 64;

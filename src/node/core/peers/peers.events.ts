@@ -1,8 +1,8 @@
-import type { PenaltyCode } from './connections/penalty-points.js';
-import type { KeyId } from './link/node-key.js';
-import type { Direction } from './link/peer.js';
+import type { PenaltyCode } from './defence/penalty-points.js';
+import type { KeyId } from './protocol/node-key.js';
+import type { Direction } from './peer.js';
 import type { SyncState } from './sync/sync.js';
-import type { PeerTip } from './link/wire.js';
+import type { PeerTip } from './protocol/wire.js';
 
 /** What a peer was charged for a broken rule. */
 export interface Penalty {

@@ -12,15 +12,15 @@ import type { NodeConfig } from '../../base/config/node-config.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';
 import { MempoolService } from '../mempool/mempool.service.js';
 import { assemblePeers, type PeersParts } from './assemble-peers.js';
-import { CHANNEL_WRAPPER, DIALER, type Channel, type ChannelWrapper, type Dialer } from './link/channel.js';
+import { CHANNEL_WRAPPER, DIALER, type Channel, type ChannelWrapper, type Dialer } from './sessions/channel.js';
 import type { Refuser } from './connections/link-refusals.js';
-import type { KeyId } from './link/node-key.js';
-import type { Session } from './link/session.js';
-import type { PeerView, PeersSummary } from './connections/peer-view.js';
-import { NO_EXTENSION, type ExtensionHost, type PeerExtension } from './peer-extension.js';
+import type { KeyId } from './protocol/node-key.js';
+import type { Session } from './sessions/session.js';
+import type { PeerView, PeersSummary } from './rest/peer-view.js';
+import { NO_EXTENSION, type ExtensionHost, type PeerExtension } from './extension/peer-extension.js';
 import type { PeersEventMap } from './peers.events.js';
-import { PeersMetrics } from './peers.metrics.js';
-import type { Ban } from './connections/scoring.js';
+import { PeersMetrics } from './reports/peers.metrics.js';
+import type { Ban } from './defence/scoring.js';
 import type { SyncStatus } from './sync/sync.js';
 
 /** Whether there is a session with a node, and whether this node refuses to have one. */

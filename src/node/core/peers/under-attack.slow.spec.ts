@@ -9,8 +9,8 @@ import type { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import type { Block } from '../../../consensus/block.js';
 import { openDatabase } from '../../base/storage/database.js';
 import { Verdict_Result } from './generated/minichain/v1/peer.js';
-import type { Body } from './link/messages.js';
-import { encodeTip } from './link/wire.js';
+import type { Body } from './protocol/messages.js';
+import { encodeTip } from './protocol/wire.js';
 
 const MINUTE_MS = 60_000;
 

@@ -4,7 +4,7 @@ import { planOf, standingAt } from '../../../../test/support/plans.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import type { Block } from '../../../consensus/block.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
-import type { Peer } from '../../core/peers/link/peer.js';
+import type { Peer } from '../../core/peers/peer.js';
 import { BlockAdmission } from './block-admission.js';
 import { Links } from './links.js';
 

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { genesisNode, mineOn, nodeOf } from '../../../../test/support/chain-builders.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
-import type { Peer } from '../../core/peers/link/peer.js';
+import type { Peer } from '../../core/peers/peer.js';
 import { BlockAllowance } from './block-allowance.js';
 
 const peerWith = (allowances: object) => ({ allowances }) as Peer;

@@ -2,8 +2,8 @@ import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { BoundedMap } from '../../base/common/bounded-map.js';
 import type { Clock } from '../../base/common/clock.js';
-import type { Allowances } from '../../core/peers/link/allowances.js';
-import type { Peer } from '../../core/peers/link/peer.js';
+import type { Allowances } from '../../core/peers/defence/allowances.js';
+import type { Peer } from '../../core/peers/peer.js';
 
 const KIB = 1024;
 /** Each block costs its size plus this, because every stored branch also slows fork choice. */

@@ -1,10 +1,10 @@
 import type { Hash } from '../../../consensus/codec.js';
 import type { Clock, Timer } from '../../base/common/clock.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
-import type { Peer } from '../../core/peers/link/peer.js';
-import type { EntryPolicy } from '../../core/peers/entry-policy.js';
-import type { ExtensionHost } from '../../core/peers/peer-extension.js';
-import type { BlockQuery } from '../../core/peers/link/request-blocks.js';
+import type { Peer } from '../../core/peers/peer.js';
+import type { EntryPolicy } from '../../core/peers/extension/entry-policy.js';
+import type { ExtensionHost } from '../../core/peers/extension/peer-extension.js';
+import type { BlockQuery } from '../../core/peers/sessions/request-blocks.js';
 import type { Plan } from '../voting/plan.js';
 import type { BlockAdmission } from './block-admission.js';
 

@@ -1,7 +1,7 @@
 import type { Links as EncodedLinks } from '../../core/peers/generated/minichain/v1/peer.js';
-import { isKeyId, type KeyId } from '../../core/peers/link/node-key.js';
-import type { Peer } from '../../core/peers/link/peer.js';
-import { checkCount } from '../../core/peers/link/wire.js';
+import { isKeyId, type KeyId } from '../../core/peers/protocol/node-key.js';
+import type { Peer } from '../../core/peers/peer.js';
+import { checkCount } from '../../core/peers/protocol/wire.js';
 
 /** The highest value of the setting `network.max_peers`. */
 const MAX_LINKS = 1_000;

@@ -1,9 +1,9 @@
 import { Buffer } from 'node:buffer';
 import { decodeListStatus, encodeListStatus } from '../../../consensus/vote.js';
 import { MemberState as WireState } from '../../core/peers/generated/minichain/v1/peer.js';
-import { WireError } from '../../core/peers/link/messages.js';
-import type { KeyId } from '../../core/peers/link/node-key.js';
-import { checkCount } from '../../core/peers/link/wire.js';
+import { WireError } from '../../core/peers/protocol/messages.js';
+import type { KeyId } from '../../core/peers/protocol/node-key.js';
+import { checkCount } from '../../core/peers/protocol/wire.js';
 import type { MemberState } from '../proposer/presence.js';
 
 const MAX_STATE_BYTES = 1_024;

@@ -7,9 +7,9 @@ import type {
   MiningClaim as WireClaim,
   Vote,
 } from '../../core/peers/generated/minichain/v1/peer.js';
-import { costOf } from '../../core/peers/link/budget.js';
-import { WireError } from '../../core/peers/link/messages.js';
-import { decodeHash } from '../../core/peers/link/wire.js';
+import { costOf } from '../../core/peers/defence/budget.js';
+import { WireError } from '../../core/peers/protocol/messages.js';
+import { decodeHash } from '../../core/peers/protocol/wire.js';
 
 /** Budget cost of checking and relaying one signature, or of one response: the same as for 16 entries. */
 export const SIGNATURE_COST = costOf(0, 16);

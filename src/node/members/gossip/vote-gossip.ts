@@ -21,11 +21,11 @@ import type { MembersEventMap } from '../members.events.js';
 import type { Membership } from '../membership/membership.js';
 import type { MiningClaims } from '../mining/mining-claims.js';
 import type { MemberAnswer, Vote } from '../../core/peers/generated/minichain/v1/peer.js';
-import { costOf } from '../../core/peers/link/budget.js';
-import { WireError, type BodyOf } from '../../core/peers/link/messages.js';
-import type { Peer } from '../../core/peers/link/peer.js';
-import type { ExtensionHost } from '../../core/peers/peer-extension.js';
-import { checkCount } from '../../core/peers/link/wire.js';
+import { costOf } from '../../core/peers/defence/budget.js';
+import { WireError, type BodyOf } from '../../core/peers/protocol/messages.js';
+import type { Peer } from '../../core/peers/peer.js';
+import type { ExtensionHost } from '../../core/peers/extension/peer-extension.js';
+import { checkCount } from '../../core/peers/protocol/wire.js';
 import type { Links } from './links.js';
 import {
   SIGNATURE_COST,

@@ -9,7 +9,7 @@ import {
 } from '../../../consensus/membership/approvals.js';
 import { PROPOSAL_PREFIX, inForce, type ListVersions, type Proposal } from '../../../consensus/membership/version.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
-import { activeAncestor } from '../../core/chain/views/active-ancestor.js';
+import { activeAncestor } from '../../core/chain/rest/active-ancestor.js';
 import type { StoredText } from '../../base/storage/stored-text.js';
 
 /** Limits on the blocks and bytes that are read in one event-loop iteration. */

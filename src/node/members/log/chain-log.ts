@@ -5,7 +5,7 @@ import { checkpointText } from '../../../consensus/proofs/log/checkpoint.js';
 import { appendHashes, leafHashes, treeRoot } from '../../../consensus/proofs/log/log-tree.js';
 import { skipTransaction } from '../../../consensus/transaction.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
-import { activeAncestor } from '../../core/chain/views/active-ancestor.js';
+import { activeAncestor } from '../../core/chain/rest/active-ancestor.js';
 import type { LogStore } from './log.store.js';
 
 /** One call of `grow` appends whole blocks until it has added at least this many bytes of leaves. */

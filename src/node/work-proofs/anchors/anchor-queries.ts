@@ -1,4 +1,4 @@
-import { activeAncestor } from '../../core/chain/views/active-ancestor.js';
+import { activeAncestor } from '../../core/chain/rest/active-ancestor.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';

@@ -1,4 +1,4 @@
-import { activeAncestor } from '../../core/chain/views/active-ancestor.js';
+import { activeAncestor } from '../../core/chain/rest/active-ancestor.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Clock, Timer } from '../../base/common/clock.js';
 import type { Service } from '../../base/common/lifecycle.js';

@@ -1,7 +1,7 @@
 import type { ChainService } from '../../core/chain/chain.service.js';
 import { Slice, type Turns } from '../../base/common/turns.js';
 import { BoundedMap } from '../../base/common/bounded-map.js';
-import { blocksOfBranch } from '../../core/chain/views/active-ancestor.js';
+import { blocksOfBranch } from '../../core/chain/rest/active-ancestor.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { hashToBytes } from '../../../consensus/codec.js';
 import { sha256 } from '../../../consensus/hash.js';

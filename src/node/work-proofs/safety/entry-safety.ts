@@ -4,7 +4,7 @@ import { count, plural } from '../../../common/words.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import type { MempoolService } from '../../core/mempool/mempool.service.js';
-import type { EntrySafety } from '../../core/miner/miner-schemas.js';
+import type { EntrySafety } from '../../core/miner/rest/miner-schemas.js';
 
 /**
  * The chance that an attacker undoes an entry is reported for each of these attacker strengths, given in percent of the

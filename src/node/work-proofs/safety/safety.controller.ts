@@ -2,9 +2,9 @@ import { Controller, Get, Param } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import { hashText } from '../../base/common/http-input.js';
 import { Reads } from '../../base/common/operation.js';
-import { transactionNotFound } from '../../core/mempool/transaction-not-found.js';
+import { transactionNotFound } from '../../core/mempool/rest/transaction-not-found.js';
 import { SafetyQueries } from './entry-safety.js';
-import { entrySafetySchema, type EntrySafety } from '../../core/miner/miner-schemas.js';
+import { entrySafetySchema, type EntrySafety } from '../../core/miner/rest/miner-schemas.js';
 
 @ApiTags('transactions')
 @Controller()

@@ -1,4 +1,4 @@
-import { activeAncestor } from '../../core/chain/views/active-ancestor.js';
+import { activeAncestor } from '../../core/chain/rest/active-ancestor.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
 import { Slice, type Turns } from '../../base/common/turns.js';
 import { openBlock } from '../../../consensus/block.js';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { hashSchema } from '../../core/chain/views/chain-schemas.js';
+import { hashSchema } from '../../core/chain/rest/chain-schemas.js';
 
 const signedBlockSchema = z.object({
   height: z.int(),

@@ -2,7 +2,7 @@ import { Controller, Get, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
 import { Reads } from '../../base/common/operation.js';
-import { authorText } from '../../core/mempool/signature-input.js';
+import { authorText } from '../../core/mempool/rest/signature-input.js';
 import { WitnessQueries } from './witness-queries.js';
 import { witnessesSchema, type Witnesses } from './witness-schemas.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
-import type { Channel, ChannelEvents } from '../../../node/core/peers/link/channel.js';
+import type { Channel, ChannelEvents } from '../../../node/core/peers/sessions/channel.js';
 import { DelayedChannel } from './delayed-channel.js';
 
 const MEBIBYTE = 1024 * 1024;

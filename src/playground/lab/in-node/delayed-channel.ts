@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../../../node/base/common/clock.js';
-import type { Channel, ChannelEvents } from '../../../node/core/peers/link/channel.js';
+import type { Channel, ChannelEvents } from '../../../node/core/peers/sessions/channel.js';
 
 /** Maximum bytes queued in each direction. Beyond this, the sender has to wait. */
 const MAX_HELD_BYTES = 8 * 1024 * 1024;

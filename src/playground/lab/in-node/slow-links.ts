@@ -1,6 +1,6 @@
 import type { Clock } from '../../../node/base/common/clock.js';
 import { between, type Random } from '../../../node/base/common/random.js';
-import type { Channel } from '../../../node/core/peers/link/channel.js';
+import type { Channel } from '../../../node/core/peers/sessions/channel.js';
 import { DelayedChannel } from './delayed-channel.js';
 
 /** The extra delay of each message on a link, in both directions. */

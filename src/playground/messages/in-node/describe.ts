@@ -6,7 +6,7 @@ import { decodeHeader, HEADER_BYTES } from '../../../consensus/header.js';
 import { RuleError } from '../../../consensus/rule-error.js';
 import { formatBits } from '../../../consensus/target.js';
 import { decodeTransaction, type Transaction } from '../../../consensus/transaction.js';
-import type { Body } from '../../../node/core/peers/link/messages.js';
+import type { Body } from '../../../node/core/peers/protocol/messages.js';
 import type { MessageFacts } from './message-schemas.js';
 
 const MAX_ITEMS = 4;

@@ -6,7 +6,7 @@ import { CLOCK, NODE_CONFIG } from '../../../node/base/common/injection-keys.js'
 import { Slice } from '../../../node/base/common/turns.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
-import { decodeMessage, WireError, type Body } from '../../../node/core/peers/link/messages.js';
+import { decodeMessage, WireError, type Body } from '../../../node/core/peers/protocol/messages.js';
 import { KINDS } from '../kinds.js';
 import { cut, factsOf, fieldsOf, subjectsOf } from './describe.js';
 import type { MessagesQuery, RecordedMessage, RecordedMessages } from './message-schemas.js';

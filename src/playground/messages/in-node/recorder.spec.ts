@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../node/base/common/clock.js';
-import type { Channel, ChannelEvents } from '../../../node/core/peers/link/channel.js';
+import type { Channel, ChannelEvents } from '../../../node/core/peers/sessions/channel.js';
 import { MAX_RECORDED_BYTES, Recorder } from './recorder.js';
 
 function open(recorder: Recorder): { channel: Channel; remote: ChannelEvents } {

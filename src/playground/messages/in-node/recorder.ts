@@ -4,8 +4,8 @@
 // watches pays for one copy of each message. Readers take what is in the ring, and the node never waits for them.
 import type { Clock } from '../../../node/base/common/clock.js';
 import { isNodeId } from '../../../node/base/config/node-id.js';
-import type { Channel, ChannelEvents } from '../../../node/core/peers/link/channel.js';
-import { decodeMessage, WireError } from '../../../node/core/peers/link/messages.js';
+import type { Channel, ChannelEvents } from '../../../node/core/peers/sessions/channel.js';
+import { decodeMessage, WireError } from '../../../node/core/peers/protocol/messages.js';
 
 export const MAX_RECORDED_BYTES = 8 * 1024 * 1024;
 /** The memory that a record needs beside the message. */

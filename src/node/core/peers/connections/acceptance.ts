@@ -1,14 +1,14 @@
 import type { ConsensusParams } from '../../../../consensus/params.js';
-import { certificateMismatch, readHello, type HelloRefusal, type SelfIdentity } from '../link/hello.js';
+import { certificateMismatch, readHello, type HelloRefusal, type SelfIdentity } from '../protocol/hello.js';
 import type { Heartbeat } from './heartbeat.js';
 import type { LinkRefusals } from './link-refusals.js';
-import type { BodyOf } from '../link/messages.js';
-import type { Direction, Peer, PeerIdentity, Rival } from '../link/peer.js';
-import type { PeerTable } from './peer-table.js';
-import type { Scoring } from './scoring.js';
-import type { Session } from '../link/session.js';
+import type { BodyOf } from '../protocol/messages.js';
+import type { Direction, Peer, PeerIdentity, Rival } from '../peer.js';
+import type { PeerTable } from '../peer-table.js';
+import type { Scoring } from '../defence/scoring.js';
+import type { Session } from '../sessions/session.js';
 import type { SlotPolicy } from './slot-policy.js';
-import type { PeerTip } from '../link/wire.js';
+import type { PeerTip } from '../protocol/wire.js';
 
 export const DUPLICATE_SESSION = 'duplicate session';
 /**

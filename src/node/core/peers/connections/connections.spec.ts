@@ -10,8 +10,8 @@ import { identityOf } from '../../../../../test/support/test-identity.js';
 import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { createParams } from '../../../../consensus/params.js';
 import { unreadBytesOf } from './connections.js';
-import type { Body } from '../link/messages.js';
-import { encodeTip } from '../link/wire.js';
+import type { Body } from '../protocol/messages.js';
+import { encodeTip } from '../protocol/wire.js';
 
 describe('unreadBytesOf', () => {
   it.each([1, 32, 33, 500, 1_000])('allows %i peers at most 128 MiB in total, and 4 MiB each', (maxPeers) => {

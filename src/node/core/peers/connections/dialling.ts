@@ -1,14 +1,14 @@
 import { every, type Clock, type Timer } from '../../../base/common/clock.js';
 import type { Random } from '../../../base/common/random.js';
-import { hostOf } from '../link/address.js';
-import type { Channel, Dialer } from '../link/channel.js';
-import type { HostRanges } from './host-ranges.js';
+import { hostOf } from '../protocol/address.js';
+import type { Channel, Dialer } from '../sessions/channel.js';
+import type { HostRanges } from '../address-book/host-ranges.js';
 import type { LinkRefusals } from './link-refusals.js';
-import type { KnownAddress } from './book-entry.js';
-import type { PeerBook } from './peer-book.js';
-import type { PeerTable } from './peer-table.js';
-import type { Scoring } from './scoring.js';
-import type { Seeds } from './seeds.js';
+import type { KnownAddress } from '../address-book/book-entry.js';
+import type { PeerBook } from '../address-book/peer-book.js';
+import type { PeerTable } from '../peer-table.js';
+import type { Scoring } from '../defence/scoring.js';
+import type { Seeds } from '../address-book/seeds.js';
 import type { SlotPolicy } from './slot-policy.js';
 
 const DIAL_CHECK_MS = 250;

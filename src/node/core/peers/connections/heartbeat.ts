@@ -1,8 +1,8 @@
 import type { ChainService } from '../../chain/chain.service.js';
 import { every, type Clock } from '../../../base/common/clock.js';
-import { WireError, type Body, type BodyOf } from '../link/messages.js';
-import type { Peer } from '../link/peer.js';
-import { decodeTip, encodeTip } from '../link/wire.js';
+import { WireError, type Body, type BodyOf } from '../protocol/messages.js';
+import type { Peer } from '../peer.js';
+import { decodeTip, encodeTip } from '../protocol/wire.js';
 
 /** Minimum timeout of a probe. A peer with high measured latency gets longer, up to MAX_PROBE_MS. */
 const MIN_PROBE_MS = 2_000;

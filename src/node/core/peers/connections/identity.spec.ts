@@ -13,8 +13,8 @@ import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
 import { identityOf, keyOf } from '../../../../../test/support/test-identity.js';
 import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { NODE_KEY_FILE } from '../../../base/storage/data-files.js';
-import type { SelfIdentity } from '../link/hello.js';
-import { NodeKeyError, openNodeKey } from '../link/node-key.js';
+import type { SelfIdentity } from '../protocol/hello.js';
+import { NodeKeyError, openNodeKey } from '../protocol/node-key.js';
 
 const MINUTE_MS = 60_000;
 

@@ -1,4 +1,4 @@
-import { isKeyId, type KeyId } from '../link/node-key.js';
+import { isKeyId, type KeyId } from '../protocol/node-key.js';
 
 /** Who asked for a node to be refused. The operator and the lab can each lift only their own refusals. */
 export type Refuser = 'operator' | 'lab';

@@ -3,9 +3,9 @@ import type { Clock } from '../../../base/common/clock.js';
 import type { LimitedLine, LogLimiter } from '../../../base/common/log-limiter.js';
 import type { Logger } from '../../../base/common/logger.js';
 import { DUPLICATE_SESSION, KEY_IN_USE, SAME_NODE } from './acceptance.js';
-import type { Peer, PeerIdentity } from '../link/peer.js';
-import { cutText } from '../link/peer-text.js';
-import type { Session } from '../link/session.js';
+import type { Peer, PeerIdentity } from '../peer.js';
+import { cutText } from '../protocol/peer-text.js';
+import type { Session } from '../sessions/session.js';
 
 /** A reason sent by a peer is truncated to this length before it is logged or kept. */
 export const MAX_REASON_CHARS = 200;

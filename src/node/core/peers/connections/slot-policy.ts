@@ -1,9 +1,9 @@
 import type { Clock } from '../../../base/common/clock.js';
-import type { HostRanges } from './host-ranges.js';
-import type { KeyId } from '../link/node-key.js';
-import type { Direction, Peer } from '../link/peer.js';
-import type { PeerBook } from './peer-book.js';
-import type { PeerTable } from './peer-table.js';
+import type { HostRanges } from '../address-book/host-ranges.js';
+import type { KeyId } from '../protocol/node-key.js';
+import type { Direction, Peer } from '../peer.js';
+import type { PeerBook } from '../address-book/peer-book.js';
+import type { PeerTable } from '../peer-table.js';
 import {
   OUTBOUND_RANGE_CAP,
   directionCap,

@@ -1,4 +1,4 @@
-import type { Direction } from '../link/peer.js';
+import type { Direction } from '../peer.js';
 
 /** A new peer cannot be evicted for this long, which gives it time to deliver something useful. */
 const TRIAL_MS = 5 * 60_000;

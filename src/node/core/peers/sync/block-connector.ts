@@ -4,8 +4,8 @@ import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
 import { SteppedWork, IterationBudget } from '../../../../consensus/steps.js';
 import type { VerifiedBlock } from '../../../../consensus/verify-block.js';
-import type { Peer } from '../link/peer.js';
-import { verifyWireBlock } from '../link/wire.js';
+import type { Peer } from '../peer.js';
+import { verifyWireBlock } from '../protocol/wire.js';
 import type { BlockWindow } from './block-window.js';
 
 /**

@@ -5,8 +5,8 @@ import { linkTo, serving, type ScriptedPeer } from '../../../../../test/support/
 import { createBlock } from '../../../../consensus/block.js';
 import { linkHeader } from '../../../../consensus/block-tree.js';
 import { BlockDownload } from './block-download.js';
-import type { HandlerTable } from '../link/session.js';
-import { decodeHashes } from '../link/wire.js';
+import type { HandlerTable } from '../sessions/session.js';
+import { decodeHashes } from '../protocol/wire.js';
 
 describe('BlockDownload', () => {
   let stage: DownloadStage;

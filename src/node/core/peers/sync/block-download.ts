@@ -4,13 +4,13 @@ import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { RuleError } from '../../../../consensus/rule-error.js';
 import { BlockConnector, type BlockConnectorPorts } from './block-connector.js';
 import { BlockWindow, type BlockRequest } from './block-window.js';
-import type { LinkWatch } from '../link/link-watch.js';
-import { failureOf } from '../link/failure.js';
-import { WireError } from '../link/messages.js';
-import type { Peer } from '../link/peer.js';
+import type { LinkWatch } from '../sessions/link-watch.js';
+import { failureOf } from '../sessions/failure.js';
+import { WireError } from '../protocol/messages.js';
+import type { Peer } from '../peer.js';
 import type { RequestTuner } from './request-tuner.js';
-import { requestBlocks, type FetchedBlock } from '../link/request-blocks.js';
-import { LIMITS } from '../link/wire.js';
+import { requestBlocks, type FetchedBlock } from '../sessions/request-blocks.js';
+import { LIMITS } from '../protocol/wire.js';
 
 const REQUESTS_PER_PEER = 2;
 /**

@@ -5,11 +5,11 @@ import type { Turns } from '../../../base/common/turns.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { RuleError } from '../../../../consensus/rule-error.js';
 import { SteppedWork } from '../../../../consensus/steps.js';
-import { failureOf } from '../link/failure.js';
-import type { WireError } from '../link/messages.js';
-import type { Peer } from '../link/peer.js';
-import { requestBlocks } from '../link/request-blocks.js';
-import { verifyWireBlock } from '../link/wire.js';
+import { failureOf } from '../sessions/failure.js';
+import type { WireError } from '../protocol/messages.js';
+import type { Peer } from '../peer.js';
+import { requestBlocks } from '../sessions/request-blocks.js';
+import { verifyWireBlock } from '../protocol/wire.js';
 
 const RETRY_MS = 10_000;
 

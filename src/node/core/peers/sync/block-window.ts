@@ -1,5 +1,5 @@
 import type { BlockNode } from '../../../../consensus/block-tree.js';
-import type { Peer } from '../link/peer.js';
+import type { Peer } from '../peer.js';
 
 /** How far beyond the last connected block bodies are fetched. Together with WINDOW_BYTES, this bounds memory use. */
 const WINDOW_BLOCKS = 2_048;

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DownloadStage } from '../../../../../test/support/download-stage.js';
 import type { ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
-import type { Body } from '../link/messages.js';
+import type { Body } from '../protocol/messages.js';
 
 describe('BlockDownload with a peer that withholds blocks', () => {
   let stage: DownloadStage;

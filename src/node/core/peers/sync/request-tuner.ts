@@ -1,5 +1,5 @@
-import type { Peer } from '../link/peer.js';
-import { LIMITS } from '../link/wire.js';
+import type { Peer } from '../peer.js';
+import { LIMITS } from '../protocol/wire.js';
 
 const FIRST_TIMEOUT_MS = 2_000;
 const MAX_TIMEOUT_MS = 64_000;

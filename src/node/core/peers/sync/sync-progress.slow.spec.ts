@@ -12,11 +12,11 @@ import { MemoryNetwork } from '../../../../../test/support/memory-network.js';
 import { linkTo, serving, type PeerLink } from '../../../../../test/support/scripted-peer.js';
 import { SeededRandom } from '../../../../../test/support/seeded-random.js';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
-import type { Body } from '../link/messages.js';
-import type { HandlerTable } from '../link/session.js';
-import { ALL_BLOCKS } from '../block-policy.js';
+import type { Body } from '../protocol/messages.js';
+import type { HandlerTable } from '../sessions/session.js';
+import { ALL_BLOCKS } from '../extension/block-policy.js';
 import { Sync } from './sync.js';
-import { LIMITS, decodeHashes, decodeTip, encodeTip } from '../link/wire.js';
+import { LIMITS, decodeHashes, decodeTip, encodeTip } from '../protocol/wire.js';
 import { decodeBlock } from '../../../../consensus/block.js';
 
 const LIE = { length: 1_000_000, chainWork: 2n ** 200n, hash: 'ab'.repeat(32) };

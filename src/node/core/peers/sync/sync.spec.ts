@@ -17,11 +17,11 @@ import { SeededRandom } from '../../../../../test/support/seeded-random.js';
 import { SettableClock } from '../../../../../test/support/settable-clock.js';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { createBlock } from '../../../../consensus/block.js';
-import type { Peer } from '../link/peer.js';
-import type { HandlerTable } from '../link/session.js';
-import { ALL_BLOCKS } from '../block-policy.js';
+import type { Peer } from '../peer.js';
+import type { HandlerTable } from '../sessions/session.js';
+import { ALL_BLOCKS } from '../extension/block-policy.js';
 import { Sync, type SyncState } from './sync.js';
-import { LIMITS, decodeHashes, decodeTip, encodeTip } from '../link/wire.js';
+import { LIMITS, decodeHashes, decodeTip, encodeTip } from '../protocol/wire.js';
 
 const LIE = { length: 1_000_000, chainWork: 2n ** 200n, hash: 'ab'.repeat(32) };
 

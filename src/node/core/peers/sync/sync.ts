@@ -6,11 +6,11 @@ import type { Logger } from '../../../base/common/logger.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
 import { CatchingUp } from './catching-up.js';
-import { WireError } from '../link/messages.js';
-import type { Peer } from '../link/peer.js';
+import { WireError } from '../protocol/messages.js';
+import type { Peer } from '../peer.js';
 import { RequestTuner } from './request-tuner.js';
-import { failureOf } from '../link/failure.js';
-import { SyncRun, type SyncResult, type SyncRunPorts } from './sync-run.js';
+import { failureOf } from '../sessions/failure.js';
+import { SyncRun, type SyncResult, type SyncRunPorts } from '../catch-up.js';
 import { SyncQueue } from './sync-queue.js';
 
 /**

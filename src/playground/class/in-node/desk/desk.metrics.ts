@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { Counter, type Registry } from 'prom-client';
 import { mirrorCounter, mirrorGauge } from '../../../../node/base/common/mirror-metrics.js';
 import { REGISTRY } from '../../../../node/base/common/injection-keys.js';
-import { LOSS_REASONS } from '../../../../node/core/miner/miner.metrics.js';
+import { LOSS_REASONS } from '../../../../node/core/miner/reports/miner.metrics.js';
 
 export const SUBMIT_RESULTS = ['block', 'share', 'late', 'duplicate', 'too-weak', 'refused'] as const;
 

@@ -1,0 +1,107 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import { mirrorGauge } from '../../../base/common/mirror-metrics.js';
+import { REGISTRY } from '../../../base/common/injection-keys.js';
+import { RULE_CODES } from '../../../../consensus/rule-error.js';
+import type { MempoolLimits } from '../policy.js';
+
+export interface MempoolGauges {
+  readonly size: number;
+  readonly acknowledgedCount: number;
+  readonly backlogSize: number;
+  readonly oldestAgeMs: number;
+  readonly bytes: number;
+  readonly limits: MempoolLimits;
+}
+
+/**
+ * Reasons for refusing a valid transaction. `full-for-gossip` applies to transactions from peers. They have
+ * a limit of their own (see Capacity).
+ */
+const ADMISSION_REFUSALS = ['full', 'full-for-gossip', 'duplicate'] as const;
+
+export type RefusalReason = (typeof ADMISSION_REFUSALS)[number];
+
+/** All reasons for refusing a transaction that arrives on its own rather than in a block. */
+const REFUSALS = [...ADMISSION_REFUSALS, ...RULE_CODES.filter((code) => /^bad-(txn|sig)/.test(code))];
+
+@Injectable()
+export class MempoolMetrics {
+  readonly added: Counter<'source'>;
+  readonly refused: Counter<'reason'>;
+  readonly mined: Counter;
+  readonly commitSize: Histogram;
+  readonly commitSeconds: Histogram;
+
+  constructor(@Inject(REGISTRY) private readonly registry: Registry) {
+    const registers = [registry];
+    this.added = new Counter({
+      name: 'minichain_mempool_added_total',
+      help: 'Transactions accepted, by source: post, peer, reorg (returned by blocks that left the chain).',
+      labelNames: ['source'],
+      registers,
+    });
+    this.refused = new Counter({
+      name: 'minichain_mempool_refused_total',
+      help: 'Transactions refused, by reason: full (posts get 503), full-for-gossip, duplicate, or the code of the violated rule.',
+      labelNames: ['reason'],
+      registers,
+    });
+    this.mined = new Counter({
+      name: 'minichain_mempool_mined_total',
+      help: 'Transactions removed because a block contains them.',
+      registers,
+    });
+    this.commitSize = new Histogram({
+      name: 'minichain_mempool_commit_transactions',
+      help: 'Transactions written by one commit.',
+      buckets: [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000],
+      registers,
+    });
+    this.commitSeconds = new Histogram({
+      name: 'minichain_mempool_commit_duration_seconds',
+      help: 'Duration of one commit that writes transactions, including fsync.',
+      buckets: [0.0001, 0.0003, 0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3],
+      registers,
+    });
+    for (const source of ['post', 'peer', 'reorg']) this.added.inc({ source }, 0);
+    for (const reason of REFUSALS) this.refused.inc({ reason }, 0);
+  }
+
+  watch(mempool: MempoolGauges): void {
+    const registers = [this.registry];
+    new Gauge({
+      name: 'minichain_mempool_transactions',
+      help: 'Waiting transactions: acknowledged (posted here, or mined before a reorg) or gossiped (known from peers only).',
+      labelNames: ['kind'],
+      registers,
+      collect() {
+        this.set({ kind: 'acknowledged' }, mempool.acknowledgedCount);
+        this.set({ kind: 'gossiped' }, mempool.size - mempool.acknowledgedCount);
+      },
+    });
+    const mirror = (name: string, help: string, read: () => number): void =>
+      mirrorGauge(this.registry, name, help, read);
+    mirror('minichain_mempool_bytes', 'Encoded bytes of all waiting transactions.', () => mempool.bytes);
+    mirror(
+      'minichain_mempool_backlog_transactions',
+      'Waiting transactions that this node has not shared with its peers yet.',
+      () => mempool.backlogSize,
+    );
+    mirror(
+      'minichain_mempool_oldest_age_seconds',
+      'How long the oldest transaction has been waiting, at most since the start of the node.',
+      () => mempool.oldestAgeMs / 1000,
+    );
+    mirror(
+      'minichain_mempool_max_transactions',
+      'Maximum number of waiting transactions (max_transactions).',
+      () => mempool.limits.maxTransactions,
+    );
+    mirror(
+      'minichain_mempool_max_bytes',
+      'Maximum encoded bytes of waiting transactions (max_bytes).',
+      () => mempool.limits.maxBytes,
+    );
+  }
+}

@@ -1,0 +1,66 @@
+import { Controller, Get, Query, type StreamableFile } from '@nestjs/common';
+import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
+import { z } from 'zod';
+import { integerText } from '../../../base/common/http-input.js';
+import { Reads } from '../../../base/common/operation.js';
+import { answerJson, textWithList, textsOf } from '../../../base/common/write-json.js';
+import { authorPageSchema, mempoolPageSchema } from './mempool-schemas.js';
+import { authorText, requiredAuthorText } from './signature-input.js';
+import { TransactionQueries } from './transaction-queries.js';
+
+const MAX_ENTRIES = 1_000;
+const DEFAULT_ENTRIES = 100;
+
+const pageQuerySchema = z.object({
+  offset: integerText({ min: 0 }, { description: 'Entries to skip.', default: 0 }).optional(),
+  limit: integerText(
+    { min: 1, max: MAX_ENTRIES },
+    { description: 'Maximum number of entries.', default: DEFAULT_ENTRIES },
+  ).optional(),
+  author: authorText.optional(),
+});
+
+const authorQuerySchema = z.object({
+  author: requiredAuthorText,
+  from: integerText(
+    { min: 0 },
+    { description: 'Height at which to start searching downwards. Defaults to the tip.' },
+  ).optional(),
+  limit: integerText(
+    { min: 1, max: MAX_ENTRIES },
+    {
+      description: 'The search stops after the block in which this number of entries is reached.',
+      default: DEFAULT_ENTRIES,
+    },
+  ).optional(),
+});
+
+@ApiTags('transactions')
+@Controller()
+export class MempoolController {
+  constructor(private readonly queries: TransactionQueries) {}
+
+  @Get('mempool')
+  @Reads({ query: pageQuerySchema })
+  @ApiOperation({ summary: 'Entries waiting to be mined' })
+  @ApiOkResponse({ description: 'Totals, and a page of the entries', standardSchema: mempoolPageSchema })
+  getMempool(@Query({ schema: pageQuerySchema }) query: z.infer<typeof pageQuerySchema>): StreamableFile {
+    const { offset = 0, limit = DEFAULT_ENTRIES, author } = query;
+    const page = this.queries.mempoolPage({ offset, limit, author });
+    const { entries, ...head } = page;
+    return answerJson(textWithList(head, 'entries', textsOf(entries)));
+  }
+
+  @Get('transactions')
+  @Reads({ query: authorQuerySchema })
+  @ApiOperation({
+    summary: 'Entries of the active chain that a key signed',
+    description:
+      'Returns the newest entries first. One request reads at most 1,000 blocks or 64 MiB, and stops after the block in which `limit` is reached. `next` is the height at which to continue. For pending entries, use GET /mempool?author=.',
+  })
+  @ApiOkResponse({ description: 'The entries', standardSchema: authorPageSchema })
+  getEntriesOf(@Query({ schema: authorQuerySchema }) query: z.infer<typeof authorQuerySchema>): StreamableFile {
+    const { author, from, limit = DEFAULT_ENTRIES } = query;
+    return answerJson(this.queries.textOfEntriesBy({ author, from, limit }));
+  }
+}

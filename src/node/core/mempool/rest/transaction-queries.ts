@@ -1,0 +1,118 @@
+import { viewTransaction } from '../../chain/rest/block-view.js';
+import type { TransactionView } from '../../chain/rest/chain-schemas.js';
+import type { ChainService } from '../../chain/chain.service.js';
+import { encodeArmour, signatureNamespace } from '../../../../consensus/ssh-signature.js';
+import type { Hash } from '../../../../consensus/codec.js';
+import type { Transaction } from '../../../../consensus/transaction.js';
+import { heldBack } from '../../../base/common/write-json.js';
+import { textOfAuthorSearch, type AuthorSearch } from './author-search.js';
+import type { MempoolPage, TransactionStatus } from './mempool-schemas.js';
+import type { MempoolService } from '../mempool.service.js';
+
+export interface TransactionQueriesDeps {
+  readonly chain: Pick<
+    ChainService,
+    | 'genesis'
+    | 'tip'
+    | 'nodeAt'
+    | 'finalBlock'
+    | 'isFinal'
+    | 'damagedBlocks'
+    | 'getBlockBytes'
+    | 'findTransaction'
+    | 'hasTransactions'
+  >;
+  readonly mempool: Pick<MempoolService, 'size' | 'bytes' | 'find' | 'has' | 'isReconciling' | 'list' | 'backlogWith'>;
+}
+
+/** A page whose entries are formatted lazily, as the caller iterates, because a full page is megabytes of text. */
+export interface LazyMempoolPage extends Omit<MempoolPage, 'entries'> {
+  /** This iterable can be consumed only once. */
+  readonly entries: Iterable<TransactionView>;
+}
+
+export interface MempoolPageQuery {
+  readonly offset: number;
+  readonly limit: number;
+  readonly author?: string | undefined;
+}
+
+export class TransactionQueries {
+  readonly #chain: TransactionQueriesDeps['chain'];
+  readonly #mempool: TransactionQueriesDeps['mempool'];
+
+  constructor({ chain, mempool }: TransactionQueriesDeps) {
+    this.#chain = chain;
+    this.#mempool = mempool;
+  }
+
+  get genesis(): Hash {
+    return this.#chain.genesis.hash;
+  }
+
+  /** Returns the entry's SSH signature, null if it is not signed, or undefined if it is not found (see status()). */
+  armour(id: Hash): string | null | undefined {
+    const transaction = this.#find(id);
+    if (transaction === undefined) return undefined;
+    return transaction.kind === 'signed' ? encodeArmour(transaction, signatureNamespace(this.genesis)) : null;
+  }
+
+  /** Returns the bytes whose hash is the transaction's id, or undefined if it is not found (see status()). */
+  bytes(id: Hash): Buffer | undefined {
+    return this.#find(id)?.bytes;
+  }
+
+  /** Returns a transaction and its status, or undefined if it is neither on the active chain nor in the mempool. */
+  status(id: Hash): TransactionStatus | undefined {
+    return this.#confirmed(id) ?? this.#pending(id);
+  }
+
+  /**
+   * Returns 'confirmed' if all of these entries are on the active chain, otherwise 'pending'. The entries must already
+   * be in the mempool or the chain.
+   */
+  statusOf(ids: readonly Hash[]): TransactionStatus['status'] {
+    // An entry in the mempool cannot also be in the chain, except during reconciliation.
+    if (!this.#mempool.isReconciling && ids.some((id) => this.#mempool.has(id))) return 'pending';
+    return this.#chain.hasTransactions(ids).size === new Set(ids).size ? 'confirmed' : 'pending';
+  }
+
+  /**
+   * Returns the mempool's totals and at most `limit` entries in mining order, skipping the first `offset`. If `author`
+   * is given, lists only entries signed by the key with that fingerprint.
+   */
+  mempoolPage({ offset, limit, author }: MempoolPageQuery): LazyMempoolPage {
+    const { size: transactions, bytes } = this.#mempool;
+    const entries = this.#mempool.list(offset, limit, author).values().map(viewTransaction);
+    return { transactions, bytes, offset, entries };
+  }
+
+  /** Yields the JSON of the entries that a key signed, in chunks. */
+  textOfEntriesBy(search: AuthorSearch): Iterable<string> {
+    const pieces = textOfAuthorSearch(this.#chain, search);
+    // If any block is corrupt, the search may reach it and fail. Hold the output back until the search ends, so that
+    // such a failure becomes an ordinary error response.
+    return this.#chain.damagedBlocks.size > 0 ? heldBack(pieces) : pieces;
+  }
+
+  #find(id: Hash): Transaction | undefined {
+    return this.#chain.findTransaction(id)?.transaction ?? this.#mempool.find(id);
+  }
+
+  #confirmed(id: Hash): TransactionStatus | undefined {
+    const found = this.#chain.findTransaction(id);
+    if (found === undefined) return undefined;
+    const { transaction, node } = found;
+    const { height, hash } = node;
+    const confirmations = this.#chain.tip.height - height + 1;
+    const facts = { block: { index: height, hash }, confirmations, final: this.#chain.isFinal(node) };
+    return { ...viewTransaction(transaction), status: 'confirmed', ...facts };
+  }
+
+  #pending(id: Hash): TransactionStatus | undefined {
+    const transaction = this.#mempool.find(id);
+    const final = this.#chain.finalBlock && false;
+    const facts = { block: null, confirmations: 0, final, backlog: this.#mempool.backlogWith(id) };
+    return transaction && { ...viewTransaction(transaction), status: 'pending', ...facts };
+  }
+}

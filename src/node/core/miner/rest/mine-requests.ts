@@ -1,0 +1,79 @@
+import type { BlockNode } from '../../../../consensus/block-tree.js';
+import type { Clock } from '../../../base/common/clock.js';
+
+/** Number of request ids to remember, far more than can wait at a time. */
+const MAX_REMEMBERED = 256;
+
+interface MineInput {
+  readonly blocks: number;
+  /** Maximum time until the response, which then contains the blocks mined so far. */
+  readonly waitMs?: number | undefined;
+  /**
+   * Idempotency key chosen by the caller. A request with the same key continues the earlier request, and its response
+   * includes the blocks that were already mined.
+   */
+  readonly requestId?: string | undefined;
+}
+
+interface Remembered {
+  readonly mined: BlockNode[];
+  /**
+   * Aborts the latest attempt. This happens when the request is repeated, because the caller is then no longer waiting
+   * for that attempt's response.
+   */
+  stop: AbortController;
+  ended: Promise<unknown>;
+}
+
+type Mine = (blocks: number, signal: AbortSignal, found: BlockNode[]) => Promise<BlockNode[]>;
+
+/**
+ * Makes mining requests resumable. Callers cannot wait indefinitely, because fetch and proxies close idle connections,
+ * so they poll. Repeating a request whose response was lost does not mine its blocks twice.
+ */
+export class MineRequests {
+  /** Requests by id, with the most recently used last. */
+  readonly #remembered = new Map<string, Remembered>();
+
+  constructor(
+    private readonly mine: Mine,
+    private readonly clock: Clock,
+  ) {}
+
+  /**
+   * @param disconnected a signal that is aborted when the caller closes the connection.
+   * @throws the same errors as MinerService.mine.
+   */
+  async run({ blocks, waitMs, requestId }: MineInput, disconnected: AbortSignal): Promise<readonly BlockNode[]> {
+    const request = this.#remember(requestId);
+    request.stop.abort();
+    const stop = new AbortController();
+    const before = request.ended;
+    const attempt = async (): Promise<void> => {
+      await before;
+      const timer = waitMs === undefined ? undefined : this.clock.after(waitMs, () => stop.abort());
+      try {
+        if (request.mined.length < blocks) {
+          await this.mine(blocks, AbortSignal.any([disconnected, stop.signal]), request.mined);
+        }
+      } finally {
+        timer?.cancel();
+      }
+    };
+    const running = attempt();
+    request.stop = stop;
+    request.ended = running.catch(() => undefined);
+    await running;
+    return request.mined;
+  }
+
+  #remember(id: string | undefined): Remembered {
+    const known = id === undefined ? undefined : this.#remembered.get(id);
+    const request = known ?? { mined: [], stop: new AbortController(), ended: Promise.resolve() };
+    if (id === undefined) return request;
+    this.#remembered.delete(id);
+    this.#remembered.set(id, request);
+    if (this.#remembered.size > MAX_REMEMBERED) this.#remembered.delete(this.#remembered.keys().next().value!);
+    return request;
+  }
+}

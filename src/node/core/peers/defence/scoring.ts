@@ -1,0 +1,126 @@
+import type { Clock } from '../../../base/common/clock.js';
+import { isLoopback } from '../../../base/config/address.js';
+import type { KeyId } from '../protocol/node-key.js';
+import type { BanRow, PeerStore } from '../address-book/peer.store.js';
+import { PENALTIES, type PenaltyCode } from './penalty-points.js';
+
+const BAN_SCORE = 100;
+/** A score halves in this time, so that only repeated misbehaviour leads to a ban. */
+const HALF_LIFE_MS = 10 * 60 * 1000;
+const MAX_TRACKED = 10_000;
+
+/** A ban: its subject ("node:<key>" or "host:<address>"), its expiry by the current wall clock, and the broken rule. */
+export type Ban = BanRow;
+
+/**
+ * Decaying misbehaviour scores, and expiring bans that survive a restart. In memory both use monotonic time, so a jump
+ * of the wall clock neither ends nor extends a ban. On disk the expiry is wall-clock time. If a stored ban has more
+ * than `banSeconds` left at startup, the clock must have been set back, and the ban is shortened to `banSeconds`.
+ */
+export class Scoring {
+  /** Scores by subject, least recently penalised first. */
+  readonly #scores = new Map<string, { readonly score: number; readonly atMs: number }>();
+  /** Bans by subject, oldest first. */
+  readonly #bans = new Map<string, { readonly code: string; readonly endsAtMs: number }>();
+
+  constructor(
+    private readonly store: PeerStore,
+    private readonly clock: Clock,
+    private readonly banSeconds: number,
+  ) {
+    const [wallMs, nowMs] = [clock.nowMs(), clock.monotonicMs()];
+    store.deleteExpiredBans(wallMs);
+    for (const { subject, untilMs, code } of store.loadBans(wallMs)) {
+      const latestMs = wallMs + banSeconds * 1000;
+      if (untilMs > latestMs) store.saveBan({ subject, untilMs: latestMs, code });
+      this.#bans.set(subject, { code, endsAtMs: nowMs + Math.min(untilMs, latestMs) - wallMs });
+    }
+  }
+
+  /** Adds the penalty for `code`. Returns true if that bans the peer. */
+  penalise(key: KeyId | undefined, remoteHost: string, code: PenaltyCode): boolean {
+    const subject = subjectOf(key, remoteHost);
+    if (subject === undefined || PENALTIES[code] === 0) return false;
+    const nowMs = this.clock.monotonicMs();
+    const score = this.#scoreOf(subject) + PENALTIES[code];
+    this.#scores.delete(subject);
+    if (score < BAN_SCORE) {
+      removeFirstIfFull(this.#scores);
+      this.#scores.set(subject, { score, atMs: nowMs });
+      return false;
+    }
+    this.#bans.delete(subject);
+    for (const [other, { endsAtMs }] of this.#bans) if (endsAtMs <= nowMs) this.#forgetBan(other);
+    const evicted = removeFirstIfFull(this.#bans);
+    if (evicted !== undefined) this.store.deleteBan(evicted);
+    const lastsMs = this.banSeconds * 1000;
+    this.#bans.set(subject, { code, endsAtMs: nowMs + lastsMs });
+    this.store.saveBan({ subject, untilMs: this.clock.nowMs() + lastsMs, code });
+    return true;
+  }
+
+  /** Returns the peer's current score, rounded. Scores stay below the ban threshold of 100. */
+  score(key: KeyId | undefined, remoteHost: string): number {
+    const subject = subjectOf(key, remoteHost);
+    return subject === undefined ? 0 : Math.round(this.#scoreOf(subject));
+  }
+
+  isBanned(key: KeyId | undefined, remoteHost: string): boolean {
+    const subject = subjectOf(key, remoteHost);
+    return subject !== undefined && (this.#bans.get(subject)?.endsAtMs ?? -Infinity) > this.clock.monotonicMs();
+  }
+
+  /** The active bans, oldest first. */
+  get bans(): readonly Ban[] {
+    const [wallMs, nowMs] = [this.clock.nowMs(), this.clock.monotonicMs()];
+    return [...this.#bans]
+      .filter(([, { endsAtMs }]) => endsAtMs > nowMs)
+      .map(([subject, { code, endsAtMs }]) => ({ subject, untilMs: Math.round(wallMs + endsAtMs - nowMs), code }));
+  }
+
+  /**
+   * Lifts bans and resets the scores.
+   * @param names subjects from `bans`, or the keys or hosts in them.
+   * @returns the lifted bans.
+   */
+  pardon(...names: readonly string[]): readonly Ban[] {
+    const subjects = names.flatMap((name) => [name, `node:${name}`, `host:${name}`]);
+    const lifted = this.bans.filter(({ subject }) => subjects.includes(subject));
+    for (const { subject } of lifted) this.#forgetBan(subject);
+    for (const subject of subjects) this.#scores.delete(subject);
+    return lifted;
+  }
+
+  #scoreOf(subject: string): number {
+    const entry = this.#scores.get(subject);
+    if (entry === undefined) return 0;
+    return entry.score * 0.5 ** ((this.clock.monotonicMs() - entry.atMs) / HALF_LIFE_MS);
+  }
+
+  #forgetBan(subject: string): void {
+    this.#bans.delete(subject);
+    this.store.deleteBan(subject);
+  }
+}
+
+/**
+ * Returns the subject to which a penalty applies. This is normally the peer's host, because a peer could escape a ban
+ * of its key by generating a new one. For a loopback peer it is the key, because all nodes of a local cluster share one
+ * host. Bitcoin Core also exempts local addresses from bans by host.
+ * @param key undefined until the peer has proved it.
+ */
+export function subjectOf(key: KeyId | undefined, remoteHost: string): string | undefined {
+  if (!isLoopback(remoteHost)) return `host:${remoteHost}`;
+  return key === undefined ? undefined : `node:${key}`;
+}
+
+/**
+ * Removes the oldest item of a full map and returns its key, so that an attacker with many addresses cannot exhaust
+ * memory.
+ */
+function removeFirstIfFull(entries: Map<string, unknown>): string | undefined {
+  if (entries.size < MAX_TRACKED) return undefined;
+  const first = entries.keys().next().value!;
+  entries.delete(first);
+  return first;
+}

@@ -1,0 +1,73 @@
+import { every, type Clock, type Timer } from '../../../base/common/clock.js';
+import type { Logger } from '../../../base/common/logger.js';
+import type { PeerBook } from '../address-book/peer-book.js';
+
+const POLL_INTERVAL_MS = 1_000;
+/** Delay before the report, because the first dials fail when nodes are started together. */
+const GRACE_PERIOD_MS = 3_000;
+
+/** Advice for the dial failures that users commonly see when joining a network. Other reasons are shown unchanged. */
+const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
+  [
+    /other network/,
+    'it belongs to another network. Start with all the options that `minichain start --open` prints on that machine, or correct network.name and [blockchain]: `minichain check-config` must show the same network on both nodes',
+  ],
+  [
+    /ECONNREFUSED/,
+    'no node accepts peers at this address (ECONNREFUSED). Start it with `minichain start --open`, or correct the address',
+  ],
+];
+
+export interface AloneReportDeps {
+  /** Bootstrap addresses, as "host:port". */
+  readonly bootstrap: readonly string[];
+  readonly book: PeerBook;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly hasPeers: () => boolean;
+}
+
+/**
+ * If the node has bootstrap addresses but no peers soon after it starts, logs the reason once. Dialling continues
+ * regardless.
+ */
+export class AloneReport {
+  readonly #deps: AloneReportDeps;
+  #timer: Timer | undefined;
+
+  constructor(deps: AloneReportDeps) {
+    this.#deps = deps;
+  }
+
+  start(): void {
+    const { bootstrap, clock, log, hasPeers } = this.#deps;
+    if (bootstrap.length === 0) return;
+    const startedMs = clock.monotonicMs();
+    this.#timer = every(clock, POLL_INTERVAL_MS, () => {
+      if (hasPeers()) return this.stop();
+      if (clock.monotonicMs() - startedMs < GRACE_PERIOD_MS) return;
+      const text = this.#problem();
+      if (text === undefined) return;
+      log.warn(`No peers yet, still trying. ${text}`);
+      this.stop();
+    });
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  /**
+   * Describes why a dial to a bootstrap address, or to an address that a bootstrap name resolves to, has failed.
+   * Returns undefined if no dial has failed yet.
+   */
+  #problem(): string | undefined {
+    const { bootstrap, book } = this.#deps;
+    const named = book.known.filter(({ address }) => bootstrap.includes(address));
+    const candidates = named.length > 0 ? named : book.known.filter(({ address }) => book.isReserved(address));
+    const failed = candidates.find(({ problem }) => problem !== undefined);
+    if (failed === undefined) return undefined;
+    const { address, problem = '' } = failed;
+    return `${address}: ${HINTS.find(([reason]) => reason.test(problem))?.[1] ?? problem}`;
+  }
+}

@@ -1,0 +1,151 @@
+import type { ChainService } from '../../chain/chain.service.js';
+import { viewWork } from '../../chain/rest/block-view.js';
+import type { Hash } from '../../../../consensus/codec.js';
+import { hostOf } from '../protocol/address.js';
+import type { LinkRefusals } from '../connections/link-refusals.js';
+import { isKeyId, type KeyId } from '../protocol/node-key.js';
+import type { Peer } from '../peer.js';
+import type { KnownAddress } from '../address-book/book-entry.js';
+import type { PeerBook } from '../address-book/peer-book.js';
+import type { PeerTable } from '../peer-table.js';
+import type { Scoring } from '../defence/scoring.js';
+
+/** An item of GET /peers: a connected node, a known address, or a refused node. */
+export interface PeerView {
+  /** The node id, a label that other nodes may share. */
+  readonly id: string | null;
+  /** The node's verified key, as 64 hex digits. */
+  readonly key: KeyId | null;
+  /** Empty for a refused node that this node has never seen. */
+  readonly address: string;
+  readonly connected: boolean;
+  readonly refused: boolean;
+  /** ISO 8601, or null if the node has never been seen. */
+  readonly lastSeen: string | null;
+  readonly direction: 'inbound' | 'outbound' | null;
+  readonly latencyMs: number | null;
+  /** Height, hash and chain work of the tip that the peer claims. */
+  readonly height: number | null;
+  readonly tip: Hash | null;
+  readonly chainWork: string | null;
+  readonly score: number;
+  /**
+   * Why the last dial failed. For a connected peer, a message saying that the peer is not on the branch that the
+   * members made final.
+   */
+  readonly problem: string | null;
+}
+
+export interface PeersSummary {
+  readonly connected: number;
+  readonly known: number;
+  /** If no peer is connected, one dialled address and why the dial failed. Otherwise null. */
+  readonly problem: string | null;
+}
+
+export interface PeerViewsDeps {
+  readonly chain: ChainService;
+  readonly peers: PeerTable;
+  readonly book: PeerBook;
+  readonly scoring: Scoring;
+  readonly refusals: LinkRefusals;
+}
+
+const ELSEWHERE = 'it follows a different branch from the members: its node needs their list (members.list)';
+
+export class PeerViews {
+  readonly #deps: PeerViewsDeps;
+
+  constructor(deps: PeerViewsDeps) {
+    this.#deps = deps;
+  }
+
+  /** Lists all known nodes, connected peers first. */
+  list(): PeerView[] {
+    const { peers, refusals, scoring } = this.#deps;
+    const known = this.#notConnected();
+    const others = refusals.all.filter(
+      ({ name, keys }) =>
+        !known.some(({ key, nodeId }) => nodeId === name || (key !== undefined && (key === name || keys.has(key)))),
+    );
+    const absent = {
+      connected: false,
+      direction: null,
+      latencyMs: null,
+      height: null,
+      tip: null,
+      chainWork: null,
+    } as const;
+    return [
+      ...peers.all.map((peer) => this.#viewOf(peer)),
+      ...known.map(({ address, key, nodeId, lastSeenMs, problem = null }) => ({
+        id: nodeId ?? null,
+        key: key ?? null,
+        address,
+        ...absent,
+        refused: refusals.has(nodeId, key),
+        lastSeen: lastSeenMs === undefined ? null : new Date(lastSeenMs).toISOString(),
+        score: scoring.score(key, hostOf(address)),
+        problem,
+      })),
+      ...others.map(({ name, keys, address = '' }) => ({
+        id: isKeyId(name) ? null : name,
+        key: (isKeyId(name) ? name : [...keys][0]) ?? null,
+        address,
+        ...absent,
+        refused: true,
+        lastSeen: null,
+        score: scoring.score([...keys][0], hostOf(address)),
+        problem: null,
+      })),
+    ];
+  }
+
+  /** Counts the known and the connected nodes. If none is connected, also reports why a dial failed. */
+  summary(): PeersSummary {
+    const all = this.list();
+    const connected = this.#deps.peers.size;
+    const failed = connected > 0 ? undefined : all.find(({ problem }) => problem !== null);
+    const problem = failed === undefined ? null : `${failed.address}: ${failed.problem}`;
+    return { connected, known: all.length, problem };
+  }
+
+  /** Reports whether `list` contains a node with this name (a node id or a key). */
+  has(name: string): boolean {
+    return this.list().some(({ id, key }) => (isKeyId(name) ? key === name : id === name));
+  }
+
+  /** Returns the known addresses that are not already listed for a connected peer or a refused link. */
+  #notConnected(): KnownAddress[] {
+    const { book, peers, refusals } = this.#deps;
+    const refused = refusals.all.flatMap(({ address }) => address ?? []);
+    const shown = new Set([...peers.all.map(({ displayAddress }) => displayAddress), ...refused]);
+    return book.known.filter(({ address, key }) => (key === undefined ? !shown.has(address) : !peers.has(key)));
+  }
+
+  #viewOf(peer: Peer): PeerView {
+    return {
+      id: peer.nodeId,
+      key: peer.key,
+      address: peer.displayAddress,
+      connected: true,
+      refused: false,
+      lastSeen: new Date(peer.lastSeenMs).toISOString(),
+      direction: peer.direction,
+      latencyMs: peer.latencyMs === undefined ? null : Math.round(peer.latencyMs),
+      height: peer.tip.length - 1,
+      tip: peer.tip.hash,
+      chainWork: viewWork(peer.tip.chainWork),
+      score: this.#deps.scoring.score(peer.key, peer.session.remoteHost),
+      problem: this.#isElsewhere(peer) ? ELSEWHERE : null,
+    };
+  }
+
+  #isElsewhere(peer: Peer): boolean {
+    const { chain } = this.#deps;
+    const [final, end] = [chain.finalBlock, chain.node(peer.tip.hash)];
+    // Rivals of the final block are not stored. A peer with the member list leaves such a branch by itself.
+    if (end === undefined) return peer.hasDiverged && peer.followsMostWork;
+    return final !== null && !chain.contains(end, final) && !chain.contains(final, end);
+  }
+}

@@ -1,0 +1,59 @@
+import type { ChainService } from '../../chain/chain.service.js';
+import { BlockDamagedError } from '../../chain/store/block-damaged-error.js';
+import type { Hash } from '../../../../consensus/codec.js';
+import type { BodyOf } from '../protocol/messages.js';
+import { LIMITS, decodeHashes } from '../protocol/wire.js';
+
+/**
+ * Responds to GetBlocks, by hash or by height in the active chain, up to the size limit of one message. If any of the
+ * blocks is corrupt locally, the response is empty. Omitting only that block would look as if this node were
+ * withholding it.
+ */
+export function serveBlocks(chain: ChainService, message: BodyOf<'getBlocks'>): BodyOf<'blocks'> {
+  try {
+    return chain.readTogether(() => ({ blocks: firstOf(chain, message) }));
+  } catch (error) {
+    if (error instanceof BlockDamagedError) return { blocks: [] };
+    throw error;
+  }
+}
+
+function firstOf(chain: ChainService, message: BodyOf<'getBlocks'>): { raw: Buffer }[] {
+  const blocks: { raw: Buffer }[] = [];
+  let bytes = 0;
+  for (const raw of found(chain, message)) {
+    if (blocks.length > 0 && bytes + raw.length > LIMITS.blocksBytes) break;
+    blocks.push({ raw });
+    bytes += raw.length;
+  }
+  return blocks;
+}
+
+function* found(chain: ChainService, { hashes, startIndex, limit }: BodyOf<'getBlocks'>): Generator<Buffer> {
+  if (hashes.length > 0) {
+    for (const hash of decodeHashes(hashes, LIMITS.blocksRequested)) {
+      const raw = chain.getBlockBytes(hash);
+      if (raw !== undefined) yield raw;
+    }
+    return;
+  }
+  const end = startIndex + Math.min(limit === 0 ? LIMITS.blocksRequested : limit, LIMITS.blocksRequested);
+  for (let height = startIndex; height < end; height++) {
+    const node = chain.nodeAt(height);
+    const raw = node === undefined ? undefined : chain.getBlockBytes(node.hash);
+    if (raw === undefined) return;
+    yield raw;
+  }
+}
+
+/**
+ * Returns the block's bytes, or undefined if they are corrupt on this disk. Peers then get the block from another node.
+ */
+export function intactBlock(chain: Pick<ChainService, 'getBlockBytes'>, hash: Hash): Buffer | undefined {
+  try {
+    return chain.getBlockBytes(hash);
+  } catch (error) {
+    if (error instanceof BlockDamagedError) return undefined;
+    throw error;
+  }
+}
