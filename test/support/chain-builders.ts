@@ -8,6 +8,7 @@ import type { TreeSizes } from '../../src/node/core/chain/tree/tree-sizes.js';
 import { loadChain } from '../../src/node/core/chain/store/load-chain.js';
 import type { Clock } from '../../src/node/base/common/clock.js';
 import { Faults } from '../../src/node/base/common/faults.js';
+import { CLOCK, DATABASE, LOGGER, NODE_CONFIG, RANDOM, REGISTRY } from '../../src/node/base/common/injection-keys.js';
 import type { Random } from '../../src/node/base/common/random.js';
 import type { NodeConfig } from '../../src/node/base/config/node-config.js';
 import { createBlock, decodeBlock, type Block } from '../../src/consensus/block.js';
@@ -22,11 +23,12 @@ import { isHashBelowTarget } from '../../src/consensus/target.js';
 import { createCoinbase } from '../../src/consensus/coinbase.js';
 import { createDataTransaction, type DataTransaction } from '../../src/consensus/data-transaction.js';
 import { isEntry, type Transaction } from '../../src/consensus/transaction.js';
-import { MempoolMetrics } from '../../src/node/core/mempool/reports/mempool.metrics.js';
+import { MempoolModule } from '../../src/node/core/mempool/mempool.module.js';
 import { MempoolService } from '../../src/node/core/mempool/mempool.service.js';
 import type { MempoolLimits } from '../../src/node/core/mempool/policy.js';
 import { openDatabase, type Database } from '../../src/node/base/storage/database.js';
 import { VirtualClock } from './virtual-clock.js';
+import { Wiring } from './wiring.js';
 
 export const silentLog = pino({ level: 'silent' });
 
@@ -150,8 +152,19 @@ export function openChain(options: TestChainOptions = {}): TestChain {
     const stored = loadChain(database, params, clock.nowMs(), options.treeSizes);
     const chain = new ChainService(stored, params, clock, silentLog, faults, new ChainMetrics(registry, clock));
     options.onChain?.(chain);
-    const metrics = new MempoolMetrics(registry);
-    const mempool = new MempoolService(database, config, clock, random, silentLog, chain, faults, metrics);
+    const mempool = new Wiring(
+      [MempoolModule],
+      [
+        [DATABASE, database],
+        [NODE_CONFIG, config],
+        [CLOCK, clock],
+        [RANDOM, random],
+        [LOGGER, silentLog],
+        [REGISTRY, registry],
+        [ChainService, chain],
+        [Faults, faults],
+      ],
+    ).get(MempoolService);
     const close = (): void => {
       chain.stop();
       database.close();
