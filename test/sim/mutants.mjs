@@ -203,7 +203,7 @@ const MUTANTS = [
     fault: 'nobody complains for a follower',
     file: `${MEMBERS}/proposer/waiting-entries.js`,
     uneven: 'a slow link',
-    changes: [[' || presence.hasOverdueFollower', '']],
+    changes: [['presence.overdueFollower !== undefined', 'false']],
   },
   {
     fault: 'a member gets the role by complaining',

@@ -26,4 +26,5 @@ export const HEALTHY: MemberState = {
   hasUncertifiedBranch: false,
   acceptsSmallBlocks: true,
   hasOverdueEntries: false,
+  complainsFor: undefined,
 };

@@ -185,6 +185,19 @@ describe('status in a network with a proposer', () => {
     expect(out).toContain('\n\n2026-12-02 08:00:00Z corp lost the role\n2026-12-01 14:02:03Z acme lost the role\n');
   });
 
+  it('says who complains and for whom, escaped and wrapped', async () => {
+    const complaining = (name: string, follower: string): Member => {
+      const text = `${name} complains for its follower ${follower} that entries are overdue`;
+      return member(name, { complaint: { since: AT, follower, text } });
+    };
+    const memberStates = [complaining('acme', 'shop'), member('bolt'), complaining('corp', '\u001b[2J\n')];
+    const out = await show({ proposerRule: ON, memberStates });
+    expect(out.split('\n\n').at(-1)?.replaceAll(/\s+/g, ' ')).toBe(
+      'Since 2026-12-01 14:02:03Z, acme complains for its follower shop that entries are overdue ' +
+        'Since 2026-12-01 14:02:03Z, corp complains for its follower \\u{1b}[2J\\n that entries are overdue ',
+    );
+  });
+
   it('shows the whole reason why the rule is off', async () => {
     const summary = 'the rule is off: it needs 3 members, but corp is unreachable and dora runs an older release';
     const out = await show({ proposerRule: { isOn: false, proposer: null, summary }, memberStates: [member('acme')] });

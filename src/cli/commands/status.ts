@@ -5,6 +5,7 @@ import { clientCommand, clientOf } from '../ask/client-command.js';
 import {
   THREE_MEMBERS,
   describeChanges,
+  describeComplaints,
   describeRoleLosses,
   describeVoters,
   memberTable,
@@ -74,9 +75,15 @@ function showStatus(status: Status, width: number): string {
   problems.push(...changes.map((change) => printable(change, MAX_PROBLEM)));
   if (voters?.length === 3) problems.push(THREE_MEMBERS);
   const members = memberStates.length === 0 ? '' : memberTable(memberStates, width);
-  const losses = describeRoleLosses(memberStates).map((loss) => wrapped(loss, width));
+  const rotation = [...describeComplaints(memberStates), ...describeRoleLosses(memberStates)];
   const health = status.health && wrapped(printable(status.health.text, MAX_PROBLEM), width);
-  return [health, table, members, losses.join(''), ...problems.map((problem) => wrapped(problem, width))]
+  return [
+    health,
+    table,
+    members,
+    rotation.map((text) => wrapped(text, width)).join(''),
+    ...problems.map((problem) => wrapped(problem, width)),
+  ]
     .filter(Boolean)
     .join('\n');
 }

@@ -8,7 +8,7 @@ type MemberState = NonNullable<Status['memberStates']>[number];
 /** The measured difference includes the delay of a message, so a smaller one says nothing about the clock. */
 const MIN_CLOCK_DIFFERENCE_SECONDS = 2;
 const MAX_RELEASE_CHARS = 32;
-const MAX_LOSS_CHARS = 200;
+const MAX_SENTENCE_CHARS = 250;
 
 const STATES: Record<NonNullable<MemberState['state']>, string> = {
   voting: 'votes',
@@ -54,7 +54,14 @@ export function describeRoleLosses(members: readonly MemberState[]): string[] {
   return members
     .flatMap(({ lostRole }) => lostRole ?? [])
     .sort((one, other) => other.at.localeCompare(one.at))
-    .map(({ at, text }) => printable(`${moment(at)} ${text}`, MAX_LOSS_CHARS));
+    .map(({ at, text }) => printable(`${moment(at)} ${text}`, MAX_SENTENCE_CHARS));
+}
+
+/** Returns one escaped sentence for each member that complains. */
+export function describeComplaints(members: readonly MemberState[]): string[] {
+  return members
+    .flatMap(({ complaint }) => complaint ?? [])
+    .map(({ since, text }) => printable(`Since ${moment(since)}, ${text}`, MAX_SENTENCE_CHARS));
 }
 
 function stateOf({ state = 'unknown', canVote, isProposer }: MemberState): string {

@@ -17,6 +17,15 @@ const roleLossSchema = z.object({
   text: z.string(),
 });
 
+const complaintSchema = z.object({
+  since: z.iso.datetime().meta({ description: 'When this node first heard the complaint with this `follower`.' }),
+  follower: z.string().nullable().meta({
+    description:
+      "The node id of a follower for which the member complains; null if the member's own entries are overdue, or if it runs minichain 0.6.0. A node chooses its id itself.",
+  }),
+  text: z.string(),
+});
+
 export const proposerRuleSchema = z.object({
   isOn: z.boolean().meta({ description: 'While the rule is off, chain work chooses what the members vote for.' }),
   proposer: z.string().nullable().meta({ description: 'The member that proposes the next block; null while off.' }),
@@ -112,6 +121,10 @@ export const memberSchema = z.object({
   }),
   lostRole: roleLossSchema.nullable().optional().meta({
     description: "When the member last lost the proposer's role since this node started, and what this node saw.",
+  }),
+  complaint: complaintSchema.nullable().optional().meta({
+    description:
+      "The member's current complaint that entries are overdue. While one lasts, the proposer's role rotates. It is null while the proposer rule is off.",
   }),
   evidence: z.array(voteSchema).nullable().meta({
     description: 'Two conflicting votes by the member, with their signatures. An honest member never signs both.',
@@ -235,6 +248,7 @@ export type Members = z.infer<typeof membersSchema>;
 export type ProposerRuleView = z.infer<typeof proposerRuleSchema>;
 export type LogHealth = z.infer<typeof logHealthSchema>;
 export type MemberCondition = (typeof MEMBER_CONDITIONS)[number];
+export type Complaint = z.infer<typeof complaintSchema>;
 export type RoleLoss = z.infer<typeof roleLossSchema>;
 export type LossReason = RoleLoss['reason'];
 export type Obstacle = z.infer<typeof obstacleSchema>;

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { Gauge, type Registry } from 'prom-client';
+import { Counter, Gauge, type Registry } from 'prom-client';
 import { quorumOf } from '../../consensus/finality.js';
 import { mirrorGauge } from '../base/common/mirror-metrics.js';
 import { REGISTRY } from '../base/common/injection-keys.js';
@@ -83,5 +83,20 @@ export class MembersMetrics {
     perMember('minichain_member_final_height', height, (view) => view.finalHeight);
     const clock = "How far the member's clock is ahead of this node's; negative if behind.";
     perMember('minichain_member_clock_ahead_seconds', clock, (view) => view.clockAheadSeconds);
+
+    new Counter({
+      name: 'minichain_member_complaint_seconds_total',
+      help: "Time for which the member has complained that its own or a follower's entries are overdue.",
+      labelNames: ['member', 'source'],
+      registers: [registry],
+      collect() {
+        this.reset();
+        for (const member of members.memberNames) {
+          const { followerMs, ownMs } = members.complaints.timesOf(member);
+          this.inc({ member, source: 'own' }, ownMs / 1000);
+          this.inc({ member, source: 'follower' }, followerMs / 1000);
+        }
+      },
+    });
   }
 }

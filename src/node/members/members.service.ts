@@ -15,6 +15,7 @@ import type { NodeConfig } from '../base/config/node-config.js';
 import { MempoolService } from '../core/mempool/mempool.service.js';
 import { MinerService } from '../core/miner/miner.service.js';
 import type { Database } from '../base/storage/database.js';
+import { ComplaintWatch } from './health/complaint-watch.js';
 import { FinalityWait } from './health/finality-wait.js';
 import { conditionOf, healthOf } from './health/log-health.js';
 import { ListWatch } from './membership/list-watch.js';
@@ -31,9 +32,11 @@ import { LagWatch } from './health/lag-watch.js';
 export class MembersService implements MemberStatus, Service {
   readonly events: EventSource<MembersEventMap>;
   readonly claims: MiningClaims | undefined;
+  readonly complaints: ComplaintWatch;
   readonly #watch: ListWatch | undefined;
   readonly #wait: FinalityWait;
   readonly #lag: LagWatch | undefined;
+  #unsubscribe: (() => void) | undefined;
 
   constructor(
     @Inject(NODE_CONFIG) config: NodeConfig,
@@ -49,6 +52,7 @@ export class MembersService implements MemberStatus, Service {
     const log = logger.child({ module: 'members' });
     const { list } = config.members;
     this.events = events;
+    this.complaints = new ComplaintWatch(clock, log);
     this.#wait = new FinalityWait({ chain, clock, events, mempool });
     this.#watch = list && new ListWatch(list, { chain, clock, config, database, events, faults, log, mempool, miner });
     const { membership } = this;
@@ -164,6 +168,7 @@ export class MembersService implements MemberStatus, Service {
       isProposer: member.name === proposer,
       lastVoteRound: voting.lastVoteRoundOf(member.name) ?? null,
       lostRole: losses.of(member.name) ?? null,
+      complaint: this.complaints.of(member.name) ?? null,
       evidence: voting.evidenceAgainst(member.name)?.slice() ?? null,
     }));
   }
@@ -225,10 +230,14 @@ export class MembersService implements MemberStatus, Service {
     this.#watch?.start();
     this.#lag?.start();
     const { membership } = this;
-    if (membership !== undefined) this.#wait.start(() => membership.voting.finalBlock);
+    if (membership === undefined) return;
+    this.#wait.start(() => membership.voting.finalBlock);
+    const { ruleSwitch } = membership;
+    this.#unsubscribe = this.events.on('stepped', () => this.complaints.update(ruleSwitch.isOn ? ruleSwitch.live : []));
   }
 
   stop(): void {
+    this.#unsubscribe?.();
     this.#wait.stop();
     this.#lag?.stop();
     this.#watch?.stop();

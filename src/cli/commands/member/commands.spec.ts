@@ -304,3 +304,15 @@ it.each([[['list']], [['remove', 'corp']]])('%j warns about a line that almost d
   await setUp([...FOUR.map(line), `# Stolen ${line('bolt')}`], viewOf([FOUR, FOUR]));
   expect((await change(...argv)).err).toContain('line 5 does not declare a key stolen');
 });
+
+it('member list says who complains, escaped and within 80 columns', async () => {
+  const view = viewOf([FOUR, FOUR]);
+  const text = 'acme complains for its follower \u001b[2J that entries are overdue';
+  const complaint = { since: '2026-11-22T13:14:15.000Z', follower: '\u001b[2J', text };
+  await setUp([], { ...view, members: view.members.map((one) => (one.isOwn ? { ...one, complaint } : one)) });
+  const { out } = await run(['member', 'list', '--url', url], { width: 80 });
+  expect(out.split('\n').filter((row) => row.length > 80)).toEqual([]);
+  expect(out.replaceAll(/\s+/g, ' ')).toContain(
+    'Since 2026-11-22 13:14:15Z, acme complains for its follower \\u{1b}[2J that entries are overdue',
+  );
+});

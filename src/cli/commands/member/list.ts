@@ -6,7 +6,7 @@ import type { NodeClient } from '../../ask/node-client.js';
 import { CliError } from '../../exit.js';
 import { pathExists } from '../../files/files.js';
 import { hasVote, nameOf, parseMembersFile, readMembersBytes, type KeyLine } from '../../files/members-file.js';
-import { THREE_MEMBERS, describeChanges, paragraphs } from '../../output/describe-members.js';
+import { THREE_MEMBERS, describeChanges, describeComplaints, paragraphs } from '../../output/describe-members.js';
 import { moment, printable, table } from '../../output/format.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
 import { includesKey, listInForce } from './list-in-force.js';
@@ -91,6 +91,7 @@ function showNode(view: Members, keys: readonly KeyLine[], width: number): strin
   const sentences = [
     summary ?? 'the node has no member list',
     ...alarms,
+    ...describeComplaints(view.members),
     ...describeChanges(
       pending.map((change) => change.summary),
       notes,

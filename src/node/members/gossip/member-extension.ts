@@ -137,6 +137,7 @@ export class MemberExtension implements PeerExtension {
     const { membership, peers } = this.#deps;
     membership.voting.review();
     this.#presence.sendState();
+    this.#presence.renewOverdue();
     // Older releases send no presence messages, so their responses show whether they are there.
     const older = [...peers()].filter((peer) => peer.supports('finality') && !peer.supports('proposer'));
     if (older.length > 0) this.#votes.request(older);

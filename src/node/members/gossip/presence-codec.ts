@@ -7,12 +7,13 @@ import { checkCount } from '../../core/peers/protocol/wire.js';
 import type { MemberState } from '../proposer/presence.js';
 
 const MAX_STATE_BYTES = 1_024;
-/** The release is shown to operators, so other characters are dropped. */
-const NOT_IN_RELEASE = /[^\w.+-]/g;
+/** Releases and node ids are shown to operators, so other characters are dropped. */
+const NOT_IN_LABEL = /[^\w.+-]/g;
 const MAX_RELEASE_CHARS = 32;
+const MAX_NODE_ID_CHARS = 64;
 
 export function encodeState(state: MemberState, node: KeyId): Buffer {
-  const { clockMs, fileFingerprint = '' } = state;
+  const { clockMs, complainsFor = '', fileFingerprint = '' } = state;
   const fields = {
     ...state,
     node,
@@ -20,6 +21,7 @@ export function encodeState(state: MemberState, node: KeyId): Buffer {
     list: encodeListStatus(state),
     fileFingerprint,
     hasBacklog: state.hasUncertifiedBranch,
+    complainsFor,
   };
   return Buffer.from(WireState.encode(fields).finish());
 }
@@ -27,7 +29,7 @@ export function encodeState(state: MemberState, node: KeyId): Buffer {
 /** @throws WireError */
 export function decodeState(bytes: Uint8Array): { readonly state: MemberState; readonly node: KeyId } {
   checkCount(bytes.length, MAX_STATE_BYTES, 'bytes of a presence message');
-  const { node, clockMs, list, fileFingerprint, release, hasBacklog, ...rest } = decodeFields(bytes);
+  const { node, clockMs, list, fileFingerprint, release, hasBacklog, complainsFor, ...rest } = decodeFields(bytes);
   const status = decodeListStatus(list);
   if (status === undefined) throw new WireError('malformed-message', 'a presence message without a list');
   const state = {
@@ -36,9 +38,14 @@ export function decodeState(bytes: Uint8Array): { readonly state: MemberState; r
     clockMs: Math.min(Number(clockMs), Number.MAX_SAFE_INTEGER),
     fileFingerprint,
     hasUncertifiedBranch: hasBacklog,
-    release: release.replaceAll(NOT_IN_RELEASE, '').slice(0, MAX_RELEASE_CHARS),
+    release: labelOf(release, MAX_RELEASE_CHARS),
+    complainsFor: labelOf(complainsFor, MAX_NODE_ID_CHARS) || undefined,
   };
   return { state, node };
+}
+
+function labelOf(text: string, maxChars: number): string {
+  return text.replaceAll(NOT_IN_LABEL, '').slice(0, maxChars);
 }
 
 function decodeFields(bytes: Uint8Array): WireState {

@@ -10,7 +10,8 @@ import { WireError, type BodyOf } from '../../core/peers/protocol/messages.js';
 import type { KeyId } from '../../core/peers/protocol/node-key.js';
 import type { Peer } from '../../core/peers/peer.js';
 import type { Membership } from '../membership/membership.js';
-import { PRESENCE_INTERVAL_MS, type MemberState } from '../proposer/presence.js';
+import { hasOwnComplaint } from '../proposer/complaints.js';
+import { PRESENCE_INTERVAL_MS, PRESENCE_LIFE_MS, type MemberState } from '../proposer/presence.js';
 import { decodeState, encodeState } from './presence-codec.js';
 import type { Links } from './links.js';
 import { SIGNATURE_COST, decodeSigned } from './vote-codec.js';
@@ -35,7 +36,8 @@ export class PresenceGossip {
   readonly #deps: PresenceGossipDeps;
   readonly #relays = new RateLimiter(RELAYS_PER_SECOND);
   readonly #members = new WeakMap<Peer, string>();
-  readonly #overdueFollowers = new WeakSet<Peer>();
+  /** The monotonic time until which each follower's report of overdue entries counts. */
+  readonly #overdueUntilMs = new WeakMap<Peer, number>();
   #sent: MemberState | undefined;
   #hasSentOverdue = false;
 
@@ -72,7 +74,13 @@ export class PresenceGossip {
   /** Call this when a session opens or ends. */
   peersChanged(): void {
     this.#sendOverdue({ links: this.#deps.links.own });
-    this.#countOverdueFollowers();
+    this.#findOverdueFollower();
+  }
+
+  /** Call this every PRESENCE_INTERVAL_MS. Repeats this follower's report, and drops those that peers have not repeated. */
+  renewOverdue(): void {
+    if (this.#isOverdueFollower) this.#sendOverdue({});
+    this.#findOverdueFollower();
   }
 
   /** @throws WireError */
@@ -82,8 +90,9 @@ export class PresenceGossip {
       this.#deps.links.accept(peer, links);
     }
     if (hasOverdueEntries !== undefined) {
-      this.#overdueFollowers[hasOverdueEntries ? 'add' : 'delete'](peer);
-      this.#countOverdueFollowers();
+      if (hasOverdueEntries) this.#overdueUntilMs.set(peer, this.#deps.clock.monotonicMs() + PRESENCE_LIFE_MS);
+      else this.#overdueUntilMs.delete(peer);
+      this.#findOverdueFollower();
     }
     if (heartbeat !== undefined) this.#accept(peer, heartbeat);
   }
@@ -100,9 +109,10 @@ export class PresenceGossip {
     send(this.#deps.peers(), { ...alongside, hasOverdueEntries: this.#hasSentOverdue });
   }
 
-  #countOverdueFollowers(): void {
-    const { membership, peers } = this.#deps;
-    membership.presence.hasOverdueFollower = [...peers()].some((peer) => this.#overdueFollowers.has(peer));
+  #findOverdueFollower(): void {
+    const { clock, membership, peers } = this.#deps;
+    const isOverdue = (peer: Peer): boolean => clock.monotonicMs() < (this.#overdueUntilMs.get(peer) ?? -Infinity);
+    membership.presence.overdueFollower = [...peers()].find(isOverdue)?.nodeId;
   }
 
   #accept(peer: Peer, signed: SignedState): void {
@@ -134,6 +144,7 @@ function isUrgent(state: MemberState, previous: MemberState | undefined): boolea
   const endsWarmUp = !state.isRuleOn && previous.hasUncertifiedBranch && !state.hasUncertifiedBranch;
   return (
     endsWarmUp ||
+    hasOwnComplaint(state) !== hasOwnComplaint(previous) ||
     (['digest', 'canVote', 'mines', 'isRuleOn', 'hasOverdueEntries'] as const).some(
       (key) => state[key] !== previous[key],
     )

@@ -162,6 +162,7 @@ export class Membership {
       hasUncertifiedBranch: chain.tip.height > (chain.node(voting.certifiedHash)?.height ?? Infinity) + 1,
       acceptsSmallBlocks: true,
       hasOverdueEntries: voting.rule.entries.areOverdue,
+      complainsFor: voting.rule.entries.overdueOnlyAt,
     };
   }
 

@@ -8,7 +8,8 @@
  * If the next proposer does no better, the role keeps rotating, which costs one quick round per term.
  *
  * A complaint proves nothing. The member itself may be the slow one, or it may lie to get the role. A member with a
- * lasting complaint is therefore passed over, as long as a quorum of others is content.
+ * lasting complaint is therefore passed over, as long as a quorum of others is content. A complaint for a follower ends
+ * terms like any other, but does not count against the member, because any peer can cause one.
  */
 import type { LiveMember } from './presence.js';
 
@@ -18,35 +19,51 @@ import type { LiveMember } from './presence.js';
  */
 const LASTING_TIMEOUTS = 2;
 
+type Complainant = Pick<LiveMember, 'complainsFor' | 'hasOverdueEntries' | 'name'>;
+
+export function hasOwnComplaint({ complainsFor, hasOverdueEntries }: Omit<Complainant, 'name'>): boolean {
+  return hasOverdueEntries && complainsFor === undefined;
+}
+
 /** All times are monotonic. */
 export class Complaints {
-  /** Since when each member has complained without a break. */
-  #sinceMs = new Map<string, number>();
-  /** Until when each member's complaint counts as lasting. */
-  readonly #lastingUntilMs = new Map<string, number>();
+  readonly #all = new Durations();
+  readonly #own = new Durations();
 
   /** The start of each complaint. */
   get sinceMs(): number[] {
-    return [...this.#sinceMs.values()];
+    return [...this.#all.sinceMs.values()];
   }
 
   /** Whether there is a complaint, or a lasting one has just ended. */
   get isRecent(): boolean {
-    return this.#sinceMs.size + this.#lastingUntilMs.size > 0;
+    return this.#all.sinceMs.size + this.#all.lastingUntilMs.size > 0;
   }
 
-  update(live: readonly Pick<LiveMember, 'hasOverdueEntries' | 'name'>[], nowMs: number, timeoutMs: number): void {
+  update(live: readonly Complainant[], nowMs: number, timeoutMs: number): void {
     const lastingMs = LASTING_TIMEOUTS * timeoutMs;
     const complaining = live.filter(({ hasOverdueEntries }) => hasOverdueEntries);
-    for (const [name, untilMs] of this.#lastingUntilMs) if (nowMs >= untilMs) this.#lastingUntilMs.delete(name);
-    for (const [name, sinceMs] of this.#sinceMs) {
-      if (nowMs - sinceMs >= lastingMs) this.#lastingUntilMs.set(name, nowMs + lastingMs);
-    }
-    this.#sinceMs = new Map(complaining.map(({ name }) => [name, this.#sinceMs.get(name) ?? nowMs]));
+    this.#all.update(complaining, nowMs, lastingMs);
+    this.#own.update(complaining.filter(hasOwnComplaint), nowMs, lastingMs);
   }
 
   isPassedOver(member: string, miners: readonly string[], quorum: number): boolean {
-    const content = miners.filter((name) => !this.#lastingUntilMs.has(name));
-    return this.#lastingUntilMs.has(member) && content.length >= quorum;
+    const content = miners.filter((name) => !this.#all.lastingUntilMs.has(name));
+    return this.#own.lastingUntilMs.has(member) && content.length >= quorum;
+  }
+}
+
+class Durations {
+  /** Since when each member has complained without a break. */
+  sinceMs = new Map<string, number>();
+  /** Until when each member's complaint counts as lasting. */
+  readonly lastingUntilMs = new Map<string, number>();
+
+  update(complaining: readonly Complainant[], nowMs: number, lastingMs: number): void {
+    for (const [name, untilMs] of this.lastingUntilMs) if (nowMs >= untilMs) this.lastingUntilMs.delete(name);
+    for (const [name, sinceMs] of this.sinceMs) {
+      if (nowMs - sinceMs >= lastingMs) this.lastingUntilMs.set(name, nowMs + lastingMs);
+    }
+    this.sinceMs = new Map(complaining.map(({ name }) => [name, this.sinceMs.get(name) ?? nowMs]));
   }
 }

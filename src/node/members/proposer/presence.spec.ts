@@ -62,6 +62,14 @@ it('a relayed complaint counts at once, until the direct messages have passed it
   expect(afterDirect(1_000)).toBe(false);
 });
 
+it('the newest complaint says for whom the member complains', () => {
+  const { presence } = atAcme();
+  const complaint = { ...HEALTHY, hasOverdueEntries: true };
+  presence.noteState(bolt, complaint, true);
+  presence.noteState(bolt, { ...complaint, clockMs: 1_000, complainsFor: 'shop' }, false);
+  expect(presence.live()[1]).toMatchObject({ clockMs: 0, complainsFor: 'shop' });
+});
+
 it('a response without a presence message makes a member reachable, but not live', () => {
   const { clock, presence, liveNames } = atAcme();
   clock.work(7_000);

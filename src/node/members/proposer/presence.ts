@@ -30,6 +30,7 @@ export interface MemberState extends ReportedList {
   readonly hasUncertifiedBranch: boolean;
   readonly acceptsSmallBlocks: boolean;
   readonly hasOverdueEntries: boolean;
+  readonly complainsFor: string | undefined;
 }
 
 /** A member whose last presence message is recent, and is for the list in force. */
@@ -65,8 +66,8 @@ export interface OwnMembership {
  * request for votes also counts, but not for the proposer rule. The maps hold only keys of the list in force.
  */
 export class Presence {
-  /** Whether a peer without a vote reports overdue entries. This node's member then complains for it. */
-  hasOverdueFollower = false;
+  /** The node id of a peer without a vote that reports overdue entries. This node's member then complains for it. */
+  overdueFollower: string | undefined;
   readonly #states = new Map<MemberKey, HeardState>();
   /** Each member's latest complaint. If its link is slow, a relayed one overtakes its direct messages. */
   readonly #complaints = new Map<MemberKey, Heard<MemberState>>();
@@ -118,16 +119,18 @@ export class Presence {
       if (heard === undefined || this.#ageMs(heard) >= PRESENCE_LIFE_MS) return [];
       // A presence message outlasts a handover, so that the rule stays on while the members switch one after another.
       if (heard.report.digest !== voters.digest && heard.report.digest !== heard.ownDigest) return [];
+      const { complainsFor, hasOverdueEntries } = this.#newest(key) ?? heard.report;
       return {
         ...heard.report,
         name,
         clockAheadMs: heard.report.clockMs + this.#ageMs(heard) - clock.nowMs(),
-        hasOverdueEntries: heard.report.hasOverdueEntries || this.#newestClockMs(key) > heard.report.clockMs,
+        hasOverdueEntries,
+        complainsFor,
       };
     });
   }
 
-  members(): Omit<MemberView, 'evidence' | 'lastVoteRound' | 'lostRole'>[] {
+  members(): Omit<MemberView, 'complaint' | 'evidence' | 'lastVoteRound' | 'lostRole'>[] {
     const { gate } = this.membership;
     const live = this.live();
     return this.membership.voters.version.members.map((member) => {
@@ -205,14 +208,15 @@ export class Presence {
   }
 
   #isNewComplaint(key: MemberKey, { clockMs, hasOverdueEntries }: MemberState): boolean {
-    return hasOverdueEntries && clockMs > this.#newestClockMs(key);
+    return hasOverdueEntries && clockMs > (this.#newest(key)?.clockMs ?? -Infinity);
   }
 
-  /** Returns the later of the member's times in its state, and in a complaint that has not expired. */
-  #newestClockMs(key: MemberKey): number {
+  /** Returns the member's state, or a later complaint that has not expired. */
+  #newest(key: MemberKey): MemberState | undefined {
+    const state = this.#states.get(key)?.report;
     const complaint = this.#complaints.get(key);
     const isLive = complaint !== undefined && this.#ageMs(complaint) < PRESENCE_LIFE_MS;
-    return Math.max(this.#states.get(key)?.report.clockMs ?? -Infinity, isLive ? complaint.report.clockMs : -Infinity);
+    return isLive && complaint.report.clockMs > (state?.clockMs ?? -Infinity) ? complaint.report : state;
   }
 
   /** Returns null if the report is older than this node's list, because the member may have switched too. */

@@ -19,7 +19,7 @@ import { WaitingEntries } from './waiting-entries.js';
 export interface ProposerRuleDeps extends Pick<MemberDeps, 'chain' | 'clock' | 'mempool' | 'miner'> {
   readonly finality: Pick<Finality<Vote>, 'certified' | 'final' | 'missing' | 'reachedRound' | 'votesOf'>;
   readonly losses: RoleLosses;
-  readonly presence: Pick<Presence, 'hasOverdueFollower'>;
+  readonly presence: Pick<Presence, 'overdueFollower'>;
   readonly ruleSwitch: RuleSwitch;
   readonly scan: Pick<ApprovalScan, 'handover'>;
   readonly names: readonly string[];

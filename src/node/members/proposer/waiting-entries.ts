@@ -12,7 +12,7 @@ const SEARCHED_BLOCKS = 64;
 const CALM_TIMEOUTS = 2;
 
 export interface WaitingEntriesDeps extends Pick<MemberDeps, 'chain' | 'clock' | 'mempool'> {
-  readonly presence: Pick<Presence, 'hasOverdueFollower'>;
+  readonly presence: Pick<Presence, 'overdueFollower'>;
   readonly timeoutMs: () => number;
 }
 
@@ -35,6 +35,7 @@ export class WaitingEntries {
   #undone: readonly BlockNode[] = [];
   #seen: { readonly tip?: Hash; readonly certified?: Hash } = {};
   #overdueAtMs = -Infinity;
+  #follower: { readonly nodeId: string; readonly overdueAtMs: number } | undefined;
 
   constructor(private readonly deps: WaitingEntriesDeps) {}
 
@@ -44,7 +45,13 @@ export class WaitingEntries {
 
   /** Whether entries have recently waited for longer than a timeout, here or at a follower. */
   get areOverdue(): boolean {
-    return this.deps.clock.monotonicMs() - this.#overdueAtMs < CALM_TIMEOUTS * this.deps.timeoutMs();
+    return this.#isRecent(this.#overdueAtMs) || this.overdueOnlyAt !== undefined;
+  }
+
+  /** The node id of a follower whose entries are overdue, unless this node's are too. */
+  get overdueOnlyAt(): string | undefined {
+    if (this.#follower === undefined || this.#isRecent(this.#overdueAtMs)) return undefined;
+    return this.#isRecent(this.#follower.overdueAtMs) ? this.#follower.nodeId : undefined;
   }
 
   /** Reports whether entries wait for a block after `block`, which must be on the active chain. */
@@ -79,8 +86,9 @@ export class WaitingEntries {
     if (isNewCertificate) this.#undone = [];
     this.#watchAhead(certified);
     const isBranchOverdue = clock.monotonicMs() - (this.#ahead?.sinceMs ?? Infinity) > this.deps.timeoutMs();
-    if (this.isMempoolOverdue || isBranchOverdue || wereReturned || presence.hasOverdueFollower) {
-      this.#overdueAtMs = clock.monotonicMs();
+    if (this.isMempoolOverdue || isBranchOverdue || wereReturned) this.#overdueAtMs = clock.monotonicMs();
+    if (presence.overdueFollower !== undefined) {
+      this.#follower = { nodeId: presence.overdueFollower, overdueAtMs: clock.monotonicMs() };
     }
   }
 
@@ -88,6 +96,10 @@ export class WaitingEntries {
   noteDisconnected(blocks: readonly BlockNode[]): void {
     const withEntries = blocks.slice(0, SEARCHED_BLOCKS).filter((block) => this.#hasEntries(block));
     this.#undone = [...withEntries, ...this.#undone].slice(0, SEARCHED_BLOCKS);
+  }
+
+  #isRecent(atMs: number): boolean {
+    return this.deps.clock.monotonicMs() - atMs < CALM_TIMEOUTS * this.deps.timeoutMs();
   }
 
   #watchAhead({ height }: BlockNode): void {
