@@ -25,7 +25,7 @@ import { createDataTransaction, type DataTransaction } from '../../src/consensus
 import { isEntry, type Transaction } from '../../src/consensus/transaction.js';
 import { MempoolModule } from '../../src/node/core/mempool/mempool.module.js';
 import { MempoolService } from '../../src/node/core/mempool/mempool.service.js';
-import type { MempoolLimits } from '../../src/node/core/mempool/policy.js';
+import type { MempoolLimits } from '../../src/node/core/mempool/intake/capacity.js';
 import { openDatabase, type Database } from '../../src/node/base/storage/database.js';
 import { VirtualClock } from './virtual-clock.js';
 import { Wiring } from './wiring.js';

@@ -2,7 +2,7 @@ import type { Logger } from '../../src/node/base/common/logger.js';
 import type { NodeConfig } from '../../src/node/base/config/node-config.js';
 import { PRIVATE_RANGES } from '../../src/node/base/config/schema.js';
 import type { ConsensusParams } from '../../src/consensus/params.js';
-import type { MempoolLimits } from '../../src/node/core/mempool/policy.js';
+import type { MempoolLimits } from '../../src/node/core/mempool/intake/capacity.js';
 import { NO_EXTENSION, type PeerExtension } from '../../src/node/core/peers/extension/peer-extension.js';
 import { PeersMetrics } from '../../src/node/core/peers/reports/peers.metrics.js';
 import { PeersService } from '../../src/node/core/peers/peers.service.js';

@@ -7,7 +7,7 @@ import { HttpProblem } from '../../base/common/http-problem.js';
 import type { EntryInput } from '../../core/mempool/rest/entry-input.js';
 import type { Acknowledgement, ListAcknowledgement } from '../../core/mempool/rest/mempool-schemas.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
-import { usageOf } from '../../core/mempool/policy.js';
+import { usageOf } from '../../core/mempool/intake/capacity.js';
 import { readArmour } from '../../core/mempool/rest/signature-input.js';
 import { TransactionQueries } from '../../core/mempool/rest/transaction-queries.js';
 import { QuotasService } from '../tokens/quotas.service.js';

@@ -18,17 +18,17 @@ import type { KeyAndSignature } from '../../../consensus/ssh-signature.js';
 import type { Entry, Transaction } from '../../../consensus/transaction.js';
 import type { Database } from '../../base/storage/database.js';
 import { CommitQueue } from './store/commit-queue.js';
-import { EntryChecks, sliceEnd } from './entry-checks.js';
-import { EntryMaker, type EntryChoices, type ListedEntry } from './entry-maker.js';
-import { EntrySelection, type Selection } from './entry-selection.js';
-import type { Admission, Submission } from './grouped-commit.js';
+import { EntryChecks, sliceEnd } from './intake/entry-checks.js';
+import { EntryMaker, type EntryChoices, type ListedEntry } from './intake/entry-maker.js';
+import { EntrySelection, type Selection } from './reorg/entry-selection.js';
+import type { Admission, Submission } from './store/grouped-commit.js';
 import { MempoolFullError, type MempoolEventMap, type PeerTransactionResult } from './mempool.events.js';
 import { MempoolMetrics } from './reports/mempool.metrics.js';
 import { MempoolStore } from './store/mempool.store.js';
-import { Capacity, RETRY_AFTER_SECONDS, usageOf, type MempoolLimits, type MempoolUsage } from './policy.js';
+import { Capacity, RETRY_AFTER_SECONDS, usageOf, type MempoolLimits, type MempoolUsage } from './intake/capacity.js';
 import { Pool, type PoolEntry } from './pool.js';
-import { Reconciler } from './reconciler.js';
-import { TipFollower } from './tip-follower.js';
+import { Reconciler } from './reorg/reconciler.js';
+import { TipFollower } from './follow-chain.js';
 
 /**
  * Keeps the transactions that are waiting for a block. A transaction is removed only when a block contains it, and

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { entry } from '../../../../test/support/chain-builders.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
-import { Capacity } from './policy.js';
+import { Capacity } from './intake/capacity.js';
 import { Pool, type PoolEntry } from './pool.js';
 
 function entriesOf(...data: string[]): PoolEntry[] {

@@ -13,7 +13,7 @@ import type { Clock } from '../../base/common/clock.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { fingerprintOf } from '../../../consensus/ssh-signature.js';
 import type { Entry } from '../../../consensus/transaction.js';
-import type { MempoolUsage } from './policy.js';
+import type { MempoolUsage } from './intake/capacity.js';
 
 /**
  * A pending transaction. `isAcknowledged` means that this node is responsible for it, either because it was posted

@@ -11,7 +11,7 @@ import type { Entry, Transaction } from '../../../consensus/transaction.js';
 import type { ChainService } from '../chain/chain.service.js';
 import type { Clock } from '../../base/common/clock.js';
 import type { Random } from '../../base/common/random.js';
-import type { Selection } from '../mempool/entry-selection.js';
+import type { Selection } from '../mempool/reorg/entry-selection.js';
 import type { MempoolService } from '../mempool/mempool.service.js';
 
 /** A block that lacks only its proof of work. */

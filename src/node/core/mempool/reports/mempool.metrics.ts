@@ -3,7 +3,7 @@ import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 import { mirrorGauge } from '../../../base/common/mirror-metrics.js';
 import { REGISTRY } from '../../../base/common/injection-keys.js';
 import { RULE_CODES } from '../../../../consensus/rule-error.js';
-import type { MempoolLimits } from '../policy.js';
+import type { MempoolLimits } from '../intake/capacity.js';
 
 export interface MempoolGauges {
   readonly size: number;

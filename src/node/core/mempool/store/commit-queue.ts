@@ -11,10 +11,10 @@ import type { Clock, Timer } from '../../../base/common/clock.js';
 import type { Entry } from '../../../../consensus/transaction.js';
 import { DatabaseBusyError } from '../../../base/storage/storage-errors.js';
 import type { Durability } from '../../../base/storage/transact.js';
-import { GroupedCommit, type Admission, type Submission } from '../grouped-commit.js';
+import { GroupedCommit, type Admission, type Submission } from './grouped-commit.js';
 import type { MempoolMetrics } from '../reports/mempool.metrics.js';
 import type { MempoolStore } from './mempool.store.js';
-import { usageOf, type MempoolLimits } from '../policy.js';
+import { usageOf, type MempoolLimits } from '../intake/capacity.js';
 import type { Pool } from '../pool.js';
 
 /**

@@ -1,9 +1,9 @@
-import type { Hash } from '../../../consensus/codec.js';
-import type { Entry } from '../../../consensus/transaction.js';
-import type { MempoolMetrics, RefusalReason } from './reports/mempool.metrics.js';
-import type { MempoolStore } from './store/mempool.store.js';
-import { Capacity, usageOf, type MempoolLimits } from './policy.js';
-import type { Pool, PoolEntry } from './pool.js';
+import type { Hash } from '../../../../consensus/codec.js';
+import type { Entry } from '../../../../consensus/transaction.js';
+import type { MempoolMetrics, RefusalReason } from '../reports/mempool.metrics.js';
+import type { MempoolStore } from './mempool.store.js';
+import { Capacity, usageOf, type MempoolLimits } from '../intake/capacity.js';
+import type { Pool, PoolEntry } from '../pool.js';
 
 export type Admission = 'accepted' | 'duplicate' | 'full';
 

@@ -8,7 +8,7 @@ import { isEntry, type Entry } from '../../../consensus/transaction.js';
 import type { MempoolMetrics } from './reports/mempool.metrics.js';
 import type { MempoolStore } from './store/mempool.store.js';
 import type { Pool } from './pool.js';
-import type { Reconciler } from './reconciler.js';
+import type { Reconciler } from './reorg/reconciler.js';
 
 const RECONCILE_RETRY_MS = 5_000;
 

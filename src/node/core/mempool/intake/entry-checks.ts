@@ -1,7 +1,7 @@
-import type { ChainService } from '../chain/chain.service.js';
-import { SIGNATURES_PER_ITERATION } from '../chain/store/signature-memory.js';
-import type { Hash } from '../../../consensus/codec.js';
-import { RuleError, type RuleCode } from '../../../consensus/rule-error.js';
+import type { ChainService } from '../../chain/chain.service.js';
+import { SIGNATURES_PER_ITERATION } from '../../chain/store/signature-memory.js';
+import type { Hash } from '../../../../consensus/codec.js';
+import { RuleError, type RuleCode } from '../../../../consensus/rule-error.js';
 import {
   checkSignature,
   checkTransaction,
@@ -9,8 +9,8 @@ import {
   isEntry,
   type Entry,
   type Transaction,
-} from '../../../consensus/transaction.js';
-import type { MempoolMetrics } from './reports/mempool.metrics.js';
+} from '../../../../consensus/transaction.js';
+import type { MempoolMetrics } from '../reports/mempool.metrics.js';
 
 /** A peer's transactions, classified by the result of checking them. Unchecked ones are in neither collection. */
 export interface SortedTransactions {

@@ -1,20 +1,20 @@
-import type { Hash } from '../../../consensus/codec.js';
+import type { Hash } from '../../../../consensus/codec.js';
 import {
   createDataTransaction,
   encodeDataTransaction,
   type DataTransaction,
-} from '../../../consensus/data-transaction.js';
-import type { OwnKey } from '../../../consensus/private-key.js';
-import { whyNotToSign } from '../../../consensus/proofs/witness/statement.js';
-import { RuleError } from '../../../consensus/rule-error.js';
-import { encodeSignedTransaction, type SignedTransaction } from '../../../consensus/signed-entry.js';
-import { bytesToSign, signatureNamespace, type KeyAndSignature } from '../../../consensus/ssh-signature.js';
-import { checkTransaction, type Entry } from '../../../consensus/transaction.js';
-import type { Clock } from '../../base/common/clock.js';
-import type { Random } from '../../base/common/random.js';
-import { Slice, type Turns } from '../../base/common/turns.js';
-import type { ChainService } from '../chain/chain.service.js';
-import { SIGNATURES_PER_ITERATION } from '../chain/store/signature-memory.js';
+} from '../../../../consensus/data-transaction.js';
+import type { OwnKey } from '../../../../consensus/private-key.js';
+import { whyNotToSign } from '../../../../consensus/proofs/witness/statement.js';
+import { RuleError } from '../../../../consensus/rule-error.js';
+import { encodeSignedTransaction, type SignedTransaction } from '../../../../consensus/signed-entry.js';
+import { bytesToSign, signatureNamespace, type KeyAndSignature } from '../../../../consensus/ssh-signature.js';
+import { checkTransaction, type Entry } from '../../../../consensus/transaction.js';
+import type { Clock } from '../../../base/common/clock.js';
+import type { Random } from '../../../base/common/random.js';
+import { Slice, type Turns } from '../../../base/common/turns.js';
+import type { ChainService } from '../../chain/chain.service.js';
+import { SIGNATURES_PER_ITERATION } from '../../chain/store/signature-memory.js';
 import type { EntryChecks } from './entry-checks.js';
 
 /** Optional fields that the submitter of an entry may set. With both set, the id is deterministic. */

@@ -1,9 +1,9 @@
-import type { ChainService } from '../chain/chain.service.js';
-import type { Turns } from '../../base/common/turns.js';
-import type { BlockNode } from '../../../consensus/block-tree.js';
-import type { Hash } from '../../../consensus/codec.js';
-import type { Entry } from '../../../consensus/transaction.js';
-import type { Pool } from './pool.js';
+import type { ChainService } from '../../chain/chain.service.js';
+import type { Turns } from '../../../base/common/turns.js';
+import type { BlockNode } from '../../../../consensus/block-tree.js';
+import type { Hash } from '../../../../consensus/codec.js';
+import type { Entry } from '../../../../consensus/transaction.js';
+import type { Pool } from '../pool.js';
 import type { Reconciler } from './reconciler.js';
 
 /** Entries for a block on `parent`, in mining order. */

@@ -9,11 +9,11 @@ import {
   openChain,
   type TestChain,
   type TestChainOptions,
-} from '../../../../test/support/chain-builders.js';
-import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
-import type { Block } from '../../../consensus/block.js';
-import { isEntry } from '../../../consensus/transaction.js';
+} from '../../../../../test/support/chain-builders.js';
+import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
+import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import type { Block } from '../../../../consensus/block.js';
+import { isEntry } from '../../../../consensus/transaction.js';
 import type { Selection } from './entry-selection.js';
 
 describe('a reorganisation that moves many entries', () => {

@@ -1,10 +1,10 @@
-import type { ChainService } from '../chain/chain.service.js';
-import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
-import type { BlockNode } from '../../../consensus/block-tree.js';
-import type { Hash } from '../../../consensus/codec.js';
-import { isEntry, type Entry, type Transaction } from '../../../consensus/transaction.js';
-import type { MempoolStore } from './store/mempool.store.js';
-import type { Pool, PoolEntry } from './pool.js';
+import type { ChainService } from '../../chain/chain.service.js';
+import { BlockDamagedError } from '../../chain/store/block-damaged-error.js';
+import type { BlockNode } from '../../../../consensus/block-tree.js';
+import type { Hash } from '../../../../consensus/codec.js';
+import { isEntry, type Entry, type Transaction } from '../../../../consensus/transaction.js';
+import type { MempoolStore } from '../store/mempool.store.js';
+import type { Pool, PoolEntry } from '../pool.js';
 
 /** Limits on the number and size of the entries that one step processes, so that it takes tens of milliseconds. */
 const STEP_ENTRIES = 500;
