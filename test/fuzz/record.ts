@@ -2,6 +2,7 @@ import type { Channel } from '../../src/node/core/peers/sessions/channel.js';
 import { MemoryNetwork } from '../support/memory-network.js';
 import { accept, mineOn } from '../support/chain-builders.js';
 import { openHost, waitUntil } from '../support/peers-host.js';
+import { postAll } from '../support/post-all.js';
 import { SeededRandom } from '../support/seeded-random.js';
 import { VirtualClock } from '../support/virtual-clock.js';
 
@@ -31,7 +32,7 @@ async function record(): Promise<Buffer[]> {
   accept(sender.chain, mineOn(sender.chain.tip, ['announced']));
   void sender.mempool.submit('announced too');
   const pending = Array.from({ length: 40 }, (_, n) => `${n}`.padEnd(400, 'x'));
-  void sender.mempool.submitAll(pending);
+  void postAll(sender.mempool, pending);
   await waitUntil(net, () => listener.mempool.size > pending.length, 'the listener has the pending entries');
   accept(sender.chain, mineOn(sender.chain.tip, sender.mempool.list(0, 100)));
   await net.clock.advance(10_000);

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { Channel } from '../../src/node/core/peers/sessions/channel.js';
 import { SimNetwork } from '../support/sim-network.js';
+import { postAll } from '../support/post-all.js';
 
 let net: SimNetwork;
 beforeEach(() => {
@@ -48,7 +49,7 @@ it.each([
 ])('with the costs %j, four posted entries reach a peer %i ms later', async (costs, extraMs) => {
   const { a, b } = await connect();
   net.setCosts(costs, ['a']);
-  void a.mempool.submitAll(['1', '2', '3', '4']);
+  void postAll(a.mempool, ['1', '2', '3', '4']);
   const tookMs = await timeUntil(() => b.mempool.size === 4);
   expect(tookMs).toBeGreaterThanOrEqual(10 + extraMs);
   expect(tookMs).toBeLessThan(100 + extraMs);

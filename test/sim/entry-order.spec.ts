@@ -4,6 +4,7 @@ import { isEntry, type Entry } from '../../src/consensus/transaction.js';
 import { MempoolFullError } from '../../src/node/core/mempool/mempool.events.js';
 import type { Node } from '../../src/node/node.js';
 import { memberFolder, writeMembers } from '../support/members.js';
+import { postAll } from '../support/post-all.js';
 import { scaled } from '../support/scale.js';
 import { drawSeed } from '../support/seeded-random.js';
 import { SimNetwork } from '../support/sim-network.js';
@@ -93,7 +94,7 @@ async function postLines(name: string): Promise<void> {
       `${name} ${first + n} `.padEnd(random.below(8) === 0 ? 12_000 : 0, 'x'),
     );
     try {
-      await clock.during(`${name} stores its lines`, net.node(name).mempool.submitAll(lines));
+      await clock.during(`${name} stores its lines`, postAll(net.node(name).mempool, lines));
       posted.set(name, first + lines.length);
     } catch (error) {
       if (!(error instanceof MempoolFullError)) throw error;

@@ -15,6 +15,7 @@ import {
 } from '../../src/node/members/history-proofs/limits.js';
 import { HistoryQueries } from '../../src/node/history/history-queries.js';
 import { memberFolder, membershipOf } from '../support/members.js';
+import { postAll } from '../support/post-all.js';
 import { armourOf, signedEntry, testKey } from '../support/signing.js';
 import { SimNetwork } from '../support/sim-network.js';
 
@@ -55,7 +56,7 @@ const resume = (node: string, id: string): Promise<Response> => call(node, `/his
 /** Posts texts that were signed outside any node, and returns their ids. */
 async function postAs(key: string, ...texts: string[]): Promise<string[]> {
   const entries = texts.map((data) => ({ data, signed: signedEntry(data, genesis(), testKey(key)) }));
-  await net.clock.during('the entries are stored', net.node('acme').mempool.submitAll(entries));
+  await net.clock.during('the entries are stored', postAll(net.node('acme').mempool, entries));
   return entries.map(({ signed }) => signed.id);
 }
 
@@ -182,7 +183,7 @@ it.each([
       const entries = Array.from({ length: Math.min(1_000, length - first) }, (_, at) => ({
         data: `${first + at}${padding}`,
       }));
-      await net.clock.during('the entries are stored', net.node('acme').mempool.submitAll(entries));
+      await net.clock.during('the entries are stored', postAll(net.node('acme').mempool, entries));
       await net.final();
     }
     const first = await provePart('acme', 'first', query);

@@ -258,7 +258,7 @@ it('approvals by unknown keys and malformed approvals have no effect', async () 
   const { wish } = members('acme').membership!;
   if (wish.kind === 'stale') throw new Error(wish.reason);
   const post = (data: string, key: string): Promise<unknown> =>
-    net.clock.during('a post', mempool.submitSigned(data, signedEntry(data, chain.genesis.hash, testKey(key))));
+    net.clock.during('a post', mempool.submit(data, { signed: signedEntry(data, chain.genesis.hash, testKey(key)) }));
   for (let n = 0; n < 50; n++) {
     const own = { name: 'mallory', key: Buffer.from(testKey(`mallory-${n}`).publicKey).toString('hex') };
     await post(approvalText({ ...wish.proposal, members: [own] }, 1), `mallory-${n}`);

@@ -37,7 +37,7 @@ describe('a network that mines until entries are settled', () => {
     const statement = statementOf({ height: 1, hash: chain.nodeAt(1)!.hash });
     for (const name of ['n1', 'n2', 'n3']) {
       const signed = signedEntry(statement, chain.genesis.hash, testKey(`witness ${name}`));
-      await net.clock.during('a statement is stored', net.node(name).mempool.submitSigned(statement, signed));
+      await net.clock.during('a statement is stored', net.node(name).mempool.submit(statement, { signed }));
       await net.pass(30_000);
     }
     await net.pass(600_000);

@@ -277,7 +277,7 @@ export class SimNetwork {
     const posting =
       signer === undefined
         ? mempool.submit(data)
-        : mempool.submitSigned(data, signedEntry(data, chain.genesis.hash, signer));
+        : mempool.submit(data, { signed: signedEntry(data, chain.genesis.hash, signer) });
     const transaction = await this.clock.during<Entry>(`${name} stores "${data}"`, posting);
     this.acknowledged.set(transaction.id, data);
     return transaction.id;

@@ -2,6 +2,7 @@ import type { Registry } from 'prom-client';
 import { REGISTRY } from '../../../src/node/base/common/injection-keys.js';
 import type { Hash } from '../../../src/consensus/codec.js';
 import { GOOD_LINK } from '../../support/memory-network.js';
+import { postAll } from '../../support/post-all.js';
 import type { SeededRandom } from '../../support/seeded-random.js';
 import { SimNetwork } from '../../support/sim-network.js';
 import { latencyMs, regionOf } from './world.js';
@@ -60,7 +61,7 @@ export class RealNetwork {
       const entries = Array.from({ length: ENTRIES }, (_, index) => `${block} ${index} `.padEnd(ENTRY_BYTES, 'x'));
       await clock.during(
         'entries are stored',
-        this.#net.node(this.#random.pick(this.#names)).mempool.submitAll(entries),
+        postAll(this.#net.node(this.#random.pick(this.#names)).mempool, entries),
       );
       await this.#net.pass(TRAVEL_MS);
       const [mined] = await this.#net.mine(miner, 1);

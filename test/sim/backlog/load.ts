@@ -1,6 +1,7 @@
 import { isEntry } from '../../../src/consensus/transaction.js';
 import { MempoolFullError } from '../../../src/node/core/mempool/mempool.events.js';
 import { membersOf, type MemberNetwork } from '../proposer/network.js';
+import { postAll } from '../../support/post-all.js';
 
 export const MEMPOOL_RECORDS = 600;
 const BATCH_RECORDS = 50;
@@ -56,7 +57,7 @@ export class Load {
       );
       try {
         net.node(name).mempool.checkCapacity({ transactions: BATCH_RECORDS, bytes: 0 });
-        await net.clock.during('the records are stored', net.node(name).mempool.submitAll(records));
+        await net.clock.during('the records are stored', postAll(net.node(name).mempool, records));
       } catch (error) {
         if (error instanceof MempoolFullError) return;
         throw error;

@@ -4,6 +4,7 @@ import type { BlockNode } from '../../../src/consensus/block-tree.js';
 import { HEADER_BYTES } from '../../../src/consensus/header.js';
 import { hexOf } from '../../../src/node/members/gossip/vote-codec.js';
 import { accept } from '../../support/chain-builders.js';
+import { postAll } from '../../support/post-all.js';
 import type { Scenario } from '../scenario.js';
 import { Culprit } from './culprit.js';
 import { DEPOSAL_MS, isVoteOrBlock } from './faults.js';
@@ -194,7 +195,7 @@ export const CASES = {
     culprit.propose(900, (parent) => culprit.publish(parent, [culprit.newEntry()]));
     const origin = net.node(successors[0]!);
     const lines = Array.from({ length: 1_000 }, (_, n) => `line ${n}`);
-    await net.clock.during('the lines are stored', origin.mempool.submitAll(lines));
+    await net.clock.during('the lines are stored', postAll(origin.mempool, lines));
     await network.write(successors[0]!, DEPOSAL_MS, [origin]);
     await culprit.remove();
   },

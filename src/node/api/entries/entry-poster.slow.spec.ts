@@ -101,7 +101,7 @@ describe('Idempotency-Key', () => {
   it('is saved with the entries or not at all', async () => {
     const { mempool } = rest.node;
     let isInTransaction = false;
-    await mempool.post([mempool.maker.unsigned('a')], () => void (isInTransaction = database().inTransaction));
+    await mempool.post([mempool.maker.make('a')], () => void (isInTransaction = database().inTransaction));
     expect(isInTransaction).toBe(true);
   });
 

@@ -167,8 +167,8 @@ export class EntryPoster {
   ): Entry[] | Promise<Entry[]> {
     const { maker } = this.mempool;
     if (typeof data === 'string') {
-      if (signature === undefined) return [maker.unsigned(data, { timestampMs, salt })];
-      return [maker.signed(data, readArmour(signature, this.queries.genesis))];
+      if (signature === undefined) return [maker.make(data, { timestampMs, salt })];
+      return [maker.make(data, { signed: readArmour(signature, this.queries.genesis) })];
     }
     const items = data.map((item, index) => {
       if (typeof item === 'string') return { data: item, timestampMs, salt };

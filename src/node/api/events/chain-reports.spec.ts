@@ -9,6 +9,7 @@ import {
   openChain,
   type TestChain,
 } from '../../../../test/support/chain-builders.js';
+import { postAll } from '../../../../test/support/post-all.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import { EventHub } from '../../base/common/event-hub.js';
 import type { MembersEventMap } from '../../members/members.events.js';
@@ -62,7 +63,7 @@ function only<T extends EmittedEvent['type']>(type: T): Extract<EmittedEvent, { 
 }
 
 async function post(data: string | string[]): Promise<string[]> {
-  const submitted = node.mempool.submitAll([data].flat());
+  const submitted = postAll(node.mempool, [data].flat());
   await clock.advance(0);
   return (await submitted).map(({ id }) => id);
 }

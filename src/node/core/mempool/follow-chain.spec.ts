@@ -13,8 +13,7 @@ import {
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import type { Hash } from '../../../consensus/codec.js';
-import type { DataTransaction } from '../../../consensus/data-transaction.js';
-import type { Transaction } from '../../../consensus/transaction.js';
+import type { Entry, Transaction } from '../../../consensus/transaction.js';
 import type { MempoolService } from './mempool.service.js';
 
 let clock: VirtualClock;
@@ -29,7 +28,7 @@ function open(options: TestChainOptions = {}): TestChain {
   return node;
 }
 
-function post(mempool: MempoolService, ...data: string[]): Promise<DataTransaction[]> {
+function post(mempool: MempoolService, ...data: string[]): Promise<Entry[]> {
   return clock.during('entries are stored', Promise.all(data.map((item) => mempool.submit(item))));
 }
 

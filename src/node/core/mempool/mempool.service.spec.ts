@@ -9,10 +9,11 @@ import {
 } from '../../../../test/support/chain-builders.js';
 import { watchSyncs } from '../../../../test/support/commit-syncs.js';
 import { rawData } from '../../../../test/support/consensus.js';
+import { postAll } from '../../../../test/support/post-all.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import { createCoinbase } from '../../../consensus/coinbase.js';
-import type { DataTransaction } from '../../../consensus/data-transaction.js';
+import type { Entry } from '../../../consensus/transaction.js';
 import { MempoolFullError } from './mempool.events.js';
 import { type MempoolService } from './mempool.service.js';
 
@@ -35,7 +36,7 @@ async function runCommit<T>(promises: readonly Promise<T>[]): Promise<PromiseSet
   return all;
 }
 
-async function post(mempool: MempoolService, ...data: string[]): Promise<DataTransaction[]> {
+async function post(mempool: MempoolService, ...data: string[]): Promise<Entry[]> {
   const results = await runCommit(data.map((item) => mempool.submit(item)));
   return results.map((result) => {
     if (result.status === 'rejected') throw result.reason;
@@ -58,7 +59,7 @@ describe('submit', () => {
     const { mempool } = open();
     const caller = new AbortController();
     const data = Array.from({ length: 300 }, (_, n) => `entry ${n}`);
-    const submitted = mempool.submitAll(data, { salt: Buffer.alloc(16), timestampMs: 1 }, caller.signal);
+    const submitted = postAll(mempool, data, { salt: Buffer.alloc(16), timestampMs: 1 }, caller.signal);
     caller.abort(new Error('left'));
     expect(await runCommit([submitted])).toMatchObject([{ status: 'rejected', reason: { message: 'left' } }]);
     expect(mempool.size).toBe(0);
@@ -189,7 +190,7 @@ describe('the limits', () => {
 
   it('reserve a share of the bytes for posts, too', async () => {
     const { mempool } = open({ limits: { maxTransactions: 1_000, maxBytes: 10_000 } });
-    const big = (): DataTransaction => entry('x'.repeat(1_000));
+    const big = (): Entry => entry('x'.repeat(1_000));
     const results = await gossip(mempool, ...Array.from({ length: 12 }, big));
     expect(results.filter((result) => result === 'accepted')).toHaveLength(7);
     await post(mempool, 'y'.repeat(1_000));

@@ -12,14 +12,12 @@ import { Turns } from '../../base/common/turns.js';
 import { count, plural } from '../../../common/words.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import type { Hash } from '../../../consensus/codec.js';
-import type { DataTransaction } from '../../../consensus/data-transaction.js';
-import type { SignedTransaction } from '../../../consensus/signed-entry.js';
 import type { KeyAndSignature } from '../../../consensus/ssh-signature.js';
 import type { Entry, Transaction } from '../../../consensus/transaction.js';
 import type { Database } from '../../base/storage/database.js';
 import { CommitQueue } from './store/commit-queue.js';
 import { EntryChecks, sliceEnd } from './intake/entry-checks.js';
-import { EntryMaker, type EntryChoices, type ListedEntry } from './intake/entry-maker.js';
+import { EntryMaker, type EntryChoices } from './intake/entry-maker.js';
 import { EntrySelection, type Selection } from './reorg/entry-selection.js';
 import type { Admission, Submission } from './store/grouped-commit.js';
 import { MempoolFullError, type MempoolEventMap, type PeerTransactionResult } from './mempool.events.js';
@@ -232,32 +230,15 @@ export class MempoolService implements Service {
   }
 
   /** Makes an entry and posts it. */
-  async submit(data: string, choices?: EntryChoices): Promise<DataTransaction> {
-    const entry = this.maker.unsigned(data, choices);
+  async submit(data: string, choices?: EntryChoices): Promise<Entry> {
+    const entry = this.maker.make(data, choices);
     await this.post([entry]);
     return entry;
   }
 
-  async submitSigned(data: string, signed: KeyAndSignature): Promise<SignedTransaction> {
-    const entry = this.maker.signed(data, signed);
-    await this.post([entry]);
-    return entry;
-  }
-
-  /** Like `submitSigned`, but the entry overtakes the backlog and always fits. The caller must limit how many are pending. */
+  /** Like `submit`, but the entry overtakes the backlog and always fits. The caller must limit how many are pending. */
   async submitUrgent(data: string, signed: KeyAndSignature): Promise<void> {
-    await this.#queue.submit({ transactions: [this.maker.signed(data, signed)], origin: undefined, isUrgent: true });
-  }
-
-  async submitAll(
-    data: readonly (string | ListedEntry)[],
-    choices?: EntryChoices,
-    caller?: AbortSignal,
-  ): Promise<Entry[]> {
-    const items = data.map((item) => (typeof item === 'string' ? { ...choices, data: item } : item));
-    const entries = await this.maker.fromList(items, caller);
-    await this.post(entries);
-    return entries;
+    await this.#queue.submit({ transactions: [this.maker.make(data, { signed })], origin: undefined, isUrgent: true });
   }
 
   /** @throws MempoolFullError if this much would not fit now. */

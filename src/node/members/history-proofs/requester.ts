@@ -72,7 +72,7 @@ export class Requester {
       const reason = `this member may not sign at present (${this.members.problem ?? '`minichain status` says why'}); another member may be able to`;
       throw tryAgainLater(503, 'not-signing', reason, RETRY_AFTER_SECONDS);
     }
-    const { id } = await this.mempool.submitSigned(requestText(request), signed);
+    const { id } = await this.mempool.submit(requestText(request), { signed });
     this.#unfinal.add(id);
     return id;
   }

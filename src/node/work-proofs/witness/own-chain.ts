@@ -11,7 +11,7 @@ import type { WitnessQueries } from './witness-queries.js';
 export class OwnChain implements WitnessedChain {
   constructor(
     private readonly chain: ChainService,
-    private readonly mempool: Pick<MempoolService, 'submitSigned'>,
+    private readonly mempool: MempoolService,
     private readonly queries: WitnessQueries,
     private readonly turns: Turns,
   ) {}
@@ -39,6 +39,6 @@ export class OwnChain implements WitnessedChain {
   }
 
   async submit(text: string, signed: KeyAndSignature): Promise<Hash> {
-    return (await this.mempool.submitSigned(text, signed)).id;
+    return (await this.mempool.submit(text, { signed })).id;
   }
 }

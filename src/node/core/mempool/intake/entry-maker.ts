@@ -1,9 +1,5 @@
 import type { Hash } from '../../../../consensus/codec.js';
-import {
-  createDataTransaction,
-  encodeDataTransaction,
-  type DataTransaction,
-} from '../../../../consensus/data-transaction.js';
+import { createDataTransaction, encodeDataTransaction } from '../../../../consensus/data-transaction.js';
 import type { OwnKey } from '../../../../consensus/private-key.js';
 import { whyNotToSign } from '../../../../consensus/proofs/witness/statement.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
@@ -17,18 +13,19 @@ import type { ChainService } from '../../chain/chain.service.js';
 import { SIGNATURES_PER_ITERATION } from '../../chain/store/signature-memory.js';
 import type { EntryChecks } from './entry-checks.js';
 
-/** Optional fields that the submitter of an entry may set. With both set, the id is deterministic. */
+/** Optional fields that the submitter of an entry may set. With a timestamp and a salt, the id is deterministic. */
 export interface EntryChoices {
   /** Milliseconds since the epoch, 0..MAX_TIMESTAMP_MS. Defaults to now. */
   readonly timestampMs?: number | undefined;
   /** Defaults to random bytes. */
   readonly salt?: Uint8Array | undefined;
+  /** A signed entry has neither a timestamp nor a salt. */
+  readonly signed?: KeyAndSignature | undefined;
 }
 
 /** One item of a list of posted entries. It has its own timestamp and salt, or a signature. */
 export interface ListedEntry extends EntryChoices {
   readonly data: string;
-  readonly signed?: KeyAndSignature | undefined;
 }
 
 interface EntryMakerDeps {
@@ -43,19 +40,13 @@ interface EntryMakerDeps {
 export class EntryMaker {
   constructor(private readonly deps: EntryMakerDeps) {}
 
-  /** @throws RuleError `bad-txn-data-encoding`, `bad-txn-data-empty`, `bad-txn-data-length` or `bad-txn-64-bytes`. */
-  unsigned(data: string, { timestampMs = this.deps.clock.nowMs(), salt }: EntryChoices = {}): DataTransaction {
-    const { checks, random } = this.deps;
-    return checks.checked(() =>
-      salt === undefined
-        ? createDataTransaction(data, timestampMs, (length) => random.bytes(length))
-        : encodeDataTransaction(data, timestampMs, salt),
-    );
-  }
-
-  /** @throws the errors of unsigned(), and RuleError `bad-sig-key`, `bad-sig-encoding` or `bad-sig`. */
-  signed(data: string, signed: KeyAndSignature): SignedTransaction {
-    return this.deps.checks.checked(() => encodeSignedTransaction(data, signed));
+  /** @throws RuleError `bad-txn-data-*`, `bad-txn-64-bytes` or `bad-sig*`. */
+  make(data: string, { timestampMs = this.deps.clock.nowMs(), salt, signed }: EntryChoices = {}): Entry {
+    return this.deps.checks.checked(() => {
+      if (signed !== undefined) return encodeSignedTransaction(data, signed);
+      if (salt !== undefined) return encodeDataTransaction(data, timestampMs, salt);
+      return createDataTransaction(data, timestampMs, (length) => this.deps.random.bytes(length));
+    });
   }
 
   /** @throws RuleError whose message and `data.index` identify the rejected item. */
@@ -66,7 +57,7 @@ export class EntryMaker {
       const { data, signed } = item;
       if (signed !== undefined && ++signatures % SIGNATURES_PER_ITERATION === 0) await this.deps.turns.next(caller);
       try {
-        entries.push(signed === undefined ? this.unsigned(data, item) : this.signed(data, signed));
+        entries.push(this.make(data, item));
       } catch (error) {
         if (!(error instanceof RuleError)) throw error;
         throw new RuleError(error.code, `data.${index}: ${error.message}`, { ...error.data, index });
@@ -90,7 +81,7 @@ export class EntryMaker {
         await this.deps.turns.next(caller);
         slice.restart();
       }
-      entries.push(key === undefined ? this.unsigned(text) : this.#sign(text, key));
+      entries.push(key === undefined ? this.make(text) : this.#sign(text, key));
     }
     return entries;
   }

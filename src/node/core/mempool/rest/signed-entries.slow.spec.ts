@@ -44,7 +44,7 @@ describe('signed entries in the mempool', () => {
     const first = openChain({ clock, dataDir });
     const posted = signedEntry('signed', GENESIS);
     for (let again = 0; again < 2; again++) {
-      const taken = await clock.during('it is stored', first.mempool.submitSigned('signed', posted));
+      const taken = await clock.during('it is stored', first.mempool.submit('signed', { signed: posted }));
       expect(taken).toEqual(posted);
     }
     first.close();

@@ -2,6 +2,7 @@ import { copyFileSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { mineOn, openChain, type TestChain } from '../../../../../test/support/chain-builders.js';
+import { postAll } from '../../../../../test/support/post-all.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { encodeDataTransaction } from '../../../../consensus/data-transaction.js';
@@ -26,7 +27,7 @@ function afterPowerCut(dataDir: string, syncedBytes: number): TestChain {
 
 it.each([
   ['by itself', ({ mempool }: TestChain) => mempool.submit('theirs', choices)],
-  ['in a list', ({ mempool }: TestChain) => mempool.submitAll(['ours', 'theirs'], choices)],
+  ['in a list', ({ mempool }: TestChain) => postAll(mempool, ['ours', 'theirs'], choices)],
   [
     'together with a duplicate of an earlier post',
     ({ mempool }: TestChain) => Promise.all([mempool.submit('ours', choices), mempool.submit('theirs', choices)]),

@@ -3,6 +3,7 @@ import { accept, entry, genesisNode, mineOn, nodeOf } from '../../../../../test/
 import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
 import type { MemoryNetwork } from '../../../../../test/support/memory-network.js';
 import { greet, type PeersHost } from '../../../../../test/support/peers-host.js';
+import { postAll } from '../../../../../test/support/post-all.js';
 import { ScriptedPeer, serving } from '../../../../../test/support/scripted-peer.js';
 import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import type { Block } from '../../../../consensus/block.js';
@@ -40,7 +41,7 @@ describe('Compact blocks', () => {
   };
   const post = async (host: PeersHost, count: number, text = DATA): Promise<Transaction[]> => {
     const data = Array.from({ length: count }, (_, n) => `${n} ${text}`);
-    return clock.during('the entries are stored', host.mempool.submitAll(data));
+    return clock.during('the entries are stored', postAll(host.mempool, data));
   };
   const scoreOf = (host: PeersHost, name: string): number | undefined =>
     host.peers.list().find(({ id }) => id === name)?.score;
