@@ -2,8 +2,8 @@ import { createHash, hash, randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { pino } from 'pino';
 import { bitsOfDifficulty } from '../../src/consensus/target.js';
-import { HashPool } from '../../src/node/core/miner/hash-pool.js';
-import { encodeTarget } from '../../src/node/core/miner/hasher.js';
+import { HashPool } from '../../src/node/core/miner/hashing/hash-pool.js';
+import { encodeTarget } from '../../src/node/core/miner/hashing/hasher.js';
 import { createKernel, loadKernel, type KernelKind } from '../../src/node/core/miner/kernel/kernel.js';
 import { percentile, type Report, type Row } from './report.js';
 

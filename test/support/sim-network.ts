@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pino } from 'pino';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
 import type { Entry } from '../../src/consensus/transaction.js';
-import { MAX_MINE_BLOCKS } from '../../src/node/core/miner/mine-queue.js';
+import { MAX_MINE_BLOCKS } from '../../src/node/core/miner/scheduling/mine-queue.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';
 import type { Channel } from '../../src/node/core/peers/sessions/channel.js';

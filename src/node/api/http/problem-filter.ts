@@ -8,7 +8,7 @@ import type { LogLimiter } from '../../base/common/log-limiter.js';
 import { clientOf } from '../../base/config/client-address.js';
 import { RuleError, type RuleCode } from '../../../consensus/rule-error.js';
 import { MempoolFullError } from '../../core/mempool/mempool.events.js';
-import { MineQueueFullError } from '../../core/miner/mine-queue.js';
+import { MineQueueFullError } from '../../core/miner/scheduling/mine-queue.js';
 import { MinerStoppedError } from '../../core/miner/miner.service.js';
 import { isStorageFull } from '../../base/storage/storage-errors.js';
 import { mediaTypeOf } from '../../base/common/media-type.js';

@@ -1,6 +1,6 @@
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';
-import type { MiningReason } from './mining-policy.js';
+import type { MiningReason } from './scheduling/mining-policy.js';
 
 /**
  * The ways in which a search can end:

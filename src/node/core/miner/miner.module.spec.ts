@@ -22,9 +22,9 @@ import { paramsOf } from '../../base/config/consensus-params.js';
 import { parseConfig } from '../../base/config/load-config.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { StorageModule } from '../../base/storage/storage.module.js';
-import { HashPool } from './hash-pool.js';
-import { HASHER } from './hasher.js';
-import { InlineHasher } from './inline-hasher.js';
+import { HashPool } from './hashing/hash-pool.js';
+import { HASHER } from './hashing/hasher.js';
+import { InlineHasher } from './hashing/inline-hasher.js';
 import { MinerModule } from './miner.module.js';
 import { MinerService, MinerStoppedError } from './miner.service.js';
 

@@ -21,8 +21,8 @@ import { createParams, type ConsensusParams } from '../../../consensus/params.js
 import { RuleError } from '../../../consensus/rule-error.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';
 import { DatabaseBusyError } from '../../base/storage/storage-errors.js';
-import type { Hasher, SearchResult } from './hasher.js';
-import { InlineHasher } from './inline-hasher.js';
+import type { Hasher, SearchResult } from './hashing/hasher.js';
+import { InlineHasher } from './hashing/inline-hasher.js';
 import type { MinerEventMap } from './miner.events.js';
 import { MinerMetrics } from './reports/miner.metrics.js';
 import { MinerService, MinerStoppedError } from './miner.service.js';

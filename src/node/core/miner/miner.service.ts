@@ -13,18 +13,18 @@ import { CLOCK, LOGGER, NODE_CONFIG, RANDOM } from '../../base/common/injection-
 import type { MineEmptyBlocks, NodeConfig } from '../../base/config/node-config.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { MempoolService } from '../mempool/mempool.service.js';
-import { BlockSearch } from './block-search.js';
+import { BlockSearch } from './hashing/block-search.js';
 import { sealTemplate, TemplateSource } from './block-template.js';
 import { FoundBlocks } from './found-blocks.js';
-import { HASHER, type Hasher } from './hasher.js';
-import { MineQueue } from './mine-queue.js';
+import { HASHER, type Hasher } from './hashing/hasher.js';
+import { MineQueue } from './scheduling/mine-queue.js';
 import type { MinerEventMap, SearchEnd, SearchStarted } from './miner.events.js';
 import { MinerMetrics } from './reports/miner.metrics.js';
-import { handleFailure } from './handle-failure.js';
-import type { MiningPermission } from './mining-permission.js';
-import { MiningPolicy, type MiningReason, type MiningSettings } from './mining-policy.js';
-import { RetryBackoff } from './retry-backoff.js';
-import { UnsettledEntries } from './unsettled-entries.js';
+import { handleFailure } from './retries/handle-failure.js';
+import type { MiningPermission } from './scheduling/mining-permission.js';
+import { MiningPolicy, type MiningReason, type MiningSettings } from './scheduling/mining-policy.js';
+import { RetryBackoff } from './retries/retry-backoff.js';
+import { UnsettledEntries } from './scheduling/unsettled-entries.js';
 
 interface MinerStatus {
   /** Whether the node mines mempool entries automatically. */

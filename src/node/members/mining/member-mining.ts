@@ -9,7 +9,7 @@ import type { MiningClaims } from './mining-claims.js';
 import { UncertifiedBytes } from './uncertified-bytes.js';
 import { expectedMiningMs } from '../proposer/mining-time.js';
 import type { MinerService } from '../../core/miner/miner.service.js';
-import type { MiningPermission, MiningRole } from '../../core/miner/mining-permission.js';
+import type { MiningPermission, MiningRole } from '../../core/miner/scheduling/mining-permission.js';
 import type { EventSource } from '../../base/common/event-hub.js';
 import type { MembersEventMap } from '../members.events.js';
 import type { Plan } from '../voting/plan.js';

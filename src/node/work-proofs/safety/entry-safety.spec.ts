@@ -6,7 +6,7 @@ import type { BlockNode } from '../../../consensus/block-tree.js';
 import { createParams } from '../../../consensus/params.js';
 import type { Transaction } from '../../../consensus/transaction.js';
 import { SafetyQueries } from './entry-safety.js';
-import { machineSpeed } from '../../core/miner/machine-speed.js';
+import { machineSpeed } from '../../core/miner/hashing/machine-speed.js';
 
 let clock: VirtualClock;
 let node: TestChain;

@@ -2,7 +2,7 @@ import { Module } from '@nestjs/common';
 import { CoreModule } from '../../core/core.module.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
-import { machineSpeed } from '../../core/miner/machine-speed.js';
+import { machineSpeed } from '../../core/miner/hashing/machine-speed.js';
 import { MinerService } from '../../core/miner/miner.service.js';
 import { SafetyQueries } from './entry-safety.js';
 import { SafetyController } from './safety.controller.js';

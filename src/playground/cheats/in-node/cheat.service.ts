@@ -8,7 +8,7 @@ import type { Service } from '../../../node/base/common/lifecycle.js';
 import type { Logger } from '../../../node/base/common/logger.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
-import { encodeTarget } from '../../../node/core/miner/hasher.js';
+import { encodeTarget } from '../../../node/core/miner/hashing/hasher.js';
 import { createHasher } from '../../../node/core/miner/miner.module.js';
 import type { BodyOf } from '../../../node/core/peers/protocol/messages.js';
 import { RequestFailedError } from '../../../node/core/peers/sessions/open-requests.js';

@@ -8,7 +8,7 @@ import { Administers } from '../../../base/common/operation.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
 import { minedBlocksSchema, type MinedBlocks } from './miner-schemas.js';
 import { MineRequests } from './mine-requests.js';
-import { MAX_MINE_BLOCKS, MAX_MINE_REQUESTS } from '../mine-queue.js';
+import { MAX_MINE_BLOCKS, MAX_MINE_REQUESTS } from '../scheduling/mine-queue.js';
 import { MinerService } from '../miner.service.js';
 
 const blocksError = expected(`a whole number from 1 to ${MAX_MINE_BLOCKS}`);

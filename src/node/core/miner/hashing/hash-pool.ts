@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads';
-import type { Logger } from '../../base/common/logger.js';
+import type { Logger } from '../../../base/common/logger.js';
 import type { Hasher, SearchResult } from './hasher.js';
-import { createKernel, loadKernel, type Kernel, type KernelKind, type KernelSource } from './kernel/kernel.js';
+import { createKernel, loadKernel, type Kernel, type KernelKind, type KernelSource } from '../kernel/kernel.js';
 
 /** The data that a mining thread receives at startup. */
 export interface HashWorkerData {

@@ -1,6 +1,6 @@
-import type { Clock, Timer } from '../../base/common/clock.js';
-import { between, type Random } from '../../base/common/random.js';
-import type { BlockchainSection } from '../../base/config/node-config.js';
+import type { Clock, Timer } from '../../../base/common/clock.js';
+import { between, type Random } from '../../../base/common/random.js';
+import type { BlockchainSection } from '../../../base/config/node-config.js';
 import { ANYBODY_MINES, type MiningPermission } from './mining-permission.js';
 
 /**

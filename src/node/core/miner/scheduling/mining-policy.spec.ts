@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
-import type { MineEmptyBlocks } from '../../base/config/node-config.js';
+import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import type { MineEmptyBlocks } from '../../../base/config/node-config.js';
 import { MiningPolicy, type MiningReason } from './mining-policy.js';
 
 describe('MiningPolicy', () => {

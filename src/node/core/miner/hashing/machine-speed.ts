@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { createKernel, loadKernel } from './kernel/kernel.js';
+import { createKernel, loadKernel } from '../kernel/kernel.js';
 
 /**
  * How long the speed measurement runs. This is long enough to compile and warm up the fastest kernel, and short enough

@@ -5,7 +5,7 @@ import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import type * as ThrottleModule from './hash-throttle.js';
 import type { HashJob, HashReport, HashWorkerData } from './hash-pool.js';
-import type * as KernelModule from './kernel/kernel.js';
+import type * as KernelModule from '../kernel/kernel.js';
 
 /** Target duration of one scan between checks of the job id. It bounds the time spent on a stale header. */
 const CHUNK_MS = 1;
@@ -22,7 +22,7 @@ const { source, control, controlOffset } = workerData as HashWorkerData;
 const port = parentPort!;
 const extension = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
 const { createKernel } = (await import(
-  new URL(`./kernel/kernel${extension}`, import.meta.url).href
+  new URL(`../kernel/kernel${extension}`, import.meta.url).href
 )) as typeof KernelModule;
 
 const { HashThrottle } = (await import(

@@ -1,6 +1,6 @@
-import { TransientFault } from '../../base/common/faults.js';
-import type { Logger } from '../../base/common/logger.js';
-import { RuleError } from '../../../consensus/rule-error.js';
+import { TransientFault } from '../../../base/common/faults.js';
+import type { Logger } from '../../../base/common/logger.js';
+import { RuleError } from '../../../../consensus/rule-error.js';
 import type { RetryBackoff } from './retry-backoff.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../base/common/clock.js';
+import type { Clock, Timer } from '../../../base/common/clock.js';
 
 const MIN_WAIT_MS = 1000;
 const MAX_WAIT_MS = 30_000;

@@ -1,7 +1,7 @@
-import { systemClock, type Clock, type Timer } from '../../base/common/clock.js';
+import { systemClock, type Clock, type Timer } from '../../../base/common/clock.js';
 import { HashThrottle } from './hash-throttle.js';
 import type { Hasher, SearchResult } from './hasher.js';
-import { createKernel, type Kernel } from './kernel/kernel.js';
+import { createKernel, type Kernel } from '../kernel/kernel.js';
 
 /**
  * The number of nonces to try before yielding to the event loop. They take about 2 ms, which is short enough not to

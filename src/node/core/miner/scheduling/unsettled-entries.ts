@@ -1,9 +1,9 @@
-import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
-import type { ChainService } from '../chain/chain.service.js';
-import type { BlockNode } from '../../../consensus/block-tree.js';
-import type { Hash } from '../../../consensus/codec.js';
-import { SETTLED } from '../../../consensus/params.js';
-import { isEntry, type Transaction } from '../../../consensus/transaction.js';
+import { BlockDamagedError } from '../../chain/store/block-damaged-error.js';
+import type { ChainService } from '../../chain/chain.service.js';
+import type { BlockNode } from '../../../../consensus/block-tree.js';
+import type { Hash } from '../../../../consensus/codec.js';
+import { SETTLED } from '../../../../consensus/params.js';
+import { isEntry, type Transaction } from '../../../../consensus/transaction.js';
 
 /** The prefix of witness statements (consensus/proofs/witness/statement.ts). */
 const STATEMENT = 'minichain witness: block ';

@@ -1,4 +1,4 @@
-import type { BlockNode } from '../../../consensus/block-tree.js';
+import type { BlockNode } from '../../../../consensus/block-tree.js';
 
 /** Maximum number of requests that may wait at a time. */
 export const MAX_MINE_REQUESTS = 16;

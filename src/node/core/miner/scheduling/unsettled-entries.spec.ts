@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { accept, mineOn, openChain, type TestChain } from '../../../../test/support/chain-builders.js';
-import { signedEntry } from '../../../../test/support/signing.js';
-import type { Entry } from '../../../consensus/transaction.js';
-import { statementOf } from '../../../consensus/proofs/witness/statement.js';
+import { accept, mineOn, openChain, type TestChain } from '../../../../../test/support/chain-builders.js';
+import { signedEntry } from '../../../../../test/support/signing.js';
+import type { Entry } from '../../../../consensus/transaction.js';
+import { statementOf } from '../../../../consensus/proofs/witness/statement.js';
 import { UnsettledEntries } from './unsettled-entries.js';
 
 describe('UnsettledEntries', () => {

@@ -1,4 +1,4 @@
-import type { TipChange } from '../chain/chain.events.js';
+import type { TipChange } from '../../chain/chain.events.js';
 
 /**
  * `lead`: this node mines everybody's entries. `standby`: another node does. `alone`: each node mines the entries that

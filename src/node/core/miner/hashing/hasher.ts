@@ -1,4 +1,4 @@
-import { formatBits, targetOf } from '../../../consensus/target.js';
+import { formatBits, targetOf } from '../../../../consensus/target.js';
 
 /** Injection key of the node's Hasher. */
 export const HASHER = Symbol('Hasher');

@@ -1,11 +1,11 @@
-import type { Clock, Timer } from '../../base/common/clock.js';
-import { encodeHeader } from '../../../consensus/header.js';
-import type { Entry } from '../../../consensus/transaction.js';
-import type { BlockTemplate } from './block-template.js';
-import { HashRateMeter } from './reports/hash-rate.js';
+import type { Clock, Timer } from '../../../base/common/clock.js';
+import { encodeHeader } from '../../../../consensus/header.js';
+import type { Entry } from '../../../../consensus/transaction.js';
+import type { BlockTemplate } from '../block-template.js';
+import { HashRateMeter } from '../reports/hash-rate.js';
 import { encodeTarget, type Hasher } from './hasher.js';
-import type { SearchEnd } from './miner.events.js';
-import type { MinerMetrics } from './reports/miner.metrics.js';
+import type { SearchEnd } from '../miner.events.js';
+import type { MinerMetrics } from '../reports/miner.metrics.js';
 
 /** A template at least this old is replaced if new entries would fit into it. */
 const REFRESH_MS = 250;

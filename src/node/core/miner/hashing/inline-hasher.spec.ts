@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
-import { waitFor } from '../../../../test/support/wait.js';
-import { encodeHeader } from '../../../consensus/header.js';
-import { createParams } from '../../../consensus/params.js';
-import { bitsOfDifficulty } from '../../../consensus/target.js';
-import { hash256 } from '../../../consensus/hash.js';
+import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { waitFor } from '../../../../../test/support/wait.js';
+import { encodeHeader } from '../../../../consensus/header.js';
+import { createParams } from '../../../../consensus/params.js';
+import { bitsOfDifficulty } from '../../../../consensus/target.js';
+import { hash256 } from '../../../../consensus/hash.js';
 import { encodeTarget } from './hasher.js';
 import { InlineHasher } from './inline-hasher.js';
 

@@ -2,8 +2,8 @@ import { Writable } from 'node:stream';
 import type { Worker } from 'node:worker_threads';
 import { pino } from 'pino';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { hash256 } from '../../../consensus/hash.js';
-import { bitsOfDifficulty } from '../../../consensus/target.js';
+import { hash256 } from '../../../../consensus/hash.js';
+import { bitsOfDifficulty } from '../../../../consensus/target.js';
 import { encodeTarget } from './hasher.js';
 import { HashPool, type HashPoolOptions } from './hash-pool.js';
 
