@@ -7,7 +7,7 @@ import { LogLimiter } from '../../base/common/log-limiter.js';
 import { BlockDamagedError } from '../../core/chain/store/block-damaged-error.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { RULE_CODES, RuleError } from '../../../consensus/rule-error.js';
-import { MinerStoppedError } from '../../core/miner/miner.service.js';
+import { MinerStoppedError } from '../../core/miner/scheduling/mine-queue.js';
 import { ProblemFilter, type ProblemFilterOptions } from './problem-filter.js';
 import type { Problem } from './problem.js';
 

@@ -1,3 +1,5 @@
+// What a miner works on: a block that is complete except for its nonce. The header has the Merkle root of all the
+// transactions, so the work on its 80 bytes protects the whole block.
 import { MAX_BLOCK_TRANSACTIONS, createBlock, type Block } from '../../../consensus/block.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { earliestBlockTime } from '../../../consensus/check-header.js';
@@ -25,6 +27,45 @@ export interface BlockTemplate {
   readonly freeBytes: number;
 }
 
+/** Builds templates on the tip from the entries in the mempool. */
+export class TemplateSource {
+  #extraNonce: bigint;
+
+  /** @param miner the node id to put in each coinbase. */
+  constructor(
+    private readonly chain: ChainService,
+    private readonly mempool: MempoolService,
+    private readonly clock: Clock,
+    random: Random,
+    private readonly miner: string,
+  ) {
+    // Start at a random extra nonce, so that no two nodes search the same header, even if they have the same id.
+    this.#extraNonce = Buffer.from(random.bytes(8)).readBigUInt64LE();
+  }
+
+  /** Takes the oldest entries that fit into a block. If the tip changes meanwhile, it chooses again. */
+  async chooseEntries(maxEntryBytes = Infinity): Promise<Selection> {
+    const maxBytes = Math.min(maxEntryBytes, this.chain.params.maxBlockBytes);
+    let selection: Selection;
+    do selection = await this.mempool.select(maxBytes, MAX_BLOCK_TRANSACTIONS - 1);
+    while (selection.parent !== this.chain.tip);
+    return selection;
+  }
+
+  /** Each template has a new extra nonce in its coinbase, hence a new Merkle root and a new header to search. */
+  build({ parent, entries }: Selection): BlockTemplate {
+    this.#extraNonce = BigInt.asUintN(64, this.#extraNonce + 1n);
+    return buildTemplate({
+      parent,
+      transactions: entries,
+      params: this.chain.params,
+      miner: this.miner,
+      extraNonce: this.#extraNonce,
+      nowMs: this.clock.nowMs(),
+    });
+  }
+}
+
 export interface TemplateOptions {
   readonly parent: BlockNode;
   /** The pending entries, in order of arrival. */
@@ -39,8 +80,8 @@ export interface TemplateOptions {
 }
 
 /**
- * Builds the block to mine on `parent`: a coinbase, followed by the first transactions that fit into maxBlockBytes. The
- * first one that does not fit ends the block, because no later transaction may overtake it.
+ * Builds the block to mine on `parent`: a coinbase, which names the miner, followed by the first transactions that fit
+ * into maxBlockBytes. The first one that does not fit ends the block, because no later transaction may overtake it.
  */
 export function buildTemplate(options: TemplateOptions): BlockTemplate {
   const { parent, params } = options;
@@ -67,46 +108,4 @@ export function buildTemplate(options: TemplateOptions): BlockTemplate {
 /** Combines a template with the nonce that was found. */
 export function sealTemplate(template: BlockTemplate, nonce: number): Block {
   return createBlock({ ...template.header, nonce }, template.transactions);
-}
-
-interface TemplateSourceOptions {
-  readonly chain: ChainService;
-  readonly mempool: MempoolService;
-  readonly clock: Clock;
-  readonly random: Random;
-  /** The node id to put in each coinbase. */
-  readonly miner: string;
-}
-
-/** Builds templates on the tip from the entries in the mempool. */
-export class TemplateSource {
-  readonly #options: TemplateSourceOptions;
-  #extraNonce: bigint;
-
-  constructor(options: TemplateSourceOptions) {
-    this.#options = options;
-    // Start at a random extra nonce, so that no two nodes search the same header, even if they have the same id.
-    this.#extraNonce = Buffer.from(options.random.bytes(8)).readBigUInt64LE();
-  }
-
-  /**
-   * Builds the next template. Each has a new extra nonce, so no header is searched twice, even after its nonces are
-   * exhausted.
-   */
-  async next(maxEntryBytes = Infinity): Promise<BlockTemplate> {
-    const { chain, mempool, clock, miner } = this.#options;
-    const { params } = chain;
-    let selected: Selection;
-    do selected = await mempool.select(Math.min(maxEntryBytes, params.maxBlockBytes), MAX_BLOCK_TRANSACTIONS - 1);
-    while (selected.parent !== chain.tip);
-    this.#extraNonce = BigInt.asUintN(64, this.#extraNonce + 1n);
-    return buildTemplate({
-      parent: selected.parent,
-      transactions: selected.entries,
-      params,
-      miner,
-      extraNonce: this.#extraNonce,
-      nowMs: clock.nowMs(),
-    });
-  }
 }

@@ -1,3 +1,4 @@
+// What the miner tells the rest of the node. The peers listen to `sealed`, to announce a new block.
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';
 import type { MiningReason } from './scheduling/mining-policy.js';

@@ -26,7 +26,8 @@ import { HashPool } from './hashing/hash-pool.js';
 import { HASHER } from './hashing/hasher.js';
 import { InlineHasher } from './hashing/inline-hasher.js';
 import { MinerModule } from './miner.module.js';
-import { MinerService, MinerStoppedError } from './miner.service.js';
+import { MinerService } from './miner.service.js';
+import { MinerStoppedError } from './scheduling/mine-queue.js';
 
 @Module({})
 class EnvironmentModule {}

@@ -1,3 +1,4 @@
+// Wires the miner, which takes entries from the mempool and adds blocks to the chain. Start with miner.service.ts.
 import { Module } from '@nestjs/common';
 import { ChainModule } from '../chain/chain.module.js';
 import type { Clock } from '../../base/common/clock.js';

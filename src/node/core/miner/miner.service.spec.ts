@@ -25,7 +25,8 @@ import type { Hasher, SearchResult } from './hashing/hasher.js';
 import { InlineHasher } from './hashing/inline-hasher.js';
 import type { MinerEventMap } from './miner.events.js';
 import { MinerMetrics } from './reports/miner.metrics.js';
-import { MinerService, MinerStoppedError } from './miner.service.js';
+import { MinerService } from './miner.service.js';
+import { MinerStoppedError } from './scheduling/mine-queue.js';
 
 /** A hasher whose searches stay pending until the test ends them. */
 class HeldHasher implements Hasher {

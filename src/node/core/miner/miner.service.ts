@@ -1,3 +1,5 @@
+// The miner turns the mempool's entries into blocks; `#mineBlock` is the outline. Miners race each other: whoever finds
+// a nonce first extends the chain, and the others start again on top of that block.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
 import type { TipChange } from '../chain/chain.events.js';
@@ -10,52 +12,22 @@ import { Faults } from '../../base/common/faults.js';
 import type { Logger } from '../../base/common/logger.js';
 import type { Random } from '../../base/common/random.js';
 import { CLOCK, LOGGER, NODE_CONFIG, RANDOM } from '../../base/common/injection-keys.js';
-import type { MineEmptyBlocks, NodeConfig } from '../../base/config/node-config.js';
+import type { NodeConfig } from '../../base/config/node-config.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { MempoolService } from '../mempool/mempool.service.js';
-import { BlockSearch } from './hashing/block-search.js';
-import { sealTemplate, TemplateSource } from './block-template.js';
+import { BlockSearch, type SearchOutcome } from './hashing/block-search.js';
+import { sealTemplate, TemplateSource, type BlockTemplate } from './block-template.js';
 import { FoundBlocks } from './found-blocks.js';
 import { HASHER, type Hasher } from './hashing/hasher.js';
-import { MineQueue } from './scheduling/mine-queue.js';
+import { MineQueue, MinerStoppedError } from './scheduling/mine-queue.js';
 import type { MinerEventMap, SearchEnd, SearchStarted } from './miner.events.js';
-import { MinerMetrics } from './reports/miner.metrics.js';
+import { MinerMetrics, type MinerStatus } from './reports/miner.metrics.js';
 import { handleFailure } from './retries/handle-failure.js';
 import type { MiningPermission } from './scheduling/mining-permission.js';
 import { MiningPolicy, type MiningReason, type MiningSettings } from './scheduling/mining-policy.js';
 import { RetryBackoff } from './retries/retry-backoff.js';
 import { UnsettledEntries } from './scheduling/unsettled-entries.js';
 
-interface MinerStatus {
-  /** Whether the node mines mempool entries automatically. */
-  readonly auto: boolean;
-  /** Whether a nonce search is running. */
-  readonly active: boolean;
-  /**
-   * Hashes per second over the last 10 s of searching. Time spent waiting because of the rate limit counts as
-   * searching.
-   */
-  readonly hashRate: number;
-  /** Maximum hashes per second; 0 = no limit. */
-  readonly maxHashRate: number;
-  readonly emptyBlocks: MineEmptyBlocks;
-  /** Whether the node mines empty blocks until the newest entry has 6 confirmations. */
-  readonly settles: boolean;
-}
-
-/** Mining was requested while the node is shutting down. */
-export class MinerStoppedError extends Error {
-  override readonly name = 'MinerStoppedError';
-
-  constructor() {
-    super('the node is shutting down and does not mine any more');
-  }
-}
-
-/**
- * The miner. While the policy gives a reason to mine, it searches for a block on the tip, one search at a time. A new
- * tip cancels the search.
- */
 @Injectable()
 export class MinerService implements Service {
   readonly #events: EventHub<MinerEventMap>;
@@ -100,22 +72,105 @@ export class MinerService implements Service {
       random,
       onDue: this.wake,
     });
-    this.#templates = new TemplateSource({ chain, mempool, clock, random, miner: node.nodeId });
+    this.#templates = new TemplateSource(chain, mempool, clock, random, node.nodeId);
     this.#search = new BlockSearch(hasher, clock, metrics);
     this.#backoff = new RetryBackoff(clock, this.wake);
     this.#found = new FoundBlocks({
       chain,
       clock,
       metrics,
-      sealed: (block) => this.#events.emit('sealed', block),
+      announce: (block) => this.#events.emit('sealed', block),
       stored: this.#onStored,
       dropped: (search, end) => this.#events.emit('cancelled', { ...search, end }),
     });
     metrics.watch(() => ({ ...this.status, hashesDone: hasher.hashesDone }));
   }
 
-  get events(): EventSource<MinerEventMap> {
-    return this.#events;
+  /** Makes one attempt at a block. Throws if no search is possible or the found block is not accepted. */
+  async #mineBlock(): Promise<void> {
+    // 1. Choose entries from the mempool.
+    const selection = await this.#templates.chooseEntries(this.#policy.maxEntryBytes);
+
+    // 2. Add a coinbase, and a header with the tip's hash and the Merkle root.
+    const template = this.#templates.build(selection);
+
+    const reason = this.#reasonToMine;
+    if (reason === undefined) return;
+    const search = { parent: template.parent, entries: template.transactions.length - 1, reason };
+    let end: SearchEnd = 'failed';
+    try {
+      // 3. Try nonces until the header's hash meets the target (nonce-loop.ts). A new tip cancels this (#onTip).
+      const outcome = await this.#searchNonce(template, search);
+      if (outcome.kind !== 'found') {
+        end = outcome.kind;
+        return;
+      }
+
+      // 4. Put the nonce into the header.
+      const block = sealTemplate(template, outcome.nonce);
+
+      // 5. Check the block, announce it to the peers, and store it (found-blocks.ts).
+      this.#isSubmitting = true;
+      end = await this.#found.submit(block, search);
+    } finally {
+      this.#endSearch(search, end);
+    }
+  }
+
+  #searchNonce(template: BlockTemplate, search: SearchStarted): Promise<SearchOutcome> {
+    this.#policy.onSearch(search.reason);
+    const outcome = this.#search.run(template);
+    this.#events.emit('started', search);
+    return outcome;
+  }
+
+  /** A search builds on the old tip, so its block would come too late. The loop starts again on the new tip. */
+  readonly #onTip = (change: TipChange): void => {
+    this.#policy.onTip(change);
+    this.#search.cancel('stale');
+    this.wake();
+  };
+
+  readonly #onStored = (node: BlockNode, { entries }: SearchStarted): void => {
+    this.#backoff.succeed();
+    this.#blockLog.write({ height: node.height, hash: node.hash, entries }, `Mined block ${node.height}`);
+    this.#requests.onMined(node);
+    this.#events.emit('found', { node, entries });
+  };
+
+  #endSearch(search: SearchStarted, end: SearchEnd): void {
+    this.#isSubmitting = false;
+    this.#resolveAborted();
+    if (end !== 'found' && !this.#found.hasKeptBlock) this.#events.emit('cancelled', { ...search, end });
+  }
+
+  /**
+   * Starts mining if there is a reason to, and stops it if there is none. Call it after any change. Unlike in Bitcoin,
+   * a node may rest: the usual reasons are pending entries and a request for blocks.
+   */
+  readonly wake = (): void => {
+    this.#policy.update();
+    if (this.#reasonToMine === undefined) this.#search.cancel('halted');
+    if (this.#hasWork && !this.#isLooping) void this.#loop();
+  };
+
+  async #loop(): Promise<void> {
+    this.#isLooping = true;
+    while (this.#hasWork) {
+      try {
+        this.#found.retry();
+        // This wait also defers the selection of entries until the mempool has received all tip changes.
+        await this.hasher.start();
+        const reason = this.#reasonToMine;
+        if (reason !== undefined) await this.#mineBlock();
+        // Easy blocks can be found without ever yielding to the event loop, which would starve other work.
+        if (reason === 'request' || this.#policy.settings.mineEmptyBlocks === 'always') await nextTurn();
+      } catch (error) {
+        handleFailure(error, this.#backoff, this.#log);
+        this.#requests.rejectNext(error);
+      }
+    }
+    this.#isLooping = false;
   }
 
   start(): void {
@@ -140,6 +195,10 @@ export class MinerService implements Service {
     this.#requests.rejectAll(new MinerStoppedError());
     await this.hasher.stop();
     this.#blockLog.flush();
+  }
+
+  get events(): EventSource<MinerEventMap> {
+    return this.#events;
   }
 
   get status(): MinerStatus {
@@ -217,17 +276,10 @@ export class MinerService implements Service {
     this.wake();
   }
 
-  /** Call this before the miner starts. */
+  /** A network with members restricts here which node mines, and when. Call this before the miner starts. */
   usePermission(permission: MiningPermission): void {
     this.#policy.permission = permission;
   }
-
-  /** Starts mining if there is a reason to, and stops it if there is none. Call it after any change. */
-  readonly wake = (): void => {
-    this.#policy.update();
-    if (this.#reason === undefined) this.#search.cancel('halted');
-    if (this.#hasWork && !this.#isLooping) void this.#loop();
-  };
 
   readonly #onAbort = (): void => {
     this.wake();
@@ -239,83 +291,16 @@ export class MinerService implements Service {
    * requests, even if the search was cancelled.
    */
   #resolveAborted(): void {
-    const isEnding = this.#isSubmitting || (this.#search.isRunning && this.#reason === undefined);
+    const isEnding = this.#isSubmitting || (this.#search.isRunning && this.#reasonToMine === undefined);
     if (!isEnding) this.#requests.resolveAborted();
   }
 
-  readonly #onTip = (change: TipChange): void => {
-    this.#policy.permission.onTip(change);
-    this.#policy.onTip();
-    this.#search.cancel('stale');
-    this.wake();
-  };
-
-  get #reason(): MiningReason | undefined {
+  get #reasonToMine(): MiningReason | undefined {
     return this.#backoff.isWaiting || this.#found.hasKeptBlock ? undefined : this.#policy.reason;
   }
 
-  /**
-   * Whether the mining loop has work. Trying again to store a found block counts as work, even while mining is paused.
-   */
+  /** Trying again to store a found block counts as work, even while mining is paused. */
   get #hasWork(): boolean {
-    return this.#reason !== undefined || (this.#found.hasKeptBlock && !this.#backoff.isWaiting);
-  }
-
-  async #loop(): Promise<void> {
-    this.#isLooping = true;
-    while (this.#hasWork) {
-      try {
-        this.#found.retry();
-        // This wait also defers the selection of entries until the mempool has received all tip changes.
-        await this.hasher.start();
-        const reason = this.#reason;
-        if (reason !== undefined) await this.#mineBlock();
-        // Yield to the event loop. Easy blocks can be found without ever yielding, which would starve other work such
-        // as noticing a disconnected caller.
-        if (reason === 'request' || this.#policy.settings.mineEmptyBlocks === 'always') await nextTurn();
-      } catch (error) {
-        this.#onFailure(error);
-      }
-    }
-    this.#isLooping = false;
-  }
-
-  /** Runs one search and handles its result. Throws if no search is possible or the found block is not accepted. */
-  async #mineBlock(): Promise<void> {
-    const template = await this.#templates.next(
-      this.#requests.isEmpty ? this.#policy.permission.maxEntryBytes : Infinity,
-    );
-    const reason = this.#reason;
-    if (reason === undefined) return;
-    if (reason === 'own-entries' || reason === 'others-entries') this.#policy.permission.onMiningEntries();
-    const started = { parent: template.parent, entries: template.transactions.length - 1, reason };
-    const searching = this.#search.run(template);
-    this.#events.emit('started', started);
-    let end: SearchEnd = 'failed';
-    try {
-      const outcome = await searching;
-      this.#isSubmitting = outcome.kind === 'found';
-      end =
-        outcome.kind === 'found'
-          ? await this.#found.submit(sealTemplate(template, outcome.nonce), started)
-          : outcome.kind;
-    } finally {
-      this.#isSubmitting = false;
-      this.#resolveAborted();
-      if (end !== 'found' && !this.#found.hasKeptBlock) this.#events.emit('cancelled', { ...started, end });
-    }
-  }
-
-  readonly #onStored = (node: BlockNode, { entries }: SearchStarted): void => {
-    this.#backoff.succeed();
-    this.#blockLog.write({ height: node.height, hash: node.hash, entries }, `Mined block ${node.height}`);
-    this.#requests.onMined(node);
-    this.#events.emit('found', { node, entries });
-  };
-
-  /** Handles a failed attempt: starts the retry delay, and rejects the request that would have received the block. */
-  #onFailure(error: unknown): void {
-    handleFailure(error, this.#backoff, this.#log);
-    this.#requests.rejectNext(error);
+    return this.#reasonToMine !== undefined || (this.#found.hasKeptBlock && !this.#backoff.isWaiting);
   }
 }

@@ -14,7 +14,9 @@ const REFRESH_MS = 250;
 type CancelReason = Extract<SearchEnd, 'stale' | 'refreshed' | 'halted'>;
 
 /** How a search ended, unless it failed. */
-type SearchOutcome = { readonly kind: 'found'; readonly nonce: number } | { readonly kind: 'exhausted' | CancelReason };
+export type SearchOutcome =
+  | { readonly kind: 'found'; readonly nonce: number }
+  | { readonly kind: 'exhausted' | CancelReason };
 
 /** The state of the running search. */
 interface Run {

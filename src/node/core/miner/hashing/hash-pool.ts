@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import type { Logger } from '../../../base/common/logger.js';
+import { NONCE_COUNT } from '../nonce-loop.js';
 import type { Hasher, SearchResult } from './hasher.js';
 import { createKernel, loadKernel, type Kernel, type KernelKind, type KernelSource } from '../kernel/kernel.js';
 
@@ -70,7 +71,6 @@ interface PoolSearch {
 
 const CACHE_LINE_BYTES = 64;
 const LIMIT_OFFSET = 8;
-const DEFAULT_NONCES = 2 ** 32;
 const MAX_JOB_ID = 0x7fff_ffff;
 const MAX_CRASHES = 3;
 /**
@@ -140,7 +140,7 @@ export class HashPool implements Hasher {
     if (nonce !== undefined) return Promise.resolve({ kind: 'found', nonce });
     this.#lastJobId = (this.#lastJobId % MAX_JOB_ID) + 1;
     const id = this.#lastJobId;
-    const nonces = this.#options.nonces ?? DEFAULT_NONCES;
+    const nonces = this.#options.nonces ?? NONCE_COUNT;
     const boundary = (part: number): number => Math.floor((nonces * part) / this.#threads.length);
     const ranges = new Map(this.#threads.map((thread, i) => [thread, { start: boundary(i), end: boundary(i + 1) }]));
     return new Promise((resolve, reject) => {

@@ -1,11 +1,10 @@
-// Entry point of a mining thread. Node loads this file directly, as .ts from src or as .js from dist. The extension of
-// our other modules varies in the same way, so they are imported dynamically with this file's extension, and only their
-// types are imported statically.
+// Entry point of a mining thread. Node loads this file and its imports outside the bundle, from src or from dist.
+// These files therefore import each other as .ts, which the compiler rewrites, and `files` in package.json lists them.
 import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
-import type * as ThrottleModule from './hash-throttle.js';
+import { createKernel } from '../kernel/kernel.ts';
 import type { HashJob, HashReport, HashWorkerData } from './hash-pool.js';
-import type * as KernelModule from '../kernel/kernel.js';
+import { HashThrottle } from './hash-throttle.ts';
 
 /** Target duration of one scan between checks of the job id. It bounds the time spent on a stale header. */
 const CHUNK_MS = 1;
@@ -20,15 +19,6 @@ const LOWEST_PRIORITY = 19;
 
 const { source, control, controlOffset } = workerData as HashWorkerData;
 const port = parentPort!;
-const extension = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
-const { createKernel } = (await import(
-  new URL(`../kernel/kernel${extension}`, import.meta.url).href
-)) as typeof KernelModule;
-
-const { HashThrottle } = (await import(
-  new URL(`./hash-throttle${extension}`, import.meta.url).href
-)) as typeof ThrottleModule;
-
 const kernel = createKernel(source);
 const currentJob = new Int32Array(control, 0, 1);
 const threadLimit = new BigUint64Array(control, 8, 1);

@@ -1,4 +1,5 @@
 import { systemClock, type Clock, type Timer } from '../../../base/common/clock.js';
+import { NONCE_COUNT } from '../nonce-loop.js';
 import { HashThrottle } from './hash-throttle.js';
 import type { Hasher, SearchResult } from './hasher.js';
 import { createKernel, type Kernel } from '../kernel/kernel.js';
@@ -8,10 +9,9 @@ import { createKernel, type Kernel } from '../kernel/kernel.js';
  * delay the thread's other work.
  */
 const SLICE_NONCES = 512;
-const DEFAULT_NONCES = 2 ** 32;
 
 /**
- * Searches in the calling thread with node:crypto, and yields to the event loop after each slice of SLICE_NONCES
+ * Searches in the calling thread with the plain loop, and yields to the event loop after each slice of SLICE_NONCES
  * nonces. Used for `threads = 0` and in simulations. It starts at nonce 0, so the same header always gives the same
  * nonce. Without a rate limit it reads no clock, and a nonce in the first slice is found within a microtask.
  */
@@ -31,7 +31,7 @@ export class InlineHasher implements Hasher {
    * Hasher.limit.
    */
   constructor(options: { readonly nonces?: number; readonly clock?: Clock; readonly maxHashRate?: number } = {}) {
-    this.#nonces = options.nonces ?? DEFAULT_NONCES;
+    this.#nonces = options.nonces ?? NONCE_COUNT;
     this.#clock = options.clock ?? systemClock;
     this.#hashesPerSecond = options.maxHashRate ?? 0;
   }

@@ -1,6 +1,7 @@
-// Mining threads load this file directly from src or dist, so it must not import any of our other modules.
-import { hash } from 'node:crypto';
+// Faster forms of the loop in ../nonce-loop.ts, which is the fallback. Mining threads load this file outside the
+// bundle; see hashing/hash-worker.ts before adding an import.
 import { readFileSync } from 'node:fs';
+import { findNonce } from '../nonce-loop.ts';
 
 /** The hash implementation: WebAssembly with eight nonces in SIMD lanes, scalar WebAssembly, or node:crypto. */
 export type KernelKind = 'simd' | 'scalar' | 'crypto';
@@ -34,8 +35,6 @@ declare const WebAssembly: {
   readonly Module: new (bytes: Uint8Array) => object;
   readonly Instance: new (module: object) => { readonly exports: unknown };
 };
-
-const NONCE_OFFSET = 76;
 
 /**
  * Compiles the kernel of this kind or, by default, the fastest one that this machine and build can run.
@@ -87,19 +86,8 @@ function createCryptoKernel(): Kernel {
       target.set(jobTarget);
     },
     scan(start, count) {
-      for (let offset = 0; offset < count; offset++) {
-        header.writeUInt32LE((start + offset) >>> 0, NONCE_OFFSET);
-        if (isAtMost(hash('sha256', hash('sha256', header, 'buffer'), 'buffer'), target)) return offset;
-      }
-      return -1;
+      const nonce = findNonce(header, target, start, count);
+      return nonce === undefined ? -1 : nonce - start;
     },
   };
-}
-
-/** Compares 256-bit numbers, both 32 bytes little endian. */
-function isAtMost(value: Uint8Array, limit: Uint8Array): boolean {
-  for (let i = 31; i >= 0; i--) {
-    if (value[i] !== limit[i]) return value[i]! < limit[i]!;
-  }
-  return true;
 }

@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { Counter, type Registry } from 'prom-client';
 import { mirrorCounter, mirrorGauge } from '../../../base/common/mirror-metrics.js';
 import { REGISTRY } from '../../../base/common/injection-keys.js';
+import type { MineEmptyBlocks } from '../../../base/config/node-config.js';
 import { SEARCH_ENDS } from '../miner.events.js';
 
 /**
@@ -10,13 +11,25 @@ import { SEARCH_ENDS } from '../miner.events.js';
  */
 export const LOSS_REASONS = ['stale', 'refused', 'fault'] as const;
 
-/** The values that the metrics read from the miner at each scrape. */
-interface MinerReadings {
-  readonly hashesDone: number;
-  readonly hashRate: number;
-  readonly maxHashRate: number;
+export interface MinerStatus {
+  /** Whether the node mines mempool entries automatically. */
+  readonly auto: boolean;
+  /** Whether a nonce search is running. */
   readonly active: boolean;
+  /**
+   * Hashes per second over the last 10 s of searching. Time spent waiting because of the rate limit counts as
+   * searching.
+   */
+  readonly hashRate: number;
+  /** Maximum hashes per second; 0 = no limit. */
+  readonly maxHashRate: number;
+  readonly emptyBlocks: MineEmptyBlocks;
+  /** Whether the node mines empty blocks until the newest entry has 6 confirmations. */
+  readonly settles: boolean;
 }
+
+/** The values that the metrics read from the miner at each scrape. */
+type MinerReadings = Pick<MinerStatus, 'hashRate' | 'maxHashRate' | 'active'> & { readonly hashesDone: number };
 
 @Injectable()
 export class MinerMetrics {

@@ -23,6 +23,15 @@ export class MineQueueFullError extends Error {
   }
 }
 
+/** Mining was requested while the node is shutting down. */
+export class MinerStoppedError extends Error {
+  override readonly name = 'MinerStoppedError';
+
+  constructor() {
+    super('the node is shutting down and does not mine any more');
+  }
+}
+
 /**
  * Queue of requests to mine blocks. Mined blocks are assigned round-robin, so a request for a thousand blocks delays a
  * request for a single block by only one block.

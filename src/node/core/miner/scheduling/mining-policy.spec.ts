@@ -1,7 +1,11 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import type { MineEmptyBlocks } from '../../../base/config/node-config.js';
+import type { TipChange } from '../../chain/chain.events.js';
 import { MiningPolicy, type MiningReason } from './mining-policy.js';
+
+/** Only a permission reads the change, and these tests set none that does. */
+const A_NEW_TIP = {} as TipChange;
 
 describe('MiningPolicy', () => {
   let clock: VirtualClock;
@@ -75,10 +79,10 @@ describe('MiningPolicy', () => {
     mempool.size = 1;
     const policy = policyWith();
     await afterMs(policy, 599);
-    policy.onTip();
+    policy.onTip(A_NEW_TIP);
     expect(await afterMs(policy, 599)).toBeUndefined();
     expect(await afterMs(policy, 1)).toBe('others-entries');
-    policy.onTip();
+    policy.onTip(A_NEW_TIP);
     expect(policy.reason).toBeUndefined();
   });
 
@@ -119,7 +123,7 @@ describe('MiningPolicy', () => {
     for (let block = 0; block < 2; block++) {
       expect(await afterMs(policy, 14_999)).toBeUndefined();
       expect(await afterMs(policy, 1)).toBe('settling');
-      policy.onTip();
+      policy.onTip(A_NEW_TIP);
     }
     unsettled.exist = false;
     expect(await afterMs(policy, 60_000)).toBeUndefined();

@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '../../../base/common/clock.js';
 import { between, type Random } from '../../../base/common/random.js';
 import type { BlockchainSection } from '../../../base/config/node-config.js';
+import type { TipChange } from '../../chain/chain.events.js';
 import { ANYBODY_MINES, type MiningPermission } from './mining-permission.js';
 
 /**
@@ -67,7 +68,7 @@ export class MiningPolicy {
     this.settings = options.settings;
     const { clock, random, onDue, targetSpacingMs } = options;
     const delayed = (delayMs: DelayMs, applies: () => boolean): DelayedReason =>
-      new DelayedReason({ clock, random, delayMs, applies, onDue });
+      new DelayedReason(clock, random, delayMs, applies, onDue);
     this.#othersEntries = delayed(OTHERS_ENTRIES_DELAY_MS, () => this.#hasOnlyOthersEntries());
     this.#tie = delayed(TIE_DELAY_MS, () => this.#isTied());
     this.#settling = delayed([targetSpacingMs, 2 * targetSpacingMs], () => this.#isSettling());
@@ -90,6 +91,15 @@ export class MiningPolicy {
     if (this.settings.mineEmptyBlocks === 'always') return 'always';
     if (this.#tie.isDue) return 'tie';
     return this.#settling.isDue ? 'settling' : undefined;
+  }
+
+  /** Limits the entries of the next block, unless a caller has requested it. */
+  get maxEntryBytes(): number {
+    return this.#options.requests.isEmpty ? this.permission.maxEntryBytes : Infinity;
+  }
+
+  onSearch(reason: MiningReason): void {
+    if (reason === 'own-entries' || reason === 'others-entries') this.permission.onMiningEntries();
   }
 
   /** Whether the node mines empty blocks until the newest entry is settled. */
@@ -119,7 +129,8 @@ export class MiningPolicy {
   }
 
   /** Resets the delays for a new tip. A condition that still applies at the next update starts a new delay. */
-  onTip(): void {
+  onTip(change: TipChange): void {
+    this.permission.onTip(change);
     this.#tie.reset();
     this.#settling.reset();
     this.#othersEntries.reset();
@@ -165,30 +176,19 @@ type DelayMs = readonly [shortest: number, longest: number];
  * any other delay ends.
  */
 class DelayedReason {
-  readonly #clock: Clock;
-  readonly #random: Random;
-  readonly #delayMs: DelayMs;
-  readonly #applies: () => boolean;
-  readonly #onDue: () => void;
   #timer: Timer | undefined;
   #isDue = false;
 
   /**
    * `applies` reports whether the condition is true now. `onDue` is called once it has been true for the whole delay.
    */
-  constructor(options: {
-    readonly clock: Clock;
-    readonly random: Random;
-    readonly delayMs: DelayMs;
-    readonly applies: () => boolean;
-    readonly onDue: () => void;
-  }) {
-    this.#clock = options.clock;
-    this.#random = options.random;
-    this.#delayMs = options.delayMs;
-    this.#applies = options.applies;
-    this.#onDue = options.onDue;
-  }
+  constructor(
+    private readonly clock: Clock,
+    private readonly random: Random,
+    private readonly delayMs: DelayMs,
+    private readonly applies: () => boolean,
+    private readonly onDue: () => void,
+  ) {}
 
   /** True from the end of the delay until the condition stops applying or reset() is called. */
   get isDue(): boolean {
@@ -197,13 +197,13 @@ class DelayedReason {
 
   /** Call this whenever the result of `applies` may have changed. */
   update(): void {
-    if (!this.#applies()) {
+    if (!this.applies()) {
       this.reset();
     } else if (!this.#isDue) {
-      this.#timer ??= this.#clock.after(between(this.#random, ...this.#delayMs), () => {
+      this.#timer ??= this.clock.after(between(this.random, ...this.delayMs), () => {
         this.#timer = undefined;
         this.#isDue = true;
-        this.#onDue();
+        this.onDue();
       });
     }
   }

@@ -63,7 +63,8 @@ export class WorkSource {
     if (this.#isMaking) return this.renewIn(BUSY_MS);
     this.#isMaking = true;
     try {
-      const template = await this.deps.templates.next();
+      const { templates } = this.deps;
+      const template = templates.build(await templates.chooseEntries());
       if (this.deps.isWanted()) this.#issue(workOfTemplate((++this.#count).toString(36), template));
     } catch (error) {
       this.deps.onFault(error as Error);
