@@ -21,6 +21,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const stamps = join(root, 'node_modules/.cache/minichain-build.json');
+/** Tests, generated code, and editors' swap and backup files. */
+const NOT_AN_INPUT = /\.spec\.tsx?$|\/generated\/|\/[.#][^/]*$|~$/;
 
 /**
  * The build targets, in dependency order. `inputs` lists files and folders; the target is rebuilt when any of them
@@ -158,7 +160,7 @@ function stampOf({ inputs, except }) {
     }
     for (const entry of readdirSync(join(root, path), { recursive: true, withFileTypes: true })) {
       const file = join(entry.parentPath, entry.name).slice(root.length).replaceAll('\\', '/');
-      if (entry.isFile() && !/\.spec\.tsx?$|\/generated\//.test(file) && !except?.test(file)) note(file);
+      if (entry.isFile() && !NOT_AN_INPUT.test(file) && !except?.test(file)) note(file);
     }
   }
   return hash.digest('hex');
