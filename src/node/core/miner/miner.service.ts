@@ -22,10 +22,9 @@ import { HASHER, type Hasher } from './hashing/hasher.js';
 import { MineQueue, MinerStoppedError } from './scheduling/mine-queue.js';
 import type { MinerEventMap, SearchEnd, SearchStarted } from './miner.events.js';
 import { MinerMetrics, type MinerStatus } from './reports/miner.metrics.js';
-import { handleFailure } from './retries/handle-failure.js';
 import type { MiningPermission } from './scheduling/mining-permission.js';
 import { MiningPolicy, type MiningReason, type MiningSettings } from './scheduling/mining-policy.js';
-import { RetryBackoff } from './retries/retry-backoff.js';
+import { handleFailure, RetryBackoff } from './retries/retry-backoff.js';
 import { UnsettledEntries } from './scheduling/unsettled-entries.js';
 
 @Injectable()

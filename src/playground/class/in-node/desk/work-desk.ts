@@ -20,8 +20,7 @@ import { MempoolService } from '../../../../node/core/mempool/mempool.service.js
 import { TemplateSource } from '../../../../node/core/miner/block-template.js';
 import { FoundBlocks } from '../../../../node/core/miner/found-blocks.js';
 import type { SearchStarted } from '../../../../node/core/miner/miner.events.js';
-import { handleFailure } from '../../../../node/core/miner/retries/handle-failure.js';
-import { RetryBackoff } from '../../../../node/core/miner/retries/retry-backoff.js';
+import { handleFailure, RetryBackoff } from '../../../../node/core/miner/retries/retry-backoff.js';
 import { PeersService } from '../../../../node/core/peers/peers.service.js';
 import { rootOf } from '../../../../consensus/proofs/work/merkle-branch.js';
 import { DeskMetrics, type SUBMIT_RESULTS } from './desk.metrics.js';
