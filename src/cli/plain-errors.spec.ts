@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../test/support/temp-dir.js';
-import * as loadChain from '../node/core/chain/store/load-chain.js';
+import * as loadChain from '../node/core/chain/loading/load-chain.js';
 import * as nodeKey from '../node/core/peers/protocol/node-key.js';
 import * as reindex from '../node/maintenance/reindex.js';
 import * as backupFile from '../node/base/storage/backup-file.js';

@@ -3,7 +3,7 @@ import { Module, type DynamicModule, type Provider } from '@nestjs/common';
 import type { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Registry } from 'prom-client';
 import { ADDITIONS, type Addition } from './addition.js';
-import { loadingLog, type LoadingReport } from './core/chain/store/load-incrementally.js';
+import { loadingLog, type LoadingReport } from './core/chain/loading/load-incrementally.js';
 import { systemClock, type Clock } from './base/common/clock.js';
 import { Faults } from './base/common/faults.js';
 import { createLogger, type LogOutput, type Logger } from './base/common/logger.js';

@@ -1,10 +1,10 @@
 import { cpSync, existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import Sqlite from 'better-sqlite3';
-import { BlockReader } from '../../src/node/core/chain/store/block-reader.js';
+import { BlockReader } from '../../src/node/core/chain/reads/block-reader.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { TINY_TREE } from '../support/tiny-tree.js';
-import { loadChain } from '../../src/node/core/chain/store/load-chain.js';
+import { loadChain } from '../../src/node/core/chain/loading/load-chain.js';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
 import { hashFromBytes } from '../../src/consensus/codec.js';
 import { createParams } from '../../src/consensus/params.js';

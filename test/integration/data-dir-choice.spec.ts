@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { loadChain } from '../../src/node/core/chain/store/load-chain.js';
+import { loadChain } from '../../src/node/core/chain/loading/load-chain.js';
 import { createLogger } from '../../src/node/base/common/logger.js';
 import { paramsOf } from '../../src/node/base/config/consensus-params.js';
 import { parseConfig } from '../../src/node/base/config/load-config.js';

@@ -6,7 +6,7 @@ import type { Logger } from '../base/common/logger.js';
 import type { Database } from '../base/storage/database.js';
 import { ChainMetrics } from '../core/chain/reports/chain.metrics.js';
 import { ChainService } from '../core/chain/chain.service.js';
-import { loadChainIncrementally, type LoadingReport } from '../core/chain/store/load-incrementally.js';
+import { loadChainIncrementally, type LoadingReport } from '../core/chain/loading/load-incrementally.js';
 import type { TreeSizes } from '../core/chain/tree/tree-sizes.js';
 
 interface OfflineOptions {

@@ -2,7 +2,7 @@ import { copyFileSync, existsSync, linkSync, renameSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ChainService } from '../core/chain/chain.service.js';
-import { WrongNetworkError } from '../core/chain/store/load-chain.js';
+import { WrongNetworkError } from '../core/chain/loading/load-chain.js';
 import { TREE_SIZES, type TreeSizes } from '../core/chain/tree/tree-sizes.js';
 import { systemClock } from '../base/common/clock.js';
 import { createLogger, type Logger } from '../base/common/logger.js';

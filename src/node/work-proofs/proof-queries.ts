@@ -1,5 +1,5 @@
 import { stampedDigest } from '../../consensus/proofs/proof-data.js';
-import type { FoundTransaction } from '../core/chain/store/block-reader.js';
+import type { FoundTransaction } from '../core/chain/reads/block-reader.js';
 import type { ChainService } from '../core/chain/chain.service.js';
 import { HttpProblem } from '../base/common/http-problem.js';
 import { SharedWork } from '../base/common/shared-work.js';

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { easyParams, silentLog } from '../../../../test/support/chain-builders.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
-import { loadChain } from '../../core/chain/store/load-chain.js';
+import { loadChain } from '../../core/chain/loading/load-chain.js';
 import { systemClock } from '../common/clock.js';
 import { reindex } from '../../maintenance/reindex.js';
 import { backUp } from './backup.js';

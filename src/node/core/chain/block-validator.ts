@@ -15,11 +15,11 @@ import { isEntry } from '../../../consensus/transaction.js';
 import { verifyInSteps, type CheckedSignatures, type VerifiedBlock } from '../../../consensus/verify-block.js';
 import type { AcceptOutcome } from './chain.events.js';
 import type { ChainMetrics } from './reports/chain.metrics.js';
-import type { ChainState } from './chain-state.js';
+import type { ChainState } from './tree/chain-state.js';
 import { Draft } from './draft.js';
 import type { OrphanPool } from './orphan-pool.js';
-import type { ReorgGuard } from './guards/reorg-guard.js';
-import type { BlockReader } from './store/block-reader.js';
+import type { ReorgGuard } from './branches/reorg-guard.js';
+import type { BlockReader } from './reads/block-reader.js';
 import type { ChainStore } from './store/chain.store.js';
 import type { LookAhead } from './store/entry-index.store.js';
 

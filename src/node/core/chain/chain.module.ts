@@ -8,7 +8,7 @@ import { ChainController } from './rest/chain.controller.js';
 import { ChainMetrics } from './reports/chain.metrics.js';
 import { ChainService } from './chain.service.js';
 import { ForkQueries } from './rest/fork-queries.js';
-import { STORED_CHAIN, loadChainIncrementally, type LoadingReport } from './store/load-incrementally.js';
+import { STORED_CHAIN, loadChainIncrementally, type LoadingReport } from './loading/load-incrementally.js';
 import type { TreeSizes } from './tree/tree-sizes.js';
 
 const queries = {

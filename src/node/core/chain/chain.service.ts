@@ -16,20 +16,20 @@ import { RuleError, type RuleCode } from '../../../consensus/rule-error.js';
 import type { Transaction } from '../../../consensus/transaction.js';
 import { finishNow, type Steps } from '../../../consensus/steps.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';
-import { BlockReader, type FoundTransaction, type LookedUp } from './store/block-reader.js';
+import { BlockReader, type FoundTransaction, type LookedUp } from './reads/block-reader.js';
 import { ChainEvents, type AcceptOutcome, type ChainEventMap } from './chain.events.js';
 import { ChainMetrics } from './reports/chain.metrics.js';
-import type { ChainState } from './chain-state.js';
+import type { ChainState } from './tree/chain-state.js';
 import { BlockValidator } from './block-validator.js';
-import { ChainWriter, type Arrival, type BatchResult } from './chain-writer.js';
+import { ChainWriter, type Arrival, type BatchResult } from './block-processor.js';
 import type { BlockDamagedError } from './store/block-damaged-error.js';
 import type { ChainStore } from './store/chain.store.js';
-import type { StoredChain } from './store/load-chain.js';
-import { STORED_CHAIN } from './store/load-incrementally.js';
+import type { StoredChain } from './loading/load-chain.js';
+import { STORED_CHAIN } from './loading/load-incrementally.js';
 import type { RecentBlock } from './store/recent-blocks.js';
-import { firstFromFuture } from './guards/from-future.js';
+import { firstFromFuture } from './branches/from-future.js';
 import { OrphanPool, type Orphan } from './orphan-pool.js';
-import { ReorgGuard } from './guards/reorg-guard.js';
+import { ReorgGuard } from './branches/reorg-guard.js';
 import { SignatureMemory } from './store/signature-memory.js';
 
 /** The node's chain. Other modules read and change the chain only through this service. */

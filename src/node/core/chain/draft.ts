@@ -3,7 +3,7 @@ import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { planReorg } from '../../../consensus/fork-choice.js';
 import type { AcceptOutcome, StoredBlock, TipChange } from './chain.events.js';
-import type { ChainState } from './chain-state.js';
+import type { ChainState } from './tree/chain-state.js';
 
 export type StoredOutcome = Extract<AcceptOutcome, { node: BlockNode }>;
 

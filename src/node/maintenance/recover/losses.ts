@@ -6,7 +6,7 @@ import type { Hash } from '../../../consensus/codec.js';
 import type { RecoveryStart } from '../../../consensus/membership/recovery-plan.js';
 import { isEntry } from '../../../consensus/transaction.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
-import type { LoadingReport } from '../../core/chain/store/load-incrementally.js';
+import type { LoadingReport } from '../../core/chain/loading/load-incrementally.js';
 
 /** Block nodes can be collected only between event-loop iterations, so each iteration visits at most this many. */
 const SLICE_BLOCKS = 256;

@@ -20,7 +20,7 @@ import { hasKey, inForce, lastRecoveryTime } from '../../../consensus/membership
 import type { ListedMember, Version } from '../../../consensus/membership/version.js';
 import { nowSeconds, systemClock } from '../../base/common/clock.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
-import type { LoadingReport } from '../../core/chain/store/load-incrementally.js';
+import type { LoadingReport } from '../../core/chain/loading/load-incrementally.js';
 import { lossesOf, type Losses } from './losses.js';
 import { ownKeyOf, withStoppedNode, type StoppedNode } from './stopped-node.js';
 

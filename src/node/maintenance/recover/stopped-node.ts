@@ -5,7 +5,7 @@ import { RecoveryError } from '../../../consensus/membership/recovery-plan.js';
 import type { NodeKnowledge } from '../../../consensus/membership/recovery-review.js';
 import { inForce, versionZero, type ListVersions, type MemberKey } from '../../../consensus/membership/version.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
-import type { LoadingReport } from '../../core/chain/store/load-incrementally.js';
+import type { LoadingReport } from '../../core/chain/loading/load-incrementally.js';
 import { createLogger } from '../../base/common/logger.js';
 import { paramsOf } from '../../base/config/consensus-params.js';
 import type { MembersSection, NodeConfig } from '../../base/config/node-config.js';

@@ -17,7 +17,7 @@ import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { ChainMetrics } from '../../chain/reports/chain.metrics.js';
 import { Faults } from '../../../base/common/faults.js';
 import { ChainService } from '../../chain/chain.service.js';
-import { loadChain } from '../../chain/store/load-chain.js';
+import { loadChain } from '../../chain/loading/load-chain.js';
 import { linkHeader, type BlockNode } from '../../../../consensus/block-tree.js';
 import { BLOCK_VERSION, createParams, type ConsensusParams } from '../../../../consensus/params.js';
 import { encodeHeader, hashHeader } from '../../../../consensus/header.js';

@@ -1,10 +1,10 @@
-import { ancestorAt, locatorHeights, type BlockNode } from '../../../consensus/block-tree.js';
-import type { Hash } from '../../../consensus/codec.js';
-import { planReorg } from '../../../consensus/fork-choice.js';
-import type { ActiveChain } from './tree/active-chain.js';
-import type { BlockIndex } from './tree/block-index.js';
-import type { HashIndex } from './tree/hash-index.js';
-import type { TreePages } from './tree/tree-pages.js';
+import { ancestorAt, locatorHeights, type BlockNode } from '../../../../consensus/block-tree.js';
+import type { Hash } from '../../../../consensus/codec.js';
+import { planReorg } from '../../../../consensus/fork-choice.js';
+import type { ActiveChain } from './active-chain.js';
+import type { BlockIndex } from './block-index.js';
+import type { HashIndex } from './hash-index.js';
+import type { TreePages } from './tree-pages.js';
 
 /** idsContaining() remembers its result for the blocks at the multiples of this height. */
 const VERDICT_SPACING = 256;

@@ -6,9 +6,9 @@ import {
   mineChain,
   openChain,
   type TestChain,
-} from '../../../../test/support/chain-builders.js';
-import { isEntry } from '../../../consensus/transaction.js';
-import { BodyCache } from './store/body-cache.js';
+} from '../../../../../test/support/chain-builders.js';
+import { isEntry } from '../../../../consensus/transaction.js';
+import { BodyCache } from '../store/body-cache.js';
 
 const BLOCKS = 250;
 /** Maximum number of small blocks that one lookup reads. */

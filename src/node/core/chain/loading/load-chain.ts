@@ -6,13 +6,13 @@ import { difficultyOf } from '../../../../consensus/target.js';
 import { VERSION } from '../../../../common/version.js';
 import type { Database } from '../../../base/storage/database.js';
 import { DatabaseDamagedError, ONLY_COPY } from '../../../base/storage/storage-errors.js';
-import { ChainState } from '../chain-state.js';
+import { ChainState } from '../tree/chain-state.js';
 import { ActiveChain } from '../tree/active-chain.js';
 import { BlockIndex } from '../tree/block-index.js';
 import { HashIndex } from '../tree/hash-index.js';
 import { TreePages } from '../tree/tree-pages.js';
 import { TREE_SIZES, type TreeSizes } from '../tree/tree-sizes.js';
-import { ChainStore, type StoredTip } from './chain.store.js';
+import { ChainStore, type StoredTip } from '../store/chain.store.js';
 
 /**
  * The stored chain's genesis block differs from that of the configured network. The message gives the cause if it can

@@ -8,19 +8,19 @@ import {
   openChain,
   storedBlock,
   type TestChain,
-} from '../../../../test/support/chain-builders.js';
+} from '../../../../../test/support/chain-builders.js';
 import {
   changedHeader,
   flippedBit,
   forgedBody,
   overwrittenLeaf,
   overwrittenPage,
-} from '../../../../test/support/damage.js';
-import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
-import type { Block } from '../../../consensus/block.js';
-import type { BlockNode } from '../../../consensus/block-tree.js';
-import { DATABASE_FILE } from '../../base/storage/data-files.js';
-import { BlockDamagedError } from './store/block-damaged-error.js';
+} from '../../../../../test/support/damage.js';
+import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
+import type { Block } from '../../../../consensus/block.js';
+import type { BlockNode } from '../../../../consensus/block-tree.js';
+import { DATABASE_FILE } from '../../../base/storage/data-files.js';
+import { BlockDamagedError } from '../store/block-damaged-error.js';
 
 interface Damaged {
   readonly node: TestChain;

@@ -5,9 +5,9 @@ import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { Transaction } from '../../../../consensus/transaction.js';
 import { DatabaseDamagedError } from '../../../base/storage/storage-errors.js';
-import { BlockDamagedError } from './block-damaged-error.js';
-import { type ChainStore } from './chain.store.js';
-import type { ChainState } from '../chain-state.js';
+import { BlockDamagedError } from '../store/block-damaged-error.js';
+import { type ChainStore } from '../store/chain.store.js';
+import type { ChainState } from '../tree/chain-state.js';
 
 export interface FoundTransaction {
   readonly node: BlockNode;

@@ -1,5 +1,5 @@
 import type { BlockNode } from '../../../../consensus/block-tree.js';
-import type { ChainState } from '../chain-state.js';
+import type { ChainState } from '../tree/chain-state.js';
 
 /** A longer run of blocks from the future is not walked. If the clock is years behind, the run is the whole chain. */
 const MAX_WALK = 1_000;
