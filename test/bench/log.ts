@@ -62,7 +62,7 @@ export async function run(): Promise<Report> {
     let proof = '';
     const proofsMs = ids.map((id) => {
       const startMs = performance.now();
-      proof = app.get(LogQueries).proof(chain.findTransaction(id)!);
+      proof = app.get(LogQueries).proof(chain.entries.find(id)!);
       return performance.now() - startMs;
     });
     verifyTlogProof(proof, readFileSync(list, 'utf8'));

@@ -66,9 +66,9 @@ function branch(name: string, length: number): VerifiedBlock[] {
   const entriesAt = (index: number): string[] =>
     Array.from({ length: ENTRIES }, (_, position) => `${name} ${index} ${position} ${'x'.repeat(40)}`);
   mineChain(genesisNode(), length - 1, entriesAt).blocks.forEach((block) => blocks.push(block));
-  const verified = blocks.map((block) => chain.verify(block));
+  const verified = blocks.map((block) => chain.validator.verify(block));
   for (const block of verified) chain.accept(block);
-  verified.push(chain.verify(mineOn(chain.tip, [])));
+  verified.push(chain.validator.verify(mineOn(chain.tip, [])));
   node.close();
   return verified;
 }

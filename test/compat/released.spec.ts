@@ -131,7 +131,8 @@ describe.each(RELEASES)('data written by minichain %s', (release) => {
 
     it('gets the same headers and blocks from a current node as from the released one', async () => {
       const { node: host, peer } = await startWithPeer('host');
-      for (const hex of recording.blocks) host.chain.accept(host.chain.verify(decodeBlock(Buffer.from(hex, 'hex'))));
+      for (const hex of recording.blocks)
+        host.chain.accept(host.chain.validator.verify(decodeBlock(Buffer.from(hex, 'hex'))));
       host.peers.acceptInbound(peer);
       await clock.until('the session is open', () => host.peers.summary().connected === 1);
       const answered: Body['$case'][] = [];

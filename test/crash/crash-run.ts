@@ -1,7 +1,6 @@
 import { cpSync, existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import Sqlite from 'better-sqlite3';
-import { BlockReader } from '../../src/node/core/chain/reads/block-reader.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { TINY_TREE } from '../support/tiny-tree.js';
 import { loadChain } from '../../src/node/core/chain/loading/load-chain.js';
@@ -350,10 +349,14 @@ function countMinedAndPending(database: Sqlite.Database): number {
   createOptionalTables(database);
   const { store, state } = loadChain(database, params, 0, TINY_TREE);
   const unreconciled = new Set(database.prepare<[], number>('SELECT block_id FROM unsettled_blocks').pluck().all());
-  const reader = new BlockReader(store, state, { damaged: () => {}, repaired: () => {} });
   const isReconciled = (node: BlockNode): boolean => state.isActive(node) && !unreconciled.has(node.id);
   const waiting = database.prepare<[], Buffer>('SELECT id FROM mempool').pluck().all();
-  return waiting.filter((id) => reader.findEntry(hashFromBytes(id), isReconciled) !== undefined).length;
+  const isMined = (id: string): boolean =>
+    (store.findLocations([id]).get(id) ?? []).some(({ blockId, offset }) => {
+      const node = state.nodeById(blockId);
+      return node !== undefined && isReconciled(node) && store.loadTransaction(node, offset).id === id;
+    });
+  return waiting.filter((id) => isMined(hashFromBytes(id))).length;
 }
 
 function pause(ms: number): Promise<void> {

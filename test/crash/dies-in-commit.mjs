@@ -32,6 +32,6 @@ database.function('die', { directOnly: false }, () => void die());
 database.pragma('trusted_schema = ON');
 if (trigger === 'at the end') node.chain.events.on('committing', die);
 else database.exec(`CREATE TEMP TRIGGER dying AFTER ${trigger} BEGIN SELECT die(); END`);
-node.chain.acceptBatch(blocks.map((block) => node.chain.verify(block)));
+node.chain.acceptBatch(blocks.map((block) => node.chain.validator.verify(block)));
 // Stays alive, because the entry index is written in later event-loop iterations.
 setTimeout(() => process.exit(0), 20_000);

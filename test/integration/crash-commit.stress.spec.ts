@@ -113,7 +113,7 @@ describe('a process killed while it writes the entry index in steps', () => {
       expect(rows()).toBeLessThan(ids.length);
       expect(Math.abs(rows() - about)).toBeLessThan(3_000);
       expect(chain.tip.hash).toBe(blocks.at(-1)!.hash);
-      expect(chain.hasTransactions(ids).size).toBe(ids.length);
+      expect(chain.entries.confirmedAmong(ids).size).toBe(ids.length);
       const again = entries.map(([first]) => first!);
       const answers = mempool.acceptFromPeer(again, 'peer-1');
       await clock.advance(0);
@@ -121,7 +121,7 @@ describe('a process killed while it writes the entry index in steps', () => {
       for (const one of again) {
         expect(brokenRule(() => accept(chain, mineOn(chain.tip, ['new', one])))).toBe('txn-already-in-chain');
       }
-      chain.finishIndex();
+      chain.indexer.finish();
       expect(rows()).toBe(ids.length);
       expect(accept(chain, mineOn(chain.tip, ['new'])).kind).toBe('extended');
     } finally {

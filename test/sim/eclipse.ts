@@ -134,7 +134,7 @@ export const eclipse: Scenario = {
     const id = await net.post(VICTIM, 'heard in spite of all');
     await net.until(
       'n1 has received the entry',
-      () => net.node('n1').mempool.has(id) || net.node('n1').chain.hasTransaction(id),
+      () => net.node('n1').mempool.has(id) || net.node('n1').chain.entries.confirmedAmong([id]).has(id),
     );
     for (const attacker of attackers) attacker.end();
   },

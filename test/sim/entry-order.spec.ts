@@ -27,7 +27,7 @@ function linesOf(entries: readonly Entry[]): string[] {
 
 function linesUpTo({ chain }: Node, tip: BlockNode): string[] {
   const blocks = Array.from({ length: tip.height }, (_, n) => chain.nodeAt(n + 1)!);
-  return blocks.flatMap((block) => linesOf([...Iterator.from(chain.transactionsOf(block))].filter(isEntry)));
+  return blocks.flatMap((block) => linesOf([...Iterator.from(chain.blocks.transactionsOf(block))].filter(isEntry)));
 }
 
 /** Describes the first line that is not the next one of its node. */

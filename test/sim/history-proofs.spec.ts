@@ -292,7 +292,7 @@ it('a member that syncs the chain answers only the latest requests, although its
   let indexedHeight = chain.tip.height;
   const index = vi.spyOn(indexOf('corp'), 'indexedHeight', 'get').mockImplementation(() => indexedHeight);
   await net.final();
-  indexedHeight = chain.findTransaction(ids[0]!)!.node.height;
+  indexedHeight = chain.entries.find(ids[0]!)!.node.height;
   await net.post('acme', 'another block');
   await net.pass(10_000);
   index.mockRestore();

@@ -129,7 +129,11 @@ export const silentHeavyBranch: Scenario = {
     for (let round = 0; round < 20; round++) {
       const [from, to] = [dice.pick(names), dice.pick(names)];
       const id = await net.post(from, `round ${round} of seed ${net.seed}`);
-      await net.until(`the entry is in the chain of ${to}`, () => net.node(to).chain.hasTransaction(id), 5_000);
+      await net.until(
+        `the entry is in the chain of ${to}`,
+        () => net.node(to).chain.entries.confirmedAmong([id]).has(id),
+        5_000,
+      );
       await net.pass(dice.below(15_000));
     }
     const isBanned = ({ peers }: (typeof net.nodes)[number]): boolean =>

@@ -42,7 +42,7 @@ async function makeFinal(...names: string[]): Promise<string> {
 
 function isFinal(name: string, id: string): boolean {
   const { chain } = net.node(name);
-  const node = chain.findTransaction(id)?.node;
+  const node = chain.entries.find(id)?.node;
   return node !== undefined && chain.isFinal(node) === true;
 }
 

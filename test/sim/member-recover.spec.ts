@@ -153,7 +153,7 @@ it('keeps the lists of a losing branch, whose node fetches the chosen one althou
   const plan = await signed({ at, without: ['bolt'] }, 'acme', 'corp', 'acme');
   expect(recoveredVersion(plan).past.map(namesOf)).toEqual([['bolt', 'corp']]);
   await resume(plan, 'acme', 'corp');
-  expect(net.node('acme').chain.hasTransaction(dropped)).toBe(true);
+  expect(net.node('acme').chain.entries.find(dropped)).toBeDefined();
   // The twin's abandoned version has the same number as the recovery.
   await net.restart('twin');
   await net.until('the twin warns', () => members('twin').warnings.join().includes('install their file here too'));

@@ -62,7 +62,7 @@ it('no node follows a member that rewrites the log with more work, and that memb
   await final(...MEMBERS);
   expect(net.node('carol').chain.tip.height).toBeLessThan(30);
   for (const { chain } of net.nodes) expect(chain.nodeAt(height)?.hash).toBe(hash);
-  for (const { chain } of net.nodes) expect(chain.hasTransaction(id)).toBe(true);
+  for (const { chain } of net.nodes) expect(chain.entries.find(id)).toBeDefined();
 });
 
 it('votes are on disk before they are sent, and a member that lost them first queries two other members', async () => {
@@ -105,7 +105,7 @@ it('a node that joins selects its tip once per batch of blocks, not once per blo
   net.partition(MEMBERS, ['dave']);
   await net.mine('alice', 150);
   await net.final(MEMBERS);
-  const follow = vi.spyOn(net.node('dave').chain, 'follow');
+  const follow = vi.spyOn(net.node('dave').chain.branches, 'follow');
   net.heal();
   await final(...MEMBERS, 'dave');
   expect(follow.mock.calls.length).toBeLessThan(75);

@@ -37,7 +37,11 @@ describe('a node that can dial but not be dialled', () => {
     const id = await net.post('hidden', 'from behind the wall');
     await net.until('the entry is in every mempool', () => net.nodes.every(({ mempool }) => mempool.has(id)), 1_000);
     await net.mine('hidden', 1);
-    await net.until('all have the block', () => net.nodes.every(({ chain }) => chain.hasTransaction(id)), 1_000);
+    await net.until(
+      'all have the block',
+      () => net.nodes.every(({ chain }) => chain.entries.find(id) !== undefined),
+      1_000,
+    );
     expect(net.clock.monotonicMs() - startMs).toBeLessThan(200);
   });
 
@@ -53,7 +57,7 @@ describe('a node that can dial but not be dialled', () => {
     net.heal();
     await net.converged(undefined, 30_000);
     expect(net.node('n1').chain.tip.height).toBe(2_110);
-    for (const { chain } of net.nodes) expect(chain.hasTransaction(id)).toBe(true);
+    for (const { chain } of net.nodes) expect(chain.entries.find(id)).toBeDefined();
     await checkInvariants(net);
   });
 

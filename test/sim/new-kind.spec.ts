@@ -30,7 +30,9 @@ function noteOf(text: string): Entry {
 
 /** Returns where an entry is: "chain", "mempool", both or neither. */
 function locationOf({ chain, mempool }: Node, { id }: Entry): string {
-  return [chain.hasTransaction(id) ? 'chain' : '', mempool.has(id) ? 'mempool' : ''].filter(Boolean).join('+');
+  return [chain.entries.find(id) !== undefined ? 'chain' : '', mempool.has(id) ? 'mempool' : '']
+    .filter(Boolean)
+    .join('+');
 }
 
 describe('a new kind of transaction', () => {

@@ -136,7 +136,7 @@ describe('the proposer of three members', () => {
     const towards = vi.spyOn(LinkedNode.prototype, 'towards');
     onTestFinished(() => towards.mockRestore());
     for (let height = chain.tip.height + 1; height < source.chain.tip.height; height++) {
-      const block = decodeBlock(source.chain.getBlockBytes(source.chain.nodeAt(height)!.hash)!);
+      const block = decodeBlock(source.chain.blocks.bytesOf(source.chain.nodeAt(height)!.hash)!);
       expect(accept(chain, block).kind).toBe('extended');
       await net.pass(1);
     }
@@ -155,10 +155,10 @@ describe('the proposer of three members', () => {
       const posts = Array.from({ length: count }, (_, at) => mempool.submit(`entry ${at}`));
       await net.clock.during('the follower stores the entries', Promise.all(posts));
       await net.mine('follower', 1);
-      blocks.push(chain.getBlockBytes(chain.tip.hash)!);
+      blocks.push(chain.blocks.bytesOf(chain.tip.hash)!);
     }
     for (const { chain: own } of members.map((name) => net.node(name))) {
-      own.acceptBatch(blocks.map((bytes) => own.verify(decodeBlock(bytes))));
+      own.acceptBatch(blocks.map((bytes) => own.validator.verify(decodeBlock(bytes))));
     }
   }
 

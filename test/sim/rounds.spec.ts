@@ -157,5 +157,5 @@ it('after the last round nothing fails, even with a lost vote record, and a reco
   for (const config of configs) await installRecovery(config, plan);
   for (const name of NAMES) await net.restart(name);
   await expectRestartedRounds();
-  for (const id of net.acknowledged.keys()) expect(net.node('cyd').chain.hasTransaction(id)).toBe(true);
+  for (const id of net.acknowledged.keys()) expect(net.node('cyd').chain.entries.find(id)).toBeDefined();
 });

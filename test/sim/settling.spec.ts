@@ -20,7 +20,7 @@ describe('a network that mines until entries are settled', () => {
 
   const confirmations = (name: string, id: string): number => {
     const { chain } = net.node(name);
-    const node = chain.findTransaction(id)?.node;
+    const node = chain.entries.find(id)?.node;
     return node === undefined ? 0 : chain.tip.height - node.height + 1;
   };
   const height = (): number => net.node('n2').chain.tip.height;

@@ -34,7 +34,7 @@ afterEach(() => net.close());
 async function proven(name: string, id: string): Promise<TlogProven> {
   await net.pass(10_000);
   const { app, chain } = net.node(name);
-  return verifyTlogProof(app.get(LogQueries).proof(chain.findTransaction(id)!), readFileSync(list, 'utf8'));
+  return verifyTlogProof(app.get(LogQueries).proof(chain.entries.find(id)!), readFileSync(list, 'utf8'));
 }
 
 it('checkpoints keep advancing during steady posts, with skewed clocks and blocks that arrive faster than votes', async () => {
@@ -60,7 +60,7 @@ it("the proof of an entry backdated by a week shows the members' time, which lat
   const id = await net.post('acme', 'backdated');
   await net.mine('acme', 1);
   const { timeSeconds } = await proven('bolt', id);
-  expect(now - net.node('bolt').chain.findTransaction(id)!.node.time).toBeGreaterThan(6 * 86_400);
+  expect(now - net.node('bolt').chain.entries.find(id)!.node.time).toBeGreaterThan(6 * 86_400);
   expect(timeSeconds - now).toBeOneOf([0, 1]);
   await net.post('acme', 'later');
   expect((await proven('bolt', id)).timeSeconds).toBe(timeSeconds);

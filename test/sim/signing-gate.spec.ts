@@ -92,7 +92,7 @@ it('a final block survives a power cut at a member that only voted for it', asyn
   for (const name of ['acme', 'bolt']) await net.kill(name);
   loseUnsynced();
   await net.restart('bolt');
-  expect([net.node('bolt').chain.hasTransaction(id), net.violations]).toEqual([true, []]);
+  expect([net.node('bolt').chain.entries.find(id) !== undefined, net.violations]).toEqual([true, []]);
 });
 
 it.each([

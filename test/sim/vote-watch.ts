@@ -80,7 +80,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean, faulty: ReadonlySe
       if (!isPlain || certified === undefined) return;
       if (!chain.isActive(certified)) report('does not follow the certified block');
       if (membership.ruleSwitch.isOn) return;
-      const rivals = chain.nodesAt(chain.tip.height).filter((other) => chain.contains(other, certified));
+      const rivals = chain.state.tree.at(chain.tip.height).filter((other) => chain.contains(other, certified));
       if (rivals.some(({ hash }) => hash < chain.tip.hash)) report('keeps the greater hash of a tie');
     });
   });

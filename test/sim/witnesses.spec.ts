@@ -96,7 +96,7 @@ it('a reconnected witness does not sign its own branch while it fetches the bett
   await net.until('alice learns of the better chain', () => alice.peers.list().some(({ connected }) => connected));
   // A node needs this long to determine whether it is cut off.
   await net.pass(1_100);
-  expect(alice.chain.hasTransaction(own)).toBe(true);
+  expect(alice.chain.entries.find(own)).toBeDefined();
   await net.clock.during('alice signs', alice.app.get(WitnessService).sign());
   await net.converged();
   expect(await isAlarmed(alice)).toBe(false);

@@ -3,7 +3,7 @@ import { Registry } from 'prom-client';
 import { ChainMetrics } from '../../src/node/core/chain/reports/chain.metrics.js';
 import type { AcceptOutcome } from '../../src/node/core/chain/chain.events.js';
 import { ChainService } from '../../src/node/core/chain/chain.service.js';
-import type { BatchResult } from '../../src/node/core/chain/block-processor.js';
+import type { BatchResult } from '../../src/node/core/chain/chain.service.js';
 import type { TreeSizes } from '../../src/node/core/chain/tree/tree-sizes.js';
 import { loadChain } from '../../src/node/core/chain/loading/load-chain.js';
 import type { Clock } from '../../src/node/base/common/clock.js';
@@ -181,7 +181,7 @@ export function openChain(options: TestChainOptions = {}): TestChain {
  * @throws RuleError
  */
 export function accept(chain: ChainService, block: Block): AcceptOutcome {
-  return chain.validateHeader(block.hash, block.header) ?? chain.accept(chain.verify(block));
+  return chain.validator.validateHeader(block.hash, block.header) ?? chain.accept(chain.validator.verify(block));
 }
 
 /** Verifies and accepts blocks, stopping at the first that breaks a rule. */
@@ -190,7 +190,7 @@ export function acceptBatch(chain: ChainService, blocks: readonly Block[]): Batc
   let broken: RuleError | undefined;
   for (const block of blocks) {
     try {
-      verified.push(chain.verify(block));
+      verified.push(chain.validator.verify(block));
     } catch (error) {
       if (!(error instanceof RuleError)) throw error;
       broken = error;
@@ -206,7 +206,7 @@ export function acceptBatch(chain: ChainService, blocks: readonly Block[]): Batc
  * @throws BlockDamagedError
  */
 export function storedBlock(chain: ChainService, hash: Hash): Block {
-  return decodeBlock(chain.getBlockBytes(hash)!);
+  return decodeBlock(chain.blocks.bytesOf(hash)!);
 }
 
 /** Blocks of the active chain, oldest first. */

@@ -48,7 +48,7 @@ export function* eachEntryOnce({ nodes, acknowledged }: SimNetwork): Iterable<st
   }
   for (const node of nodes) {
     for (const [id, data] of acknowledged) {
-      const places = Number(node.chain.hasTransaction(id)) + Number(node.mempool.has(id));
+      const places = Number(node.chain.entries.confirmedAmong([id]).has(id)) + Number(node.mempool.has(id));
       if (places !== 1) yield `"${data}" is in ${places} places at ${nameOf(node)}`;
     }
   }
@@ -120,7 +120,7 @@ export async function* boundedMemory({ nodes, clock }: SimNetwork): AsyncIterabl
       const value = (await registry.getSingleMetric(name)!.get()).values[0]!.value;
       if (value > max) yield `${nameOf(node)} has ${name} ${value}, more than ${max}`;
     }
-    const { orphanCount, orphanBytes } = node.chain;
+    const { count: orphanCount, bytes: orphanBytes } = node.chain.orphans;
     if (orphanCount > ORPHAN_LIMITS.maxCount || orphanBytes > ORPHAN_LIMITS.maxBytes) {
       yield `${nameOf(node)} keeps ${orphanCount} orphans of ${orphanBytes} bytes`;
     }

@@ -24,16 +24,16 @@ export class EntryReader {
     if (transaction !== undefined && prefixOf(transaction.id) === row.idPrefix) return transaction;
     // Either the block or the index row is corrupt. Read the whole block with verification: that throws if the block is
     // corrupt, and otherwise finds the entry by its position.
-    return Iterator.from(this.chain.transactionsOf(block)).find((_, index) => index === row.index);
+    return Iterator.from(this.chain.blocks.transactionsOf(block)).find((_, index) => index === row.index);
   }
 
   #bytesAt(block: BlockNode, offset: number): Buffer {
     if (block !== this.#lastBlock) {
       this.#lastBlock = block;
       this.#body = undefined;
-      return this.chain.getUncheckedBytes(block, offset, MAX_ENTRY_BYTES);
+      return this.chain.blocks.uncheckedBytesOf(block, offset, MAX_ENTRY_BYTES);
     }
-    this.#body ??= this.chain.getUncheckedBytes(block, 0, this.chain.params.maxBlockBytes);
+    this.#body ??= this.chain.blocks.uncheckedBytesOf(block, 0, this.chain.params.maxBlockBytes);
     return this.#body.subarray(offset);
   }
 }

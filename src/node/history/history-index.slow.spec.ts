@@ -299,7 +299,7 @@ describe('the history index', () => {
     damage(join(directory, DATABASE_FILE));
     const next = new Rig(directory);
     expect(() => next.find({ key: 'a' })).toThrow(BlockDamagedError);
-    expect(next.chain.damagedBlocks.size).toBe(1);
+    expect(next.chain.damaged.blocks.size).toBe(1);
   });
 
   it('stops at a corrupt block, reports it, and continues after its repair', async () => {
@@ -312,7 +312,7 @@ describe('the history index', () => {
     const rig = new Rig(directory);
     rig.clock.step();
     await expect(rig.page({ key: 'a' })).rejects.toThrow(BlockDamagedError);
-    rig.chain.repair(rig.chain.verify(block));
+    rig.chain.damaged.repair(rig.chain.validator.verify(block));
     rig.catchUp();
     expect(rig.find({ key: 'a' })).toHaveLength(2);
   });

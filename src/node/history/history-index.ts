@@ -102,7 +102,7 @@ export class HistoryIndex implements Service {
    */
   get obstacle(): BlockDamagedError | undefined {
     const next = this.#next;
-    return next && this.#chain.damagedBlocks.get(next);
+    return next && this.#chain.damaged.blocks.get(next);
   }
 
   /** Returns a reader that is complete up to the currently indexed block. */
@@ -217,7 +217,7 @@ export class HistoryIndex implements Service {
   *#load(block: BlockNode): Generator<number, Transaction[]> {
     const transactions: Transaction[] = [];
     yield BLOCK_READ_WORK;
-    for (const transaction of Iterator.from(this.#chain.transactionsOf(block))) {
+    for (const transaction of Iterator.from(this.#chain.blocks.transactionsOf(block))) {
       transactions.push(transaction);
       yield DECODE_WORK + transaction.bytes.length;
     }

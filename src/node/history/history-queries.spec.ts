@@ -12,10 +12,12 @@ it.each([2 ** 31 + 5, 2 ** 32 - 4])('finds the block of a time at height %i', (h
     tip,
     nodeAt: (at: number) => ({ height: at }),
     isActive: () => true,
-    transactionsOf: () => [entry('one')].values(),
-    monotonicTimeAt(at: number) {
-      if (++reads > 100) throw new Error('the search does not end');
-      return at;
+    blocks: { transactionsOf: () => [entry('one')].values() },
+    state: {
+      monotonicTimeAt(at: number) {
+        if (++reads > 100) throw new Error('the search does not end');
+        return at;
+      },
     },
   };
   const queries = new HistoryQueries(chain as unknown as ChainService, { indexed: tip } as HistoryIndex);

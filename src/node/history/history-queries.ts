@@ -53,7 +53,7 @@ export class HistoryQueries {
 
   /** Returns the latest block time in the active chain up to this height, in seconds since the epoch. */
   timeAt(height: number): number {
-    return this.chain.monotonicTimeAt(height);
+    return this.chain.state.monotonicTimeAt(height);
   }
 
   /**
@@ -87,7 +87,7 @@ export class HistoryQueries {
   *#scan(from: Position, end: Position): Generator<SearchStep> {
     for (let { height } = from; comparePositions({ height, index: 0 }, end) < 0; height++) {
       let index = 0;
-      for (const transaction of Iterator.from(this.chain.transactionsOf(this.#blockAt(height)))) {
+      for (const transaction of Iterator.from(this.chain.blocks.transactionsOf(this.#blockAt(height)))) {
         const position = { height, index: index++ };
         if (comparePositions(position, end) >= 0) return;
         if (comparePositions(position, from) >= 0) yield this.#stepAt(position, transaction);
@@ -101,7 +101,7 @@ export class HistoryQueries {
   /** Like `#scan`, newest first. It holds one block in memory at a time. */
   *#scanBackwards(from: Position, end: Position): Generator<SearchStep> {
     for (let { height } = predecessorOf(end); height >= from.height; height--) {
-      const transactions = Iterator.from(this.chain.transactionsOf(this.#blockAt(height)))
+      const transactions = Iterator.from(this.chain.blocks.transactionsOf(this.#blockAt(height)))
         .take(height === end.height ? end.index : Infinity)
         .toArray();
       const lowest = height === from.height ? from.index : 0;

@@ -50,7 +50,7 @@ export class BlockCopier {
     if (header.previousHash === ZERO_HASH) this.genesis ??= { hash, bits: header.bits };
     else if (!this.#has(header.previousHash)) this.counts.detached++;
     else if (!this.#has(hash)) {
-      const verified = unlessInvalid(() => this.chain.verify(block));
+      const verified = unlessInvalid(() => this.chain.validator.verify(block));
       if (verified === undefined) this.counts.refused++;
       else this.#batch.set(hash, { block: verified, receivedMs });
     }

@@ -51,7 +51,7 @@ interface Built {
 }
 
 function imageOf({ chain, mempool, database }: TestChain) {
-  chain.finishIndex();
+  chain.indexer.finish();
   return {
     tip: chain.tip.hash,
     work: chain.tip.chainWork,

@@ -182,7 +182,7 @@ async function copyBlocks(old: Salvage, database: Database, options: Options): P
     await flush();
   }
   active.drop();
-  chain.finishIndex();
+  chain.indexer.finish();
   const { genesis, counts } = copier;
   const { copied, refused, detached, undecodable } = counts;
   if (copied === 0 && genesis !== undefined && genesis.hash !== params.genesis.hash) {
@@ -205,7 +205,7 @@ function copyEntries(old: Salvage, database: Database, chain: ChainService): { e
   for (const { bytes, acknowledged } of old.entries()) {
     const transaction = validEntry(bytes, chain.genesis.hash);
     if (transaction === undefined) lostEntries++;
-    else if (!copied.has(transaction.id) && !chain.hasTransaction(transaction.id)) {
+    else if (!copied.has(transaction.id) && !chain.entries.confirmedAmong([transaction.id]).has(transaction.id)) {
       copied.set(transaction.id, { transaction, isAcknowledged: acknowledged !== 0 });
     }
   }

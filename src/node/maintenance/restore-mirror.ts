@@ -45,7 +45,7 @@ export async function buildFromMirror(
     const log = new ChainLog(chain, openLogStore(database));
     for await (const blocks of readMirror(folder, size, params.maxBlockBytes)) {
       const mined = blocks.filter(({ hash }) => hash !== params.genesis.hash);
-      const { error } = chain.acceptBatch(mined.map((block) => chain.verify(block)));
+      const { error } = chain.acceptBatch(mined.map((block) => chain.validator.verify(block)));
       if (error !== undefined) throw error;
       while (log.height < chain.tip.height) log.grow(chain.tip.height);
       onProgress(log.size / size);
@@ -54,7 +54,7 @@ export async function buildFromMirror(
       throw new ProofError('merkle', `its tiles are not the ${count(size)} leaves that the members signed`);
     }
     log.store.saveSigned({ size, lines: signatures.map(({ line }) => line).join('') }, timeSeconds);
-    chain.finishIndex();
+    chain.indexer.finish();
     mergeWal(database);
   } catch (error) {
     if (!(error instanceof ProofError || error instanceof RuleError)) throw error;

@@ -10,7 +10,7 @@ import { readStatement } from '../../consensus/proofs/witness/statement.js';
  * @throws BlockDamagedError
  */
 export async function hasNewEntries(
-  chain: Pick<ChainService, 'nodeAt' | 'getBlockBytes'>,
+  chain: Pick<ChainService, 'nodeAt' | 'blocks'>,
   from: number,
   to: number,
   turns: Turns,
@@ -19,7 +19,7 @@ export async function hasNewEntries(
   for (let height = from; height <= to; height++) {
     const node = chain.nodeAt(height);
     if (node === undefined) return false;
-    for (const transaction of openBlock(chain.getBlockBytes(node.hash)!).transactions) {
+    for (const transaction of openBlock(chain.blocks.bytesOf(node.hash)!).transactions) {
       if (isEntry(transaction) && readStatement(transaction.data) === undefined) return true;
     }
     if (!slice.isOver) continue;

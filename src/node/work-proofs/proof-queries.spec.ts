@@ -74,7 +74,7 @@ describe('a JSON proof', () => {
       if (read.length === 10) acceptBatch(node.chain, mineChain(genesisNode(), 601).blocks);
       read.push(header);
     }
-    expect(node.chain.hasTransaction(own.id)).toBe(false);
+    expect(node.chain.entries.find(own.id)).toBeUndefined();
     const text = JSON.stringify({ ...head, headers: read });
     expect(verifyJsonProof(text)).toMatchObject({ confirmations: 599, tip: { hash: blocks.at(-1)!.hash } });
   });
@@ -83,7 +83,7 @@ describe('a JSON proof', () => {
     const own = entry('here');
     node = openChain();
     acceptBatch(node.chain, mineChain(genesisNode(), 600, (index) => (index === 1 ? [own] : [])).blocks);
-    const [nodeAt, read] = [vi.spyOn(node.chain, 'nodeAt'), vi.spyOn(node.chain, 'getHeaderBytes')];
+    const [nodeAt, read] = [vi.spyOn(node.chain, 'nodeAt'), vi.spyOn(node.chain.blocks, 'activeHeaders')];
     const { headers } = await queriesOf(node).json({ id: own.id, caller: staying });
     const [first] = headers;
     expect(first).toHaveLength(160);

@@ -1,5 +1,5 @@
 import { stampedDigest } from '../../consensus/proofs/proof-data.js';
-import type { FoundTransaction } from '../core/chain/reads/block-reader.js';
+import type { FoundTransaction } from '../core/chain/reads/entry-finder.js';
 import type { ChainService } from '../core/chain/chain.service.js';
 import { HttpProblem } from '../base/common/http-problem.js';
 import { SharedWork } from '../base/common/shared-work.js';
@@ -38,18 +38,7 @@ const KEPT_TREES = 4;
 interface ProofQueriesDeps {
   readonly chain: Pick<
     ChainService,
-    | 'params'
-    | 'tip'
-    | 'nodeAt'
-    | 'node'
-    | 'isActive'
-    | 'finalBlock'
-    | 'damagedBlocks'
-    | 'getBlockBytes'
-    | 'getHeadersOf'
-    | 'getHeaderBytes'
-    | 'findTransaction'
-    | 'findStoredTransaction'
+    'params' | 'tip' | 'nodeAt' | 'node' | 'isActive' | 'finalBlock' | 'damaged' | 'blocks' | 'entries'
   >;
   readonly mempool: Pick<MempoolService, 'find' | 'backlogWith'>;
   readonly witnesses: Pick<WitnessQueries, 'upToDate' | 'vouchedFrom'>;
@@ -143,7 +132,7 @@ export class ProofQueries {
     // unaffected.
     const isIncluded = (block: BlockNode): boolean =>
       block.height > baseBlock.height && block.height <= tip.height && this.#chain.isActive(block);
-    this.#chain.getHeadersOf([...this.#chain.damagedBlocks.keys()].filter(isIncluded));
+    this.#chain.blocks.headersOf([...this.#chain.damaged.blocks.keys()].filter(isIncluded));
     return { head, headers: this.#hexHeaders(baseBlock.height + 1, tip) };
   }
 
@@ -168,7 +157,7 @@ export class ProofQueries {
   /** Creates a merkleblock. Throws the same errors as `json`. */
   async merkleBlock(request: ProofRequest): Promise<Buffer> {
     const { entry, tree, pos } = await this.#open(request);
-    return encodeMerkleBlock(this.#chain.getHeadersOf([entry.node])[0]!, tree, [pos]);
+    return encodeMerkleBlock(this.#chain.blocks.headersOf([entry.node])[0]!, tree, [pos]);
   }
 
   async #open({ id, block, caller }: ProofRequest): Promise<OpenedProof> {
@@ -182,7 +171,7 @@ export class ProofQueries {
     // The first slice waits too. Otherwise every new request would add one to its event-loop iteration.
     await this.#turns.next(signal);
     const slice = new Slice();
-    const steps = stepsOfTree(this.#chain.getBlockBytes(block)!);
+    const steps = stepsOfTree(this.#chain.blocks.bytesOf(block)!);
     for (;;) {
       const step = steps.next();
       if (step.done === true) return step.value;
@@ -197,7 +186,7 @@ export class ProofQueries {
    * @throws HttpProblem otherwise. If the node has the entry somewhere else, the problem says where.
    */
   find(id: Hash, block: Hash | undefined): FoundTransaction {
-    const found = this.#chain.findTransaction(id);
+    const found = this.#chain.entries.find(id);
     if (found !== undefined && (block === undefined || found.node.hash === block)) return found;
     const where = this.#whereIs(id, found);
     if (where === undefined) throw transactionNotFound(id, 'in any block or in the mempool');
@@ -240,7 +229,7 @@ export class ProofQueries {
 
   /** Returns a stored block that contains the entry and is not in the active chain. */
   #undoneBlock(id: Hash): BlockNode | undefined {
-    return this.#chain.findStoredTransaction(id, (node) => !this.#chain.isActive(node))?.node;
+    return this.#chain.entries.find(id, (node) => !this.#chain.isActive(node))?.node;
   }
 
   #baseBlockOf(node: BlockNode, from: ProofQuery['headers']): BlockNode {
@@ -262,8 +251,8 @@ export class ProofQueries {
     for (let first = from; first <= tip.height; first += HEADERS_PER_READ) {
       const end = Math.min(first + HEADERS_PER_READ, tip.height + 1);
       const headers = this.#chain.isActive(tip)
-        ? this.#chain.getHeaderBytes(first, end - first)
-        : this.#chain.getHeadersOf(blocksOfBranch(this.#chain, tip, first, end));
+        ? this.#chain.blocks.activeHeaders(first, end - first)
+        : this.#chain.blocks.headersOf(blocksOfBranch(this.#chain, tip, first, end));
       for (const header of headers) yield header.toString('hex');
     }
   }

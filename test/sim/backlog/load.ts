@@ -36,7 +36,7 @@ export class Load {
     let { height } = node.chain.tip;
     membersOf(node).events.on('final', (block) => {
       while (height < block.height) {
-        for (const entry of Iterator.from(node.chain.transactionsOf(node.chain.nodeAt(++height)!))) {
+        for (const entry of Iterator.from(node.chain.blocks.transactionsOf(node.chain.nodeAt(++height)!))) {
           if (isEntry(entry)) this.#noteFinal(entry.data);
         }
       }

@@ -36,7 +36,7 @@ export class Auditor {
   /** Records the node's proof of the entry. Returns false if the node has none. */
   fetch(node: string, id: string): boolean {
     const { app, chain } = this.companies.net.node(node);
-    const found = chain.findTransaction(id);
+    const found = chain.entries.find(id);
     if (found === undefined) return false;
     try {
       const proof = app.get(LogQueries).proof(found);

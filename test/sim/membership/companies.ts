@@ -132,7 +132,7 @@ export class Companies {
   forgetLostEntries(): void {
     const { acknowledged, nodes } = this.net;
     for (const id of acknowledged.keys()) {
-      const isKnown = nodes.some(({ chain, mempool }) => chain.hasTransaction(id) || mempool.has(id));
+      const isKnown = nodes.some(({ chain, mempool }) => chain.entries.confirmedAmong([id]).has(id) || mempool.has(id));
       if (!isKnown && !this.#files.has(this.#postedTo.get(id) ?? '')) acknowledged.delete(id);
     }
   }

@@ -46,7 +46,7 @@ export class Thief implements Dialect {
     this.#steal();
     if (this.#stolenKeys.size === 0 || net.dead.includes(THIEF)) return;
     const { chain } = net.node(THIEF);
-    const block = dice.pick(chain.nodesAt(dice.below(chain.tip.height + 1))).hash;
+    const block = dice.pick(chain.state.tree.at(dice.below(chain.tip.height + 1))).hash;
     const forkAt = dice.below(newest.length);
     this.#forgeries = [
       ...[newest[0], dice.pick(newest), inForce(newest)].map(({ id }) => this.#commits(id, block)),

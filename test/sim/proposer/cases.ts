@@ -141,7 +141,7 @@ export const CASES = {
     });
     const hide = (parent: BlockNode): void => {
       const { chain, peers } = culprit.node;
-      const block = chain.verify(culprit.build(parent, culprit.pendingAfter(parent)));
+      const block = chain.validator.verify(culprit.build(parent, culprit.pendingAfter(parent)));
       hidden.add(headerOf(block.bytes));
       peers.announce(block);
       chain.accept(block);
@@ -311,7 +311,7 @@ export const CASES = {
     const source = net.node(network.proposer).chain;
     // The final block stays missing, as it does during most of a long sync.
     while (chain.tip.height < height - 1) {
-      const block = decodeBlock(source.getBlockBytes(source.nodeAt(chain.tip.height + 1)!.hash)!);
+      const block = decodeBlock(source.blocks.bytesOf(source.nodeAt(chain.tip.height + 1)!.hash)!);
       assert.equal(accept(chain, block).kind, 'extended');
       await net.pass(100);
       assert.equal(chain.tip.hash, block.hash);

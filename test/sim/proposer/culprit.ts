@@ -39,7 +39,7 @@ export class Culprit {
   pendingAfter(block: BlockNode): Entry[] {
     const { chain } = this.node;
     const isOnBranch = (node: BlockNode): boolean => chain.contains(block, node);
-    return [...this.#entries.values()].filter(({ id }) => chain.findStoredTransaction(id, isOnBranch) === undefined);
+    return [...this.#entries.values()].filter(({ id }) => chain.entries.find(id, isOnBranch) === undefined);
   }
 
   newEntry(data = 'filler'): Entry {
@@ -66,7 +66,7 @@ export class Culprit {
   /** Mines a block, sends it to all peers and stores it. */
   publish(parent: BlockNode, transactions: readonly Entry[] = [], aheadMs = 0): BlockNode {
     const { chain, peers } = this.node;
-    const block = chain.verify(this.build(parent, transactions, aheadMs));
+    const block = chain.validator.verify(this.build(parent, transactions, aheadMs));
     peers.announce(block);
     chain.accept(block);
     return chain.node(block.hash)!;

@@ -104,6 +104,6 @@ export class MemberNetwork {
 }
 
 export function isFinalAt({ chain }: Node, id: string): boolean {
-  const found = chain.findTransaction(id);
+  const found = chain.entries.find(id);
   return found !== undefined && chain.isFinal(found.node) === true;
 }

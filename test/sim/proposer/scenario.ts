@@ -139,7 +139,7 @@ function checkBlame(honest: readonly Node[], culprit: string, reasons: readonly 
 async function checkNode(node: Node): Promise<void> {
   const { chain } = node;
   let sideBlocks = -chain.finalBlock!.height;
-  for (let height = 1; height <= chain.topHeight; height++) sideBlocks += chain.nodesAt(height).length;
+  for (let height = 1; height <= chain.state.tree.topHeight; height++) sideBlocks += chain.state.tree.at(height).length;
   assert.ok(sideBlocks <= MAX_SIDE_BLOCKS, `${nameOf(node)} stores ${sideBlocks} blocks that are not final`);
   assert.ok(membersOf(node).proposerRule!.isOn, `the rule is off at ${nameOf(node)}`);
   await checkNoPenalty(node);

@@ -46,7 +46,7 @@ it('warns about the pages of the database', () => {
 });
 
 it('logs a warning again with each further percent', async () => {
-  const lastId = vi.spyOn(node.chain, 'lastBlockId', 'get');
+  const lastId = vi.spyOn(node.chain.blocks, 'lastId', 'get');
   for (const ratio of [0.749, 0.751, 0.759, 0.761]) {
     lastId.mockReturnValue(Math.round(ratio * MAX_BLOCK_ID));
     await net.pass(120_000);

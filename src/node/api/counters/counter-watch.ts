@@ -48,7 +48,7 @@ export class CounterWatch implements Service {
       },
       // The genesis block has height 0 and id 1.
       { name: 'heights', plural: 'block heights', read: () => (chain.tip.height + 1) / MAX_BLOCK_ID },
-      { name: 'block_ids', plural: 'block ids', read: () => chain.lastBlockId / MAX_BLOCK_ID },
+      { name: 'block_ids', plural: 'block ids', read: () => chain.blocks.lastId / MAX_BLOCK_ID },
       { name: 'database_pages', plural: 'database pages', read: () => pages.loadUsedRatio() },
     ];
     const gauge: Gauge<'counter'> = new Gauge({

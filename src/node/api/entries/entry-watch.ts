@@ -14,7 +14,7 @@ const STEP_WAITS = 64;
 const RETRY_MS = 1_000;
 
 export interface EntryWatchOptions {
-  readonly chain: Pick<ChainService, 'isActive' | 'transactionsOf'>;
+  readonly chain: Pick<ChainService, 'isActive' | 'blocks'>;
   readonly clock: Clock;
   readonly fault: (error: Error) => void;
   /** Returns the block of the active chain that contains the entry. */
@@ -130,7 +130,7 @@ export class EntryWatch {
     const { chain } = this.#options;
     const block = this.#unread.shift();
     if (block === undefined || this.#byEntry.size === 0 || !chain.isActive(block)) return;
-    const transactions = chain.transactionsOf(block);
+    const transactions = chain.blocks.transactionsOf(block);
     for (let next = transactions.next(); next.done !== true; next = transactions.next()) {
       this.#onMined(next.value.id, block);
     }

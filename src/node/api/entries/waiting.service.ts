@@ -189,7 +189,7 @@ export class WaitingService implements Service {
   #blockOf(id: Hash): BlockNode | undefined {
     // An entry in the mempool is in no block, except while the mempool is being reconciled after a reorganisation.
     if (!this.mempool.isReconciling && this.mempool.has(id)) return undefined;
-    return this.chain.blockOf(id);
+    return this.chain.entries.blockOf(id);
   }
 
   #hasReached(block: BlockNode, goal: Goal): boolean {
@@ -221,7 +221,7 @@ export class WaitingService implements Service {
         slice.restart();
       }
       if (proofs.length > 0 && (this.#isStopped || this.clock.monotonicMs() >= endMs + GRACE_MS)) return undefined;
-      const found = this.chain.findTransaction(id);
+      const found = this.chain.entries.find(id);
       if (found === undefined || this.members.isSplit) throw logSplit(ids);
       proofs.push(prove(found));
     }

@@ -319,10 +319,10 @@ it('the lookups for a list stop at the timeout', async () => {
   await untilWaiting(rest, 1, 3);
   onTestFinished(() => void vi.restoreAllMocks());
   const { chain } = rest.node;
-  vi.spyOn(chain, 'blockOf').mockImplementationOnce((id) => {
+  vi.spyOn(chain.entries, 'blockOf').mockImplementationOnce((id) => {
     const now = performance.now.bind(performance);
     vi.spyOn(performance, 'now').mockImplementation(() => now() + 26_000);
-    return chain.blockOf(id);
+    return chain.entries.blockOf(id);
   });
   await new MinichainClient(urlOf(rest)).mine();
   expect(await post).toMatchObject({ status: 202, json: { status: 'pending' } });

@@ -30,8 +30,8 @@ beforeEach(async () => {
   const root = { ...genesisNode(chain.params), id: chain.genesis.id };
   for (const block of mineChain(root, BLOCKS).blocks) accept(chain, block);
   steps = 0;
-  const read = chain.getBlockBytes.bind(chain);
-  vi.spyOn(chain, 'getBlockBytes').mockImplementation((hash) => {
+  const read = chain.blocks.bytesOf.bind(chain.blocks);
+  vi.spyOn(chain.blocks, 'bytesOf').mockImplementation((hash) => {
     steps += 1;
     // Take as long as reading a full block.
     const endMs = performance.now() + 1;

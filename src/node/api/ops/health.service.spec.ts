@@ -39,7 +39,7 @@ beforeEach(() => {
   damagedBlocks = new Map();
   warnings = new Warnings();
   members = { events: new EventHub(faults.report), isBehind: false };
-  const chain = { events: chainEvents, damagedBlocks } as unknown as ChainService;
+  const chain = { events: chainEvents, damaged: { blocks: damagedBlocks }, reports: {} } as unknown as ChainService;
   const peers = {
     events: peerEvents,
     syncStatus: () => sync,

@@ -104,7 +104,7 @@ export class HealthService implements Service {
    * reasons().
    */
   warnings(): string[] {
-    const { refusedBranch } = this.chain;
+    const { refusedBranch } = this.chain.reports;
     const own = [this.peers.clockProblem, refusedBranch && `branch: ${refusedBranch}`];
     return [...own.filter((warning) => warning !== undefined), ...this.moduleWarnings.current()];
   }
@@ -141,7 +141,7 @@ export class HealthService implements Service {
   }
 
   #checkBlocks(): void {
-    const damaged = [...this.chain.damagedBlocks.values()];
+    const damaged = [...this.chain.damaged.blocks.values()];
     const what = damaged.every(({ isRepairable }) => isRepairable)
       ? 'no peer has sent a replacement yet'
       : 'not all can be repaired while the node runs: stop it and run `minichain reindex`';

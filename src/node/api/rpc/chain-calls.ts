@@ -10,10 +10,7 @@ import { RPC_CODES, RpcError } from './rpc-error.js';
 /** The target that Bitcoin defines as difficulty 1. */
 const DIFFICULTY_1 = 0xffff * 2 ** 208;
 
-export type RpcChain = Pick<
-  ChainService,
-  'params' | 'tip' | 'node' | 'nodeAt' | 'isActive' | 'getBlockBytes' | 'getHeadersOf'
->;
+export type RpcChain = Pick<ChainService, 'params' | 'tip' | 'node' | 'nodeAt' | 'isActive' | 'blocks'>;
 
 /** Returns the calls about blocks, which use Bitcoin Core's names, fields and errors. */
 export function chainCalls(chain: RpcChain): RpcCall[] {
@@ -69,14 +66,14 @@ function viewHeader(chain: RpcChain, node: BlockNode): object {
     bits: formatBits(node.bits),
     difficulty: difficultyOf(node.bits),
     chainwork: viewWork(node.chainWork),
-    nTx: countOf(chain.getBlockBytes(node.hash)!),
+    nTx: countOf(chain.blocks.bytesOf(node.hash)!),
     ...(node.parent === undefined ? {} : { previousblockhash: previousHash }),
     ...(next === undefined ? {} : { nextblockhash: next.hash }),
   };
 }
 
 function headerOf(chain: RpcChain, node: BlockNode): Buffer {
-  return chain.getHeadersOf([node])[0]!;
+  return chain.blocks.headersOf([node])[0]!;
 }
 
 function countOf(block: Buffer): number {

@@ -1,7 +1,6 @@
+// Checks a block in three stages, the cheapest first: its header, its body, and its place on its branch. The rules
+// themselves are in src/consensus. A block that violates one is refused, and usually remembered as invalid.
 import { nowSeconds, type Clock } from '../../base/common/clock.js';
-import type { Faults } from '../../base/common/faults.js';
-import { LogLimiter, type LimitedLine } from '../../base/common/log-limiter.js';
-import type { Logger } from '../../base/common/logger.js';
 import type { Block } from '../../../consensus/block.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { checkBlockContext, checkConnect } from '../../../consensus/check-block.js';
@@ -9,217 +8,123 @@ import { checkHeaderContext, checkProofOfWork } from '../../../consensus/check-h
 import type { Hash } from '../../../consensus/codec.js';
 import type { BlockHeader } from '../../../consensus/header.js';
 import type { ConsensusParams } from '../../../consensus/params.js';
-import { RuleError } from '../../../consensus/rule-error.js';
-import type { Steps } from '../../../consensus/steps.js';
-import { isEntry } from '../../../consensus/transaction.js';
-import { verifyInSteps, type CheckedSignatures, type VerifiedBlock } from '../../../consensus/verify-block.js';
+import { RuleError, type RuleCode } from '../../../consensus/rule-error.js';
+import { finishNow, type Steps } from '../../../consensus/steps.js';
+import { verifyInSteps, type VerifiedBlock } from '../../../consensus/verify-block.js';
+import type { ChainWriter } from './chain-writer.js';
 import type { AcceptOutcome } from './chain.events.js';
-import type { ChainMetrics } from './reports/chain.metrics.js';
-import type { ChainState } from './tree/chain-state.js';
 import { Draft } from './draft.js';
 import type { OrphanPool } from './orphan-pool.js';
-import type { ReorgGuard } from './branches/reorg-guard.js';
-import type { BlockReader } from './reads/block-reader.js';
+import type { EntryFinder } from './reads/entry-finder.js';
+import type { ChainReports } from './reports/chain-reports.js';
 import type { ChainStore } from './store/chain.store.js';
-import type { LookAhead } from './store/entry-index.store.js';
+import type { SignatureMemory } from './store/signature-memory.js';
+import type { ChainState } from './tree/chain-state.js';
 
-/**
- * All refused blocks share one log rate limit. A limit per peer is not possible here, because the chain does not know
- * which peer sent a block.
- */
-const REFUSED: LimitedLine = { level: 'info', kind: 'refused blocks', host: 'peers' };
-/** Above this many transactions, looking up a block's entries and storing the block takes tens of milliseconds. */
-const BIG_BLOCK_TRANSACTIONS = 1_000;
-/**
- * Cost of one step of looking up a block's entries in the entry index (see Steps). The cost is high because, in a large
- * index, each entry is on a different database page.
- */
-const LOOK_UP_COST = 4_000;
-
-export interface BlockValidatorOptions {
-  readonly params: ConsensusParams;
-  readonly clock: Clock;
-  readonly log: Logger;
-  readonly metrics: Pick<ChainMetrics, 'rejected'>;
-  readonly faults: Pick<Faults, 'report'>;
-  readonly store: ChainStore;
-  readonly state: ChainState;
-  readonly reader: BlockReader;
-  readonly orphans: OrphanPool;
-  readonly guard: ReorgGuard;
-  readonly signatures: CheckedSignatures;
-}
-
-/**
- * Validates blocks: the header, the context-free rules, and the rules that depend on the block's branch. Each rule
- * violation is counted and logged. A violation that makes the block permanently invalid is also recorded in the
- * database.
- */
 export class BlockValidator {
-  readonly #options: BlockValidatorOptions;
-  readonly #logLimiter: LogLimiter;
-  readonly #lookAheads = new WeakMap<Block, LookAhead>();
-
-  constructor(options: BlockValidatorOptions) {
-    this.#options = options;
-    this.#logLimiter = new LogLimiter(options.log, options.clock);
-  }
+  constructor(
+    private readonly params: ConsensusParams,
+    private readonly clock: Clock,
+    private readonly store: ChainStore,
+    private readonly state: ChainState,
+    private readonly orphans: OrphanPool,
+    private readonly entries: EntryFinder,
+    private readonly signatures: SignatureMemory,
+    private readonly writer: ChainWriter,
+    private readonly reports: ChainReports,
+  ) {}
 
   /**
-   * Runs every check that needs only the 80-byte header.
-   * @returns the outcome if the block is already known, or undefined if its body must be validated.
+   * Stage 1 needs only the 80-byte header: the proof of work and, if the parent is known, the target and the time.
+   * @returns the outcome if the block is already known, or undefined if its body must be verified.
    * @throws RuleError
    */
-  header(hash: Hash, header: BlockHeader): AcceptOutcome | undefined {
-    const { clock, params, state } = this.#options;
-    return this.validating(hash, () => {
-      const known = this.outcomeOfKnown(hash, state.node(hash));
-      if (known !== undefined) return known;
-      checkProofOfWork(header, hash, params);
-      const parent = state.node(header.previousHash);
-      if (parent === undefined) this.checkParentVerdict(header);
-      else checkHeaderContext(header, hash, parent, params, nowSeconds(clock));
+  validateHeader(hash: Hash, header: BlockHeader): AcceptOutcome | undefined {
+    try {
+      if (this.state.node(hash) !== undefined) return { kind: 'duplicate' };
+      this.checkNotKnownInvalid(hash);
+      const orphan = this.orphans.get(hash);
+      if (orphan !== undefined) return { kind: 'orphan', missing: this.orphans.missingAncestor(orphan) };
+
+      checkProofOfWork(header, hash, this.params);
+      const parent = this.state.node(header.previousHash);
+      if (parent === undefined) this.checkParentNotInvalid(header);
+      else checkHeaderContext(header, hash, parent, this.params, nowSeconds(this.clock));
       return undefined;
-    });
+    } catch (error) {
+      throw this.refuse(hash, error);
+    }
   }
 
   /**
-   * Checks the context-free rules. For a big block, also looks up its entries in the entry index ahead of time.
+   * Stage 2 checks the rules that need no other block, such as the Merkle root, the size and the signatures. This is
+   * most of the cost of a block.
    * @throws RuleError
    */
-  *body(block: Block): Steps<VerifiedBlock> {
-    const { params, signatures, store } = this.#options;
-    const isBig = block.transactions.length > BIG_BLOCK_TRANSACTIONS;
+  verify(block: Block): VerifiedBlock {
+    return finishNow(this.verifyInSteps(block));
+  }
+
+  /** Stage 2 as a generator, so that the caller can let the event loop run during a big block. */
+  *verifyInSteps(block: Block): Steps<VerifiedBlock> {
     let verified: VerifiedBlock;
     try {
-      verified = yield* verifyInSteps(block, params, signatures);
+      verified = yield* verifyInSteps(block, this.params, this.signatures);
     } catch (error) {
-      throw this.#refused(block.hash, error);
+      throw this.refuse(block.hash, error);
     }
-    if (!isBig) return verified;
-    const ahead = store.lookAhead(verified);
-    this.#lookAheads.set(verified, ahead);
-    while (!ahead.isDone) {
-      yield LOOK_UP_COST;
-      ahead.step();
-    }
-    // Account in advance for the caller's cost of storing the block.
-    yield block.transactions.length;
+    yield* this.entries.lookAhead(verified);
     return verified;
   }
 
   /**
-   * Checks the contextual rules for a verified block as a child of the current tip.
-   * @throws RuleError
-   */
-  onTip(block: VerifiedBlock): void {
-    const { state } = this.#options;
-    this.validating(block.hash, () => this.checkInBranch(block, state.tip, new Draft(state)));
-  }
-
-  /**
-   * Checks a block against its own branch. Every block is checked when it is stored, even a side block, so a later
-   * reorganisation cannot run into an invalid block.
-   * @throws RuleError
+   * Stage 3 checks a block against its own branch: the target, the time, the height, and that it repeats no entry of
+   * that branch. A side block is checked too, so a later reorganisation cannot run into an invalid block.
+   * @throws RuleError, which the caller passes to refuse().
    */
   checkInBranch(block: VerifiedBlock, parent: BlockNode, draft: Draft): void {
-    const { clock, params } = this.#options;
-    checkHeaderContext(block.header, block.hash, parent, params, nowSeconds(clock));
+    checkHeaderContext(block.header, block.hash, parent, this.params, nowSeconds(this.clock));
     checkBlockContext(block, parent.height + 1);
-    this.#checkEntries(block, parent, draft);
+    checkConnect(block, this.entries.repeatedOnBranch(block, parent, draft));
   }
 
   /**
-   * Runs `check` for a block, and counts, logs and records any rule violation.
-   * @throws whatever `check` throws.
+   * Stage 3 for a child of the tip, without storing it. This lets the node send a block that it mined at once.
+   * @throws RuleError
    */
-  validating<T>(hash: Hash, check: () => T): T {
+  validateOnTip(block: VerifiedBlock): void {
     try {
-      return check();
+      this.checkInBranch(block, this.state.tip, new Draft(this.state));
     } catch (error) {
-      throw this.#refused(hash, error);
+      throw this.refuse(block.hash, error);
     }
   }
 
   /**
-   * Returns the outcome for a block that is already stored or in the orphan pool, otherwise undefined.
-   * @throws RuleError if the block was found invalid before.
+   * Refuses a block. Its hash is saved as invalid, so that neither it nor a descendant is validated again, but only if
+   * no block with this hash can ever be valid. A time in the future may become valid, and a body that does not match
+   * its header may have been changed on the way (see RULES in consensus/rule-error.ts).
+   * @throws `error` if it is not a RuleError. A fault of this node says nothing about the block.
    */
-  outcomeOfKnown(hash: Hash, node: BlockNode | undefined): AcceptOutcome | undefined {
-    if (node !== undefined) return { kind: 'duplicate' };
-    const { orphans, store } = this.#options;
-    const code = store.verdicts.codeOf(hash);
-    if (code !== undefined) throw new RuleError(code, `block ${hash} was found invalid before`);
-    const orphan = orphans.get(hash);
-    return orphan && { kind: 'orphan', missing: orphans.missingAncestor(orphan) };
-  }
-
-  /** @throws RuleError `bad-prevblk` if the parent is known to be invalid. */
-  checkParentVerdict({ previousHash }: BlockHeader): void {
-    if (this.#options.store.verdicts.codeOf(previousHash) === undefined) return;
-    throw new RuleError('bad-prevblk', `parent ${previousHash} is invalid`, { parent: previousHash });
-  }
-
-  #checkEntries(block: VerifiedBlock, parent: BlockNode, draft: Draft): void {
-    const { reader, state, store } = this.#options;
-    const ahead = this.#lookAheads.get(block);
-    const locations = ahead?.isDone
-      ? ahead.locations
-      : store.findLocations(block.transactions.filter(isEntry).map(({ id }) => id));
-    if (locations.size === 0) return;
-    const ancestry = new Ancestry(state, parent);
-    checkConnect(block, (id) => {
-      const candidates = locations.get(id);
-      const isInBranch = (node: BlockNode): boolean => ancestry.includes(node);
-      return candidates !== undefined && reader.findEntry(id, isInBranch, draft, candidates) !== undefined;
-    });
-  }
-
-  #refused(hash: Hash, error: unknown): unknown {
-    if (!(error instanceof RuleError)) return error;
-    const { faults, guard, metrics, store } = this.#options;
-    if (error.invalidatesBlock) {
-      try {
-        store.markInvalid(hash, error.code);
-      } catch (fault) {
-        if (!store.isInTransaction) faults.report(fault as Error);
-        return fault;
-      }
-    }
-    metrics.rejected.inc({ code: error.code });
-    // Report a conflict with a pinned block only when it is first found. If the same block arrives again, the error is
-    // built from the stored verdict and has no `expected` field.
-    if (error.code === 'checkpoint-mismatch' && error.data['expected'] !== undefined)
-      guard.reportPinnedBlockConflict(error);
-    else this.#logLimiter.write(REFUSED, { hash, code: error.code, ...error.data }, `Block refused: ${error.message}`);
+  refuse(hash: Hash, error: unknown): RuleError {
+    if (!(error instanceof RuleError)) throw error;
+    if (error.invalidatesBlock) this.writer.markInvalid(hash, error.code);
+    this.reports.refused(hash, error);
     return error;
   }
-}
 
-export interface ActiveChain {
-  isActive(node: BlockNode): boolean;
-}
-
-/**
- * Tests in constant time whether a block belongs to the chain that ends at a given block, which may be on any branch.
- * The constructor walks that branch down to the active chain. An instance becomes invalid when the active chain
- * changes.
- */
-export class Ancestry {
-  readonly #branch = new Set<BlockNode>();
-  /** The highest block that this chain shares with the active chain. */
-  readonly #fork: BlockNode;
-
-  constructor(
-    private readonly chain: ActiveChain,
-    end: BlockNode,
-  ) {
-    let at = end;
-    for (; !chain.isActive(at); at = at.parent!) this.#branch.add(at);
-    this.#fork = at;
+  /** Returns the violated rule if the block is saved as invalid. Descendants of such a block have `bad-prevblk`. */
+  invalidCode(hash: Hash): RuleCode | undefined {
+    return this.store.verdicts.codeOf(hash);
   }
 
-  includes(node: BlockNode): boolean {
-    return this.#branch.has(node) || (node.height <= this.#fork.height && this.chain.isActive(node));
+  checkNotKnownInvalid(hash: Hash): void {
+    const code = this.invalidCode(hash);
+    if (code !== undefined) throw new RuleError(code, `block ${hash} was found invalid before`);
+  }
+
+  checkParentNotInvalid({ previousHash }: BlockHeader): void {
+    if (this.invalidCode(previousHash) === undefined) return;
+    throw new RuleError('bad-prevblk', `parent ${previousHash} is invalid`, { parent: previousHash });
   }
 }

@@ -1,13 +1,15 @@
+// What the chain tells the other modules. It calls none of them: the mempool, the miner and the peers listen here.
 import { EventHub } from '../../base/common/event-hub.js';
 import type { Block } from '../../../consensus/block.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
-import type { Orphan } from './orphan-pool.js';
+import type { ArrivedBlock } from './orphan-pool.js';
 
 /** The net change of the active chain in one commit, which may contain one block or a whole batch. */
 export interface TipChange {
   readonly previousTip: BlockNode;
   readonly tip: BlockNode;
+  /** The last block that the old and the new active chain share. */
   readonly forkPoint: BlockNode;
   /** Blocks that left the active chain, from the old tip down. Empty if the chain was only extended. */
   readonly disconnected: readonly BlockNode[];
@@ -28,6 +30,7 @@ export type AcceptOutcome =
   | { readonly kind: 'extended'; readonly node: BlockNode }
   /** `depth` is the number of blocks that left the active chain. */
   | { readonly kind: 'reorganised'; readonly node: BlockNode; readonly depth: number }
+  /** The block is stored, but its branch is not the active chain. */
   | { readonly kind: 'side'; readonly node: BlockNode }
   /** `missing` is the oldest unknown ancestor, which should be requested next. */
   | { readonly kind: 'orphan'; readonly missing: Hash }
@@ -60,7 +63,7 @@ export interface ChainEventMap {
   /**
    * A block with an unknown parent entered the orphan pool. It stays there until the parent arrives or it is evicted.
    */
-  readonly orphan: Pick<Orphan, 'block' | 'receivedMs'>;
+  readonly orphan: ArrivedBlock;
   /**
    * A stored block was found to be corrupt. It is not served and must be fetched again. Emitted once per block, and
    * once more if the block cannot be repaired.
@@ -70,7 +73,6 @@ export interface ChainEventMap {
   readonly repaired: BlockNode;
 }
 
-/** The emitter of the chain's events. The chain notifies other modules only through this class. */
 export class ChainEvents extends EventHub<ChainEventMap> {
   readonly #waiting: (() => void)[] = [];
   #isPublishing = false;

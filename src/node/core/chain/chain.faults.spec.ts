@@ -82,10 +82,10 @@ describe('a listener of `committing` that throws', () => {
       throw new Error('power cut');
     });
     faultOf(() => accept(chain, blocks[0]!));
-    expect(chain.orphanCount).toBe(2);
+    expect(chain.orphans.count).toBe(2);
     accept(chain, blocks[0]!);
     expect(chain.tip.hash).toBe(blocks[2]!.hash);
-    expect(chain.orphanCount).toBe(0);
+    expect(chain.orphans.count).toBe(0);
   });
 
   it('is not allowed to submit blocks', () => {

@@ -74,10 +74,10 @@ describe('a block on the tip', () => {
     expect(chain.tip).toMatchObject({ hash: block.hash, height: 1, parent: chain.genesis });
     expect(chain.tip.chainWork).toBeGreaterThan(chain.genesis.chainWork);
     expect(storedBlock(chain, block.hash)).toEqual(block);
-    expect(chain.getBlockBytes(block.hash)).toEqual(block.bytes);
+    expect(chain.blocks.bytesOf(block.hash)).toEqual(block.bytes);
     expect(activeBlocks(chain)).toEqual([easyParams.genesis, block]);
-    expect(chain.getHeaderBytes(1, 10)).toEqual([block.bytes.subarray(0, 80)]);
-    expect(chain.findTransaction(data.id)).toEqual({ node: chain.tip, transaction: data });
+    expect(chain.blocks.activeHeaders(1, 10)).toEqual([block.bytes.subarray(0, 80)]);
+    expect(chain.entries.find(data.id)).toEqual({ node: chain.tip, transaction: data });
     expect(chain.nodeAt(1)).toBe(chain.tip);
     expect(chain.node(block.hash)).toBe(chain.tip);
     expect(chain.isActive(chain.tip)).toBe(true);
@@ -107,12 +107,12 @@ describe('a block on the tip', () => {
   it('is not found by any query before it is accepted', () => {
     const unknown = mineOn(chain.tip).hash;
     expect(chain.node(unknown)).toBeUndefined();
-    expect(chain.getBlockBytes(unknown)).toBeUndefined();
-    expect(chain.findTransaction(unknown)).toBeUndefined();
+    expect(chain.blocks.bytesOf(unknown)).toBeUndefined();
+    expect(chain.entries.find(unknown)).toBeUndefined();
     expect(chain.nodeAt(1)).toBeUndefined();
     expect(chain.nodeAt(-1)).toBeUndefined();
-    expect(chain.getHeaderBytes(5, 10)).toEqual([]);
-    expect(chain.invalidCode(unknown)).toBeUndefined();
+    expect(chain.blocks.activeHeaders(5, 10)).toEqual([]);
+    expect(chain.validator.invalidCode(unknown)).toBeUndefined();
   });
 });
 
@@ -145,9 +145,9 @@ describe('fork choice', () => {
       },
     ]);
     expect(chainData(chain)).toEqual(['theirs 0', 'theirs 1', 'theirs 2']);
-    expect(chain.findTransaction(mine.blocks[0]!.transactions[1]!.id)).toBeUndefined();
+    expect(chain.entries.find(mine.blocks[0]!.transactions[1]!.id)).toBeUndefined();
     const inTheirs = theirs.blocks[1]!.transactions[1]!;
-    expect(chain.findTransaction(inTheirs.id)).toEqual({ node: chain.nodeAt(2), transaction: inTheirs });
+    expect(chain.entries.find(inTheirs.id)).toEqual({ node: chain.nodeAt(2), transaction: inTheirs });
     expect(chain.competingTips()).toEqual([]);
   });
 
@@ -195,7 +195,7 @@ describe('fork choice', () => {
     const first = mineOn(chain.genesis);
     const second = mineOn(nodeOf(first, chain.genesis), [data]);
     expect(kinds([first, second])).toEqual(['side', 'reorganised']);
-    expect(chain.findTransaction(data.id)).toEqual({ node: chain.tip, transaction: data });
+    expect(chain.entries.find(data.id)).toEqual({ node: chain.tip, transaction: data });
   });
 });
 
@@ -205,7 +205,7 @@ describe('an entry twice in one chain', () => {
     accept(chain, mineOn(chain.tip, [data]));
     const again = mineOn(chain.tip, [data]);
     expect(brokenRule(() => accept(chain, again))).toBe('txn-already-in-chain');
-    expect(chain.invalidCode(again.hash)).toBe('txn-already-in-chain');
+    expect(chain.validator.invalidCode(again.hash)).toBe('txn-already-in-chain');
     expect(chain.tip.height).toBe(1);
   });
 
@@ -223,7 +223,7 @@ describe('an entry twice in one chain', () => {
     expect(brokenRule(() => accept(chain, bad))).toBe('txn-already-in-chain');
     expect(brokenRule(() => accept(chain, alsoBad))).toBe('txn-already-in-chain');
     expect(brokenRule(() => accept(chain, onBad))).toBe('bad-prevblk');
-    expect([good, bad, alsoBad, onBad].map(({ hash }) => chain.invalidCode(hash))).toEqual([
+    expect([good, bad, alsoBad, onBad].map(({ hash }) => chain.validator.invalidCode(hash))).toEqual([
       undefined,
       'txn-already-in-chain',
       'txn-already-in-chain',
@@ -258,7 +258,7 @@ describe('invalid blocks', () => {
       expect(brokenRule(() => accept(chain, child))).toBe('bad-prevblk');
       expect(brokenRule(() => accept(chain, grandchild))).toBe('bad-prevblk');
     }
-    expect([bad, child, grandchild].map(({ hash }) => chain.invalidCode(hash))).toEqual([
+    expect([bad, child, grandchild].map(({ hash }) => chain.validator.invalidCode(hash))).toEqual([
       'bad-cb-height',
       'bad-prevblk',
       'bad-prevblk',
@@ -272,9 +272,9 @@ describe('invalid blocks', () => {
     const orphan = mineOn(nodeOf(cheap, chain.genesis), [], { bits: easyParams.limitBits });
     for (const block of [cheap, orphan]) {
       expect(brokenRule(() => accept(chain, block))).toBe('high-hash');
-      expect(chain.invalidCode(block.hash)).toBeUndefined();
+      expect(chain.validator.invalidCode(block.hash)).toBeUndefined();
     }
-    expect(chain.orphanCount).toBe(0);
+    expect(chain.orphans.count).toBe(0);
   });
 
   it('do not include a block that is ahead of the clock, which is accepted once the clock catches up', async () => {
@@ -283,7 +283,7 @@ describe('invalid blocks', () => {
     const nowSeconds = clock.nowMs() / 1000;
     const early = mineOn(chain.tip, [], { time: nowSeconds + 7_201 });
     expect(brokenRule(() => accept(chain, early))).toBe('time-too-new');
-    expect(chain.invalidCode(early.hash)).toBeUndefined();
+    expect(chain.validator.invalidCode(early.hash)).toBeUndefined();
     await clock.advance(1_000);
     expect(accept(chain, early).kind).toBe('extended');
   });
@@ -294,7 +294,7 @@ describe('invalid blocks', () => {
     const mutated = withBody(honest, [coinbase, a!, b!, b!]);
     expect(brokenRule(() => accept(chain, mutated))).toBe('bad-txns-duplicate');
     expect(brokenRule(() => accept(chain, withBody(honest, [coinbase, a!])))).toBe('bad-txnmrklroot');
-    expect(chain.invalidCode(honest.hash)).toBeUndefined();
+    expect(chain.validator.invalidCode(honest.hash)).toBeUndefined();
     expect(accept(chain, honest).kind).toBe('extended');
   });
 
@@ -311,7 +311,7 @@ describe('invalid blocks', () => {
     const coinbase = createCoinbase(2, 1n, 'm');
     const bad = mineTransactions(nodeOf(parent, chain.tip), [coinbase, createCoinbase(2, 2n, 'm')]);
     expect(brokenRule(() => accept(chain, bad))).toBe('bad-cb-multiple');
-    expect(chain.invalidCode(bad.hash)).toBe('bad-cb-multiple');
+    expect(chain.validator.invalidCode(bad.hash)).toBe('bad-cb-multiple');
   });
 });
 
@@ -321,13 +321,13 @@ describe('orphans', () => {
     expect(accept(chain, blocks[2]!)).toEqual({ kind: 'orphan', missing: blocks[1]!.hash });
     expect(accept(chain, blocks[3]!)).toEqual({ kind: 'orphan', missing: blocks[1]!.hash });
     expect(accept(chain, blocks[3]!)).toEqual({ kind: 'orphan', missing: blocks[1]!.hash });
-    expect(chain.orphanCount).toBe(2);
+    expect(chain.orphans.count).toBe(2);
     expect(chain.node(blocks[3]!.hash)).toBeUndefined();
     expect(accept(chain, blocks[0]!).kind).toBe('extended');
     expect(accept(chain, blocks[1]!).kind).toBe('extended');
     expect(chain.tip.hash).toBe(blocks[3]!.hash);
-    expect(chain.orphanCount).toBe(0);
-    expect(chain.orphanBytes).toBe(0);
+    expect(chain.orphans.count).toBe(0);
+    expect(chain.orphans.bytes).toBe(0);
   });
 
   it('are adopted in one commit, in any order and including branches', () => {
@@ -345,7 +345,7 @@ describe('orphans', () => {
     expect(emitted).toHaveLength(180);
     expect(changes).toHaveLength(1);
     expect(hashesOf(changes[0]!.connected)).toEqual(hashesOf(trunk.blocks));
-    expect(chain.orphanCount).toBe(0);
+    expect(chain.orphans.count).toBe(0);
   });
 
   it('are remembered with their descendants if they prove invalid, without affecting their parent', () => {
@@ -356,9 +356,9 @@ describe('orphans', () => {
     const good = mineOn(parentNode, ['good']);
     expect(kinds([onBad, bad, good, parent])).toEqual(['orphan', 'orphan', 'orphan', 'extended']);
     expect(chain.tip.hash).toBe(good.hash);
-    expect(chain.invalidCode(bad.hash)).toBe('bad-cb-height');
-    expect(chain.invalidCode(onBad.hash)).toBe('bad-prevblk');
-    expect(chain.orphanCount).toBe(0);
+    expect(chain.validator.invalidCode(bad.hash)).toBe('bad-cb-height');
+    expect(chain.validator.invalidCode(onBad.hash)).toBe('bad-prevblk');
+    expect(chain.orphans.count).toBe(0);
   });
 
   it('become invalid when their parent is found invalid', () => {
@@ -366,8 +366,8 @@ describe('orphans', () => {
     const orphan = mineOn(nodeOf(bad, chain.tip));
     expect(kinds([orphan])).toEqual(['orphan']);
     expect(brokenRule(() => accept(chain, bad))).toBe('bad-cb-height');
-    expect(chain.invalidCode(orphan.hash)).toBe('bad-prevblk');
-    expect(chain.orphanCount).toBe(0);
+    expect(chain.validator.invalidCode(orphan.hash)).toBe('bad-prevblk');
+    expect(chain.orphans.count).toBe(0);
   });
 
   it('expire', async () => {
@@ -378,7 +378,7 @@ describe('orphans', () => {
     await clock.advance(10 * 60_000);
     accept(chain, blocks[0]!);
     expect(chain.tip.height).toBe(1);
-    expect(chain.orphanCount).toBe(0);
+    expect(chain.orphans.count).toBe(0);
   });
 });
 
@@ -413,7 +413,7 @@ describe('acceptBatch', () => {
     expect(outcomes).toHaveLength(3);
     expect(error?.code).toBe('bad-cb-height');
     expect(chain.tip.hash).toBe(blocks[2]!.hash);
-    expect(chain.invalidCode(bad.hash)).toBe('bad-cb-height');
+    expect(chain.validator.invalidCode(bad.hash)).toBe('bad-cb-height');
     expect(chain.node(after.hash)).toBeUndefined();
   });
 
@@ -445,7 +445,7 @@ describe('max_reorg_depth', () => {
     expect(chain.tip.hash).toBe(mine.blocks[3]!.hash);
     expect(chain.node(deep.blocks[6]!.hash)).toBeDefined();
     expect(await node.registry.getSingleMetricAsString('minichain_reorgs_refused_total')).toMatch(/ 1$/m);
-    chain.follow();
+    chain.branches.follow();
     expect(await node.registry.getSingleMetricAsString('minichain_reorgs_refused_total')).toMatch(/ 1$/m);
     const shallow = mineChain(mine.nodes[0]!, 4);
     expect(kinds(shallow.blocks).at(-1)).toBe('reorganised');
@@ -549,6 +549,6 @@ describe('metrics', () => {
 it('stores exactly the bytes that were received', () => {
   const block = decodeBlock(mineOn(chain.tip, ['ünïcode ✓', '\ufeffBOM']).bytes);
   accept(chain, block);
-  expect(chain.getBlockBytes(block.hash)).toEqual(block.bytes);
+  expect(chain.blocks.bytesOf(block.hash)).toEqual(block.bytes);
   expect(chainData(chain)).toEqual(['ünïcode ✓', '\ufeffBOM']);
 });

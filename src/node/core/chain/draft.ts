@@ -1,18 +1,21 @@
+// The chain as it will be once the open database transaction commits. Each block of a batch sees the earlier ones
+// through the draft. If the commit fails, the draft is discarded, and the chain in memory has not changed.
 import type { Block } from '../../../consensus/block.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { planReorg } from '../../../consensus/fork-choice.js';
 import type { AcceptOutcome, StoredBlock, TipChange } from './chain.events.js';
+import type { ArrivedBlock } from './orphan-pool.js';
 import type { ChainState } from './tree/chain-state.js';
 
 export type StoredOutcome = Extract<AcceptOutcome, { node: BlockNode }>;
 
-/**
- * The in-memory changes of one pending commit. Each block of a batch sees the earlier blocks through the draft. The
- * draft takes effect with apply() after the commit, and is discarded if the commit fails.
- */
 export class Draft {
   tip: BlockNode;
+  /** The blocks that entered the orphan pool. */
+  readonly orphaned: ArrivedBlock[] = [];
+  /** The orphans that will leave the pool, because their parent has arrived. */
+  readonly adopted: Hash[] = [];
   readonly #stored = new Map<Hash, { readonly block: Block; readonly outcome: StoredOutcome }>();
   readonly #byId = new Map<number, BlockNode>();
 
@@ -40,7 +43,17 @@ export class Draft {
     if (outcome.kind !== 'side') this.tip = outcome.node;
   }
 
-  /** Returns the change that this draft makes to the active chain, or undefined if the tip does not move. */
+  /**
+   * Returns the change that this draft makes to the active chain, or undefined if the tip does not move. If the new tip
+   * is on another branch, the change is a reorganisation:
+   *
+   *     A - B - C - D          the previous tip is D
+   *          \
+   *           E - F - G        the new tip is G
+   *
+   * B is the fork point. D and C are disconnected, and E, F and G are connected. No block is deleted: C and D become a
+   * side branch, and the mempool takes back those of their entries that the new branch lacks.
+   */
   tipChange(): TipChange | undefined {
     const { tip } = this;
     const previousTip = this.state.tip;

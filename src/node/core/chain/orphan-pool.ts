@@ -1,3 +1,5 @@
+// An orphan is a block whose parent this node does not have. It cannot be checked against its branch yet, so it waits
+// here, in memory, until the parent arrives. The pool is bounded by count, bytes and age, and evicts the oldest first.
 import type { Block } from '../../../consensus/block.js';
 import type { Hash } from '../../../consensus/codec.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';
@@ -14,18 +16,17 @@ export interface OrphanLimits {
  */
 export const ORPHAN_LIMITS: OrphanLimits = { maxCount: 200, maxBytes: 16 * 1024 * 1024, maxAgeMs: 10 * 60_000 };
 
-export interface Orphan {
+export interface ArrivedBlock {
   readonly block: VerifiedBlock;
   /** Wall-clock arrival time, which is later stored with the block. */
   readonly receivedMs: number;
+}
+
+export interface Orphan extends ArrivedBlock {
   /** Monotonic time at which the block entered the pool. */
   readonly addedAtMs: number;
 }
 
-/**
- * Keeps blocks with an unknown parent until the parent arrives. The pool is bounded by count, bytes and age, and evicts
- * the oldest blocks first.
- */
 export class OrphanPool {
   /** The orphans by hash, oldest first. */
   readonly #orphans = new Map<Hash, Orphan>();

@@ -28,7 +28,7 @@ interface TipEffect {
 }
 
 export interface TipFollowerOptions {
-  readonly chain: Pick<ChainService, 'events' | 'nodeById'>;
+  readonly chain: Pick<ChainService, 'events' | 'state'>;
   readonly clock: Clock;
   readonly store: MempoolStore;
   readonly pool: Pool;
@@ -78,7 +78,7 @@ export class TipFollower {
   /** Resumes the reconciliation that was unfinished when the process last ended. */
   resume(): void {
     const { chain, reconciler, store } = this.#options;
-    reconciler.add(store.loadUnreconciled().map((blockId) => chain.nodeById(blockId)!));
+    reconciler.add(store.loadUnreconciled().map((blockId) => chain.state.nodeById(blockId)!));
     this.#reconciling.soon();
   }
 

@@ -311,7 +311,7 @@ it('starts even if a corrupt block may contain pending entries, because only a r
   first.database.close();
   const { chain, mempool } = open({ dataDir });
   expect(dataOf(mempool)).toEqual(['waits']);
-  expect(chain.damagedBlocks.size).toBe(1);
-  chain.repair(chain.verify(block));
+  expect(chain.damaged.blocks.size).toBe(1);
+  chain.damaged.repair(chain.validator.verify(block));
   expect((await post(mempool, 'more')).map(({ data }) => data)).toEqual(['more']);
 });

@@ -251,7 +251,7 @@ export class MempoolService implements Service {
   /** Returns the total size of those entries that are in neither the mempool nor the chain. */
   newBytesOf(entries: readonly Entry[]): number {
     const sizes = new Map(entries.filter(({ id }) => !this.#pool.has(id)).map(({ id, bytes }) => [id, bytes.length]));
-    for (const id of this.chain.hasTransactions([...sizes.keys()])) sizes.delete(id);
+    for (const id of this.chain.entries.confirmedAmong([...sizes.keys()])) sizes.delete(id);
     return sizes.values().reduce((sum, bytes) => sum + bytes, 0);
   }
 
@@ -334,7 +334,7 @@ export class MempoolService implements Service {
 
   #minedOf(ids: readonly Hash[]): ReadonlySet<Hash> {
     try {
-      return this.chain.hasTransactions(ids);
+      return this.chain.entries.confirmedAmong(ids);
     } catch (error) {
       if (!(error instanceof BlockDamagedError)) throw error;
       // Only a running node can repair the corrupt block, so start anyway and treat no pending entry as mined. That is

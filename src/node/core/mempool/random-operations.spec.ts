@@ -209,7 +209,7 @@ class Run {
 
   get found(): Image {
     const { chain, mempool } = this.node;
-    const mined = [...this.model.known.keys()].filter((id) => chain.hasTransaction(id));
+    const mined = [...this.model.known.keys()].filter((id) => chain.entries.find(id) !== undefined);
     return {
       tip: chain.tip.hash,
       height: chain.tip.height,
@@ -263,7 +263,7 @@ describe('random operations', () => {
       const inBlocks = run.mined
         .filter(({ block }) => chain.node(block.hash) !== undefined)
         .flatMap(({ block }) => entriesOf([block]));
-      chain.finishIndex();
+      chain.indexer.finish();
       expect(database.prepare('SELECT count(*) FROM entries').pluck().get()).toBe(inBlocks.length);
       expect(database.prepare('SELECT count(*) FROM unsettled_blocks').pluck().get()).toBe(0);
     },

@@ -73,7 +73,7 @@ export class FoundBlocks {
   /** Checks the rules that need only the block itself, such as its proof of work and its Merkle root. */
   async #check(sealed: Block): Promise<VerifiedBlock> {
     try {
-      return await new SteppedWork(this.deps.chain.verifyInSteps(sealed)).finish(nextTurn);
+      return await new SteppedWork(this.deps.chain.validator.verifyInSteps(sealed)).finish(nextTurn);
     } catch (error) {
       this.#countLost(error);
       throw error;
@@ -83,7 +83,7 @@ export class FoundBlocks {
   /** Checks the rules that depend on the earlier blocks. */
   #checkOnTip(block: VerifiedBlock): void {
     try {
-      this.deps.chain.validateOnTip(block);
+      this.deps.chain.validator.validateOnTip(block);
     } catch (error) {
       this.#countLost(error);
       throw error;

@@ -592,7 +592,7 @@ describe('faults', () => {
     accept(rig.chain, mineOn(rig.chain.genesis));
     let sent = 0;
     rig.miner.events.on('sealed', () => (sent += 1));
-    vi.spyOn(rig.chain, 'validateOnTip').mockImplementationOnce(() => {
+    vi.spyOn(rig.chain.validator, 'validateOnTip').mockImplementationOnce(() => {
       throw new RuleError('time-too-new', 'it lies too far in the future');
     });
     const refused = rig.miner.mine(1).catch((error: Error) => error.message);

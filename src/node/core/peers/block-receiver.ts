@@ -170,7 +170,7 @@ export class BlockReceiver {
   /** @throws RuleError, WireError */
   async #accept(block: NewBlock, body: Announcement['body']): Promise<Received> {
     const { chain, ports } = this.#deps;
-    const known = chain.validateHeader(block.hash, block.header);
+    const known = chain.validator.validateHeader(block.hash, block.header);
     if (known !== undefined) return known;
     if (!ports.policy().admits(block.peer, block.hash, block.header)) return BUSY;
     return 'raw' in body ? this.#acceptFull(block, body.raw) : this.#acceptCompact(block, body.compact);
@@ -236,7 +236,7 @@ export class BlockReceiver {
         }
         // Verification failed. If the cause was the block itself and not a collision, its header is now marked invalid,
         // so this check ends the attempt before any entries are fetched again.
-        const outcome = chain.validateHeader(hash, header);
+        const outcome = chain.validator.validateHeader(hash, header);
         if (outcome !== undefined) return outcome;
         if (await rebuilder.fetchAll(peer, hash, draft)) return acceptDraft('all');
       }
@@ -246,7 +246,7 @@ export class BlockReceiver {
   }
 
   *#verifyDraft(draft: BlockDraft, header: BlockHeader): Steps<VerifiedBlock> {
-    return yield* this.#deps.chain.verifyInSteps(yield* draft.assemble(header));
+    return yield* this.#deps.chain.validator.verifyInSteps(yield* draft.assemble(header));
   }
 
   /** @throws RuleError */
@@ -266,7 +266,9 @@ export class BlockReceiver {
   #recheckHeader({ hash, header }: NewBlock): Received | undefined {
     const { chain } = this.#deps;
     // Do not verify a block whose parent is unknown. If the peer has more work, a header sync will reach the block.
-    return chain.validateHeader(hash, header) ?? (chain.node(header.previousHash) === undefined ? BUSY : undefined);
+    return (
+      chain.validator.validateHeader(hash, header) ?? (chain.node(header.previousHash) === undefined ? BUSY : undefined)
+    );
   }
 
   #store(peer: Peer, block: VerifiedBlock): Received {

@@ -145,7 +145,7 @@ describe('Gossip', () => {
     it('sends a locally mined block before storing it, and not again afterwards', async () => {
       const [finder, other] = (await mesh('a', 'b')) as [PeersHost, PeersHost];
       const watcher = await greet(net, finder, 'watcher');
-      const block = finder.chain.verify(mineOn(finder.chain.genesis));
+      const block = finder.chain.validator.verify(mineOn(finder.chain.genesis));
       finder.peers.announce(block);
       await clock.until('the other node has the block', () => other.chain.tip.hash === block.hash, 1_000);
       expect(finder.chain.tip.height).toBe(0);
@@ -158,7 +158,7 @@ describe('Gossip', () => {
       const [finder, other] = (await mesh('a', 'b')) as [PeersHost, PeersHost];
       // Mine more blocks than are announced individually, so that the other node lacks the parent.
       acceptBatch(finder.chain, mineChain(finder.chain.genesis, 12).blocks);
-      finder.peers.announce(finder.chain.verify(mineOn(finder.chain.tip, Array(100).fill('x'.repeat(500)))));
+      finder.peers.announce(finder.chain.validator.verify(mineOn(finder.chain.tip, Array(100).fill('x'.repeat(500)))));
       await clock.until('the other node has the rest', () => other.chain.tip.height >= 12, 60_000);
       await clock.advance(60_000);
       expect(other.peers.list().find(({ id }) => id === 'a')).toMatchObject({ connected: true, score: 0 });
@@ -166,7 +166,7 @@ describe('Gossip', () => {
 
     it('sends the new tip as soon as an announced block is stored', async () => {
       const [finder, other] = (await mesh('a', 'b')) as [PeersHost, PeersHost];
-      const block = finder.chain.verify(mineOn(finder.chain.genesis));
+      const block = finder.chain.validator.verify(mineOn(finder.chain.genesis));
       finder.peers.announce(block);
       const tipAtOther = (): unknown => other.peers.list().find(({ id }) => id === 'a')?.tip;
       await clock.advance(100);
@@ -177,7 +177,7 @@ describe('Gossip', () => {
 
     it('fetches a locally mined block back from a peer if it was lost before being stored', async () => {
       const [finder, other] = (await mesh('a', 'b')) as [PeersHost, PeersHost];
-      const block = finder.chain.verify(mineOn(finder.chain.genesis));
+      const block = finder.chain.validator.verify(mineOn(finder.chain.genesis));
       finder.peers.announce(block);
       await clock.until('the other node has the block', () => other.chain.tip.hash === block.hash, 1_000);
       await clock.until('the miner has the block again', () => finder.chain.tip.hash === block.hash, 60_000);

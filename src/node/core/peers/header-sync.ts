@@ -124,7 +124,7 @@ function appendHeaders(
     if (parent === undefined) {
       throw new WireError('unrequested-data', `header ${hash} does not link to the requested chain`);
     }
-    const invalid = chain.invalidCode(hash);
+    const invalid = chain.validator.invalidCode(hash);
     if (invalid !== undefined) throw new RuleError(invalid, `block ${hash} is known to be invalid`);
     try {
       checkProofOfWork(header, hash, chain.params);
@@ -157,5 +157,5 @@ export function serveHeaders(chain: ChainService, locator: readonly Hash[], stop
     stop !== undefined && chain.isActive(stop)
       ? Math.min(LIMITS.headers, Math.max(0, stop.height - fork.height))
       : LIMITS.headers;
-  return chain.getHeaderBytes(fork.height + 1, limit);
+  return chain.blocks.activeHeaders(fork.height + 1, limit);
 }

@@ -230,9 +230,9 @@ export class PeersService implements Service {
    * the peers also reject them as too new.
    */
   #checkFuture(): void {
-    const first = this.chain.fromFuture;
+    const first = this.chain.branches.fromFuture;
     if (first === undefined) return;
-    if (this.#components.clockWatch.isAhead) this.chain.leaveFuture();
+    if (this.#components.clockWatch.isAhead) this.chain.branches.leaveFuture();
     else this.#components.announcer.announceAgain(first);
   }
 

@@ -81,13 +81,13 @@ describe('gossip of signed entries', () => {
     const refusal = await clock.during('a verdict', peer.session.request(blockMessage(bad), 'verdict', 5_000));
     expect(refusal.code).toBe('bad-sig');
     await clock.until('the peer is banned', () => host.peers.bans().length === 1);
-    expect(host.chain.invalidCode(bad.hash)).toBe('bad-sig');
+    expect(host.chain.validator.invalidCode(bad.hash)).toBe('bad-sig');
   });
 
   it('syncs a chain with signed entries from another node', async () => {
     const first = open('a');
     const { blocks } = mineChain(first.chain.genesis, 6, (i) => signedOf(`block ${i}`, 90));
-    for (const block of blocks) first.chain.accept(first.chain.verify(block));
+    for (const block of blocks) first.chain.accept(first.chain.validator.verify(block));
     const second = open('b', { bootstrap: ['a:9000'] });
     await clock.until('the second node has all blocks', () => second.chain.tip === second.chain.node(blocks[5]!.hash));
   });

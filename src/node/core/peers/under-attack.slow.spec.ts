@@ -66,7 +66,7 @@ describe('A node under attack', () => {
       const value = { block: { raw }, tip: encodeTip(host.chain.genesis) };
       const request = peer.session.request({ $case: 'newBlock', value }, 'verdict', 5_000);
       expect((await clock.during('a verdict', request)).result).toBe(Verdict_Result.RESULT_ORPHAN);
-      expect(host.chain.orphanCount).toBe(0);
+      expect(host.chain.orphans.count).toBe(0);
       await clock.advance(1_000);
       expect([host.connected(), scoreOf(host, 'peer')]).toEqual([['peer'], 0]);
     });

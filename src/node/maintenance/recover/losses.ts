@@ -83,7 +83,7 @@ async function countEntries(
   const total = last.height - after.height;
   let entries = 0;
   for (let block = last, done = 1; done <= total; block = ancestorOf(block, block.height - 1), done++) {
-    const bytes = chain.getBlockBytes(block.hash);
+    const bytes = chain.blocks.bytesOf(block.hash);
     if (bytes !== undefined) entries += decodeBlock(bytes).transactions.filter(isEntry).length;
     if (done % SLICE_BLOCKS !== 0) continue;
     report?.(`Counting the affected entries: ${percent(done / total)}, ${count(done)} of ${count(total)} blocks`);

@@ -37,7 +37,7 @@ export class FinalityWait {
   ofBlockMs(final: BlockNode): number {
     const { chain, clock } = this.deps;
     const oldest = chain.nodeAt(final.height + 1);
-    const receivedMs = oldest && chain.receivedMs(oldest);
+    const receivedMs = oldest && chain.blocks.receivedMs(oldest);
     return receivedMs === undefined ? 0 : Math.max(0, clock.nowMs() - receivedMs);
   }
 

@@ -8,7 +8,7 @@ import { nowSeconds, type Clock } from '../../base/common/clock.js';
 import type { HistoryDigest } from './history-reader.js';
 
 export type WantedHistory = Omit<HistoryRequest, 'nonce'>;
-export type RequestChain = Pick<ChainService, 'node' | 'monotonicTimeAt'>;
+export type RequestChain = Pick<ChainService, 'node' | 'state'>;
 
 interface CutOff {
   readonly before: Position;
@@ -37,7 +37,7 @@ export function cutOffOf(
   const before = typeof part === 'object' ? part.before : position;
   if (comparePositions(before, position) > 0) return undefined;
   if (versionAt(before.height, versions, chain) !== versionAt(position.height, versions, chain)) return undefined;
-  return { before, time: chain.monotonicTimeAt(before.height) };
+  return { before, time: chain.state.monotonicTimeAt(before.height) };
 }
 
 /**

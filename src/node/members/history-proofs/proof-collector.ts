@@ -55,7 +55,7 @@ export class ProofCollector {
    * @throws HttpProblem 404 `request-not-found`, 409 `not-a-member`, `bad-cut-off`
    */
   finalRequest(id: Hash, versions: ListVersions): FinalRequest | undefined {
-    const found = this.chain.findTransaction(id);
+    const found = this.chain.entries.find(id);
     const entry = found?.transaction ?? this.mempool.find(id);
     const request = entry?.kind === 'signed' ? readRequest(entry.data) : undefined;
     if (entry?.kind !== 'signed' || request === undefined) {
@@ -160,7 +160,7 @@ export class ProofCollector {
     await this.reader.pause(caller);
     try {
       for await (const { id } of this.reader.entries(query, { after: request.position }, caller)) {
-        const entry = this.chain.findTransaction(id)?.transaction;
+        const entry = this.chain.entries.find(id)?.transaction;
         if (entry?.kind !== 'signed') continue;
         return { text: entry.data, armour: encodeArmour(entry, signatureNamespace(this.chain.genesis.hash)) };
       }
@@ -173,7 +173,7 @@ export class ProofCollector {
   }
 
   #indexIn(block: BlockNode, id: Hash): number {
-    const transactions = this.chain.transactionsOf(block);
+    const transactions = this.chain.blocks.transactionsOf(block);
     for (let index = 0; ; index++) {
       const next = transactions.next();
       if (next.done === true) throw new Error(`block ${block.height} does not contain the entry ${id}`);

@@ -92,7 +92,7 @@ export class Requester {
   async #forgetFinalRequests(caller: AbortSignal): Promise<void> {
     for (const id of this.#unfinal) {
       if (this.mempool.has(id)) return;
-      const block = this.chain.findTransaction(id)?.node;
+      const block = this.chain.entries.find(id)?.node;
       if (block !== undefined && this.chain.isFinal(block) !== true) return;
       this.#unfinal.delete(id);
       await this.reader.pause(caller);

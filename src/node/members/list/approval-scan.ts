@@ -132,7 +132,7 @@ export class ApprovalScan {
 
   /** Applies the approvals in a block, and returns the block's size in bytes. */
   #read(block: BlockNode): number {
-    const bytes = this.chain.getCachedBlockBytes(block.hash) ?? Buffer.alloc(0);
+    const bytes = this.chain.blocks.cachedBytesOf(block.hash) ?? Buffer.alloc(0);
     const added = bytes.includes(PROPOSAL_PREFIX) ? approvalsIn(bytes) : [];
     this.#position = block;
     if (added.length === 0) return bytes.length;

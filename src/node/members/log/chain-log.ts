@@ -81,11 +81,11 @@ export class ChainLog {
 
   leavesAt(height: number): Buffer[] {
     const { hash } = this.chain.nodeAt(height)!;
-    const reader = new ByteReader(this.chain.getCachedBlockBytes(hash)!, 'bad-blk-encoding');
+    const reader = new ByteReader(this.chain.blocks.cachedBytesOf(hash)!, 'bad-blk-encoding');
     const header = reader.bytes(HEADER_BYTES);
     const count = reader.varint();
     const [coinbase, ...entries] =
-      this.chain.recentBlock(hash)?.lengths.map((length) => reader.bytes(length)) ??
+      this.chain.blocks.recent(hash)?.lengths.map((length) => reader.bytes(length)) ??
       Array.from({ length: count }, () => skipTransaction(reader));
     return [...entries, Buffer.concat([coinbase!, header])];
   }

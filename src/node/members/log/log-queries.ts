@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { Hash } from '../../../consensus/codec.js';
 import { TILE_WIDTH, pathOf } from '../../../consensus/proofs/log/log-tree.js';
 import { readTlogProof, writeTlogProof } from '../../../consensus/proofs/log/tlog-proof.js';
-import type { FoundTransaction } from '../../core/chain/reads/block-reader.js';
+import type { FoundTransaction } from '../../core/chain/reads/entry-finder.js';
 import { BoundedMap } from '../../base/common/bounded-map.js';
 import { HttpProblem } from '../../base/common/http-problem.js';
 import { longAnswerTurns } from '../../base/common/write-json.js';

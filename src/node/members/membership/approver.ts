@@ -119,7 +119,7 @@ export class Approver {
         const signed = this.#isNewcomer ? gate.approveAsNewcomer(data) : gate.approve(data, voting.state);
         if (signed === undefined) return;
         const { id } = encodeSignedTransaction(data, signed);
-        if (chain.hasTransaction(id)) continue;
+        if (chain.entries.confirmedAmong([id]).has(id)) continue;
         await mempool.submitUrgent(data, signed);
         const text = proposalText(proposal);
         const repeats = this.#posted?.text === text ? this.#posted.repeats + 1 : 0;

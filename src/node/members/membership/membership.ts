@@ -200,7 +200,7 @@ export class Membership {
 
   start(): void {
     this.#repairVersions();
-    this.#deps.chain.useForkRule(this.voting.forkRule);
+    this.#deps.chain.branches.useRule(this.voting.forkRule);
     this.voting.start();
   }
 
@@ -322,9 +322,9 @@ export class Membership {
     this.presence.onVersion();
     const { voters, voting: next } = this.#parts;
     log.info(`Version ${this.version.number} of the member list is in force: ${voters.names.join(', ')}`);
-    chain.useForkRule(next.forkRule);
+    chain.branches.useRule(next.forkRule);
     // A node that has just learnt of the version may have the version's first block only on a side branch.
-    if (!chain.isActive(next.finalBlock)) chain.follow();
+    if (!chain.isActive(next.finalBlock)) chain.branches.follow();
     events.emit('version', this.version);
     if (next.finalBlock.height > voting.finalBlock.height) events.emit('final', next.finalBlock);
     next.start();

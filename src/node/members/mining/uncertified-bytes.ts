@@ -12,9 +12,7 @@ const MAX_FULL_BLOCKS = 2;
 export class UncertifiedBytes {
   #sum: { readonly certified: BlockNode; upTo: BlockNode; bytes: number } | undefined;
 
-  constructor(
-    private readonly chain: Pick<ChainService, 'getBlockBytes' | 'isActive' | 'nodeAt' | 'params' | 'recentBlock'>,
-  ) {}
+  constructor(private readonly chain: Pick<ChainService, 'blocks' | 'isActive' | 'nodeAt' | 'params'>) {}
 
   isOverLimit(certified: BlockNode): boolean {
     const { chain } = this;
@@ -25,7 +23,7 @@ export class UncertifiedBytes {
     while (sum.bytes < MAX_FULL_BLOCKS * chain.params.maxBlockBytes) {
       const next = chain.nodeAt(sum.upTo.height + 1);
       if (next === undefined) return false;
-      sum.bytes += (chain.recentBlock(next.hash)?.bytes ?? intactBlock(chain, next.hash))?.length ?? 0;
+      sum.bytes += (chain.blocks.recent(next.hash)?.bytes ?? intactBlock(chain, next.hash))?.length ?? 0;
       sum.upTo = next;
     }
     return true;

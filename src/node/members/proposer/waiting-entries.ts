@@ -140,7 +140,7 @@ export class WaitingEntries {
   }
 
   #readSize(hash: Hash): BlockSize {
-    const bytes = this.deps.chain.getCachedBlockBytes(hash);
+    const bytes = this.deps.chain.blocks.cachedBytesOf(hash);
     if (bytes === undefined) return UNREADABLE;
     const transactions = new ByteReader(bytes.subarray(HEADER_BYTES), 'bad-blk-encoding').varint();
     return { entries: transactions - 1, bytes: bytes.length };

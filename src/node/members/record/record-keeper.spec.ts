@@ -41,7 +41,7 @@ it('syncs the database only if a block may not be on disk yet', () => {
   const sync = vi.spyOn(counter, 'syncDatabase');
   const keeper = new RecordKeeper({ chain, counter, file: undefined, log: silentLog }, undefined);
   const syncsAfter = (parent: BlockNode, durability: Durability): number => {
-    chain.accept(chain.verify(mineOn(parent, [`entry ${chain.lastBlockId}`])), { durability });
+    chain.accept(chain.validator.verify(mineOn(parent, [`entry ${chain.blocks.lastId}`])), { durability });
     keeper.syncBlocks();
     keeper.syncBlocks();
     return sync.mock.calls.length;

@@ -6,7 +6,7 @@ import type { SaveCounter } from './save-counter.store.js';
 import type { KeptVotes, VoteFile } from './vote-file.js';
 
 export interface RecordKeeperDeps {
-  readonly chain: Pick<ChainService, 'lastBlockId' | 'syncedBlockId'>;
+  readonly chain: Pick<ChainService, 'blocks'>;
   readonly counter: SaveCounter;
   /** Undefined on a follower without a data directory. */
   readonly file: VoteFile | undefined;
@@ -70,9 +70,9 @@ export class RecordKeeper {
   /** Syncs the database if a block was stored after the last sync, and reports whether all blocks are on disk. */
   syncBlocks(): boolean {
     const { chain, counter } = this.#deps;
-    if (chain.lastBlockId <= Math.max(this.#syncedBlockId, chain.syncedBlockId)) return true;
+    if (chain.blocks.lastId <= Math.max(this.#syncedBlockId, chain.blocks.syncedId)) return true;
     const isSynced = this.#attempt('the database', () => counter.syncDatabase());
-    if (isSynced) this.#syncedBlockId = chain.lastBlockId;
+    if (isSynced) this.#syncedBlockId = chain.blocks.lastId;
     // Only a save ends a failure, so one must become due.
     else this.#isLastSaveComplete = false;
     return isSynced;

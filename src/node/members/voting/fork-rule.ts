@@ -67,7 +67,7 @@ export function forkRuleOf(
 export function votablePartOf(chain: ChainService, scan: ApprovalScan): VotedChain {
   return {
     get tip() {
-      const timely = chain.fromFuture?.parent ?? chain.tip;
+      const timely = chain.branches.fromFuture?.parent ?? chain.tip;
       const read = scan.position ?? chain.genesis;
       return read.height < timely.height ? read : timely;
     },

@@ -82,7 +82,7 @@ export class Obstacles {
    */
   #futureBlock(): Obstacle[] {
     const { chain, voting } = this.#deps;
-    const block = chain.fromFuture;
+    const block = chain.branches.fromFuture;
     if (block !== undefined) {
       const name = `${chain.isFinal(block) ? 'final block' : 'block'} ${count(block.height)}`;
       return [this.#fromFuture(name, block.time)];

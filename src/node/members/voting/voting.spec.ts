@@ -39,5 +39,5 @@ it('a restarted sole member follows the rule from its first step, and replaces a
   await net.pass(3_600_000);
   const { chain } = await net.restart('acme');
   await net.final();
-  expect([chain.hasTransaction(id), chain.isActive(chain.node(old!.hash)!)]).toEqual([true, false]);
+  expect([chain.entries.find(id) !== undefined, chain.isActive(chain.node(old!.hash)!)]).toEqual([true, false]);
 });

@@ -312,8 +312,8 @@ export class Voting {
 
   #onTimeout(): void {
     const { alarms, chain, clock, events, rebuild } = this.#deps;
-    if (this.missingBlock !== undefined && chain.pinnedBlockConflict !== undefined) {
-      alarms.raisePinnedBlockConflict(chain.pinnedBlockConflict);
+    if (this.missingBlock !== undefined && chain.reports.pinnedBlockConflict !== undefined) {
+      alarms.raisePinnedBlockConflict(chain.reports.pinnedBlockConflict);
     }
     const isStalled = clock.monotonicMs() - this.#finalAtMs >= FIRST_TIMEOUT_MS;
     this.#isOverdue = isStalled && (!this.isTipFinal || this.missingBlock !== undefined);
@@ -364,7 +364,7 @@ export class Voting {
    */
   #step(causes: ReadonlySet<Cause>, hasTimedOut: boolean): void {
     const { chain, events, ruleSwitch, scan } = this.#deps;
-    if (causes.has('votes')) chain.follow();
+    if (causes.has('votes')) chain.branches.follow();
     this.#updateRule(causes.has('review'));
     this.#followCertificates();
     this.#raiseAlarms();
@@ -413,7 +413,7 @@ export class Voting {
     // Syncs, relays and the window must follow the new mode and size before this step moves the tip.
     if (hasSwitched || this.rule.blockBytes !== this.#plan.blockBytes) this.#plan = this.#nextPlan();
     if (hasSwitched) events.emit('switched', undefined);
-    if (isTipDue && !rebuild.hasGap) chain.follow();
+    if (isTipDue && !rebuild.hasGap) chain.branches.follow();
     this.#sawEntries = mempool.size > 0;
     if (!ruleSwitch.isOn) this.#ruleDeadline.cancel();
     // The timeout may have grown while the rule was off, and could then outlast the warm-up.
@@ -424,14 +424,14 @@ export class Voting {
   #followCertificates(): void {
     const { chain, rebuild, versions } = this.#deps;
     for (const block of barredBlocks(chain, versions))
-      chain.leaveBranch(block, 'were dropped by `minichain member recover`');
+      chain.branches.leave(block, 'were dropped by `minichain member recover`');
     if (this.missingBlock !== undefined) {
       this.#finality.onBlocks();
-      chain.follow();
+      chain.branches.follow();
     }
     if (rebuild.isComplete || !this.#completion.tryToComplete()) return;
     // The other members' votes may have made a block on another branch final, and this member now counts for the rule.
-    chain.follow();
+    chain.branches.follow();
     this.#due.add('change');
   }
 
@@ -449,7 +449,7 @@ export class Voting {
 
   #followProposal(): void {
     const { chain, gate, rebuild } = this.#deps;
-    if (!rebuild.hasGap && this.rule.prefersOtherTip) chain.follow();
+    if (!rebuild.hasGap && this.rule.prefersOtherTip) chain.branches.follow();
     // A block arrives while its proposer is still saving the proposal, so this sync costs the round no time.
     const isNext = chain.tip.parent?.hash === this.certifiedHash;
     if (isNext && gate.member !== undefined && gate.diskFailure === undefined) gate.syncBlocks();

@@ -16,7 +16,7 @@ const SHOWN = 100;
 const MAX_TRIED = 1_000;
 
 interface AnchorQueriesDeps {
-  readonly chain: Pick<ChainService, 'node' | 'isActive' | 'getHeadersOf'>;
+  readonly chain: Pick<ChainService, 'node' | 'isActive' | 'blocks'>;
   readonly store: AnchorStore;
   readonly tree: BlockHashTree;
   /** The configured calendar URLs. */
@@ -55,7 +55,7 @@ export class AnchorQueries {
       const tip = chain.node(hash);
       if (tip === undefined || activeAncestor(chain, tip).height < node.height) continue;
       const between = [
-        ...stepsToBlock(chain.getHeadersOf([node])[0]!),
+        ...stepsToBlock(chain.blocks.headersOf([node])[0]!),
         ...(await tree.steps(node.height, tip, caller)),
       ];
       return store.get(hash)!.paths.map(({ steps, attestation }) => ({ steps: [...between, ...steps], attestation }));

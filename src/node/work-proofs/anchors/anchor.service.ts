@@ -30,7 +30,7 @@ const MAX_PASS_MS = 20_000;
 const FOLLOW_UP_TIMEOUT_MS = 7 * 86_400_000;
 
 interface AnchorServiceDeps {
-  readonly chain: Pick<ChainService, 'tip' | 'node' | 'nodeAt' | 'isActive' | 'getBlockBytes'>;
+  readonly chain: Pick<ChainService, 'tip' | 'node' | 'nodeAt' | 'isActive' | 'blocks'>;
   readonly store: AnchorStore;
   readonly tree: BlockHashTree;
   readonly calendars: readonly Calendar[];

@@ -17,10 +17,7 @@ const FINAL =
 const NOT_FINAL = ' It is not final yet: it becomes final when enough members have voted for its block.';
 
 interface SafetyDeps {
-  readonly chain: Pick<
-    ChainService,
-    'tip' | 'isActive' | 'finalBlock' | 'isFinal' | 'findTransaction' | 'findStoredTransaction'
-  >;
+  readonly chain: Pick<ChainService, 'tip' | 'isActive' | 'finalBlock' | 'isFinal' | 'entries'>;
   readonly mempool: Pick<MempoolService, 'find'>;
   /** Reports whether this node mines continuously. */
   readonly minesAlways: () => boolean;
@@ -39,9 +36,9 @@ export class SafetyQueries {
   /** Returns undefined if the entry is neither in a stored block nor in the mempool. */
   safety(id: Hash): EntrySafety | undefined {
     const { chain, mempool } = this.#deps;
-    const node = chain.findTransaction(id)?.node;
+    const node = chain.entries.find(id)?.node;
     if (node !== undefined) return this.#confirmed(id, node);
-    const side = chain.findStoredTransaction(id, (other) => !chain.isActive(other))?.node;
+    const side = chain.entries.find(id, (other) => !chain.isActive(other))?.node;
     const isWaiting = mempool.find(id) !== undefined;
     if (side === undefined && !isWaiting) return undefined;
     return this.#unprotected(

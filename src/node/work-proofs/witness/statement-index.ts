@@ -15,7 +15,7 @@ const BEGINNING = Buffer.from(STATEMENT_BEGINNING);
 /** Indexing progress is saved after this many blocks, even if they contained no statement. */
 const BLOCKS_PER_SAVE = 1_000;
 
-type Chain = Pick<ChainService, 'nodeAt' | 'node' | 'isActive' | 'getBlockBytes' | 'genesis'>;
+type Chain = Pick<ChainService, 'nodeAt' | 'node' | 'isActive' | 'blocks' | 'genesis'>;
 
 /**
  * Indexes the witness statements in the active chain. Each block is read once, on the first query after the block
@@ -80,7 +80,7 @@ export class StatementIndex {
   }
 
   #statementsIn(node: BlockNode): FoundStatement[] {
-    const bytes = this.chain.getBlockBytes(node.hash)!;
+    const bytes = this.chain.blocks.bytesOf(node.hash)!;
     if (!bytes.includes(BEGINNING)) return [];
     const found: FoundStatement[] = [];
     for (const transaction of openBlock(bytes).transactions) {

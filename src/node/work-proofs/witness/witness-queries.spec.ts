@@ -28,7 +28,7 @@ function open(dataDir = ':memory:'): { queries: WitnessQueries; blocksRead: () =
   node = openChain({ dataDir });
   const store = new StatementStore(node.database);
   const index = new StatementIndex(node.chain, store, new Turns((task) => void setImmediate(task)));
-  const read = vi.spyOn(node.chain, 'getBlockBytes');
+  const read = vi.spyOn(node.chain.blocks, 'bytesOf');
   return { queries: new WitnessQueries(node.chain, index, store), blocksRead: () => read.mock.calls.length };
 }
 

@@ -28,7 +28,7 @@ interface Vouched {
 /** Answers queries about which keys have signed which blocks. */
 export class WitnessQueries {
   constructor(
-    private readonly chain: Pick<ChainService, 'nodeAt' | 'findTransaction'>,
+    private readonly chain: Pick<ChainService, 'nodeAt' | 'entries'>,
     private readonly index: StatementIndex,
     private readonly store: StatementStore,
   ) {}
@@ -68,7 +68,7 @@ export class WitnessQueries {
     let end: BlockNode | undefined;
     const witnesses = signed.flatMap(({ height: at, hash, entry }) => {
       const node = this.chain.nodeAt(at);
-      const bytes = this.chain.findTransaction(entry)?.transaction.bytes;
+      const bytes = this.chain.entries.find(entry)?.transaction.bytes;
       // The chain may have changed since it was indexed.
       if (node?.hash !== hash || bytes === undefined) return [];
       if (end === undefined || node.height > end.height) end = node;

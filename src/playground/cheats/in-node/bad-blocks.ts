@@ -79,7 +79,7 @@ function checkNeedsWork({ bits }: BlockHeader): void {
 function recentEntry(chain: ChainService): Entry | undefined {
   const { height: top } = chain.tip;
   for (let height = top; height > Math.max(0, top - SEARCHED_BLOCKS); height--) {
-    const entry = Iterator.from(chain.transactionsOf(chain.nodeAt(height)!)).find(isEntry);
+    const entry = Iterator.from(chain.blocks.transactionsOf(chain.nodeAt(height)!)).find(isEntry);
     if (entry !== undefined) return entry;
   }
   return undefined;

@@ -48,7 +48,7 @@ export class BlockBoard {
   }
 
   #blockOf(node: BlockNode): BoardBlock {
-    const first = this.chain.transactionsOf(node).next();
+    const first = this.chain.blocks.transactionsOf(node).next();
     const miner = first.done !== true && first.value.kind === 'coinbase' ? first.value.miner : '';
     return { height: node.height, miner };
   }

@@ -63,7 +63,7 @@ export class MessagesService {
   async #about(about: string, fresh: readonly Recorded[], all: readonly Recorded[]): Promise<Recorded[]> {
     // A compact block names its entries only by short ids, so follow the blocks in which this node has the entry.
     const starts = [about];
-    if (about.length === 64) this.chain.findStoredTransaction(about, ({ hash }) => (starts.push(hash), false));
+    if (about.length === 64) this.chain.entries.find(about, ({ hash }) => (starts.push(hash), false));
     const exchanges = await collect(fresh, (record) => this.#headOf(record).exchange ?? undefined);
     const [isFresh, isCurrent] = [new Set(fresh), new Set(exchanges)];
     const related = await collect(all, (record) =>

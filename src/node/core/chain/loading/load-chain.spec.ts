@@ -73,7 +73,7 @@ describe('a restart', () => {
     within({ dataDir }, ({ chain }) => {
       expect(imageOf(chain)).toEqual(before);
       expect(chain.competingTips()).toHaveLength(1);
-      expect(chain.invalidCode(bad.hash)).toBe('bad-cb-height');
+      expect(chain.validator.invalidCode(bad.hash)).toBe('bad-cb-height');
     });
   });
 
@@ -96,13 +96,13 @@ describe('a restart', () => {
     const dataDir = temporaryDirectory();
     const bad = mineOn(genesisNode(), [], { coinbaseHeight: 3 });
     within({ dataDir }, ({ chain }) => brokenRule(() => accept(chain, bad)));
-    within({ dataDir }, ({ chain }) => expect(chain.invalidCode(bad.hash)).toBe('bad-cb-height'));
+    within({ dataDir }, ({ chain }) => expect(chain.validator.invalidCode(bad.hash)).toBe('bad-cb-height'));
     tamper(dataDir, `UPDATE meta SET value = 'minichain 0.0.1, rule set 2' WHERE key = 'verdicts_of'`);
     within({ dataDir }, ({ chain }) => {
-      expect(chain.invalidCode(bad.hash)).toBeUndefined();
+      expect(chain.validator.invalidCode(bad.hash)).toBeUndefined();
       expect(brokenRule(() => accept(chain, bad))).toBe('bad-cb-height');
     });
-    within({ dataDir }, ({ chain }) => expect(chain.invalidCode(bad.hash)).toBe('bad-cb-height'));
+    within({ dataDir }, ({ chain }) => expect(chain.validator.invalidCode(bad.hash)).toBe('bad-cb-height'));
   });
 
   it('forgets blocks that were invalid because of pinned blocks, which may have changed', () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { genesisNode, mineChain } from '../../../../../test/support/chain-builders.js';
-import { Ancestry } from '../block-validator.js';
+import { Ancestry } from './ancestry.js';
 
 it('includes exactly the block and its ancestors, on the active chain and on a branch', () => {
   const genesis = genesisNode();

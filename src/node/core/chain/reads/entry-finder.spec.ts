@@ -35,13 +35,13 @@ describe('a lookup of many entries', () => {
   it('reads a bounded number of blocks and reports how many ids it covered', () => {
     const load = vi.spyOn(BodyCache.prototype, 'add');
     const ids = idsOf.map(([first]) => first!);
-    const { count, found } = node.chain.lookUp(ids);
+    const { count, found } = node.chain.entries.lookUp(ids);
     expect(count).toBe(MAX_BLOCKS_PER_LOOKUP);
     expect(load).toHaveBeenCalledTimes(MAX_BLOCKS_PER_LOOKUP);
     expect([...found]).toEqual(ids.slice(0, MAX_BLOCKS_PER_LOOKUP));
     // The second lookup gets twice as far, because it does not read the blocks of already found entries again.
-    expect(node.chain.lookUp(ids).count).toBe(2 * MAX_BLOCKS_PER_LOOKUP);
-    expect(node.chain.hasTransactions(ids)).toEqual(new Set(ids));
+    expect(node.chain.entries.lookUp(ids).count).toBe(2 * MAX_BLOCKS_PER_LOOKUP);
+    expect(node.chain.entries.confirmedAmong(ids)).toEqual(new Set(ids));
     expect(load).toHaveBeenCalledTimes(BLOCKS);
   });
 
@@ -49,7 +49,7 @@ describe('a lookup of many entries', () => {
     const load = vi.spyOn(BodyCache.prototype, 'add');
     const near = idsOf.slice(0, 20);
     const ids = Array.from({ length: PER_BLOCK }, (_, position) => near.map((block) => block[position]!)).flat();
-    expect(node.chain.hasTransactions(ids)).toEqual(new Set(ids));
+    expect(node.chain.entries.confirmedAmong(ids)).toEqual(new Set(ids));
     expect(load).toHaveBeenCalledTimes(20);
   });
 
@@ -62,7 +62,7 @@ describe('a lookup of many entries', () => {
     const entries = blocks.map(({ transactions }) => transactions.filter(isEntry));
     const ids = Array.from({ length: 60 }, (_, position) => entries.map((block) => block[position]!.id)).flat();
     const load = vi.spyOn(BodyCache.prototype, 'add');
-    expect(big.chain.hasTransactions(ids)).toEqual(new Set(ids));
+    expect(big.chain.entries.confirmedAmong(ids)).toEqual(new Set(ids));
     expect(load).toHaveBeenCalledTimes(12);
     big.close();
   });
@@ -70,8 +70,8 @@ describe('a lookup of many entries', () => {
   it('finds all entries in one call, but only on the active chain', () => {
     const unknownIds = Array.from({ length: 300 }, (_, index) => entry(`elsewhere ${index}`).id);
     const ids = idsOf.flat();
-    expect(node.chain.hasTransactions([...unknownIds, ...ids])).toEqual(new Set(ids));
+    expect(node.chain.entries.confirmedAmong([...unknownIds, ...ids])).toEqual(new Set(ids));
     acceptBatch(node.chain, mineChain(genesisNode(), BLOCKS + 1).blocks);
-    expect(node.chain.hasTransactions(ids)).toEqual(new Set());
+    expect(node.chain.entries.confirmedAmong(ids)).toEqual(new Set());
   });
 });

@@ -25,11 +25,10 @@ const OUTCOMES = {
 
 export interface ChainGauges {
   readonly tip: BlockNode;
-  readonly orphanCount: number;
-  readonly orphanBytes: number;
+  readonly orphans: { readonly count: number; readonly bytes: number };
+  readonly state: { timeAt(height: number): number };
+  readonly blocks: { staleShare(heights: number): number };
   nodeAt(height: number): BlockNode | undefined;
-  timeAt(height: number): number;
-  staleShare(heights: number): number;
 }
 
 @Injectable()
@@ -109,17 +108,17 @@ export class ChainMetrics {
       () => fingerprint(comparisonBlock(chain, nowSeconds(this.clock))),
     );
     this.#gauge('minichain_stale_blocks_ratio', 'Share of stale blocks at the last 100 heights.', () =>
-      chain.staleShare(100),
+      chain.blocks.staleShare(100),
     );
     this.#gauge(
       'minichain_orphan_blocks',
       'Blocks in the orphan pool, whose parent is unknown.',
-      () => chain.orphanCount,
+      () => chain.orphans.count,
     );
     this.#gauge(
       'minichain_orphan_bytes',
       'Total size of the blocks in the orphan pool, in bytes.',
-      () => chain.orphanBytes,
+      () => chain.orphans.bytes,
     );
   }
 
@@ -142,7 +141,7 @@ function comparisonBlock(chain: ChainGauges, now: number): BlockNode {
   const until = past - (past % COMPARED_EVERY_SECONDS);
   let { height } = chain.tip;
   // Do not walk the whole chain if the clock is years behind.
-  if (chain.timeAt(0) > until) height = 0;
-  while (height > 0 && chain.timeAt(height) > until) height--;
+  if (chain.state.timeAt(0) > until) height = 0;
+  while (height > 0 && chain.state.timeAt(height) > until) height--;
   return chain.nodeAt(height) ?? chain.tip;
 }

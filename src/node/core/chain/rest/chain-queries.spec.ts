@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   accept,
   acceptBatch,
@@ -74,24 +74,11 @@ describe('page', () => {
 
   it('reads each block only when it is consumed', () => {
     acceptBatch(node.chain, mineChain(node.chain.genesis, 9).blocks);
-    const read: string[] = [];
     const { chain } = node;
-    const counting = new ChainQueries({
-      tip: chain.tip,
-      node: (hash) => chain.node(hash),
-      nodeAt: (height) => chain.nodeAt(height),
-      staleShare: () => 0,
-      isActive: (each) => chain.isActive(each),
-      finalBlock: null,
-      isFinal: () => null,
-      params: chain.params,
-      damagedBlocks: chain.damagedBlocks,
-      getHeaderBytes: (from, limit) => chain.getHeaderBytes(from, limit),
-      getBlockBytes: (hash) => (read.push(hash), chain.getBlockBytes(hash)),
-    });
-    const [first] = counting.page({ from: 3, limit: 5 }).blocks;
+    const read = vi.spyOn(chain.blocks, 'bytesOf');
+    const [first] = queries.page({ from: 3, limit: 5 }).blocks;
     expect(blockViewSchema.safeParse(whole(first!)).error).toBeUndefined();
-    expect(read).toEqual([chain.nodeAt(3)!.hash]);
+    expect(read.mock.calls).toEqual([[chain.nodeAt(3)!.hash]]);
   });
 
   it('shows one consistent chain even if a reorganisation happens while it is read', () => {

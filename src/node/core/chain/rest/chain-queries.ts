@@ -24,18 +24,8 @@ export interface LazyChainPage extends Omit<ChainPage, 'blocks'> {
 
 type Chain = Pick<
   ChainService,
-  | 'params'
-  | 'tip'
-  | 'node'
-  | 'nodeAt'
-  | 'isActive'
-  | 'finalBlock'
-  | 'isFinal'
-  | 'damagedBlocks'
-  | 'getBlockBytes'
-  | 'getHeaderBytes'
-> &
-  Pick<ChainService, 'staleShare'>;
+  'params' | 'tip' | 'node' | 'nodeAt' | 'isActive' | 'finalBlock' | 'isFinal' | 'damaged' | 'blocks'
+>;
 
 export class ChainQueries {
   readonly #chain: Chain;
@@ -113,7 +103,7 @@ export class ChainQueries {
     for (let height = first; height < first + limit && height <= tip.height; height++) {
       const node = this.#chain.nodeAt(height)!;
       // Report a corrupt block before the response begins.
-      const corruption = this.#chain.damagedBlocks.get(node);
+      const corruption = this.#chain.damaged.blocks.get(node);
       if (corruption !== undefined) throw corruption;
       nodes.push(node);
     }
@@ -125,7 +115,7 @@ export class ChainQueries {
   headers(request: PageRequest): HeaderPage {
     const { tip } = this.#chain;
     const from = this.#firstOf(request);
-    const headers = this.#chain.getHeaderBytes(from, request.limit).map((header) => header.toString('hex'));
+    const headers = this.#chain.blocks.activeHeaders(from, request.limit).map((header) => header.toString('hex'));
     return { length: tip.height + 1, tip: tip.hash, from, headers };
   }
 
@@ -150,7 +140,7 @@ export class ChainQueries {
       averageSeconds: averageOf(blocks.flatMap(({ seconds }) => seconds ?? [])),
       targetSpacingSeconds: isFixed ? null : targetSpacingSeconds,
       nextRetarget: isFixed ? null : (Math.floor(height / retargetInterval) + 1) * retargetInterval,
-      staleShare: this.#chain.staleShare(limit),
+      staleShare: this.#chain.blocks.staleShare(limit),
       blocks,
     };
   }
@@ -172,7 +162,7 @@ export class ChainQueries {
   }
 
   #bytes(node: BlockNode): Buffer {
-    const bytes = this.#chain.getBlockBytes(node.hash);
+    const bytes = this.#chain.blocks.bytesOf(node.hash);
     if (bytes === undefined) throw new Error(`block ${node.hash} at height ${node.height} is known but not stored`);
     return bytes;
   }

@@ -94,8 +94,8 @@ describe('GET /chain when a block cannot be read', () => {
   /** Makes the block at `height` unreadable. */
   function breakBlockAt(height: number): void {
     const { chain } = rest.node;
-    const real = chain.getBlockBytes.bind(chain);
-    vi.spyOn(chain, 'getBlockBytes').mockImplementation((hash) => {
+    const real = chain.blocks.bytesOf.bind(chain.blocks);
+    vi.spyOn(chain.blocks, 'bytesOf').mockImplementation((hash) => {
       if (hash === chain.nodeAt(height)!.hash) throw new Error('disk I/O error');
       return real(hash);
     });
@@ -129,7 +129,7 @@ describe('GET /blocks/:id', () => {
 
   it('shows a side block with zero confirmations', async () => {
     const side = siblingOf(60);
-    expect(rest.node.chain.accept(rest.node.chain.verify(side)).kind).toBe('side');
+    expect(rest.node.chain.accept(rest.node.chain.validator.verify(side)).kind).toBe('side');
     const { json } = await rest.get(`/blocks/${side.hash}`);
     expect(json).toMatchObject({ index: 60, hash: side.hash, confirmations: 0, miner: 'other' });
     expect((await rest.get('/blocks/60')).json.hash).not.toBe(side.hash);
@@ -137,7 +137,7 @@ describe('GET /blocks/:id', () => {
 
   it('returns 503 for a corrupt block until it is repaired', async () => {
     const { app, chain } = rest.node;
-    const block = decodeBlock(chain.getBlockBytes(chain.nodeAt(70)!.hash)!);
+    const block = decodeBlock(chain.blocks.bytesOf(chain.nodeAt(70)!.hash)!);
     app.get<Database>(DATABASE).exec(changedHeader('height = 70'));
     for (const path of ['/blocks/70', '/headers?from=65']) {
       const { status, headers, json } = await rest.get(path);
@@ -145,7 +145,7 @@ describe('GET /blocks/:id', () => {
       expect(json).toMatchObject({ code: 'block-damaged', detail: expect.stringMatching(/^block 70 is corrupt/) });
     }
     expect((await rest.get('/blocks/71')).status).toBe(200);
-    chain.repair(chain.verify(block));
+    chain.damaged.repair(chain.validator.verify(block));
     expect((await rest.get('/blocks/70')).json.hash).toBe(block.hash);
     expect((await rest.get('/health/ready')).status).toBe(200);
   });
@@ -159,8 +159,8 @@ describe('GET /chain when the client disconnects', () => {
     const entries = Array.from({ length: 40 }, (_, n) => `${n} ${'x'.repeat(16_000)}`);
     for (const data of entries) await rest.post('/blocks', { data });
     await rest.post('/mine', { blocks: 1 });
-    const bigBlock = chain.getBlockBytes(chain.tip.hash)!;
-    const reading = vi.spyOn(chain, 'getBlockBytes').mockReturnValue(bigBlock);
+    const bigBlock = chain.blocks.bytesOf(chain.tip.hash)!;
+    const reading = vi.spyOn(chain.blocks, 'bytesOf').mockReturnValue(bigBlock);
     const connections = async (): Promise<number> => {
       const { text } = await rest.get('/metrics');
       return Number(/^minichain_open_connections\{server="rest".*\} (\d+)$/m.exec(text)?.[1]);

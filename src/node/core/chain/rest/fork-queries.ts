@@ -23,10 +23,7 @@ const MAX_HEADS = 5_000;
 
 const NO_HASH = '0'.repeat(64);
 
-type Chain = Pick<
-  ChainService,
-  'tip' | 'topHeight' | 'nodesAt' | 'isActive' | 'getBlockBytes' | 'receivedMs' | 'orphans'
->;
+type Chain = Pick<ChainService, 'tip' | 'state' | 'isActive' | 'blocks' | 'orphans'>;
 
 type Head = Pick<TreeBlock, 'miner' | 'entries' | 'receivedMs'>;
 
@@ -54,7 +51,7 @@ export class ForkQueries {
 
   /** Fills in the defaults of a request. Both ends of the range are inclusive. */
   range({ from, to }: ForksRequest): { readonly from: number; readonly to: number } {
-    const top = this.#chain.topHeight;
+    const top = this.#chain.state.tree.topHeight;
     if (from === undefined) return { from: Math.max(0, (to ?? top) - DEFAULT_HEIGHTS + 1), to: to ?? top };
     return { from, to: to ?? Math.max(from, Math.min(top, from + MAX_HEIGHTS - 1)) };
   }
@@ -65,14 +62,14 @@ export class ForkQueries {
    */
   forks(from: number, to: number): LazyForks {
     const { tip } = this.#chain;
-    const orphans = this.#orphansBetween(from, to >= this.#chain.topHeight ? Infinity : to);
+    const orphans = this.#orphansBetween(from, to >= this.#chain.state.tree.topHeight ? Infinity : to);
     const runs = this.#runs(from, to, new Set(orphans.map(({ height }) => height)));
     const shown: { readonly node: BlockNode; readonly status: TreeBlock['status'] }[] = [];
     let next = 0;
-    for (let height = from; height <= Math.min(to, this.#chain.topHeight); height++) {
+    for (let height = from; height <= Math.min(to, this.#chain.state.tree.topHeight); height++) {
       if (height === runs[next]?.from) height = runs[next++]!.to;
       else {
-        for (const node of this.#chain.nodesAt(height)) {
+        for (const node of this.#chain.state.tree.at(height)) {
           shown.push({ node, status: this.#chain.isActive(node) ? 'active' : 'side' });
         }
       }
@@ -114,7 +111,7 @@ export class ForkQueries {
    */
   #runs(from: number, to: number, orphanHeights: ReadonlySet<number>): Forks['runs'] {
     const isSingle = (height: number): boolean =>
-      this.#chain.nodesAt(height).length === 1 && !orphanHeights.has(height);
+      this.#chain.state.tree.at(height).length === 1 && !orphanHeights.has(height);
     const end = Math.min(to, this.#chain.tip.height - SHOWN_BELOW_TIP);
     const runs: Forks['runs'] = [];
     let first: number | undefined;
@@ -135,7 +132,7 @@ export class ForkQueries {
   }
 
   #orphansBetween(from: number, to: number): TreeBlock[] {
-    return [...this.#chain.orphans]
+    return [...this.#chain.orphans.all]
       .map(viewOrphan)
       .filter(({ height }) => height >= from && height <= to)
       .sort((one, other) => one.height - other.height);
@@ -144,13 +141,13 @@ export class ForkQueries {
   #headOf(node: BlockNode, block: Block | undefined): Head {
     const known = this.#heads.get(node.id);
     if (known !== undefined) return known;
-    const receivedMs = this.#chain.receivedMs(node) ?? 0;
+    const receivedMs = this.#chain.blocks.receivedMs(node) ?? 0;
     try {
       const head = { ...(block === undefined ? this.#read(node) : headOf(block.transactions)), receivedMs };
       this.#heads.set(node.id, head);
       return head;
     } catch (error) {
-      // BlockReader has already reported the corrupt block, and the block is being fetched again.
+      // DamagedBlocks has already reported the corrupt block, and the block is being fetched again.
       if (error instanceof BlockDamagedError) return { miner: null, entries: null, receivedMs };
       throw error;
     }
@@ -158,7 +155,7 @@ export class ForkQueries {
 
   /** @throws BlockDamagedError */
   #read({ hash }: BlockNode): Omit<Head, 'receivedMs'> {
-    const { count, transactions } = openBlock(this.#chain.getBlockBytes(hash)!);
+    const { count, transactions } = openBlock(this.#chain.blocks.bytesOf(hash)!);
     const [first] = transactions;
     return { miner: minerOf(first), entries: count - 1 };
   }

@@ -5,7 +5,7 @@ import { checkBody } from '../../../../consensus/check-block.js';
 import { ByteReader, hashFromBytes, hashToBytes, type Hash } from '../../../../consensus/codec.js';
 import { hash256 } from '../../../../consensus/hash.js';
 import { HEADER_BYTES, type BlockHeader } from '../../../../consensus/header.js';
-import { RuleError, type RuleCode } from '../../../../consensus/rule-error.js';
+import { RuleError } from '../../../../consensus/rule-error.js';
 import { readTransaction, type Transaction } from '../../../../consensus/transaction.js';
 import { BoundedMap } from '../../../base/common/bounded-map.js';
 import type { Database } from '../../../base/storage/database.js';
@@ -102,13 +102,6 @@ export class ChainStore {
   /** Whether a transaction is open, in which case transact() must not be called. */
   get isInTransaction(): boolean {
     return this.#database.inTransaction;
-  }
-
-  /** Records the block as permanently invalid, within the open transaction if there is one. */
-  markInvalid(hash: Hash, code: RuleCode): void {
-    const save = (): void => this.verdicts.save(hash, code);
-    if (this.isInTransaction) save();
-    else this.transact(save, 'soon');
   }
 
   get lastId(): number {

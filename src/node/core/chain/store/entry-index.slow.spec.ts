@@ -88,11 +88,11 @@ describe('the entry index', () => {
     expect(rows()).toBe(0);
     for (let written = 0; written < ids.length; written = Math.min(ids.length, written + STEP)) {
       expect(rows()).toBe(written);
-      expect(node.chain.hasTransactions(ids).size).toBe(ids.length);
+      expect(node.chain.entries.confirmedAmong(ids).size).toBe(ids.length);
       clock.runNext();
     }
     expect([rows(), clock.runNext()]).toEqual([ids.length, false]);
-    expect(node.chain.hasTransactions(ids).size).toBe(ids.length);
+    expect(node.chain.entries.confirmedAmong(ids).size).toBe(ids.length);
   });
 
   it('rejects an entry that is already in a block whose rows are still buffered', () => {
@@ -103,11 +103,11 @@ describe('the entry index', () => {
 
   it('finds an entry that was absent at an earlier lookup, before and after its row is written', () => {
     const late = entry('late');
-    expect(node.chain.hasTransaction(late.id)).toBe(false);
+    expect(node.chain.entries.find(late.id)).toBeUndefined();
     accept(node.chain, next([late]));
-    expect(node.chain.findTransaction(late.id)?.node).toBe(node.chain.tip);
-    node.chain.finishIndex();
-    expect(node.chain.findTransaction(late.id)?.node).toBe(node.chain.tip);
+    expect(node.chain.entries.find(late.id)?.node).toBe(node.chain.tip);
+    node.chain.indexer.finish();
+    expect(node.chain.entries.find(late.id)?.node).toBe(node.chain.tip);
   });
 
   it('recovers unwritten rows after a crash, before or during a flush', () => {
@@ -116,7 +116,7 @@ describe('the entry index', () => {
       for (let runNext = 0; runNext < stepCount; runNext++) clock.runNext();
       restartAfterCrash();
       expect(rows()).toBe(stepCount * STEP);
-      expect(node.chain.hasTransactions(ids).size).toBe(ids.length);
+      expect(node.chain.entries.confirmedAmong(ids).size).toBe(ids.length);
     }
     runAll();
     expect(rows()).toBe(ids.length);
@@ -129,7 +129,7 @@ describe('the entry index', () => {
     node.close();
     node = openChain({ dataDir, clock });
     expect(rows()).toBe(2);
-    expect(node.chain.hasTransactions(idsOf(block)).size).toBe(2);
+    expect(node.chain.entries.confirmedAmong(idsOf(block)).size).toBe(2);
   });
 
   it('forgets the entries of a block whose commit failed', () => {
@@ -140,7 +140,7 @@ describe('the entry index', () => {
     expect(() => accept(node.chain, block)).toThrow('power cut');
     off();
     accept(node.chain, block);
-    node.chain.finishIndex();
+    node.chain.indexer.finish();
     expect(rows()).toBe(MANY);
   });
 
@@ -156,7 +156,7 @@ describe('the entry index', () => {
     const block = next(['after']);
     accept(node.chain, block);
     restartAfterCrash();
-    expect(node.chain.hasTransactions(idsOf(block)).size).toBe(1);
+    expect(node.chain.entries.confirmedAmong(idsOf(block)).size).toBe(1);
   });
 
   it('flushes synchronously during back-to-back batches instead of buffering too many rows', () => {
@@ -201,18 +201,18 @@ describe('the entry index', () => {
     file.close();
     node = openChain({ dataDir, clock });
     const unknown = entry('elsewhere');
-    expect(() => node.chain.hasTransaction(unknown.id)).toThrow(BlockDamagedError);
-    node.chain.repair(node.chain.verify(block));
-    expect(node.chain.hasTransaction(unknown.id)).toBe(false);
-    expect(node.chain.hasTransactions(idsOf(block)).size).toBe(MANY);
-    node.chain.finishIndex();
+    expect(() => node.chain.entries.confirmedAmong([unknown.id])).toThrow(BlockDamagedError);
+    node.chain.damaged.repair(node.chain.validator.verify(block));
+    expect(node.chain.entries.find(unknown.id)).toBeUndefined();
+    expect(node.chain.entries.confirmedAmong(idsOf(block)).size).toBe(MANY);
+    node.chain.indexer.finish();
     expect(rows()).toBe(MANY);
   });
 
   describe('with a look-ahead', () => {
     /** Verifies the block and runs `lookUps` steps of looking up its entries. */
     const lookingUp = (block: Block, lookUps: number): Steps<VerifiedBlock> => {
-      const steps = node.chain.verifyInSteps(block);
+      const steps = node.chain.validator.verifyInSteps(block);
       for (let step = 0; step < 2 + lookUps; step++)
         if (steps.next().done === true) throw new Error('verification finished early');
       return steps;
@@ -263,7 +263,7 @@ describe('the entry index', () => {
       else restartAfterCrash();
       const ids = known.map(({ id }) => id);
       const active = known.filter(({ isActive }) => isActive()).map(({ id }) => id);
-      expect(node.chain.hasTransactions(ids)).toEqual(new Set(active));
+      expect(node.chain.entries.confirmedAmong(ids)).toEqual(new Set(active));
     }
   });
 });

@@ -16,18 +16,18 @@ let node: TestChain;
 beforeEach(() => void (node = openChain()));
 afterEach(() => node.close());
 
-const isRecent = ({ hash }: Block): boolean => node.chain.recentBlock(hash) !== undefined;
+const isRecent = ({ hash }: Block): boolean => node.chain.blocks.recent(hash) !== undefined;
 
 it('follows a new block without the disk, but serves it from the disk', () => {
   const { chain, database } = node;
   const block = mineOn(chain.tip, ['one', 'three']);
-  chain.accept(chain.verify(block), { receivedMs: [1_234] });
+  chain.accept(chain.validator.verify(block), { receivedMs: [1_234] });
   database.exec("UPDATE blocks SET body = x'00', received_ms = 0 WHERE height = 1");
-  expect(chain.getCachedBlockBytes(block.hash)).toEqual(block.bytes);
-  expect(chain.recentBlock(block.hash)?.lengths).toEqual(block.transactions.map(({ bytes }) => bytes.length));
-  expect(chain.receivedMs(chain.tip)).toBe(1_234);
-  expect(() => chain.getBlockBytes(block.hash)).toThrow(BlockDamagedError);
-  expect(() => chain.getCachedBlockBytes(block.hash)).toThrow(BlockDamagedError);
+  expect(chain.blocks.cachedBytesOf(block.hash)).toEqual(block.bytes);
+  expect(chain.blocks.recent(block.hash)?.lengths).toEqual(block.transactions.map(({ bytes }) => bytes.length));
+  expect(chain.blocks.receivedMs(chain.tip)).toBe(1_234);
+  expect(() => chain.blocks.bytesOf(block.hash)).toThrow(BlockDamagedError);
+  expect(() => chain.blocks.cachedBytesOf(block.hash)).toThrow(BlockDamagedError);
 });
 
 it('keeps a bounded number of blocks, and reads older ones from the disk', () => {
@@ -36,8 +36,8 @@ it('keeps a bounded number of blocks, and reads older ones from the disk', () =>
   for (const block of blocks) accept(chain, block);
   const oldest = blocks[0]!;
   expect(blocks.filter(isRecent)).toEqual(blocks.slice(1));
-  expect(chain.getCachedBlockBytes(oldest.hash)).toEqual(oldest.bytes);
-  expect(chain.blockOf(oldest.transactions[1]!.id)).toBe(chain.nodeAt(1));
+  expect(chain.blocks.cachedBytesOf(oldest.hash)).toEqual(oldest.bytes);
+  expect(chain.entries.blockOf(oldest.transactions[1]!.id)).toBe(chain.nodeAt(1));
 });
 
 it('keeps at most 4 MiB', () => {
@@ -55,7 +55,7 @@ it('does not keep a block whose commit failed', () => {
   expect(() => accept(chain, lost)).toThrow('power cut');
   off();
   accept(chain, mineOn(chain.tip, ['kept']));
-  expect([isRecent(lost), chain.blockOf(lost.transactions[1]!.id)]).toEqual([false, undefined]);
+  expect([isRecent(lost), chain.entries.blockOf(lost.transactions[1]!.id)]).toEqual([false, undefined]);
 });
 
 it('finds the block of an entry only on the active chain, and that of a coinbase never', () => {
@@ -63,7 +63,7 @@ it('finds the block of an entry only on the active chain, and that of a coinbase
   const [moved, undone] = [entry('moved'), entry('undone')];
   const first = mineOn(chain.genesis, [moved, undone]);
   accept(chain, first);
-  expect(first.transactions.map(({ id }) => chain.blockOf(id))).toEqual([undefined, chain.tip, chain.tip]);
+  expect(first.transactions.map(({ id }) => chain.entries.blockOf(id))).toEqual([undefined, chain.tip, chain.tip]);
   acceptBatch(chain, mineChain(chain.genesis, 2, (index) => (index === 1 ? [moved] : [])).blocks);
-  expect([chain.blockOf(moved.id), chain.blockOf(undone.id)]).toEqual([chain.nodeAt(2), undefined]);
+  expect([chain.entries.blockOf(moved.id), chain.entries.blockOf(undone.id)]).toEqual([chain.nodeAt(2), undefined]);
 });

@@ -1,4 +1,4 @@
-import { ancestorAt, locatorHeights, type BlockNode } from '../../../../consensus/block-tree.js';
+import { ancestorAt, type BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { planReorg } from '../../../../consensus/fork-choice.js';
 import type { ActiveChain } from './active-chain.js';
@@ -103,26 +103,6 @@ export class ChainState {
       for (const each of passed) verdicts.set(each, verdict);
       return verdict;
     });
-  }
-
-  locator(): Hash[] {
-    return locatorHeights(this.tip.height).flatMap((height) => this.nodeAt(height)?.hash ?? []);
-  }
-
-  /** Returns the highest active block listed in the locator, or the genesis block if there is none. */
-  findLocatorFork(locator: readonly Hash[]): BlockNode {
-    let fork = this.genesis;
-    for (const hash of locator) {
-      const node = this.tree.get(hash);
-      if (node !== undefined && node.height > fork.height && this.isActive(node)) fork = node;
-    }
-    return fork;
-  }
-
-  /** Tips of other branches that have the same chain work as the active tip. */
-  competingTips(): BlockNode[] {
-    const { tip } = this;
-    return this.tree.tipsFrom(tip.chainWork).filter((other) => other !== tip && other.chainWork === tip.chainWork);
   }
 
   moveTip(tip: BlockNode): void {

@@ -92,13 +92,13 @@ function expectSameTree(rig: Rig): void {
   expect(stored.map((node) => chain.isActive(node))).toEqual(nodes.map(isActive));
   const active = nodes.filter(isActive);
   expect(active.map(({ height }) => chain.nodeAt(height)?.hash)).toEqual(active.map(({ hash }) => hash));
-  expect(active.map(({ height }) => chain.monotonicTimeAt(height))).toEqual(
+  expect(active.map(({ height }) => chain.state.monotonicTimeAt(height))).toEqual(
     active.map(({ height }) => Math.max(...active.slice(0, height + 1).map(({ time }) => time))),
   );
   const top = Math.max(...nodes.map(({ height }) => height));
-  expect(chain.topHeight).toBe(top);
+  expect(chain.state.tree.topHeight).toBe(top);
   const heights = Array.from({ length: top + 3 }, (_, index) => index - 1);
-  expect(heights.map((height) => chain.nodesAt(height).map(({ hash }) => hash))).toEqual(
+  expect(heights.map((height) => chain.state.tree.at(height).map(({ hash }) => hash))).toEqual(
     heights.map((height) => nodes.filter((node) => node.height === height).map(({ hash }) => hash)),
   );
   expect(chain.competingTips().map(fieldsOf)).toEqual(
@@ -175,7 +175,7 @@ describe('the block index with a tiny cache', () => {
     for (let branches = 1; branches <= 3; branches++) {
       rig.grow(genesis, 15, 10 + branches);
       await rig.clock.advance(100);
-      expect(rig.node.chain.nodesAt(1)).toHaveLength(branches);
+      expect(rig.node.chain.state.tree.at(1)).toHaveLength(branches);
     }
     rig.node.database.close();
   });
@@ -313,14 +313,14 @@ describe('the block index with a tiny cache', () => {
     const { chain } = rig.node;
     const final = chain.nodeAt(25)!;
     const isBetter = vi.fn<() => boolean>(() => false);
-    chain.useForkRule({ ...WORK_DECIDES, isBetter, final: () => final, innerCandidates: () => [final] });
+    chain.branches.useRule({ ...WORK_DECIDES, isBetter, final: () => final, innerCandidates: () => [final] });
     rig.grow(trunk[10]!, 40);
     const rival = rig.grow(trunk[27]!, 1);
-    chain.follow();
+    chain.branches.follow();
     const contains = vi.spyOn(ChainState.prototype, 'idsContaining');
     onTestFinished(() => contains.mockRestore());
     isBetter.mockClear();
-    chain.follow();
+    chain.branches.follow();
     const hashesIn = (calls: unknown[][]) => calls.map(([node]) => (node as BlockNode).hash);
     expect(hashesIn(isBetter.mock.calls)).toEqual([chain.tip.hash, rival.hash, final.hash]);
     expect(contains.mock.calls).toEqual([[[chain.tip.id, chain.node(rival.hash)?.id], final]]);
@@ -331,8 +331,8 @@ describe('the block index with a tiny cache', () => {
     const { chain, database } = openChain({ clock, treeSizes: TINY_TREE });
     acceptBatch(chain, mineChain(chain.genesis, 1_200).blocks);
     for (const height of [1_150, 50]) {
-      vi.spyOn(clock, 'nowMs').mockReturnValue((chain.timeAt(height - 1) - chain.params.maxFutureSeconds) * 1000);
-      expect(chain.fromFuture?.height).toBe(height);
+      vi.spyOn(clock, 'nowMs').mockReturnValue((chain.state.timeAt(height - 1) - chain.params.maxFutureSeconds) * 1000);
+      expect(chain.branches.fromFuture?.height).toBe(height);
     }
     database.close();
   });

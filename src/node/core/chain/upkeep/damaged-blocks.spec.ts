@@ -54,19 +54,19 @@ describe('a stored body in which one bit flipped', () => {
     const damaged = blocks[4]!;
     for (let time = 0; time < 2; time++) {
       expect(() => storedBlock(chain, damaged.hash)).toThrow(BlockDamagedError);
-      expect(() => chain.getBlockBytes(damaged.hash)).toThrow(BlockDamagedError);
+      expect(() => chain.blocks.bytesOf(damaged.hash)).toThrow(BlockDamagedError);
       expect(() => activeBlocks(chain)).toThrow(BlockDamagedError);
       for (const { id } of damaged.transactions.slice(1)) {
-        expect(() => chain.findTransaction(id)).toThrow(BlockDamagedError);
+        expect(() => chain.entries.find(id)).toThrow(BlockDamagedError);
       }
     }
     expect(faults).toEqual([expect.objectContaining({ message: expect.stringContaining('the wrong CRC-32') })]);
     expect(events).toEqual([['damaged', chain.nodeAt(5)]]);
-    expect([...chain.damagedBlocks.keys()]).toEqual([chain.nodeAt(5)]);
+    expect([...chain.damaged.blocks.keys()]).toEqual([chain.nodeAt(5)]);
     // The other blocks are unaffected, and so is the corrupt block's header.
     for (const block of blocks.filter((other) => other !== damaged))
       expect(storedBlock(chain, block.hash)).toEqual(block);
-    expect(chain.getHeaderBytes(5, 1)).toEqual([damaged.bytes.subarray(0, 80)]);
+    expect(chain.blocks.activeHeaders(5, 1)).toEqual([damaged.bytes.subarray(0, 80)]);
     accept(chain, mineChain(chain.tip, 1).blocks[0]!);
     expect(chain.tip.height).toBe(11);
   });
@@ -76,14 +76,14 @@ describe('a stored body in which one bit flipped', () => {
     const { chain } = node;
     const damaged = blocks[7]!;
     expect(() => storedBlock(chain, damaged.hash)).toThrow(BlockDamagedError);
-    chain.repair(chain.verify(blocks[6]!));
-    expect([...chain.damagedBlocks.keys()]).toEqual([chain.nodeAt(8)]);
-    chain.repair(chain.verify(damaged));
+    chain.damaged.repair(chain.validator.verify(blocks[6]!));
+    expect([...chain.damaged.blocks.keys()]).toEqual([chain.nodeAt(8)]);
+    chain.damaged.repair(chain.validator.verify(damaged));
     expect(storedBlock(chain, damaged.hash)).toEqual(damaged);
-    expect(chain.findTransaction(damaged.transactions[1]!.id)?.transaction).toEqual(damaged.transactions[1]);
-    expect(chain.damagedBlocks.size).toBe(0);
+    expect(chain.entries.find(damaged.transactions[1]!.id)?.transaction).toEqual(damaged.transactions[1]);
+    expect(chain.damaged.blocks.size).toBe(0);
     expect(events.map(([name]) => name)).toEqual(['damaged', 'repaired']);
-    chain.repair(chain.verify(damaged));
+    chain.damaged.repair(chain.validator.verify(damaged));
     expect(events).toHaveLength(2);
   });
 });
@@ -103,15 +103,15 @@ describe('a stored body that was changed together with its CRC-32', () => {
     const { chain } = node;
     const forged = blocks[4]!;
     for (let time = 0; time < 2; time++) {
-      expect(() => chain.getBlockBytes(forged.hash)).toThrow(BlockDamagedError);
-      expect(() => chain.transactionsOf(chain.nodeAt(5)!).next()).toThrow(BlockDamagedError);
+      expect(() => chain.blocks.bytesOf(forged.hash)).toThrow(BlockDamagedError);
+      expect(() => chain.blocks.transactionsOf(chain.nodeAt(5)!).next()).toThrow(BlockDamagedError);
       for (const { id } of forged.transactions.slice(1)) {
-        expect(() => chain.findTransaction(id)).toThrow(BlockDamagedError);
-        expect(() => chain.hasTransaction(id)).toThrow(BlockDamagedError);
+        expect(() => chain.entries.find(id)).toThrow(BlockDamagedError);
+        expect(() => chain.entries.confirmedAmong([id])).toThrow(BlockDamagedError);
       }
     }
     expect(faults).toEqual([expect.objectContaining({ message: expect.stringContaining('Merkle root') })]);
-    chain.repair(chain.verify(forged));
+    chain.damaged.repair(chain.validator.verify(forged));
     expect(activeBlocks(chain).slice(1)).toEqual(blocks);
   });
 });
@@ -135,11 +135,11 @@ describe('a block on a page that SQLite can no longer read', () => {
     const { node, blocks, faults, events } = damagedNode;
     const { chain } = node;
     expect(() => storedBlock(chain, blocks[9]!.hash)).toThrow(BlockDamagedError);
-    for (let time = 0; time < 3; time++) chain.repair(chain.verify(blocks[9]!));
+    for (let time = 0; time < 3; time++) chain.damaged.repair(chain.validator.verify(blocks[9]!));
     expect(() => storedBlock(chain, blocks[9]!.hash)).toThrow(/cannot be repaired .* run `minichain reindex`/);
     expect(faults.map(({ message }) => message.includes('minichain reindex'))).toEqual([false, true]);
     expect(events.map(([name]) => name)).toEqual(['damaged', 'damaged']);
-    expect([...chain.damagedBlocks.values()]).toEqual([expect.objectContaining({ isRepairable: false })]);
+    expect([...chain.damaged.blocks.values()]).toEqual([expect.objectContaining({ isRepairable: false })]);
   });
 });
 
@@ -147,7 +147,9 @@ it('reports a corrupt entry index together with the remedy', () => {
   const { node, blocks } = withDamage(() => undefined);
   overwrittenLeaf('entries')(node.database.name);
   node.database.pragma('shrink_memory');
-  expect(() => node.chain.hasTransactions([blocks[4]!.transactions[1]!.id])).toThrow(/is corrupt.*minichain reindex/);
+  expect(() => node.chain.entries.confirmedAmong([blocks[4]!.transactions[1]!.id])).toThrow(
+    /is corrupt.*minichain reindex/,
+  );
 });
 
 it('does not serve a header that changed on disk while the node was running, until it is repaired', () => {
@@ -156,22 +158,22 @@ it('does not serve a header that changed on disk while the node was running, unt
   const [damaged, whole] = [chain.nodeAt(4)!, chain.nodeAt(5)!];
   node.database.exec(changedHeader('height = 4'));
   for (let time = 0; time < 2; time++) {
-    expect(() => chain.getHeaderBytes(1, 10)).toThrow(BlockDamagedError);
-    expect(() => chain.getHeadersOf([whole, damaged])).toThrow(BlockDamagedError);
+    expect(() => chain.blocks.activeHeaders(1, 10)).toThrow(BlockDamagedError);
+    expect(() => chain.blocks.headersOf([whole, damaged])).toThrow(BlockDamagedError);
   }
-  expect(chain.getHeadersOf([whole])).toEqual([blocks[4]!.bytes.subarray(0, 80)]);
+  expect(chain.blocks.headersOf([whole])).toEqual([blocks[4]!.bytes.subarray(0, 80)]);
   expect(faults).toEqual([
     expect.objectContaining({ message: expect.stringContaining('its header has the wrong hash') }),
   ]);
   expect(events).toEqual([['damaged', damaged]]);
-  chain.repair(chain.verify(blocks[3]!));
-  expect(chain.getHeaderBytes(1, 10)).toEqual(blocks.map(({ bytes }) => bytes.subarray(0, 80)));
-  expect(chain.damagedBlocks.size).toBe(0);
+  chain.damaged.repair(chain.validator.verify(blocks[3]!));
+  expect(chain.blocks.activeHeaders(1, 10)).toEqual(blocks.map(({ bytes }) => bytes.subarray(0, 80)));
+  expect(chain.damaged.blocks.size).toBe(0);
 });
 
 it('treats a missing header as corrupt instead of returning another header', () => {
   const { chain, database } = withDamage(() => undefined).node;
   database.exec('PRAGMA foreign_keys = OFF; DELETE FROM blocks WHERE height = 4');
-  expect(() => chain.getHeaderBytes(1, 10)).toThrow(/block 4 .* is missing/);
-  expect([...chain.damagedBlocks.keys()]).toEqual([chain.nodeAt(4)]);
+  expect(() => chain.blocks.activeHeaders(1, 10)).toThrow(/block 4 .* is missing/);
+  expect([...chain.damaged.blocks.keys()]).toEqual([chain.nodeAt(4)]);
 });

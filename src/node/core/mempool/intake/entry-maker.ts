@@ -29,7 +29,7 @@ export interface ListedEntry extends EntryChoices {
 }
 
 interface EntryMakerDeps {
-  readonly chain: Pick<ChainService, 'genesis' | 'lookUpIncrementally'>;
+  readonly chain: Pick<ChainService, 'genesis' | 'entries'>;
   readonly checks: EntryChecks;
   readonly clock: Clock;
   readonly random: Random;
@@ -92,7 +92,7 @@ export class EntryMaker {
    */
   async preload(ids: readonly Hash[], caller?: AbortSignal): Promise<void> {
     const { chain, turns } = this.deps;
-    await chain.lookUpIncrementally(ids, turns, caller);
+    await chain.entries.lookUpIncrementally(ids, turns, caller);
     await turns.next(caller);
   }
 

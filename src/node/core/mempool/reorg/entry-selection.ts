@@ -13,7 +13,7 @@ export interface Selection {
 }
 
 export interface EntrySelectionDeps {
-  readonly chain: Pick<ChainService, 'tip' | 'lookUpIncrementally'>;
+  readonly chain: Pick<ChainService, 'tip' | 'entries'>;
   readonly pool: Pick<Pool, 'select'>;
   readonly reconciler: Pick<Reconciler, 'isOpen' | 'isReturning'>;
   /** See TipFollower.nextStep. */
@@ -49,7 +49,7 @@ export class EntrySelection {
       const entries = pool.select(maxBytes, maxEntries, ({ id }) => !inChain.has(id));
       const unknown = reconciler.isOpen ? entries.map(({ id }) => id).filter((id) => !free.has(id)) : [];
       if (unknown.length === 0) return { parent, entries };
-      const found = await chain.lookUpIncrementally(unknown, turns);
+      const found = await chain.entries.lookUpIncrementally(unknown, turns);
       for (const id of unknown) (found.has(id) ? inChain : free).add(id);
       await turns.next();
     }

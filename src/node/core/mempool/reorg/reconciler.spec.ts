@@ -153,8 +153,8 @@ describe('a reorganisation that moves many entries', () => {
     ).blocks;
     acceptBatch(chain, mine);
     let decoded = 0;
-    const transactionsOf = chain.transactionsOf.bind(chain);
-    vi.spyOn(chain, 'transactionsOf').mockImplementation(function* (node) {
+    const transactionsOf = chain.blocks.transactionsOf.bind(chain.blocks);
+    vi.spyOn(chain.blocks, 'transactionsOf').mockImplementation(function* (node) {
       for (const rest = transactionsOf(node); ; decoded++) {
         const next = rest.next();
         if (next.done === true) return;

@@ -60,7 +60,7 @@ export class Reconciler {
   #unread: BlockNode[] | undefined;
 
   constructor(
-    private readonly chain: Pick<ChainService, 'transactionsOf' | 'findStoredTransaction' | 'lookUp' | 'isActive'>,
+    private readonly chain: Pick<ChainService, 'blocks' | 'entries' | 'isActive'>,
     private readonly store: MempoolStore,
     private readonly pool: Pool,
   ) {}
@@ -81,7 +81,7 @@ export class Reconciler {
   /** Finds an entry in the unreconciled blocks. */
   find(id: Hash): Entry | undefined {
     if (!this.isOpen) return undefined;
-    const found = this.chain.findStoredTransaction(id, (node) => this.#blocks.has(node))?.transaction;
+    const found = this.chain.entries.find(id, (node) => this.#blocks.has(node))?.transaction;
     return found !== undefined && isEntry(found) ? found : undefined;
   }
 
@@ -122,7 +122,7 @@ export class Reconciler {
     const next = this.#nextEntries();
     // On the new active chain, each entry may be in a different big block that has to be read. lookUp() may therefore
     // stop early and cover only the first `count` entries.
-    const { count, found: isMined } = this.chain.lookUp(next.map(({ id }) => id));
+    const { count, found: isMined } = this.chain.entries.lookUp(next.map(({ id }) => id));
     // `next` runs backwards through the blocks, and so do successive steps. Each step therefore reverses its entries
     // and prepends them to the mempool, which leaves them in their original block order.
     const entries = next.slice(0, count).toReversed();
@@ -204,7 +204,7 @@ export class Reconciler {
 
   #nextReading(): Reading | undefined {
     const node = (this.#unread ??= this.#chooseUnread()).pop();
-    return node && { node, entries: [], rest: this.chain.transactionsOf(node) };
+    return node && { node, entries: [], rest: this.chain.blocks.transactionsOf(node) };
   }
 
   #chooseUnread(): BlockNode[] {

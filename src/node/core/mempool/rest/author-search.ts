@@ -20,7 +20,7 @@ export interface AuthorSearch {
   readonly limit: number;
 }
 
-type Chain = Pick<ChainService, 'tip' | 'nodeAt' | 'getBlockBytes'>;
+type Chain = Pick<ChainService, 'tip' | 'nodeAt' | 'blocks'>;
 
 /**
  * Yields, in chunks, the JSON of the active chain's entries that were signed by the key `author`, newest block first.
@@ -39,7 +39,7 @@ export function* textOfAuthorSearch(chain: Chain, { author, from, limit }: Autho
     const node = chain.nodeAt(height);
     // The chain may have become shorter since the search began.
     if (node === undefined) continue;
-    const raw = chain.getBlockBytes(node.hash)!;
+    const raw = chain.blocks.bytesOf(node.hash)!;
     bytes += raw.length;
     const position = { block: { index: height, hash: node.hash }, confirmations: tip.height - height + 1 };
     for (const transaction of openBlock(raw).transactions) {

@@ -92,7 +92,8 @@ describe('signed entries in the mempool', () => {
     await gossip(node, entries.slice(0, 20));
     // Count the signatures that still need checking. verifyInSteps() takes one step for each of them, plus one step for
     // all other rules.
-    const unchecked = (block: ReturnType<typeof mineOn>): number => [...node.chain.verifyInSteps(block)].length - 1;
+    const unchecked = (block: ReturnType<typeof mineOn>): number =>
+      [...node.chain.validator.verifyInSteps(block)].length - 1;
     const [first, rival] = [mineOn(genesisNode(), entries), mineOn(genesisNode(), entries)];
     expect(unchecked(first)).toBe(10);
     accept(node.chain, first);
@@ -111,7 +112,7 @@ describe('signed entries in the mempool', () => {
     accept(node.chain, mineOn(nodeOf(rival, genesisNode())));
     expect(node.mempool.list(0, 10)).toEqual([signed]);
     accept(node.chain, mineOn(node.chain.tip, [signed]));
-    expect(node.chain.findTransaction(signed.id)?.transaction).toEqual(signed);
+    expect(node.chain.entries.find(signed.id)?.transaction).toEqual(signed);
     expect(node.mempool.size).toBe(0);
   });
 
@@ -131,7 +132,7 @@ describe('signed entries in the mempool', () => {
     expect(await reindex({ dataDir, params, log: silentLog })).toMatchObject({ blocks: 1, entries: 1, lostEntries: 1 });
     const rebuilt = open({ dataDir });
     expect(rebuilt.mempool.list(0, 10)).toEqual([waiting]);
-    expect(rebuilt.chain.findTransaction(mined.id)?.transaction).toEqual(mined);
+    expect(rebuilt.chain.entries.find(mined.id)?.transaction).toEqual(mined);
   });
 });
 

@@ -12,15 +12,7 @@ import type { MempoolService } from '../mempool.service.js';
 export interface TransactionQueriesDeps {
   readonly chain: Pick<
     ChainService,
-    | 'genesis'
-    | 'tip'
-    | 'nodeAt'
-    | 'finalBlock'
-    | 'isFinal'
-    | 'damagedBlocks'
-    | 'getBlockBytes'
-    | 'findTransaction'
-    | 'hasTransactions'
+    'genesis' | 'tip' | 'nodeAt' | 'finalBlock' | 'isFinal' | 'damaged' | 'blocks' | 'entries'
   >;
   readonly mempool: Pick<MempoolService, 'size' | 'bytes' | 'find' | 'has' | 'isReconciling' | 'list' | 'backlogWith'>;
 }
@@ -74,7 +66,7 @@ export class TransactionQueries {
   statusOf(ids: readonly Hash[]): TransactionStatus['status'] {
     // An entry in the mempool cannot also be in the chain, except during reconciliation.
     if (!this.#mempool.isReconciling && ids.some((id) => this.#mempool.has(id))) return 'pending';
-    return this.#chain.hasTransactions(ids).size === new Set(ids).size ? 'confirmed' : 'pending';
+    return this.#chain.entries.confirmedAmong(ids).size === new Set(ids).size ? 'confirmed' : 'pending';
   }
 
   /**
@@ -92,15 +84,15 @@ export class TransactionQueries {
     const pieces = textOfAuthorSearch(this.#chain, search);
     // If any block is corrupt, the search may reach it and fail. Hold the output back until the search ends, so that
     // such a failure becomes an ordinary error response.
-    return this.#chain.damagedBlocks.size > 0 ? heldBack(pieces) : pieces;
+    return this.#chain.damaged.blocks.size > 0 ? heldBack(pieces) : pieces;
   }
 
   #find(id: Hash): Transaction | undefined {
-    return this.#chain.findTransaction(id)?.transaction ?? this.#mempool.find(id);
+    return this.#chain.entries.find(id)?.transaction ?? this.#mempool.find(id);
   }
 
   #confirmed(id: Hash): TransactionStatus | undefined {
-    const found = this.#chain.findTransaction(id);
+    const found = this.#chain.entries.find(id);
     if (found === undefined) return undefined;
     const { transaction, node } = found;
     const { height, hash } = node;

@@ -37,7 +37,7 @@ const UNSAVED_BYTES = 4 * 1024 * 1024;
 export interface CommitQueueOptions {
   readonly pool: Pool;
   readonly limits: MempoolLimits;
-  readonly chain: Pick<ChainService, 'hasTransactions'>;
+  readonly chain: Pick<ChainService, 'entries'>;
   readonly store: MempoolStore;
   readonly clock: Clock;
   readonly metrics: MempoolMetrics;
@@ -132,7 +132,9 @@ export class CommitQueue {
     const mustWrite = hasPost || !this.#mayLeaveUnsaved;
     let admissions: Admission[][];
     try {
-      const mined = chain.hasTransactions(requests.flatMap(({ transactions }) => transactions.map(({ id }) => id)));
+      const mined = chain.entries.confirmedAmong(
+        requests.flatMap(({ transactions }) => transactions.map(({ id }) => id)),
+      );
       admissions = requests.map((request) => commit.admit(request, mined));
       if (mustWrite) this.#write(commit, hasPost ? 'now' : 'soon');
     } catch (error) {

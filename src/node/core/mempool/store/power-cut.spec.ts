@@ -38,10 +38,10 @@ it.each([
   await clock.during('it is stored', node.mempool.submit('ours', choices));
   const synced = statSync(join(dataDir, LOG)).size;
   const theirs = encodeDataTransaction('theirs', choices.timestampMs, choices.salt);
-  node.chain.accept(node.chain.verify(mineOn(node.chain.genesis, [theirs])), { durability: 'soon' });
+  node.chain.accept(node.chain.validator.verify(mineOn(node.chain.genesis, [theirs])), { durability: 'soon' });
   const written = statSync(join(dataDir, LOG)).size;
   const lost = afterPowerCut(dataDir, synced);
-  expect([lost.chain.hasTransaction(theirs.id), lost.mempool.size]).toEqual([false, 1]);
+  expect([lost.chain.entries.find(theirs.id) !== undefined, lost.mempool.size]).toEqual([false, 1]);
   lost.close();
 
   vi.clearAllMocks();
@@ -49,7 +49,7 @@ it.each([
   // SQLite syncs a commit that writes something. If the commit writes nothing, the node must sync the WAL itself.
   const isSynced = vi.mocked(syncOpenFile).mock.calls.length > 0 || statSync(join(dataDir, LOG)).size > written;
   const left = afterPowerCut(dataDir, isSynced ? statSync(join(dataDir, LOG)).size : synced);
-  expect(left.chain.hasTransaction(theirs.id)).toBe(true);
+  expect(left.chain.entries.find(theirs.id)).toBeDefined();
   left.close();
   node.close();
 });

@@ -13,7 +13,7 @@ export class UnsettledEntries {
   #tip: Hash | undefined;
   #exist = false;
 
-  constructor(private readonly chain: Pick<ChainService, 'tip' | 'transactionsOf'>) {}
+  constructor(private readonly chain: Pick<ChainService, 'tip' | 'blocks'>) {}
 
   /** Whether an unsettled entry exists. Reads at most five blocks, once per tip. */
   get exist(): boolean {
@@ -36,7 +36,7 @@ export class UnsettledEntries {
 
   #needsBlocks(node: BlockNode): boolean {
     try {
-      const transactions = this.chain.transactionsOf(node);
+      const transactions = this.chain.blocks.transactionsOf(node);
       for (let next = transactions.next(); next.done !== true; next = transactions.next()) {
         if (isToBeSettled(next.value)) return true;
       }

@@ -263,7 +263,7 @@ describe('Compact blocks', () => {
       expect(await announce(peer, compact(block))).toMatchObject({ result: RESULT_REJECTED, code: 'bad-txnmrklroot' });
       expect(peer.count('getBlockEntries')).toBe(2);
       await clock.until('the peer is banned', () => peer.closedBecause !== undefined);
-      expect(host.chain.invalidCode(block.hash)).toBeUndefined();
+      expect(host.chain.validator.invalidCode(block.hash)).toBeUndefined();
       const honest = await greet(net, host, 'y', servingEntriesOf(block));
       expect((await announce(honest, compact(block))).result).toBe(RESULT_ACCEPTED);
     });

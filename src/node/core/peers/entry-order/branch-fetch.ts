@@ -15,7 +15,7 @@ import type { EntryIntake } from './entry-intake.js';
 const HASH_BYTES = 32;
 
 export interface BranchFetchDeps {
-  readonly chain: Pick<ChainService, 'getBlockBytes' | 'verifyInSteps'>;
+  readonly chain: Pick<ChainService, 'blocks' | 'validator'>;
   readonly covered: CoveredBlocks;
   readonly intake: EntryIntake;
   readonly turns: Turns;

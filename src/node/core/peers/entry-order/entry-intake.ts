@@ -104,7 +104,7 @@ export class EntryIntake {
   async missing(ids: readonly Hash[]): Promise<Hash[]> {
     const { chain, mempool, turns } = this.#deps;
     const unknown = ids.filter((id) => !mempool.isQueued(id));
-    const mined = await chain.lookUpIncrementally(unknown, turns);
+    const mined = await chain.entries.lookUpIncrementally(unknown, turns);
     return unknown.filter((id) => !mined.has(id));
   }
 

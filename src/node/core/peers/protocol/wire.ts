@@ -109,14 +109,14 @@ export function* readWireBlock(raw: Uint8Array, known?: Hash): Steps<Block> {
 
 /**
  * Decodes and verifies a block.
- * @throws the RuleErrors of readWireBlock and ChainService.verify.
+ * @throws the RuleErrors of readWireBlock and BlockValidator.verify.
  */
 export function* verifyWireBlock(
   raw: Uint8Array,
-  chain: Pick<ChainService, 'verifyInSteps'>,
+  chain: Pick<ChainService, 'validator'>,
   known?: Hash,
 ): Steps<VerifiedBlock> {
-  return yield* chain.verifyInSteps(yield* readWireBlock(raw, known));
+  return yield* chain.validator.verifyInSteps(yield* readWireBlock(raw, known));
 }
 
 /** @throws RuleError `bad-blk-length` */

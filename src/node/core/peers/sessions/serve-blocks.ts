@@ -11,7 +11,7 @@ import { LIMITS, decodeHashes } from '../protocol/wire.js';
  */
 export function serveBlocks(chain: ChainService, message: BodyOf<'getBlocks'>): BodyOf<'blocks'> {
   try {
-    return chain.readTogether(() => ({ blocks: firstOf(chain, message) }));
+    return chain.blocks.readTogether(() => ({ blocks: firstOf(chain, message) }));
   } catch (error) {
     if (error instanceof BlockDamagedError) return { blocks: [] };
     throw error;
@@ -32,7 +32,7 @@ function firstOf(chain: ChainService, message: BodyOf<'getBlocks'>): { raw: Buff
 function* found(chain: ChainService, { hashes, startIndex, limit }: BodyOf<'getBlocks'>): Generator<Buffer> {
   if (hashes.length > 0) {
     for (const hash of decodeHashes(hashes, LIMITS.blocksRequested)) {
-      const raw = chain.getBlockBytes(hash);
+      const raw = chain.blocks.bytesOf(hash);
       if (raw !== undefined) yield raw;
     }
     return;
@@ -40,7 +40,7 @@ function* found(chain: ChainService, { hashes, startIndex, limit }: BodyOf<'getB
   const end = startIndex + Math.min(limit === 0 ? LIMITS.blocksRequested : limit, LIMITS.blocksRequested);
   for (let height = startIndex; height < end; height++) {
     const node = chain.nodeAt(height);
-    const raw = node === undefined ? undefined : chain.getBlockBytes(node.hash);
+    const raw = node === undefined ? undefined : chain.blocks.bytesOf(node.hash);
     if (raw === undefined) return;
     yield raw;
   }
@@ -49,9 +49,9 @@ function* found(chain: ChainService, { hashes, startIndex, limit }: BodyOf<'getB
 /**
  * Returns the block's bytes, or undefined if they are corrupt on this disk. Peers then get the block from another node.
  */
-export function intactBlock(chain: Pick<ChainService, 'getBlockBytes'>, hash: Hash): Buffer | undefined {
+export function intactBlock(chain: Pick<ChainService, 'blocks'>, hash: Hash): Buffer | undefined {
   try {
-    return chain.getBlockBytes(hash);
+    return chain.blocks.bytesOf(hash);
   } catch (error) {
     if (error instanceof BlockDamagedError) return undefined;
     throw error;

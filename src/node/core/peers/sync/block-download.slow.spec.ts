@@ -42,7 +42,7 @@ describe('BlockDownload', () => {
       expect([list[0], Math.max(...list)]).toEqual([4, 128]);
     }
     expect(sizes.flat().reduce((sum, size) => sum + size, 0)).toBe(2_500);
-    ours.chain.finishIndex();
+    ours.chain.indexer.finish();
     expect(clock.pendingTimers).toBe(0);
   });
 
@@ -223,7 +223,7 @@ describe('BlockDownload', () => {
       expect(await finish(create(branch))).toBe('no-source');
       expect(ours.chain.tip.height).toBe(4);
       expect(clock.nowMs() - startMs).toBeLessThan(10_000);
-      ours.chain.finishIndex();
+      ours.chain.indexer.finish();
       expect(clock.pendingTimers).toBe(0);
     });
 
@@ -278,7 +278,7 @@ describe('BlockDownload', () => {
       expect(await finish(create(branch))).toBe('invalid');
       expect(blamed).toEqual(['miner bad-cb-height']);
       expect(ours.chain.tip.hash).toBe(good.hash);
-      expect(ours.chain.invalidCode(bad.hash)).toBe('bad-cb-height');
+      expect(ours.chain.validator.invalidCode(bad.hash)).toBe('bad-cb-height');
     });
   });
 

@@ -68,7 +68,7 @@ export class BlockRepair {
     this.#isRunning = true;
     try {
       for (const node of this.#repairable()) {
-        if (node === chain.genesis) chain.repairGenesis();
+        if (node === chain.genesis) chain.damaged.repairGenesis();
         else await this.#repair(node);
       }
     } finally {
@@ -78,7 +78,7 @@ export class BlockRepair {
   }
 
   #repairable(): BlockNode[] {
-    return [...this.#deps.chain.damagedBlocks.values()].flatMap(({ node, isRepairable }) =>
+    return [...this.#deps.chain.damaged.blocks.values()].flatMap(({ node, isRepairable }) =>
       isRepairable ? [node] : [],
     );
   }
@@ -95,7 +95,7 @@ export class BlockRepair {
         if (failure.of === 'peer') blame(peer, failure.error);
       }
     }
-    if (chain.damagedBlocks.has(node)) {
+    if (chain.damaged.blocks.has(node)) {
       log.warn({ hash: node.hash, height: node.height }, `No peer has block ${node.height}, which is corrupt here`);
     }
   }
@@ -108,7 +108,7 @@ export class BlockRepair {
     const { chain, turns } = this.#deps;
     const [block] = await requestBlocks(peer.session, { hashes: [node.hash] });
     if (block === undefined) return false;
-    chain.repair(await new SteppedWork(verifyWireBlock(block.raw, chain)).finish(() => turns.next()));
+    chain.damaged.repair(await new SteppedWork(verifyWireBlock(block.raw, chain)).finish(() => turns.next()));
     return true;
   }
 }

@@ -164,7 +164,9 @@ describe('Sync without progress', () => {
       it('also fetches them from a peer whose chain turns out to extend that branch', async () => {
         const { chain } = heavier;
         acceptBatch(theirs.chain, [
-          ...Array.from({ length: 60 }, (_, index) => decodeBlock(chain.getBlockBytes(chain.nodeAt(index + 1)!.hash)!)),
+          ...Array.from({ length: 60 }, (_, index) =>
+            decodeBlock(chain.blocks.bytesOf(chain.nodeAt(index + 1)!.hash)!),
+          ),
           mineOn(chain.tip),
         ]);
         const longer = add('longer', servingSlowly(theirs));

@@ -87,7 +87,7 @@ describe('Sync', () => {
     await idle();
     expect(states).toEqual(['headers', 'blocks', 'idle']);
     expect(sync.status).toMatchObject({ state: 'idle', progress: 1, height: 300, targetHeight: 300, peer: null });
-    for (const { chain } of [ours, theirs]) chain.finishIndex();
+    for (const { chain } of [ours, theirs]) chain.indexer.finish();
     expect(clock.pendingTimers).toBe(0);
   });
 

@@ -164,7 +164,7 @@ export class Sync {
     if (this.#stopped || peer.session.isClosed) return false;
     const condition = this.ports.policy().syncWith(peer);
     if (condition === 'never' || (condition === 'if not behind' && chainWork < this.chain.tip.chainWork)) return false;
-    return this.chain.node(hash) === undefined && this.chain.invalidCode(hash) === undefined;
+    return this.chain.node(hash) === undefined && this.chain.validator.invalidCode(hash) === undefined;
   }
 
   #isRunning(peer: Peer): boolean {
@@ -259,7 +259,8 @@ export class Sync {
 
   #failed(peer: Peer, error: unknown, timeoutMs: number): void {
     const failure = failureOf(error);
-    if (error instanceof RuleError && error.code === 'checkpoint-mismatch') this.chain.reportPinnedBlockConflict(error);
+    if (error instanceof RuleError && error.code === 'checkpoint-mismatch')
+      this.chain.reports.conflictWithPinnedBlock(error);
     else if (failure.of === 'peer') this.ports.blame(peer, failure.error);
     else if (failure.of === 'link') {
       const { message, reason } = failure.error;

@@ -52,7 +52,7 @@ describe('a submitted nonce', () => {
     await network.post('a', 'hello');
     const hand = new SimulatedMiner(desk, 'guest 7', 5_000);
     expect(await findBlock(hand)).toMatchObject({ kind: 'block', height: 1, hash: node.chain.tip.hash });
-    const [coinbase, entry] = [...(node.chain.transactionsOf(node.chain.tip) as IterableIterator<unknown>)];
+    const [coinbase, entry] = [...(node.chain.blocks.transactionsOf(node.chain.tip) as IterableIterator<unknown>)];
     expect([coinbase, entry]).toMatchObject([{ miner: 'guest 7' }, { data: 'hello' }]);
     expect(node.mempool.size).toBe(0);
   });
