@@ -16,7 +16,7 @@ import type { AcceptOutcome } from './chain.events.js';
 import { Draft } from './draft.js';
 import type { OrphanPool } from './orphan-pool.js';
 import type { EntryFinder } from './reads/entry-finder.js';
-import type { ChainReports } from './reports/chain-reports.js';
+import type { ChainReporter } from './reports/chain-reporter.js';
 import type { ChainStore } from './store/chain.store.js';
 import type { SignatureMemory } from './store/signature-memory.js';
 import type { ChainState } from './tree/chain-state.js';
@@ -31,7 +31,7 @@ export class BlockValidator {
     private readonly entries: EntryFinder,
     private readonly signatures: SignatureMemory,
     private readonly writer: ChainWriter,
-    private readonly reports: ChainReports,
+    private readonly reports: ChainReporter,
   ) {}
 
   /**

@@ -5,7 +5,7 @@ import type { Hash } from '../../../consensus/codec.js';
 import type { RuleCode } from '../../../consensus/rule-error.js';
 import type { ChainEvents, TipChange } from './chain.events.js';
 import type { Draft } from './draft.js';
-import type { ChainReports } from './reports/chain-reports.js';
+import type { ChainReporter } from './reports/chain-reporter.js';
 import type { ChainStore } from './store/chain.store.js';
 
 export class ChainWriter {
@@ -15,7 +15,7 @@ export class ChainWriter {
   constructor(
     private readonly store: ChainStore,
     private readonly events: ChainEvents,
-    private readonly reports: ChainReports,
+    private readonly reports: ChainReporter,
   ) {}
 
   /**

@@ -25,7 +25,7 @@ import { STORED_CHAIN } from './loading/load-incrementally.js';
 import { OrphanPool } from './orphan-pool.js';
 import { BlockReader } from './reads/block-reader.js';
 import { EntryFinder } from './reads/entry-finder.js';
-import { ChainReports } from './reports/chain-reports.js';
+import { ChainReporter } from './reports/chain-reporter.js';
 import { ChainMetrics } from './reports/chain.metrics.js';
 import { SignatureMemory } from './store/signature-memory.js';
 import type { ChainState } from './tree/chain-state.js';
@@ -66,7 +66,7 @@ export class ChainService implements Service {
   readonly branches: BranchSwitcher;
   readonly damaged: DamagedBlocks;
   readonly indexer: Indexer;
-  readonly reports: ChainReports;
+  readonly reports: ChainReporter;
   readonly signatures = new SignatureMemory();
 
   constructor(
@@ -79,7 +79,7 @@ export class ChainService implements Service {
   ) {
     const { orphans, signatures } = this;
     const events = (this.#events = new ChainEvents(faults.report));
-    const reports = (this.reports = new ChainReports(logger, clock, metrics, faults));
+    const reports = (this.reports = new ChainReporter(logger, clock, metrics, faults));
     const writer = (this.#writer = new ChainWriter(store, events, reports));
     this.state = state;
     this.indexer = new Indexer(store, state, clock, reports);

@@ -5,7 +5,7 @@ import type { ConsensusParams } from '../../../../consensus/params.js';
 import type { ChainWriter } from '../chain-writer.js';
 import type { ChainEvents } from '../chain.events.js';
 import { Draft } from '../draft.js';
-import type { ChainReports } from '../reports/chain-reports.js';
+import type { ChainReporter } from '../reports/chain-reporter.js';
 import type { ChainState } from '../tree/chain-state.js';
 import { firstFromFuture } from './from-future.js';
 import { ReorgGuard } from './reorg-guard.js';
@@ -26,7 +26,7 @@ export class BranchSwitcher {
     private readonly state: ChainState,
     private readonly writer: ChainWriter,
     private readonly events: ChainEvents,
-    private readonly reports: ChainReports,
+    private readonly reports: ChainReporter,
   ) {
     this.#guard = new ReorgGuard(params.maxReorgDepth, reports);
   }

@@ -1,5 +1,5 @@
 import { findForkPoint, type BlockNode } from '../../../../consensus/block-tree.js';
-import type { ChainReports } from '../reports/chain-reports.js';
+import type { ChainReporter } from '../reports/chain-reporter.js';
 
 /** Refuses branches that would disconnect more than max_reorg_depth blocks, however much work they have. */
 export class ReorgGuard {
@@ -11,7 +11,7 @@ export class ReorgGuard {
 
   constructor(
     private readonly maxDepth: number | undefined,
-    private readonly reports: ChainReports,
+    private readonly reports: ChainReporter,
   ) {}
 
   /**

@@ -4,7 +4,7 @@ import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { ConsensusParams } from '../../../../consensus/params.js';
 import type { VerifiedBlock } from '../../../../consensus/verify-block.js';
 import type { ChainEvents } from '../chain.events.js';
-import type { ChainReports } from '../reports/chain-reports.js';
+import type { ChainReporter } from '../reports/chain-reporter.js';
 import { BlockDamagedError } from '../store/block-damaged-error.js';
 import type { ChainStore } from '../store/chain.store.js';
 import type { ChainState } from '../tree/chain-state.js';
@@ -20,7 +20,7 @@ export class DamagedBlocks {
     private readonly state: ChainState,
     private readonly indexer: Indexer,
     private readonly events: ChainEvents,
-    private readonly reports: ChainReports,
+    private readonly reports: ChainReporter,
   ) {}
 
   get blocks(): ReadonlyMap<BlockNode, BlockDamagedError> {

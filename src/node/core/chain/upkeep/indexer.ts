@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../../base/common/clock.js';
 import { SteppedJob } from '../../../base/common/stepped-job.js';
-import type { ChainReports } from '../reports/chain-reports.js';
+import type { ChainReporter } from '../reports/chain-reporter.js';
 import type { ChainStore } from '../store/chain.store.js';
 import { MAX_INDEX_ROWS } from '../store/entry-index.store.js';
 import type { ChainState } from '../tree/chain-state.js';
@@ -23,7 +23,7 @@ export class Indexer {
     private readonly store: ChainStore,
     private readonly state: ChainState,
     private readonly clock: Clock,
-    private readonly reports: ChainReports,
+    private readonly reports: ChainReporter,
   ) {
     this.#job = new SteppedJob({
       clock,

@@ -16,7 +16,7 @@ const REFUSED: LimitedLine = { level: 'info', kind: 'refused blocks', host: 'pee
 const MAX_REPORTED = 1_000;
 
 /** Tells the operator what the chain did, through the log, the metrics and the node's health. */
-export class ChainReports {
+export class ChainReporter {
   readonly log: Logger;
   readonly fault: (error: Error) => void;
   /**
