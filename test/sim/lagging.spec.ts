@@ -98,6 +98,6 @@ it('one of three members cannot make the others lag with a false height', () =>
       expect(voting.plan).toMatchObject({ lagBytes: 0, minesOn: 'the certified block' });
     }
     await load.fill(honest, 100);
-    expect(net.node(honest).mempool.backlogSize).toBeGreaterThan(50);
+    expect(net.node(honest).mempool.order.backlogSize).toBeGreaterThan(50);
     await network.write(follower, 1_000);
   }));

@@ -25,6 +25,7 @@ import { createDataTransaction, type DataTransaction } from '../../src/consensus
 import { isEntry, type Transaction } from '../../src/consensus/transaction.js';
 import { MempoolModule } from '../../src/node/core/mempool/mempool.module.js';
 import { MempoolService } from '../../src/node/core/mempool/mempool.service.js';
+import { PoolStorage } from '../../src/node/core/mempool/store/pool-storage.js';
 import type { MempoolLimits } from '../../src/node/core/mempool/intake/capacity.js';
 import { openDatabase, type Database } from '../../src/node/base/storage/database.js';
 import { VirtualClock } from './virtual-clock.js';
@@ -134,6 +135,7 @@ export interface TestChain {
   readonly database: Database;
   readonly chain: ChainService;
   readonly mempool: MempoolService;
+  readonly storage: PoolStorage;
   readonly faults: Faults;
   readonly registry: Registry;
   /** Shuts down cleanly. To simulate a crash, call `database.close()` instead. */
@@ -152,7 +154,7 @@ export function openChain(options: TestChainOptions = {}): TestChain {
     const stored = loadChain(database, params, clock.nowMs(), options.treeSizes);
     const chain = new ChainService(stored, params, clock, silentLog, faults, new ChainMetrics(registry, clock));
     options.onChain?.(chain);
-    const mempool = new Wiring(
+    const providers = new Wiring(
       [MempoolModule],
       [
         [DATABASE, database],
@@ -164,12 +166,13 @@ export function openChain(options: TestChainOptions = {}): TestChain {
         [ChainService, chain],
         [Faults, faults],
       ],
-    ).get(MempoolService);
+    );
+    const mempool = providers.get(MempoolService);
     const close = (): void => {
       chain.stop();
       database.close();
     };
-    return { database, chain, mempool, faults, registry, close };
+    return { database, chain, mempool, storage: providers.get(PoolStorage), faults, registry, close };
   } catch (error) {
     database.close();
     throw error;

@@ -5,6 +5,7 @@ import type { Service } from '../base/common/lifecycle.js';
 import type { Random } from '../base/common/random.js';
 import { ChainService } from '../core/chain/chain.service.js';
 import { MempoolService } from '../core/mempool/mempool.service.js';
+import { PoolStorage } from '../core/mempool/store/pool-storage.js';
 import { MinerService } from '../core/miner/miner.service.js';
 import { PeersService } from '../core/peers/peers.service.js';
 import { MemberExtension } from './gossip/member-extension.js';
@@ -26,6 +27,7 @@ export class CoreExtensions implements Service {
     @Inject(RANDOM) private readonly random: Random,
     private readonly chain: ChainService,
     private readonly mempool: MempoolService,
+    private readonly poolStorage: PoolStorage,
     private readonly miner: MinerService,
     private readonly peers: PeersService,
     private readonly members: MembersService,
@@ -38,9 +40,11 @@ export class CoreExtensions implements Service {
     const { signedLog } = this.logService;
     if (claims === undefined || membership === undefined || signedLog === undefined) return;
     const plan = (): Plan => membership.voting.plan;
-    mempool.useWindow(() => plan().blockBytes + plan().lagBytes);
+    this.poolStorage.mayDeferPeerEntries = true;
+    mempool.space.hasExtraShareForPeers = true;
+    mempool.order.useWindow(() => plan().blockBytes + plan().lagBytes);
     events.on('stepped', () => {
-      if (plan().lagBytes > 0) mempool.fillWindow();
+      if (plan().lagBytes > 0) mempool.order.share();
     });
     miner.usePermission(new MemberMining({ chain, claims, clock, events, mempool, miner, plan }));
     const nodeKey = peers.key;

@@ -40,7 +40,7 @@ interface ProofQueriesDeps {
     ChainService,
     'params' | 'tip' | 'nodeAt' | 'node' | 'isActive' | 'finalBlock' | 'damaged' | 'blocks' | 'entries'
   >;
-  readonly mempool: Pick<MempoolService, 'find' | 'backlogWith'>;
+  readonly mempool: Pick<MempoolService, 'find' | 'order'>;
   readonly witnesses: Pick<WitnessQueries, 'upToDate' | 'vouchedFrom'>;
   readonly anchors: Pick<AnchorQueries, 'pathsFrom'>;
   /** Spreads the hashing of a full block's transactions over several event-loop iterations. */
@@ -217,7 +217,7 @@ export class ProofQueries {
       };
     }
     if (this.#mempool.find(id) !== undefined) {
-      const backlog = this.#mempool.backlogWith(id);
+      const backlog = this.#mempool.order.backlogWith(id);
       const description = backlog === undefined ? 'it waits in the mempool' : `it ${waitsInBacklog(backlog)}`;
       return { location: { status: 'pending', block: null }, description };
     }

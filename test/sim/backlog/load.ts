@@ -56,7 +56,7 @@ export class Load {
         `@${name} ${first + n} `.padEnd(this.recordBytes, 'x'),
       );
       try {
-        net.node(name).mempool.checkCapacity({ transactions: BATCH_RECORDS, bytes: 0 });
+        net.node(name).mempool.space.check({ transactions: BATCH_RECORDS, bytes: 0 });
         await net.clock.during('the records are stored', postAll(net.node(name).mempool, records));
       } catch (error) {
         if (error instanceof MempoolFullError) return;

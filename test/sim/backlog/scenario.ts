@@ -85,7 +85,7 @@ const CASES = {
   async "votes overtake entries on one member's slow link"({ net, network, load, order: [proposer, sender] }) {
     net.link(proposer, sender, { bytesPerSecond: 2 * MBIT });
     // A window this large takes 2 s on the link.
-    net.node(sender).mempool.useWindow(() => MAX_BLOCK_BYTES);
+    net.node(sender).mempool.order.useWindow(() => MAX_BLOCK_BYTES);
     const castAtMs = new Map<string, number>();
     const delays: number[] = [];
     membersOf(net.node(sender)).events.on('votes', ([vote]) => castAtMs.set(vote!.signature, net.clock.monotonicMs()));
@@ -167,7 +167,7 @@ const CASES = {
     const list = writeMembers(net.directory, network.members);
     writeFileSync(list, readFileSync(list, 'utf8').replace(`${down} `, `${down} valid-before="20260101" `));
     await net.until('the list has changed', () => membershipOf(net.node(proposer)).version.number === 2);
-    assert.ok(net.node(proposer).mempool.backlogSize > 0, 'the list change waited for the backlog');
+    assert.ok(net.node(proposer).mempool.order.backlogSize > 0, 'the list change waited for the backlog');
   },
 
   async 'a proposer censors during a flood'({ net, network, load, order: [proposer, sender, quiet] }) {

@@ -130,7 +130,7 @@ export class EntryPoster {
     const ids = entries.map(({ id }) => id);
     // Known entries are free, so that a caller can repeat a request. Under a new key, their ids take space again.
     const leastBytes = saveKey === undefined ? 0 : ids.length * ID_BYTES;
-    const bytes = holder === undefined ? 0 : Math.max(this.mempool.newBytesOf(entries), leastBytes);
+    const bytes = holder === undefined ? 0 : Math.max(this.mempool.space.newBytesOf(entries), leastBytes);
     await this.#charged(holder, bytes, () => this.mempool.post(entries, () => saveKey?.(ids)));
     return ids;
   }
@@ -154,7 +154,7 @@ export class EntryPoster {
     const overhead = holder?.key === undefined ? 0 : SIGNED_OVERHEAD_BYTES;
     const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text) + overhead, 0);
     if (holder !== undefined) this.quotas.check(holder, bytes + attachedBytes);
-    this.mempool.checkCapacity({ transactions: texts.length, bytes });
+    this.mempool.space.check({ transactions: texts.length, bytes });
     const entries = await this.mempool.maker.fromTexts(texts, this.tokens.signingKeyOf(holder), caller);
     // Throws if the key has become a member's in the meantime.
     this.tokens.signingKeyOf(holder);

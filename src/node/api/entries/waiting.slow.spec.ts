@@ -65,14 +65,14 @@ function recording(requests: string[], isOld = false): Fetch {
 /** Starts the only member's node. Its window is full, so each further entry waits in the backlog. */
 async function startWithFullWindow(): Promise<RestApp> {
   const rest = await startNode(['alice']);
-  rest.node.mempool.useWindow(() => 0);
+  rest.node.mempool.order.useWindow(() => 0);
   return rest;
 }
 
 it('says that an entry waits in the backlog, until it has left the backlog', async () => {
   const rest = await startWithFullWindow();
   const { status, json } = await rest.post('/blocks?wait=final&timeoutMs=0', { data: ['first', 'second'] });
-  const backlog = rest.node.mempool.backlogSize;
+  const backlog = rest.node.mempool.order.backlogSize;
   expect([status, json]).toMatchObject([202, { status: 'pending', backlog }]);
   const id: string = json.ids[1];
   expect((await rest.get(`/transactions/${id}`)).json).toMatchObject({ backlog });
@@ -93,7 +93,7 @@ it('says that the request for a history proof waits in the backlog', async () =>
   await rest.post('/blocks', { data: 'first' });
   await rest.post('/mine');
   await waitFor('the block is final', () => rest.node.chain.finalBlock?.height === 1);
-  rest.node.mempool.useWindow(() => 0);
+  rest.node.mempool.order.useWindow(() => 0);
   const proof = new MinichainClient(urlOf(rest)).proveHistory({ key: 'app' }, { timeoutMs: 1_000 });
   await expect(proof).rejects.toMatchObject({ detail: expect.stringContaining("waits in the node's backlog") });
 });

@@ -46,7 +46,7 @@ it("combines the state of the node's services, and reports uptime in whole secon
     health: { problems: () => ['clock: ahead'] },
   });
   expect(query.status().mempool).toEqual({ transactions: 0, bytes: 0, backlog: 0, oldestAgeSeconds: 0 });
-  mempool.useWindow(() => 1);
+  mempool.order.useWindow(() => 1);
   const posted = mempool.post(['shared', 'second', 'third'].map((data) => mempool.maker.make(data)));
   await clock.advance(61_999);
   await posted;

@@ -24,7 +24,7 @@ export interface StatusDeps {
     MemberStatus,
     'health' | 'listSummary' | 'summary' | 'memberNames' | 'members' | 'proposerRule'
   >;
-  readonly mempool: Pick<MempoolService, 'size' | 'bytes' | 'backlogSize' | 'oldestAgeMs'>;
+  readonly mempool: Pick<MempoolService, 'size' | 'bytes' | 'order' | 'oldestAgeMs'>;
   readonly miner: Pick<MinerService, 'status'>;
   readonly peers: Pick<PeersService, 'key' | 'summary' | 'syncStatus'>;
 }
@@ -59,7 +59,7 @@ export class StatusQuery {
       mempool: {
         transactions: mempool.size,
         bytes: mempool.bytes,
-        backlog: mempool.backlogSize,
+        backlog: mempool.order.backlogSize,
         oldestAgeSeconds: Math.floor(mempool.oldestAgeMs / 1000),
       },
       mining: miner.status,

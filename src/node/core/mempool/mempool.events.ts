@@ -1,18 +1,10 @@
+/* What the mempool tells the rest of the node: its events, and its answers to those who add entries. */
+import { Injectable } from '@nestjs/common';
 import type { Hash } from '../../../consensus/codec.js';
 import type { RuleCode } from '../../../consensus/rule-error.js';
 import type { Entry } from '../../../consensus/transaction.js';
-
-/** The mempool has no capacity for another entry. Existing entries are never evicted. */
-export class MempoolFullError extends Error {
-  override readonly name = 'MempoolFullError';
-
-  constructor(
-    message: string,
-    readonly retryAfterSeconds: number,
-  ) {
-    super(message);
-  }
-}
+import { EventHub } from '../../base/common/event-hub.js';
+import { Faults } from '../../base/common/faults.js';
 
 export interface MempoolEventMap {
   /**
@@ -32,7 +24,28 @@ export interface MempoolEventMap {
   readonly reconciled: undefined;
 }
 
+@Injectable()
+export class MempoolEvents extends EventHub<MempoolEventMap> {
+  constructor(faults: Faults) {
+    super(faults.report);
+  }
+}
+
+export type Outcome = 'accepted' | 'duplicate' | 'full';
+
 export interface PeerTransactionResult {
   readonly id: Hash;
-  readonly result: 'accepted' | 'duplicate' | 'full' | RuleCode;
+  readonly result: Outcome | RuleCode;
+}
+
+/** The mempool has no capacity for another entry. Existing entries are never evicted. */
+export class MempoolFullError extends Error {
+  override readonly name = 'MempoolFullError';
+
+  constructor(
+    message: string,
+    readonly retryAfterSeconds: number,
+  ) {
+    super(message);
+  }
 }

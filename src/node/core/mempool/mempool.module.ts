@@ -1,21 +1,48 @@
+/* The mempool holds the entries that wait for a block. Start reading at mempool.service.ts. */
 import { Module } from '@nestjs/common';
+import type { Clock } from '../../base/common/clock.js';
+import { CLOCK } from '../../base/common/injection-keys.js';
+import { Turns } from '../../base/common/turns.js';
 import { ChainModule } from '../chain/chain.module.js';
-import { ChainService } from '../chain/chain.service.js';
-import { MempoolController } from './rest/mempool.controller.js';
-import { MempoolMetrics } from './reports/mempool.metrics.js';
+import { Admission } from './admission.js';
+import { ChainFollower } from './follow-chain.js';
+import { MempoolSpace } from './intake/capacity.js';
+import { EntryChecks } from './intake/entry-checks.js';
+import { EntryMaker } from './intake/entry-maker.js';
+import { MempoolEvents } from './mempool.events.js';
 import { MempoolService } from './mempool.service.js';
+import { MiningOrder } from './order/mining-order.js';
+import { Pool } from './pool.js';
+import { EntrySelection } from './reorg/entry-selection.js';
+import { Reconciler } from './reorg/reconciler.js';
+import { MempoolMetrics } from './reports/mempool.metrics.js';
+import { MempoolController } from './rest/mempool.controller.js';
 import { TransactionQueries } from './rest/transaction-queries.js';
-
-const queries = {
-  provide: TransactionQueries,
-  useFactory: (chain: ChainService, mempool: MempoolService) => new TransactionQueries({ chain, mempool }),
-  inject: [ChainService, MempoolService],
-};
+import { MempoolStore } from './store/mempool.store.js';
+import { PoolStorage } from './store/pool-storage.js';
 
 @Module({
   imports: [ChainModule],
-  providers: [MempoolMetrics, MempoolService, queries],
+  providers: [
+    MempoolService,
+    MempoolEvents,
+    Pool,
+    Admission,
+    ChainFollower,
+    // From the subfolders:
+    MiningOrder,
+    MempoolMetrics,
+    MempoolSpace,
+    EntryChecks,
+    EntryMaker,
+    MempoolStore,
+    PoolStorage,
+    Reconciler,
+    EntrySelection,
+    TransactionQueries,
+    { provide: Turns, useFactory: (clock: Clock) => new Turns((task) => void clock.after(0, task)), inject: [CLOCK] },
+  ],
   controllers: [MempoolController],
-  exports: [MempoolService, TransactionQueries],
+  exports: [MempoolService, PoolStorage, TransactionQueries],
 })
 export class MempoolModule {}

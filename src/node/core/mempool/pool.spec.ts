@@ -1,7 +1,11 @@
+import { Registry } from 'prom-client';
 import { describe, expect, it } from 'vitest';
-import { entry } from '../../../../test/support/chain-builders.js';
+import { entry, silentLog } from '../../../../test/support/chain-builders.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { Faults } from '../../base/common/faults.js';
 import { Capacity } from './intake/capacity.js';
+import { MempoolEvents } from './mempool.events.js';
+import { MiningOrder } from './order/mining-order.js';
 import { Pool, type PoolEntry } from './pool.js';
 
 function entriesOf(...data: string[]): PoolEntry[] {
@@ -10,18 +14,24 @@ function entriesOf(...data: string[]): PoolEntry[] {
   });
 }
 
+function open(clock = new VirtualClock()): { pool: Pool; order: MiningOrder; events: MempoolEvents } {
+  const events = new MempoolEvents(new Faults(silentLog, new Registry()));
+  const order = new MiningOrder(clock, events);
+  return { pool: new Pool(clock, order), order, events };
+}
+
 function dataOf(pool: Pool): string[] {
   return pool.list(0, 1_000).map(({ data }) => data);
 }
 
 describe('Pool', () => {
   it('keeps the order of arrival, counts bytes and acknowledged entries', () => {
-    const pool = new Pool(new VirtualClock());
+    const { pool, order } = open();
     const entries = entriesOf('a', 'posted b', 'c');
     for (const item of entries) pool.append(item);
     expect(dataOf(pool)).toEqual(['a', 'posted b', 'c']);
-    pool.release();
-    expect([...pool.queuedIds()]).toEqual(entries.map(({ transaction }) => transaction.id));
+    order.share();
+    expect([...order.queuedIds()]).toEqual(entries.map(({ transaction }) => transaction.id));
     expect(pool.bytes).toBe(entries.reduce((sum, { transaction }) => sum + transaction.bytes.length, 0));
     expect(pool.acknowledged.transactions).toBe(1);
     for (const { transaction } of entries) expect(pool.delete(transaction.id)).toBe(true);
@@ -30,7 +40,7 @@ describe('Pool', () => {
   });
 
   it('puts returned entries before the rest, keeping their order', () => {
-    const pool = new Pool(new VirtualClock());
+    const { pool } = open();
     for (const item of entriesOf('c', 'd')) pool.append(item);
     pool.prepend(entriesOf('a', 'b'));
     pool.prepend([]);
@@ -40,24 +50,24 @@ describe('Pool', () => {
 
   it('reports since when its first entry has been pending', async () => {
     const clock = new VirtualClock();
-    const pool = new Pool(clock);
+    const { pool, order } = open(clock);
     const [first, second] = entriesOf('a', 'b');
     const startMs = clock.monotonicMs();
-    expect(pool.pendingSinceMs).toBe(Infinity);
+    expect(order.pendingSinceMs).toBe(Infinity);
     pool.append(first!);
     await clock.advance(10);
     pool.append(second!);
     pool.acknowledge(first!.transaction.id);
-    expect(pool.pendingSinceMs).toBe(startMs);
+    expect(order.pendingSinceMs).toBe(startMs);
     pool.delete(first!.transaction.id);
-    expect(pool.pendingSinceMs).toBe(startMs + 10);
+    expect(order.pendingSinceMs).toBe(startMs + 10);
     await clock.advance(10);
     pool.prepend([first!]);
-    expect(pool.pendingSinceMs).toBe(startMs + 20);
+    expect(order.pendingSinceMs).toBe(startMs + 20);
   });
 
   it('lists entries in pages', () => {
-    const pool = new Pool(new VirtualClock());
+    const { pool } = open();
     for (const item of entriesOf('a', 'b', 'c', 'd')) pool.append(item);
     expect(pool.list(1, 2).map(({ data }) => data)).toEqual(['b', 'c']);
     expect(pool.list(3, 5).map(({ data }) => data)).toEqual(['d']);
@@ -66,7 +76,7 @@ describe('Pool', () => {
   });
 
   it('selects entries in order, up to the first one that does not fit', () => {
-    const pool = new Pool(new VirtualClock());
+    const { pool } = open();
     const [small, large, other] = entriesOf('small', 'x'.repeat(500), 'other');
     for (const item of [small!, large!, other!]) pool.append(item);
     const capacity = small!.transaction.bytes.length + other!.transaction.bytes.length;
@@ -85,18 +95,25 @@ describe('Pool', () => {
 describe('a Pool with a window', () => {
   function poolOf(...data: string[]) {
     const clock = new VirtualClock();
-    const pool = new Pool(clock);
+    const { pool, order, events } = open(clock);
     const entries = entriesOf(...data);
     for (const item of entries) pool.append(item);
-    pool.release();
-    pool.useWindow(() => 2 * entries[0]!.transaction.bytes.length);
-    const release = () => pool.release().map((released) => released.data);
-    return { clock, pool, entries, release, ids: entries.map(({ transaction }) => transaction.id) };
+    order.share();
+    let windowBytes = 0;
+    order.useWindow(() => windowBytes);
+    windowBytes = 2 * entries[0]!.transaction.bytes.length;
+    const queued: string[] = [];
+    events.on('queued', (event) => queued.push(...event.entries.map((item) => item.data)));
+    const release = (atOnce?: string[]) => {
+      order.share(atOnce);
+      return queued.splice(0);
+    };
+    return { clock, pool, order, entries, release, ids: entries.map(({ transaction }) => transaction.id) };
   }
 
   it('moves the window as entries leave, and counts returned entries towards it', () => {
-    const { pool, entries, ids, release } = poolOf('a', 'b', 'c', 'd');
-    expect([release(), release(), pool.backlogSize]).toEqual([['a', 'b'], [], 2]);
+    const { pool, order, entries, ids, release } = poolOf('a', 'b', 'c', 'd');
+    expect([release(), release(), order.backlogSize]).toEqual([['a', 'b'], [], 2]);
     pool.delete(ids[0]!);
     expect(release()).toEqual(['c']);
     pool.prepend([entries[0]!]);
@@ -106,16 +123,15 @@ describe('a Pool with a window', () => {
 
   it('lets other entries pass the backlog without using the window', () => {
     const { pool, ids, release } = poolOf('a', 'b', 'c', 'd');
-    expect(pool.enqueue([ids[3]!, ids[3]!])).toHaveLength(1);
-    expect(release()).toEqual(['a', 'b']);
+    expect(release([ids[3]!, ids[3]!])).toEqual(['d', 'a', 'b']);
     expect(dataOf(pool)).toEqual(['d', 'a', 'b', 'c']);
   });
 
   it("counts the time in the backlog for an entry's age, but not for its wait in the queue", async () => {
-    const { clock, pool, release } = poolOf('a');
+    const { clock, pool, order, release } = poolOf('a');
     await clock.advance(500);
     release();
-    expect([pool.oldestAgeMs, pool.pendingSinceMs]).toEqual([500, clock.monotonicMs()]);
+    expect([pool.oldestAgeMs, order.pendingSinceMs]).toEqual([500, clock.monotonicMs()]);
   });
 });
 
@@ -123,16 +139,12 @@ describe.each(['transactions', 'bytes'] as const)('a Capacity of 100 %s', (unit)
   const usage = (amount: number) => ({ transactions: Math.sign(amount), bytes: 0, [unit]: amount });
 
   it.each([
-    { hasWindow: false, posted: 30, gossiped: 10, room: { post: 60, peer: 40 } },
-    { hasWindow: true, posted: 30, gossiped: 10, room: { post: 70, peer: 10 } },
-    { hasWindow: true, posted: 100, gossiped: 1, room: { post: 0, peer: 19 } },
-  ])('has room for $room with $posted posted, $gossiped gossiped, window: $hasWindow', (given) => {
-    const occupancy = {
-      acknowledged: usage(given.posted),
-      gossiped: usage(given.gossiped),
-      hasWindow: given.hasWindow,
-    };
-    const capacity = new Capacity(occupancy, { maxTransactions: 100, maxBytes: 100 });
+    { hasExtraShare: false, posted: 30, gossiped: 10, room: { post: 60, peer: 40 } },
+    { hasExtraShare: true, posted: 30, gossiped: 10, room: { post: 70, peer: 10 } },
+    { hasExtraShare: true, posted: 100, gossiped: 1, room: { post: 0, peer: 19 } },
+  ])('has room for $room with $posted posted, $gossiped gossiped, extra share: $hasExtraShare', (given) => {
+    const used = { post: usage(given.posted), peer: usage(given.gossiped) };
+    const capacity = new Capacity(used, { maxTransactions: 100, maxBytes: 100 }, given.hasExtraShare);
     for (const source of ['post', 'peer'] as const) {
       expect([0, 1].map((more) => capacity.fits(source, usage(given.room[source] + more)))).toEqual([true, false]);
     }

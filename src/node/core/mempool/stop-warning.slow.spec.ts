@@ -8,7 +8,7 @@ async function loggedAtStop(hasMembers: boolean, entries: readonly string[]): Pr
   const members = hasMembers && { MINICHAIN_MEMBERS_LIST: writeMembers(temporaryDirectory(), ['alice']) };
   const rest = await startRestApp({ MINICHAIN_NETWORK_NAME: 'stopping', ...members });
   try {
-    if (hasMembers) rest.node.mempool.useWindow(() => 1);
+    if (hasMembers) rest.node.mempool.order.useWindow(() => 1);
     for (const data of entries) await rest.post('/blocks', { data });
   } finally {
     await rest.close();

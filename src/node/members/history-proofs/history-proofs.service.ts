@@ -85,7 +85,7 @@ export class HistoryProofsService {
   }
 
   #whyNotFinal(id: Hash): string {
-    const backlog = this.mempool.backlogWith(id);
+    const backlog = this.mempool.order.backlogWith(id);
     const where = backlog === undefined ? '' : `: it ${waitsInBacklog(backlog)}`;
     return `the request is not final yet${where}. ${this.members.summary ?? ''}`.trim();
   }

@@ -1,4 +1,6 @@
-import type { ChainService } from '../../chain/chain.service.js';
+import { Injectable } from '@nestjs/common';
+import { Turns } from '../../../base/common/turns.js';
+import { ChainService } from '../../chain/chain.service.js';
 import { SIGNATURES_PER_ITERATION } from '../../chain/store/signature-memory.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { RuleError, type RuleCode } from '../../../../consensus/rule-error.js';
@@ -10,19 +12,16 @@ import {
   type Entry,
   type Transaction,
 } from '../../../../consensus/transaction.js';
-import type { MempoolMetrics } from '../reports/mempool.metrics.js';
-
-/** A peer's transactions, classified by the result of checking them. Unchecked ones are in neither collection. */
-export interface SortedTransactions {
-  readonly valid: readonly Entry[];
-  readonly broken: ReadonlyMap<Hash, RuleCode>;
-}
+import type { PeerTransactionResult } from '../mempool.events.js';
+import { Pool } from '../pool.js';
+import { MempoolMetrics } from '../reports/mempool.metrics.js';
+import { MempoolSpace, usageOf } from './capacity.js';
 
 /** Maximum number of a peer's entries that are checked and committed in one event-loop iteration. */
 const ENTRIES_PER_ITERATION = 500;
 
 /** Returns the end index of the slice, starting at `start`, that one event-loop iteration may check. */
-export function sliceEnd(transactions: readonly Transaction[], start: number): number {
+function sliceEnd(transactions: readonly Transaction[], start: number): number {
   const limit = Math.min(start + ENTRIES_PER_ITERATION, transactions.length);
   let signatures = 0;
   for (let end = start; end < limit; end++) {
@@ -31,19 +30,37 @@ export function sliceEnd(transactions: readonly Transaction[], start: number): n
   return limit;
 }
 
-export interface EntryChecksDeps {
-  readonly chain: Pick<ChainService, 'params' | 'signatures'>;
-  readonly metrics: Pick<MempoolMetrics, 'refused'>;
-  /** Reports whether the mempool currently has capacity for this entry from a peer. */
-  readonly hasCapacity: (entry: Entry) => boolean;
-}
-
 /** Checks an entry's context-free rules before it enters the mempool. Each signature is verified only once. */
+@Injectable()
 export class EntryChecks {
-  readonly #deps: EntryChecksDeps;
+  constructor(
+    private readonly chain: ChainService,
+    private readonly pool: Pool,
+    private readonly space: MempoolSpace,
+    private readonly metrics: MempoolMetrics,
+    private readonly turns: Turns,
+  ) {
+    chain.signatures.trust(pool);
+  }
 
-  constructor(deps: EntryChecksDeps) {
-    this.#deps = deps;
+  /** Passes a peer's transactions to `accept` in slices. Once one does not fit, the later slices are refused. */
+  async inSlices(
+    transactions: readonly Transaction[],
+    accept: (slice: readonly Transaction[]) => Promise<PeerTransactionResult[]>,
+  ): Promise<PeerTransactionResult[]> {
+    const results: PeerTransactionResult[] = [];
+    for (let start = 0; start < transactions.length;) {
+      // Awaiting accept() does not always yield to the event loop: a slice without valid transactions needs no commit.
+      if (start > 0) await this.turns.next();
+      const end = sliceEnd(transactions, start);
+      const slice = await accept(transactions.slice(start, end));
+      results.push(...slice);
+      if (slice.some(({ result }) => result === 'full')) break;
+      start = end;
+    }
+    const refused = transactions.slice(results.length).map(({ id }) => ({ id, result: 'full' }) as const);
+    this.metrics.refused.inc({ reason: 'full-for-gossip' }, refused.length);
+    return [...results, ...refused];
   }
 
   /**
@@ -53,53 +70,41 @@ export class EntryChecks {
   checked<T extends Entry>(create: () => T): T {
     try {
       const entry = create();
-      this.#check(entry);
+      checkTransaction(entry);
+      if (!this.chain.signatures.has(entry.id)) checkSignature(entry, this.chain.params.genesis.hash);
       return entry;
     } catch (error) {
-      if (error instanceof RuleError) this.#deps.metrics.refused.inc({ reason: error.code });
+      if (error instanceof RuleError) this.metrics.refused.inc({ reason: error.code });
       throw error;
     }
   }
 
-  /**
-   * Checks a peer's transactions synchronously, up to the first signed entry for which the mempool has no capacity. Use
-   * sliceEnd() to limit how many are passed.
-   */
-  sort(transactions: readonly Transaction[]): SortedTransactions {
-    const { hasCapacity, metrics } = this.#deps;
+  /** Checks one slice of a peer's transactions, up to the first signed entry for which the mempool has no capacity. */
+  checkRules(transactions: readonly Transaction[]): { valid: Entry[]; broken: Map<Hash, RuleCode> } {
     const valid: Entry[] = [];
     const broken = new Map<Hash, RuleCode>();
     for (const [index, transaction] of transactions.entries()) {
       // Verifying a signature costs more than all other checks, so skip it if the entry would not fit anyway.
-      if (hasSignature(transaction) && isEntry(transaction) && !hasCapacity(transaction)) {
-        metrics.refused.inc({ reason: 'full-for-gossip' }, transactions.length - index);
+      if (hasSignature(transaction) && isEntry(transaction) && !this.#hasCapacity(transaction)) {
+        this.metrics.refused.inc({ reason: 'full-for-gossip' }, transactions.length - index);
         break;
       }
-      const code = this.#ruleBrokenBy(transaction);
-      if (code === undefined) valid.push(transaction as Entry);
-      else {
-        broken.set(transaction.id, code);
-        metrics.refused.inc({ reason: code });
+      try {
+        valid.push(this.checked(() => asEntry(transaction)));
+      } catch (error) {
+        if (!(error instanceof RuleError)) throw error;
+        broken.set(transaction.id, error.code);
       }
     }
     return { valid, broken };
   }
 
-  /** Returns the code of the rule that a transaction relayed outside a block violates, if any. */
-  #ruleBrokenBy(transaction: Transaction): RuleCode | undefined {
-    if (!isEntry(transaction)) return 'bad-txn-kind';
-    try {
-      this.#check(transaction);
-      return undefined;
-    } catch (error) {
-      if (error instanceof RuleError) return error.code;
-      throw error;
-    }
+  #hasCapacity(entry: Entry): boolean {
+    return this.pool.has(entry.id) || this.space.measure().fits('peer', usageOf([entry]));
   }
+}
 
-  #check(entry: Entry): void {
-    checkTransaction(entry);
-    const { params, signatures } = this.#deps.chain;
-    if (!signatures.has(entry.id)) checkSignature(entry, params.genesis.hash);
-  }
+function asEntry(transaction: Transaction): Entry {
+  if (isEntry(transaction)) return transaction;
+  throw new RuleError('bad-txn-kind', 'only entries are relayed outside a block');
 }

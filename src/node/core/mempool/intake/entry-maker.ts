@@ -1,3 +1,4 @@
+import { Inject, Injectable } from '@nestjs/common';
 import type { Hash } from '../../../../consensus/codec.js';
 import { createDataTransaction, encodeDataTransaction } from '../../../../consensus/data-transaction.js';
 import type { OwnKey } from '../../../../consensus/private-key.js';
@@ -7,11 +8,12 @@ import { encodeSignedTransaction, type SignedTransaction } from '../../../../con
 import { bytesToSign, signatureNamespace, type KeyAndSignature } from '../../../../consensus/ssh-signature.js';
 import { checkTransaction, type Entry } from '../../../../consensus/transaction.js';
 import type { Clock } from '../../../base/common/clock.js';
+import { CLOCK, RANDOM } from '../../../base/common/injection-keys.js';
 import type { Random } from '../../../base/common/random.js';
-import { Slice, type Turns } from '../../../base/common/turns.js';
-import type { ChainService } from '../../chain/chain.service.js';
+import { Slice, Turns } from '../../../base/common/turns.js';
+import { ChainService } from '../../chain/chain.service.js';
 import { SIGNATURES_PER_ITERATION } from '../../chain/store/signature-memory.js';
-import type { EntryChecks } from './entry-checks.js';
+import { EntryChecks } from './entry-checks.js';
 
 /** Optional fields that the submitter of an entry may set. With a timestamp and a salt, the id is deterministic. */
 export interface EntryChoices {
@@ -28,24 +30,23 @@ export interface ListedEntry extends EntryChoices {
   readonly data: string;
 }
 
-interface EntryMakerDeps {
-  readonly chain: Pick<ChainService, 'genesis' | 'entries'>;
-  readonly checks: EntryChecks;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly turns: Turns;
-}
-
 /** Turns posted texts into valid entries. Methods with a `caller` yield to the event loop, and throw its abort reason. */
+@Injectable()
 export class EntryMaker {
-  constructor(private readonly deps: EntryMakerDeps) {}
+  constructor(
+    private readonly chain: ChainService,
+    private readonly checks: EntryChecks,
+    private readonly turns: Turns,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(RANDOM) private readonly random: Random,
+  ) {}
 
   /** @throws RuleError `bad-txn-data-*`, `bad-txn-64-bytes` or `bad-sig*`. */
-  make(data: string, { timestampMs = this.deps.clock.nowMs(), salt, signed }: EntryChoices = {}): Entry {
-    return this.deps.checks.checked(() => {
+  make(data: string, { timestampMs = this.clock.nowMs(), salt, signed }: EntryChoices = {}): Entry {
+    return this.checks.checked(() => {
       if (signed !== undefined) return encodeSignedTransaction(data, signed);
       if (salt !== undefined) return encodeDataTransaction(data, timestampMs, salt);
-      return createDataTransaction(data, timestampMs, (length) => this.deps.random.bytes(length));
+      return createDataTransaction(data, timestampMs, (length) => this.random.bytes(length));
     });
   }
 
@@ -55,7 +56,7 @@ export class EntryMaker {
     let signatures = 0;
     for (const [index, item] of items.entries()) {
       const { data, signed } = item;
-      if (signed !== undefined && ++signatures % SIGNATURES_PER_ITERATION === 0) await this.deps.turns.next(caller);
+      if (signed !== undefined && ++signatures % SIGNATURES_PER_ITERATION === 0) await this.turns.next(caller);
       try {
         entries.push(this.make(data, item));
       } catch (error) {
@@ -64,11 +65,8 @@ export class EntryMaker {
       }
     }
     const mayBeMined = items.some(({ salt, signed }) => salt !== undefined || signed !== undefined);
-    if (mayBeMined)
-      await this.preload(
-        entries.map(({ id }) => id),
-        caller,
-      );
+    const ids = entries.map(({ id }) => id);
+    if (mayBeMined) await this.preload(ids, caller);
     return entries;
   }
 
@@ -78,7 +76,7 @@ export class EntryMaker {
     const slice = new Slice();
     for (const text of texts) {
       if (slice.isOver) {
-        await this.deps.turns.next(caller);
+        await this.turns.next(caller);
         slice.restart();
       }
       entries.push(key === undefined ? this.make(text) : this.#sign(text, key));
@@ -91,15 +89,14 @@ export class EntryMaker {
    * event-loop iterations, so that the next check is fast.
    */
   async preload(ids: readonly Hash[], caller?: AbortSignal): Promise<void> {
-    const { chain, turns } = this.deps;
-    await chain.entries.lookUpIncrementally(ids, turns, caller);
-    await turns.next(caller);
+    await this.chain.entries.lookUpIncrementally(ids, this.turns, caller);
+    await this.turns.next(caller);
   }
 
   #sign(text: string, { publicKey, sign }: OwnKey): SignedTransaction {
     const refusal = whyNotToSign(text);
     if (refusal !== undefined) throw new Error(refusal);
-    const signature = sign(bytesToSign(Buffer.from(text), signatureNamespace(this.deps.chain.genesis.hash)));
+    const signature = sign(bytesToSign(Buffer.from(text), signatureNamespace(this.chain.genesis.hash)));
     const entry = encodeSignedTransaction(text, { publicKey, signature });
     checkTransaction(entry);
     return entry;

@@ -1,10 +1,11 @@
-import type { ChainService } from '../../chain/chain.service.js';
-import type { Turns } from '../../../base/common/turns.js';
+import { Injectable } from '@nestjs/common';
+import { ChainService } from '../../chain/chain.service.js';
+import { Turns } from '../../../base/common/turns.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { Entry } from '../../../../consensus/transaction.js';
-import type { Pool } from '../pool.js';
-import type { Reconciler } from './reconciler.js';
+import { Pool } from '../pool.js';
+import { Reconciler } from './reconciler.js';
 
 /** Entries for a block on `parent`, in mining order. */
 export interface Selection {
@@ -12,34 +13,27 @@ export interface Selection {
   readonly entries: Entry[];
 }
 
-export interface EntrySelectionDeps {
-  readonly chain: Pick<ChainService, 'tip' | 'entries'>;
-  readonly pool: Pick<Pool, 'select'>;
-  readonly reconciler: Pick<Reconciler, 'isOpen' | 'isReturning'>;
-  /** See TipFollower.nextStep. */
-  readonly nextStep: () => Promise<void>;
-  readonly turns: Turns;
-}
-
 /**
  * Selects the entries for a new block. During reconciliation after a reorganisation, the mempool may contain entries
  * that are already in the chain. Those are looked up and left out, over as many event-loop iterations as needed. It may also
  * lack the entries of disconnected blocks. Those must be mined first, so the selection waits for them.
  */
+@Injectable()
 export class EntrySelection {
-  readonly #deps: EntrySelectionDeps;
-
-  constructor(deps: EntrySelectionDeps) {
-    this.#deps = deps;
-  }
+  constructor(
+    private readonly chain: ChainService,
+    private readonly pool: Pool,
+    private readonly reconciler: Reconciler,
+    private readonly turns: Turns,
+  ) {}
 
   async select(maxBytes: number, maxEntries: number): Promise<Selection> {
-    const { chain, pool, reconciler, nextStep, turns } = this.#deps;
+    const { chain, pool, reconciler, turns } = this;
     let parent = chain.tip;
     const free = new Set<Hash>();
     const inChain = new Set<Hash>();
     for (;;) {
-      while (reconciler.isReturning) await nextStep();
+      while (reconciler.isReturning) await reconciler.nextStep();
       // The lookup results are valid for only one tip, so discard them if the tip has moved.
       if (parent !== chain.tip) {
         parent = chain.tip;

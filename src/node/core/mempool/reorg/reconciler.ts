@@ -1,24 +1,43 @@
-import type { ChainService } from '../../chain/chain.service.js';
+import { Inject, Injectable } from '@nestjs/common';
+import type { Clock } from '../../../base/common/clock.js';
+import { Faults } from '../../../base/common/faults.js';
+import { CLOCK } from '../../../base/common/injection-keys.js';
+import { SteppedJob } from '../../../base/common/stepped-job.js';
+import type { TipChange } from '../../chain/chain.events.js';
+import { ChainService } from '../../chain/chain.service.js';
 import { BlockDamagedError } from '../../chain/store/block-damaged-error.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { isEntry, type Entry, type Transaction } from '../../../../consensus/transaction.js';
-import type { MempoolStore } from '../store/mempool.store.js';
-import type { Pool, PoolEntry } from '../pool.js';
+import { MempoolStore } from '../store/mempool.store.js';
+import { Pool, type PoolEntry } from '../pool.js';
 
 /** Limits on the number and size of the entries that one step processes, so that it takes tens of milliseconds. */
 const STEP_ENTRIES = 500;
 const STEP_BYTES = 2 * 1024 * 1024;
 /** Maximum number of a block's transactions that one step decodes. */
 const STEP_DECODED = 2_000;
+const RECONCILE_RETRY_MS = 5_000;
+
+/** Storing more entries than this takes tens of milliseconds. */
+const BIG_ENTRIES = 1_000;
+/** Deleting is cheaper, and reconciling would decode and look up each entry again. This covers a full block of records. */
+const MAX_DELETED_ENTRIES = 5_000;
+
+/** The effect of a tip change on the mempool. */
+export interface TipEffect {
+  /** Entries that leave the mempool with the commit that moves the tip. */
+  readonly mined: readonly Hash[];
+  /** Blocks whose entries are reconciled afterwards, in bounded steps. */
+  readonly unreconciled: readonly BlockNode[];
+  /** Whether this commit stored more than BIG_ENTRIES transactions, and so has already taken a long time. */
+  readonly isBig: boolean;
+}
 
 interface Work {
   readonly node: BlockNode;
   readonly entries: readonly Entry[];
-  /**
-   * Number of entries that still have to be processed. Processing runs backwards, so these are the first `left`
-   * entries.
-   */
+  /** Processing runs backwards, so the first `left` entries are still to be processed. */
   left: number;
 }
 
@@ -29,12 +48,11 @@ interface Reading {
 }
 
 export interface ReconciledStep {
-  /** Ids of entries that left the mempool because they are on the active chain. */
+  /** Ids of pending entries that are on the active chain. */
   readonly mined: readonly Hash[];
-  /** Entries that returned to the mempool because they are no longer on the active chain, in block order. */
-  readonly returned: readonly Entry[];
-  /** The returned entries, and the pending ones that moved to the front with them. */
-  readonly prepended: readonly Entry[];
+  /** Entries that are not on the active chain, in block order. */
+  readonly unmined: readonly Entry[];
+  readonly finishedBlocks: readonly BlockNode[];
 }
 
 /**
@@ -45,25 +63,52 @@ export interface ReconciledStep {
  * The work resumes after a restart. The commit that moves the tip records each of these blocks as unreconciled, and a
  * block's record is deleted only by the commit that reconciles its last entry.
  */
+@Injectable()
 export class Reconciler {
   readonly #blocks = new Set<BlockNode>();
   /** Corrupt blocks, which are skipped until they are repaired. */
   readonly #damaged = new Set<BlockNode>();
-  /**
-   * Blocks that are decoded but not fully reconciled, highest first. Each is processed from its last entry to its
-   * first.
-   */
+  /** Blocks that are decoded but not fully reconciled, highest first. */
   #ahead: Work[] = [];
   /** The block being decoded, which comes after those in `#ahead`. */
   #reading: Reading | undefined;
   /** The unreconciled blocks that are still to be decoded, highest last. Undefined if the list must be recomputed. */
   #unread: BlockNode[] | undefined;
+  #nextStep = Promise.withResolvers<void>();
 
   constructor(
-    private readonly chain: Pick<ChainService, 'blocks' | 'entries' | 'isActive'>,
+    private readonly chain: ChainService,
     private readonly store: MempoolStore,
     private readonly pool: Pool,
+    private readonly faults: Faults,
+    @Inject(CLOCK) private readonly clock: Clock,
   ) {}
+
+  /** Calls `step` for as long as work is due, beginning with what was unfinished when the process last ended. */
+  runInSteps(step: () => void): SteppedJob {
+    const { chain, clock, faults } = this;
+    const job = new SteppedJob({
+      clock,
+      isDue: () => this.isDue,
+      step,
+      fault: faults.report,
+      retryMs: RECONCILE_RETRY_MS,
+    });
+    chain.events.on('repaired', (node) => {
+      this.#damaged.delete(node);
+      this.#reading = undefined;
+      this.#unread = undefined;
+      job.soon();
+    });
+    this.add(this.store.loadUnreconciled().map((blockId) => chain.state.nodeById(blockId)!));
+    job.soon();
+    return job;
+  }
+
+  /** Resolves after the next successful step. */
+  nextStep(): Promise<void> {
+    return this.#nextStep.promise;
+  }
 
   get isOpen(): boolean {
     return this.#blocks.size > 0;
@@ -85,6 +130,11 @@ export class Reconciler {
     return found !== undefined && isEntry(found) ? found : undefined;
   }
 
+  /** Call this inside the transaction that moves the tip, and add() after it. */
+  save(blocks: readonly BlockNode[]): void {
+    for (const { id } of blocks) this.store.saveUnreconciled(id);
+  }
+
   add(blocks: readonly BlockNode[]): void {
     for (const node of blocks) this.#blocks.add(node);
     // Keep the progress on the block that is being reconciled. If that block is among `blocks`, it has joined or left
@@ -96,19 +146,29 @@ export class Reconciler {
     this.#ahead = this.#ahead.slice(0, 1).filter(({ node }) => !blocks.includes(node));
   }
 
-  retry(node: BlockNode): void {
-    this.#damaged.delete(node);
-    this.#reading = undefined;
-    this.#unread = undefined;
+  /** Looks up the entries of one step in the active chain. Call commit() next. */
+  nextEntries(): ReconciledStep {
+    return this.#restartOnFault(() => this.#lookUpNext());
   }
 
-  /**
-   * Reconciles the next batch of entries, on disk and then in memory.
-   * @throws an internal fault, in which case nothing has changed.
-   */
-  step(): ReconciledStep {
+  /** Ends a step: runs `write` in the transaction that records the finished blocks. If it throws, nothing has changed. */
+  commit(finishedBlocks: readonly BlockNode[], write: () => PoolEntry[]): PoolEntry[] {
+    let stored: PoolEntry[] = [];
+    this.#restartOnFault(() =>
+      this.store.transact(() => {
+        stored = write();
+        for (const node of finishedBlocks) this.store.deleteUnreconciled(node.id);
+      }),
+    );
+    for (const node of finishedBlocks) this.#blocks.delete(node);
+    this.#nextStep.resolve();
+    this.#nextStep = Promise.withResolvers();
+    return stored;
+  }
+
+  #restartOnFault<T>(work: () => T): T {
     try {
-      return this.#step();
+      return work();
     } catch (fault) {
       // Restart the partly reconciled blocks from the beginning. Reconciling an entry twice is harmless.
       this.#ahead = [];
@@ -118,36 +178,23 @@ export class Reconciler {
     }
   }
 
-  #step(): ReconciledStep {
-    const next = this.#nextEntries();
+  #lookUpNext(): ReconciledStep {
+    const next = this.#readNext();
     // On the new active chain, each entry may be in a different big block that has to be read. lookUp() may therefore
     // stop early and cover only the first `count` entries.
     const { count, found: isMined } = this.chain.entries.lookUp(next.map(({ id }) => id));
     // `next` runs backwards through the blocks, and so do successive steps. Each step therefore reverses its entries
     // and prepends them to the mempool, which leaves them in their original block order.
     const entries = next.slice(0, count).toReversed();
-    const done = this.#finish(count);
+    const finishedBlocks = this.#finish(count);
     const mined = entries.filter(({ id }) => isMined.has(id) && this.pool.has(id)).map(({ id }) => id);
     // Remove duplicates, because two disconnected branches may contain the same entry.
     const unmined = [...new Map(entries.filter(({ id }) => !isMined.has(id)).map((item) => [item.id, item])).values()];
-    const returned = unmined.filter(({ id }) => !this.pool.has(id));
-    // An unmined entry may already be in the pool, for example because a peer sent it in the meantime. It is then
-    // behind entries that it must precede, so it moves to the front too.
-    const outdated = [...mined, ...unmined.map(({ id }) => id)];
-    let stored: readonly PoolEntry[] = [];
-    this.store.transact(() => {
-      this.store.delete(this.pool.rowsOf(outdated));
-      stored = this.store.prepend(unmined);
-      for (const node of done) this.store.deleteUnreconciled(node.id);
-    });
-    for (const node of done) this.#blocks.delete(node);
-    for (const id of outdated) this.pool.delete(id);
-    this.pool.prepend(stored);
-    return { mined, returned, prepended: unmined };
+    return { mined, unmined, finishedBlocks };
   }
 
   /** Returns the entries for one step in processing order, starting with the last entry of the highest block. */
-  #nextEntries(): Entry[] {
+  #readNext(): Entry[] {
     const entries: Entry[] = [];
     let decoded = 0;
     let remaining = STEP_ENTRIES;
@@ -225,4 +272,25 @@ export class Reconciler {
     }
     return STEP_DECODED;
   }
+}
+
+/**
+ * Plans the effect of a tip change on the mempool. Blocks that arrived with this commit are in memory, so their entries
+ * leave the mempool immediately, unless there are too many. All other connected or disconnected blocks must first be
+ * read from disk, so they are left for reconciliation.
+ */
+export function planTipEffect({ connected, disconnected, arrived }: TipChange, pool: Pool): TipEffect {
+  const mined: Hash[] = [];
+  const unreconciled = [...disconnected];
+  let stored = 0;
+  for (const node of connected) {
+    const block = arrived.get(node);
+    stored += block?.transactions.length ?? 0;
+    // The mempool table need not be queried, because the in-memory pool contains every entry in that table. While an
+    // earlier tip's events are still being emitted, the pool may also contain entries that the table no longer has.
+    const waiting = block?.transactions.filter((item) => isEntry(item) && pool.has(item.id)) ?? [];
+    if (block === undefined || mined.length + waiting.length > MAX_DELETED_ENTRIES) unreconciled.push(node);
+    else for (const { id } of waiting) mined.push(id);
+  }
+  return { mined, unreconciled, isBig: stored > BIG_ENTRIES };
 }

@@ -1,22 +1,15 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 import { mirrorGauge } from '../../../base/common/mirror-metrics.js';
-import { REGISTRY } from '../../../base/common/injection-keys.js';
+import { NODE_CONFIG, REGISTRY } from '../../../base/common/injection-keys.js';
 import { RULE_CODES } from '../../../../consensus/rule-error.js';
-import type { MempoolLimits } from '../intake/capacity.js';
-
-export interface MempoolGauges {
-  readonly size: number;
-  readonly acknowledgedCount: number;
-  readonly backlogSize: number;
-  readonly oldestAgeMs: number;
-  readonly bytes: number;
-  readonly limits: MempoolLimits;
-}
+import type { NodeConfig } from '../../../base/config/node-config.js';
+import { MiningOrder } from '../order/mining-order.js';
+import { Pool } from '../pool.js';
 
 /**
  * Reasons for refusing a valid transaction. `full-for-gossip` applies to transactions from peers. They have
- * a limit of their own (see Capacity).
+ * a limit of their own (see MempoolSpace).
  */
 const ADMISSION_REFUSALS = ['full', 'full-for-gossip', 'duplicate'] as const;
 
@@ -33,7 +26,12 @@ export class MempoolMetrics {
   readonly commitSize: Histogram;
   readonly commitSeconds: Histogram;
 
-  constructor(@Inject(REGISTRY) private readonly registry: Registry) {
+  constructor(
+    @Inject(REGISTRY) registry: Registry,
+    @Inject(NODE_CONFIG) config: NodeConfig,
+    pool: Pool,
+    order: MiningOrder,
+  ) {
     const registers = [registry];
     this.added = new Counter({
       name: 'minichain_mempool_added_total',
@@ -66,42 +64,37 @@ export class MempoolMetrics {
     });
     for (const source of ['post', 'peer', 'reorg']) this.added.inc({ source }, 0);
     for (const reason of REFUSALS) this.refused.inc({ reason }, 0);
-  }
-
-  watch(mempool: MempoolGauges): void {
-    const registers = [this.registry];
     new Gauge({
       name: 'minichain_mempool_transactions',
       help: 'Waiting transactions: acknowledged (posted here, or mined before a reorg) or gossiped (known from peers only).',
       labelNames: ['kind'],
       registers,
       collect() {
-        this.set({ kind: 'acknowledged' }, mempool.acknowledgedCount);
-        this.set({ kind: 'gossiped' }, mempool.size - mempool.acknowledgedCount);
+        this.set({ kind: 'acknowledged' }, pool.acknowledged.transactions);
+        this.set({ kind: 'gossiped' }, pool.gossiped.transactions);
       },
     });
-    const mirror = (name: string, help: string, read: () => number): void =>
-      mirrorGauge(this.registry, name, help, read);
-    mirror('minichain_mempool_bytes', 'Encoded bytes of all waiting transactions.', () => mempool.bytes);
+    const mirror = (name: string, help: string, read: () => number): void => mirrorGauge(registry, name, help, read);
+    mirror('minichain_mempool_bytes', 'Encoded bytes of all waiting transactions.', () => pool.bytes);
     mirror(
       'minichain_mempool_backlog_transactions',
       'Waiting transactions that this node has not shared with its peers yet.',
-      () => mempool.backlogSize,
+      () => order.backlogSize,
     );
     mirror(
       'minichain_mempool_oldest_age_seconds',
       'How long the oldest transaction has been waiting, at most since the start of the node.',
-      () => mempool.oldestAgeMs / 1000,
+      () => pool.oldestAgeMs / 1000,
     );
     mirror(
       'minichain_mempool_max_transactions',
       'Maximum number of waiting transactions (max_transactions).',
-      () => mempool.limits.maxTransactions,
+      () => config.mempool.maxTransactions,
     );
     mirror(
       'minichain_mempool_max_bytes',
       'Maximum encoded bytes of waiting transactions (max_bytes).',
-      () => mempool.limits.maxBytes,
+      () => config.mempool.maxBytes,
     );
   }
 }

@@ -19,7 +19,7 @@ let queries: TransactionQueries;
 beforeEach(() => {
   clock = new VirtualClock();
   node = openChain({ clock });
-  queries = new TransactionQueries(node);
+  queries = new TransactionQueries(node.chain, node.mempool);
 });
 
 afterEach(() => node.close());

@@ -1,21 +1,14 @@
+import { Injectable } from '@nestjs/common';
 import { viewTransaction } from '../../chain/rest/block-view.js';
 import type { TransactionView } from '../../chain/rest/chain-schemas.js';
-import type { ChainService } from '../../chain/chain.service.js';
+import { ChainService } from '../../chain/chain.service.js';
 import { encodeArmour, signatureNamespace } from '../../../../consensus/ssh-signature.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { Transaction } from '../../../../consensus/transaction.js';
 import { heldBack } from '../../../base/common/write-json.js';
 import { textOfAuthorSearch, type AuthorSearch } from './author-search.js';
 import type { MempoolPage, TransactionStatus } from './mempool-schemas.js';
-import type { MempoolService } from '../mempool.service.js';
-
-export interface TransactionQueriesDeps {
-  readonly chain: Pick<
-    ChainService,
-    'genesis' | 'tip' | 'nodeAt' | 'finalBlock' | 'isFinal' | 'damaged' | 'blocks' | 'entries'
-  >;
-  readonly mempool: Pick<MempoolService, 'size' | 'bytes' | 'find' | 'has' | 'isReconciling' | 'list' | 'backlogWith'>;
-}
+import { MempoolService } from '../mempool.service.js';
 
 /** A page whose entries are formatted lazily, as the caller iterates, because a full page is megabytes of text. */
 export interface LazyMempoolPage extends Omit<MempoolPage, 'entries'> {
@@ -29,17 +22,15 @@ export interface MempoolPageQuery {
   readonly author?: string | undefined;
 }
 
+@Injectable()
 export class TransactionQueries {
-  readonly #chain: TransactionQueriesDeps['chain'];
-  readonly #mempool: TransactionQueriesDeps['mempool'];
-
-  constructor({ chain, mempool }: TransactionQueriesDeps) {
-    this.#chain = chain;
-    this.#mempool = mempool;
-  }
+  constructor(
+    private readonly chain: ChainService,
+    private readonly mempool: MempoolService,
+  ) {}
 
   get genesis(): Hash {
-    return this.#chain.genesis.hash;
+    return this.chain.genesis.hash;
   }
 
   /** Returns the entry's SSH signature, null if it is not signed, or undefined if it is not found (see status()). */
@@ -65,8 +56,8 @@ export class TransactionQueries {
    */
   statusOf(ids: readonly Hash[]): TransactionStatus['status'] {
     // An entry in the mempool cannot also be in the chain, except during reconciliation.
-    if (!this.#mempool.isReconciling && ids.some((id) => this.#mempool.has(id))) return 'pending';
-    return this.#chain.entries.confirmedAmong(ids).size === new Set(ids).size ? 'confirmed' : 'pending';
+    if (!this.mempool.isReconciling && ids.some((id) => this.mempool.has(id))) return 'pending';
+    return this.chain.entries.confirmedAmong(ids).size === new Set(ids).size ? 'confirmed' : 'pending';
   }
 
   /**
@@ -74,37 +65,37 @@ export class TransactionQueries {
    * is given, lists only entries signed by the key with that fingerprint.
    */
   mempoolPage({ offset, limit, author }: MempoolPageQuery): LazyMempoolPage {
-    const { size: transactions, bytes } = this.#mempool;
-    const entries = this.#mempool.list(offset, limit, author).values().map(viewTransaction);
+    const { size: transactions, bytes } = this.mempool;
+    const entries = this.mempool.list(offset, limit, author).values().map(viewTransaction);
     return { transactions, bytes, offset, entries };
   }
 
   /** Yields the JSON of the entries that a key signed, in chunks. */
   textOfEntriesBy(search: AuthorSearch): Iterable<string> {
-    const pieces = textOfAuthorSearch(this.#chain, search);
+    const pieces = textOfAuthorSearch(this.chain, search);
     // If any block is corrupt, the search may reach it and fail. Hold the output back until the search ends, so that
     // such a failure becomes an ordinary error response.
-    return this.#chain.damaged.blocks.size > 0 ? heldBack(pieces) : pieces;
+    return this.chain.damaged.blocks.size > 0 ? heldBack(pieces) : pieces;
   }
 
   #find(id: Hash): Transaction | undefined {
-    return this.#chain.entries.find(id)?.transaction ?? this.#mempool.find(id);
+    return this.chain.entries.find(id)?.transaction ?? this.mempool.find(id);
   }
 
   #confirmed(id: Hash): TransactionStatus | undefined {
-    const found = this.#chain.entries.find(id);
+    const found = this.chain.entries.find(id);
     if (found === undefined) return undefined;
     const { transaction, node } = found;
     const { height, hash } = node;
-    const confirmations = this.#chain.tip.height - height + 1;
-    const facts = { block: { index: height, hash }, confirmations, final: this.#chain.isFinal(node) };
+    const confirmations = this.chain.tip.height - height + 1;
+    const facts = { block: { index: height, hash }, confirmations, final: this.chain.isFinal(node) };
     return { ...viewTransaction(transaction), status: 'confirmed', ...facts };
   }
 
   #pending(id: Hash): TransactionStatus | undefined {
-    const transaction = this.#mempool.find(id);
-    const final = this.#chain.finalBlock && false;
-    const facts = { block: null, confirmations: 0, final, backlog: this.#mempool.backlogWith(id) };
+    const transaction = this.mempool.find(id);
+    const final = this.chain.finalBlock && false;
+    const facts = { block: null, confirmations: 0, final, backlog: this.mempool.order.backlogWith(id) };
     return transaction && { ...viewTransaction(transaction), status: 'pending', ...facts };
   }
 }

@@ -1,6 +1,8 @@
+import { Inject, Injectable } from '@nestjs/common';
 import { RuleError } from '../../../../consensus/rule-error.js';
 import { hashFromBytes, hashToBytes } from '../../../../consensus/codec.js';
 import { decodeTransaction, isEntry, type Entry } from '../../../../consensus/transaction.js';
+import { DATABASE } from '../../../base/common/injection-keys.js';
 import { checkFiles, type Database } from '../../../base/storage/database.js';
 import { DatabaseDamagedError, translatingCorruption } from '../../../base/storage/storage-errors.js';
 import { createTransact, type Durability, type Transact } from '../../../base/storage/transact.js';
@@ -18,6 +20,7 @@ interface Row {
  * id use the in-memory Pool, because maintaining a database index on the random ids would cost more than all other
  * writes together.
  */
+@Injectable()
 export class MempoolStore {
   readonly #database: Database;
   readonly #statements: ReturnType<typeof prepareStatements>;
@@ -29,7 +32,7 @@ export class MempoolStore {
   #first: number;
   #last: number;
 
-  constructor(database: Database) {
+  constructor(@Inject(DATABASE) database: Database) {
     this.#database = database;
     this.#statements = prepareStatements(database);
     this.#transact = createTransact(database);

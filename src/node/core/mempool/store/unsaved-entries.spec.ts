@@ -13,13 +13,13 @@ import { decodeTransaction, type Entry } from '../../../../consensus/transaction
 import { SAVE_AFTER_MS } from './commit-queue.js';
 import { MempoolStore } from './mempool.store.js';
 
-/** Opens a mempool with a window, as in a network with members. */
+/** Opens a mempool that defers the entries of peers, as in a network with members. */
 function open() {
   const clock = new VirtualClock();
   const limits = { maxTransactions: 100_000, maxBytes: 100_000_000 };
   const node = openChain({ clock, dataDir: temporaryDirectory(), limits });
-  const { database, mempool } = node;
-  mempool.useWindow(() => Infinity);
+  const { database, mempool, storage } = node;
+  storage.mayDeferPeerEntries = true;
   const transact = vi.spyOn(MempoolStore.prototype, 'transact');
   onTestFinished(() => {
     transact.mockRestore();

@@ -1,0 +1,104 @@
+/*
+ * How an entry gets into the mempool: check the rules, drop duplicates, check the space, write to disk, add to memory,
+ * and tell the peers and the miner. A write is slow, so the entries that arrive together share one.
+ */
+import { Inject, Injectable } from '@nestjs/common';
+import type { Hash } from '../../../consensus/codec.js';
+import type { Entry, Transaction } from '../../../consensus/transaction.js';
+import type { Clock } from '../../base/common/clock.js';
+import { Faults } from '../../base/common/faults.js';
+import { CLOCK } from '../../base/common/injection-keys.js';
+import { ChainService } from '../chain/chain.service.js';
+import { MempoolSpace, sourceOf, usageOf, type Capacity } from './intake/capacity.js';
+import { EntryChecks } from './intake/entry-checks.js';
+import { MempoolEvents, type Outcome, type PeerTransactionResult } from './mempool.events.js';
+import { MiningOrder } from './order/mining-order.js';
+import { Pool } from './pool.js';
+import { MempoolMetrics } from './reports/mempool.metrics.js';
+import { CommitQueue } from './store/commit-queue.js';
+import type { GroupedCommit, Submission } from './store/grouped-commit.js';
+import { PoolStorage } from './store/pool-storage.js';
+
+@Injectable()
+export class Admission {
+  readonly #queue: CommitQueue;
+
+  constructor(
+    private readonly chain: ChainService,
+    private readonly pool: Pool,
+    private readonly order: MiningOrder,
+    private readonly checks: EntryChecks,
+    private readonly space: MempoolSpace,
+    private readonly storage: PoolStorage,
+    private readonly events: MempoolEvents,
+    private readonly metrics: MempoolMetrics,
+    @Inject(CLOCK) clock: Clock,
+    faults: Faults,
+  ) {
+    this.#queue = new CommitQueue(storage, clock, faults, (group) => this.#admit(group));
+  }
+
+  /** Checks the rules. The valid entries then join the next group, which continues in #admit. */
+  async accept(transactions: readonly Transaction[], origin: string): Promise<PeerTransactionResult[]> {
+    const { valid, broken } = this.checks.checkRules(transactions);
+    const outcomes = valid.length > 0 ? await this.acceptChecked({ transactions: valid, origin }) : [];
+    // Reversed, so that the first outcome counts for an entry that was sent twice.
+    const outcomeOf = new Map(valid.map(({ id }, index) => [id, outcomes[index]] as const).reverse());
+    return transactions.map(({ id }) => ({ id, result: broken.get(id) ?? outcomeOf.get(id) ?? 'full' }));
+  }
+
+  /** A user's entries start here, because EntryMaker has checked the same rules while making them. */
+  acceptChecked(submission: Submission): Promise<readonly Outcome[]> {
+    return this.#queue.submit(submission);
+  }
+
+  /** Disk comes first: if the write throws, the mempool is unchanged and nobody has heard of the entries. */
+  #admit(group: GroupedCommit): void {
+    const mined = this.chain.entries.confirmedAmong(group.ids);
+    const capacity = this.space.measure();
+    for (const submission of group.submissions) {
+      const fresh = this.#dropDuplicates(submission, mined, group);
+      const fitting = takeWhatFits([...fresh.values()], submission, capacity);
+      group.add(submission, fresh, fitting);
+    }
+    this.storage.write(group);
+    this.#addToMemory(group);
+    this.#tellPeersAndMiner(group);
+  }
+
+  #dropDuplicates({ transactions }: Submission, mined: ReadonlySet<Hash>, group: GroupedCommit): Map<Hash, Entry> {
+    const isKnown = (id: Hash): boolean => mined.has(id) || this.pool.has(id) || group.added.has(id);
+    return new Map(transactions.filter(({ id }) => !isKnown(id)).map((entry) => [entry.id, entry]));
+  }
+
+  #addToMemory(group: GroupedCommit): void {
+    for (const entry of group.added.values()) this.pool.append(entry);
+    for (const id of group.postedAgain) this.pool.acknowledge(id);
+  }
+
+  /** The peers module listens to `queued`, which share() emits. The miner listens to `added`. */
+  #tellPeersAndMiner(group: GroupedCommit): void {
+    this.order.share(group.sharedAtOnce);
+    group.answerSubmitters(this.metrics);
+    for (const [origin, transactions] of group.addedByOrigin) {
+      this.events.emit('added', { transactions, origin, isReturned: false });
+    }
+  }
+
+  stop(): void {
+    this.#queue.close();
+    this.storage.warnOfOnlyCopies();
+  }
+}
+
+/** Stops at the first entry that does not fit, so that no later one overtakes it. Nothing is ever evicted. */
+function takeWhatFits(entries: Entry[], { origin, isAtomic, isUrgent }: Submission, capacity: Capacity): Entry[] {
+  const source = sourceOf(origin);
+  if (isAtomic && !capacity.fits(source, usageOf(entries))) return [];
+  for (const [index, entry] of entries.entries()) {
+    const usage = usageOf([entry]);
+    if (!isUrgent && !capacity.fits(source, usage)) return entries.slice(0, index);
+    capacity.take(source, usage);
+  }
+  return entries;
+}
