@@ -17,7 +17,7 @@ const CORE = 'src/consensus/finality.js';
 const MEMBERS = 'src/node/members';
 const LIST = 'src/consensus/membership';
 const GOSSIP = 'src/node/members/gossip/vote-gossip.js';
-const HOLD = 'src/node/core/peers/entry-order/entry-hold.js';
+const HOLD = 'src/node/core/peers/extension/entry-hold.js';
 const ONLY_FINAL = [/this.#final,\s+this.#certified\s+\]/, 'this.#final]'];
 const QUORUM = /members > 3 && .* \? 2 : 1/;
 

@@ -10,7 +10,7 @@ import type { NodeKey } from '../../src/node/core/peers/protocol/node-key.js';
 import { Handshake } from '../../src/node/core/peers/protocol/handshake.js';
 import { Allowances } from '../../src/node/core/peers/defence/allowances.js';
 import { PeerBudgets } from '../../src/node/core/peers/defence/budget.js';
-import { serveBlocks } from '../../src/node/core/peers/sessions/serve-blocks.js';
+import { serveBlocks } from '../../src/node/core/peers/block-transfer/serve-blocks.js';
 import { Session, type HandlerTable } from '../../src/node/core/peers/sessions/session.js';
 import { decodeHashes, decodeTip, encodeTip, LIMITS, type PeerTip } from '../../src/node/core/peers/protocol/wire.js';
 import type { MemoryNetwork } from './memory-network.js';

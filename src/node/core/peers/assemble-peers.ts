@@ -19,7 +19,7 @@ import { BlockReceiver, isFresh } from './block-receiver.js';
 import { BlockRebuilder } from './compact-blocks/block-rebuild.js';
 import { BlockRepair } from './sync/block-repair.js';
 import type { ChannelWrapper, Dialer } from './sessions/channel.js';
-import { ClockWatch } from './health/clock-watch.js';
+import { ClockWatch } from './reports/clock-watch.js';
 import { CompactBlocks } from './compact-blocks/compact-blocks.js';
 import { Connections } from './connections/connections.js';
 import { Discovery } from './discovery.js';

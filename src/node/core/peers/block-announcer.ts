@@ -14,7 +14,7 @@ import { isFresh } from './block-receiver.js';
 import type { CompactBlocks } from './compact-blocks/compact-blocks.js';
 import type { Body } from './protocol/messages.js';
 import type { Peer } from './peer.js';
-import { intactBlock } from './sessions/serve-blocks.js';
+import { intactBlock } from './block-transfer/serve-blocks.js';
 import { encodeTip } from './protocol/wire.js';
 
 /**

@@ -16,10 +16,10 @@ import { costOf } from './defence/budget.js';
 import type { ReportFailure } from './sessions/failure.js';
 import { WireError, type BodyOf } from './protocol/messages.js';
 import type { Peer } from './peer.js';
-import { requestBlocks, type BlockQuery } from './sessions/request-blocks.js';
+import { requestBlocks, type BlockQuery } from './block-transfer/request-blocks.js';
 import { decodeTip, verifyWireBlock } from './protocol/wire.js';
 import { BlockDraft } from './compact-blocks/block-draft.js';
-import { BlockOrder } from './compact-blocks/block-order.js';
+import { BlockOrder } from './block-transfer/block-order.js';
 import type { BlockRebuilder, Rebuild } from './compact-blocks/block-rebuild.js';
 
 /**

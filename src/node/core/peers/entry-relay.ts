@@ -10,7 +10,7 @@ import type { Feature } from './protocol/features.js';
 import type { Body, BodyOf } from './protocol/messages.js';
 import type { Peer } from './peer.js';
 import { LIMITS, decodeHashes, encodeTip, inBatches } from './protocol/wire.js';
-import { ConfirmedExchange } from './entry-order/confirmed-exchange.js';
+import { ConfirmedExchange } from './receipts/confirmed-exchange.js';
 import { CoveredBlocks } from './entry-order/covered-blocks.js';
 import type { EntryExchange } from './entry-order/entry-exchange.js';
 import { EntryIntake } from './entry-order/entry-intake.js';

@@ -9,7 +9,7 @@ import { serveHeaders } from './header-sync.js';
 import type { Serving } from './defence/budget.js';
 import type { Body, BodyOf } from './protocol/messages.js';
 import type { Peer } from './peer.js';
-import { serveBlocks } from './sessions/serve-blocks.js';
+import { serveBlocks } from './block-transfer/serve-blocks.js';
 import type { HandlerTable } from './sessions/session.js';
 import { LIMITS, decodeHash, decodeHashes, encodeTip } from './protocol/wire.js';
 

@@ -1,4 +1,4 @@
-import type { PenaltyCode } from './defence/penalty-points.js';
+import type { PenaltyCode } from './protocol/penalty-points.js';
 import type { KeyId } from './protocol/node-key.js';
 import type { Direction } from './peer.js';
 import type { SyncState } from './sync/sync.js';

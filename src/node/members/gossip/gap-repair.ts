@@ -4,7 +4,7 @@ import type { ChainService } from '../../core/chain/chain.service.js';
 import type { Peer } from '../../core/peers/peer.js';
 import type { EntryPolicy } from '../../core/peers/extension/entry-policy.js';
 import type { ExtensionHost } from '../../core/peers/extension/peer-extension.js';
-import type { BlockQuery } from '../../core/peers/sessions/request-blocks.js';
+import type { BlockQuery } from '../../core/peers/block-transfer/request-blocks.js';
 import type { Plan } from '../voting/plan.js';
 import type { BlockAdmission } from './block-admission.js';
 

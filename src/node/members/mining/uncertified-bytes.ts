@@ -1,6 +1,6 @@
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { ChainService } from '../../core/chain/chain.service.js';
-import { intactBlock } from '../../core/peers/sessions/serve-blocks.js';
+import { intactBlock } from '../../core/peers/block-transfer/serve-blocks.js';
 
 /**
  * A branch that loses after an outage must be undone, and stays on disk. Entries beyond this many full blocks therefore

@@ -3,7 +3,7 @@ import type { RuleError } from '../../../../consensus/rule-error.js';
 import type { RareDecision } from './allowances.js';
 import { MESSAGES, WireError, type Body, type MessageKind } from '../protocol/messages.js';
 import type { Peer } from '../peer.js';
-import { PENALTIES } from './penalty-points.js';
+import { PENALTIES } from '../protocol/penalty-points.js';
 import type { Penalty } from '../peers.events.js';
 import { subjectOf, type Scoring } from './scoring.js';
 import type { Session } from '../sessions/session.js';

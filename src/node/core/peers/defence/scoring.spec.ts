@@ -5,7 +5,7 @@ import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { RULE_CODES } from '../../../../consensus/rule-error.js';
 import { openDatabase, type Database } from '../../../base/storage/database.js';
 import { PeerStore } from '../address-book/peer.store.js';
-import { PENALTIES } from './penalty-points.js';
+import { PENALTIES } from '../protocol/penalty-points.js';
 import { Scoring } from './scoring.js';
 
 const HOST = '10.0.0.7';

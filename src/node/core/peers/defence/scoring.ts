@@ -2,7 +2,7 @@ import type { Clock } from '../../../base/common/clock.js';
 import { isLoopback } from '../../../base/config/address.js';
 import type { KeyId } from '../protocol/node-key.js';
 import type { BanRow, PeerStore } from '../address-book/peer.store.js';
-import { PENALTIES, type PenaltyCode } from './penalty-points.js';
+import { PENALTIES, type PenaltyCode } from '../protocol/penalty-points.js';
 
 const BAN_SCORE = 100;
 /** A score halves in this time, so that only repeated misbehaviour leads to a ban. */

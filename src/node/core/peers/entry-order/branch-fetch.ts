@@ -6,9 +6,9 @@ import type { ChainService } from '../../chain/chain.service.js';
 import { costOf } from '../defence/budget.js';
 import type { BodyOf } from '../protocol/messages.js';
 import type { Peer } from '../peer.js';
-import { requestBlocks } from '../sessions/request-blocks.js';
+import { requestBlocks } from '../block-transfer/request-blocks.js';
 import { LIMITS, checkCount, decodeHash, decodeTip, verifyWireBlock } from '../protocol/wire.js';
-import { intactBlock } from '../sessions/serve-blocks.js';
+import { intactBlock } from '../block-transfer/serve-blocks.js';
 import type { CoveredBlocks } from './covered-blocks.js';
 import type { EntryIntake } from './entry-intake.js';
 

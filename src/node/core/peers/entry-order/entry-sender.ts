@@ -2,7 +2,7 @@ import type { Timer } from '../../../base/common/clock.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
 import type { EntryPolicy } from '../extension/entry-policy.js';
-import { EntryHold, type EntryHoldDeps } from './entry-hold.js';
+import { EntryHold, type EntryHoldDeps } from '../extension/entry-hold.js';
 import type { EntryOutbox } from './entry-outbox.js';
 
 /**

@@ -4,7 +4,7 @@ import { TO_ALL_PEERS, type EntryPolicy } from './entry-policy.js';
 import type { Feature } from '../protocol/features.js';
 import type { Peer } from '../peer.js';
 import type { HandlerTable } from '../sessions/session.js';
-import type { BlockQuery } from '../sessions/request-blocks.js';
+import type { BlockQuery } from '../block-transfer/request-blocks.js';
 
 /** Handles the messages of peer.proto that the core has no use for. */
 export interface PeerExtension {

@@ -4,7 +4,7 @@ import { mirrorCounter, mirrorGauge } from '../../../base/common/mirror-metrics.
 import { REGISTRY } from '../../../base/common/injection-keys.js';
 import { REBUILDS, type Rebuild } from '../compact-blocks/block-rebuild.js';
 import { MESSAGES, type BodyCase, type MessageKind } from '../protocol/messages.js';
-import { PENALTIES } from '../defence/penalty-points.js';
+import { PENALTIES } from '../protocol/penalty-points.js';
 import type { TrafficMeter, UnknownRole } from '../sessions/session.js';
 import type { SyncStatus } from '../sync/sync.js';
 

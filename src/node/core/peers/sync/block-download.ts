@@ -9,7 +9,7 @@ import { failureOf } from '../sessions/failure.js';
 import { WireError } from '../protocol/messages.js';
 import type { Peer } from '../peer.js';
 import type { RequestTuner } from './request-tuner.js';
-import { requestBlocks, type FetchedBlock } from '../sessions/request-blocks.js';
+import { requestBlocks, type FetchedBlock } from '../block-transfer/request-blocks.js';
 import { LIMITS } from '../protocol/wire.js';
 
 const REQUESTS_PER_PEER = 2;

@@ -8,7 +8,7 @@ import { SteppedWork } from '../../../../consensus/steps.js';
 import { failureOf } from '../sessions/failure.js';
 import type { WireError } from '../protocol/messages.js';
 import type { Peer } from '../peer.js';
-import { requestBlocks } from '../sessions/request-blocks.js';
+import { requestBlocks } from '../block-transfer/request-blocks.js';
 import { verifyWireBlock } from '../protocol/wire.js';
 
 const RETRY_MS = 10_000;

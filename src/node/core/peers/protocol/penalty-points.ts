@@ -1,5 +1,5 @@
 import type { RuleCode } from '../../../../consensus/rule-error.js';
-import type { WireError } from '../protocol/messages.js';
+import type { WireError } from './messages.js';
 
 export type PenaltyCode = RuleCode | WireError['code'];
 

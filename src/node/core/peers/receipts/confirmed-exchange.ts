@@ -1,10 +1,10 @@
 import type { Hash } from '../../../../consensus/codec.js';
 import type { Body, BodyOf } from '../protocol/messages.js';
 import type { Peer } from '../peer.js';
-import { fetchBranch } from './branch-fetch.js';
-import type { EntryExchange, EntryExchangeDeps } from './entry-exchange.js';
-import { EntryInbox } from './entry-inbox.js';
-import { EntryOutbox } from './entry-outbox.js';
+import { fetchBranch } from '../entry-order/branch-fetch.js';
+import type { EntryExchange, EntryExchangeDeps } from '../entry-order/entry-exchange.js';
+import { EntryInbox } from '../entry-order/entry-inbox.js';
+import { EntryOutbox } from '../entry-order/entry-outbox.js';
 import { LinkCredit } from './link-credit.js';
 
 /** A vote cannot overtake a message that is being sent, so messages are small. */

@@ -2,7 +2,7 @@ import type { Hash } from '../../../../consensus/codec.js';
 import { hash256 } from '../../../../consensus/hash.js';
 import { decodeHeader, HEADER_BYTES } from '../../../../consensus/header.js';
 import { WireError } from '../protocol/messages.js';
-import type { Session } from './session.js';
+import type { Session } from '../sessions/session.js';
 import { checkBlockCount, checkCount, encodeHashes } from '../protocol/wire.js';
 
 const TIMEOUT_MS = 10_000;
