@@ -5,6 +5,7 @@ import { hashToBytes } from '../../src/consensus/codec.js';
 import { createDataTransaction, type DataTransaction } from '../../src/consensus/data-transaction.js';
 import type { Entry } from '../../src/consensus/transaction.js';
 import { createParams } from '../../src/consensus/params.js';
+import type { MempoolService } from '../../src/node/core/mempool/mempool.service.js';
 import { CompactBlocks } from '../../src/node/core/peers/compact-blocks/compact-blocks.js';
 import { Verdict_Result } from '../../src/node/core/peers/generated/minichain/v1/peer.js';
 import type { Body, BodyCase } from '../../src/node/core/peers/protocol/messages.js';
@@ -85,7 +86,10 @@ export async function announce({ bytes }: Served, tip = lab.tip): Promise<void> 
 
 /** Announces a block whose entries the node has. */
 export async function announceCompact(block: Block): Promise<void> {
-  const compact = new CompactBlocks({ queueSize: 0 }).announcementFor({ supports: () => true, has: () => true }, block);
+  const compact = new CompactBlocks({ queueSize: 0 } as MempoolService).announcementFor(
+    { supports: () => true, has: () => true },
+    block,
+  );
   await announceAs({ $case: 'newCompactBlock', value: { ...compact!, tip: encodeTip(lab.tip) } });
 }
 

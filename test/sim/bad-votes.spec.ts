@@ -72,7 +72,7 @@ it.each<[string, Partial<SignedVote>]>([
   const before = membershipOf(net.node('alice')).voting.view;
   sendVotes({ ...known, ...change });
   await net.until('mallory is banned', () => mallory.closedBecause !== undefined);
-  expect(net.node('alice').peers.bans()).toMatchObject([{ code: 'wrong-proof' }]);
+  expect(net.node('alice').peers.controls.bans()).toMatchObject([{ code: 'wrong-proof' }]);
   expect(
     members('alice')
       .members()
@@ -91,7 +91,7 @@ it.each([
     send({ claim: { key, term: BigInt(net.clock.nowMs()), signature: Buffer.alloc(signatureBytes, 1) } });
   }
   await net.until('mallory is banned', () => mallory.closedBecause !== undefined);
-  expect(net.node('alice').peers.bans()).toMatchObject([{ code }]);
+  expect(net.node('alice').peers.controls.bans()).toMatchObject([{ code }]);
   expect(members('alice').view().miner).toBe(before);
 });
 
@@ -101,7 +101,7 @@ it('rejects a response to its own request that no member has signed', async () =
   expect(asked).not.toBe(0n);
   send({ answer: { asked, key, list: Buffer.alloc(33), signature: Buffer.alloc(64, 1), fileFingerprint: '' } });
   await net.until('mallory is banned', () => mallory.closedBecause !== undefined);
-  expect(net.node('alice').peers.bans()).toMatchObject([{ code: 'wrong-proof' }]);
+  expect(net.node('alice').peers.controls.bans()).toMatchObject([{ code: 'wrong-proof' }]);
 });
 
 it('ignores votes from unknown keys without penalising the sender', async () => {

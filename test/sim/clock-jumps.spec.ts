@@ -62,7 +62,7 @@ describe.each([-5 * MINUTE_MS, DAY_MS, -DAY_MS])('when the wall clock of a node 
     }
     await net.converged(undefined, 70_000);
     expect(net.node('n3').chain.tip.height).toBe(23);
-    expect(net.node('n3').peers.bans()).toEqual([]);
+    expect(net.node('n3').peers.controls.bans()).toEqual([]);
   });
 
   it('mines without delay if the rules allow its timestamps', async () => {

@@ -137,7 +137,7 @@ export const silentHeavyBranch: Scenario = {
       await net.pass(dice.below(15_000));
     }
     const isBanned = ({ peers }: (typeof net.nodes)[number]): boolean =>
-      peers.bans().some(({ subject }) => subject.endsWith(ATTACKERS[0]!));
+      peers.controls.bans().some(({ subject }) => subject.endsWith(ATTACKERS[0]!));
     await net.until('the silent attacker is banned', () => net.nodes.every(isBanned), 15 * MINUTE_MS);
     if (pauses > 0) throw new Error(`mining paused ${pauses} times`);
     for (const attacker of attackers) attacker.end();

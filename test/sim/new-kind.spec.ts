@@ -94,7 +94,7 @@ describe('a new kind of transaction', () => {
     const restarted = await net.restart('n1');
     expect(locationOf(restarted, first)).toBe('chain');
     expect(locationOf(restarted, second)).toBe('mempool');
-    expect([...restarted.peers.bans(), ...net.node('n2').peers.bans()]).toEqual([]);
+    expect([...restarted.peers.controls.bans(), ...net.node('n2').peers.controls.bans()]).toEqual([]);
     const { params } = restarted.chain;
     await net.stop('n1');
     expect(await reindex({ dataDir, params, log: silentLog })).toMatchObject({ entries: 1, lostEntries: 0, height: 3 });

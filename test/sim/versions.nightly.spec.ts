@@ -46,7 +46,7 @@ describe('nodes that speak an older and a newer protocol', () => {
     await net.meshed();
     await net.converged();
     for (const node of net.nodes) {
-      expect(node.peers.bans()).toEqual([]);
+      expect(node.peers.controls.bans()).toEqual([]);
       expect(node.peers.list().map(({ score }) => score)).toEqual(Array(node.peers.list().length).fill(0));
       expect(await total(node, 'minichain_peer_misbehaviour_total')).toBe(0);
       expect(await total(node, 'minichain_peer_messages_dropped_total')).toBe(0);

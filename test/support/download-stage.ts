@@ -2,7 +2,8 @@ import { linkHeader, type BlockNode } from '../../src/consensus/block-tree.js';
 import type { Block } from '../../src/consensus/block.js';
 import { BlockDownload, type DownloadResult } from '../../src/node/core/peers/sync/block-download.js';
 import type { Body } from '../../src/node/core/peers/protocol/messages.js';
-import type { Peer } from '../../src/node/core/peers/peer.js';
+import { Penalties } from '../../src/node/core/peers/defence/penalties.js';
+import { CatchingUp } from '../../src/node/core/peers/sync/catching-up.js';
 import { RequestTuner } from '../../src/node/core/peers/sync/request-tuner.js';
 import type { HandlerTable } from '../../src/node/core/peers/sessions/session.js';
 import { decodeHashes } from '../../src/node/core/peers/protocol/wire.js';
@@ -10,6 +11,7 @@ import { mineChain, openChain } from './chain-builders.js';
 import { MemoryNetwork } from './memory-network.js';
 import { linkTo, type PeerLink, type ScriptedPeer } from './scripted-peer.js';
 import { SeededRandom } from './seeded-random.js';
+import { wireSync } from './sync-wiring.js';
 import { VirtualClock } from './virtual-clock.js';
 
 export function answerOf(blocks: readonly Block[]): Body {
@@ -54,19 +56,30 @@ export class DownloadStage {
     this.links.push(link);
     return link.remote;
   };
-  readonly create = (branch: readonly BlockNode[]): BlockDownload =>
-    new BlockDownload({
-      branch,
-      chain: this.ours.chain,
-      clock: this.clock,
-      tuner: this.tuner,
-      ports: {
-        sources: () => this.links.map(({ peer }) => peer),
-        blame: (peer: Peer, { code }) => void this.blamed.push(`${peer.nodeId} ${code}`),
-        connecting: () => {},
-        progress: () => {},
-      },
+  readonly create = (
+    branch: readonly BlockNode[],
+    chain = this.ours.chain,
+    peers = () => this.links.map(({ peer }) => peer),
+  ): BlockDownload => {
+    const { clock, tuner } = this;
+    const wiring = wireSync({
+      chain,
+      clock,
+      peers,
+      blame: (peer, { code }) => void this.blamed.push(`${peer.nodeId} ${code}`),
     });
+    const [catchingUp, penalties] = [wiring.get(CatchingUp), wiring.get(Penalties)];
+    return new BlockDownload({
+      branch,
+      chain,
+      clock,
+      tuner,
+      catchingUp,
+      penalties,
+      sources: peers,
+      progress: () => {},
+    });
+  };
   readonly finish = async (download: BlockDownload): Promise<DownloadResult | Error> => {
     let result: DownloadResult | Error | undefined;
     download.run().then(

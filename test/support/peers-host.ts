@@ -1,14 +1,20 @@
+import { Faults } from '../../src/node/base/common/faults.js';
+import { CLOCK, DATABASE, LOGGER, NODE_CONFIG, RANDOM, REGISTRY } from '../../src/node/base/common/injection-keys.js';
+import { ChainService } from '../../src/node/core/chain/chain.service.js';
+import { MempoolService } from '../../src/node/core/mempool/mempool.service.js';
 import type { Logger } from '../../src/node/base/common/logger.js';
 import type { NodeConfig } from '../../src/node/base/config/node-config.js';
 import { PRIVATE_RANGES } from '../../src/node/base/config/schema.js';
 import type { ConsensusParams } from '../../src/consensus/params.js';
 import type { MempoolLimits } from '../../src/node/core/mempool/intake/capacity.js';
 import { NO_EXTENSION, type PeerExtension } from '../../src/node/core/peers/extension/peer-extension.js';
-import { PeersMetrics } from '../../src/node/core/peers/reports/peers.metrics.js';
+import { PeersModule } from '../../src/node/core/peers/peers.module.js';
+import { DIALER } from '../../src/node/core/peers/sessions/channel.js';
 import { PeersService } from '../../src/node/core/peers/peers.service.js';
 import { openChain, silentLog, type TestChain } from './chain-builders.js';
 import type { MemoryNetwork } from './memory-network.js';
 import { ScriptedPeer, serving, type HelloChange } from './scripted-peer.js';
+import { Wiring } from './wiring.js';
 
 export interface HostOptions {
   /** Bootstrap addresses, as "host:port". */
@@ -66,21 +72,21 @@ export function openHost(net: MemoryNetwork, name: string, options: HostOptions 
       ...(options.isCertified === true ? { tls: {} } : {}),
     },
   } as NodeConfig;
-  const { database, chain, mempool } = test;
-  const metrics = new PeersMetrics(test.registry);
-  const dialer = net.dialerOf(name);
-  const peers = new PeersService(
-    config,
-    database,
-    net.clock,
-    net.random.fork(),
-    log,
-    dialer,
-    chain,
-    mempool,
-    test.faults,
-    metrics,
-  );
+  const peers = new Wiring(
+    [PeersModule],
+    [
+      [NODE_CONFIG, config],
+      [DATABASE, test.database],
+      [CLOCK, net.clock],
+      [RANDOM, net.random.fork()],
+      [LOGGER, log],
+      [REGISTRY, test.registry],
+      [DIALER, net.dialerOf(name)],
+      [ChainService, test.chain],
+      [MempoolService, test.mempool],
+      [Faults, test.faults],
+    ],
+  ).get(PeersService);
   const unlisten = net.listen(address, (channel) => peers.acceptInbound(channel));
   peers.useExtension(() => ({ ...NO_EXTENSION, ...options.extension }));
   peers.start();

@@ -56,7 +56,7 @@ export function ruleText(code: string): string {
 }
 
 export function sourceOf(code: string): string | undefined {
-  if (code === FAR_BEHIND) return 'src/node/core/peers/block-receiver.ts';
+  if (code === FAR_BEHIND) return 'src/node/core/peers/defence/far-behind.ts';
   return isRule(code) ? `src/${RULE_FILES[code]}` : undefined;
 }
 

@@ -186,7 +186,7 @@ const CASES = {
     const line = [...order, network.follower];
     const narrow = (name: string): void => {
       const distant = line.filter((other) => Math.abs(line.indexOf(other) - line.indexOf(name)) > 1);
-      for (const other of distant) net.node(name).peers.refuse(other);
+      for (const other of distant) net.node(name).peers.controls.refuse(other);
     };
     line.forEach(narrow);
     net.setConditions({ bytesPerSecond: 4 * MBIT });

@@ -54,7 +54,8 @@ export const CASES = {
     const { net, members, follower } = network;
     const line = [...members, follower];
     for (const [at, name] of line.entries()) {
-      for (const other of line.filter((_, place) => Math.abs(place - at) > 1)) net.node(name).peers.refuse(other);
+      for (const other of line.filter((_, place) => Math.abs(place - at) > 1))
+        net.node(name).peers.controls.refuse(other);
     }
     // The direct presence messages expire meanwhile.
     await net.pass(6_000);

@@ -117,7 +117,7 @@ const CASES: Record<string, (cast: Cast) => Promise<void>> = {
   async 'a follower has no link to the proposer'({ net, network, dice, report }) {
     const { follower, members, successors } = network;
     const gateway = dice.pick(successors);
-    for (const member of members) if (member !== gateway) net.node(follower).peers.refuse(member);
+    for (const member of members) if (member !== gateway) net.node(follower).peers.controls.refuse(member);
     net.setConditions({ bytesPerSecond: 2 * MBIT, latencyMs: [20, 22] });
     report('time for 2 MB in ms', await drain(network, follower, gateway, 250), 15_000);
   },

@@ -1,10 +1,17 @@
+// How a node finds more nodes. It starts with a few configured addresses, and peers tell each other the ones that
+// they know. The addresses go into the PeerBook, and Dialling connects to them while there is room for more peers.
+import { Inject, Injectable } from '@nestjs/common';
+import { RANDOM } from '../../base/common/injection-keys.js';
 import type { Logger } from '../../base/common/logger.js';
 import type { Random } from '../../base/common/random.js';
+import { PeerBook } from './address-book/peer-book.js';
+import { OwnIdentity } from './connections/own-identity.js';
+import { PeerTable } from './peer-table.js';
+import type { Peer } from './peer.js';
 import { isDialableFrom } from './protocol/address.js';
 import type { BodyOf } from './protocol/messages.js';
-import type { Peer } from './peer.js';
-import type { PeerBook } from './address-book/peer-book.js';
 import { LIMITS, checkCount } from './protocol/wire.js';
+import { PEERS_LOG } from './reports/peers-log.js';
 
 const RESPONSE_TIMEOUT_MS = 5_000;
 /**
@@ -13,19 +20,23 @@ const RESPONSE_TIMEOUT_MS = 5_000;
  */
 const MAX_ALTERNATIVES = 16;
 
-/** Peer discovery. Each new peer is asked for the addresses that it knows, and is announced to the other peers. */
+@Injectable()
 export class Discovery {
   constructor(
     private readonly book: PeerBook,
-    private readonly random: Random,
-    private readonly log: Logger,
-    private readonly peers: () => Iterable<Peer>,
-  ) {}
+    private readonly peers: PeerTable,
+    self: OwnIdentity,
+    @Inject(RANDOM) private readonly random: Random,
+    @Inject(PEERS_LOG) private readonly log: Logger,
+  ) {
+    book.noteOwn(self.advertisedAddress);
+  }
 
+  /** Tells the other peers about a new peer, and asks it for the addresses that it knows. */
   async introduce(peer: Peer): Promise<void> {
     const { address } = peer.identity;
     if (address !== undefined) {
-      for (const other of this.peers()) {
+      for (const other of this.peers.all) {
         if (other !== peer) other.session.notify({ $case: 'peers', value: { peers: [{ address }] } });
       }
     }
@@ -63,7 +74,7 @@ export class Discovery {
 
   /** Returns the addresses that our peers advertise, followed by those that we have reached, most recent first. */
   serve(): BodyOf<'peers'> {
-    const present = [...this.peers()].flatMap(({ identity }) => identity.address ?? []);
+    const present = this.peers.all.flatMap(({ identity }) => identity.address ?? []);
     const reached = this.book.known.filter((entry) => entry.answeredAtMs !== undefined);
     reached.sort((a, b) => b.answeredAtMs! - a.answeredAtMs!);
     const addresses = new Set([...present, ...reached.map(({ address }) => address)]);

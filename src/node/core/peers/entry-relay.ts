@@ -1,114 +1,114 @@
-import { hashToBytes, type Hash } from '../../../consensus/codec.js';
-import type { Transaction } from '../../../consensus/transaction.js';
+// How an entry (a transaction) reaches the miners. A node sends each entry that joins its mempool to the peers that
+// lack it. They add it to their own mempools, and so pass it on in turn. Unlike in Bitcoin, entries keep their order
+// on the way, which entry-order/README.md explains.
+import { Inject, Injectable } from '@nestjs/common';
+import { RuleError } from '../../../consensus/rule-error.js';
+import type { Entry, Transaction } from '../../../consensus/transaction.js';
 import type { Clock } from '../../base/common/clock.js';
-import type { Turns } from '../../base/common/turns.js';
-import type { ChainService } from '../chain/chain.service.js';
-import type { MempoolService } from '../mempool/mempool.service.js';
-import type { EntryPolicy } from './extension/entry-policy.js';
-import type { ReportFailure } from './sessions/failure.js';
-import type { Feature } from './protocol/features.js';
-import type { Body, BodyOf } from './protocol/messages.js';
-import type { Peer } from './peer.js';
-import { LIMITS, decodeHashes, encodeTip, inBatches } from './protocol/wire.js';
-import { ConfirmedExchange } from './receipts/confirmed-exchange.js';
+import { CLOCK } from '../../base/common/injection-keys.js';
+import { Turns } from '../../base/common/turns.js';
+import { ChainService } from '../chain/chain.service.js';
+import { MempoolService } from '../mempool/mempool.service.js';
+import { costOf } from './defence/budget.js';
+import { Penalties } from './defence/penalties.js';
 import { CoveredBlocks } from './entry-order/covered-blocks.js';
-import type { EntryExchange } from './entry-order/entry-exchange.js';
+import type { EntryExchange, EntryExchangeDeps } from './entry-order/entry-exchange.js';
 import { EntryIntake } from './entry-order/entry-intake.js';
 import { EntrySender } from './entry-order/entry-sender.js';
 import { ListedExchange } from './entry-order/listed-exchange.js';
+import { serveList } from './entry-order/serve-list.js';
+import { ExtensionSlot } from './extension/peer-extension.js';
+import type { Peer } from './peer.js';
+import type { Body, BodyOf } from './protocol/messages.js';
+import { LIMITS, decodeHashes, encodeTip, inBatches } from './protocol/wire.js';
+import { ConfirmedExchange } from './receipts/confirmed-exchange.js';
 
-/** Number of ids encoded per event-loop iteration. */
-const SLICE_IDS = 5_000;
-
-export interface EntryGossipDeps {
-  readonly chain: ChainService;
-  readonly mempool: MempoolService;
-  readonly clock: Clock;
-  readonly turns: Turns;
-  readonly peers: () => readonly Peer[];
-  readonly policy: () => EntryPolicy;
-  /** The features in this node's Hello. */
-  readonly features: () => readonly Feature[];
-  readonly failed: ReportFailure;
-  readonly isVerifying: (hash: Hash) => boolean;
-}
-
-/** Exchanges entries with all peers. README.md in this folder follows an entry from one node to another. */
-export class EntryGossip {
-  readonly #deps: EntryGossipDeps;
-  readonly #sender: EntrySender;
-  readonly #intake: EntryIntake;
-  readonly #covered: CoveredBlocks;
+@Injectable()
+export class EntryRelay {
+  readonly intake: EntryIntake;
   readonly #exchanges = new WeakMap<Peer, EntryExchange>();
+  readonly #deps: EntryExchangeDeps;
+  #subscriptions: (() => void)[] = [];
 
-  constructor(deps: EntryGossipDeps) {
-    const { chain, clock, isVerifying, peers, policy } = deps;
-    this.#deps = deps;
-    this.#sender = new EntrySender({
-      ...deps,
-      outboxes: () => peers().flatMap((peer) => this.#exchanges.get(peer)?.outbox ?? []),
+  constructor(
+    private readonly chain: ChainService,
+    private readonly mempool: MempoolService,
+    private readonly sender: EntrySender,
+    covered: CoveredBlocks,
+    penalties: Penalties,
+    private readonly extension: ExtensionSlot,
+    turns: Turns,
+    @Inject(CLOCK) private readonly clock: Clock,
+  ) {
+    const intake = new EntryIntake({
+      chain,
+      mempool,
+      clock,
+      turns,
+      offer: (peer, entries) => this.#accept(peer, entries),
     });
-    this.#intake = new EntryIntake(deps);
-    this.#covered = new CoveredBlocks(chain, clock, isVerifying, (waitedMs) => policy().isInTransit(waitedMs));
+    const onReady = (): void => sender.sendSoon();
+    this.intake = intake;
+    this.#deps = { chain, mempool, covered, intake, penalties, extension, turns, clock, onReady };
   }
 
-  start(): void {
-    this.#sender.start();
+  /**
+   * Passes on entries that have joined the mempool, whether a client posted them or a peer sent them. Each peer's outbox
+   * skips the entries that the peer has, and sends the others in a NewTransactions message.
+   * @param isReturned whether they come from a block that a reorganisation has disconnected.
+   */
+  passOn(entries: readonly Entry[], isReturned: boolean): void {
+    for (const outbox of this.sender.outboxes) outbox.add(entries, isReturned);
+    this.sender.sendSoon(isReturned);
   }
 
-  stop(): void {
-    this.#sender.stop();
-  }
-
-  /** Chooses the generation of the protocol for a new peer, and exchanges entries until the session ends. */
-  connected(peer: Peer): void {
-    const onReady = (): void => this.#sender.sendSoon();
-    const deps = { ...this.#deps, covered: this.#covered, intake: this.#intake, onReady };
-    const hasReceipts = peer.supports('receipts') && this.#deps.features().includes('receipts');
-    const exchange = hasReceipts ? new ConfirmedExchange(peer, deps) : new ListedExchange(peer, deps);
-    this.#exchanges.set(peer, exchange);
-    exchange.start();
-  }
-
-  /** @throws the errors of EntryExchange.receive. */
-  async receiveTransactions(peer: Peer, message: BodyOf<'newTransactions'>): Promise<Body | void> {
+  /**
+   * Receives a NewTransactions message. Its entries wait for the peer's earlier ones, and those that are new to this
+   * node then go to `#accept`.
+   * @throws the errors of EntryExchange.receive.
+   */
+  async receive(peer: Peer, message: BodyOf<'newTransactions'>): Promise<Body | void> {
     return this.#exchanges.get(peer)?.receive(message);
   }
 
   /**
-   * Returns the ids of the entries available for rebuilding a block. These include entries that are still being stored,
-   * because a block can arrive right after its last entries.
+   * Offers a peer's entries to the mempool. It checks them and emits 'queued', which leads to `passOn`.
+   * @returns the entries from the first one that did not fit.
+   * @throws RuleError, for which the peer is penalised.
    */
-  availableIds(): Hash[] {
-    return [...this.#deps.mempool.ids(), ...this.#intake.arriving.keys()];
-  }
-
-  /** Returns an available entry, or undefined if it has since left the mempool. */
-  availableEntry(id: Hash): Transaction | undefined {
-    return this.#intake.arriving.get(id) ?? this.#deps.mempool.get(id);
-  }
-
-  /** Number of ids in a response to GetMempool. */
-  get listedCount(): number {
-    return Math.min(this.#deps.mempool.queueSize, LIMITS.mempoolIds) + this.#ancestorCount;
-  }
-
-  async serveMempool(peer: Peer): Promise<BodyOf<'mempool'>> {
-    const { chain, mempool, turns } = this.#deps;
-    const hashes = this.#exchanges.get(peer)?.serveMempool() ?? [];
-    const below = Array.from({ length: this.#ancestorCount }, (_, n) => chain.nodeAt(chain.tip.height - 1 - n)!);
-    const ancestors = Buffer.concat(below.map(({ hash }) => hashToBytes(hash)));
-    const state = { tip: encodeTip(chain.tip), ancestors, isReturning: mempool.isReturning };
-    const ids: Buffer[] = [];
-    for (let start = 0; start < hashes.length; start += SLICE_IDS) {
-      if (start > 0) await turns.next();
-      for (const hash of hashes.slice(start, start + SLICE_IDS)) ids.push(hashToBytes(hash));
+  async #accept(peer: Peer, transactions: readonly Transaction[]): Promise<Transaction[]> {
+    if (transactions.length === 0) return [];
+    const results = await this.mempool.acceptFromPeer(transactions, peer.nodeId);
+    for (const [index, { id, result }] of results.entries()) {
+      const transaction = transactions[index]!;
+      if (result === 'accepted') {
+        peer.usefulAtMs = this.clock.monotonicMs();
+        peer.budget.refund(costOf(transaction.bytes.length, 1));
+      } else if (result !== 'full' && result !== 'duplicate')
+        throw new RuleError(result, `transaction ${id} breaks a rule`);
     }
-    return { ids, ...state };
+    const firstRefused = results.findIndex(({ result }) => result === 'full');
+    return firstRefused < 0 ? [] : transactions.slice(firstRefused);
   }
 
-  serveTransactions(peer: Peer, message: BodyOf<'getTransactions'>): BodyOf<'transactions'> {
-    const { chain, mempool } = this.#deps;
+  /** Begins the exchange with a new peer: each side asks for the ids in the other's mempool, then for what it lacks. */
+  connected(peer: Peer): void {
+    // Between members, entries are only pushed, and each message gets a receipt.
+    const Exchange = this.extension.isShared('receipts', peer) ? ConfirmedExchange : ListedExchange;
+    const exchange = new Exchange(peer, this.#deps);
+    this.#exchanges.set(peer, exchange);
+    this.sender.add(exchange.outbox);
+    exchange.start();
+  }
+
+  /** Responds to GetMempool with the ids of the pending entries. */
+  serveIds(peer: Peer): Promise<Body | undefined> {
+    return serveList(peer, this.#exchanges.get(peer), this.#deps);
+  }
+
+  /** Responds to GetTransactions with as many of the requested entries as fit into one message. */
+  serveEntries(peer: Peer, message: BodyOf<'getTransactions'>): BodyOf<'transactions'> {
+    const { chain, mempool } = this;
     const wanted = decodeHashes(message.ids, LIMITS.transactions);
     const [first = []] = inBatches(wanted.flatMap((id) => mempool.get(id) ?? []));
     for (const { id } of first) peer.known.add(id);
@@ -116,9 +116,16 @@ export class EntryGossip {
     return { transactions, tip: encodeTip(chain.tip), isReturning: mempool.isReturning };
   }
 
-  /** The ancestors in a Mempool message end at the final block, because every peer will get that block by syncing. */
-  get #ancestorCount(): number {
-    const { tip, finalBlock } = this.#deps.chain;
-    return Math.min(LIMITS.ancestors, tip.height - (finalBlock?.height ?? 0));
+  start(): void {
+    const { events } = this.mempool;
+    this.#subscriptions = [
+      events.on('queued', ({ entries, isReturned }) => this.passOn(entries, isReturned)),
+      events.on('removed', (ids) => this.sender.forget(ids)),
+    ];
+  }
+
+  stop(): void {
+    for (const unsubscribe of this.#subscriptions) unsubscribe();
+    this.sender.stop();
   }
 }

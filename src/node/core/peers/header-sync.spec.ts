@@ -18,6 +18,7 @@ import { encodeHeader } from '../../../consensus/header.js';
 import { fetchHeaders, serveHeaders } from './header-sync.js';
 import type { Body } from './protocol/messages.js';
 import type { HandlerTable } from './sessions/session.js';
+import { HeaderLimits } from './sync/header-limits.js';
 import { LIMITS, decodeHashes } from './protocol/wire.js';
 
 function headersOf(blocks: readonly Block[]): Body {
@@ -43,7 +44,7 @@ describe('fetchHeaders', () => {
   const link = (handlers: HandlerTable): PeerLink => linkTo(net, 'them', handlers, theirs.chain.tip);
   const fetch = async ({ peer }: PeerLink): Promise<readonly BlockNode[] | string> => {
     let result: readonly BlockNode[] | string | undefined;
-    const outcome = fetchHeaders({ peer, chain: ours.chain, clock, timeoutMs: 5_000 }).then(
+    const outcome = fetchHeaders({ peer, chain: ours.chain, clock, limits: new HeaderLimits(clock, 5_000) }).then(
       ({ nodes }) => nodes,
       (error: Error & { code?: string; reason?: string }) => error.code ?? error.reason ?? String(error),
     );
@@ -165,8 +166,7 @@ describe('fetchHeaders', () => {
           peer,
           chain: ours.chain,
           clock,
-          timeoutMs: 5_000,
-          othersWait: () => othersWait,
+          limits: new HeaderLimits(clock, 5_000, () => othersWait),
         });
         const { end, nodes } = await clock.during('headers', fetching, 600_000);
         expect([end, Math.ceil(nodes.length / LIMITS.headers)]).toEqual([othersWait ? 'slow' : 'whole', expected]);

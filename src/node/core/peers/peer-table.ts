@@ -1,7 +1,10 @@
-import { isKeyId, type KeyId } from './protocol/node-key.js';
+// The nodes that this node is connected to. Whatever is sent "to all peers" goes to these.
+import { Injectable } from '@nestjs/common';
 import type { Peer } from './peer.js';
+import { isKeyId, type KeyId } from './protocol/node-key.js';
 
 /** The peers with an open session, one per key, in order of connection. */
+@Injectable()
 export class PeerTable {
   readonly #peers = new Map<KeyId, Peer>();
 

@@ -1,12 +1,14 @@
+// What this node knows about one connected node: who it is, the tip of its chain, and which blocks and entries it
+// already has. Messages to it go through its `session`.
 import type { Hash } from '../../../consensus/codec.js';
 import type { Allowances } from './defence/allowances.js';
 import type { PeerBudget } from './defence/budget.js';
 import type { Feature } from './protocol/features.js';
 import { MESSAGES } from './protocol/messages.js';
 import type { KeyId } from './protocol/node-key.js';
+import type { PeerTip } from './protocol/wire.js';
 import { SeenCache } from './sessions/seen-cache.js';
 import type { Session } from './sessions/session.js';
-import type { PeerTip } from './protocol/wire.js';
 
 /** Number of blocks and entries for which we remember, per peer, that the peer already has them. */
 export const KNOWN_ITEMS = 20_000;
@@ -66,7 +68,7 @@ export class Peer {
   /** Wall time, for display. */
   lastSeenMs: number;
   rival: Rival | undefined;
-  /** Whether the peer's chain conflicted with the final block when this node last looked at it. */
+  /** Whether the peer was last seen on a branch that this node will never switch to. */
   hasDiverged = false;
   /** Whether this node has completed a sync with the peer during this session. */
   hasSynced = false;
@@ -74,7 +76,7 @@ export class Peer {
   farewell: string | undefined;
   /** Called when a message from the peer reports a different tip. */
   tipChanged: (() => void) | undefined;
-  /** The hashes of blocks and ids of transactions that the peer has sent or been sent. */
+  /** The hashes of blocks and ids of transactions that the peer has sent or been sent. It is not sent them again. */
   readonly known = new SeenCache(KNOWN_ITEMS);
   /** The hashes of the blocks that the peer announced in this session. */
   readonly announced = new SeenCache(ANNOUNCED_BLOCKS);
@@ -104,8 +106,8 @@ export class Peer {
   }
 
   /**
-   * Whether the peer always follows the chain with the most work. Otherwise its tip can lose work. The peer's Hello
-   * decides this, not this node's extension, because a node without one can have such peers too.
+   * Whether the peer always follows the chain with the most work. With members it does not, so its tip can lose work.
+   * The peer's Hello decides this, because a node without members can have such peers too.
    */
   get followsMostWork(): boolean {
     return !this.supports('finality');

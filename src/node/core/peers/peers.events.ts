@@ -1,8 +1,13 @@
-import type { PenaltyCode } from './protocol/penalty-points.js';
-import type { KeyId } from './protocol/node-key.js';
+// What the rest of the node can learn about its peers by subscribing to `PeersService.events`.
+import { Injectable } from '@nestjs/common';
+import { EventHub } from '../../base/common/event-hub.js';
+import { Faults } from '../../base/common/faults.js';
 import type { Direction } from './peer.js';
-import type { SyncState } from './sync/sync.js';
+import type { KeyId } from './protocol/node-key.js';
+import type { PenaltyCode } from './protocol/penalty-points.js';
 import type { PeerTip } from './protocol/wire.js';
+
+export type SyncState = 'idle' | 'headers' | 'blocks';
 
 /** What a peer was charged for a broken rule. */
 export interface Penalty {
@@ -30,11 +35,18 @@ export interface PeersEventMap {
   /** A peer has sent a block whose time, given in seconds, is too far ahead of this node's clock. */
   readonly futureBlock: number;
   readonly sync: SyncState;
-  /** See PeersService.isCatchingUp. */
+  /** Whether blocks of a better chain are arriving quickly, so that mining on the current tip would be wasted. */
   readonly catchingUp: boolean;
   /**
    * Whether this node is connected to a majority (see Majority) and has caught up with that majority's chain. Emitted
    * on change; initially false.
    */
   readonly majority: boolean;
+}
+
+@Injectable()
+export class PeersEvents extends EventHub<PeersEventMap> {
+  constructor(faults: Faults) {
+    super(faults.report);
+  }
 }

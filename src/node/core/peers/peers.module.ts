@@ -1,18 +1,83 @@
-import { Module } from '@nestjs/common';
+// The peer-to-peer network: finding and meeting other nodes, passing on blocks and entries, and catching up.
+import { Module, type Provider } from '@nestjs/common';
+import type { Clock } from '../../base/common/clock.js';
+import { CLOCK } from '../../base/common/injection-keys.js';
+import { Turns } from '../../base/common/turns.js';
 import { ChainModule } from '../chain/chain.module.js';
 import { MempoolModule } from '../mempool/mempool.module.js';
+import { hostRangesProvider } from './address-book/host-ranges.js';
+import { PeerBook } from './address-book/peer-book.js';
+import { peerStoreProvider } from './address-book/peer.store.js';
+import { Seeds } from './address-book/seeds.js';
+import { BlockAnnouncer } from './block-announcer.js';
+import { BlockReceiver } from './block-receiver.js';
+import { AnnouncementPacing } from './block-relay/announcement-pacing.js';
+import { BodyVerifier } from './block-relay/body-verifier.js';
+import { BlockOrder } from './block-transfer/block-order.js';
+import { CatchUp } from './catch-up.js';
+import { BlockRebuilder } from './compact-blocks/block-rebuild.js';
+import { CompactBlocks } from './compact-blocks/compact-blocks.js';
+import { Acceptance } from './connections/acceptance.js';
+import { Connections } from './connections/connections.js';
+import { Dialling } from './connections/dialling.js';
+import { Heartbeat } from './connections/heartbeat.js';
+import { LinkRefusals } from './connections/link-refusals.js';
+import { Openings } from './connections/openings.js';
+import { OwnIdentity } from './connections/own-identity.js';
+import { SlotPolicy } from './connections/slot-policy.js';
+import { Penalties } from './defence/penalties.js';
+import { Scoring } from './defence/scoring.js';
+import { Discovery } from './discovery.js';
+import { CoveredBlocks } from './entry-order/covered-blocks.js';
+import { EntrySender } from './entry-order/entry-sender.js';
+import { EntryRelay } from './entry-relay.js';
+import { ExtensionSlot } from './extension/peer-extension.js';
 import { GrpcServerController } from './grpc-server/grpc-server.controller.js';
 import { PeerServer } from './grpc-server/peer-server.js';
 import { dialerProvider, peerTrustProvider, privateApisProvider } from './grpc/transport.js';
-import { PeersController } from './rest/peers.controller.js';
-import { PeersMetrics } from './reports/peers.metrics.js';
+import { AloneReport } from './health/alone-report.js';
+import { HealthChecks } from './health/health-checks.js';
+import { Majority } from './health/majority.js';
+import { MeetPeer } from './meet-peer.js';
+import { MessageHandlers } from './message-handlers.js';
+import { PeerTable } from './peer-table.js';
+import { PeersEvents } from './peers.events.js';
 import { PeersService } from './peers.service.js';
+import { BlockReports } from './reports/block-reports.js';
+import { ClockWatch } from './reports/clock-watch.js';
+import { logProviders } from './reports/peers-log.js';
+import { PeersMetrics } from './reports/peers.metrics.js';
+import { PeerControls } from './rest/peer-controls.js';
+import { PeerViews } from './rest/peer-view.js';
+import { PeersController } from './rest/peers.controller.js';
+import { BlockRepair } from './sync/block-repair.js';
+import { CatchingUp } from './sync/catching-up.js';
+import { Sync } from './sync/sync.js';
 
-/** Sessions with other nodes, gossip, sync and discovery. */
+const turns: Provider = {
+  provide: Turns,
+  useFactory: (clock: Clock) => new Turns((task) => void clock.after(0, task)),
+  inject: [CLOCK],
+};
+
 @Module({
   imports: [ChainModule, MempoolModule],
   controllers: [GrpcServerController, PeersController],
-  providers: [PeersService, PeersMetrics, PeerServer, peerTrustProvider, privateApisProvider, dialerProvider],
+  providers: [
+    // This folder
+    ...[PeersService, PeersEvents, PeerTable, MeetPeer, MessageHandlers, Discovery],
+    ...[BlockReceiver, BlockAnnouncer, CatchUp, EntryRelay],
+    // Transport, addresses and sessions
+    ...[PeerServer, peerTrustProvider, privateApisProvider, dialerProvider],
+    ...[PeerBook, Seeds, peerStoreProvider, hostRangesProvider],
+    ...[OwnIdentity, Dialling, Openings, Acceptance, SlotPolicy, LinkRefusals, Connections, Heartbeat],
+    // Scale and defence
+    ...[BodyVerifier, BlockOrder, AnnouncementPacing, CompactBlocks, BlockRebuilder, EntrySender, CoveredBlocks],
+    ...[Sync, CatchingUp, BlockRepair, Penalties, Scoring, ExtensionSlot, turns],
+    // Operators
+    ...[HealthChecks, ClockWatch, Majority, AloneReport, PeerViews, PeerControls, BlockReports, PeersMetrics],
+    ...logProviders,
+  ],
   exports: [PeersService, PeerServer],
 })
 export class PeersModule {}

@@ -65,8 +65,8 @@ describe('gossip of signed entries', () => {
     const peer = await greet(net, host, 'x');
     const good = signedEntry('good', GENESIS);
     peer.session.notify(entriesMessage([good, bad]));
-    await clock.until('the peer is banned', () => host.peers.bans().length === 1);
-    expect(host.peers.bans()[0]).toMatchObject({ code });
+    await clock.until('the peer is banned', () => host.peers.controls.bans().length === 1);
+    expect(host.peers.controls.bans()[0]).toMatchObject({ code });
     expect(host.mempool.ids()).toEqual([good.id]);
   });
 
@@ -80,7 +80,7 @@ describe('gossip of signed entries', () => {
     const bad = mineOn(host.chain.tip, [...signedOf('honest', 240), forged]);
     const refusal = await clock.during('a verdict', peer.session.request(blockMessage(bad), 'verdict', 5_000));
     expect(refusal.code).toBe('bad-sig');
-    await clock.until('the peer is banned', () => host.peers.bans().length === 1);
+    await clock.until('the peer is banned', () => host.peers.controls.bans().length === 1);
     expect(host.chain.validator.invalidCode(bad.hash)).toBe('bad-sig');
   });
 

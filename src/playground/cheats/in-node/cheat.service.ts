@@ -113,7 +113,7 @@ export class CheatService implements Service {
   async #send(key: string, raw: Buffer): Promise<BodyOf<'verdict'> | undefined> {
     const endMs = this.clock.monotonicMs() + SESSION_MS;
     const mayWait = (): boolean => this.clock.monotonicMs() < endMs && !this.#stopped.signal.aborted;
-    while (mayWait() && this.peers.linkOf(key)?.refused !== true) {
+    while (mayWait() && this.peers.controls.linkOf(key)?.refused !== true) {
       try {
         const value = { block: { raw }, tip: encodeTip(this.chain.tip) };
         const verdict = await this.peers.sessionWith(key)?.request({ $case: 'newBlock', value }, 'verdict', VERDICT_MS);

@@ -24,7 +24,7 @@ export class LabBans {
       if (!nodes.listed.some(({ key }) => key === penalty.key)) return;
       this.#penalties.set(penalty.key, penalty);
       if (penalty.banned === undefined) return;
-      peers.endBanAtRestart(penalty.banned);
+      peers.controls.endBanAtRestart(penalty.banned);
       feed.emit({ type: 'lab', change: 'link', text: `${penalty.nodeId} is banned: ${penalty.code}` });
     });
   }
@@ -48,19 +48,19 @@ export class LabBans {
     const keys = this.nodes.listed.flatMap(({ key }) => key ?? []);
     const subjects = [...this.#penalties.values()].flatMap(({ banned }) => banned ?? []);
     this.#penalties.clear();
-    for (const name of [...ids, ...keys, ...subjects]) this.peers.pardon(name);
-    if (this.peers.bans().some(({ subject }) => subject.startsWith('host:'))) {
+    for (const name of [...ids, ...keys, ...subjects]) this.peers.controls.pardon(name);
+    if (this.peers.controls.bans().some(({ subject }) => subject.startsWith('host:'))) {
       const hosts = this.peers
         .list()
         .flatMap(({ id, address }) => (ids.has(id ?? '') ? (parseAddress(address)?.host ?? []) : []));
       // The name of a stopped container does not resolve.
       const found = await Promise.all(hosts.map((host) => lookup(host, { all: true }).catch(() => [])));
-      for (const { address } of found.flat()) this.peers.pardon(address);
+      for (const { address } of found.flat()) this.peers.controls.pardon(address);
     }
-    this.peers.redial();
+    this.peers.controls.redial();
   }
 
   #isInForce({ banned }: Penalty): boolean {
-    return this.peers.bans().some(({ subject }) => subject === banned);
+    return this.peers.controls.bans().some(({ subject }) => subject === banned);
   }
 }

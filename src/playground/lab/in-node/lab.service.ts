@@ -315,7 +315,7 @@ export class LabService implements Service, ClusterListener {
         this.#mining.leaveToGuests(order.areMining);
         return this.#report('mining', order.areMining ? 'Guests mine now' : `No guest mines: ${this.#mining.text}`);
       case 'dial':
-        return this.peers.redial();
+        return this.peers.controls.redial();
       case 'renew':
     }
   }

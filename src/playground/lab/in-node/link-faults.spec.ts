@@ -17,8 +17,10 @@ beforeEach(() => {
     ended: (what) => done.push(what),
     peers: {
       list: () => [],
-      refuse: (name) => done.push(`refuse ${name}`) > 0,
-      allow: (name) => void done.push(`allow ${name}`),
+      controls: {
+        refuse: (name) => done.push(`refuse ${name}`) > 0,
+        allow: (name) => void done.push(`allow ${name}`),
+      },
     },
     slowLinks: { set: delay },
   });

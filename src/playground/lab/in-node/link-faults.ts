@@ -21,7 +21,9 @@ interface TimedFault<T> {
 
 interface LinkFaultsDeps {
   readonly nodeId: string;
-  readonly peers: Pick<PeersService, 'refuse' | 'allow' | 'list'>;
+  readonly peers: Pick<PeersService, 'list'> & {
+    readonly controls: Pick<PeersService['controls'], 'refuse' | 'allow'>;
+  };
   readonly slowLinks: Pick<SlowLinks, 'set'>;
   readonly clock: Clock;
   /** Called with a description when a fault expires. */
@@ -139,12 +141,12 @@ export class LinkFaults {
     for (const nodeId of wanted) {
       if (this.#refused.has(nodeId)) continue;
       this.#refused.add(nodeId);
-      peers.refuse(nodeId, 'lab');
+      peers.controls.refuse(nodeId, 'lab');
     }
     for (const nodeId of this.#refused) {
       if (wanted.has(nodeId)) continue;
       this.#refused.delete(nodeId);
-      peers.allow(nodeId, 'lab');
+      peers.controls.allow(nodeId, 'lab');
     }
   }
 

@@ -1,5 +1,8 @@
+import type { Provider } from '@nestjs/common';
 import { BlockList, isIP, isIPv6 } from 'node:net';
+import { NODE_CONFIG } from '../../../base/common/injection-keys.js';
 import { canonicalIPv6, isLoopback, unmapAddress } from '../../../base/config/address.js';
+import type { NodeConfig } from '../../../base/config/node-config.js';
 
 /**
  * Groups hosts by presumed owner. An attacker can get many addresses in one network cheaply, but not in many networks,
@@ -46,3 +49,9 @@ export class HostRanges {
 function familyOf(address: string): 'ipv4' | 'ipv6' {
   return isIPv6(address) ? 'ipv6' : 'ipv4';
 }
+
+export const hostRangesProvider: Provider = {
+  provide: HostRanges,
+  useFactory: ({ network }: NodeConfig) => new HostRanges(network.trustedRanges),
+  inject: [NODE_CONFIG],
+};

@@ -3,6 +3,7 @@ import { silentLog } from '../../../../../test/support/chain-builders.js';
 import { SeededRandom, drawSeed } from '../../../../../test/support/seeded-random.js';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { openDatabase, type Database } from '../../../base/storage/database.js';
+import type { NodeConfig } from '../../../base/config/node-config.js';
 import { HostRanges } from './host-ranges.js';
 import { PeerBook } from './peer-book.js';
 import { PeerStore } from './peer.store.js';
@@ -24,11 +25,11 @@ describe('PeerBook', () => {
   });
   afterEach(() => void database.close());
 
-  const open = (...bootstrap: string[]): PeerBook => {
+  const open = (...bootstrap: readonly string[]): PeerBook => {
     const store = new PeerStore(database, (error) => {
       throw error;
     });
-    return new PeerBook({ store, clock, random, ranges, bootstrap });
+    return new PeerBook(store, clock, random, ranges, { network: { bootstrapNodes: bootstrap } } as NodeConfig);
   };
   const due = (book: PeerBook, isUnwanted: Parameters<PeerBook['due']>[0] = () => false): string[] =>
     book.due(isUnwanted).map(({ address }) => address);

@@ -1,14 +1,17 @@
+import { Inject, Injectable } from '@nestjs/common';
 import type { Clock } from '../../../base/common/clock.js';
+import { CLOCK, NODE_CONFIG, RANDOM } from '../../../base/common/injection-keys.js';
 import { between, type Random } from '../../../base/common/random.js';
+import type { NodeConfig } from '../../../base/config/node-config.js';
+import type { PeerIdentity } from '../peer.js';
 import { hostOf } from '../protocol/address.js';
+import type { KeyId } from '../protocol/node-key.js';
+import { LIMITS } from '../protocol/wire.js';
+import { SeenCache } from '../sessions/seen-cache.js';
 import { isNamed, retryLimitMs, type Entry, type KnownAddress } from './book-entry.js';
 import { planEvictions } from './book-limits.js';
-import type { HostRanges } from './host-ranges.js';
-import type { KeyId } from '../protocol/node-key.js';
-import type { PeerIdentity } from '../peer.js';
-import type { PeerStore } from './peer.store.js';
-import { SeenCache } from '../sessions/seen-cache.js';
-import { LIMITS } from '../protocol/wire.js';
+import { HostRanges } from './host-ranges.js';
+import { PeerStore } from './peer.store.js';
 
 const MAX_OWN = 100;
 const MAX_PROTECTED_PEERS = 2;
@@ -30,26 +33,14 @@ const MAX_FAILURES = 10;
  */
 const MAX_SILENCE_MS = 7 * 24 * 60 * 60 * 1000;
 
-export interface PeerBookDeps {
-  readonly store: PeerStore;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly ranges: HostRanges;
-  /** Bootstrap addresses, as "host:port". */
-  readonly bootstrap: readonly string[];
-}
-
 /**
  * The addresses that a node may dial, and when each is due. Bootstrap addresses are retried indefinitely, and learnt
  * addresses until ten consecutive dials have failed. Retries use exponential back-off with jitter, so that nodes that
  * were disconnected together do not all redial at the same time. Reached addresses are stored on disk, so that a
  * restarted node can find the network without its bootstrap nodes.
  */
+@Injectable()
 export class PeerBook {
-  private readonly store: PeerStore;
-  private readonly clock: Clock;
-  private readonly random: Random;
-  private readonly ranges: HostRanges;
   readonly #entries = new Map<string, Entry>();
   readonly #own = new SeenCache(MAX_OWN);
   /**
@@ -59,17 +50,19 @@ export class PeerBook {
   readonly #undialledProtected: Set<string>;
   #protectedPeers: readonly string[];
 
-  constructor({ store, clock, random, ranges, bootstrap }: PeerBookDeps) {
-    this.store = store;
-    this.clock = clock;
-    this.random = random;
-    this.ranges = ranges;
+  constructor(
+    private readonly store: PeerStore,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(RANDOM) private readonly random: Random,
+    private readonly ranges: HostRanges,
+    @Inject(NODE_CONFIG) config: NodeConfig,
+  ) {
     for (const { address, key, nodeId, lastSeenMs } of store.loadAddresses()) {
       const entry = this.#add(address, 'learnt');
       Object.assign(entry, { key: key ?? undefined, nodeId: nodeId ?? undefined });
       if (lastSeenMs !== null) Object.assign(entry, this.#seenTimesOf(lastSeenMs));
     }
-    for (const address of bootstrap) {
+    for (const address of config.network.bootstrapNodes) {
       const entry = this.#entries.get(address);
       if (entry === undefined) this.#add(address, 'bootstrap');
       else entry.source = 'bootstrap';

@@ -1,8 +1,10 @@
+import type { Provider } from '@nestjs/common';
 import type { Database } from 'better-sqlite3';
-import { TransientFault } from '../../../base/common/faults.js';
+import { Faults, TransientFault } from '../../../base/common/faults.js';
+import { DATABASE } from '../../../base/common/injection-keys.js';
+import type { MetaKey } from '../../../base/storage/tables.js';
 import { createTransact, type Transact } from '../../../base/storage/transact.js';
 import type { KeyId } from '../protocol/node-key.js';
-import type { MetaKey } from '../../../base/storage/tables.js';
 
 export interface AddressRow {
   readonly address: string;
@@ -143,3 +145,9 @@ export class PeerStore {
     }
   }
 }
+
+export const peerStoreProvider: Provider = {
+  provide: PeerStore,
+  useFactory: (database: Database, faults: Faults) => new PeerStore(database, faults.report),
+  inject: [DATABASE, Faults],
+};

@@ -7,6 +7,7 @@ import type { MemoryNetwork } from '../../../../../test/support/memory-network.j
 import { greet, type HostOptions, type PeersHost } from '../../../../../test/support/peers-host.js';
 import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { openDatabase } from '../../../base/storage/database.js';
+import type { NodeConfig } from '../../../base/config/node-config.js';
 import type { Channel } from '../sessions/channel.js';
 import { HostRanges } from './host-ranges.js';
 import { PeerBook } from './peer-book.js';
@@ -14,6 +15,8 @@ import { PeerStore } from './peer.store.js';
 import { Seeds } from './seeds.js';
 
 const SEED = 'seed:9000';
+
+const configOf = (bootstrapNodes: readonly string[]): NodeConfig => ({ network: { bootstrapNodes } }) as NodeConfig;
 
 describe('a bootstrap name that resolves to several addresses', () => {
   let clock: VirtualClock;
@@ -176,7 +179,7 @@ describe('a bootstrap name that resolves to several addresses', () => {
       const store = new PeerStore(database, (error) => {
         throw error;
       });
-      const book = new PeerBook({ store, clock, random: net.random, ranges: new HostRanges([]), bootstrap: [SEED] });
+      const book = new PeerBook(store, clock, net.random, new HostRanges([]), configOf([SEED]));
       const many = Array.from({ length: 200 }, (_, index) => `fd00::${index.toString(16)}`);
       const dialer = {
         dial: (): never => {
@@ -184,7 +187,7 @@ describe('a bootstrap name that resolves to several addresses', () => {
         },
         resolve: async () => ['0.0.0.0', '::', 'fe80::1%eth0', ...many],
       };
-      const seeds = new Seeds({ bootstrap: [SEED], book, dialer, clock, random: net.random, log: silentLog });
+      const seeds = new Seeds(configOf([SEED]), book, dialer, clock, net.random, silentLog);
       expect(await seeds.lookUp(SEED)).toBe(false);
       expect(book.known).toHaveLength(32);
       for (let round = 0; round < 100; round++) await seeds.lookUp(SEED);
@@ -198,7 +201,7 @@ describe('a bootstrap name that resolves to several addresses', () => {
   it('is any bootstrap host name other than localhost', () => {
     const dialer = { ...net.dialerOf('x'), resolve: async () => [] };
     const bootstrap = ['10.0.0.1:1', '[fd00::1]:1', 'localhost:1', 'a.example:1', 'b:1'];
-    const seeds = new Seeds({ bootstrap, book: {} as PeerBook, dialer, clock, random: net.random, log: silentLog });
+    const seeds = new Seeds(configOf(bootstrap), {} as PeerBook, dialer, clock, net.random, silentLog);
     expect([...bootstrap, 'learnt.example:1'].filter((address) => seeds.has(address))).toEqual(['a.example:1', 'b:1']);
   });
 });

@@ -1,12 +1,15 @@
+import { Inject, Injectable } from '@nestjs/common';
 import { isIP } from 'node:net';
 import type { Clock } from '../../../base/common/clock.js';
+import { CLOCK, NODE_CONFIG, RANDOM } from '../../../base/common/injection-keys.js';
 import type { Logger } from '../../../base/common/logger.js';
 import type { Random } from '../../../base/common/random.js';
-import { formatAddress, parseAddress } from '../../../base/config/address.js';
-import { isLoopback } from '../../../base/config/address.js';
+import { formatAddress, isLoopback, parseAddress } from '../../../base/config/address.js';
+import type { NodeConfig } from '../../../base/config/node-config.js';
 import { hostOf } from '../protocol/address.js';
-import type { Dialer } from '../sessions/channel.js';
-import type { PeerBook } from './peer-book.js';
+import { PEERS_LOG } from '../reports/peers-log.js';
+import { DIALER, type Dialer } from '../sessions/channel.js';
+import { PeerBook } from './peer-book.js';
 
 /** Maximum number of addresses learnt from one lookup. If a name has more, later lookups learn others. */
 const MAX_ADDRESSES = 32;
@@ -16,24 +19,14 @@ const MAX_ADDRESSES = 32;
  */
 const SELF_RETRY_MS = 60_000;
 
-export interface SeedsDeps {
-  /** Bootstrap addresses, as "host:port". */
-  readonly bootstrap: readonly string[];
-  readonly book: PeerBook;
-  readonly dialer: Dialer;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-}
-
 /**
  * Handles bootstrap DNS names that may resolve to several nodes: a headless service, a DNS seed, or the containers of a
  * scaled service. A name with several addresses is never dialled directly, because the dial might reach ourselves or a
  * dead node. Instead, each time the name is due for a dial, its addresses are added to the peer book, so that nodes
  * added later are found too.
  */
+@Injectable()
 export class Seeds {
-  readonly #deps: SeedsDeps;
   readonly #names: ReadonlySet<string>;
   readonly #failing = new Set<string>();
   /** The addresses from the last successful lookup of each name. */
@@ -41,9 +34,15 @@ export class Seeds {
   readonly #ownUntilMs = new Map<string, number>();
   #isStopped = false;
 
-  constructor(deps: SeedsDeps) {
-    this.#deps = deps;
-    this.#names = new Set(deps.dialer.resolve === undefined ? [] : deps.bootstrap.filter(isName));
+  constructor(
+    @Inject(NODE_CONFIG) config: NodeConfig,
+    private readonly book: PeerBook,
+    @Inject(DIALER) private readonly dialer: Dialer,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(RANDOM) private readonly random: Random,
+    @Inject(PEERS_LOG) private readonly log: Logger,
+  ) {
+    this.#names = new Set(dialer.resolve === undefined ? [] : config.network.bootstrapNodes.filter(isName));
   }
 
   /** Reports whether the address is a bootstrap name, which may resolve to several nodes. */
@@ -57,7 +56,7 @@ export class Seeds {
    * blocks a thread until DNS responds.
    */
   mustLookUp(address: string): boolean {
-    return this.#deps.dialer.resolve !== undefined && isName(address);
+    return this.dialer.resolve !== undefined && isName(address);
   }
 
   /**
@@ -70,14 +69,13 @@ export class Seeds {
     if (!this.has(address)) return found.length > 0;
     if (found.length > 0) this.#behind.set(address, found);
     if (found.length > 1) {
-      this.#deps.book.leadsElsewhere(address);
+      this.book.leadsElsewhere(address);
       for (const one of this.#sample(found)) {
-        if (this.#deps.book.learnSeed(one))
-          this.#deps.log.debug({ address: one, from: address }, `Learnt address ${one}`);
+        if (this.book.learnSeed(one)) this.log.debug({ address: one, from: address }, `Learnt address ${one}`);
       }
       return false;
     }
-    return found.length === 1 && this.#deps.clock.monotonicMs() >= (this.#ownUntilMs.get(address) ?? -Infinity);
+    return found.length === 1 && this.clock.monotonicMs() >= (this.#ownUntilMs.get(address) ?? -Infinity);
   }
 
   /** Returns the last known addresses of a bootstrap name. */
@@ -92,31 +90,31 @@ export class Seeds {
 
   /** Records that dialling the name reached this node. */
   ledToSelf(address: string): void {
-    this.#ownUntilMs.set(address, this.#deps.clock.monotonicMs() + SELF_RETRY_MS);
-    this.#deps.book.leadsElsewhere(address);
+    this.#ownUntilMs.set(address, this.clock.monotonicMs() + SELF_RETRY_MS);
+    this.book.leadsElsewhere(address);
   }
 
   /** Resolves a name to "ip:port" addresses. Returns none if the lookup fails, which counts as a failed dial. */
   async #addressesOf(address: string): Promise<string[]> {
     const { host, port } = parseAddress(address)!;
     try {
-      const hosts = await this.#deps.dialer.resolve!(host);
+      const hosts = await this.dialer.resolve!(host);
       this.#failing.delete(address);
       const found = hosts.map((ip) => formatAddress({ host: ip, port }));
       return [...new Set(found)].filter((one) => parseAddress(one) !== undefined);
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
-      this.#deps.book.noteProblem(address, `this name cannot be found (${code ?? message})`);
+      this.book.noteProblem(address, `this name cannot be found (${code ?? message})`);
       // Log learnt names only at debug level, because peers can send any number of them.
       const level = this.#failing.has(address) || !this.has(address) ? 'debug' : 'info';
       if (this.has(address)) this.#failing.add(address);
-      this.#deps.log[level]({ address, reason: code ?? message }, `Cannot find ${host}, retrying periodically`);
+      this.log[level]({ address, reason: code ?? message }, `Cannot find ${host}, retrying periodically`);
       return [];
     }
   }
 
   #sample(addresses: readonly string[]): string[] {
-    const start = Math.floor(this.#deps.random.next() * addresses.length);
+    const start = Math.floor(this.random.next() * addresses.length);
     return [...addresses.slice(start), ...addresses.slice(0, start)].slice(0, MAX_ADDRESSES);
   }
 }

@@ -1,3 +1,4 @@
+import { Injectable } from '@nestjs/common';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { Peer } from '../peer.js';
 
@@ -21,6 +22,7 @@ interface Queue {
  * Orders the processing of announced blocks. Each peer's blocks are processed in order of arrival, and a block that
  * several peers announce is verified only once.
  */
+@Injectable()
 export class BlockOrder {
   readonly #queues = new Map<Peer, Queue>();
   readonly #inProgress = new Map<Hash, Promise<unknown>>();

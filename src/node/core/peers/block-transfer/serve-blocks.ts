@@ -1,8 +1,9 @@
+import type { Hash } from '../../../../consensus/codec.js';
 import type { ChainService } from '../../chain/chain.service.js';
 import { BlockDamagedError } from '../../chain/store/block-damaged-error.js';
-import type { Hash } from '../../../../consensus/codec.js';
-import type { BodyOf } from '../protocol/messages.js';
-import { LIMITS, decodeHashes } from '../protocol/wire.js';
+import { serveHeaders } from '../header-sync.js';
+import type { Body, BodyOf } from '../protocol/messages.js';
+import { LIMITS, decodeHash, decodeHashes } from '../protocol/wire.js';
 
 /**
  * Responds to GetBlocks, by hash or by height in the active chain, up to the size limit of one message. If any of the
@@ -54,6 +55,21 @@ export function intactBlock(chain: Pick<ChainService, 'blocks'>, hash: Hash): Bu
     return chain.blocks.bytesOf(hash);
   } catch (error) {
     if (error instanceof BlockDamagedError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Responds to GetHeaders. If a stored header is corrupt, the whole request is declined. Given only the headers before
+ * the corrupt one, the peer would conclude that we had overstated our chain work.
+ */
+export function answerWithHeaders(chain: ChainService, { locator, stopHash }: BodyOf<'getHeaders'>): Body {
+  const stop = stopHash.length === 0 ? undefined : decodeHash(stopHash);
+  try {
+    const headers = serveHeaders(chain, decodeHashes(locator, LIMITS.locator), stop).map((raw) => ({ raw }));
+    return { $case: 'headers', value: { headers } };
+  } catch (error) {
+    if (error instanceof BlockDamagedError) return { $case: 'unsupported', value: {} };
     throw error;
   }
 }

@@ -1,11 +1,13 @@
-import type { Turns } from '../../../base/common/turns.js';
+import { Injectable } from '@nestjs/common';
 import { hashToBytes, type Hash } from '../../../../consensus/codec.js';
-import type { BlockDraft } from './block-draft.js';
-import type { EntryGossip } from '../entry-relay.js';
-import { encodePositions } from './entry-positions.js';
+import { Turns } from '../../../base/common/turns.js';
 import { costOf } from '../defence/budget.js';
+import { EntryRelay } from '../entry-relay.js';
 import type { Peer } from '../peer.js';
+import type { Rebuild } from '../reports/peers.metrics.js';
 import { RequestFailedError } from '../sessions/open-requests.js';
+import type { BlockDraft } from './block-draft.js';
+import { encodePositions } from './entry-positions.js';
 import { shortIdAt, shortIdsOf } from './short-ids.js';
 
 /**
@@ -18,18 +20,6 @@ const SLICE_ENTRIES = 5_000;
 /** Comparing this many short ids takes about as long as decoding one entry. */
 const COMPARED_PER_DECODED = 8;
 
-/**
- * How a block was rebuilt: from the mempool alone, by fetching the missing entries, or by fetching all entries after a
- * short id collision. 'failed' means that the peer did not send the requested entries.
- */
-export const REBUILDS = ['mempool', 'missing', 'all', 'failed'] as const;
-export type Rebuild = (typeof REBUILDS)[number];
-
-export interface BlockRebuilderDeps {
-  readonly entries: Pick<EntryGossip, 'availableIds' | 'availableEntry'>;
-  readonly turns: Turns;
-}
-
 export interface Filled {
   readonly from: Rebuild;
   /** Whether any entry was matched by short id only, and may therefore be the wrong entry. */
@@ -37,12 +27,12 @@ export interface Filled {
 }
 
 /** Uses this node's pending entries to rebuild blocks that arrive as NewCompactBlock messages. */
+@Injectable()
 export class BlockRebuilder {
-  readonly #deps: BlockRebuilderDeps;
-
-  constructor(deps: BlockRebuilderDeps) {
-    this.#deps = deps;
-  }
+  constructor(
+    private readonly entries: EntryRelay,
+    private readonly turns: Turns,
+  ) {}
 
   /**
    * Fills a draft from the mempool, and fetches the remaining entries from the peer.
@@ -68,9 +58,10 @@ export class BlockRebuilder {
 
   /** Returns the number of entries found. */
   async #fillFromMempool(peer: Peer, hash: Hash, draft: BlockDraft): Promise<number> {
-    const { entries, turns } = this.#deps;
+    const { turns } = this;
+    const { intake } = this.entries;
     const wanted = draft.wanted();
-    const ids = wanted.size === 0 ? [] : entries.availableIds();
+    const ids = wanted.size === 0 ? [] : intake.availableIds();
     let found = 0;
     // Both the mempool and mined blocks order entries by arrival, so nearly all matches are in the first slices of
     // `ids`.
@@ -81,7 +72,7 @@ export class BlockRebuilder {
       for (const [index, id] of slice.entries()) {
         const shortId = shortIdAt(shortIds, index);
         const position = wanted.get(shortId);
-        const entry = position === undefined ? undefined : entries.availableEntry(id);
+        const entry = position === undefined ? undefined : intake.availableEntry(id);
         if (entry === undefined) continue;
         draft.put(position!, entry);
         wanted.delete(shortId);

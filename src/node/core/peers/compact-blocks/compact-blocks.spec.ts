@@ -6,6 +6,7 @@ import { hashToBytes } from '../../../../consensus/codec.js';
 import { HEADER_BYTES } from '../../../../consensus/header.js';
 import { finishNow } from '../../../../consensus/steps.js';
 import { BlockDraft } from './block-draft.js';
+import type { MempoolService } from '../../mempool/mempool.service.js';
 import { CompactBlocks } from './compact-blocks.js';
 import { encodePositions } from './entry-positions.js';
 import { encodeMessage } from '../protocol/messages.js';
@@ -64,20 +65,20 @@ describe('CompactBlocks', () => {
   it('encodes a 1 MiB block in less than a twentieth of its size, even with the smallest entries', () => {
     const full = blockOf(MAX_BLOCK_TRANSACTIONS - 1, 77);
     expect([full.bytes.length > 0.98 * MIB, full.bytes.length <= MIB]).toEqual([true, true]);
-    const value = { ...new CompactBlocks({ queueSize: 0 }).announcementFor(peer, full)!, tip };
+    const value = { ...new CompactBlocks({ queueSize: 0 } as MempoolService).announcementFor(peer, full)!, tip };
     const message = encodeMessage({ id: 1, inReplyTo: 0, body: { $case: 'newCompactBlock', value } });
     expect(message.length).toBeLessThan(full.bytes.length / 20);
   });
 
   it('includes no entries if the mempool is too large to track which entries the peer has', () => {
     const block = blockOf(50, 500);
-    expect(new CompactBlocks({ queueSize: 100 }).announcementFor(newPeer, block)).toBeUndefined();
-    const compact = new CompactBlocks({ queueSize: 30_000 }).announcementFor(newPeer, block)!;
+    expect(new CompactBlocks({ queueSize: 100 } as MempoolService).announcementFor(newPeer, block)).toBeUndefined();
+    const compact = new CompactBlocks({ queueSize: 30_000 } as MempoolService).announcementFor(newPeer, block)!;
     expect([compact.included.length, compact.entries.length]).toEqual([0, 0]);
   });
 
   it('serves entries of the most recently announced blocks', () => {
-    const blocks = new CompactBlocks({ queueSize: 0 });
+    const blocks = new CompactBlocks({ queueSize: 0 } as MempoolService);
     const sent = Array.from({ length: 9 }, () => blockOf(40, 500));
     for (const block of sent) blocks.announcementFor(peer, block);
     const ask = (block: Block, ...positions: number[]): Buffer[] =>

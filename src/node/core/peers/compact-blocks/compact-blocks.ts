@@ -1,14 +1,15 @@
-import { BoundedMap } from '../../../base/common/bounded-map.js';
+import { Injectable } from '@nestjs/common';
 import type { Block } from '../../../../consensus/block.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { HEADER_BYTES } from '../../../../consensus/header.js';
 import type { Transaction } from '../../../../consensus/transaction.js';
-import type { MempoolService } from '../../mempool/mempool.service.js';
-import { decodePositions, encodePositions } from './entry-positions.js';
-import type { BodyOf } from '../protocol/messages.js';
+import { BoundedMap } from '../../../base/common/bounded-map.js';
+import { MempoolService } from '../../mempool/mempool.service.js';
 import { KNOWN_ITEMS, type Peer } from '../peer.js';
-import { shortIdsOf } from './short-ids.js';
+import type { BodyOf } from '../protocol/messages.js';
 import { decodeHash } from '../protocol/wire.js';
+import { decodePositions, encodePositions } from './entry-positions.js';
+import { shortIdsOf } from './short-ids.js';
 
 /**
  * TCP's initial congestion window (RFC 6928). A block of up to this size is sent in a single burst, so it would arrive
@@ -35,10 +36,11 @@ interface Outline {
  * Builds block announcements that omit the entries a peer already has, and serves those entries if the peer lacks them
  * after all.
  */
+@Injectable()
 export class CompactBlocks {
   readonly #outlines = new BoundedMap<Hash, Outline>(REMEMBERED_BLOCKS);
 
-  constructor(private readonly mempool: Pick<MempoolService, 'queueSize'>) {}
+  constructor(private readonly mempool: MempoolService) {}
 
   /** Returns undefined if the peer does not support compact blocks, or if sending the full block is better. */
   announcementFor(peer: Receiver, block: Block): Omit<BodyOf<'newCompactBlock'>, 'tip'> | undefined {

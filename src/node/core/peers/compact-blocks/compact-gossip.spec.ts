@@ -77,7 +77,7 @@ describe('Compact blocks', () => {
   describe('between nodes', () => {
     it('uses less than a twentieth of the full block size per link if all nodes have the entries', async () => {
       const [a, b, c] = [open('a'), open('b', { bootstrap: ['a:9000'] }), open('c', { bootstrap: ['b:9000'] })];
-      a.peers.refuse('c');
+      a.peers.controls.refuse('c');
       await clock.until(
         'the nodes are connected in a row',
         () => b.connected().join() === 'a,c' && a.connected().join() === 'b',
@@ -247,7 +247,7 @@ describe('Compact blocks', () => {
     });
 
     const blamedFor = (host: PeersHost, code: string): number =>
-      host.peers.bans().filter((ban) => ban.code === code).length + (scoreOf(host, 'x') ?? 0);
+      host.peers.controls.bans().filter((ban) => ban.code === code).length + (scoreOf(host, 'x') ?? 0);
 
     it('bans a peer that serves entries that are not in the block', async () => {
       const host = open('a');

@@ -1,14 +1,18 @@
-import type { ConsensusParams } from '../../../../consensus/params.js';
-import { certificateMismatch, readHello, type HelloRefusal, type SelfIdentity } from '../protocol/hello.js';
-import type { Heartbeat } from './heartbeat.js';
-import type { LinkRefusals } from './link-refusals.js';
-import type { BodyOf } from '../protocol/messages.js';
+import { Inject, Injectable } from '@nestjs/common';
+import { NODE_CONFIG } from '../../../base/common/injection-keys.js';
+import type { NodeConfig } from '../../../base/config/node-config.js';
+import { ChainService } from '../../chain/chain.service.js';
+import { Scoring } from '../defence/scoring.js';
+import { PeerTable } from '../peer-table.js';
 import type { Direction, Peer, PeerIdentity, Rival } from '../peer.js';
-import type { PeerTable } from '../peer-table.js';
-import type { Scoring } from '../defence/scoring.js';
-import type { Session } from '../sessions/session.js';
-import type { SlotPolicy } from './slot-policy.js';
+import { certificateMismatch, readHello, type HelloRefusal } from '../protocol/hello.js';
+import type { BodyOf } from '../protocol/messages.js';
 import type { PeerTip } from '../protocol/wire.js';
+import type { Session } from '../sessions/session.js';
+import { Heartbeat } from './heartbeat.js';
+import { LinkRefusals } from './link-refusals.js';
+import { OwnIdentity } from './own-identity.js';
+import { SlotPolicy } from './slot-policy.js';
 
 export const DUPLICATE_SESSION = 'duplicate session';
 /**
@@ -45,31 +49,27 @@ export type HelloDecision =
   | { readonly kind: 'unacceptable'; readonly refusal: HelloRefusal }
   | { readonly kind: 'turned-away'; readonly rejection: Rejection };
 
-export interface AcceptanceDeps {
-  readonly self: SelfIdentity;
-  readonly params: ConsensusParams;
-  /**
-   * Whether mTLS is used. If so, the Hello must name the same node as the certificate, and each certificate gets one
-   * session.
-   */
-  readonly areCertificatesRequired: boolean;
-  readonly peers: PeerTable;
-  readonly slots: SlotPolicy;
-  readonly scoring: Scoring;
-  readonly refusals: LinkRefusals;
-  readonly heartbeat: Heartbeat;
-}
-
 /**
  * Decides which sessions to keep. A peer must send a valid Hello, prove its key, be neither banned nor refused, and get
  * a slot. This class also chooses between two sessions with the same node. A peer that has not proved its key yet can
  * never cause another session to be closed.
  */
+@Injectable()
 export class Acceptance {
-  readonly #deps: AcceptanceDeps;
+  /** With mTLS, the Hello must name the same node as the certificate, and each certificate gets one session. */
+  private readonly areCertificatesRequired: boolean;
 
-  constructor(deps: AcceptanceDeps) {
-    this.#deps = deps;
+  constructor(
+    @Inject(NODE_CONFIG) config: NodeConfig,
+    private readonly chain: ChainService,
+    private readonly self: OwnIdentity,
+    private readonly peers: PeerTable,
+    private readonly slots: SlotPolicy,
+    private readonly scoring: Scoring,
+    private readonly refusals: LinkRefusals,
+    private readonly heartbeat: Heartbeat,
+  ) {
+    this.areCertificatesRequired = config.network.tls !== undefined;
   }
 
   /**
@@ -79,8 +79,8 @@ export class Acceptance {
    * @throws WireError `malformed-message` if a field has the wrong size.
    */
   validateHello(hello: BodyOf<'hello'>, session: Session, direction: Direction, host: string): HelloDecision {
-    const { params, areCertificatesRequired, peers, self, slots } = this.#deps;
-    const outcome = readHello(hello, params, host);
+    const { chain, areCertificatesRequired, peers, self, slots } = this;
+    const outcome = readHello(hello, chain.params, host);
     if (outcome.kind !== 'accepted') return { kind: 'unacceptable', refusal: outcome };
     const { identity, tip } = outcome;
     const mismatch = areCertificatesRequired ? certificateMismatch(identity.nodeId, session.provenNodeId) : undefined;
@@ -101,7 +101,7 @@ export class Acceptance {
    * @returns undefined if the peer is accepted.
    */
   acceptProven(identity: PeerIdentity, session: Session, dialled: string | undefined): Rejection | undefined {
-    const { self, slots } = this.#deps;
+    const { self, slots } = this;
     if (identity.key === self.key.id) {
       if (identity.instanceNonce === self.instanceNonce) return { kind: 'self', reason: SAME_NODE };
       return { kind: 'key-in-use', reason: KEY_IN_USE };
@@ -116,7 +116,7 @@ export class Acceptance {
   }
 
   #banOrRefusal({ key, nodeId }: PeerIdentity, session: Session): Rejection | undefined {
-    const { scoring, refusals } = this.#deps;
+    const { scoring, refusals } = this;
     if (scoring.isBanned(key, session.remoteHost)) return { kind: 'banned', reason: 'banned' };
     return refusals.has(nodeId, key) ? { kind: 'link-refused', reason: linkRefusal(nodeId) } : undefined;
   }
@@ -126,7 +126,7 @@ export class Acceptance {
    * owner of one certificate could otherwise fill all slots by generating keys.
    */
   #existingSession({ key, nodeId }: PeerIdentity): Peer | undefined {
-    const { areCertificatesRequired, peers } = this.#deps;
+    const { areCertificatesRequired, peers } = this;
     return peers.get(key) ?? (areCertificatesRequired ? peers.all.find((peer) => peer.nodeId === nodeId) : undefined);
   }
 
@@ -135,7 +135,7 @@ export class Acceptance {
    * wins.
    */
   #resolveDuplicate(existing: Peer, identity: PeerIdentity, direction: Direction): Rejection | undefined {
-    const { heartbeat, self } = this.#deps;
+    const { heartbeat, self } = this;
     const isSameProcess = existing.key === identity.key && existing.identity.instanceNonce === identity.instanceNonce;
     if (!isSameProcess) return this.#resolveRivals(existing, identity);
     // Two nodes that dial each other simultaneously must both keep the same session: the one that the node with the
@@ -163,7 +163,7 @@ export class Acceptance {
     }
     const rival: Rival = { instanceNonce, isPeerAlive: false };
     existing.rival = rival;
-    this.#deps.heartbeat.probe(existing, 'replaced by a new session', () => {
+    this.heartbeat.probe(existing, 'replaced by a new session', () => {
       rival.isPeerAlive = true;
     });
     return { kind: 'restarted', reason: 'an earlier session with this node is open; try again in a few seconds' };

@@ -82,7 +82,7 @@ describe('Connections', () => {
       expect(channel.sent.map(({ body }) => body)).toEqual([
         { $case: 'goodbye', value: { reason: 'flood of unknown messages before Hello and Proof' } },
       ]);
-      expect(host.peers.bans()).toEqual([]);
+      expect(host.peers.controls.bans()).toEqual([]);
     });
 
     it('are not penalised after Hello, and a flood of them ends the session without a ban', async () => {
@@ -95,7 +95,7 @@ describe('Connections', () => {
       expect(channel.sentKinds.filter((kind) => kind === 'unsupported')).toHaveLength(1_000);
       for (let count = 0; count < 1_100 && !channel.isClosed; count++) channel.deliverBytes(UNKNOWN);
       expect(channel.sent.at(-1)!.body).toEqual({ $case: 'goodbye', value: { reason: 'flood of unknown' } });
-      expect(host.peers.bans()).toEqual([]);
+      expect(host.peers.controls.bans()).toEqual([]);
     });
   });
 

@@ -1,15 +1,18 @@
+import { Inject, Injectable } from '@nestjs/common';
 import { every, type Clock, type Timer } from '../../../base/common/clock.js';
+import { CLOCK, RANDOM } from '../../../base/common/injection-keys.js';
 import type { Random } from '../../../base/common/random.js';
-import { hostOf } from '../protocol/address.js';
-import type { Channel, Dialer } from '../sessions/channel.js';
-import type { HostRanges } from '../address-book/host-ranges.js';
-import type { LinkRefusals } from './link-refusals.js';
 import type { KnownAddress } from '../address-book/book-entry.js';
-import type { PeerBook } from '../address-book/peer-book.js';
-import type { PeerTable } from '../peer-table.js';
-import type { Scoring } from '../defence/scoring.js';
-import type { Seeds } from '../address-book/seeds.js';
-import type { SlotPolicy } from './slot-policy.js';
+import { HostRanges } from '../address-book/host-ranges.js';
+import { PeerBook } from '../address-book/peer-book.js';
+import { Seeds } from '../address-book/seeds.js';
+import { Scoring } from '../defence/scoring.js';
+import { MeetPeer } from '../meet-peer.js';
+import { PeerTable } from '../peer-table.js';
+import { hostOf } from '../protocol/address.js';
+import { DIALER, type Dialer } from '../sessions/channel.js';
+import { LinkRefusals } from './link-refusals.js';
+import { SlotPolicy } from './slot-policy.js';
 
 const DIAL_CHECK_MS = 250;
 /**
@@ -39,61 +42,51 @@ const MAX_LEARNT_LOOKUPS = 1;
  */
 const ROTATE_MS = 2 * 60_000;
 
-export interface DiallingDeps {
-  readonly book: PeerBook;
-  readonly seeds: Seeds;
-  readonly dialer: Dialer;
-  readonly scoring: Scoring;
-  readonly refusals: LinkRefusals;
-  readonly peers: PeerTable;
-  readonly slots: SlotPolicy;
-  readonly ranges: HostRanges;
-  readonly clock: Clock;
-  readonly random: Random;
-  /** Takes ownership of a dialled channel. The callee must later call `ended` for the address. */
-  readonly open: (channel: Channel, address: string) => void;
-}
-
+/** Dials addresses from the peer book while slots are free. */
+@Injectable()
 export class Dialling {
   /** Addresses being dialled, until their session opens or fails. */
   readonly #addresses = new Set<string>();
   /** Names being resolved before they are dialled. */
   readonly #lookedUp = new Set<string>();
-  readonly #deps: DiallingDeps;
   #timers: readonly Timer[] = [];
-  /** The address being dialled to replace the newest outbound peer. */
-  #rotating: string | undefined;
   #stopped = false;
 
-  constructor(deps: DiallingDeps) {
-    this.#deps = deps;
-  }
+  constructor(
+    private readonly meeting: MeetPeer,
+    private readonly book: PeerBook,
+    private readonly seeds: Seeds,
+    private readonly scoring: Scoring,
+    private readonly refusals: LinkRefusals,
+    private readonly peers: PeerTable,
+    private readonly slots: SlotPolicy,
+    private readonly ranges: HostRanges,
+    @Inject(DIALER) private readonly dialer: Dialer,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(RANDOM) private readonly random: Random,
+  ) {}
 
   start(): void {
-    const { clock } = this.#deps;
+    const { clock } = this;
     this.dialDue();
     this.#timers = [every(clock, DIAL_CHECK_MS, () => this.dialDue()), every(clock, ROTATE_MS, () => this.#rotate())];
   }
 
   stop(): void {
     this.#stopped = true;
-    this.#deps.seeds.stop();
+    this.seeds.stop();
     for (const timer of this.#timers) timer.cancel();
   }
 
-  /** Records that the dial of this address has succeeded or failed. */
-  ended(address: string): void {
-    this.#addresses.delete(address);
-    if (this.#rotating === address) this.#rotating = undefined;
-  }
-
-  isRotation(address: string): boolean {
-    return this.#rotating === address;
+  /** Dials all eligible addresses immediately, or only those of the named node, ignoring their back-off. */
+  redial(name?: string): void {
+    this.book.resetBackoff(name);
+    this.dialDue();
   }
 
   dialDue(): void {
     if (this.#stopped) return;
-    const { book, seeds, scoring } = this.#deps;
+    const { book, seeds, scoring } = this;
     const [limit, reservedLimit] = [this.#dialLimit(false), this.#dialLimit(true)];
     for (const { address, key } of book.due((entry) => this.#isUnwanted(entry))) {
       if (this.#addresses.size >= (book.isReserved(address) ? reservedLimit : limit)) return;
@@ -110,17 +103,17 @@ export class Dialling {
     const max = isReserved ? MAX_DIALLING + MAX_DIALLING_RESERVED : MAX_DIALLING;
     // Allow one dial of a bootstrap node or protected peer even if no slot is free. If the dial succeeds, another peer
     // is evicted to make room.
-    return Math.min(max, Math.max(this.#deps.slots.freeSlots('outbound', isReserved), isReserved ? 1 : 0));
+    return Math.min(max, Math.max(this.slots.freeSlots('outbound', isReserved), isReserved ? 1 : 0));
   }
 
   #isUnwanted({ address, key, nodeId }: KnownAddress): boolean {
-    const { peers, refusals } = this.#deps;
+    const { peers, refusals } = this;
     if (this.#addresses.has(address) || this.#lookedUp.has(address)) return true;
     return (key !== undefined && peers.has(key)) || refusals.has(nodeId, key);
   }
 
   #isRangeFull(address: string): boolean {
-    const { book, slots } = this.#deps;
+    const { book, slots } = this;
     return !book.isReserved(address) && slots.isOutboundFull(hostOf(address), [...this.#addresses].map(hostOf));
   }
 
@@ -129,8 +122,8 @@ export class Dialling {
    * no session. If a node responds, it replaces the newest outbound peer.
    */
   #rotate(): void {
-    const { book, random, ranges, scoring, slots } = this.#deps;
-    if (this.#rotating !== undefined || slots.freeSlots('outbound', false) > 0) return;
+    const { book, random, ranges, scoring, slots } = this;
+    if (slots.rotating !== undefined || slots.freeSlots('outbound', false) > 0) return;
     const present = slots.outboundOwners();
     const candidates = book.due((entry) => {
       const host = hostOf(entry.address);
@@ -140,21 +133,24 @@ export class Dialling {
     });
     const chosen = candidates[Math.floor(random.next() * candidates.length)];
     if (chosen === undefined) return;
-    this.#rotating = chosen.address;
+    slots.rotating = chosen.address;
     book.dialling(chosen.address);
     this.#dial(chosen.address);
   }
 
   #dial(address: string): void {
     this.#addresses.add(address);
-    this.#deps.open(this.#deps.dialer.dial(address), address);
+    this.meeting.meet(this.dialer.dial(address), address, () => {
+      this.#addresses.delete(address);
+      if (this.slots.rotating === address) this.slots.rotating = undefined;
+    });
   }
 
   /**
    * Resolves a name, then dials it. The lookup occupies no slot, so unresolvable names cannot block working addresses.
    */
   async #dialName(address: string): Promise<void> {
-    const { book, seeds } = this.#deps;
+    const { book, seeds } = this;
     this.#lookedUp.add(address);
     book.dialling(address);
     const isToBeDialled = await seeds.lookUp(address);

@@ -1,8 +1,14 @@
-import type { ChainService } from '../../chain/chain.service.js';
+import { Inject, Injectable } from '@nestjs/common';
 import { every, type Clock } from '../../../base/common/clock.js';
-import { WireError, type Body, type BodyOf } from '../protocol/messages.js';
+import { CLOCK, NODE_CONFIG } from '../../../base/common/injection-keys.js';
+import type { NodeConfig } from '../../../base/config/node-config.js';
+import { ChainService } from '../../chain/chain.service.js';
+import { Penalties } from '../defence/penalties.js';
 import type { Peer } from '../peer.js';
+import { WireError, type Body, type BodyOf } from '../protocol/messages.js';
 import { decodeTip, encodeTip } from '../protocol/wire.js';
+import { ClockWatch } from '../reports/clock-watch.js';
+import { Sync } from '../sync/sync.js';
 
 /** Minimum timeout of a probe. A peer with high measured latency gets longer, up to MAX_PROBE_MS. */
 const MIN_PROBE_MS = 2_000;
@@ -14,29 +20,31 @@ const MAX_PROBE_MS = 30_000;
 const PROBE_INTERVAL_MS = 1_000;
 const MISSED_HEARTBEATS = 3;
 
-export interface HeartbeatEvents {
-  sawTip(peer: Peer): void;
-  blame(peer: Peer, error: WireError): void;
-}
-
 /** Pings peers to check that they are alive, and to learn their latency and tip. */
+@Injectable()
 export class Heartbeat {
+  readonly #periodMs: number;
+
   constructor(
-    private readonly periodMs: number,
+    @Inject(NODE_CONFIG) config: NodeConfig,
     private readonly chain: ChainService,
-    private readonly clock: Clock,
-    private readonly events: HeartbeatEvents,
-  ) {}
+    private readonly sync: Sync,
+    private readonly penalties: Penalties,
+    private readonly clockWatch: ClockWatch,
+    @Inject(CLOCK) private readonly clock: Clock,
+  ) {
+    this.#periodMs = config.network.heartbeatSeconds * 1000;
+  }
 
   /** Pings the peer for as long as its session lasts, and closes the session if the peer stops responding. */
   monitor(peer: Peer): void {
     let missed = 0;
-    const timer = every(this.clock, this.periodMs, () => {
+    const timer = every(this.clock, this.#periodMs, () => {
       if (peer.session.isClosed) return timer.cancel();
-      this.#ping(peer, this.periodMs).then(
+      this.#ping(peer, this.#periodMs).then(
         () => (missed = 0),
         (error: unknown) => {
-          if (error instanceof WireError) return this.events.blame(peer, error);
+          if (error instanceof WireError) return this.penalties.blame(peer, error);
           missed += 1;
           if (missed >= MISSED_HEARTBEATS) peer.session.close(`${missed} heartbeats missed`);
         },
@@ -60,8 +68,8 @@ export class Heartbeat {
 
   /** Sends our tip to the peer. A missing response is left for the regular heartbeat to detect. */
   sendTip(peer: Peer): void {
-    this.#ping(peer, this.periodMs).catch((error: unknown) => {
-      if (error instanceof WireError) this.events.blame(peer, error);
+    this.#ping(peer, this.#periodMs).catch((error: unknown) => {
+      if (error instanceof WireError) this.penalties.blame(peer, error);
     });
   }
 
@@ -81,6 +89,8 @@ export class Heartbeat {
   #recordTip(peer: Peer, tip: BodyOf<'pong'>['tip']): void {
     peer.lastSeenMs = this.clock.nowMs();
     peer.sawTip(decodeTip(tip));
-    this.events.sawTip(peer);
+    // Two nodes that both get their blocks from a third one exchange only tips.
+    if (peer.tip.hash === this.chain.tip.hash) this.clockWatch.agreed(peer, this.chain.tip.time);
+    this.sync.consider(peer);
   }
 }

@@ -1,3 +1,4 @@
+import { Injectable } from '@nestjs/common';
 import { isKeyId, type KeyId } from '../protocol/node-key.js';
 
 /** Who asked for a node to be refused. The operator and the lab can each lift only their own refusals. */
@@ -18,6 +19,7 @@ export interface RefusedLink {
  * The nodes with which this node refuses any session, whichever side dials. A refusal by node id also applies to the
  * keys that had this id, so that a refused node cannot return under another id. Refusals are kept in memory only.
  */
+@Injectable()
 export class LinkRefusals {
   readonly #links = new Map<string, RefusedLink>();
 

@@ -34,9 +34,9 @@ describe('Links', () => {
 
   it('can be cut and restored twice a second for a minute without penalties', async () => {
     for (let cut = 0; cut < 120; cut++) {
-      a.peers.refuse('b');
+      a.peers.controls.refuse('b');
       await clock.advance(250);
-      a.peers.allow('b');
+      a.peers.controls.allow('b');
       await connected(250);
       await clock.advance(200);
     }
@@ -45,14 +45,14 @@ describe('Links', () => {
 
   it.each(BOTH)('refused by %s stay down until they are allowed, whichever side dials', async (name) => {
     const [host, other] = name === 'a' ? [a, b] : [b, a];
-    host.peers.refuse(other.name);
+    host.peers.controls.refuse(other.name);
     await clock.advance(10 * 60_000);
     expect([a.connected(), b.connected()]).toEqual([[], []]);
     expect(received).toHaveLength(2);
     expect([refusedAt(host), refusedAt(other)]).toEqual([[other.name], []]);
-    expect(host.peers.linkOf(other.name)).toEqual({ connected: false, refused: true });
+    expect(host.peers.controls.linkOf(other.name)).toEqual({ connected: false, refused: true });
     expect(host.peers.list().filter(({ id }) => id === other.name)).toHaveLength(1);
-    host.peers.allow(other.name);
+    host.peers.controls.allow(other.name);
     // The nodes reconnect immediately, without waiting for their back-off, which is ten seconds by now.
     await connected(100);
     expect([refusedAt(host), refusedAt(other)]).toEqual([[], []]);
@@ -62,11 +62,11 @@ describe('Links', () => {
   it('are not dialled while they are refused', async () => {
     b.close();
     const dials: string[] = [];
-    a.peers.refuse('b');
+    a.peers.controls.refuse('b');
     net.listen('b:9000', () => void dials.push('b'));
     await clock.advance(60_000);
     expect(dials).toEqual([]);
-    a.peers.allow('b');
+    a.peers.controls.allow('b');
     await clock.advance(10);
     expect(dials).toEqual(['b']);
   });
@@ -75,13 +75,13 @@ describe('Links', () => {
     ['operator', 'lab'],
     ['lab', 'operator'],
   ] as const)('refused by the %s stay refused when the %s allows them', async (one, other) => {
-    a.peers.refuse('b', one);
-    a.peers.refuse('b', other);
-    a.peers.allow('b', other);
-    a.peers.redial();
+    a.peers.controls.refuse('b', one);
+    a.peers.controls.refuse('b', other);
+    a.peers.controls.allow('b', other);
+    a.peers.controls.redial();
     await clock.advance(60_000);
     expect([refusedAt(a), a.connected()]).toEqual([['b'], []]);
-    a.peers.allow('b', one);
+    a.peers.controls.allow('b', one);
     await connected(100);
     expect(refusedAt(a)).toEqual([]);
   });
@@ -89,7 +89,7 @@ describe('Links', () => {
   it('can be refused for a node without a known address, which is listed and receives the reason', async () => {
     const hidden = await greet(net, a, 'hidden');
     hidden.sayHello(a.chain.genesis, a.chain.genesis, { advertisedAddress: '' });
-    a.peers.refuse('hidden');
+    a.peers.controls.refuse('hidden');
     await clock.advance(100);
     expect(hidden.closedBecause).toBe('this node refuses links with hidden');
     const again = new ScriptedPeer(net, 'hidden');
@@ -99,15 +99,15 @@ describe('Links', () => {
     expect(again.closedBecause).toBe('this node refuses links with hidden');
     expect(again.count('hello')).toBe(0);
     expect(refusedAt(a)).toEqual(['hidden']);
-    a.peers.allow('hidden');
+    a.peers.controls.allow('hidden');
     await greet(net, a, 'hidden');
     expect(a.connected()).toContain('hidden');
-    expect(a.peers.bans()).toEqual([]);
+    expect(a.peers.controls.bans()).toEqual([]);
   });
 
   it('can be refused in advance for a node that has never been seen', async () => {
-    expect(a.peers.linkOf('stranger')).toBeUndefined();
-    a.peers.refuse('stranger');
+    expect(a.peers.controls.linkOf('stranger')).toBeUndefined();
+    a.peers.controls.refuse('stranger');
     expect(a.peers.list().find(({ id }) => id === 'stranger')).toMatchObject({ address: '', refused: true });
     const unknownPeer = new ScriptedPeer(net, 'stranger');
     unknownPeer.dial(a.address);
@@ -118,7 +118,7 @@ describe('Links', () => {
 
   it('to a learnt address are refused once the node there has identified itself', async () => {
     const c = open('c');
-    a.peers.refuse('c');
+    a.peers.controls.refuse('c');
     let dials = 0;
     net.listen('c:9000', (channel) => {
       dials += 1;

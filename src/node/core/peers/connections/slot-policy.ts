@@ -1,16 +1,20 @@
+import { Inject, Injectable } from '@nestjs/common';
 import type { Clock } from '../../../base/common/clock.js';
-import type { HostRanges } from '../address-book/host-ranges.js';
-import type { KeyId } from '../protocol/node-key.js';
+import { CLOCK, NODE_CONFIG } from '../../../base/common/injection-keys.js';
+import type { NodeConfig } from '../../../base/config/node-config.js';
+import { HostRanges } from '../address-book/host-ranges.js';
+import { PeerBook } from '../address-book/peer-book.js';
+import { PeerTable } from '../peer-table.js';
 import type { Direction, Peer } from '../peer.js';
-import type { PeerBook } from '../address-book/peer-book.js';
-import type { PeerTable } from '../peer-table.js';
+import type { KeyId } from '../protocol/node-key.js';
+import { PeersMetrics } from '../reports/peers.metrics.js';
 import {
   OUTBOUND_RANGE_CAP,
   directionCap,
   inboundHostCap,
   inboundRangeCap,
-  reservedSlots,
   planEviction,
+  reservedSlots,
 } from './slots.js';
 
 /** Goodbye reason that a node sends to a newcomer when all its peer slots are taken. */
@@ -25,32 +29,30 @@ export interface Newcomer {
   readonly dialled: string | undefined;
 }
 
-export interface SlotPolicyDeps {
-  readonly maxPeers: number;
-  readonly peers: PeerTable;
-  readonly book: PeerBook;
-  readonly ranges: HostRanges;
-  readonly clock: Clock;
-  /** Reports whether the address is being dialled to replace another outbound peer. */
-  readonly isRotation: (address: string) => boolean;
-  /** An inbound peer lost its slot to a newcomer. */
-  readonly evicted: () => void;
-}
-
 /**
  * Decides which nodes get one of the limited peer slots. Sessions are limited per direction, per host and per IP range.
  * Bootstrap nodes and protected peers are exempt from these three limits.
  */
+@Injectable()
 export class SlotPolicy {
-  readonly #deps: SlotPolicyDeps;
+  /** The address that is being dialled to replace the newest outbound peer. */
+  rotating: string | undefined;
+  private readonly maxPeers: number;
 
-  constructor(deps: SlotPolicyDeps) {
-    this.#deps = deps;
+  constructor(
+    @Inject(NODE_CONFIG) config: NodeConfig,
+    private readonly peers: PeerTable,
+    private readonly book: PeerBook,
+    private readonly ranges: HostRanges,
+    private readonly metrics: PeersMetrics,
+    @Inject(CLOCK) private readonly clock: Clock,
+  ) {
+    this.maxPeers = config.network.maxPeers;
   }
 
   /** @param isReserved whether the slot is for a bootstrap node or a protected peer. */
   freeSlots(direction: Direction, isReserved: boolean): number {
-    const { maxPeers, peers } = this.#deps;
+    const { maxPeers, peers } = this;
     if (isReserved) return maxPeers - peers.size;
     const withheld = this.#withheld();
     const taken = peers.all.filter((peer) => peer.direction === direction).length;
@@ -63,10 +65,10 @@ export class SlotPolicy {
    * @param more hosts that are being dialled, which count as sessions.
    */
   isOutboundFull(host: string, more: readonly string[] = []): boolean {
-    const owner = this.#deps.ranges.ownerOf(host);
+    const owner = this.ranges.ownerOf(host);
     if (owner === undefined) return false;
     const hosts = [...this.#hosts('outbound'), ...more];
-    return hosts.filter((other) => this.#deps.ranges.ownerOf(other) === owner).length >= OUTBOUND_RANGE_CAP;
+    return hosts.filter((other) => this.ranges.ownerOf(other) === owner).length >= OUTBOUND_RANGE_CAP;
   }
 
   /** Returns why the newcomer would get no slot, or undefined if it would get one. Has no side effects. */
@@ -82,20 +84,20 @@ export class SlotPolicy {
     if (plan === undefined) return undefined;
     const isInbound = plan.direction === 'inbound';
     plan.session.close(isInbound ? EVICTED : ROTATED);
-    if (isInbound) this.#deps.evicted();
+    if (isInbound) this.metrics.evicted();
     return undefined;
   }
 
   /** Returns the owners (see `HostRanges.ownerOf`) of the hosts with which we have outbound sessions. */
   outboundOwners(): ReadonlySet<string> {
-    return new Set(this.#hosts('outbound').map((host) => this.#deps.ranges.ownerOf(host) ?? host));
+    return new Set(this.#hosts('outbound').map((host) => this.ranges.ownerOf(host) ?? host));
   }
 
   /**
    * Returns the reason if the newcomer gets no slot, the peer to evict if one must go, or undefined if a slot is free.
    */
   #plan({ key, host, dialled }: Newcomer): string | Peer | undefined {
-    const { book, clock, isRotation, peers } = this.#deps;
+    const { book, clock, peers } = this;
     const direction: Direction = dialled === undefined ? 'inbound' : 'outbound';
     const isReserved = book.isReservedKey(key) || (dialled !== undefined && book.isReserved(dialled));
     if (!isReserved) {
@@ -105,11 +107,11 @@ export class SlotPolicy {
     }
     if (this.freeSlots(direction, isReserved) > 0) return undefined;
     if (direction === 'inbound') return planEviction(peers.all, clock.monotonicMs()) ?? NO_FREE_SLOT;
-    return (isReserved || isRotation(dialled!) ? this.#youngestOutbound() : undefined) ?? NO_FREE_SLOT;
+    return (isReserved || dialled === this.rotating ? this.#youngestOutbound() : undefined) ?? NO_FREE_SLOT;
   }
 
   #inboundRefusal(host: string): string | undefined {
-    const { maxPeers, ranges } = this.#deps;
+    const { maxPeers, ranges } = this;
     const owner = ranges.ownerOf(host);
     if (owner === undefined) return undefined;
     const hosts = this.#hosts('inbound');
@@ -121,15 +123,15 @@ export class SlotPolicy {
   }
 
   #nameOf(host: string): string {
-    return this.#deps.ranges.rangeOf(host) ?? host;
+    return this.ranges.rangeOf(host) ?? host;
   }
 
   #hosts(direction: Direction): string[] {
-    return this.#deps.peers.all.filter((peer) => peer.direction === direction).map(({ session }) => session.remoteHost);
+    return this.peers.all.filter((peer) => peer.direction === direction).map(({ session }) => session.remoteHost);
   }
 
   #withheld(): number {
-    const { book, maxPeers, peers } = this.#deps;
+    const { book, maxPeers, peers } = this;
     return Math.min(
       reservedSlots(maxPeers),
       book.countAbsentReserved((key) => peers.has(key)),
@@ -137,7 +139,7 @@ export class SlotPolicy {
   }
 
   #youngestOutbound(): Peer | undefined {
-    const { book, peers } = this.#deps;
+    const { book, peers } = this;
     return peers.all
       .filter(
         ({ direction, dialled, key }) =>

@@ -1,48 +1,66 @@
-import type { LogLimiter } from '../../../base/common/log-limiter.js';
-import type { RuleError } from '../../../../consensus/rule-error.js';
-import type { RareDecision } from './allowances.js';
-import { MESSAGES, WireError, type Body, type MessageKind } from '../protocol/messages.js';
+import { Inject, Injectable } from '@nestjs/common';
+import type { Hash } from '../../../../consensus/codec.js';
+import { DEFAULT_MAX_BLOCK_BYTES } from '../../../../consensus/params.js';
+import { RuleError } from '../../../../consensus/rule-error.js';
+import { nowSeconds, type Clock } from '../../../base/common/clock.js';
+import { TransientFault } from '../../../base/common/faults.js';
+import { CLOCK } from '../../../base/common/injection-keys.js';
+import { LogLimiter } from '../../../base/common/log-limiter.js';
+import type { Logger } from '../../../base/common/logger.js';
 import type { Peer } from '../peer.js';
+import { PeersEvents } from '../peers.events.js';
+import { MESSAGES, WireError, type Body, type MessageKind } from '../protocol/messages.js';
 import { PENALTIES } from '../protocol/penalty-points.js';
-import type { Penalty } from '../peers.events.js';
-import { subjectOf, type Scoring } from './scoring.js';
+import { ClockWatch } from '../reports/clock-watch.js';
+import { PEERS_LOG } from '../reports/peers-log.js';
+import { PeersMetrics } from '../reports/peers.metrics.js';
+import { failureOf } from '../sessions/failure.js';
 import type { Session } from '../sessions/session.js';
+import type { RareDecision } from './allowances.js';
+import { Scoring, subjectOf } from './scoring.js';
 
 /**
  * A repeated block announcement counts against the peer's `RARE_MESSAGES` limit, as one message per this many bytes.
  */
 const REPEAT_BYTES = 64 * 1024;
 
-export interface PenaltyMeter {
-  penalised(code: string, banned: boolean): void;
-  /** Counts a message that was ignored because it exceeded the peer's limits. */
-  dropped(kind: MessageKind): void;
-}
-
-export interface PenaltiesDeps {
-  readonly scoring: Scoring;
-  readonly lines: LogLimiter;
-  readonly meter: PenaltyMeter;
-  readonly penalised: (penalty: Penalty) => void;
-}
-
 /** Turns misbehaviour into scores, and ends the sessions of peers that are banned or send too much. */
+@Injectable()
 export class Penalties {
-  readonly #scoring: Scoring;
-  readonly #logLimiter: LogLimiter;
-  readonly #meter: PenaltyMeter;
-  readonly #penalised: PenaltiesDeps['penalised'];
+  constructor(
+    private readonly scoring: Scoring,
+    private readonly clockWatch: ClockWatch,
+    private readonly events: PeersEvents,
+    private readonly metrics: PeersMetrics,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(PEERS_LOG) private readonly log: Logger,
+    private readonly lines: LogLimiter,
+  ) {}
 
-  constructor({ scoring, lines, meter, penalised }: PenaltiesDeps) {
-    this.#penalised = penalised;
-    this.#scoring = scoring;
-    this.#logLimiter = lines;
-    this.#meter = meter;
+  /**
+   * Penalises the peer for breaking a rule, and ends the session if that results in a ban. A block from the future
+   * costs nothing, because our own clock may be wrong.
+   */
+  blame(peer: Peer, error: RuleError | WireError): void {
+    if (!(error instanceof RuleError) || error.code !== 'time-too-new') return this.penalise(peer.session, peer, error);
+    const time = Number(error.data['time']);
+    this.clockWatch.tooNew(peer, time - nowSeconds(this.clock));
+    this.events.emit('futureBlock', time);
   }
 
-  /** Penalises the peer for breaking a rule, and ends the session if that results in a ban. */
-  blame(peer: Peer, error: RuleError | WireError): void {
-    this.penalise(peer.session, peer, error);
+  /** Handles a failed exchange for callers that only try again later: blames the peer if it is at fault, or logs. */
+  failed(peer: Peer, error: unknown): void {
+    const failure = failureOf(error);
+    const { nodeId, session } = peer;
+    if (failure.of === 'peer') this.blame(peer, failure.error);
+    // A TransientFault is logged once at its source.
+    else if (failure.of === 'link' || error instanceof TransientFault) {
+      const { message } = error as Error;
+      this.log.debug({ peer: nodeId, reason: message }, `Exchange with ${nodeId} stopped: ${message}`);
+    } else {
+      const line = { level: 'error', kind: 'failed exchanges', host: session.remoteHost } as const;
+      this.lines.write(line, { err: error, peer: nodeId }, `Exchange with ${nodeId} failed on our side`);
+    }
   }
 
   /**
@@ -53,15 +71,15 @@ export class Penalties {
     // Some rules carry no penalty, because the fault may lie with our own clock or our own pinned blocks. Nothing is
     // logged here; the code that checks those rules reports the mismatch.
     if (PENALTIES[code] === 0) return;
-    const banned = this.#scoring.penalise(peer?.key, session.remoteHost, code);
-    this.#meter.penalised(code, banned);
+    const banned = this.scoring.penalise(peer?.key, session.remoteHost, code);
+    this.metrics.penalised(code, banned);
     const host = session.remoteHost;
     const facts = { peer: peer?.nodeId, host, code, detail: message, banned };
     const line = { level: 'warn', kind: banned ? 'banned peers' : 'misbehaving peers', host } as const;
-    this.#logLimiter.write(line, facts, `Peer ${peer?.nodeId ?? host} misbehaved: ${code}`);
+    this.lines.write(line, facts, `Peer ${peer?.nodeId ?? host} misbehaved: ${code}`);
     if (peer !== undefined) {
       const { key, nodeId } = peer;
-      this.#penalised({
+      this.events.emit('penalised', {
         key,
         nodeId,
         code,
@@ -79,14 +97,15 @@ export class Penalties {
     return !isRare || this.#enforce(peer, peer.allowances.countRare(), body?.$case ?? 'unknown');
   }
 
-  /** Counts a block that the peer announces again. Returns false if the announcement must be ignored. */
-  mayRepeat(peer: Peer, bytes: number): boolean {
+  /** Records an announced block. Returns false if it must be ignored, because the peer repeats itself too often. */
+  mayAnnounce(peer: Peer, hash: Hash, bytes = DEFAULT_MAX_BLOCK_BYTES): boolean {
+    if (peer.announced.add(hash)) return true;
     return this.#enforce(peer, peer.allowances.countRare(Math.ceil(bytes / REPEAT_BYTES)), 'newBlock');
   }
 
   #enforce(peer: Peer, decision: RareDecision, kind: MessageKind): boolean {
     if (decision === 'pass') return true;
-    this.#meter.dropped(kind);
+    this.metrics.dropped(kind);
     if (decision === 'blame') this.blame(peer, new WireError('too-many-messages', `too many messages: ${kind}`));
     else if (decision === 'flood') peer.session.close(`flood of ${kind}`);
     return false;

@@ -4,6 +4,7 @@ import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { RULE_CODES } from '../../../../consensus/rule-error.js';
 import { openDatabase, type Database } from '../../../base/storage/database.js';
+import type { NodeConfig } from '../../../base/config/node-config.js';
 import { PeerStore } from '../address-book/peer.store.js';
 import { PENALTIES } from '../protocol/penalty-points.js';
 import { Scoring } from './scoring.js';
@@ -22,7 +23,10 @@ describe('Scoring', () => {
   });
   afterEach(() => void database.close());
 
-  const open = (): Scoring => new Scoring(new PeerStore(database, (error) => void faults.push(error)), clock, 3_600);
+  const open = (): Scoring =>
+    new Scoring(new PeerStore(database, (error) => void faults.push(error)), clock, {
+      network: { banSeconds: 3_600 },
+    } as NodeConfig);
 
   it('bans a peer when its score reaches 100, and not before', () => {
     const scoring = open();

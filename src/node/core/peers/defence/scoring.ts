@@ -1,7 +1,10 @@
+import { Inject, Injectable } from '@nestjs/common';
 import type { Clock } from '../../../base/common/clock.js';
+import { CLOCK, NODE_CONFIG } from '../../../base/common/injection-keys.js';
 import { isLoopback } from '../../../base/config/address.js';
+import type { NodeConfig } from '../../../base/config/node-config.js';
+import { PeerStore, type BanRow } from '../address-book/peer.store.js';
 import type { KeyId } from '../protocol/node-key.js';
-import type { BanRow, PeerStore } from '../address-book/peer.store.js';
 import { PENALTIES, type PenaltyCode } from '../protocol/penalty-points.js';
 
 const BAN_SCORE = 100;
@@ -17,21 +20,24 @@ export type Ban = BanRow;
  * of the wall clock neither ends nor extends a ban. On disk the expiry is wall-clock time. If a stored ban has more
  * than `banSeconds` left at startup, the clock must have been set back, and the ban is shortened to `banSeconds`.
  */
+@Injectable()
 export class Scoring {
   /** Scores by subject, least recently penalised first. */
   readonly #scores = new Map<string, { readonly score: number; readonly atMs: number }>();
   /** Bans by subject, oldest first. */
   readonly #bans = new Map<string, { readonly code: string; readonly endsAtMs: number }>();
+  readonly #banMs: number;
 
   constructor(
     private readonly store: PeerStore,
-    private readonly clock: Clock,
-    private readonly banSeconds: number,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(NODE_CONFIG) config: NodeConfig,
   ) {
+    this.#banMs = config.network.banSeconds * 1000;
     const [wallMs, nowMs] = [clock.nowMs(), clock.monotonicMs()];
     store.deleteExpiredBans(wallMs);
     for (const { subject, untilMs, code } of store.loadBans(wallMs)) {
-      const latestMs = wallMs + banSeconds * 1000;
+      const latestMs = wallMs + this.#banMs;
       if (untilMs > latestMs) store.saveBan({ subject, untilMs: latestMs, code });
       this.#bans.set(subject, { code, endsAtMs: nowMs + Math.min(untilMs, latestMs) - wallMs });
     }
@@ -53,9 +59,8 @@ export class Scoring {
     for (const [other, { endsAtMs }] of this.#bans) if (endsAtMs <= nowMs) this.#forgetBan(other);
     const evicted = removeFirstIfFull(this.#bans);
     if (evicted !== undefined) this.store.deleteBan(evicted);
-    const lastsMs = this.banSeconds * 1000;
-    this.#bans.set(subject, { code, endsAtMs: nowMs + lastsMs });
-    this.store.saveBan({ subject, untilMs: this.clock.nowMs() + lastsMs, code });
+    this.#bans.set(subject, { code, endsAtMs: nowMs + this.#banMs });
+    this.store.saveBan({ subject, untilMs: this.clock.nowMs() + this.#banMs, code });
     return true;
   }
 

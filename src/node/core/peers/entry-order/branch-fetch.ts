@@ -3,19 +3,19 @@ import { SteppedWork } from '../../../../consensus/steps.js';
 import { isEntry } from '../../../../consensus/transaction.js';
 import type { Turns } from '../../../base/common/turns.js';
 import type { ChainService } from '../../chain/chain.service.js';
-import { costOf } from '../defence/budget.js';
-import type { BodyOf } from '../protocol/messages.js';
-import type { Peer } from '../peer.js';
 import { requestBlocks } from '../block-transfer/request-blocks.js';
-import { LIMITS, checkCount, decodeHash, decodeTip, verifyWireBlock } from '../protocol/wire.js';
 import { intactBlock } from '../block-transfer/serve-blocks.js';
+import { costOf } from '../defence/budget.js';
+import type { Peer } from '../peer.js';
+import type { BodyOf } from '../protocol/messages.js';
+import { LIMITS, checkCount, decodeHash, decodeTip, verifyWireBlock } from '../protocol/wire.js';
 import type { CoveredBlocks } from './covered-blocks.js';
 import type { EntryIntake } from './entry-intake.js';
 
 const HASH_BYTES = 32;
 
 export interface BranchFetchDeps {
-  readonly chain: Pick<ChainService, 'blocks' | 'validator'>;
+  readonly chain: ChainService;
   readonly covered: CoveredBlocks;
   readonly intake: EntryIntake;
   readonly turns: Turns;

@@ -1,9 +1,13 @@
-import type { ChainService } from '../../chain/chain.service.js';
-import type { Clock } from '../../../base/common/clock.js';
+import { Inject, Injectable } from '@nestjs/common';
 import type { Hash } from '../../../../consensus/codec.js';
+import type { Clock } from '../../../base/common/clock.js';
+import { CLOCK } from '../../../base/common/injection-keys.js';
+import { ChainService } from '../../chain/chain.service.js';
+import { BlockOrder } from '../block-transfer/block-order.js';
+import { ExtensionSlot } from '../extension/peer-extension.js';
 import type { Peer } from '../peer.js';
-import { SeenCache } from '../sessions/seen-cache.js';
 import type { PeerTip } from '../protocol/wire.js';
+import { SeenCache } from '../sessions/seen-cache.js';
 import { nextEvent } from './next-event.js';
 
 const REMEMBERED_BLOCKS = 1_024;
@@ -16,6 +20,7 @@ const MAX_WAIT_MS = 2_000;
  * A block is covered if this node has all entries of the block and of its ancestors, in the active chain or in the
  * mempool. A peer's pending entries follow those in its chain, so they leave no gap once the peer's tip is covered.
  */
+@Injectable()
 export class CoveredBlocks {
   /** Covered blocks that may be outside the active chain. */
   readonly #others = new SeenCache(REMEMBERED_BLOCKS);
@@ -23,10 +28,10 @@ export class CoveredBlocks {
   readonly #overdue = new WeakMap<Peer, Hash>();
 
   constructor(
-    private readonly chain: Pick<ChainService, 'events' | 'isActive' | 'node' | 'tip'>,
-    private readonly clock: Clock,
-    private readonly isVerifying: (hash: Hash) => boolean,
-    private readonly isInTransit: (waitedMs: number) => boolean,
+    private readonly chain: ChainService,
+    private readonly order: BlockOrder,
+    private readonly extension: ExtensionSlot,
+    @Inject(CLOCK) private readonly clock: Clock,
   ) {
     chain.events.on('tip', ({ disconnected }) => {
       for (const { hash } of disconnected.slice(0, REMEMBERED_BLOCKS)) this.add(hash);
@@ -59,9 +64,9 @@ export class CoveredBlocks {
       if (highest + 1 >= tip.length || this.#overdue.get(peer) === tip.hash) break;
       const leftMs = Math.min(latestMs, endMs) - clock.monotonicMs();
       if (leftMs > 0 && (await nextEvent(chain.events, 'tip', clock, leftMs))) continue;
-      if (this.isInTransit(clock.monotonicMs() - startMs)) {
+      if (this.extension.current.entries.isInTransit(clock.monotonicMs() - startMs)) {
         await nextEvent(chain.events, 'tip', clock, BLOCK_WAIT_MS);
-      } else if (endMs < latestMs && this.isVerifying(tip.hash)) endMs = latestMs;
+      } else if (endMs < latestMs && this.order.isInProgress(tip.hash)) endMs = latestMs;
       else break;
     }
     this.#overdue.set(peer, tip.hash);

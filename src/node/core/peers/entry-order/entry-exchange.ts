@@ -1,5 +1,5 @@
 import type { Hash } from '../../../../consensus/codec.js';
-import type { EntryPolicy } from '../extension/entry-policy.js';
+import type { ExtensionSlot } from '../extension/peer-extension.js';
 import type { Body, BodyOf } from '../protocol/messages.js';
 import type { BranchFetchDeps } from './branch-fetch.js';
 import type { EntryInboxDeps } from './entry-inbox.js';
@@ -7,7 +7,7 @@ import type { EntryOutbox, EntryOutboxDeps } from './entry-outbox.js';
 
 export type EntryExchangeDeps = BranchFetchDeps &
   EntryInboxDeps &
-  EntryOutboxDeps & { readonly policy: () => EntryPolicy };
+  EntryOutboxDeps & { readonly extension: ExtensionSlot };
 
 /** The exchange of entries with one peer, in the generation of the protocol that both nodes speak. */
 export interface EntryExchange {

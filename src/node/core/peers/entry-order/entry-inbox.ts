@@ -1,9 +1,10 @@
 import type { Clock } from '../../../base/common/clock.js';
 import { costOf } from '../defence/budget.js';
-import { failureOf, type ReportFailure } from '../sessions/failure.js';
-import type { BodyOf } from '../protocol/messages.js';
+import type { Penalties } from '../defence/penalties.js';
 import type { Peer } from '../peer.js';
+import type { BodyOf } from '../protocol/messages.js';
 import { LIMITS, checkCount, decodeTip, decodeTransactions, type PeerTip } from '../protocol/wire.js';
+import { failureOf } from '../sessions/failure.js';
 import type { CoveredBlocks } from './covered-blocks.js';
 import type { Batch, EntryIntake } from './entry-intake.js';
 
@@ -44,7 +45,7 @@ export interface Recovery {
 export interface EntryInboxDeps {
   readonly clock: Clock;
   readonly covered: CoveredBlocks;
-  readonly failed: ReportFailure;
+  readonly penalties: Penalties;
   readonly intake: EntryIntake;
 }
 
@@ -104,14 +105,14 @@ export class EntryInbox {
   }
 
   async #run(): Promise<void> {
-    const { clock, failed } = this.deps;
+    const { clock, penalties } = this.deps;
     this.#isRunning = true;
     while (!this.peer.session.isClosed && this.#hasWork) {
       try {
         const isComplete = this.#queue.length > 0 ? await this.#acceptQueued() : await this.#recover();
         if (!isComplete) this.#drop();
       } catch (error) {
-        failed(this.peer, error);
+        penalties.failed(this.peer, error);
         this.#requestDueMs = clock.monotonicMs() + RETRY_MS;
         if (isTransient(error)) this.#drop();
       }

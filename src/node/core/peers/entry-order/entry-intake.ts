@@ -1,11 +1,9 @@
-import type { ChainService } from '../../chain/chain.service.js';
+import type { Hash } from '../../../../consensus/codec.js';
+import type { Transaction } from '../../../../consensus/transaction.js';
 import type { Clock } from '../../../base/common/clock.js';
 import type { Turns } from '../../../base/common/turns.js';
-import type { Hash } from '../../../../consensus/codec.js';
-import { RuleError } from '../../../../consensus/rule-error.js';
-import type { Transaction } from '../../../../consensus/transaction.js';
+import type { ChainService } from '../../chain/chain.service.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
-import { costOf } from '../defence/budget.js';
 import type { Peer } from '../peer.js';
 import { nextEvent } from './next-event.js';
 
@@ -19,6 +17,8 @@ export interface EntryIntakeDeps {
   readonly mempool: MempoolService;
   readonly clock: Clock;
   readonly turns: Turns;
+  /** Offers entries to the mempool, and returns those from the first one that did not fit. */
+  readonly offer: (peer: Peer, transactions: readonly Transaction[]) => Promise<Transaction[]>;
 }
 
 /** The transactions of one message that are new to this node. */
@@ -38,8 +38,17 @@ export class EntryIntake {
     this.#deps = deps;
   }
 
-  get arriving(): ReadonlyMap<Hash, Transaction> {
-    return this.#arriving;
+  /**
+   * Returns the ids of the entries available for rebuilding a block. These include entries that are still being stored,
+   * because a block can arrive right after its last entries.
+   */
+  availableIds(): Hash[] {
+    return [...this.#deps.mempool.ids(), ...this.#arriving.keys()];
+  }
+
+  /** Returns an available entry, or undefined if it has since left the mempool. */
+  availableEntry(id: Hash): Transaction | undefined {
+    return this.#arriving.get(id) ?? this.#deps.mempool.get(id);
   }
 
   /** Marks the transactions as known to the peer, and picks the new ones. The caller must release the batch. */
@@ -87,7 +96,7 @@ export class EntryIntake {
     const failed = batches.find(({ failure }) => failure !== undefined);
     // Later batches would overtake the unread part of a failed one.
     const usable = failed === undefined ? batches : batches.slice(0, batches.indexOf(failed) + 1);
-    let rest = await this.#offer(
+    let rest = await this.#deps.offer(
       peer,
       usable.flatMap(({ fresh }) => fresh),
     );
@@ -96,7 +105,7 @@ export class EntryIntake {
     const { clock, mempool } = this.#deps;
     while (rest.length > 0 && !peer.session.isClosed) {
       await nextEvent(mempool.events, 'removed', clock, FULL_RETRY_MS);
-      if (!peer.session.isClosed) rest = await this.#offer(peer, rest);
+      if (!peer.session.isClosed) rest = await this.#deps.offer(peer, rest);
     }
   }
 
@@ -114,24 +123,5 @@ export class EntryIntake {
     const fresh = transactions.filter(({ id }) => missing.has(id));
     for (const transaction of fresh) this.#arriving.set(transaction.id, transaction);
     return fresh;
-  }
-
-  /**
-   * @returns the transactions from the first one that did not fit.
-   * @throws RuleError
-   */
-  async #offer(peer: Peer, transactions: readonly Transaction[]): Promise<Transaction[]> {
-    if (transactions.length === 0) return [];
-    const results = await this.#deps.mempool.acceptFromPeer(transactions, peer.nodeId);
-    for (const [index, { id, result }] of results.entries()) {
-      const transaction = transactions[index]!;
-      if (result === 'accepted') {
-        peer.usefulAtMs = this.#deps.clock.monotonicMs();
-        peer.budget.refund(costOf(transaction.bytes.length, 1));
-      } else if (result !== 'full' && result !== 'duplicate')
-        throw new RuleError(result, `transaction ${id} breaks a rule`);
-    }
-    const firstRefused = results.findIndex(({ result }) => result === 'full');
-    return firstRefused < 0 ? [] : transactions.slice(firstRefused);
   }
 }

@@ -2,8 +2,8 @@ import type { Hash } from '../../../../consensus/codec.js';
 import type { Entry } from '../../../../consensus/transaction.js';
 import type { ChainService } from '../../chain/chain.service.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
-import type { BodyOf } from '../protocol/messages.js';
 import type { Peer } from '../peer.js';
+import type { BodyOf } from '../protocol/messages.js';
 import { LIMITS, encodeTip } from '../protocol/wire.js';
 
 /** How a generation of the protocol carries messages with entries. */
@@ -15,8 +15,8 @@ export interface Transport {
 }
 
 export interface EntryOutboxDeps {
-  readonly chain: Pick<ChainService, 'tip'>;
-  readonly mempool: Pick<MempoolService, 'get' | 'ids' | 'list'>;
+  readonly chain: ChainService;
+  readonly mempool: MempoolService;
   /** Called when an outbox may be able to send more. */
   readonly onReady: () => void;
 }

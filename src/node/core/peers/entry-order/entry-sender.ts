@@ -1,8 +1,13 @@
-import type { Timer } from '../../../base/common/clock.js';
+import { Inject, Injectable } from '@nestjs/common';
 import type { Hash } from '../../../../consensus/codec.js';
-import type { MempoolService } from '../../mempool/mempool.service.js';
-import type { EntryPolicy } from '../extension/entry-policy.js';
-import { EntryHold, type EntryHoldDeps } from '../extension/entry-hold.js';
+import type { Clock, Timer } from '../../../base/common/clock.js';
+import { CLOCK } from '../../../base/common/injection-keys.js';
+import { ChainService } from '../../chain/chain.service.js';
+import { MempoolService } from '../../mempool/mempool.service.js';
+import { EntryHold } from '../extension/entry-hold.js';
+import { ExtensionSlot } from '../extension/peer-extension.js';
+import { PeerTable } from '../peer-table.js';
+import type { Peer } from '../peer.js';
 import type { EntryOutbox } from './entry-outbox.js';
 
 /**
@@ -24,51 +29,47 @@ const RETRY_MS = 100;
  */
 type OutboxState = 'idle' | 'paused' | 'streaming' | 'held' | 'warned';
 
-export interface EntrySenderDeps extends EntryHoldDeps {
-  readonly mempool: MempoolService;
-  readonly outboxes: () => readonly EntryOutbox[];
-  readonly policy: () => EntryPolicy;
-}
-
 /** Decides when the entries in the mempool's queue are sent to each peer. */
+@Injectable()
 export class EntrySender {
-  readonly #deps: EntrySenderDeps;
+  readonly #outboxes = new WeakMap<Peer, EntryOutbox>();
   readonly #hold: EntryHold;
   #batchTimer: Timer | undefined;
   #retryTimer: Timer | undefined;
   /** Earliest monotonic time at which the next message may be sent. */
   #dueMs = 0;
-  #subscriptions: (() => void)[] = [];
 
-  constructor(deps: EntrySenderDeps) {
-    this.#deps = deps;
-    this.#hold = new EntryHold(deps, () => this.#revealTip());
+  constructor(
+    chain: ChainService,
+    private readonly mempool: MempoolService,
+    private readonly peers: PeerTable,
+    private readonly extension: ExtensionSlot,
+    @Inject(CLOCK) private readonly clock: Clock,
+  ) {
+    this.#hold = new EntryHold({ chain, mempool, clock }, () => this.#revealTip());
   }
 
-  start(): void {
-    const { mempool, outboxes } = this.#deps;
-    this.#subscriptions = [
-      mempool.events.on('queued', ({ entries, isReturned }) => {
-        this.#hold.isSuspended ||= isReturned;
-        for (const outbox of outboxes()) outbox.add(entries, isReturned);
-        this.sendSoon();
-      }),
-      mempool.events.on('removed', (ids) => this.#forget(ids)),
-    ];
+  /** The outboxes of the connected peers. */
+  get outboxes(): EntryOutbox[] {
+    return this.peers.all.flatMap((peer) => this.#outboxes.get(peer) ?? []);
+  }
+
+  add(outbox: EntryOutbox): void {
+    this.#outboxes.set(outbox.peer, outbox);
   }
 
   /** Sends the held entries, which would otherwise wait for this node's return. */
   stop(): void {
-    const { mempool, outboxes } = this.#deps;
-    for (const unsubscribe of this.#subscriptions) unsubscribe();
     this.#hold.stop();
-    if (!mempool.isReturning) for (const outbox of outboxes()) outbox.flush();
+    if (!this.mempool.isReturning) for (const outbox of this.outboxes) outbox.flush();
     this.#batchTimer?.cancel();
     this.#retryTimer?.cancel();
   }
 
-  sendSoon(): void {
-    const { clock } = this.#deps;
+  /** @param isReturned whether the new entries come from a disconnected block. */
+  sendSoon(isReturned = false): void {
+    this.#hold.isSuspended ||= isReturned;
+    const { clock } = this;
     this.#batchTimer ??= clock.after(Math.max(0, this.#dueMs - clock.monotonicMs()), () => {
       this.#batchTimer = undefined;
       this.#sendToAll();
@@ -76,18 +77,17 @@ export class EntrySender {
   }
 
   #stateOf(outbox: EntryOutbox): OutboxState {
-    const { mempool, policy } = this.#deps;
     if (outbox.isEmpty) return 'idle';
-    if (mempool.isReturning || outbox.isLinkBusy) return 'paused';
-    if (!policy().canWait(outbox.peer)) return 'streaming';
+    if (this.mempool.isReturning || outbox.isLinkBusy) return 'paused';
+    if (!this.extension.current.entries.canWait(outbox.peer)) return 'streaming';
     return this.#hold.isOver ? 'warned' : 'held';
   }
 
   #sendToAll(): void {
-    const { clock, outboxes } = this.#deps;
+    const { clock } = this;
     let mostSent = 0;
     let isComplete = true;
-    for (const outbox of outboxes()) {
+    for (const outbox of this.outboxes) {
       const state = this.#stateOf(outbox);
       if (state === 'streaming') mostSent = Math.max(mostSent, outbox.stream());
       else if (state === 'warned') outbox.sendFirst();
@@ -103,13 +103,14 @@ export class EntrySender {
     }
   }
 
-  #forget(mined: readonly Hash[]): void {
-    const { outboxes, policy } = this.#deps;
-    for (const outbox of outboxes()) if (outbox.remove(mined) && policy().canWait(outbox.peer)) this.#hold.noteMined();
+  /** Takes entries that have left the mempool out of all outboxes. */
+  forget(mined: readonly Hash[]): void {
+    const policy = this.extension.current.entries;
+    for (const outbox of this.outboxes) if (outbox.remove(mined) && policy.canWait(outbox.peer)) this.#hold.noteMined();
   }
 
   #revealTip(): void {
-    const { outboxes, policy } = this.#deps;
-    for (const outbox of outboxes()) if (policy().watchesDelays(outbox.peer)) outbox.revealTip();
+    const policy = this.extension.current.entries;
+    for (const outbox of this.outboxes) if (policy.watchesDelays(outbox.peer)) outbox.revealTip();
   }
 }

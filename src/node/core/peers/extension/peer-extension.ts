@@ -1,10 +1,11 @@
+import { Injectable } from '@nestjs/common';
 import type { Hash } from '../../../../consensus/codec.js';
+import type { BlockQuery } from '../block-transfer/request-blocks.js';
+import type { Peer } from '../peer.js';
+import type { Feature } from '../protocol/features.js';
+import type { HandlerTable } from '../sessions/session.js';
 import { ALL_BLOCKS, type BlockPolicy } from './block-policy.js';
 import { TO_ALL_PEERS, type EntryPolicy } from './entry-policy.js';
-import type { Feature } from '../protocol/features.js';
-import type { Peer } from '../peer.js';
-import type { HandlerTable } from '../sessions/session.js';
-import type { BlockQuery } from '../block-transfer/request-blocks.js';
 
 /** Handles the messages of peer.proto that the core has no use for. */
 export interface PeerExtension {
@@ -47,3 +48,14 @@ export const NO_EXTENSION: PeerExtension = {
   connected: () => {},
   disconnected: () => {},
 };
+
+/** Holds the extension that is in force. Read `current` at each use, because it is set after the providers exist. */
+@Injectable()
+export class ExtensionSlot {
+  current = NO_EXTENSION;
+
+  /** Reports whether both the extension and the peer have the feature. */
+  isShared(feature: Feature, peer: Peer): boolean {
+    return peer.supports(feature) && this.current.features.includes(feature);
+  }
+}

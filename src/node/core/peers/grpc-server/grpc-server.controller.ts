@@ -6,7 +6,10 @@ import { linkOf } from '../grpc/grpc-link.js';
 import { PeersService } from '../peers.service.js';
 import { PrivateApis } from '../grpc/private-apis.js';
 
-/** Accepts inbound gRPC streams from peers. */
+/**
+ * Accepts inbound gRPC streams from peers. One stream carries all messages in both directions, because a node behind NAT
+ * must answer requests too. The real list of methods is therefore the table in ../message-handlers.ts.
+ */
 @Controller()
 export class GrpcServerController {
   constructor(

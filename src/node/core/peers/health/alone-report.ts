@@ -1,6 +1,11 @@
+import { Inject, Injectable } from '@nestjs/common';
 import { every, type Clock, type Timer } from '../../../base/common/clock.js';
+import { CLOCK, NODE_CONFIG } from '../../../base/common/injection-keys.js';
 import type { Logger } from '../../../base/common/logger.js';
-import type { PeerBook } from '../address-book/peer-book.js';
+import type { NodeConfig } from '../../../base/config/node-config.js';
+import { PeerBook } from '../address-book/peer-book.js';
+import { PeerTable } from '../peer-table.js';
+import { PEERS_LOG } from '../reports/peers-log.js';
 
 const POLL_INTERVAL_MS = 1_000;
 /** Delay before the report, because the first dials fail when nodes are started together. */
@@ -18,33 +23,31 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   ],
 ];
 
-export interface AloneReportDeps {
-  /** Bootstrap addresses, as "host:port". */
-  readonly bootstrap: readonly string[];
-  readonly book: PeerBook;
-  readonly clock: Clock;
-  readonly log: Logger;
-  readonly hasPeers: () => boolean;
-}
-
 /**
  * If the node has bootstrap addresses but no peers soon after it starts, logs the reason once. Dialling continues
  * regardless.
  */
+@Injectable()
 export class AloneReport {
-  readonly #deps: AloneReportDeps;
+  private readonly bootstrap: readonly string[];
   #timer: Timer | undefined;
 
-  constructor(deps: AloneReportDeps) {
-    this.#deps = deps;
+  constructor(
+    @Inject(NODE_CONFIG) config: NodeConfig,
+    private readonly book: PeerBook,
+    private readonly peers: PeerTable,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(PEERS_LOG) private readonly log: Logger,
+  ) {
+    this.bootstrap = config.network.bootstrapNodes;
   }
 
   start(): void {
-    const { bootstrap, clock, log, hasPeers } = this.#deps;
+    const { bootstrap, clock, log, peers } = this;
     if (bootstrap.length === 0) return;
     const startedMs = clock.monotonicMs();
     this.#timer = every(clock, POLL_INTERVAL_MS, () => {
-      if (hasPeers()) return this.stop();
+      if (peers.size > 0) return this.stop();
       if (clock.monotonicMs() - startedMs < GRACE_PERIOD_MS) return;
       const text = this.#problem();
       if (text === undefined) return;
@@ -62,7 +65,7 @@ export class AloneReport {
    * Returns undefined if no dial has failed yet.
    */
   #problem(): string | undefined {
-    const { bootstrap, book } = this.#deps;
+    const { bootstrap, book } = this;
     const named = book.known.filter(({ address }) => bootstrap.includes(address));
     const candidates = named.length > 0 ? named : book.known.filter(({ address }) => book.isReserved(address));
     const failed = candidates.find(({ problem }) => problem !== undefined);

@@ -1,25 +1,22 @@
-import type { PeerBook } from '../address-book/peer-book.js';
-import type { PeerTable } from '../peer-table.js';
-import type { Seeds } from '../address-book/seeds.js';
-
-export interface MajorityDeps {
-  /** Bootstrap addresses, as "host:port". */
-  readonly bootstrap: readonly string[];
-  readonly book: PeerBook;
-  readonly seeds: Seeds;
-  readonly peers: PeerTable;
-}
+import { Inject, Injectable } from '@nestjs/common';
+import { NODE_CONFIG } from '../../../base/common/injection-keys.js';
+import type { NodeConfig } from '../../../base/config/node-config.js';
+import { PeerBook } from '../address-book/peer-book.js';
+import { Seeds } from '../address-book/seeds.js';
+import { PeerTable } from '../peer-table.js';
 
 /**
  * Determines whether this node is connected to a majority of its bootstrap nodes, counting itself. If every node lists
  * all the others, at most one side of a partition has a majority.
  */
+@Injectable()
 export class Majority {
-  readonly #deps: MajorityDeps;
-
-  constructor(deps: MajorityDeps) {
-    this.#deps = deps;
-  }
+  constructor(
+    @Inject(NODE_CONFIG) private readonly config: NodeConfig,
+    private readonly book: PeerBook,
+    private readonly seeds: Seeds,
+    private readonly peers: PeerTable,
+  ) {}
 
   /** Whether this node has a majority. Always true if there are no other bootstrap nodes. */
   get isReached(): boolean {
@@ -33,7 +30,8 @@ export class Majority {
    * is unknown.
    */
   #others(): Map<string, boolean> {
-    const { bootstrap, book, peers, seeds } = this.#deps;
+    const { book, peers, seeds } = this;
+    const bootstrap = this.config.network.bootstrapNodes;
     const others = new Map<string, boolean>();
     for (const address of bootstrap.flatMap((one) => (book.at(one) === undefined ? seeds.behind(one) : one))) {
       const known = book.at(address);

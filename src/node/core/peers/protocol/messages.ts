@@ -137,3 +137,20 @@ function checkFieldCount(bytes: Uint8Array): void {
     }
   }
 }
+
+/** The messages that message-handlers.ts leaves out: those of the handshake, responses, and those of a PeerExtension. */
+export type NeedsNoHandler =
+  | 'hello'
+  | 'proof'
+  | 'pong'
+  | 'chainLength'
+  | 'headers'
+  | 'blocks'
+  | 'blockEntries'
+  | 'transactions'
+  | 'mempool'
+  | 'receipt'
+  | 'verdict'
+  | 'unsupported'
+  | 'votes'
+  | 'presence';

@@ -1,10 +1,10 @@
 import type { Hash } from '../../../../consensus/codec.js';
-import type { Body, BodyOf } from '../protocol/messages.js';
-import type { Peer } from '../peer.js';
 import { fetchBranch } from '../entry-order/branch-fetch.js';
 import type { EntryExchange, EntryExchangeDeps } from '../entry-order/entry-exchange.js';
 import { EntryInbox } from '../entry-order/entry-inbox.js';
 import { EntryOutbox } from '../entry-order/entry-outbox.js';
+import type { Peer } from '../peer.js';
+import type { Body, BodyOf } from '../protocol/messages.js';
 import { LinkCredit } from './link-credit.js';
 
 /** A vote cannot overtake a message that is being sent, so messages are small. */
@@ -27,7 +27,7 @@ export class ConfirmedExchange implements EntryExchange {
   ) {
     this.outbox = new EntryOutbox(peer, deps, {
       messageBytes: MESSAGE_BYTES,
-      hasCredit: () => this.#credit.leftBytes + deps.policy().extraCreditBytes(peer) > 0,
+      hasCredit: () => this.#credit.leftBytes + deps.extension.current.entries.extraCreditBytes(peer) > 0,
       send: (message) => void this.#send(message),
     });
     this.#inbox = new EntryInbox(peer, deps, {

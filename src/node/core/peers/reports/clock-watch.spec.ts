@@ -1,11 +1,14 @@
 import { pino } from 'pino';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { nowSeconds } from '../../../base/common/clock.js';
+import type { PeerTable } from '../peer-table.js';
 import { LogLimiter } from '../../../base/common/log-limiter.js';
 import { ClockWatch } from './clock-watch.js';
 import type { Peer } from '../peer.js';
 
 describe('ClockWatch', () => {
+  const clock = new VirtualClock();
   let peers: Peer[];
   let lines: { readonly level: number; readonly msg: string }[];
   let watch: ClockWatch;
@@ -13,9 +16,12 @@ describe('ClockWatch', () => {
     peers = ['a', 'b', 'c'].map((nodeId) => ({ nodeId, session: { isClosed: false } }) as unknown as Peer);
     lines = [];
     const log = pino({ level: 'info' }, { write: (line) => void lines.push(JSON.parse(line)) });
-    watch = new ClockWatch(log, new LogLimiter(log, new VirtualClock()), () =>
-      peers.filter(({ session }) => !session.isClosed),
-    );
+    const table = {
+      get all(): readonly Peer[] {
+        return peers.filter(({ session }) => !session.isClosed);
+      },
+    };
+    watch = new ClockWatch(table as PeerTable, clock, log, new LogLimiter(log, clock));
   });
   const warnings = (): string[] => lines.filter(({ level }) => level === 40).map(({ msg }) => msg);
   const infos = (): string[] => lines.filter(({ level }) => level === 30).map(({ msg }) => msg);
@@ -38,7 +44,7 @@ describe('ClockWatch', () => {
 
   it('logs when the clocks agree again, and warns again if the problem returns', () => {
     for (const peer of peers) watch.tooNew(peer, 10_800);
-    for (const peer of peers) watch.agreed(peer);
+    for (const peer of peers) watch.agreed(peer, nowSeconds(clock));
     expect(infos().at(-1)).toContain('agrees with those of our peers again');
     for (const peer of peers) watch.tooNew(peer, 10_800);
     expect(warnings()).toHaveLength(2);
@@ -47,14 +53,14 @@ describe('ClockWatch', () => {
   it('ends the warning when the peers agree in new sessions', () => {
     for (const peer of peers) watch.refusedAsTooNew(peer);
     peers = structuredClone(peers);
-    watch.agreed(peers[0]!);
+    watch.agreed(peers[0]!, nowSeconds(clock));
     expect(watch.problem).toBeUndefined();
   });
 
   it('ends the warning after the clock was wrong in both directions', () => {
     for (const peer of peers) watch.refusedAsTooNew(peer);
     for (const peer of peers) watch.tooNew(peer, 10_800);
-    for (const peer of peers) watch.agreed(peer);
+    for (const peer of peers) watch.agreed(peer, nowSeconds(clock));
     expect(watch.problem).toBeUndefined();
   });
 

@@ -1,14 +1,22 @@
-import type { LogLimiter } from '../../../base/common/log-limiter.js';
+import { Inject, Injectable } from '@nestjs/common';
+import { nowSeconds, type Clock } from '../../../base/common/clock.js';
+import { CLOCK } from '../../../base/common/injection-keys.js';
+import { LogLimiter } from '../../../base/common/log-limiter.js';
 import type { Logger } from '../../../base/common/logger.js';
+import { PeerTable } from '../peer-table.js';
 import type { Peer } from '../peer.js';
+import { PEERS_LOG } from './peers-log.js';
 
 const ADVICE = 'check date, time and time zone of this machine';
+/** If one node accepts another's block within this time of the block's timestamp, their clocks are taken to agree. */
+const FRESH_SECONDS = 600;
 
 /**
  * Detects when our clock and our peers' clocks differ by more than the consensus rules allow. No peer is penalised,
  * because a node cannot know whose clock is wrong. If most peers disagree with us, the operator is warned once, not for
  * each block.
  */
+@Injectable()
 export class ClockWatch {
   /** Peers whose blocks have timestamps too far ahead of our clock, mapped to the difference in seconds. */
   readonly #ahead = new WeakMap<Peer, number>();
@@ -17,9 +25,10 @@ export class ClockWatch {
   #reported: 'ahead' | 'behind' | undefined;
 
   constructor(
-    private readonly log: Logger,
-    private readonly logLimiter: LogLimiter,
-    private readonly peers: () => Iterable<Peer>,
+    private readonly peers: PeerTable,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(PEERS_LOG) private readonly log: Logger,
+    private readonly lines: LogLimiter,
   ) {}
 
   /** Whether most peers reject our blocks as too new. */
@@ -40,7 +49,7 @@ export class ClockWatch {
   tooNew(peer: Peer, secondsAhead: number): void {
     if (!this.#ahead.has(peer)) {
       const facts = { peer: peer.nodeId, secondsAhead };
-      this.logLimiter.write(
+      this.lines.write(
         { level: 'info', kind: 'clocks that are ahead of ours', host: peer.session.remoteHost },
         facts,
         `Blocks of ${peer.nodeId} are ${secondsAhead} s ahead of our clock; they are accepted when their time comes`,
@@ -56,15 +65,16 @@ export class ClockWatch {
     this.#evaluate();
   }
 
-  /** Records that both this node and the peer have accepted a recently mined block. */
-  agreed(peer: Peer): void {
+  /** Records that both this node and the peer have accepted a block with this time. Only a recent block counts. */
+  agreed(peer: Peer, blockTime: number): void {
+    if (Math.abs(nowSeconds(this.clock) - blockTime) > FRESH_SECONDS) return;
     this.#ahead.delete(peer);
     this.#behind.delete(peer);
     if (this.#reported !== undefined) this.#evaluate();
   }
 
   #evaluate(): void {
-    const connected = [...this.peers()];
+    const connected = this.peers.all;
     const secondsAhead = connected.flatMap((peer) => this.#ahead.get(peer) ?? []);
     const ahead = secondsAhead.length;
     const behind = connected.filter((peer) => this.#behind.has(peer)).length;

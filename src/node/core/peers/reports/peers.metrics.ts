@@ -1,12 +1,19 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
-import { mirrorCounter, mirrorGauge } from '../../../base/common/mirror-metrics.js';
 import { REGISTRY } from '../../../base/common/injection-keys.js';
-import { REBUILDS, type Rebuild } from '../compact-blocks/block-rebuild.js';
+import { mirrorCounter, mirrorGauge } from '../../../base/common/mirror-metrics.js';
+import type { Peer } from '../peer.js';
+import type { SyncState } from '../peers.events.js';
 import { MESSAGES, type BodyCase, type MessageKind } from '../protocol/messages.js';
 import { PENALTIES } from '../protocol/penalty-points.js';
 import type { TrafficMeter, UnknownRole } from '../sessions/session.js';
-import type { SyncStatus } from '../sync/sync.js';
+
+/**
+ * How a block was rebuilt: from the mempool alone, by fetching the missing entries, or by fetching all entries after a
+ * short id collision. 'failed' means that the peer did not send the requested entries.
+ */
+const REBUILDS = ['mempool', 'missing', 'all', 'failed'] as const;
+export type Rebuild = (typeof REBUILDS)[number];
 
 const MESSAGE_TYPES = [...Object.keys(MESSAGES), 'unknown'];
 
@@ -15,21 +22,12 @@ const UNKNOWN_ROLES: readonly UnknownRole[] = ['notification', 'request', 'answe
 /** The buckets range from a peer on the same machine to a large block over a slow intercontinental link. */
 const PROPAGATION_BUCKETS_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
-/** The fields of a peer that the gauges read. */
-interface PeerGauges {
-  readonly nodeId: string;
-  readonly direction: string;
-  readonly latencyMs: number | undefined;
-  readonly session: { readonly pendingRequests: number; readonly queuedBytes: number };
-  readonly known: { readonly size: number };
-}
-
 /** The state that the gauges read at each scrape. */
 export interface PeersMetricsSource {
-  peers(): Iterable<PeerGauges>;
+  peers(): readonly Peer[];
   knownAddresses(): number;
   bannedSubjects(): number;
-  syncStatus(): SyncStatus;
+  syncStatus(): { state: SyncState; progress: number; targetHeight: number; blocksPerSecond: number };
   /** Number of failed syncs since the node started. */
   failedSyncs(): number;
 }
@@ -151,7 +149,7 @@ export class PeersMetrics implements TrafficMeter {
       labelNames: ['direction'],
       registers,
       collect() {
-        const peers = [...source.peers()];
+        const peers = source.peers();
         for (const direction of ['inbound', 'outbound']) {
           this.set({ direction }, peers.filter((peer) => peer.direction === direction).length);
         }
@@ -171,8 +169,7 @@ export class PeersMetrics implements TrafficMeter {
     });
     const mirror = (name: string, help: string, read: () => number): void =>
       mirrorGauge(this.registry, name, help, read);
-    const total = (read: (peer: PeerGauges) => number): number =>
-      [...source.peers()].reduce((sum, peer) => sum + read(peer), 0);
+    const total = (read: (peer: Peer) => number): number => source.peers().reduce((sum, peer) => sum + read(peer), 0);
     mirror('minichain_peer_requests_pending', 'Requests to peers that await a response.', () =>
       total(({ session }) => session.pendingRequests),
     );

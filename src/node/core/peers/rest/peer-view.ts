@@ -1,14 +1,17 @@
-import type { ChainService } from '../../chain/chain.service.js';
-import { viewWork } from '../../chain/rest/block-view.js';
+import { Injectable } from '@nestjs/common';
 import type { Hash } from '../../../../consensus/codec.js';
-import { hostOf } from '../protocol/address.js';
-import type { LinkRefusals } from '../connections/link-refusals.js';
-import { isKeyId, type KeyId } from '../protocol/node-key.js';
-import type { Peer } from '../peer.js';
+import { ChainService } from '../../chain/chain.service.js';
+import { viewWork } from '../../chain/rest/block-view.js';
 import type { KnownAddress } from '../address-book/book-entry.js';
-import type { PeerBook } from '../address-book/peer-book.js';
-import type { PeerTable } from '../peer-table.js';
-import type { Scoring } from '../defence/scoring.js';
+import { PeerBook } from '../address-book/peer-book.js';
+import { LinkRefusals } from '../connections/link-refusals.js';
+import { Scoring } from '../defence/scoring.js';
+import { PeerTable } from '../peer-table.js';
+import type { Peer } from '../peer.js';
+import { hostOf } from '../protocol/address.js';
+import { isKeyId, type KeyId } from '../protocol/node-key.js';
+import { PeersMetrics } from '../reports/peers.metrics.js';
+import { Sync } from '../sync/sync.js';
 
 /** An item of GET /peers: a connected node, a known address, or a refused node. */
 export interface PeerView {
@@ -43,26 +46,31 @@ export interface PeersSummary {
   readonly problem: string | null;
 }
 
-export interface PeerViewsDeps {
-  readonly chain: ChainService;
-  readonly peers: PeerTable;
-  readonly book: PeerBook;
-  readonly scoring: Scoring;
-  readonly refusals: LinkRefusals;
-}
-
 const ELSEWHERE = 'it follows a different branch from the members: its node needs their list (members.list)';
 
+@Injectable()
 export class PeerViews {
-  readonly #deps: PeerViewsDeps;
-
-  constructor(deps: PeerViewsDeps) {
-    this.#deps = deps;
+  constructor(
+    private readonly chain: ChainService,
+    private readonly peers: PeerTable,
+    private readonly book: PeerBook,
+    private readonly scoring: Scoring,
+    private readonly refusals: LinkRefusals,
+    sync: Sync,
+    metrics: PeersMetrics,
+  ) {
+    metrics.observe({
+      peers: () => peers.all,
+      knownAddresses: () => book.size,
+      bannedSubjects: () => scoring.bans.length,
+      syncStatus: () => sync.status,
+      failedSyncs: () => sync.failedRuns,
+    });
   }
 
   /** Lists all known nodes, connected peers first. */
   list(): PeerView[] {
-    const { peers, refusals, scoring } = this.#deps;
+    const { peers, refusals, scoring } = this;
     const known = this.#notConnected();
     const others = refusals.all.filter(
       ({ name, keys }) =>
@@ -104,7 +112,7 @@ export class PeerViews {
   /** Counts the known and the connected nodes. If none is connected, also reports why a dial failed. */
   summary(): PeersSummary {
     const all = this.list();
-    const connected = this.#deps.peers.size;
+    const connected = this.peers.size;
     const failed = connected > 0 ? undefined : all.find(({ problem }) => problem !== null);
     const problem = failed === undefined ? null : `${failed.address}: ${failed.problem}`;
     return { connected, known: all.length, problem };
@@ -117,7 +125,7 @@ export class PeerViews {
 
   /** Returns the known addresses that are not already listed for a connected peer or a refused link. */
   #notConnected(): KnownAddress[] {
-    const { book, peers, refusals } = this.#deps;
+    const { book, peers, refusals } = this;
     const refused = refusals.all.flatMap(({ address }) => address ?? []);
     const shown = new Set([...peers.all.map(({ displayAddress }) => displayAddress), ...refused]);
     return book.known.filter(({ address, key }) => (key === undefined ? !shown.has(address) : !peers.has(key)));
@@ -136,13 +144,13 @@ export class PeerViews {
       height: peer.tip.length - 1,
       tip: peer.tip.hash,
       chainWork: viewWork(peer.tip.chainWork),
-      score: this.#deps.scoring.score(peer.key, peer.session.remoteHost),
+      score: this.scoring.score(peer.key, peer.session.remoteHost),
       problem: this.#isElsewhere(peer) ? ELSEWHERE : null,
     };
   }
 
   #isElsewhere(peer: Peer): boolean {
-    const { chain } = this.#deps;
+    const { chain } = this;
     const [final, end] = [chain.finalBlock, chain.node(peer.tip.hash)];
     // Rivals of the final block are not stored. A peer with the member list leaves such a branch by itself.
     if (end === undefined) return peer.hasDiverged && peer.followsMostWork;

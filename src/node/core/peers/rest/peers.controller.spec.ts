@@ -59,7 +59,7 @@ describe('/peers/:id', () => {
     const visitor = new FakeChannel('203.0.113.7');
     peers.acceptInbound(visitor);
     visitor.greet(identityOf('visitor', { advertisedAddress: ':9091' }), chain.genesis);
-    expect(peers.linkOf('visitor')).toEqual({ connected: true, refused: false });
+    expect(peers.controls.linkOf('visitor')).toEqual({ connected: true, refused: false });
     const cut = await post('/peers/visitor/disconnect');
     expect([cut.status, cut.json]).toEqual([200, { id: 'visitor', connected: false, refused: true }]);
     expect(visitor.isClosed).toBe(true);

@@ -55,7 +55,7 @@ export class PeersController {
   @ApiOkResponse({ description: 'The link', standardSchema: linkSchema })
   disconnect(@Param('id', { schema: nodeIdSchema }) id: string): PeerLink {
     this.#linkOf(id);
-    this.peers.refuse(id);
+    this.peers.controls.refuse(id);
     return this.#linkOf(id);
   }
 
@@ -70,10 +70,10 @@ export class PeersController {
   @ApiAcceptedResponse({ description: 'State of the link before the dial completes', standardSchema: linkSchema })
   connect(@Param('id', { schema: nodeIdSchema }) id: string): PeerLink {
     const { connected } = this.#linkOf(id);
-    this.peers.allow(id);
+    this.peers.controls.allow(id);
     // Only the operator's refusal was lifted, and the lab may have its own, so look up the state again. `linkOf` now
     // returns undefined if we knew of the node only through the lifted refusal.
-    return { id, connected, refused: this.peers.linkOf(id)?.refused ?? false };
+    return { id, connected, refused: this.peers.controls.linkOf(id)?.refused ?? false };
   }
 
   @Get('peers/bans')
@@ -81,7 +81,7 @@ export class PeersController {
   @ApiOperation({ summary: 'Bans for misbehaviour, and when they end' })
   @ApiOkResponse({ description: 'The bans', standardSchema: bansSchema })
   getBans(): Bans {
-    return { bans: this.peers.bans().map(viewBan) };
+    return { bans: this.peers.controls.bans().map(viewBan) };
   }
 
   @Delete('peers/bans/:subject')
@@ -92,7 +92,7 @@ export class PeersController {
   })
   @ApiOkResponse({ description: 'The bans that were lifted', standardSchema: liftedBansSchema })
   deleteBan(@Param('subject', { schema: subjectSchema }) subject: string): LiftedBans {
-    const lifted = this.peers.pardon(subject);
+    const lifted = this.peers.controls.pardon(subject);
     if (lifted.length > 0) return { lifted: lifted.map(viewBan) };
     throw new HttpProblem(
       404,
@@ -125,7 +125,7 @@ export class PeersController {
 
   /** @throws HttpProblem 404 */
   #linkOf(id: string): PeerLink {
-    const link = this.peers.linkOf(id);
+    const link = this.peers.controls.linkOf(id);
     if (link !== undefined) return { id, ...link };
     const detail = `node ${JSON.stringify(id)} is unknown; GET /peers lists the known nodes`;
     throw new HttpProblem(404, 'unknown-peer', detail);

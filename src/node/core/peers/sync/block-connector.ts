@@ -1,12 +1,12 @@
-import type { ChainService } from '../../chain/chain.service.js';
-import type { Clock } from '../../../base/common/clock.js';
-import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
-import { SteppedWork, IterationBudget } from '../../../../consensus/steps.js';
+import { IterationBudget, SteppedWork } from '../../../../consensus/steps.js';
 import type { VerifiedBlock } from '../../../../consensus/verify-block.js';
+import type { Clock } from '../../../base/common/clock.js';
+import type { ChainService } from '../../chain/chain.service.js';
 import type { Peer } from '../peer.js';
 import { verifyWireBlock } from '../protocol/wire.js';
 import type { BlockWindow } from './block-window.js';
+import type { CatchingUp } from './catching-up.js';
 
 /**
  * Limits on how much one event-loop iteration verifies or commits. A batch at these limits takes some tens of
@@ -17,8 +17,6 @@ const MAX_BATCH_BYTES = 2 * 1024 * 1024;
 const MAX_BATCH_TRANSACTIONS = 2_000;
 
 export interface BlockConnectorPorts {
-  /** Called just before the verified blocks from `first` to `last` are connected. */
-  connecting(first: BlockNode, last: BlockNode): void;
   progress(count: number): void;
   refused(sender: Peer, error: RuleError): void;
   /** Called when the window may have advanced, so that more blocks can be requested. */
@@ -35,6 +33,7 @@ export interface BlockConnectorDeps {
   readonly window: BlockWindow;
   readonly chain: ChainService;
   readonly clock: Clock;
+  readonly catchingUp: CatchingUp;
   readonly ports: BlockConnectorPorts;
 }
 
@@ -110,9 +109,9 @@ export class BlockConnector {
 
   #connect(): void {
     if (this.#verified.length === 0) return;
-    const { chain, clock, ports, window } = this.#deps;
+    const { catchingUp, chain, clock, ports, window } = this.#deps;
     const batch = this.#verified.splice(0, countForCommit(this.#verified));
-    ports.connecting(window.ahead(0)!.node, window.ahead(batch.length - 1)!.node);
+    catchingUp.connecting(window.ahead(0)!.node, window.ahead(batch.length - 1)!.node);
     const { outcomes, error } = chain.acceptBatch(batch, { durability: 'soon' });
     for (let offset = 0; offset < outcomes.length; offset++) {
       window.ahead(offset)!.sender!.usefulAtMs = clock.monotonicMs();

@@ -4,7 +4,6 @@ import { DownloadStage, answerOf } from '../../../../../test/support/download-st
 import { linkTo, serving, type ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
 import { createBlock } from '../../../../consensus/block.js';
 import { linkHeader } from '../../../../consensus/block-tree.js';
-import { BlockDownload } from './block-download.js';
 import type { HandlerTable } from '../sessions/session.js';
 import { decodeHashes } from '../protocol/wire.js';
 
@@ -334,18 +333,7 @@ describe('BlockDownload', () => {
     await finish(create(branch));
     const next = openChain({ clock });
     const us = linkTo(net, 'us', serving(ours.chain), ours.chain.tip);
-    const download = new BlockDownload({
-      branch,
-      chain: next.chain,
-      clock,
-      tuner,
-      ports: {
-        sources: () => [us.peer],
-        blame: () => {},
-        connecting: () => {},
-        progress: () => {},
-      },
-    });
+    const download = create(branch, next.chain, () => [us.peer]);
     expect(await finish(download)).toBe('complete');
     expect(next.chain.tip.hash).toBe(ours.chain.tip.hash);
     next.close();

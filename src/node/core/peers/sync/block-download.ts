@@ -1,16 +1,17 @@
-import type { ChainService } from '../../chain/chain.service.js';
-import { every, type Clock } from '../../../base/common/clock.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
-import type { RuleError } from '../../../../consensus/rule-error.js';
-import { BlockConnector, type BlockConnectorPorts } from './block-connector.js';
-import { BlockWindow, type BlockRequest } from './block-window.js';
-import type { LinkWatch } from '../sessions/link-watch.js';
-import { failureOf } from '../sessions/failure.js';
-import { WireError } from '../protocol/messages.js';
-import type { Peer } from '../peer.js';
-import type { RequestTuner } from './request-tuner.js';
+import { every, type Clock } from '../../../base/common/clock.js';
+import type { ChainService } from '../../chain/chain.service.js';
 import { requestBlocks, type FetchedBlock } from '../block-transfer/request-blocks.js';
+import type { Penalties } from '../defence/penalties.js';
+import type { Peer } from '../peer.js';
+import { WireError } from '../protocol/messages.js';
 import { LIMITS } from '../protocol/wire.js';
+import { failureOf } from '../sessions/failure.js';
+import type { LinkWatch } from '../sessions/link-watch.js';
+import { BlockConnector } from './block-connector.js';
+import { BlockWindow, type BlockRequest } from './block-window.js';
+import type { CatchingUp } from './catching-up.js';
+import type { RequestTuner } from './request-tuner.js';
 
 const REQUESTS_PER_PEER = 2;
 /**
@@ -31,22 +32,21 @@ export type StopReason = 'stopped' | 'gave-way';
 /** 'no-source' means that no remaining peer has the missing blocks. 'invalid' means that a block breaks a rule. */
 export type DownloadResult = 'complete' | 'no-source' | 'invalid' | StopReason;
 
-export interface DownloadPorts extends Pick<BlockConnectorPorts, 'connecting' | 'progress'> {
-  /**
-   * Returns the peers that may have the blocks, most likely first. Called again after every request, so that new peers
-   * are used too.
-   */
-  sources(): Iterable<Peer>;
-  blame(peer: Peer, error: RuleError | WireError): void;
-}
-
 export interface BlockDownloadDeps {
   /** Validated headers in ascending order. The parent of the first one is in the chain. */
   readonly branch: readonly BlockNode[];
   readonly chain: ChainService;
   readonly clock: Clock;
   readonly tuner: RequestTuner;
-  readonly ports: DownloadPorts;
+  readonly catchingUp: CatchingUp;
+  readonly penalties: Penalties;
+  /**
+   * Returns the peers that may have the blocks, most likely first. Called again after every request, so that new peers
+   * are used too.
+   */
+  readonly sources: () => Iterable<Peer>;
+  /** Called with the number of blocks that have just been connected. */
+  readonly progress: (count: number) => void;
 }
 
 /**
@@ -71,15 +71,14 @@ export class BlockDownload {
   constructor(deps: BlockDownloadDeps) {
     this.#deps = deps;
     this.#window = new BlockWindow(deps.branch);
-    const { chain, clock, ports } = deps;
+    const { catchingUp, chain, clock, penalties, progress } = deps;
     this.#connector = new BlockConnector({
-      ...{ window: this.#window, chain, clock },
+      ...{ window: this.#window, catchingUp, chain, clock },
       ports: {
-        connecting: (first, last) => ports.connecting(first, last),
-        progress: (count) => ports.progress(count),
+        progress,
         refused: (sender, error) => {
           this.#excluded.add(sender);
-          ports.blame(sender, error);
+          penalties.blame(sender, error);
         },
         moved: () => this.#requestMore(),
         ended: (result) => this.#end(result),
@@ -127,8 +126,8 @@ export class BlockDownload {
 
   #requestMore(): void {
     if (this.#isEnded) return;
-    const { clock, tuner, ports } = this.#deps;
-    const usable = [...ports.sources()].filter((peer) => !this.#excluded.has(peer) && !peer.session.isClosed);
+    const { clock, tuner, sources } = this.#deps;
+    const usable = [...sources()].filter((peer) => !this.#excluded.has(peer) && !peer.session.isClosed);
     const responsive = usable.filter((peer) => !tuner.isSlow(peer));
     for (const peer of responsive.length > 0 ? responsive : usable) {
       for (let load = this.#loadOf(peer); load < REQUESTS_PER_PEER; load++) {
@@ -149,7 +148,7 @@ export class BlockDownload {
   }
 
   async #fetch(request: BlockRequest, watch: LinkWatch): Promise<void> {
-    const { clock, tuner, ports } = this.#deps;
+    const { clock, tuner, penalties } = this.#deps;
     const { peer, wanted, requestedAtMs } = request;
     const hashes = wanted.map((block) => block.node.hash);
     const timeoutMs = tuner.timeoutMs(peer);
@@ -173,7 +172,7 @@ export class BlockDownload {
       const failure = failureOf(error);
       if (failure.of === 'self') throw error;
       // Several requests can be open at once, and the peer is blamed for only one of them.
-      if (isFirst && failure.of === 'peer') ports.blame(peer, failure.error);
+      if (isFirst && failure.of === 'peer') penalties.blame(peer, failure.error);
       else if (isFirst && failure.of === 'link' && failure.error.reason === 'timeout') {
         tuner.timedOut(peer);
         this.#penaliseIfStalling(request);
@@ -194,7 +193,7 @@ export class BlockDownload {
 
   /** Reports whether another source is much faster than `peer`, or has not been tried yet. */
   #isAnyFaster(peer: Peer, bytesPerSecond: number): boolean {
-    for (const other of this.#deps.ports.sources()) {
+    for (const other of this.#deps.sources()) {
       if (other === peer || this.#excluded.has(other) || other.session.isClosed) continue;
       if (this.#speedOf(other) > bytesPerSecond * SPEEDUP_FACTOR) return true;
     }
@@ -216,7 +215,7 @@ export class BlockDownload {
   #penaliseIfStalling({ peer, requestedAtMs }: BlockRequest): void {
     const silentMs = Math.round(this.#deps.clock.monotonicMs() - requestedAtMs);
     if (silentMs < STALLING_MS || this.#delivered.has(peer)) return;
-    this.#deps.ports.blame(peer, new WireError('stalling', `no block of its branch in ${silentMs} ms`));
+    this.#deps.penalties.blame(peer, new WireError('stalling', `no block of its branch in ${silentMs} ms`));
   }
 
   /**

@@ -53,7 +53,7 @@ describe('a corrupt stored block', () => {
     acceptBatch(intact.chain, blocks);
     await clock.until('the block is repaired', () => corrupt.chain.damaged.blocks.size === 0, 60_000);
     expect(storedBlock(corrupt.chain, blocks[12]!.hash)).toEqual(blocks[12]);
-    expect([...intact.peers.bans(), ...corrupt.peers.bans()]).toEqual([]);
+    expect([...intact.peers.controls.bans(), ...corrupt.peers.controls.bans()]).toEqual([]);
   });
 
   it('is not served, so a newcomer fetches it elsewhere and does not ban this node', async () => {
@@ -70,13 +70,13 @@ describe('a corrupt stored block', () => {
     // Repeated requests must not make the node look as if it were withholding blocks.
     await clock.advance(10 * 60_000);
     expect(newcomer.peers.list().map(({ score }) => score)).toEqual([0, 0]);
-    expect(newcomer.peers.bans()).toEqual([]);
+    expect(newcomer.peers.controls.bans()).toEqual([]);
     expect(corrupt.chain.damaged.blocks.size).toBe(1);
     const intact = network.open('whole');
     acceptBatch(intact.chain, blocks);
     await clock.until('the newcomer has all blocks', () => newcomer.chain.tip.height === 300, 120_000);
     await clock.until('the corrupt block is repaired', () => corrupt.chain.damaged.blocks.size === 0, 120_000);
-    for (const host of [intact, corrupt, newcomer]) expect(host.peers.bans()).toEqual([]);
+    for (const host of [intact, corrupt, newcomer]) expect(host.peers.controls.bans()).toEqual([]);
   });
 });
 
@@ -93,12 +93,12 @@ describe('a truncated database', () => {
     const newcomer = network.open('newcomer', { bootstrap: ['hurt:9000', 'whole:9000'] });
     await clock.until('the newcomer requests the last block', () => corrupt.chain.damaged.blocks.size === 1, 120_000);
     await clock.advance(10 * 60_000);
-    expect(newcomer.peers.bans()).toEqual([]);
+    expect(newcomer.peers.controls.bans()).toEqual([]);
     const intact = network.open('whole');
     acceptBatch(intact.chain, blocks);
     await clock.until('the newcomer has all blocks', () => newcomer.chain.tip.height === 30, 120_000);
     await clock.until('the database is repaired', () => corrupt.chain.damaged.blocks.size === 0, 120_000);
-    for (const host of [intact, corrupt, newcomer]) expect(host.peers.bans()).toEqual([]);
+    for (const host of [intact, corrupt, newcomer]) expect(host.peers.controls.bans()).toEqual([]);
   });
 });
 
@@ -121,7 +121,7 @@ describe('a header that changes on disk while the node runs', () => {
     await clock.until('the newcomer has all blocks', () => newcomer.chain.tip.height === 30, 120_000);
     await clock.until('the header is repaired', () => corrupt.chain.damaged.blocks.size === 0, 120_000);
     expect(corrupt.chain.blocks.activeHeaders(12, 1)).toEqual([blocks[11]!.bytes.subarray(0, 80)]);
-    for (const host of [intact, corrupt, newcomer]) expect(host.peers.bans()).toEqual([]);
+    for (const host of [intact, corrupt, newcomer]) expect(host.peers.controls.bans()).toEqual([]);
   });
 });
 

@@ -1,44 +1,43 @@
-import type { ChainService } from '../../chain/chain.service.js';
-import type { Clock, Timer } from '../../../base/common/clock.js';
-import type { Logger } from '../../../base/common/logger.js';
-import type { Turns } from '../../../base/common/turns.js';
+import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
-import type { RuleError } from '../../../../consensus/rule-error.js';
 import { SteppedWork } from '../../../../consensus/steps.js';
-import { failureOf } from '../sessions/failure.js';
-import type { WireError } from '../protocol/messages.js';
-import type { Peer } from '../peer.js';
+import type { Clock, Timer } from '../../../base/common/clock.js';
+import { CLOCK } from '../../../base/common/injection-keys.js';
+import type { Logger } from '../../../base/common/logger.js';
+import { Turns } from '../../../base/common/turns.js';
+import { ChainService } from '../../chain/chain.service.js';
 import { requestBlocks } from '../block-transfer/request-blocks.js';
+import { Penalties } from '../defence/penalties.js';
+import { PeerTable } from '../peer-table.js';
+import type { Peer } from '../peer.js';
 import { verifyWireBlock } from '../protocol/wire.js';
+import { PEERS_LOG } from '../reports/peers-log.js';
+import { failureOf } from '../sessions/failure.js';
 
 const RETRY_MS = 10_000;
-
-export interface BlockRepairDeps {
-  readonly chain: ChainService;
-  readonly clock: Clock;
-  readonly log: Logger;
-  readonly turns: Turns;
-  readonly peers: () => readonly Peer[];
-  readonly blame: (peer: Peer, error: RuleError | WireError) => void;
-}
 
 /**
  * Repairs blocks that are corrupt on this node's disk by fetching them again from any peer that has them. Retries until
  * every block that can be repaired while the node runs is intact.
  */
+@Injectable()
 export class BlockRepair {
-  readonly #deps: BlockRepairDeps;
   #timer: Timer | undefined;
   #isRunning = false;
   #isStopped = false;
   #unsubscribe: (() => void) | undefined;
 
-  constructor(deps: BlockRepairDeps) {
-    this.#deps = deps;
-  }
+  constructor(
+    private readonly chain: ChainService,
+    private readonly peers: PeerTable,
+    private readonly penalties: Penalties,
+    private readonly turns: Turns,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(PEERS_LOG) private readonly log: Logger,
+  ) {}
 
   start(): void {
-    this.#unsubscribe = this.#deps.chain.events.on('damaged', () => this.#schedule(0));
+    this.#unsubscribe = this.chain.events.on('damaged', () => this.#schedule(0));
     this.#schedule(0);
   }
 
@@ -57,14 +56,14 @@ export class BlockRepair {
 
   #schedule(delayMs: number): void {
     if (this.#isStopped || this.#isRunning || this.#repairable().length === 0) return;
-    this.#timer ??= this.#deps.clock.after(delayMs, () => {
+    this.#timer ??= this.clock.after(delayMs, () => {
       this.#timer = undefined;
-      this.#run().catch((error: unknown) => this.#deps.log.error({ err: error }, 'Repair of corrupt blocks failed'));
+      this.#run().catch((error: unknown) => this.log.error({ err: error }, 'Repair of corrupt blocks failed'));
     });
   }
 
   async #run(): Promise<void> {
-    const { chain } = this.#deps;
+    const { chain } = this;
     this.#isRunning = true;
     try {
       for (const node of this.#repairable()) {
@@ -78,21 +77,19 @@ export class BlockRepair {
   }
 
   #repairable(): BlockNode[] {
-    return [...this.#deps.chain.damaged.blocks.values()].flatMap(({ node, isRepairable }) =>
-      isRepairable ? [node] : [],
-    );
+    return [...this.chain.damaged.blocks.values()].flatMap(({ node, isRepairable }) => (isRepairable ? [node] : []));
   }
 
   async #repair(node: BlockNode): Promise<void> {
-    const { chain, log, peers, blame } = this.#deps;
-    for (const peer of peers()) {
+    const { chain, log, peers, penalties } = this;
+    for (const peer of peers.all) {
       if (this.#isStopped) return;
       try {
         if (await this.#fetch(peer, node)) return;
       } catch (error) {
         const failure = failureOf(error);
         if (failure.of === 'self') throw error;
-        if (failure.of === 'peer') blame(peer, failure.error);
+        if (failure.of === 'peer') penalties.blame(peer, failure.error);
       }
     }
     if (chain.damaged.blocks.has(node)) {
@@ -105,7 +102,7 @@ export class BlockRepair {
    * @throws RequestFailedError, RuleError, WireError, or an internal error.
    */
   async #fetch(peer: Peer, node: BlockNode): Promise<boolean> {
-    const { chain, turns } = this.#deps;
+    const { chain, turns } = this;
     const [block] = await requestBlocks(peer.session, { hashes: [node.hash] });
     if (block === undefined) return false;
     chain.damaged.repair(await new SteppedWork(verifyWireBlock(block.raw, chain)).finish(() => turns.next()));

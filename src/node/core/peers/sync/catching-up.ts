@@ -1,4 +1,9 @@
+import { Inject, Injectable } from '@nestjs/common';
+import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Clock, Timer } from '../../../base/common/clock.js';
+import { CLOCK } from '../../../base/common/injection-keys.js';
+import { ChainService } from '../../chain/chain.service.js';
+import { PeersEvents } from '../peers.events.js';
 
 const WINDOW_MS = 2_000;
 /**
@@ -13,24 +18,30 @@ const MIN_BLOCKS_PER_WINDOW = 64;
  * counts only received blocks that advance the tip, and never headers or a peer's claimed tip. Otherwise a peer could
  * halt this node by advertising a better branch and delivering it slowly or not at all.
  */
+@Injectable()
 export class CatchingUp {
   #isCatchingUp = false;
   #blocks = 0;
   #timer: Timer | undefined;
 
-  /** @param changed called whenever `isCatchingUp` changes. */
   constructor(
-    private readonly clock: Clock,
-    private readonly changed: (isCatchingUp: boolean) => void,
+    private readonly chain: ChainService,
+    private readonly events: PeersEvents,
+    @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
   get isCatchingUp(): boolean {
     return this.#isCatchingUp;
   }
 
-  /** Records that `count` blocks are about to join the active chain. */
-  connecting(count: number): void {
-    this.#blocks += count;
+  /**
+   * Called just before the blocks from `first` to `last` are connected. They count only if they overtake our tip, so
+   * those of a weaker or rejected side branch do not.
+   */
+  connecting(first: BlockNode, last: BlockNode): void {
+    const ours = this.chain.tip.chainWork;
+    if (first.parent!.chainWork > ours || last.chainWork <= ours) return;
+    this.#blocks += last.height - first.height + 1;
     this.#timer ??= this.clock.after(WINDOW_MS, () => this.#windowOver());
     if (this.#blocks >= MIN_BLOCKS_PER_WINDOW) this.#set(true);
   }
@@ -52,6 +63,6 @@ export class CatchingUp {
   #set(isCatchingUp: boolean): void {
     if (isCatchingUp === this.#isCatchingUp) return;
     this.#isCatchingUp = isCatchingUp;
-    this.changed(isCatchingUp);
+    this.events.emit('catchingUp', isCatchingUp);
   }
 }

@@ -13,6 +13,7 @@ import {
 import { MemoryNetwork } from '../../../../../test/support/memory-network.js';
 import { linkTo, serving, type PeerLink } from '../../../../../test/support/scripted-peer.js';
 import { SeededRandom } from '../../../../../test/support/seeded-random.js';
+import { wireSync } from '../../../../../test/support/sync-wiring.js';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { ChainMetrics } from '../../chain/reports/chain.metrics.js';
 import { Faults } from '../../../base/common/faults.js';
@@ -24,12 +25,11 @@ import { encodeHeader, hashHeader } from '../../../../consensus/header.js';
 import { nextBits } from '../../../../consensus/retarget.js';
 import { isHashBelowTarget } from '../../../../consensus/target.js';
 import { openDatabase, type Database } from '../../../base/storage/database.js';
-import { MAX_RUN_HEADERS } from '../header-sync.js';
+import type { NodeConfig } from '../../../base/config/node-config.js';
+import { MAX_RUN_HEADERS } from './header-limits.js';
 import { PeerStore } from '../address-book/peer.store.js';
-import type { Peer } from '../peer.js';
 import { Scoring } from '../defence/scoring.js';
 import type { HandlerTable } from '../sessions/session.js';
-import { ALL_BLOCKS } from '../extension/block-policy.js';
 import { Sync } from './sync.js';
 import { LIMITS, decodeTip, encodeTip } from '../protocol/wire.js';
 
@@ -71,14 +71,8 @@ describe('Sync with a peer whose branch we reject', () => {
       new Faults(log, registry),
       new ChainMetrics(registry, clock),
     );
-    sync = new Sync(chain, clock, log, {
-      peers: () => links.map(({ peer }) => peer),
-      blame: (peer: Peer, { code }) => void blamed.push(code),
-      tooNew: () => {},
-      policy: () => ALL_BLOCKS,
-      stateChanged: () => {},
-      catchingUpChanged: () => {},
-    });
+    const peers = (): PeerLink['peer'][] => links.map(({ peer }) => peer);
+    sync = wireSync({ chain, clock, log, peers, blame: (_peer, { code }) => void blamed.push(code) }).get(Sync);
   };
   const add = (handlers: HandlerTable, tip: BlockNode | PeerLink['peer']['tip']): PeerLink => {
     const link = linkTo(net, 'them', handlers, tip);
@@ -163,7 +157,9 @@ describe('Sync with a peer whose branch we reject', () => {
     expect(remote.count('getBlocks')).toBe(0);
     await clock.until('the sync is idle', () => sync.status.state === 'idle');
 
-    const scoring = new Scoring(new PeerStore(database, () => {}), clock, 3_600);
+    const scoring = new Scoring(new PeerStore(database, () => {}), clock, {
+      network: { banSeconds: 3_600 },
+    } as NodeConfig);
     expect(scoring.penalise(peer.nodeId, '10.0.0.9', 'low-work-headers')).toBe(false);
     served = 0;
     await clock.until('the peer is retried and penalised again', () => blamed.length > 1, 5 * MINUTE_MS);

@@ -5,16 +5,17 @@ import {
   mineChain,
   mineOn,
   openChain,
-  silentLog,
   type TestChain,
 } from '../../../../../test/support/chain-builders.js';
 import { MemoryNetwork } from '../../../../../test/support/memory-network.js';
 import { linkTo, serving, type PeerLink } from '../../../../../test/support/scripted-peer.js';
 import { SeededRandom } from '../../../../../test/support/seeded-random.js';
+import { wireSync } from '../../../../../test/support/sync-wiring.js';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import type { Body } from '../protocol/messages.js';
 import type { HandlerTable } from '../sessions/session.js';
-import { ALL_BLOCKS } from '../extension/block-policy.js';
+import { PeersEvents } from '../peers.events.js';
+import { CatchingUp } from './catching-up.js';
 import { Sync } from './sync.js';
 import { LIMITS, decodeHashes, decodeTip, encodeTip } from '../protocol/wire.js';
 import { decodeBlock } from '../../../../consensus/block.js';
@@ -30,20 +31,21 @@ describe('Sync without progress', () => {
   let blamed: string[];
   let catchingUp: boolean[];
   let sync: Sync;
+  let pause: CatchingUp;
   beforeEach(() => {
     clock = new VirtualClock();
     net = new MemoryNetwork(clock, new SeededRandom(1));
     ours = openChain({ clock });
     theirs = openChain({ clock });
     [links, blamed, catchingUp] = [[], [], []];
-    sync = new Sync(ours.chain, clock, silentLog, {
+    const wiring = wireSync({
+      ...{ chain: ours.chain, clock },
       peers: () => links.map(({ peer }) => peer).filter(({ session }) => !session.isClosed),
       blame: (peer, { code }) => void blamed.push(`${peer.nodeId} ${code}`),
-      tooNew: () => {},
-      policy: () => ALL_BLOCKS,
-      stateChanged: () => {},
-      catchingUpChanged: (isCatchingUp) => void catchingUp.push(isCatchingUp),
     });
+    wiring.get(PeersEvents).on('catchingUp', (isCatchingUp) => void catchingUp.push(isCatchingUp));
+    sync = wiring.get(Sync);
+    pause = wiring.get(CatchingUp);
   });
   afterEach(() => {
     sync.stop();
@@ -87,7 +89,7 @@ describe('Sync without progress', () => {
       const { getHeaders } = serving(heavier.chain);
       sync.consider(add('withholder', { getHeaders: getHeaders! }, tipOf(heavier)).peer);
       await clock.until('the blocks are requested', () => sync.status.state === 'blocks');
-      expect(sync.isCatchingUp).toBe(false);
+      expect(pause.isCatchingUp).toBe(false);
       add('honest', serving(theirs.chain));
       const startMs = clock.nowMs();
       await caughtUp();

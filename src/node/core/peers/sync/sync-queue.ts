@@ -1,5 +1,5 @@
 import type { Peer } from '../peer.js';
-import type { SyncResult } from '../catch-up.js';
+import type { SyncResult } from './sync-run.js';
 
 /** Back-off after a failed sync with a peer. It doubles with each consecutive failure. */
 const FIRST_RETRY_MS = 4_000;

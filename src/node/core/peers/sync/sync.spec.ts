@@ -7,7 +7,6 @@ import {
   mineChain,
   mineOn,
   openChain,
-  silentLog,
   type TestChain,
 } from '../../../../../test/support/chain-builders.js';
 import { watchSyncs } from '../../../../../test/support/commit-syncs.js';
@@ -15,12 +14,13 @@ import { MemoryNetwork } from '../../../../../test/support/memory-network.js';
 import { linkTo, serving, type PeerLink, type ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
 import { SeededRandom } from '../../../../../test/support/seeded-random.js';
 import { SettableClock } from '../../../../../test/support/settable-clock.js';
+import { wireSync } from '../../../../../test/support/sync-wiring.js';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { createBlock } from '../../../../consensus/block.js';
-import type { Peer } from '../peer.js';
 import type { HandlerTable } from '../sessions/session.js';
-import { ALL_BLOCKS } from '../extension/block-policy.js';
-import { Sync, type SyncState } from './sync.js';
+import { PeersEvents, type SyncState } from '../peers.events.js';
+import { CatchingUp } from './catching-up.js';
+import { Sync } from './sync.js';
 import { LIMITS, decodeHashes, decodeTip, encodeTip } from '../protocol/wire.js';
 
 const LIE = { length: 1_000_000, chainWork: 2n ** 200n, hash: 'ab'.repeat(32) };
@@ -36,6 +36,7 @@ describe('Sync', () => {
   let states: SyncState[];
   let logged: string[];
   let sync: Sync;
+  let pause: CatchingUp;
   beforeEach(() => {
     clock = new VirtualClock();
     net = new MemoryNetwork(clock, new SeededRandom(1));
@@ -43,14 +44,14 @@ describe('Sync', () => {
     theirs = openChain({ clock });
     [links, blamed, tooNew, states, logged] = [[], [], [], [], []];
     const log = pino({}, { write: (line) => void logged.push(JSON.parse(line).msg) });
-    sync = new Sync(ours.chain, clock, log, {
+    const wiring = wireSync({
+      ...{ chain: ours.chain, clock, log },
       peers: () => links.map(({ peer }) => peer).filter(({ session }) => !session.isClosed),
-      blame: (peer: Peer, { code }) => void blamed.push(`${peer.nodeId} ${code}`),
-      tooNew: (peer, { code }) => void tooNew.push(`${peer.nodeId} ${code}`),
-      policy: () => ALL_BLOCKS,
-      stateChanged: (state) => void states.push(state),
-      catchingUpChanged: () => {},
+      blame: (peer, { code }) => void (code === 'time-too-new' ? tooNew : blamed).push(`${peer.nodeId} ${code}`),
     });
+    wiring.get(PeersEvents).on('sync', (state) => void states.push(state));
+    sync = wiring.get(Sync);
+    pause = wiring.get(CatchingUp);
   });
   afterEach(() => {
     sync.stop();
@@ -112,12 +113,12 @@ describe('Sync', () => {
     const { peer } = add('good', serving(theirs.chain), { ...LIE, hash: theirs.chain.tip.hash });
     sync.consider(peer);
     expect(sync.status).toMatchObject({ state: 'headers', targetHeight: 0, progress: 0, peer: 'good' });
-    expect(sync.isCatchingUp).toBe(false);
+    expect(pause.isCatchingUp).toBe(false);
     await clock.until('half of the blocks are connected', () => ours.chain.tip.height >= 1_000);
     const { state, progress, height, targetHeight } = sync.status;
     expect({ state, targetHeight }).toEqual({ state: 'blocks', targetHeight: 2_000 });
     expect(progress).toBe(height / 2_000);
-    expect(sync.isCatchingUp).toBe(true);
+    expect(pause.isCatchingUp).toBe(true);
     await caughtUp();
   });
 
@@ -245,14 +246,9 @@ describe('Sync', () => {
   });
 
   it.each([-3 * 3_600_000, -50_000])('retries a failed peer even if the clock jumps by %i ms', async (jumpMs) => {
-    sync = new Sync(ours.chain, clock, silentLog, {
-      peers: () => links.map(({ peer }) => peer),
-      blame: () => {},
-      tooNew: () => {},
-      policy: () => ALL_BLOCKS,
-      stateChanged: () => {},
-      catchingUpChanged: () => {},
-    });
+    sync = wireSync({ chain: ours.chain, clock, peers: () => links.map(({ peer }) => peer), blame: () => {} }).get(
+      Sync,
+    );
     acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 5).blocks);
     const { peer, remote } = add('slow to wake', {});
     sync.consider(peer);

@@ -1,17 +1,26 @@
-import type { ChainService } from '../../chain/chain.service.js';
-import type { Clock, Timer } from '../../../base/common/clock.js';
-import { TransientFault } from '../../../base/common/faults.js';
-import { LogLimiter } from '../../../base/common/log-limiter.js';
-import type { Logger } from '../../../base/common/logger.js';
+import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
-import { CatchingUp } from './catching-up.js';
-import { WireError } from '../protocol/messages.js';
+import type { Clock, Timer } from '../../../base/common/clock.js';
+import { TransientFault } from '../../../base/common/faults.js';
+import { CLOCK } from '../../../base/common/injection-keys.js';
+import { LogLimiter } from '../../../base/common/log-limiter.js';
+import type { Logger } from '../../../base/common/logger.js';
+import { ChainService } from '../../chain/chain.service.js';
+import { CatchUp } from '../catch-up.js';
+import { Penalties } from '../defence/penalties.js';
+import { ExtensionSlot } from '../extension/peer-extension.js';
+import { PeerTable } from '../peer-table.js';
 import type { Peer } from '../peer.js';
-import { RequestTuner } from './request-tuner.js';
+import { PeersEvents, type SyncState } from '../peers.events.js';
+import { WireError } from '../protocol/messages.js';
+import { PEERS_LOG } from '../reports/peers-log.js';
 import { failureOf } from '../sessions/failure.js';
-import { SyncRun, type SyncResult, type SyncRunPorts } from '../catch-up.js';
+import { CatchingUp } from './catching-up.js';
+import { HeaderLimits } from './header-limits.js';
+import { RequestTuner } from './request-tuner.js';
 import { SyncQueue } from './sync-queue.js';
+import { SyncRun, type SyncResult } from './sync-run.js';
 
 /**
  * Maximum number of sync runs that fetch headers concurrently. An additional run starts only once the previous one has
@@ -21,8 +30,6 @@ const MAX_HEADER_RUNS = 3;
 const EXTRA_RUN_DELAY_MS = 2_000;
 /** A peer that advertises a better tip and then leaves a request for headers unanswered for this long is penalised. */
 const STALLING_MS = 8_000;
-
-export type SyncState = 'idle' | 'headers' | 'blocks';
 
 /** Progress of the current sync, or of the last one while idle. */
 export interface SyncStatus {
@@ -38,18 +45,14 @@ export interface SyncStatus {
   readonly peer: string | null;
 }
 
-export interface SyncPorts extends Pick<SyncRunPorts, 'peers' | 'blame' | 'tooNew' | 'policy'> {
-  stateChanged(state: SyncState): void;
-  catchingUpChanged(isCatchingUp: boolean): void;
-}
-
 /**
- * Brings our chain up to the best one that any peer advertises. One SyncRun at a time downloads blocks. Peers that
+ * Decides when to catch up with which peer (../catch-up.ts). One SyncRun at a time downloads blocks. Peers that
  * advertise more work in the meantime are tried one by one when that run ends, so no better chain is missed and
  * progress never depends on a single peer. A run that makes little progress lets those waiting peers go first: it ends,
  * or continues in the background if large blocks are still arriving. If a peer is slow to send headers, other peers are
  * queried in parallel.
  */
+@Injectable()
 export class Sync {
   #state: SyncState = 'idle';
   /** All runs, oldest first. */
@@ -63,32 +66,28 @@ export class Sync {
   #extraRunTimer: Timer | undefined;
   readonly #queue = new SyncQueue();
   readonly #tuner = new RequestTuner();
-  readonly #catchingUp: CatchingUp;
-  readonly #logLimiter: LogLimiter;
   #failedRuns = 0;
   #stopped = false;
 
   constructor(
     private readonly chain: ChainService,
-    private readonly clock: Clock,
-    private readonly log: Logger,
-    private readonly ports: SyncPorts,
-  ) {
-    this.#logLimiter = new LogLimiter(log, clock);
-    this.#catchingUp = new CatchingUp(clock, (isCatchingUp) => ports.catchingUpChanged(isCatchingUp));
-  }
-
-  /** Whether blocks of a better chain are arriving quickly, so that nothing should be mined on the current tip. */
-  get isCatchingUp(): boolean {
-    return this.#catchingUp.isCatchingUp;
-  }
+    private readonly peers: PeerTable,
+    private readonly catchUp: CatchUp,
+    private readonly catchingUp: CatchingUp,
+    private readonly penalties: Penalties,
+    private readonly extension: ExtensionSlot,
+    private readonly events: PeersEvents,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(PEERS_LOG) private readonly log: Logger,
+    private readonly lines: LogLimiter,
+  ) {}
 
   /**
    * Whether a peer advertises a better chain than ours. A peer does not count if syncing with it has failed repeatedly,
    * or its chain was declined.
    */
   get isBehind(): boolean {
-    for (const peer of this.ports.peers()) {
+    for (const peer of this.peers.all) {
       const isBetter = peer.tip.chainWork > this.chain.tip.chainWork;
       if (isBetter && this.#isWorthwhile(peer) && this.#queue.isPromising(peer)) return true;
     }
@@ -139,14 +138,14 @@ export class Sync {
     this.#retry?.cancel();
     this.#extraRunTimer?.cancel();
     for (const run of this.#runs) run.stop();
-    this.#catchingUp.end();
+    this.catchingUp.end();
   }
 
   #considerAll(): void {
     this.#retry?.cancel();
     this.#retry = undefined;
     const nowMs = this.clock.monotonicMs();
-    const candidates = [...this.ports.peers()].filter((peer) => this.#isWorthwhile(peer) && !this.#isRunning(peer));
+    const candidates = this.peers.all.filter((peer) => this.#isWorthwhile(peer) && !this.#isRunning(peer));
     const next = this.#queue.next(candidates, nowMs);
     if (next !== undefined) this.consider(next);
     else if (candidates.length > 0) {
@@ -154,17 +153,8 @@ export class Sync {
     }
   }
 
-  /**
-   * Reports whether the peer is worth syncing with. Its tip must be unknown to us. It must also have at least as much
-   * work as ours, unless the block policy says otherwise. Equal work is enough because we
-   * would otherwise never notice a tie.
-   */
   #isWorthwhile(peer: Peer): boolean {
-    const { chainWork, hash } = peer.tip;
-    if (this.#stopped || peer.session.isClosed) return false;
-    const condition = this.ports.policy().syncWith(peer);
-    if (condition === 'never' || (condition === 'if not behind' && chainWork < this.chain.tip.chainWork)) return false;
-    return this.chain.node(hash) === undefined && this.chain.validator.invalidCode(hash) === undefined;
+    return !this.#stopped && !peer.session.isClosed && this.catchUp.isAhead(peer);
   }
 
   #isRunning(peer: Peer): boolean {
@@ -184,28 +174,21 @@ export class Sync {
   }
 
   #othersWait(isSource: (peer: Peer) => boolean): boolean {
-    for (const peer of this.ports.peers()) if (!isSource(peer) && this.#isWaiting(peer)) return true;
+    for (const peer of this.peers.all) if (!isSource(peer) && this.#isWaiting(peer)) return true;
     return false;
   }
 
   #start(peer: Peer): void {
-    const { chain, clock, log } = this;
-    const target = peer.tip.hash;
+    const { catchingUp, chain, clock, extension, lines, log, penalties } = this;
     // Only a run that starts alone may get an extended timeout. Additional runs get the base timeout.
     const timeoutMs = this.#queue.timeoutMs(peer, this.#runs.size > 0);
+    const othersWait = (): boolean => this.#runs.size >= MAX_HEADER_RUNS && this.#othersWait(() => false);
     const run: SyncRun = new SyncRun({
-      peer,
-      chain,
-      clock,
-      log,
-      lines: this.#logLimiter,
+      ...{ peer, catchingUp, chain, clock, extension, lines, log, penalties },
       tuner: this.#tuner,
-      timeoutMs,
-      ports: {
-        ...this.ports,
+      headerLimits: new HeaderLimits(clock, timeoutMs, othersWait),
+      turns: {
         enterBlocks: (branch) => this.#enterBlocks(run, branch),
-        connecting: (first, last) => this.#connecting(first, last),
-        othersWaitForHeaders: () => this.#runs.size >= MAX_HEADER_RUNS && this.#othersWait(() => false),
         othersWait: (isSource) => this.#othersWait(isSource),
         moveToBackground: () => this.#moveToBackground(run),
       },
@@ -215,14 +198,14 @@ export class Sync {
     this.#extraRunTimer?.cancel();
     this.#extraRunTimer = clock.after(EXTRA_RUN_DELAY_MS, () => this.#considerAll());
     this.#stateChanged();
-    run
-      .run()
+    this.catchUp
+      .catchUpWith(peer, run)
       .catch((error: unknown): SyncResult => {
         this.#failed(peer, error, timeoutMs);
         return 'failed';
       })
       .then((ofRun) => {
-        const result = this.chain.node(target) === undefined ? ofRun : 'advanced';
+        const result = this.chain.node(run.target) === undefined ? ofRun : 'advanced';
         if (result === 'failed') this.#failedRuns++;
         this.#queue.record(peer, result, this.clock.monotonicMs());
         this.#finish(run);
@@ -246,35 +229,24 @@ export class Sync {
     this.#considerAll();
   }
 
-  /**
-   * Counts blocks towards catching up only if they overtake our tip. Blocks of a weaker or rejected side branch do not
-   * count.
-   */
-  #connecting(first: BlockNode, last: BlockNode): void {
-    const ours = this.chain.tip.chainWork;
-    if (first.parent!.chainWork <= ours && ours < last.chainWork) {
-      this.#catchingUp.connecting(last.height - first.height + 1);
-    }
-  }
-
   #failed(peer: Peer, error: unknown, timeoutMs: number): void {
     const failure = failureOf(error);
     if (error instanceof RuleError && error.code === 'checkpoint-mismatch')
       this.chain.reports.conflictWithPinnedBlock(error);
-    else if (failure.of === 'peer') this.ports.blame(peer, failure.error);
+    else if (failure.of === 'peer') this.penalties.blame(peer, failure.error);
     else if (failure.of === 'link') {
       const { message, reason } = failure.error;
       this.log.debug({ peer: peer.nodeId, reason: message }, `Sync stopped: ${message}`);
       if (reason === 'timeout' && timeoutMs >= STALLING_MS) {
-        this.ports.blame(peer, new WireError('stalling', `no headers of its branch in ${timeoutMs} ms`));
+        this.penalties.blame(peer, new WireError('stalling', `no headers of its branch in ${timeoutMs} ms`));
       }
     } else if (error instanceof TransientFault) {
       const line = { level: 'info', kind: 'syncs without a database', host: peer.session.remoteHost } as const;
       const text = 'Sync stopped because the database is not accepting writes; trying again soon';
-      this.#logLimiter.write(line, { reason: error.message }, text);
+      this.lines.write(line, { reason: error.message }, text);
     } else {
       const line = { level: 'error', kind: 'failed syncs', host: peer.session.remoteHost } as const;
-      this.#logLimiter.write(line, { err: error }, 'Sync failed on our side');
+      this.lines.write(line, { err: error }, 'Sync failed on our side');
     }
   }
 
@@ -292,7 +264,7 @@ export class Sync {
     if (this.#background === run) this.#background = undefined;
     if (this.#stopped) return;
     this.#stateChanged();
-    if (this.#main === undefined) this.#catchingUp.end();
+    if (this.#main === undefined) this.catchingUp.end();
     this.#considerAll();
   }
 
@@ -301,6 +273,6 @@ export class Sync {
     const state = (this.#main ?? this.#background) === undefined ? running : 'blocks';
     if (state === this.#state) return;
     this.#state = state;
-    this.ports.stateChanged(state);
+    this.events.emit('sync', state);
   }
 }

@@ -1,0 +1,75 @@
+import type { BlockNode } from '../../../../consensus/block-tree.js';
+import type { Clock, Timer } from '../../../base/common/clock.js';
+import type { Peer } from '../peer.js';
+import type { Handshake } from '../protocol/handshake.js';
+import type { BodyOf } from '../protocol/messages.js';
+import type { Handler, Session } from '../sessions/session.js';
+
+/**
+ * How long to wait for the peer's Hello, which takes two or three round trips to arrive. The same timeout then starts
+ * again for the peer's Proof.
+ */
+const HANDSHAKE_TIMEOUT_MS = 5_000;
+/** Maximum number of unknown messages before the Proof. A newer node may send a few, but has no reason to send many. */
+const MAX_UNKNOWN = 20;
+const MAX_UNKNOWN_BYTES = 64 * 1024;
+
+/** A session until its peer is admitted. It accepts only the next message of the handshake, and only in time. */
+export class Opening {
+  /** Set once the peer is admitted. */
+  peer: Peer | undefined;
+  /** The peer's reason for refusing us, if it sent one. */
+  refusal: string | undefined;
+  #deadline: Timer | undefined;
+  #unknown = 0;
+  #unknownBytes = 0;
+
+  /** @param dialled the address that we dialled; undefined for an inbound channel. */
+  constructor(
+    readonly session: Session,
+    readonly handshake: Handshake,
+    readonly dialled: string | undefined,
+    private readonly clock: Clock,
+  ) {
+    session.gate = (body, bytes) => body !== undefined || this.#dropUnknown(bytes);
+  }
+
+  /** Starts reading from the channel. */
+  onHello(hello: Handler<'hello'>): void {
+    this.session.handlers = { ...this.session.handlers, hello };
+    this.#await('Hello');
+    this.session.open();
+  }
+
+  onProof(proof: Handler<'proof'>): void {
+    const { goodbye } = this.session.handlers;
+    this.session.handlers = { ...(goodbye && { goodbye }), proof };
+    this.#await('Proof');
+  }
+
+  sendHello(tip: BlockNode): void {
+    this.session.notify({ $case: 'hello', value: this.handshake.hello(tip) });
+  }
+
+  sendProof(theirs: BodyOf<'hello'>): void {
+    this.session.notify({ $case: 'proof', value: this.handshake.prove(theirs) });
+  }
+
+  stopWaiting(): void {
+    this.#deadline?.cancel();
+  }
+
+  #await(message: string): void {
+    this.stopWaiting();
+    this.#deadline = this.clock.after(HANDSHAKE_TIMEOUT_MS, () => this.session.close(`no ${message} in time`));
+  }
+
+  /** A message of an unknown kind gets no response, because a peer is served nothing until the handshake is complete. */
+  #dropUnknown(bytes: number): false {
+    this.#unknown += 1;
+    this.#unknownBytes += bytes;
+    if (this.#unknown > MAX_UNKNOWN || this.#unknownBytes > MAX_UNKNOWN_BYTES)
+      this.session.close('flood of unknown messages before Hello and Proof');
+    return false;
+  }
+}

@@ -1,0 +1,206 @@
+import { Inject, Injectable, Optional } from '@nestjs/common';
+import type { Clock } from '../../../base/common/clock.js';
+import { TransientFault } from '../../../base/common/faults.js';
+import { CLOCK, RANDOM } from '../../../base/common/injection-keys.js';
+import { LogLimiter } from '../../../base/common/log-limiter.js';
+import type { Logger } from '../../../base/common/logger.js';
+import type { Random } from '../../../base/common/random.js';
+import { isLoopback } from '../../../base/config/address.js';
+import { ChainService } from '../../chain/chain.service.js';
+import { PeerBook } from '../address-book/peer-book.js';
+import { Seeds } from '../address-book/seeds.js';
+import { Penalties } from '../defence/penalties.js';
+import { Scoring } from '../defence/scoring.js';
+import { Discovery } from '../discovery.js';
+import { NO_ANSWER, isForOperators } from '../grpc/dial-failure.js';
+import type { Peer } from '../peer.js';
+import { hostOf } from '../protocol/address.js';
+import { Handshake } from '../protocol/handshake.js';
+import { NONCE_BYTES } from '../protocol/hello.js';
+import type { BodyCase, BodyOf } from '../protocol/messages.js';
+import { explainRefusal } from '../protocol/other-network.js';
+import { cutText } from '../protocol/peer-text.js';
+import { PEERS_LOG } from '../reports/peers-log.js';
+import { PeersMetrics } from '../reports/peers.metrics.js';
+import { CHANNEL_WRAPPER, type Channel, type ChannelWrapper } from '../sessions/channel.js';
+import { OutgoingMemory } from '../sessions/outgoing-queue.js';
+import { Session } from '../sessions/session.js';
+import { Acceptance, type Rejection, type ValidHello } from './acceptance.js';
+import { Connections } from './connections.js';
+import { MAX_REASON_CHARS, OpeningReports, SHUTTING_DOWN } from './opening-reports.js';
+import { Opening } from './opening.js';
+import { OwnIdentity } from './own-identity.js';
+import { NO_FREE_SLOT } from './slot-policy.js';
+
+/** Maximum number of inbound sessions that have not completed the handshake. */
+const MAX_ARRIVING = 64;
+/**
+ * Maximum number of unfinished inbound handshakes per remote host. Several nodes behind one router may start together.
+ */
+const MAX_ARRIVING_PER_HOST = 8;
+/** Limit on unsent bytes for all sessions together. Four peers that read nothing would reach it. */
+const MAX_UNSENT_BYTES = 128 * 1024 * 1024;
+
+/** Creates the sessions in which ../meet-peer.ts runs, limits their number, and turns away unwanted nodes. */
+@Injectable()
+export class Openings {
+  /** The unfinished handshakes, each with the function to call when it is over. */
+  readonly #unfinished = new Map<Opening, () => void>();
+  readonly #reports: OpeningReports;
+  readonly #memory = new OutgoingMemory(MAX_UNSENT_BYTES);
+  #stopped = false;
+
+  constructor(
+    private readonly chain: ChainService,
+    private readonly self: OwnIdentity,
+    private readonly acceptance: Acceptance,
+    private readonly connections: Connections,
+    private readonly discovery: Discovery,
+    private readonly book: PeerBook,
+    private readonly seeds: Seeds,
+    private readonly scoring: Scoring,
+    private readonly penalties: Penalties,
+    private readonly metrics: PeersMetrics,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(RANDOM) private readonly random: Random,
+    @Inject(PEERS_LOG) private readonly log: Logger,
+    private readonly lines: LogLimiter,
+    @Optional() @Inject(CHANNEL_WRAPPER) private readonly wrapChannel?: ChannelWrapper,
+  ) {
+    this.#reports = new OpeningReports(log, lines, clock);
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    for (const { session } of [...this.#unfinished.keys()]) session.close(SHUTTING_DOWN);
+  }
+
+  /** Reports whether a host that has dialled us may begin a handshake. */
+  mayArrive(host: string): boolean {
+    const arriving = [...this.#unfinished.keys()].filter(({ dialled }) => dialled === undefined);
+    const fromHost = arriving.filter(({ session }) => session.remoteHost === host).length;
+    const isFlooded = arriving.length >= MAX_ARRIVING || (fromHost >= MAX_ARRIVING_PER_HOST && !isLoopback(host));
+    return !this.#stopped && !isFlooded && !this.scoring.isBanned(undefined, host);
+  }
+
+  open(channel: Channel, dialled: string | undefined, onEnd: () => void): Opening {
+    const { chain, clock, random, self } = this;
+    const session: Session = new Session({
+      channel: this.wrapChannel?.(channel) ?? channel,
+      clock,
+      meter: this.metrics,
+      events: {
+        misbehaved: (error) => this.penalties.penalise(session, opening.peer, error),
+        failed: (error, kind) => this.#failed(opening, error, kind),
+        closed: (reason) => this.#closed(opening, reason),
+      },
+      memory: this.#memory,
+    });
+    const direction = dialled === undefined ? 'inbound' : 'outbound';
+    const handshake = new Handshake(self, chain.genesis, direction, random.bytes(NONCE_BYTES));
+    const opening: Opening = new Opening(session, handshake, dialled, clock);
+    session.handlers = { goodbye: ({ reason }) => this.#refused(opening, explainRefusal(reason, chain.params)) };
+    if (dialled !== undefined) this.#awaitRedirection(session);
+    this.#unfinished.set(opening, onEnd);
+    return opening;
+  }
+
+  /** Returns undefined, and closes the session, if the Hello is invalid or its sender is unwanted. */
+  checkHello(opening: Opening, hello: BodyOf<'hello'>): ValidHello | undefined {
+    const { session, dialled } = opening;
+    const direction = dialled === undefined ? 'inbound' : 'outbound';
+    const host = dialled === undefined ? session.remoteHost : hostOf(dialled);
+    const decision = this.acceptance.validateHello(hello, session, direction, host);
+    if (decision.kind === 'good') return decision;
+    if (decision.kind === 'turned-away') this.#reject(opening, decision.rejection);
+    else {
+      this.#reports.notAccepted(session, dialled, decision.refusal.reason);
+      session.close(decision.refusal.reason);
+    }
+    return undefined;
+  }
+
+  /** Finds a slot for a node that has proved its key. Returns false, and closes the session, if it gets none. */
+  findSlot(opening: Opening, hello: BodyOf<'hello'>, { identity }: ValidHello): boolean {
+    const { book, seeds } = this;
+    const { session, dialled } = opening;
+    const rejection = this.acceptance.acceptProven(identity, session, dialled);
+    if (rejection === undefined) return true;
+    if (rejection.kind === 'key-in-use') {
+      // With our proof, the peer learns of the conflict too.
+      if (dialled !== undefined) opening.sendProof(hello);
+      this.#reports.keyInUse(session, identity, rejection.other);
+    }
+    if (dialled !== undefined && rejection.kind === 'self') {
+      if (seeds.has(dialled)) seeds.ledToSelf(dialled);
+      else book.noteOwn(dialled);
+    }
+    // Record which node is at this address, so that the address is not dialled again while that node is connected or
+    // refused.
+    const isAddressIdentified = rejection.kind === 'duplicate' || rejection.kind === 'link-refused';
+    if (isAddressIdentified && dialled !== undefined) book.reached(dialled, identity);
+    this.#reject(opening, rejection);
+    return false;
+  }
+
+  admit(opening: Opening, hello: ValidHello): Peer {
+    this.#finish(opening);
+    opening.peer = this.connections.add(opening.session, hello, opening.dialled);
+    return opening.peer;
+  }
+
+  #reject({ session, dialled }: Opening, rejection: Rejection): void {
+    // Suggest other nodes. Otherwise a new node that knows only nodes without free slots would never find a peer.
+    if (rejection.kind === 'no-slot' && dialled === undefined) {
+      session.notify({ $case: 'peers', value: this.discovery.alternatives() });
+    }
+    session.close(rejection.reason);
+  }
+
+  /** Lets a dialled node that has no slot for us suggest other addresses, once, before its Hello. */
+  #awaitRedirection(session: Session): void {
+    const peers = (message: BodyOf<'peers'>): void => {
+      const { peers: _used, ...others } = session.handlers;
+      session.handlers = others;
+      this.discovery.receiveAlternatives(message, session.remoteHost);
+    };
+    session.handlers = { ...session.handlers, peers };
+  }
+
+  #refused(opening: Opening, reason: string): void {
+    const { session, dialled } = opening;
+    if (dialled !== undefined && reason === NO_FREE_SLOT) this.book.noteFull(dialled);
+    opening.refusal = `it refused us: ${cutText(reason, MAX_REASON_CHARS)}`;
+    this.#reports.refusedBy(session, dialled, reason);
+    // Close the session, or an unauthenticated peer could repeat the Goodbye indefinitely.
+    session.close('refused by the peer');
+  }
+
+  #failed({ peer, session }: Opening, error: unknown, kind: BodyCase | undefined): void {
+    const facts = { err: error, peer: peer?.nodeId, message: kind };
+    const line = {
+      level: 'error',
+      kind: 'messages that this node failed to handle',
+      host: session.remoteHost,
+    } as const;
+    // A TransientFault is logged once at its source, not for every message that it affects.
+    if (error instanceof TransientFault) this.log.debug(facts, `Failed to handle a message (${kind})`);
+    else this.lines.write(line, facts, `Failed to handle a message (${kind})`);
+  }
+
+  #closed(opening: Opening, reason: string): void {
+    const { peer, session, dialled, refusal } = opening;
+    if (peer !== undefined) return this.connections.remove(peer, reason);
+    this.#finish(opening);
+    this.log.debug({ address: dialled ?? session.remoteHost, reason }, `Session not opened: ${reason}`);
+    if (dialled === undefined) return;
+    this.book.noteProblem(dialled, refusal ?? (reason === 'no Hello in time' ? NO_ANSWER : reason));
+    if (isForOperators(reason)) this.#reports.notAccepted(session, dialled, reason);
+  }
+
+  #finish(opening: Opening): void {
+    opening.stopWaiting();
+    this.#unfinished.get(opening)?.();
+    this.#unfinished.delete(opening);
+  }
+}

@@ -1,0 +1,70 @@
+import { Inject, Injectable } from '@nestjs/common';
+import type { BlockNode } from '../../../../consensus/block-tree.js';
+import { BlockLog } from '../../../base/common/block-log.js';
+import type { Clock } from '../../../base/common/clock.js';
+import { CLOCK } from '../../../base/common/injection-keys.js';
+import { LogLimiter } from '../../../base/common/log-limiter.js';
+import type { Logger } from '../../../base/common/logger.js';
+import type { AcceptOutcome } from '../../chain/chain.events.js';
+import { Verdict_Result } from '../generated/minichain/v1/peer.js';
+import type { Peer } from '../peer.js';
+import type { BodyOf } from '../protocol/messages.js';
+import { ClockWatch } from './clock-watch.js';
+import { PEERS_LOG } from './peers-log.js';
+import { PeersMetrics } from './peers.metrics.js';
+
+/** Text from a peer is truncated to this length in the log. */
+const MAX_LOGGED_CHARS = 200;
+
+/** Logs and measures the blocks that this node receives and announces, and tells ClockWatch how they fared. */
+@Injectable()
+export class BlockReports {
+  readonly #blockLog: BlockLog;
+
+  constructor(
+    private readonly clockWatch: ClockWatch,
+    private readonly metrics: PeersMetrics,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(PEERS_LOG) private readonly log: Logger,
+    private readonly lines: LogLimiter,
+  ) {
+    this.#blockLog = new BlockLog(log, clock, 'Received');
+  }
+
+  flush(): void {
+    this.#blockLog.flush();
+  }
+
+  received(peer: Peer, { hash, height, time }: BlockNode, outcome: AcceptOutcome['kind']): void {
+    this.clockWatch.agreed(peer, time);
+    this.#blockLog.write({ block: hash, height, outcome, peer: peer.nodeId }, `Block ${height} from ${peer.nodeId}`);
+  }
+
+  /** Waits for the peer's verdict on a block that has just been announced. Returns false if none comes. */
+  async awaitVerdict(peer: Peer, node: BlockNode, verdict: Promise<BodyOf<'verdict'>>): Promise<boolean> {
+    const sentAtMs = this.clock.monotonicMs();
+    try {
+      const { result, code, detail } = await verdict;
+      if (result === Verdict_Result.RESULT_REJECTED) this.#refused(peer, node, code, detail);
+      if (result === Verdict_Result.RESULT_ACCEPTED || result === Verdict_Result.RESULT_DUPLICATE) {
+        this.metrics.delivered(this.clock.monotonicMs() - sentAtMs);
+        this.clockWatch.agreed(peer, node.time);
+      }
+      return true;
+    } catch (error) {
+      this.log.debug(
+        { block: node.hash, peer: peer.nodeId, reason: String(error) },
+        `Peer ${peer.nodeId} did not respond to the announcement of block ${node.height}`,
+      );
+      return false;
+    }
+  }
+
+  #refused(peer: Peer, node: BlockNode, fullCode: string, fullDetail: string): void {
+    const [code, detail] = [fullCode, fullDetail].map((text) => text.slice(0, MAX_LOGGED_CHARS));
+    if (code === 'time-too-new') return this.clockWatch.refusedAsTooNew(peer);
+    const facts = { block: node.hash, peer: peer.nodeId, code, detail };
+    const line = { level: 'warn', kind: 'our blocks that were refused', host: peer.session.remoteHost } as const;
+    this.lines.write(line, facts, `Peer ${peer.nodeId} refused our block ${node.height}: ${code}`);
+  }
+}

@@ -1,0 +1,85 @@
+import { Inject, Injectable } from '@nestjs/common';
+import type { Logger } from '../../../base/common/logger.js';
+import { PeerBook } from '../address-book/peer-book.js';
+import { PeerStore } from '../address-book/peer.store.js';
+import { linkRefusal } from '../connections/acceptance.js';
+import { Dialling } from '../connections/dialling.js';
+import { LinkRefusals, type Refuser } from '../connections/link-refusals.js';
+import { Scoring, type Ban } from '../defence/scoring.js';
+import { PeerTable } from '../peer-table.js';
+import { PEERS_LOG } from '../reports/peers-log.js';
+import { PeerViews } from './peer-view.js';
+
+/** Whether there is a session with a node, and whether this node refuses to have one. */
+export interface LinkState {
+  readonly connected: boolean;
+  readonly refused: boolean;
+}
+
+/** What the operator and the lab can do about links and bans. */
+@Injectable()
+export class PeerControls {
+  constructor(
+    private readonly peers: PeerTable,
+    private readonly views: PeerViews,
+    private readonly refusals: LinkRefusals,
+    private readonly dialling: Dialling,
+    private readonly book: PeerBook,
+    private readonly scoring: Scoring,
+    private readonly store: PeerStore,
+    @Inject(PEERS_LOG) private readonly log: Logger,
+  ) {}
+
+  /** Returns undefined if no known node has this name (a node id or a key). */
+  linkOf(name: string): LinkState | undefined {
+    if (!this.views.has(name)) return undefined;
+    const { peers, refusals } = this;
+    return { connected: peers.named(name).length > 0, refused: refusals.has(name, name) };
+  }
+
+  /**
+   * Ends any session with the named node, and neither dials nor accepts it until `allow` is called or the process
+   * exits. The node need not be known yet.
+   * @param name a key, or a node id, which applies to all nodes that have that id.
+   */
+  refuse(name: string, by: Refuser = 'operator'): void {
+    const peers = this.peers.named(name);
+    const keys = [...peers.map(({ key }) => key), ...this.book.keysOf(name)];
+    this.refusals.refuse(name, keys, peers[0]?.displayAddress, by);
+    for (const peer of peers) peer.session.close(linkRefusal(peer.nodeId));
+  }
+
+  /**
+   * Lifts a refusal and dials the node's known addresses immediately. Bans stay in force. Refusals by the lab and by
+   * the operator are independent, so neither can lift the other's.
+   */
+  allow(name: string, by: Refuser = 'operator'): void {
+    this.refusals.allow(name, by);
+    this.dialling.redial(name);
+  }
+
+  /** Dials all eligible addresses immediately, ignoring their back-off. */
+  redial(): void {
+    this.dialling.redial();
+  }
+
+  /** Returns the active bans. */
+  bans(): readonly Ban[] {
+    return this.scoring.bans;
+  }
+
+  /**
+   * Lifts the bans that match `name`: a node id, a key, a host, or a subject as listed by `bans`. Returns the lifted
+   * bans.
+   */
+  pardon(name: string): readonly Ban[] {
+    const lifted = this.scoring.pardon(name, ...this.book.keysOf(name));
+    for (const { subject, code } of lifted) this.log.info({ subject, code }, `Ban of ${subject} lifted`);
+    return lifted;
+  }
+
+  /** Makes a ban end with this process at the latest. */
+  endBanAtRestart(subject: string): void {
+    this.store.deleteBan(subject);
+  }
+}
