@@ -1,5 +1,6 @@
 // The faults that the nemesis causes. To add one, write a Fault and put it into one of the two lists at the end.
 import { Flood } from './flood.js';
+import { killDuringWaitingPost } from './interrupt-post.js';
 import type { Member } from './member.js';
 import type { Fault, Nemesis } from './nemesis.js';
 
@@ -15,14 +16,26 @@ const MIN_POSTS_UNTIL_VOTES_ARE_REQUESTED = 120;
 
 const killOne: Fault = {
   kind: 'kill',
-  run: (nemesis) => killAndRestart(nemesis, [nemesis.random.pick(nemesis.cluster.members)]),
+  async run(nemesis) {
+    const victim = nemesis.random.pick(nemesis.cluster.members);
+    await killDuringWaitingPost(nemesis, victim);
+    await holdAndRestart(nemesis, [victim]);
+    // This post must not overtake the rest of the interrupted list.
+    await nemesis.until(`${victim.name} acknowledges a post after its restart`, () =>
+      nemesis.workload.postOnce(victim),
+    );
+    return `${victim.name} exited on SIGKILL while a list waited for finality`;
+  },
 };
 
 const killAll: Fault = {
   kind: 'kill-all',
   async run(nemesis) {
     await nemesis.beginChange();
-    return killAndRestart(nemesis, nemesis.cluster.members);
+    const victims = nemesis.cluster.members;
+    await Promise.all(victims.map((victim) => victim.kill()));
+    await holdAndRestart(nemesis, victims);
+    return `${namesOf(victims)} exited on SIGKILL`;
   },
 };
 
@@ -133,14 +146,12 @@ const fullMemberFolderInQuorum: Fault = {
   },
 };
 
-async function killAndRestart(nemesis: Nemesis, victims: readonly Member[]): Promise<string> {
-  await Promise.all(victims.map((victim) => victim.kill()));
+async function holdAndRestart(nemesis: Nemesis, victims: readonly Member[]): Promise<void> {
   try {
     await nemesis.holdWithout(victims);
   } finally {
     await Promise.all(victims.map((victim) => nemesis.cluster.start(victim)));
   }
-  return `${namesOf(victims)} exited on SIGKILL`;
 }
 
 /** Runs `action` once the nodes of `side` confirm that they have no session with any other node. */

@@ -7,7 +7,7 @@ import { Cluster } from './cluster.js';
 import { smallDisks } from './disks.js';
 import { DISK_FAULTS, PORTABLE_FAULTS } from './faults.js';
 import { MEMBER_CHANGES } from './member-changes.js';
-import { missingWorkOf } from './missing-work.js';
+import { missingWorkOfRun } from './missing-work.js';
 import type { Fault } from './nemesis.js';
 import { recordRun } from './record-run.js';
 
@@ -44,6 +44,6 @@ async function expectCorrectRecording(size: number, faults: readonly Fault[]): P
     const occurrences = recording.faults.filter((fault) => fault.kind === kind);
     expect(occurrences, kind).toHaveLength(ROUNDS);
   }
-  for (const { name } of cluster.members)
-    expect(missingWorkOf(name, recording), `the recording of ${name}`).toEqual([]);
+  const names = cluster.members.map(({ name }) => name);
+  expect(missingWorkOfRun(names, recording), 'missing from the recording').toEqual([]);
 }

@@ -1,6 +1,13 @@
 import { soleReceivers } from './checks.js';
 import type { Recording } from './recording.js';
 
+/** Returns what a finished run has failed to observe, as a whole or for one of the named nodes. */
+export function missingWorkOfRun(names: readonly string[], recording: Recording): string[] {
+  const missing = names.flatMap((name) => missingWorkOf(name, recording).map((what) => `${name}: ${what}`));
+  if (recording.interruptedPosts === 0) missing.push('a waiting post that a kill left without a response');
+  return missing;
+}
+
 /** Returns the kinds of observation that are still missing for a node. An empty recording would pass most checks. */
 export function missingWorkOf(name: string, recording: Recording): string[] {
   const ownOf = <T extends { node: string }>(items: readonly T[]): T[] => items.filter(({ node }) => node === name);

@@ -84,6 +84,8 @@ export interface Recording {
   readonly posted: string[];
   readonly attempts: Attempt[];
   readonly acknowledged: Acknowledgement[];
+  /** Number of waiting posts whose entries the node had shown, and that a kill then left without a response. */
+  interruptedPosts: number;
   readonly finals: FinalClaim[];
   readonly checkpoints: From<{ readonly note: string }>[];
   readonly proofs: From<{ readonly id: string; readonly text: string }>[];
@@ -103,6 +105,7 @@ export function emptyRecording(): Recording {
     posted: [],
     attempts: [],
     acknowledged: [],
+    interruptedPosts: 0,
     finals: [],
     checkpoints: [],
     proofs: [],
