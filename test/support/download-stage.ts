@@ -27,6 +27,7 @@ export class DownloadStage {
   readonly links: PeerLink[] = [];
   /** The peers that the download reported as misbehaving, as "<name> <code>" strings. */
   readonly blamed: string[] = [];
+  readonly #pauses = new Map<BlockDownload, CatchingUp>();
 
   /** Mines blocks on our genesis block, and returns them with the BlockNodes that header sync would produce. */
   readonly mine = (
@@ -69,7 +70,7 @@ export class DownloadStage {
       blame: (peer, { code }) => void this.blamed.push(`${peer.nodeId} ${code}`),
     });
     const [catchingUp, penalties] = [wiring.get(CatchingUp), wiring.get(Penalties)];
-    return new BlockDownload({
+    const download = new BlockDownload({
       branch,
       chain,
       clock,
@@ -79,6 +80,8 @@ export class DownloadStage {
       sources: peers,
       progress: () => {},
     });
+    this.#pauses.set(download, catchingUp);
+    return download;
   };
   readonly finish = async (download: BlockDownload): Promise<DownloadResult | Error> => {
     let result: DownloadResult | Error | undefined;
@@ -87,6 +90,8 @@ export class DownloadStage {
       (error: Error) => (result = error),
     );
     await this.clock.until('the download is over', () => result !== undefined, 600_000);
+    // In a node, Sync does this at the end of each run.
+    this.#pauses.get(download)?.end();
     return result!;
   };
 }
