@@ -1,13 +1,14 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
+import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { runCli } from '../../src/run-cli.js';
 import { OTHER_VARIABLES } from '../../src/node/base/config/read-settings.js';
 import { SETTINGS } from '../../src/node/base/config/schema.js';
 import { exportedSeries } from '../support/exported-series.js';
 
-const PAGES = globSync(['*.md', '{docs,proto,test,src/node}/*.md', '{examples,src/consensus}/**/*.md']).sort();
+const PAGES = globSync(['*.md', '{docs,proto,test}/*.md', '{examples,src/consensus,src/node}/**/*.md']).sort();
 const textOf = (page: string): string => readFileSync(page, 'utf8');
 const ALL = PAGES.map(textOf).join('\n');
 
@@ -31,6 +32,27 @@ function fragmentsOf(page: string): string[] {
       .replaceAll(' ', '-'),
   );
 }
+
+/** Returns the links whose text names a class or a function, such as [`Pool.has`](pool.ts). */
+function linkedNames(page: string): { name: string; path: string }[] {
+  const links = textOf(page).matchAll(/\[`(\w+(?:\.(?!ts`)#?\w+)?)`\]\(([^)]+\.ts)\)/g);
+  return [...links].map(([, name, path]) => ({ name: name!, path: join(dirname(page), path!) }));
+}
+
+/** Returns the names that a file declares, and the members of its classes as `Class.member`. */
+function declaredNames(path: string): string[] {
+  const { statements } = ts.createSourceFile(path, textOf(path), ts.ScriptTarget.Latest, true);
+  const nameOf = (node: ts.Node): string => ts.getNameOfDeclaration(node as ts.Declaration)?.getText() ?? '';
+  return statements.flatMap((statement) => {
+    if (ts.isVariableStatement(statement)) return statement.declarationList.declarations.map(nameOf);
+    const members = ts.isClassDeclaration(statement) || ts.isInterfaceDeclaration(statement) ? statement.members : [];
+    return [nameOf(statement), ...[...members].map((member) => `${nameOf(statement)}.${nameOf(member)}`)];
+  });
+}
+
+it.each(['docs/follow-a-block.md', 'src/node/core/README.md'])('%s names the function of each step', (page) => {
+  expect(linkedNames(page).length).toBeGreaterThanOrEqual(6);
+});
 
 describe('the manual', () => {
   it('names only variables that exist', () => {
@@ -90,6 +112,10 @@ describe.each(PAGES)('%s', (page) => {
       expect([link, existsSync(target)]).toEqual([link, true]);
       if (anchor !== undefined) expect([link, fragmentsOf(target)]).toEqual([link, expect.arrayContaining([anchor])]);
     }
+  });
+
+  it('links only to functions that exist', () => {
+    expect(linkedNames(page).filter(({ name, path }) => !declaredNames(path).includes(name))).toEqual([]);
   });
 
   it('names only files that exist', () => {

@@ -8,9 +8,6 @@ import { PeersModule } from './peers/peers.module.js';
 
 const modules = [StorageModule, ChainModule, MempoolModule, MinerModule, PeersModule];
 
-/**
- * A complete proof-of-work blockchain. Three interfaces change how it behaves: ForkRule (chain), MiningPermission
- * (miner) and PeerExtension (peers).
- */
+/** A complete proof-of-work blockchain. README.md in this folder says how to read it. */
 @Module({ imports: modules, providers: [MinerPeersBridge], exports: modules })
 export class CoreModule {}
