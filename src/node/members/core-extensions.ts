@@ -15,8 +15,8 @@ import { MemberMining } from './mining/member-mining.js';
 import type { Plan } from './voting/plan.js';
 
 /**
- * Gives the mempool its window, the miner its permission to mine, and the peers their additional messages. The fork rule
- * changes with each version of the member list, so Membership sets it.
+ * Gives the mempool its window and its treatment of peers' entries, the miner its permission to mine, and the peers their
+ * additional messages. The fork rule changes with each version of the member list, so Membership sets it.
  */
 @Injectable()
 export class CoreExtensions implements Service {
