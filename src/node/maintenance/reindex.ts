@@ -205,7 +205,7 @@ function copyEntries(old: Salvage, database: Database, chain: ChainService): { e
   for (const { bytes, acknowledged } of old.entries()) {
     const transaction = validEntry(bytes, chain.genesis.hash);
     if (transaction === undefined) lostEntries++;
-    else if (!copied.has(transaction.id) && !chain.entries.confirmedAmong([transaction.id]).has(transaction.id)) {
+    else if (!copied.has(transaction.id) && chain.entries.find(transaction.id) === undefined) {
       copied.set(transaction.id, { transaction, isAcknowledged: acknowledged !== 0 });
     }
   }
