@@ -1,15 +1,19 @@
 import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
-import { silentLog } from '../../test/support/chain-builders.js';
+import { join } from 'node:path';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { openChain, silentLog } from '../../test/support/chain-builders.js';
 import { freePort } from '../../test/support/free-port.js';
 import { connectGrpcPeer } from '../../test/support/grpc-peer.js';
+import { temporaryDirectory } from '../../test/support/temp-dir.js';
 import { waitFor } from '../../test/support/wait.js';
 import { createDataTransaction } from '../consensus/data-transaction.js';
 import { systemClock } from './base/common/clock.js';
 import { Faults } from './base/common/faults.js';
 import { paramsOf } from './base/config/consensus-params.js';
 import { parseConfig } from './base/config/load-config.js';
+import { NODE_KEY_FILE } from './base/storage/data-files.js';
 import { createNode, type Node, type NodeOverrides } from './node.js';
 import { PeerServer } from './core/peers/grpc-server/peer-server.js';
 
@@ -29,8 +33,8 @@ describe('createNode', () => {
     for (const node of nodes.splice(0)) await node.close();
   });
 
-  const listen = async (overrides: NodeOverrides): Promise<Node> => {
-    const settings = { NODE_ID: 'a', DATA_DIR: ':memory:', HTTP_PORT: '0', P2P_HOST: '127.0.0.1' };
+  const listen = async (overrides: NodeOverrides, dataDir = ':memory:'): Promise<Node> => {
+    const settings = { NODE_ID: 'a', DATA_DIR: dataDir, HTTP_PORT: '0', P2P_HOST: '127.0.0.1' };
     const p2p = { P2P_PORT: String(await freePort()) };
     const env = Object.entries({ ...settings, ...p2p }).map(([key, value]) => [`MINICHAIN_NODE_${key}`, value]);
     const config = parseConfig({ env: { ...Object.fromEntries(env), MINICHAIN_NETWORK_BOOTSTRAP_NODES: 'b:1' } });
@@ -86,6 +90,18 @@ describe('createNode', () => {
       },
     });
     expect([wasOpen, await isOpen(node.config.node.p2pPort)]).toEqual([false, true]);
+  });
+
+  it.each([
+    ['is in use', true, 'DataDirInUseError'],
+    ['belongs to another network', false, 'WrongNetworkError'],
+  ])('creates no key in a data directory that %s', async (_, isInUse, name) => {
+    const dataDir = temporaryDirectory();
+    const other = openChain({ dataDir });
+    if (isInUse) onTestFinished(() => other.close());
+    else other.close();
+    await expect(listen({ grpcServer: false }, dataDir)).rejects.toMatchObject({ name });
+    expect(existsSync(join(dataDir, NODE_KEY_FILE))).toBe(false);
   });
 
   it('closes the gRPC port with the node', async () => {

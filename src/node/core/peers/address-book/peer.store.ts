@@ -4,6 +4,7 @@ import { Faults, TransientFault } from '../../../base/common/faults.js';
 import { DATABASE } from '../../../base/common/injection-keys.js';
 import type { MetaKey } from '../../../base/storage/tables.js';
 import { createTransact, type Transact } from '../../../base/storage/transact.js';
+import { ChainService } from '../../chain/chain.service.js';
 import type { KeyId } from '../protocol/node-key.js';
 
 export interface AddressRow {
@@ -149,5 +150,6 @@ export class PeerStore {
 export const peerStoreProvider: Provider = {
   provide: PeerStore,
   useFactory: (database: Database, faults: Faults) => new PeerStore(database, faults.report),
-  inject: [DATABASE, Faults],
+  // With ChainService, Nest waits until the chain is loaded, so that nothing is written to a database that it refuses.
+  inject: [DATABASE, Faults, ChainService],
 };

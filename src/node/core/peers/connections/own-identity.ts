@@ -4,6 +4,7 @@ import { NODE_CONFIG, RANDOM } from '../../../base/common/injection-keys.js';
 import type { Logger } from '../../../base/common/logger.js';
 import type { Random } from '../../../base/common/random.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
+import { ChainService } from '../../chain/chain.service.js';
 import { ExtensionSlot } from '../extension/peer-extension.js';
 import { advertise } from '../protocol/address.js';
 import { FEATURE_NAMES, type Feature } from '../protocol/features.js';
@@ -24,6 +25,8 @@ export class OwnIdentity implements SelfIdentity {
     @Inject(RANDOM) random: Random,
     @Inject(PEERS_LOG) log: Logger,
     private readonly extension: ExtensionSlot,
+    // Makes Nest wait until the data directory is locked and its chain is loaded. Only then may a key be created in it.
+    _chain: ChainService,
   ) {
     const { advertisedAddress, dataDir, nodeId, p2pHost, p2pPort } = config.node;
     this.nodeId = nodeId;
