@@ -13,6 +13,7 @@ import { CompactBlocks } from './compact-blocks/compact-blocks.js';
 import { PeerTable } from './peer-table.js';
 import type { Peer } from './peer.js';
 import { PeersEvents } from './peers.events.js';
+import type { Verdict } from './protocol/announcement.js';
 import type { Body } from './protocol/messages.js';
 import { encodeTip } from './protocol/wire.js';
 import { BlockReports } from './reports/block-reports.js';
@@ -80,8 +81,8 @@ export class BlockAnnouncer {
 
   async #send(peer: Peer, node: BlockNode, message: Body): Promise<void> {
     peer.known.add(node.hash);
-    const verdict = peer.session.request(message, 'verdict', VERDICT_TIMEOUT_MS);
-    const hasAnswered = await this.reports.awaitVerdict(peer, node, verdict);
+    const request = (): Promise<Verdict> => peer.session.request(message, 'verdict', VERDICT_TIMEOUT_MS);
+    const hasAnswered = await this.reports.awaitVerdict(peer, node, request);
     if (!hasAnswered) peer.known.delete(node.hash);
   }
 

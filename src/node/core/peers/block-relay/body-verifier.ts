@@ -29,7 +29,7 @@ export interface IncomingBlock {
 /** 'busy' means that the block was declined or not processed. A sync fetches it later if the peer has more work. */
 export type Received = AcceptOutcome | { readonly kind: 'busy' };
 
-export const BUSY: Received = { kind: 'busy' };
+const BUSY: Received = { kind: 'busy' };
 
 type Store = (block: VerifiedBlock) => Received;
 

@@ -8,7 +8,7 @@ import type { Logger } from '../../../base/common/logger.js';
 import type { AcceptOutcome } from '../../chain/chain.events.js';
 import { Verdict_Result } from '../generated/minichain/v1/peer.js';
 import type { Peer } from '../peer.js';
-import type { BodyOf } from '../protocol/messages.js';
+import type { Verdict } from '../protocol/announcement.js';
 import { ClockWatch } from './clock-watch.js';
 import { PEERS_LOG } from './peers-log.js';
 import { PeersMetrics } from './peers.metrics.js';
@@ -40,11 +40,11 @@ export class BlockReports {
     this.#blockLog.write({ block: hash, height, outcome, peer: peer.nodeId }, `Block ${height} from ${peer.nodeId}`);
   }
 
-  /** Waits for the peer's verdict on a block that has just been announced. Returns false if none comes. */
-  async awaitVerdict(peer: Peer, node: BlockNode, verdict: Promise<BodyOf<'verdict'>>): Promise<boolean> {
+  /** Sends an announcement with `request`, and waits for the peer's verdict. Returns false if none comes. */
+  async awaitVerdict(peer: Peer, node: BlockNode, request: () => Promise<Verdict>): Promise<boolean> {
     const sentAtMs = this.clock.monotonicMs();
     try {
-      const { result, code, detail } = await verdict;
+      const { result, code, detail } = await request();
       if (result === Verdict_Result.RESULT_REJECTED) this.#refused(peer, node, code, detail);
       if (result === Verdict_Result.RESULT_ACCEPTED || result === Verdict_Result.RESULT_DUPLICATE) {
         this.metrics.delivered(this.clock.monotonicMs() - sentAtMs);
