@@ -213,7 +213,7 @@ export const hostile: readonly Scenario[] = [
   {
     name: 'a Goodbye of 8 MiB',
     prepare: async () => async () => {
-      const value = { reason: 'x'.repeat(8_000_000) };
+      const value = { reason: 'x'.repeat(8_000_000), detail: '' };
       const other = await connect();
       other.session.notify({ $case: 'goodbye', value });
       await status();

@@ -98,7 +98,7 @@ export const bodies: fc.Arbitrary<Body> = fc.oneof(
   fc.record({ hash, wanted: positions }).map((value): Body => ({ $case: 'getBlockEntries', value })),
   rawTransactions.map((entries): Body => ({ $case: 'blockEntries', value: { entries } })),
   fc.record({ result: fc.nat(9), code: unicode, detail: unicode }).map((value): Body => ({ $case: 'verdict', value })),
-  unicode.map((reason): Body => ({ $case: 'goodbye', value: { reason } })),
+  unicode.map((reason): Body => ({ $case: 'goodbye', value: { reason, detail: reason } })),
 );
 
 export const messages: fc.Arbitrary<Buffer> = fc

@@ -57,7 +57,7 @@ describe('Connections', () => {
       expect([peer.closedBecause, silent.closedBecause]).toEqual([undefined, undefined]);
       await clock.advance(200);
       expect(peer.closedBecause).toBe('no Hello in time');
-      expect(silent.last('goodbye')).toEqual({ reason: 'no Hello in time' });
+      expect(silent.last('goodbye')).toEqual({ reason: 'no Hello in time', detail: '' });
     });
 
     it('keeps dialling while many inbound connections are silent', async () => {
@@ -80,7 +80,7 @@ describe('Connections', () => {
       expect([channel.sent, channel.isClosed]).toEqual([[], false]);
       channel.deliverBytes(UNKNOWN);
       expect(channel.sent.map(({ body }) => body)).toEqual([
-        { $case: 'goodbye', value: { reason: 'flood of unknown messages before Hello and Proof' } },
+        { $case: 'goodbye', value: { reason: 'flood of unknown messages before Hello and Proof', detail: '' } },
       ]);
       expect(host.peers.controls.bans()).toEqual([]);
     });
@@ -94,7 +94,10 @@ describe('Connections', () => {
       expect(host.peers.list()).toMatchObject([{ id: 'x', connected: true, score: 0 }]);
       expect(channel.sentKinds.filter((kind) => kind === 'unsupported')).toHaveLength(1_000);
       for (let count = 0; count < 1_100 && !channel.isClosed; count++) channel.deliverBytes(UNKNOWN);
-      expect(channel.sent.at(-1)!.body).toEqual({ $case: 'goodbye', value: { reason: 'flood of unknown' } });
+      expect(channel.sent.at(-1)!.body).toEqual({
+        $case: 'goodbye',
+        value: { reason: 'flood of unknown', detail: '' },
+      });
       expect(host.peers.controls.bans()).toEqual([]);
     });
   });

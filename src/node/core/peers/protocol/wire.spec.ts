@@ -183,7 +183,7 @@ describe('messages', () => {
     { $case: 'getMempool', value: {} },
     { $case: 'mempool', value: { ids: [raw] } },
     { $case: 'verdict', value: { result: 1, code: 'high-hash', detail: 'no' } },
-    { $case: 'goodbye', value: { reason: 'shutting down' } },
+    { $case: 'goodbye', value: { reason: 'shutting down', detail: '' } },
     { $case: 'unsupported', value: {} },
     {
       $case: 'newCompactBlock',
@@ -243,13 +243,17 @@ describe('messages', () => {
   });
 
   it('of a known kind may have unknown fields, inside and outside the body', () => {
-    const known = encodeMessage({ id: 1, inReplyTo: 0, body: { $case: 'goodbye', value: { reason: 'bye' } } });
+    const known = encodeMessage({
+      id: 1,
+      inReplyTo: 0,
+      body: { $case: 'goodbye', value: { reason: 'bye', detail: '' } },
+    });
     const longer = Buffer.from(known);
     // Append an unknown six-byte field to the body. The body is the last field of the message, so only its length byte
     // has to be adjusted.
     longer[longer.indexOf(0xaa) + 2]! += 6;
     const message = Buffer.concat([longer, Buffer.from('9a0603aabbcc', 'hex'), Buffer.from('f83e07', 'hex')]);
-    expect(decodeMessage(message).body).toEqual({ $case: 'goodbye', value: { reason: 'bye' } });
+    expect(decodeMessage(message).body).toEqual({ $case: 'goodbye', value: { reason: 'bye', detail: '' } });
   });
 
   it('use the bulk lane if they are large responses, but not if they are announcements', () => {

@@ -265,7 +265,7 @@ describe('Session', () => {
       session.close('banned');
       session.close('again');
       channel.end('stream closed');
-      expect(channel.sent.at(-1)!.body).toEqual({ $case: 'goodbye', value: { reason: 'banned' } });
+      expect(channel.sent.at(-1)!.body).toEqual({ $case: 'goodbye', value: { reason: 'banned', detail: '' } });
       expect(await reason).toBe('closed');
       expect(closed).toEqual(['banned']);
       expect(clock.pendingTimers).toBe(0);

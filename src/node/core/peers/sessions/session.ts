@@ -201,7 +201,7 @@ export class Session {
   /** Sends a Goodbye with the reason and ends the session. */
   close(reason: string): void {
     if (this.#closed) return;
-    this.#send(0, 0, { $case: 'goodbye', value: { reason } });
+    this.#send(0, 0, { $case: 'goodbye', value: { reason, detail: '' } });
     this.#hangUp(reason);
   }
 
