@@ -1,3 +1,6 @@
+import type { Clock } from './clock.js';
+import { CLOCK } from './injection-keys.js';
+
 /** How long one job may occupy the event loop before it yields. */
 const SLICE_MS = 5;
 
@@ -29,6 +32,13 @@ export class Turns {
     });
   }
 }
+
+/** Each module that lists this provider gets its own Turns, so its jobs do not queue behind another module's. */
+export const turnsProvider = {
+  provide: Turns,
+  useFactory: (clock: Clock): Turns => new Turns((task) => void clock.after(0, task)),
+  inject: [CLOCK],
+};
 
 /** Tracks the time slice of a job whose amount of work is not known in advance. */
 export class Slice {

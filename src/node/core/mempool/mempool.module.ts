@@ -1,8 +1,6 @@
-/* The mempool holds the entries that wait for a block. Start reading at mempool.service.ts. */
+/* The mempool holds the entries that wait for a block. Start at MempoolService.submit, then Admission.#admit. */
 import { Module } from '@nestjs/common';
-import type { Clock } from '../../base/common/clock.js';
-import { CLOCK } from '../../base/common/injection-keys.js';
-import { Turns } from '../../base/common/turns.js';
+import { turnsProvider } from '../../base/common/turns.js';
 import { ChainModule } from '../chain/chain.module.js';
 import { Admission } from './admission.js';
 import { ChainFollower } from './follow-chain.js';
@@ -40,7 +38,7 @@ import { PoolStorage } from './store/pool-storage.js';
     Reconciler,
     EntrySelection,
     TransactionQueries,
-    { provide: Turns, useFactory: (clock: Clock) => new Turns((task) => void clock.after(0, task)), inject: [CLOCK] },
+    turnsProvider,
   ],
   controllers: [MempoolController],
   exports: [MempoolService, PoolStorage, TransactionQueries],

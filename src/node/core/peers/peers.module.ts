@@ -1,8 +1,6 @@
 // The peer-to-peer network: finding and meeting other nodes, passing on blocks and entries, and catching up.
-import { Module, type Provider } from '@nestjs/common';
-import type { Clock } from '../../base/common/clock.js';
-import { CLOCK } from '../../base/common/injection-keys.js';
-import { Turns } from '../../base/common/turns.js';
+import { Module } from '@nestjs/common';
+import { turnsProvider } from '../../base/common/turns.js';
 import { ChainModule } from '../chain/chain.module.js';
 import { MempoolModule } from '../mempool/mempool.module.js';
 import { hostRangesProvider } from './address-book/host-ranges.js';
@@ -54,12 +52,6 @@ import { BlockRepair } from './sync/block-repair.js';
 import { CatchingUp } from './sync/catching-up.js';
 import { Sync } from './sync/sync.js';
 
-const turns: Provider = {
-  provide: Turns,
-  useFactory: (clock: Clock) => new Turns((task) => void clock.after(0, task)),
-  inject: [CLOCK],
-};
-
 @Module({
   imports: [ChainModule, MempoolModule],
   controllers: [GrpcServerController, PeersController],
@@ -73,7 +65,7 @@ const turns: Provider = {
     ...[OwnIdentity, Dialling, Openings, Acceptance, SlotPolicy, LinkRefusals, Connections, Heartbeat],
     // Scale and defence
     ...[BodyVerifier, BlockOrder, AnnouncementPacing, CompactBlocks, BlockRebuilder, EntrySender, CoveredBlocks],
-    ...[Sync, CatchingUp, BlockRepair, Penalties, Scoring, ExtensionSlot, turns],
+    ...[Sync, CatchingUp, BlockRepair, Penalties, Scoring, ExtensionSlot, turnsProvider],
     // Operators
     ...[HealthChecks, ClockWatch, Majority, AloneReport, PeerViews, PeerControls, BlockReports, PeersMetrics],
     ...logProviders,
