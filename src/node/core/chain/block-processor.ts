@@ -67,14 +67,15 @@ export class BlockProcessor {
 
   /**
    * Fork choice. A block on another branch becomes the tip only if that branch has more chain work, which is the sum of
-   * the work of its blocks. On a tie, the tip that was seen first stays. Draft.tipChange() shows what a reorganisation
-   * changes.
+   * the work of its blocks. A block's work is the number of hashes that it takes, on average, to meet its target. On a
+   * tie, the tip that was seen first stays. Draft.tipChange() shows what a reorganisation changes.
    */
   #chooseTip(node: BlockNode, tip: BlockNode): StoredOutcome {
     if (node.parent === tip) return { kind: 'extended', node };
-    // A network with members replaces the rule behind this call, and an operator can limit a reorganisation's depth.
+    // By default this is `node.chainWork > tip.chainWork` (isBetterTip in consensus/fork-choice.ts). A network with
+    // members replaces that rule, and an operator can limit a reorganisation's depth, which is measured from the tip.
     if (!this.branches.isPreferred(node, tip)) return { kind: 'side', node };
-    this.branches.forgetRefusals();
+    this.branches.resetDepthGuard();
     return { kind: 'reorganised', node, depth: planReorg(tip, node).disconnect.length };
   }
 

@@ -73,6 +73,7 @@ export class BlockValidator {
     } catch (error) {
       throw this.refuse(block.hash, error);
     }
+    // Only for speed: looks the entries up in the chain now, in steps, ahead of stage 3's search for repeats.
     yield* this.entries.lookAhead(verified);
     return verified;
   }
@@ -115,6 +116,7 @@ export class BlockValidator {
 
   /** Returns the violated rule if the block is saved as invalid. Descendants of such a block have `bad-prevblk`. */
   invalidCode(hash: Hash): RuleCode | undefined {
+    // `verdicts` holds the hashes that refuse() has saved.
     return this.store.verdicts.codeOf(hash);
   }
 

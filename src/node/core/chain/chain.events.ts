@@ -32,7 +32,7 @@ export type AcceptOutcome =
   | { readonly kind: 'reorganised'; readonly node: BlockNode; readonly depth: number }
   /** The block is stored, but its branch is not the active chain. */
   | { readonly kind: 'side'; readonly node: BlockNode }
-  /** `missing` is the oldest unknown ancestor, which should be requested next. */
+  /** `missing` is the oldest unknown ancestor. It is not requested by hash: peers/catch-up.ts fills the gap. */
   | { readonly kind: 'orphan'; readonly missing: Hash }
   | { readonly kind: 'duplicate' };
 

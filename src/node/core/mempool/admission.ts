@@ -1,6 +1,9 @@
 /*
  * How an entry gets into the mempool: check the rules, drop duplicates, check the space, write to disk, add to memory,
  * and tell the peers and the miner. A write is slow, so the entries that arrive together share one.
+ *
+ * A user's entries come in at acceptChecked, and a peer's at accept. Both wait in a queue, which calls #admit with each
+ * group. #admit is the outline. `origin` is the id of the peer that sent an entry, or undefined for a user's.
  */
 import { Inject, Injectable } from '@nestjs/common';
 import type { Hash } from '../../../consensus/codec.js';
@@ -38,20 +41,6 @@ export class Admission {
     this.#queue = new CommitQueue(storage, clock, faults, (group) => this.#admit(group));
   }
 
-  /** Checks the rules. The valid entries then join the next group, which continues in #admit. */
-  async accept(transactions: readonly Transaction[], origin: string): Promise<PeerTransactionResult[]> {
-    const { valid, broken } = this.checks.checkRules(transactions);
-    const outcomes = valid.length > 0 ? await this.acceptChecked({ transactions: valid, origin }) : [];
-    // Reversed, so that the first outcome counts for an entry that was sent twice.
-    const outcomeOf = new Map(valid.map(({ id }, index) => [id, outcomes[index]] as const).reverse());
-    return transactions.map(({ id }) => ({ id, result: broken.get(id) ?? outcomeOf.get(id) ?? 'full' }));
-  }
-
-  /** A user's entries start here, because EntryMaker has checked the same rules while making them. */
-  acceptChecked(submission: Submission): Promise<readonly Outcome[]> {
-    return this.#queue.submit(submission);
-  }
-
   /** Disk comes first: if the write throws, the mempool is unchanged and nobody has heard of the entries. */
   #admit(group: GroupedCommit): void {
     const mined = this.chain.entries.confirmedAmong(group.ids);
@@ -73,16 +62,32 @@ export class Admission {
 
   #addToMemory(group: GroupedCommit): void {
     for (const entry of group.added.values()) this.pool.append(entry);
+    // A user posted an entry that we already had, perhaps from a peer. This node is now responsible for it (pool.ts).
     for (const id of group.postedAgain) this.pool.acknowledge(id);
   }
 
   /** The peers module listens to `queued`, which share() emits. The miner listens to `added`. */
   #tellPeersAndMiner(group: GroupedCommit): void {
+    // Shares every new entry. Only members hold some back, and never those in `sharedAtOnce`.
     this.order.share(group.sharedAtOnce);
     group.answerSubmitters(this.metrics);
     for (const [origin, transactions] of group.addedByOrigin) {
       this.events.emit('added', { transactions, origin, isReturned: false });
     }
+  }
+
+  /** Checks the rules for a peer's entries. The valid ones then join the next group. */
+  async accept(transactions: readonly Transaction[], origin: string): Promise<PeerTransactionResult[]> {
+    const { valid, broken } = this.checks.checkRules(transactions);
+    const outcomes = valid.length > 0 ? await this.acceptChecked({ transactions: valid, origin }) : [];
+    // Reversed, so that the first outcome counts for an entry that was sent twice.
+    const outcomeOf = new Map(valid.map(({ id }, index) => [id, outcomes[index]] as const).reverse());
+    return transactions.map(({ id }) => ({ id, result: broken.get(id) ?? outcomeOf.get(id) ?? 'full' }));
+  }
+
+  /** A user's entries start here, because EntryMaker has checked the same rules while making them. */
+  acceptChecked(submission: Submission): Promise<readonly Outcome[]> {
+    return this.#queue.submit(submission);
   }
 
   stop(): void {
@@ -91,7 +96,10 @@ export class Admission {
   }
 }
 
-/** Stops at the first entry that does not fit, so that no later one overtakes it. Nothing is ever evicted. */
+/**
+ * Stops at the first entry that does not fit, so that no later one overtakes it. Nothing is ever evicted.
+ * `isAtomic` (a user's post) takes all entries or none. `isUrgent` (MempoolService.submitUrgent) ignores the limits.
+ */
 function takeWhatFits(entries: Entry[], { origin, isAtomic, isUrgent }: Submission, capacity: Capacity): Entry[] {
   const source = sourceOf(origin);
   if (isAtomic && !capacity.fits(source, usageOf(entries))) return [];

@@ -1,6 +1,9 @@
 /*
  * Keeps the mempool in line with the active chain. A new block removes its entries. A reorganisation disconnects blocks,
  * and those of their entries that the new branch lacks return to the front of the mempool, to be mined again.
+ *
+ * A block that has just arrived is in memory, so its entries are removed at once. The other blocks that joined or left
+ * the chain, and very large ones, are "unreconciled": #followReorganisation works through them afterwards, in steps.
  */
 import { Injectable } from '@nestjs/common';
 import type { Hash } from '../../../consensus/codec.js';
@@ -45,16 +48,20 @@ export class ChainFollower {
   }
 
   #removeMinedFromMemory(change: TipChange): void {
+    // `mined`: the ids of the pending entries that the newly arrived blocks contain.
     const { mined, unreconciled, isBig } = this.#effects.get(change)!;
     this.#announceMined(this.#remove(mined));
     this.reconciler.add(unreconciled);
-    // Most reorganisations are small, and end with their first step. After big blocks, other work gets a turn first.
+    // Most reorganisations are small, and end with their first step. If storing the new blocks took long (`isBig`),
+    // other work runs first.
     if (isBig) this.#reorganisation.soon();
     else this.#reorganisation.now();
   }
 
   /** Handles the next entries of the blocks that left or joined the chain. It is called until none are left. */
   #followReorganisation(): void {
+    // Each entry is looked up in the active chain. `mined`: it is there, but still pending. `unmined`: it is not there,
+    // so it needs a block again. `finishedBlocks`: the blocks whose last entries this step handles.
     const { mined, unmined, finishedBlocks } = this.reconciler.nextEntries();
     const returned = unmined.filter(({ id }) => !this.pool.has(id));
     // A peer may have sent an unmined entry again in the meantime. That copy is too far back, so it is replaced.

@@ -8,8 +8,9 @@ import { Faults } from '../../base/common/faults.js';
 
 export interface MempoolEventMap {
   /**
-   * Entries were added, but may be unsaved. `isReturned` is true if they came back to the mempool because a reorganisation
-   * disconnected their block. `origin` is the id of the peer that sent them, if any.
+   * Entries were added. They are on disk, except that members may write a peer's entries later (store/pool-storage.ts).
+   * `isReturned` is true if they came back to the mempool because a reorganisation disconnected their block. `origin` is
+   * the id of the peer that sent them, if any.
    */
   readonly added: {
     readonly transactions: readonly Entry[];

@@ -44,7 +44,10 @@ export class MempoolService implements Service {
     return entry;
   }
 
-  /** Accepts a peer's transactions in order, up to the first that does not fit. Rejects only on an internal fault. */
+  /**
+   * Accepts a peer's transactions in order, up to the first that does not fit. A broken rule comes back as that
+   * transaction's result. The promise rejects only on an internal fault.
+   */
   acceptFromPeer(transactions: readonly Transaction[], origin: string): Promise<PeerTransactionResult[]> {
     return this.checks.inSlices(transactions, (slice) => this.admission.accept(slice, origin));
   }
@@ -107,7 +110,8 @@ export class MempoolService implements Service {
     return this.pool.list(offset, limit, author);
   }
 
-  // The queue: the pending entries that are shared with peers, in mining order.
+  // The queue: the pending entries that are shared with peers, in mining order. Without members, that is all of
+  // them, so "pending", "queued" and "shared" mean the same.
 
   ids(): Hash[] {
     return [...this.order.queuedIds()];

@@ -99,6 +99,8 @@ export function buildTemplate(options: TemplateOptions): BlockTemplate {
     previousHash: parent.hash,
     merkleRoot: merkleRootOf(chosen).root,
     time: Math.max(Math.floor(options.nowMs / 1000), earliestBlockTime(parent, params)),
+    // The target in 4 bytes: the header's hash must not exceed it. A lower target is a higher difficulty. nextBits can
+    // adjust it, so that blocks keep their pace when miners join or leave (consensus/retarget.ts).
     bits: nextBits(parent, params),
     nonce: 0,
   };

@@ -16,7 +16,7 @@ import { KeptBlock } from './retries/kept-block.js';
 /** A larger block takes tens of milliseconds to check or store, so other work gets a turn before and after it. */
 const BIG_BLOCK_TRANSACTIONS = 1_000;
 
-/** The miner and the playground's work desk, which mines with phones, each supply their own. */
+/** MinerService supplies these. So does the playground (src/playground), where visitors' phones search for nonces. */
 interface FoundBlocksDeps {
   readonly chain: ChainService;
   readonly clock: Clock;
@@ -37,6 +37,7 @@ interface Found {
 }
 
 export class FoundBlocks {
+  /** Holds a block that could not be stored for now, for example on a full disk, until `retry` stores it. */
   readonly #kept = new KeptBlock<Found>();
   #isStopped = false;
   /** The last block that this node has tried to store. It is set before the chain announces that block. */

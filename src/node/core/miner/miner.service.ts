@@ -65,6 +65,7 @@ export class MinerService implements Service {
       requests: this.#requests,
       mempool,
       chain,
+      // An entry is unsettled until a few blocks follow its own. The miner can add empty blocks to get it there.
       unsettled: new UnsettledEntries(chain),
       targetSpacingMs: blockchain.targetSpacingSeconds * 1000,
       clock,
@@ -116,6 +117,7 @@ export class MinerService implements Service {
     }
   }
 
+  /** Leads to BlockSearch.run, Hasher.search, kernel/kernel.ts, and there to findNonce or its WebAssembly form. */
   #searchNonce(template: BlockTemplate, search: SearchStarted): Promise<SearchOutcome> {
     this.#policy.onSearch(search.reason);
     const outcome = this.#search.run(template);
@@ -207,6 +209,7 @@ export class MinerService implements Service {
       hashRate: Math.round(this.#search.hashesPerSecond),
       maxHashRate: this.#maxHashRate,
       emptyBlocks: this.#policy.settings.mineEmptyBlocks,
+      // Whether this node mines empty blocks for unsettled entries.
       settles: this.#policy.settles,
     };
   }

@@ -1,4 +1,6 @@
 // Proof of work: try one nonce after another, until the header's hash is small enough. There is no shortcut.
+// The limit is the target, which the header's `bits` encode. Half the target takes twice as many tries on average,
+// which is what a higher difficulty means.
 // The WebAssembly in kernel/ is a faster form of this same loop, and hashing/ shares the nonces among threads.
 // This form runs with `threads = 0`, and on machines that cannot run the WebAssembly.
 import { hash } from 'node:crypto';

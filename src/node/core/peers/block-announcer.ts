@@ -28,6 +28,7 @@ const VERDICT_TIMEOUT_MS = 30_000;
 @Injectable()
 export class BlockAnnouncer {
   #subscriptions: (() => void)[] = [];
+  /** The last block that `announceFound` sent before it was stored. */
   #sentEarly: Hash | undefined;
 
   constructor(
@@ -46,6 +47,7 @@ export class BlockAnnouncer {
     if (this.catchingUp.isCatchingUp) return;
     const announced = connected.length > MAX_ANNOUNCED_BLOCKS ? connected.slice(-1) : connected;
     for (const node of announced) this.announce(node, arrived.get(node));
+    // That block went out with our previous tip, so the peers have yet to hear of the new one.
     if (tip.hash === this.#sentEarly) this.pacing.sendTipSoon();
   }
 
@@ -55,6 +57,8 @@ export class BlockAnnouncer {
    */
   announce(node: BlockNode, block?: Block): void {
     const lacking = this.peers.all.filter((peer) => this.#lacks(peer, node));
+    // Leaves out peers whose link is congested, and members that get the block from its sender. They are told our tip
+    // within a second instead, and fetch the block if they still lack it (catch-up.ts).
     const receivers = this.pacing.choose(lacking, node);
     if (receivers.length === 0) return;
     const raw = block?.bytes ?? intactBlock(this.chain, node.hash);
@@ -89,8 +93,7 @@ export class BlockAnnouncer {
   /**
    * Sends a verified block that this node mined on the current tip, before the block is stored. Waiting for the disk
    * here and again at each peer would slow the block's spread, so more blocks would be lost to forks. Bitcoin Core also
-   * relays a new block before connecting it (BIP 152). Until the block is stored, our messages still report the
-   * previous tip.
+   * relays a new block before connecting it. Until the block is stored, our messages still report the previous tip.
    */
   announceFound(block: VerifiedBlock): void {
     if (this.catchingUp.isCatchingUp) return;

@@ -40,10 +40,12 @@ export class BlockReceiver {
       const refusal = this.#refuseSpam(block, body);
       if (refusal !== undefined) return refusal;
 
-      // Checks the proof of work, the difficulty and the time. Returns an outcome if the body is not needed.
+      // Stage 1 of BlockValidator: the proof of work, the difficulty and the time.
+      // Returns an outcome if the body is not needed.
       const known = this.chain.validator.validateHeader(block.hash, block.header);
       if (known !== undefined) return this.#verdictFor(peer, known);
 
+      // Stage 2 (BlockValidator.verifyInSteps) checks the body. #store then leads to stage 3 (checkInBranch).
       const outcome = await this.bodies.verify(block, body, (verified) => this.#store(verified));
       return this.#verdictFor(peer, outcome);
     } catch (error) {
@@ -76,7 +78,8 @@ export class BlockReceiver {
   #verdictFor(peer: Peer, outcome: Received): Verdict {
     if (outcome.kind === 'duplicate') return DUPLICATE;
     if (outcome.kind === 'orphan' || outcome.kind === 'busy') {
-      // We lack the block's parent, or had to skip the block. If the peer is ahead, catch-up.ts fetches what is missing.
+      // We lack the block's parent, or skipped the block without judging it ('busy'), for example because too many of
+      // this peer's blocks are waiting. If the peer is ahead, catch-up.ts fetches what is missing.
       this.sync.consider(peer);
       return ORPHAN;
     }

@@ -1,7 +1,7 @@
 // How a node gets the blocks that it has missed: first the headers from one peer, then the blocks from all that have
 // them. It starts with `Sync.consider(peer)`, which is called when we meet a peer, when a heartbeat names a peer's tip,
-// and when a block arrives whose parent we lack. If the peer `isAhead`, Sync calls `catchUpWith` once it is that peer's
-// turn, and again later if the attempt fails.
+// and when a block arrives whose parent we lack. If the peer `isAhead`, Sync calls `catchUpWith` as soon as it has
+// room for another attempt (a "run").
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Clock } from '../../base/common/clock.js';
@@ -27,7 +27,10 @@ export class CatchUp {
   ) {}
 
   /**
-   * Makes one attempt to reach the peer's tip.
+   * Makes one attempt to reach the peer's tip. The result tells Sync when it may try this peer again:
+   * - 'advanced': at once. We got blocks, or another run is downloading.
+   * - 'failed': after a growing delay. We got no block.
+   * - 'declined': after a delay. The headers are valid, but we want none of their blocks.
    * @throws RuleError or WireError if the peer broke a rule; RequestFailedError; or an internal error.
    */
   async catchUpWith(peer: Peer, run: SyncRun): Promise<SyncResult> {
@@ -41,14 +44,17 @@ export class CatchUp {
     const [first, last] = [branch[0], branch.at(-1)];
     if (first === undefined || last === undefined) return 'declined';
     if (!this.#hasEnoughWork(peer, last.chainWork)) return 'failed';
-    if (!run.takeTurn(branch)) return 'advanced';
+    // Only one run may start downloading. Having to wait is not this peer's failure, so it must not cause a delay.
+    if (!run.claimDownload(branch)) return 'advanced';
 
-    // Each block is verified and handed to the chain in order. The chain switches to the branch once it has more work.
+    // Each block is verified and handed to ChainService.acceptBatch in order. The chain switches to the branch once it
+    // has more work.
     await run.downloadAndConnect(branch, () => this.#peersThatHave(last, peer));
+    // A download may end early. Blocks are stored in order, so there was progress if the first one is stored.
     return this.chain.node(first.hash) === undefined ? 'failed' : 'advanced';
   }
 
-  /** Reports whether the peer claims a tip that we do not know, and that is worth fetching. */
+  /** Reports whether the peer claims a tip that we do not know, with at least our chain's work. A tie counts too. */
   isAhead(peer: Peer): boolean {
     const { chainWork, hash } = peer.tip;
     if (this.extension.current.blocks.syncWith(peer) === 'never' || !this.#hasEnoughWork(peer, chainWork)) return false;

@@ -34,6 +34,7 @@ export class EntryRelay {
     private readonly chain: ChainService,
     private readonly mempool: MempoolService,
     private readonly sender: EntrySender,
+    // Knows the blocks whose entries we all have, so that a peer's pending entries do not overtake those in its chain.
     covered: CoveredBlocks,
     penalties: Penalties,
     private readonly extension: ExtensionSlot,
@@ -83,6 +84,7 @@ export class EntryRelay {
       const transaction = transactions[index]!;
       if (result === 'accepted') {
         peer.usefulAtMs = this.clock.monotonicMs();
+        // A peer's messages use up its budget, which limits spam. A new entry is useful, so its cost is given back.
         peer.budget.refund(costOf(transaction.bytes.length, 1));
       } else if (result !== 'full' && result !== 'duplicate')
         throw new RuleError(result, `transaction ${id} breaks a rule`);

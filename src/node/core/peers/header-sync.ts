@@ -19,6 +19,10 @@ type TooNew = (error: RuleError) => void;
 export interface HeaderBranch {
   /** Validated and linked headers, in ascending order. */
   readonly nodes: readonly BlockNode[];
+  /**
+   * Why the fetch ended. 'whole': the peer has no more headers. 'cut' and 'slow': we reached our limit on headers or on
+   * time. 'too-new': the next header's time is too far in the future.
+   */
   readonly end: HeadersEnd;
 }
 

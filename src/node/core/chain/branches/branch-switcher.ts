@@ -49,7 +49,7 @@ export class BranchSwitcher {
   }
 
   /** See ReorgGuard.reset. */
-  forgetRefusals(): void {
+  resetDepthGuard(): void {
     this.#guard.reset();
   }
 

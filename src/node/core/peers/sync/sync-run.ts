@@ -123,7 +123,7 @@ export class SyncRun {
   }
 
   /** Returns false if another run is already downloading blocks. */
-  takeTurn(branch: readonly BlockNode[]): boolean {
+  claimDownload(branch: readonly BlockNode[]): boolean {
     return this.#deps.turns.enterBlocks(branch);
   }
 
