@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import type { BanView, Bans, LiftedBans } from '../../client/answers.js';
 import { clientCommand, clientOf, print, type ClientOptions } from '../ask/client-command.js';
-import { moment, plural, printable, table } from '../output/format.js';
+import { moment, nodeName, plural, printable, table } from '../output/format.js';
 import { resolveName } from '../ask/resolve-hash.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
@@ -29,7 +29,7 @@ function removeCommand(terminal: Terminal): Command {
       const options = command.optsWithGlobals<ClientOptions>();
       const client = clientOf(options, terminal);
       const subject = await resolveName(given, async () =>
-        (await client.ask('GET /peers/bans', {})).body.bans.map((ban) => ban.subject),
+        (await client.ask('GET /peers/bans', {})).body.bans.flatMap((ban) => [ban.subject, ban.id ?? []].flat()),
       );
       const answer = await client.ask('DELETE /peers/bans/:subject', { params: { subject } });
       print(terminal, options, answer, showLifted);
@@ -37,9 +37,14 @@ function removeCommand(terminal: Terminal): Command {
 }
 
 function showBans({ bans }: Bans, width: number): string {
-  const rows = bans.map((ban) => [shown(ban), moment(ban.until), printable(ban.code, SUBJECT_WIDTH)]);
-  const listed =
-    rows.length > 0 ? table([['who', 'until', 'for'], ...rows], { width, cuts: { who: 'end', for: 'end' } }) : '';
+  const rows = bans.map((ban) => [
+    shown(ban),
+    nodeName(ban.id ?? '-'),
+    moment(ban.until),
+    printable(ban.code, SUBJECT_WIDTH),
+  ]);
+  const cuts = { who: 'end', node: 'end', for: 'end' } as const;
+  const listed = rows.length > 0 ? table([['who', 'node', 'until', 'for'], ...rows], { width, cuts }) : '';
   return `${listed}${plural(bans.length, 'ban')}\n`;
 }
 

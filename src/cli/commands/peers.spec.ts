@@ -40,7 +40,7 @@ describe('peer commands', () => {
   });
 
   it('bans prints a table, and bans remove sends the subject and the token with options in either position', async () => {
-    const ban = { subject: 'host:2001:db8::7', until: '2026-11-23T13:14:15.000Z', code: 'high-hash' };
+    const ban = { subject: 'host:2001:db8::7', id: 'ada', until: '2026-11-23T13:14:15.000Z', code: 'high-hash' };
     const tokens: unknown[] = [];
     const url = await serve({
       'GET /peers/bans': () => ({ body: { bans: [ban] } }),
@@ -50,7 +50,7 @@ describe('peer commands', () => {
       },
     });
     const listed = await run(['bans', '--url', url]);
-    expect(listed.out).toMatch(/host:2001:db8::7 {2}2026-11-23.* {2}high-hash\n1 ban\n$/);
+    expect(listed.out).toMatch(/host:2001:db8::7 {2}ada +2026-11-23.* {2}high-hash\n1 ban\n$/);
     const lifted = 'Ban of host:2001:db8::7 lifted\n';
     expect(await run(['bans', 'remove', '2001:db8::7', '--url', url, '--token', 't'])).toMatchObject({ out: lifted });
     expect(await run(['bans', '--url', url, '--token', 't', 'remove', '2001:db8::7'])).toMatchObject({ out: lifted });

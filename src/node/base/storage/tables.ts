@@ -370,6 +370,8 @@ const META_KEYS = {
 const META_KEY_PREFIXES = {
   // The last block that a witness has signed, by the fingerprint of its key.
   'witness:': 'copy',
+  // The node id of a banned peer, by the subject of its ban.
+  'ban_name:': 'copy',
   // The state that this node keeps as a voting member.
   member_: 'copy',
 } as const satisfies Record<string, KeyMaintenance>;

@@ -6,14 +6,13 @@ import { BlockReceiver } from './block-receiver.js';
 import { answerWithHeaders, serveBlocks } from './block-transfer/serve-blocks.js';
 import { CompactBlocks } from './compact-blocks/compact-blocks.js';
 import { Heartbeat } from './connections/heartbeat.js';
-import { MAX_REASON_CHARS } from './connections/opening-reports.js';
 import { withinBudget } from './defence/within-budget.js';
 import { Discovery } from './discovery.js';
 import { EntryRelay } from './entry-relay.js';
 import type { Peer } from './peer.js';
 import { readNewBlock, readNewCompactBlock } from './protocol/announcement.js';
+import { readGoodbye } from './protocol/farewell.js';
 import type { Body, NeedsNoHandler } from './protocol/messages.js';
-import { cutText } from './protocol/peer-text.js';
 import { encodeTip } from './protocol/wire.js';
 import type { HandlerTable } from './sessions/session.js';
 
@@ -33,7 +32,7 @@ export class MessageHandlers {
     return {
       // The session and other nodes
       ping: (message) => heartbeat.respond(peer, message),
-      goodbye: ({ reason }) => void (peer.farewell = cutText(reason, MAX_REASON_CHARS)),
+      goodbye: (message) => void (peer.farewell = readGoodbye(message)),
       getPeers: () => ({ $case: 'peers', value: discovery.serve() }),
       peers: (message) => discovery.receive(peer, message),
 

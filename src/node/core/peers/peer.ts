@@ -4,6 +4,7 @@ import type { Hash } from '../../../consensus/codec.js';
 import type { Allowances } from './defence/allowances.js';
 import type { PeerBudget } from './defence/budget.js';
 import type { Feature } from './protocol/features.js';
+import type { Farewell } from './protocol/farewell.js';
 import { MESSAGES } from './protocol/messages.js';
 import type { KeyId } from './protocol/node-key.js';
 import type { PeerTip } from './protocol/wire.js';
@@ -72,8 +73,8 @@ export class Peer {
   hasDiverged = false;
   /** Whether this node has completed a sync with the peer during this session. */
   hasSynced = false;
-  /** The reason that the peer gave for closing the session. */
-  farewell: string | undefined;
+  /** What the peer said in its Goodbye. */
+  farewell: Farewell | undefined;
   /** Called when a message from the peer reports a different tip. */
   tipChanged: (() => void) | undefined;
   /** The hashes of blocks and ids of transactions that the peer has sent or been sent. It is not sent them again. */

@@ -20,6 +20,19 @@ describe('PeerStore', () => {
   });
   afterEach(() => void database.close());
 
+  it('keeps the name of a banned peer exactly as long as its ban', () => {
+    const names = (): unknown[] => database.prepare("SELECT value FROM meta WHERE key GLOB 'ban_name:*'").pluck().all();
+    for (const nodeId of ['kept', 'lifted', 'renewed', 'older']) store.saveBan({ ...ban(`host:${nodeId}`, 9), nodeId });
+    store.saveBan({ ...ban('host:expired', 1), nodeId: 'expired' });
+    store.deleteBan('host:lifted');
+    store.saveBan(ban('host:renewed', 9));
+    // An older release lifts a ban without knowing of its name.
+    database.exec("DELETE FROM bans WHERE subject = 'host:older'");
+    store.deleteExpiredBans(5);
+    expect(store.loadBans(5)).toEqual([{ ...ban('host:kept', 9), nodeId: 'kept' }, ban('host:renewed', 9)]);
+    expect([names(), faults]).toEqual([['kept'], []]);
+  });
+
   it("retries writes that another program's lock prevented, once the lock is released", () => {
     store.saveBan(ban('host:a', 1));
     const other = new Sqlite(database.name);

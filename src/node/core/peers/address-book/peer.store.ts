@@ -2,7 +2,7 @@ import type { Provider } from '@nestjs/common';
 import type { Database } from 'better-sqlite3';
 import { Faults, TransientFault } from '../../../base/common/faults.js';
 import { DATABASE } from '../../../base/common/injection-keys.js';
-import type { MetaKey } from '../../../base/storage/tables.js';
+import { SET_META, type MetaKey } from '../../../base/storage/tables.js';
 import { createTransact, type Transact } from '../../../base/storage/transact.js';
 import { ChainService } from '../../chain/chain.service.js';
 import type { KeyId } from '../protocol/node-key.js';
@@ -21,6 +21,8 @@ export interface BanRow {
   /** Expiry, in wall-clock time. */
   readonly untilMs: number;
   readonly code: string;
+  /** The node id that the peer gave itself, if any. */
+  readonly nodeId?: string | undefined;
 }
 
 /**
@@ -28,6 +30,8 @@ export interface BanRow {
  * protected peers.
  */
 const PROTECTED_PEERS_KEY: MetaKey = 'peer_anchors';
+/** The names of banned peers are in `meta`, because a column in `bans` would change the released schema. */
+const BAN_NAME_PREFIX: MetaKey = 'ban_name:';
 
 /** Maximum number of pending writes. This exceeds the capacity of the address book and the ban list together. */
 const MAX_UNWRITTEN = 20_000;
@@ -67,47 +71,66 @@ export class PeerStore {
   }
 
   saveAddress(row: AddressRow): void {
-    this.#write(
-      `address ${row.address}`,
-      `INSERT INTO peers (address, source, node_id, key, last_seen_ms) VALUES (?, ?, ?, ?, ?)
+    this.#write(`address ${row.address}`, () =>
+      this.#run(
+        `INSERT INTO peers (address, source, node_id, key, last_seen_ms) VALUES (?, ?, ?, ?, ?)
        ON CONFLICT (address) DO UPDATE SET source = excluded.source, node_id = excluded.node_id, key = excluded.key,
          last_seen_ms = excluded.last_seen_ms`,
-      row.address,
-      row.source,
-      row.nodeId,
-      row.key,
-      row.lastSeenMs,
+        row.address,
+        row.source,
+        row.nodeId,
+        row.key,
+        row.lastSeenMs,
+      ),
     );
   }
 
   deleteAddress(address: string): void {
-    this.#write(`address ${address}`, 'DELETE FROM peers WHERE address = ?', address);
+    this.#write(`address ${address}`, () => this.#run('DELETE FROM peers WHERE address = ?', address));
   }
 
   /** Returns the bans that expire after `nowMs`, a wall-clock time. */
   loadBans(nowMs: number): BanRow[] {
     return this.database
-      .prepare<[number], BanRow>('SELECT subject, until_ms AS untilMs, code FROM bans WHERE until_ms > ?')
-      .all(nowMs);
+      .prepare<[string, number], Omit<BanRow, 'nodeId'> & { nodeId: string | null }>(
+        `SELECT subject, until_ms AS untilMs, code, meta.value AS nodeId
+         FROM bans LEFT JOIN meta ON meta.key = ? || subject WHERE until_ms > ?`,
+      )
+      .all(BAN_NAME_PREFIX, nowMs)
+      .map(({ nodeId, ...ban }) => ({ ...ban, nodeId: nodeId ?? undefined }));
   }
 
-  saveBan(ban: BanRow): void {
-    this.#write(
-      `ban ${ban.subject}`,
-      `INSERT INTO bans (subject, until_ms, code) VALUES (?, ?, ?)
-       ON CONFLICT (subject) DO UPDATE SET until_ms = excluded.until_ms, code = excluded.code`,
-      ban.subject,
-      ban.untilMs,
-      ban.code,
-    );
+  saveBan({ subject, untilMs, code, nodeId }: BanRow): void {
+    this.#write(`ban ${subject}`, () => {
+      this.#run(
+        `INSERT INTO bans (subject, until_ms, code) VALUES (?, ?, ?)
+         ON CONFLICT (subject) DO UPDATE SET until_ms = excluded.until_ms, code = excluded.code`,
+        subject,
+        untilMs,
+        code,
+      );
+      if (nodeId === undefined) this.#deleteBanName(subject);
+      else this.#run(SET_META, BAN_NAME_PREFIX + subject, nodeId);
+    });
   }
 
   deleteBan(subject: string): void {
-    this.#write(`ban ${subject}`, 'DELETE FROM bans WHERE subject = ?', subject);
+    this.#write(`ban ${subject}`, () => {
+      this.#run('DELETE FROM bans WHERE subject = ?', subject);
+      this.#deleteBanName(subject);
+    });
   }
 
+  /** Also deletes the names of bans that an older release has deleted. */
   deleteExpiredBans(nowMs: number): void {
-    this.#write('expired bans', 'DELETE FROM bans WHERE until_ms <= ?', nowMs);
+    this.#write('expired bans', () => {
+      this.#run('DELETE FROM bans WHERE until_ms <= ?', nowMs);
+      this.#run(
+        'DELETE FROM meta WHERE key GLOB ? AND key NOT IN (SELECT ? || subject FROM bans)',
+        `${BAN_NAME_PREFIX}*`,
+        BAN_NAME_PREFIX,
+      );
+    });
   }
 
   /** Returns the addresses of the protected peers, which are dialled first after a start. */
@@ -117,18 +140,21 @@ export class PeerStore {
   }
 
   saveProtectedPeers(addresses: readonly string[]): void {
-    this.#write(
-      'protected peers',
-      'INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value',
-      PROTECTED_PEERS_KEY,
-      addresses.join(' '),
-    );
+    this.#write('protected peers', () => this.#run(SET_META, PROTECTED_PEERS_KEY, addresses.join(' ')));
+  }
+
+  #deleteBanName(subject: string): void {
+    this.#run('DELETE FROM meta WHERE key = ?', BAN_NAME_PREFIX + subject);
+  }
+
+  #run(sql: string, ...values: readonly (string | number | null)[]): void {
+    this.database.prepare(sql).run(...values);
   }
 
   /** @param row identifies the affected row. A later write to the same row replaces a pending one. */
-  #write(row: string, sql: string, ...values: readonly (string | number | null)[]): void {
+  #write(row: string, write: () => void): void {
     this.#unwritten.delete(row);
-    this.#unwritten.set(row, () => this.database.prepare(sql).run(...values));
+    this.#unwritten.set(row, write);
     if (this.#unwritten.size > MAX_UNWRITTEN) this.#unwritten.delete(this.#unwritten.keys().next().value!);
     this.#writeAll();
   }

@@ -57,7 +57,7 @@ describe('Connections', () => {
       expect([peer.closedBecause, silent.closedBecause]).toEqual([undefined, undefined]);
       await clock.advance(200);
       expect(peer.closedBecause).toBe('no Hello in time');
-      expect(silent.last('goodbye')).toEqual({ reason: 'no Hello in time', detail: '' });
+      expect(silent.last('goodbye')).toEqual({ reason: 'no Hello in time', detail: 'the Hello must arrive within 5 s' });
     });
 
     it('keeps dialling while many inbound connections are silent', async () => {
@@ -80,7 +80,13 @@ describe('Connections', () => {
       expect([channel.sent, channel.isClosed]).toEqual([[], false]);
       channel.deliverBytes(UNKNOWN);
       expect(channel.sent.map(({ body }) => body)).toEqual([
-        { $case: 'goodbye', value: { reason: 'flood of unknown messages before Hello and Proof', detail: '' } },
+        {
+          $case: 'goodbye',
+          value: {
+            reason: 'flood of unknown messages before Hello and Proof',
+            detail: 'at most 20 messages and 65536 bytes allowed',
+          },
+        },
       ]);
       expect(host.peers.controls.bans()).toEqual([]);
     });
@@ -96,7 +102,7 @@ describe('Connections', () => {
       for (let count = 0; count < 1_100 && !channel.isClosed; count++) channel.deliverBytes(UNKNOWN);
       expect(channel.sent.at(-1)!.body).toEqual({
         $case: 'goodbye',
-        value: { reason: 'flood of unknown', detail: '' },
+        value: { reason: 'flood of unknown', detail: 'at most 1000 at once and then 10 a second allowed' },
       });
       expect(host.peers.controls.bans()).toEqual([]);
     });

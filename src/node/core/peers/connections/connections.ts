@@ -131,17 +131,18 @@ export class Connections {
     this.#allowances.leave(subjectOf(peer.key, peer.session.remoteHost)!, peer.allowances);
     if (!this.#stopped) this.#updateProtectedPeers();
     if (clock.monotonicMs() - peer.connectedAtMs >= STABLE_SESSION_MS) book.lost(peer.key);
+    const { reason: said, detail } = peer.farewell ?? {};
     // Closing a duplicate session is benign. Check the peer's Goodbye too, because the peer may have noticed the
     // duplicate first.
-    const isBenign = BENIGN_REASONS.has(reason) || peer.farewell === DUPLICATE_SESSION;
-    const level = isBenign ? 'debug' : peer.farewell === KEY_IN_USE ? 'warn' : 'info';
-    const suffix = peer.farewell === KEY_IN_USE ? `: ${KEY_IN_USE}` : '';
-    const facts = { peer: peer.nodeId, reason, said: peer.farewell };
+    const isBenign = BENIGN_REASONS.has(reason) || said === DUPLICATE_SESSION;
+    const level = isBenign ? 'debug' : said === KEY_IN_USE ? 'warn' : 'info';
+    const suffix = said === KEY_IN_USE ? `: ${KEY_IN_USE}` : '';
+    const facts = { peer: peer.nodeId, reason, said, detail };
     const text = `Disconnected from peer ${peer.nodeId}${suffix}`;
     const host = peer.session.remoteHost;
     if (level === 'debug') log.debug(facts, text);
     else this.lines.write({ level, kind: 'ended sessions', host, perHost: MAX_SESSION_LOG_LINES }, facts, text);
-    events.emit('disconnected', { nodeId: peer.nodeId, reason: peer.farewell ?? reason });
+    events.emit('disconnected', { nodeId: peer.nodeId, reason: said ?? reason });
     this.extension.current.disconnected();
   }
 }

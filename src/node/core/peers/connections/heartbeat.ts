@@ -19,6 +19,8 @@ const MAX_PROBE_MS = 30_000;
  */
 const PROBE_INTERVAL_MS = 1_000;
 const MISSED_HEARTBEATS = 3;
+/** The longest round trip that a link without queues may have. */
+const MAX_IDLE_ROUND_TRIP_MS = 15_000;
 
 /** Pings peers to check that they are alive, and to learn their latency and tip. */
 @Injectable()
@@ -36,17 +38,29 @@ export class Heartbeat {
     this.#periodMs = config.network.heartbeatSeconds * 1000;
   }
 
-  /** Pings the peer for as long as its session lasts, and closes the session if the peer stops responding. */
+  /**
+   * Pings the peer for as long as its session lasts, and closes the session after three missed pings in a row.
+   *
+   * A ping is missed once the peer has been silent for one period. Other bytes are no substitute for a pong, because a
+   * gRPC library sends some even if its program hangs. Beyond the longest round trip, only data that is queued ahead of
+   * the ping or the pong can explain a delay, so the wait goes on only while the session is busy, up to MAX_ANSWER_MS.
+   */
   monitor(peer: Peer): void {
     let missed = 0;
     const timer = every(this.clock, this.#periodMs, () => {
       if (peer.session.isClosed) return timer.cancel();
-      this.#ping(peer, this.#periodMs).then(
+      const dueMs = this.clock.monotonicMs() + MAX_IDLE_ROUND_TRIP_MS;
+      const mayTakeLonger = (): boolean => this.clock.monotonicMs() < dueMs || peer.session.isBusy;
+      this.#ping(peer, this.#periodMs, mayTakeLonger).then(
         () => (missed = 0),
         (error: unknown) => {
           if (error instanceof WireError) return this.penalties.blame(peer, error);
           missed += 1;
-          if (missed >= MISSED_HEARTBEATS) peer.session.close(`${missed} heartbeats missed`);
+          if (missed < MISSED_HEARTBEATS) return;
+          peer.session.close(
+            `${missed} heartbeats missed`,
+            'each Ping needs a Pong whose in_reply_to is the id of the Ping',
+          );
         },
       );
     });
@@ -78,10 +92,10 @@ export class Heartbeat {
     return { $case: 'pong', value: { tip: encodeTip(this.chain.tip) } };
   }
 
-  async #ping(peer: Peer, timeoutMs: number): Promise<void> {
+  async #ping(peer: Peer, timeoutMs: number, mayTakeLonger?: () => boolean): Promise<void> {
     const sentAtMs = this.clock.monotonicMs();
     const ping = { tip: encodeTip(this.chain.tip) };
-    const pong = await peer.session.request({ $case: 'ping', value: ping }, 'pong', timeoutMs);
+    const pong = await peer.session.request({ $case: 'ping', value: ping }, 'pong', timeoutMs, mayTakeLonger);
     peer.latencyMs = this.clock.monotonicMs() - sentAtMs;
     this.#recordTip(peer, pong.tip);
   }

@@ -4,11 +4,10 @@ import type { LimitedLine, LogLimiter } from '../../../base/common/log-limiter.j
 import type { Logger } from '../../../base/common/logger.js';
 import { DUPLICATE_SESSION, KEY_IN_USE, SAME_NODE } from './acceptance.js';
 import type { Peer, PeerIdentity } from '../peer.js';
-import { cutText } from '../protocol/peer-text.js';
+import type { Farewell } from '../protocol/farewell.js';
+import { MAX_REASON_CHARS, cutText } from '../protocol/peer-text.js';
 import type { Session } from '../sessions/session.js';
 
-/** A reason sent by a peer is truncated to this length before it is logged or kept. */
-export const MAX_REASON_CHARS = 200;
 export const SHUTTING_DOWN = 'shutting down';
 /** Reasons for closing a session that need no attention from the operator. */
 export const BENIGN_REASONS: ReadonlySet<string> = new Set([DUPLICATE_SESSION, SAME_NODE, SHUTTING_DOWN]);
@@ -41,13 +40,12 @@ export class OpeningReports {
     this.#write(line, { address, reason }, `Peer at ${address} not accepted: ${reason}`);
   }
 
-  refusedBy({ remoteHost }: Session, dialled: string | undefined, text: string): void {
+  refusedBy({ remoteHost }: Session, dialled: string | undefined, { reason, detail }: Farewell): void {
     const address = dialled ?? remoteHost;
-    const reason = cutText(text, MAX_REASON_CHARS);
-    const level = text === KEY_IN_USE ? 'warn' : 'info';
-    const facts = { address, reason };
+    const level = reason === KEY_IN_USE ? 'warn' : 'info';
+    const facts = { address, reason, detail };
     const message = `Peer at ${address} refused us: ${reason}`;
-    if (BENIGN_REASONS.has(text)) this.log.debug(facts, message);
+    if (BENIGN_REASONS.has(reason)) this.log.debug(facts, message);
     else this.#write({ level, kind: 'refusals of this node', host: remoteHost }, facts, message);
   }
 

@@ -18,6 +18,8 @@ const MAX_UNKNOWN_BYTES = 64 * 1024;
 export class Opening {
   /** Set once the peer is admitted. */
   peer: Peer | undefined;
+  /** The node id in the peer's Hello, once that Hello has been accepted. */
+  nodeId: string | undefined;
   /** The peer's reason for refusing us, if it sent one. */
   refusal: string | undefined;
   #deadline: Timer | undefined;
@@ -61,7 +63,8 @@ export class Opening {
 
   #await(message: string): void {
     this.stopWaiting();
-    this.#deadline = this.clock.after(HANDSHAKE_TIMEOUT_MS, () => this.session.close(`no ${message} in time`));
+    const detail = `the ${message} must arrive within ${HANDSHAKE_TIMEOUT_MS / 1_000} s`;
+    this.#deadline = this.clock.after(HANDSHAKE_TIMEOUT_MS, () => this.session.close(`no ${message} in time`, detail));
   }
 
   /** A message of an unknown kind gets no response, because a peer is served nothing until the handshake is complete. */
@@ -69,7 +72,10 @@ export class Opening {
     this.#unknown += 1;
     this.#unknownBytes += bytes;
     if (this.#unknown > MAX_UNKNOWN || this.#unknownBytes > MAX_UNKNOWN_BYTES)
-      this.session.close('flood of unknown messages before Hello and Proof');
+      this.session.close(
+        'flood of unknown messages before Hello and Proof',
+        `at most ${MAX_UNKNOWN} messages and ${MAX_UNKNOWN_BYTES} bytes allowed`,
+      );
     return false;
   }
 }

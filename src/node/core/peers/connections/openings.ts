@@ -15,11 +15,11 @@ import { Discovery } from '../discovery.js';
 import { NO_ANSWER, isForOperators } from '../grpc/dial-failure.js';
 import type { Peer } from '../peer.js';
 import { hostOf } from '../protocol/address.js';
+import { readGoodbye } from '../protocol/farewell.js';
 import { Handshake } from '../protocol/handshake.js';
 import { NONCE_BYTES } from '../protocol/hello.js';
 import type { BodyCase, BodyOf } from '../protocol/messages.js';
 import { explainRefusal } from '../protocol/other-network.js';
-import { cutText } from '../protocol/peer-text.js';
 import { PEERS_LOG } from '../reports/peers-log.js';
 import { PeersMetrics } from '../reports/peers.metrics.js';
 import { CHANNEL_WRAPPER, type Channel, type ChannelWrapper } from '../sessions/channel.js';
@@ -27,7 +27,7 @@ import { OutgoingMemory } from '../sessions/outgoing-queue.js';
 import { Session } from '../sessions/session.js';
 import { Acceptance, type Rejection, type ValidHello } from './acceptance.js';
 import { Connections } from './connections.js';
-import { MAX_REASON_CHARS, OpeningReports, SHUTTING_DOWN } from './opening-reports.js';
+import { OpeningReports, SHUTTING_DOWN } from './opening-reports.js';
 import { Opening } from './opening.js';
 import { OwnIdentity } from './own-identity.js';
 import { NO_FREE_SLOT } from './slot-policy.js';
@@ -90,7 +90,7 @@ export class Openings {
       clock,
       meter: this.metrics,
       events: {
-        misbehaved: (error) => this.penalties.penalise(session, opening.peer, error),
+        misbehaved: (error) => this.penalties.penalise(session, opening.peer, error, opening.nodeId),
         failed: (error, kind) => this.#failed(opening, error, kind),
         closed: (reason) => this.#closed(opening, reason),
       },
@@ -99,7 +99,7 @@ export class Openings {
     const direction = dialled === undefined ? 'inbound' : 'outbound';
     const handshake = new Handshake(self, chain.genesis, direction, random.bytes(NONCE_BYTES));
     const opening: Opening = new Opening(session, handshake, dialled, clock);
-    session.handlers = { goodbye: ({ reason }) => this.#refused(opening, explainRefusal(reason, chain.params)) };
+    session.handlers = { goodbye: (message) => this.#refused(opening, message) };
     if (dialled !== undefined) this.#awaitRedirection(session);
     this.#unfinished.set(opening, onEnd);
     return opening;
@@ -111,7 +111,10 @@ export class Openings {
     const direction = dialled === undefined ? 'inbound' : 'outbound';
     const host = dialled === undefined ? session.remoteHost : hostOf(dialled);
     const decision = this.acceptance.validateHello(hello, session, direction, host);
-    if (decision.kind === 'good') return decision;
+    if (decision.kind === 'good') {
+      opening.nodeId = decision.identity.nodeId;
+      return decision;
+    }
     if (decision.kind === 'turned-away') this.#reject(opening, decision.rejection);
     else {
       this.#reports.notAccepted(session, dialled, decision.refusal.reason);
@@ -167,11 +170,13 @@ export class Openings {
     session.handlers = { ...session.handlers, peers };
   }
 
-  #refused(opening: Opening, reason: string): void {
+  #refused(opening: Opening, goodbye: BodyOf<'goodbye'>): void {
     const { session, dialled } = opening;
+    const farewell = readGoodbye({ ...goodbye, reason: explainRefusal(goodbye.reason, this.chain.params) });
+    const { reason, detail } = farewell;
     if (dialled !== undefined && reason === NO_FREE_SLOT) this.book.noteFull(dialled);
-    opening.refusal = `it refused us: ${cutText(reason, MAX_REASON_CHARS)}`;
-    this.#reports.refusedBy(session, dialled, reason);
+    opening.refusal = `it refused us: ${reason}${detail === undefined ? '' : ` (${detail})`}`;
+    this.#reports.refusedBy(session, dialled, farewell);
     // Close the session, or an unauthenticated peer could repeat the Goodbye indefinitely.
     session.close('refused by the peer');
   }

@@ -16,13 +16,14 @@ import { PEERS_LOG } from '../reports/peers-log.js';
 import { PeersMetrics } from '../reports/peers.metrics.js';
 import { failureOf } from '../sessions/failure.js';
 import type { Session } from '../sessions/session.js';
-import type { RareDecision } from './allowances.js';
-import { Scoring, subjectOf } from './scoring.js';
+import { RARE_MESSAGES, type RareDecision } from './allowances.js';
+import { BAN_SCORE, Scoring, subjectOf } from './scoring.js';
 
 /**
  * A repeated block announcement counts against the peer's `RARE_MESSAGES` limit, as one message per this many bytes.
  */
 const REPEAT_BYTES = 64 * 1024;
+const RARE_LIMIT = `at most ${RARE_MESSAGES.burst} at once and then ${RARE_MESSAGES.perSecond} a second allowed`;
 
 /** Turns misbehaviour into scores, and ends the sessions of peers that are banned or send too much. */
 @Injectable()
@@ -66,12 +67,18 @@ export class Penalties {
   /**
    * Like `blame`, but also works during the handshake, while `peer` is still undefined. During the handshake, any
    * broken rule ends the session.
+   * @param name the node id under which a ban is listed, if the peer has sent one.
    */
-  penalise(session: Session, peer: Peer | undefined, { code, message }: RuleError | WireError): void {
+  penalise(
+    session: Session,
+    peer: Peer | undefined,
+    { code, message }: RuleError | WireError,
+    name = peer?.nodeId,
+  ): void {
     // Some rules carry no penalty, because the fault may lie with our own clock or our own pinned blocks. Nothing is
     // logged here; the code that checks those rules reports the mismatch.
     if (PENALTIES[code] === 0) return;
-    const banned = this.scoring.penalise(peer?.key, session.remoteHost, code);
+    const banned = this.scoring.penalise(peer?.key, session.remoteHost, code, name);
     this.metrics.penalised(code, banned);
     const host = session.remoteHost;
     const facts = { peer: peer?.nodeId, host, code, detail: message, banned };
@@ -87,7 +94,8 @@ export class Penalties {
         banned: banned ? subjectOf(key, host) : undefined,
       });
     }
-    if (banned || peer === undefined) session.close(banned ? `banned: ${code}` : code);
+    if (banned) session.close(`banned: ${code}`, explainBan(PENALTIES[code], message));
+    else if (peer === undefined) session.close(code, message);
   }
 
   /** Charges the peer for an unsolicited message. Returns false if the message must be ignored. */
@@ -106,8 +114,15 @@ export class Penalties {
   #enforce(peer: Peer, decision: RareDecision, kind: MessageKind): boolean {
     if (decision === 'pass') return true;
     this.metrics.dropped(kind);
-    if (decision === 'blame') this.blame(peer, new WireError('too-many-messages', `too many messages: ${kind}`));
-    else if (decision === 'flood') peer.session.close(`flood of ${kind}`);
+    if (decision === 'blame')
+      this.blame(peer, new WireError('too-many-messages', `too many messages: ${kind}; ${RARE_LIMIT}`));
+    else if (decision === 'flood') peer.session.close(`flood of ${kind}`, RARE_LIMIT);
     return false;
   }
+}
+
+/** A peer is not told of smaller penalties when it gets them, so the detail says that they have added up. */
+function explainBan(points: number, message: string): string {
+  if (points >= BAN_SCORE) return message;
+  return `penalties have added up to ${BAN_SCORE} points; the last ${points} were for: ${message}`;
 }

@@ -1,13 +1,14 @@
+import { isIP } from 'node:net';
 import { Inject, Injectable } from '@nestjs/common';
 import type { Clock } from '../../../base/common/clock.js';
 import { CLOCK, NODE_CONFIG } from '../../../base/common/injection-keys.js';
 import { isLoopback } from '../../../base/config/address.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 import { PeerStore, type BanRow } from '../address-book/peer.store.js';
-import type { KeyId } from '../protocol/node-key.js';
+import { isKeyId, type KeyId } from '../protocol/node-key.js';
 import { PENALTIES, type PenaltyCode } from '../protocol/penalty-points.js';
 
-const BAN_SCORE = 100;
+export const BAN_SCORE = 100;
 /** A score halves in this time, so that only repeated misbehaviour leads to a ban. */
 const HALF_LIFE_MS = 10 * 60 * 1000;
 const MAX_TRACKED = 10_000;
@@ -25,7 +26,7 @@ export class Scoring {
   /** Scores by subject, least recently penalised first. */
   readonly #scores = new Map<string, { readonly score: number; readonly atMs: number }>();
   /** Bans by subject, oldest first. */
-  readonly #bans = new Map<string, { readonly code: string; readonly endsAtMs: number }>();
+  readonly #bans = new Map<string, Pick<Ban, 'code' | 'nodeId'> & { readonly endsAtMs: number }>();
   readonly #banMs: number;
 
   constructor(
@@ -36,15 +37,15 @@ export class Scoring {
     this.#banMs = config.network.banSeconds * 1000;
     const [wallMs, nowMs] = [clock.nowMs(), clock.monotonicMs()];
     store.deleteExpiredBans(wallMs);
-    for (const { subject, untilMs, code } of store.loadBans(wallMs)) {
+    for (const { subject, untilMs, code, nodeId } of store.loadBans(wallMs)) {
       const latestMs = wallMs + this.#banMs;
-      if (untilMs > latestMs) store.saveBan({ subject, untilMs: latestMs, code });
-      this.#bans.set(subject, { code, endsAtMs: nowMs + Math.min(untilMs, latestMs) - wallMs });
+      if (untilMs > latestMs) store.saveBan({ subject, untilMs: latestMs, code, nodeId });
+      this.#bans.set(subject, { code, nodeId, endsAtMs: nowMs + Math.min(untilMs, latestMs) - wallMs });
     }
   }
 
   /** Adds the penalty for `code`. Returns true if that bans the peer. */
-  penalise(key: KeyId | undefined, remoteHost: string, code: PenaltyCode): boolean {
+  penalise(key: KeyId | undefined, remoteHost: string, code: PenaltyCode, nodeId?: string): boolean {
     const subject = subjectOf(key, remoteHost);
     if (subject === undefined || PENALTIES[code] === 0) return false;
     const nowMs = this.clock.monotonicMs();
@@ -59,8 +60,8 @@ export class Scoring {
     for (const [other, { endsAtMs }] of this.#bans) if (endsAtMs <= nowMs) this.#forgetBan(other);
     const evicted = removeFirstIfFull(this.#bans);
     if (evicted !== undefined) this.store.deleteBan(evicted);
-    this.#bans.set(subject, { code, endsAtMs: nowMs + this.#banMs });
-    this.store.saveBan({ subject, untilMs: this.clock.nowMs() + this.#banMs, code });
+    this.#bans.set(subject, { code, nodeId, endsAtMs: nowMs + this.#banMs });
+    this.store.saveBan({ subject, untilMs: this.clock.nowMs() + this.#banMs, code, nodeId });
     return true;
   }
 
@@ -80,7 +81,16 @@ export class Scoring {
     const [wallMs, nowMs] = [this.clock.nowMs(), this.clock.monotonicMs()];
     return [...this.#bans]
       .filter(([, { endsAtMs }]) => endsAtMs > nowMs)
-      .map(([subject, { code, endsAtMs }]) => ({ subject, untilMs: Math.round(wallMs + endsAtMs - nowMs), code }));
+      .map(([subject, { endsAtMs, ...ban }]) => ({ subject, untilMs: Math.round(wallMs + endsAtMs - nowMs), ...ban }));
+  }
+
+  /**
+   * Returns the subjects that were banned under this node id. An address or a key matches none, so that a peer cannot
+   * share another's pardon by naming itself after it.
+   */
+  subjectsNamed(name: string): readonly string[] {
+    if (isIP(name) !== 0 || isKeyId(name)) return [];
+    return this.bans.filter(({ nodeId }) => nodeId === name).map(({ subject }) => subject);
   }
 
   /**

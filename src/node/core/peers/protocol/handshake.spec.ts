@@ -53,6 +53,6 @@ describe('a Proof', () => {
 
   it('is rejected if the key is not a point on the curve', () => {
     const publicKey = Buffer.alloc(32, 0xff);
-    expect(() => us.checkProof({ ...theirs, publicKey }, them.prove(ours))).toThrow('does not have the key');
+    expect(() => us.checkProof({ ...theirs, publicKey }, them.prove(ours))).toThrow('or another key signed them');
   });
 });

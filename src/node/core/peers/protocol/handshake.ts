@@ -41,11 +41,16 @@ export class Handshake {
     return { signature: this.#self.key.sign(this.#statement(this.#ourRole, theirs)) };
   }
 
-  /** @throws WireError `wrong-proof` unless the peer owns the key in its Hello. */
+  /** @throws WireError `wrong-proof` unless the signature shows that the peer owns the key in its Hello. */
   checkProof(theirs: Party, { signature }: BodyOf<'proof'>): void {
     const statement = this.#statement(this.#ourRole === 'dialler' ? 'acceptor' : 'dialler', theirs);
     if (signature.length === SIGNATURE_BYTES && isSignedBy(theirs.publicKey, statement, signature)) return;
-    throw new WireError('wrong-proof', 'the peer does not have the key that its Hello names');
+    const detail =
+      signature.length === SIGNATURE_BYTES
+        ? `the Proof is not a signature of the expected ${statement.length} bytes by the key in the Hello: ` +
+          'either the signed bytes differ from those that peer.proto lists, or another key signed them'
+        : `the signature in the Proof has ${signature.length} bytes instead of ${SIGNATURE_BYTES}`;
+    throw new WireError('wrong-proof', detail);
   }
 
   /**

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createParams } from '../../../../consensus/params.js';
-import { MAX_REASON_CHARS } from '../connections/opening-reports.js';
+import { MAX_REASON_CHARS } from './peer-text.js';
 import { explainRefusal, otherNetworkReason } from './other-network.js';
 
 const plain = createParams({ network: 'test', difficulty: 1 });

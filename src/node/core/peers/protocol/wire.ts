@@ -52,7 +52,8 @@ export function encodeTip(node: BlockNode): ChainTip {
 
 /** @throws WireError `malformed-message`. */
 export function decodeTip(tip: ChainTip | undefined): PeerTip {
-  if (tip === undefined || tip.length === 0) throw new WireError('malformed-message', 'a tip is missing');
+  if (tip === undefined) throw new WireError('malformed-message', 'a tip is missing');
+  if (tip.length === 0) throw new WireError('malformed-message', 'a tip of length 0; the genesis counts as 1');
   if (tip.chainWork.length > 32) throw new WireError('malformed-message', 'chain work of more than 32 bytes');
   return {
     length: tip.length,
@@ -63,7 +64,7 @@ export function decodeTip(tip: ChainTip | undefined): PeerTip {
 
 /** @throws WireError `malformed-message` unless there are 32 bytes. */
 export function decodeHash(bytes: Uint8Array): Hash {
-  if (bytes.length !== 32) throw new WireError('malformed-message', `a hash of ${bytes.length} bytes`);
+  if (bytes.length !== 32) throw new WireError('malformed-message', `a hash of ${bytes.length} bytes instead of 32`);
   return hashFromBytes(bytes);
 }
 

@@ -73,7 +73,7 @@ export class PeerControls {
    * bans.
    */
   pardon(name: string): readonly Ban[] {
-    const lifted = this.scoring.pardon(name, ...this.book.keysOf(name));
+    const lifted = this.scoring.pardon(name, ...this.book.keysOf(name), ...this.scoring.subjectsNamed(name));
     for (const { subject, code } of lifted) this.log.info({ subject, code }, `Ban of ${subject} lifted`);
     return lifted;
   }

@@ -57,6 +57,7 @@ const banSchema = z
     subject: z.string().meta({ description: '"host:<address>", or "node:<key>" for a node on this machine.' }),
     until: z.iso.datetime(),
     code: z.string().meta({ description: 'The rule that the peer broke.' }),
+    id: z.string().optional().meta({ description: 'The node id that the peer gave itself, if it got that far.' }),
   })
   .meta({ id: 'Ban' });
 

@@ -98,6 +98,16 @@ describe('/peers/bans', () => {
     expect([lifted.status, lifted.json]).toEqual([200, { lifted: [ban] }]);
     expect((await rest.get('/peers/bans')).json).toEqual({ bans: [] });
   });
+
+  it('shows the node id of a banned peer', async () => {
+    rest = await startRestApp();
+    const channel = new FakeChannel('203.0.113.7');
+    rest.node.peers.acceptInbound(channel);
+    channel.greet(identityOf('ada'), rest.node.chain.genesis);
+    channel.deliverBytes(Uint8Array.of(1, 2, 3));
+    expect((await rest.get('/peers/bans')).json).toMatchObject({ bans: [{ subject: 'host:203.0.113.7', id: 'ada' }] });
+    expect((await rest.fetch('/peers/bans/ada', { method: 'DELETE' })).json).toMatchObject({ lifted: [{ id: 'ada' }] });
+  });
 });
 
 describe('/sync', () => {

@@ -137,6 +137,6 @@ export class PeersController {
   }
 }
 
-function viewBan({ subject, untilMs, code }: Ban): BanView {
-  return { subject, until: new Date(untilMs).toISOString(), code };
+function viewBan({ subject, untilMs, code, nodeId }: Ban): BanView {
+  return { subject, until: new Date(untilMs).toISOString(), code, ...(nodeId !== undefined && { id: nodeId }) };
 }

@@ -8,6 +8,12 @@ const MOVING_BYTES_PER_SECOND = 8 * 1024;
  * them while it withholds a response.
  */
 const LARGE_BYTES = 32 * 1024;
+/** A session's share of the slowest supported link, if four sessions use that link. */
+const SHARED_BYTES_PER_SECOND = MOVING_BYTES_PER_SECOND / 4;
+/**
+ * Upper limit on the wait for a response, even while data is arriving. The largest block takes this long at 64 kbit/s.
+ */
+export const MAX_ANSWER_MS = 130_000;
 
 /** Counts the bytes received on a channel, including those of a message that is still arriving. */
 export class Incoming {
@@ -75,6 +81,28 @@ export class LinkWatch {
     const isMoving = rate(bytes - this.#lapBytes, nowMs - this.#lapMs) >= MOVING_BYTES_PER_SECOND;
     [this.#lapMs, this.#lapBytes] = [nowMs, bytes];
     return isMoving;
+  }
+}
+
+/**
+ * Estimates whether the slowest supported link would still be carrying a session's messages. The real queues cannot be
+ * measured, because they are in the kernel, in routers and in the peer. The estimate may be far too long, but is never
+ * too short for a supported link.
+ */
+export class LinkLoad {
+  #busyUntilMs = -Infinity;
+
+  constructor(private readonly clock: Clock) {}
+
+  get isBusy(): boolean {
+    return this.clock.monotonicMs() < this.#busyUntilMs;
+  }
+
+  /** Counts a message in either direction. One that takes under a second does not make an idle link busy. */
+  add(bytes: number): void {
+    const nowMs = this.clock.monotonicMs();
+    const startMs = Math.max(this.#busyUntilMs, nowMs - 1_000);
+    this.#busyUntilMs = Math.min(startMs + (bytes / SHARED_BYTES_PER_SECOND) * 1_000, nowMs + MAX_ANSWER_MS);
   }
 }
 

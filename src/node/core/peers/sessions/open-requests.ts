@@ -1,12 +1,8 @@
 import type { Clock, Timer } from '../../../base/common/clock.js';
 import type { Incoming } from './link-watch.js';
-import { LinkWatch } from './link-watch.js';
+import { LinkWatch, MAX_ANSWER_MS } from './link-watch.js';
 import { WireError, type Body, type BodyCase, type BodyOf } from '../protocol/messages.js';
 
-/**
- * Upper limit on the wait for a response, even while data is arriving. The largest block takes this long at 64 kbit/s.
- */
-const MAX_ANSWER_MS = 130_000;
 /** A transfer that has started may pause for this long, as real links sometimes do. */
 const PAUSE_MS = 8_000;
 /** Ids are uint32 on the wire, and 0 means no id. */
@@ -130,8 +126,8 @@ export class OpenRequests {
       const before = bytes;
       ({ bytes } = incoming);
       const isAlive = bytes > before;
-      // Any received byte is reason to keep waiting in two cases: for a ping, which only tests liveness, and for a
-      // request that may still be queued behind a block that we are sending.
+      // Any received byte is reason to keep waiting in two cases: for a ping, whose sender decides how long to
+      // wait, and for a request that may still be queued behind a block that we are sending.
       return nowMs - movedAtMs < PAUSE_MS || (isAlive && (kind === 'ping' || isSendingBlocked()));
     };
   }

@@ -10,7 +10,7 @@ export class OutgoingQueue {
   #blocked = false;
 
   constructor(
-    private readonly channel: Channel,
+    private readonly channel: Pick<Channel, 'send'>,
     private readonly limitBytes: number,
     private readonly limitMessages: number,
   ) {}

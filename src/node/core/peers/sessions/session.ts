@@ -11,7 +11,8 @@ import {
   type BodyOf,
   type MessageKind,
 } from '../protocol/messages.js';
-import { Incoming, LinkWatch } from './link-watch.js';
+import { safeDetail } from '../protocol/peer-text.js';
+import { Incoming, LinkLoad, LinkWatch } from './link-watch.js';
 import { OpenRequests, RequestFailedError } from './open-requests.js';
 import { OutgoingMemory, OutgoingQueue } from './outgoing-queue.js';
 
@@ -82,6 +83,7 @@ export class Session {
   readonly #queue: OutgoingQueue;
   readonly #channel: Channel;
   readonly #incoming: Incoming;
+  readonly #load: LinkLoad;
   readonly #memory: OutgoingMemory;
   #holds = 0;
   #closed = false;
@@ -92,7 +94,12 @@ export class Session {
     this.#events = events;
     this.#channel = channel;
     this.#incoming = new Incoming(this.#channel);
-    this.#queue = new OutgoingQueue(this.#channel, MAX_QUEUED_BYTES, MAX_QUEUED_MESSAGES);
+    this.#load = new LinkLoad(clock);
+    const send = (bytes: Uint8Array): boolean => {
+      this.#load.add(bytes.length);
+      return channel.send(bytes);
+    };
+    this.#queue = new OutgoingQueue({ send }, MAX_QUEUED_BYTES, MAX_QUEUED_MESSAGES);
     this.#requests = new OpenRequests({
       clock,
       incoming: this.#incoming,
@@ -124,6 +131,11 @@ export class Session {
   /** Whether a message from the peer has begun to arrive. */
   get isReceiving(): boolean {
     return this.#incoming.partialBytes >= PARTIAL_MESSAGE_BYTES;
+  }
+
+  /** Whether data in either direction could be delaying a request or its response. */
+  get isBusy(): boolean {
+    return this.#load.isBusy || this.isReceiving || this.#queue.isBlocked;
   }
 
   get remoteHost(): string {
@@ -198,10 +210,13 @@ export class Session {
     if (this.#holds === 0 && !this.#closed) this.#channel.resume();
   }
 
-  /** Sends a Goodbye with the reason and ends the session. */
-  close(reason: string): void {
+  /**
+   * Sends a Goodbye and ends the session.
+   * @param detail what the peer did wrong. It leaves this node, so it must never describe a fault of our own.
+   */
+  close(reason: string, detail = ''): void {
     if (this.#closed) return;
-    this.#send(0, 0, { $case: 'goodbye', value: { reason, detail: '' } });
+    this.#send(0, 0, { $case: 'goodbye', value: { reason, detail: safeDetail(detail) } });
     this.#hangUp(reason);
   }
 
@@ -221,6 +236,7 @@ export class Session {
   #receive(bytes: Uint8Array): void {
     if (this.#closed) return;
     this.#incoming.messageReceived(bytes.length);
+    this.#load.add(bytes.length);
     let kind: BodyCase | undefined;
     try {
       const { id, inReplyTo, body } = decodeMessage(bytes);
@@ -241,7 +257,11 @@ export class Session {
       return;
     }
     const handler = this.handlers[body.$case] as Handler<BodyCase> | undefined;
-    if (handler === undefined) throw new WireError('unexpected-message', `${body.$case} is not expected now`);
+    if (handler === undefined)
+      throw new WireError(
+        'unexpected-message',
+        `${body.$case} is not expected now, or is a response without in_reply_to`,
+      );
     const reply = (answer: Body | void): void => {
       if (answer === undefined || id === 0) return;
       this.#checkFeature(answer);

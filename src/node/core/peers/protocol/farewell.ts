@@ -1,0 +1,13 @@
+import type { BodyOf } from './messages.js';
+import { MAX_REASON_CHARS, cutText, safeDetail } from './peer-text.js';
+
+/** A peer's Goodbye, cut to a size that may be kept and logged. */
+export interface Farewell {
+  readonly reason: string;
+  /** Undefined if the peer sent none, as releases up to 0.6.0 do. */
+  readonly detail: string | undefined;
+}
+
+export function readGoodbye({ reason, detail }: BodyOf<'goodbye'>): Farewell {
+  return { reason: cutText(reason, MAX_REASON_CHARS), detail: detail === '' ? undefined : safeDetail(detail) };
+}
