@@ -76,7 +76,7 @@ export interface Turn {
 /**
  * Returns the size of a quorum: the smallest size at which any two groups of members have two members in common. One
  * faulty member then cannot make two conflicting blocks final. A network of three members is an exception, because this
- * rule would require all three, so its quorum is two. proto/README.md has the safety argument.
+ * rule would require all three, so its quorum is two. proto/voting.md has the safety argument.
  */
 export function quorumOf(members: number): number {
   return Math.floor(members / 2) + (members > 3 && members % 2 === 1 ? 2 : 1);

@@ -22,15 +22,16 @@ function found(text: string, pattern: RegExp): string[] {
   return [...new Set([...text.matchAll(pattern)].map(([whole, group]) => group ?? whole))].sort();
 }
 
-/** Returns the link fragments that GitHub generates for the headings of a page. */
+/** Returns the link fragments of a page: its anchors, and those that GitHub generates for its headings. */
 function fragmentsOf(page: string): string[] {
   const headings = [...textOf(page).matchAll(/^#+ (.*)$/gm)].map(([, title]) => title!);
-  return headings.map((title) =>
+  const generated = headings.map((title) =>
     title
       .toLowerCase()
       .replace(/[^\p{L}\p{N} _-]/gu, '')
       .replaceAll(' ', '-'),
   );
+  return [...generated, ...found(textOf(page), /<a id="([^"]+)">/g)];
 }
 
 /** Returns the links whose text names a class or a function, such as [`Pool.has`](pool.ts). */

@@ -44,7 +44,7 @@ type Pause =
   | { readonly name: 'undecided' | 'free' }
   | { readonly name: 'pausing'; readonly untilMs: number; readonly timer: Timer };
 
-/** Applies the plan to the miner, and decides how soon after the previous block it mines (proto/README.md). */
+/** Applies the plan to the miner, and decides how soon after the previous block it mines (proto/voting.md). */
 export class MemberMining implements MiningPermission {
   readonly #options: MemberMiningOptions;
   readonly #takeover: Deadline;

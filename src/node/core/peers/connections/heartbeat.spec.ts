@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
 import { GOOD_LINK, type MemoryNetwork } from '../../../../../test/support/memory-network.js';
-import type { PeersHost } from '../../../../../test/support/peers-host.js';
+import { greet, type PeersHost } from '../../../../../test/support/peers-host.js';
+import { numberIn, tableOf } from '../../../../../test/support/protocol-page.js';
 import { ScriptedPeer, serving } from '../../../../../test/support/scripted-peer.js';
 import { acceptBatch, entry, mineOn } from '../../../../../test/support/chain-builders.js';
 import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
@@ -41,13 +42,30 @@ describe('Heartbeat', () => {
     return [peer, channel];
   };
 
-  it('drops a peer that sends other messages but no pong after 30 s, and says why', async () => {
+  const [SILENT_MS, IDLE_MS, BUSY_MS] = tableOf('Pings').map(([, time]) => numberIn(time) * 1_000) as [
+    number,
+    number,
+    number,
+  ];
+  /** The manual's times allow for one more period, because a real timer may fire just before a deadline. */
+  const expectDropWithin = async (host: PeersHost, statedMs: number): Promise<void> => {
+    await clock.advance(statedMs - 6_000);
+    expect(host.connected()).toEqual(['x']);
+    await clock.advance(6_000);
+    expect(host.connected()).toEqual([]);
+  };
+
+  it('drops a silent peer in the stated time', async () => {
+    const host = open('a');
+    await greet(net, host, 'x', { ping: () => {} });
+    await expectDropWithin(host, SILENT_MS);
+  });
+
+  it('drops a peer that sends other messages but no pong in the stated time, and says why', async () => {
     net.conditions = SLOWEST;
     const host = open('a');
     const [peer] = await join(host, { ping: () => {} });
-    await clock.advance(29_000);
-    expect(host.connected()).toEqual(['x']);
-    await clock.advance(2_000);
+    await expectDropWithin(host, IDLE_MS);
     expect(peer.last('goodbye')).toEqual({
       reason: '3 heartbeats missed',
       detail: expect.stringContaining('in_reply_to'),
@@ -55,14 +73,12 @@ describe('Heartbeat', () => {
     expect(host.peers.controls.bans()).toEqual([]);
   });
 
-  it('drops a peer that keeps the link busy but sends no pong after 145 s', async () => {
+  it('drops a peer that keeps the link busy but sends no pong in the stated time', async () => {
     net.conditions = { ...GOOD_LINK, bytesPerSecond: 100 * KIB };
     const host = open('a');
     const [peer, channel] = await join(host, { ping: () => {} });
     every(clock, 1_000, () => pour(channel, 40 * KIB));
-    await clock.advance(144_000);
-    expect(host.connected()).toEqual(['x']);
-    await clock.advance(2_000);
+    await expectDropWithin(host, BUSY_MS);
     expect(peer.last('goodbye')?.reason).toBe('3 heartbeats missed');
   });
 
