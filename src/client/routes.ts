@@ -153,6 +153,7 @@ export interface Routes {
       after?: string | undefined;
       about?: string | undefined;
       kind?: readonly RecordedMessage['kind'][] | undefined;
+      peer?: string | undefined;
       routine?: boolean | undefined;
       notify?: boolean | undefined;
       limit?: number | undefined;

@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { clientCommand, clientOf, wholeNumberArgument, type ClientOptions } from '../../cli/ask/client-command.js';
+import { CliError, EXIT } from '../../cli/exit.js';
 import { untilStopped } from '../../cli/live/until-stopped.js';
-import { watchedNodes } from '../../cli/live/watched-nodes.js';
-import { wrapped } from '../../cli/output/format.js';
+import { watchedNodes, type WatchedNode } from '../../cli/live/watched-nodes.js';
+import { printable, wrapped } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
 import { MESSAGE_KINDS, type RecordedKind } from '../messages/kinds.js';
 import { MessageReader, type Reading } from './message-reader.js';
@@ -39,21 +40,18 @@ export function labMessagesCommand(terminal: Terminal): Command {
     .addOption(new Option('--mermaid', 'print a Mermaid sequence diagram').conflicts(['follow', 'json']))
     .addHelpText(
       'after',
-      `\nWith --node, it shows only what that node has sent and received. ↩ marks a response.\n\n${wrapped(`Kinds: ${MESSAGE_KINDS.join(', ')}`, 80)}
+      `\nWith --node, it shows only what that node has sent and received.\nThat node may be a peer outside the lab. ↩ marks a response.\n\n${wrapped(`Kinds: ${MESSAGE_KINDS.join(', ')}`, 80)}
 Examples:\n  minichain lab messages --follow\n  minichain lab messages --block 7 --mermaid`,
     );
   return command.action(async () => {
     const options = command.optsWithGlobals<Options>();
-    const { node, block, kind, all: routine, limit } = options;
-    const nodes =
-      node === undefined
-        ? await watchedNodes([], options, terminal)
-        : [{ client: clientOf(options, terminal), name: node }];
+    const { block, kind, all: routine, limit } = options;
+    const { nodes, peer } = await sourceOf(options, terminal);
     const about =
       block !== undefined && isHeight(block)
         ? (await nodes[0]!.client.ask('GET /blocks/:id', { params: { id: block } })).body.hash
         : (block ?? options.entry);
-    const reader = new MessageReader(nodes, { about, kind, routine, limit });
+    const reader = new MessageReader(nodes, { about, kind, peer, routine, limit });
     const first = await reader.next();
     if (options.mermaid) terminal.stdout.write(mermaidOf(first.arrows, first.notes));
     else show(first, options, terminal);
@@ -65,6 +63,31 @@ Examples:\n  minichain lab messages --follow\n  minichain lab messages --block 7
       while (await sleep(POLL_MS, true, { signal }).catch(() => false)) show(await reader.next(), options, terminal);
     });
   });
+}
+
+/** The nodes whose records are read, and the peer to which those records are narrowed. */
+interface Source {
+  readonly nodes: readonly WatchedNode[];
+  readonly peer?: string;
+}
+
+/**
+ * A node outside the lab has no record that we can read, so its messages come from the records of the lab's nodes.
+ * @throws CliError if --node names neither a node of the lab nor a peer in those records.
+ */
+async function sourceOf({ node: name, ...options }: Options, terminal: Terminal): Promise<Source> {
+  const nodes = await watchedNodes([], options, terminal);
+  if (name === undefined) return { nodes };
+  if (nodes.some((node) => node.name === name)) {
+    return { nodes: [{ client: clientOf({ ...options, node: name }, terminal), name }] };
+  }
+  const { arrows } = await new MessageReader(nodes, { peer: name, routine: true, limit: 1 }).next();
+  if (arrows.length > 0) return { nodes, peer: name };
+  const names = printable(nodes.map((node) => node.name).join(', '));
+  throw new CliError(
+    `there is no node "${printable(name)}" in the lab (${names}), and no recent message is from a peer of that name`,
+    EXIT.failed,
+  );
 }
 
 function show({ arrows, notes }: Reading, { json }: Options, { stdout, stderr }: Terminal): void {

@@ -23,6 +23,7 @@ export const messagesQuerySchema = z.object({
     .preprocess((given) => [given].flat(), z.array(kind))
     .optional()
     .meta({ description: 'Only these kinds. May be repeated.' }),
+  peer: z.string().optional().meta({ description: 'Only the messages to and from the peer with this node id.' }),
   routine: flag.meta({ description: 'Also pings, refused dials and other routine messages.' }),
   notify: flag.meta({ description: 'Send a `messages` event when there is more to read.' }),
   limit: z.coerce

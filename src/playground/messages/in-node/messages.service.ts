@@ -53,6 +53,7 @@ export class MessagesService {
   }
 
   #isWanted(record: Recorded, query: MessagesQuery): boolean {
+    if (query.peer !== undefined && record.session.peer !== query.peer) return false;
     const { kind } = this.#headOf(record);
     // A banned node keeps dialling, which would bury the reason for its ban.
     const isRoutine = KINDS[kind].isRoutine === true || record.session.state === 'refused';
