@@ -104,6 +104,10 @@ export class ClusterProcess {
     return `http://127.0.0.1:${this.ports[n - 1]}`;
   }
 
+  p2pAddress(n: number): string {
+    return `127.0.0.1:${this.ports[n + 2]}`;
+  }
+
   /** Runs a `minichain` command against node 1, 2 or 3. */
   command(n: number, ...args: readonly string[]): Promise<CommandResult> {
     return runCommand(this.url(n), ...args);
