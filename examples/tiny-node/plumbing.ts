@@ -11,6 +11,8 @@ export function say(...lines: string[]): void {
   for (const line of lines) console.log(line.slice(0, 300).replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, '?'));
 }
 
+export const count = (number: number, one: string, many: string): string => `${number} ${number === 1 ? one : many}`;
+
 function exit(problem: string): never {
   say(problem, 'The options are listed in examples/tiny-node/README.md.');
   process.exit(2);
@@ -26,8 +28,6 @@ async function readSettings() {
       difficulty: { type: 'string', default: '4' },
       'retarget-interval': { type: 'string', default: '0' },
       'target-spacing': { type: 'string', default: '10' },
-      'max-block-bytes': { type: 'string', default: '1048576' },
-      'fast-blocks': { type: 'boolean', default: false },
     },
   });
   const number = (name: keyof typeof values, max: number): number => {
@@ -45,8 +45,6 @@ async function readSettings() {
     difficulty: number('difficulty', 63),
     retargetInterval: number('retarget-interval', 1_000_000),
     targetSpacing: number('target-spacing', 1_000_000),
-    maxBlockBytes: number('max-block-bytes', 2 ** 20),
-    fastBlocks: values['fast-blocks'],
   };
 }
 
@@ -57,8 +55,8 @@ export const settings = await readSettings().catch((error: Error) => exit(error.
 export type Raw = { raw: Buffer };
 export type Tip = { length: number; chainWork: Buffer; hash: Buffer };
 export type Verdict = { result: string; code?: string };
-type Identity = { nodeId: string; instanceNonce: string; publicKey: Buffer; nonce: Buffer };
 type Stream = NodeJS.EventEmitter & { writable: boolean; write(message: Message): void; end(): void };
+type Identity = { nodeId: string; instanceNonce: string; publicKey: Buffer; nonce: Buffer };
 type Hello = Identity & { protocolVersion: number; genesisHash: Buffer; tip: Tip };
 
 /** A message has one of these bodies. A request also has an `id`, which its answer repeats as `inReplyTo`. */
@@ -72,14 +70,12 @@ export interface Message {
   pong?: { tip: Tip };
   getPeers?: object;
   peers?: { peers: [] };
-  getChainLength?: object;
-  chainLength?: { tip: Tip };
   newBlock?: { block: Raw; tip: Tip };
   verdict?: Verdict;
   newTransactions?: { transactions: Raw[] };
-  getHeaders?: { locator: Buffer[]; stopHash?: Buffer };
+  getHeaders?: { locator: Buffer[] };
   headers?: { headers: Raw[] };
-  getBlocks?: { hashes: Buffer[]; startIndex?: number; limit?: number };
+  getBlocks?: { hashes: Buffer[] };
   blocks?: { blocks: Raw[] };
   getMempool?: object;
   mempool?: { ids: Buffer[] };
@@ -93,7 +89,6 @@ interface Node {
   genesisHash: Buffer;
   ourTip(): Tip;
   answer(message: Message, peer: Peer): Message;
-  onConnect(peer: Peer, theirTip: Tip): Promise<void>;
   onTip(peer: Peer, theirTip: Tip): Promise<void>;
 }
 
@@ -173,8 +168,9 @@ async function shakeHands(node: Node, peer: Peer, weDialled: boolean): Promise<H
   const identity = { nodeId: settings.name, instanceNonce, publicKey, nonce: randomBytes(32) };
   const ours = { ...identity, protocolVersion: 1, genesisHash, tip: node.ourTip() };
   peer.send({ hello: ours });
-  const theirs = (await peer.read()).hello;
-  if (theirs?.protocolVersion !== 1) throw new Error('protocol version 1 expected');
+  let theirs: Hello | undefined;
+  while (!theirs) theirs = (await peer.read()).hello; // A node without a free slot sends Peers before its Goodbye.
+  if (theirs.protocolVersion !== 1) throw new Error('protocol version 1 expected');
   if (!theirs.genesisHash.equals(genesisHash)) throw new Error('other network');
 
   const [dialler, acceptor] = weDialled ? [ours, theirs] : [theirs, ours];
@@ -204,7 +200,7 @@ async function converse(node: Node, stream: Stream, weDialled: boolean): Promise
     peers.set(key, peer);
     peer.name = hello.nodeId;
     say(`Connected to ${peer.name}.`);
-    peer.inBackground(() => node.onConnect(peer, hello.tip));
+    peer.inBackground(() => node.onTip(peer, hello.tip));
     pings = setInterval(() => peer.inBackground(() => peer.ask({ ping: { tip: node.ourTip() } }, 'pong')), PING_MS);
     for (;;) {
       const message = await peer.read();
@@ -237,7 +233,7 @@ function adviceFor(address: string, reason: string): string[] {
     return [`The node at ${address} has other rules, or is in another network.`, advice];
   }
   if (reason.startsWith('banned')) {
-    const advice = 'See the ban with `./minichain bans`, and lift it with `./minichain bans remove`.';
+    const advice = `See the ban with \`./minichain bans\`, and lift it with \`./minichain bans remove ${settings.name}\`.`;
     return [`The node at ${address} refuses this node.`, `Reason: ${reason}`, advice];
   }
   return [`No session with ${address}: ${reason}.`];

@@ -7,7 +7,7 @@ import { isUtf8 } from 'node:buffer';
 import { hash as digest, randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { setImmediate as letOthersRun } from 'node:timers/promises';
-import { isSignedBy, joinNetwork, peers, say, settings } from './plumbing.ts';
+import { count, isSignedBy, joinNetwork, peers, say, settings } from './plumbing.ts';
 import type { Message, Peer, Raw, Tip, Verdict } from './plumbing.ts';
 
 // 1. Hashes and bytes
@@ -209,7 +209,7 @@ interface Block extends Header {
   chainWork: bigint;
 }
 
-const MAX_BLOCK_BYTES = settings.maxBlockBytes;
+const MAX_BLOCK_BYTES = 2 ** 20;
 const MAX_TRANSACTIONS = 10_000;
 const MAX_FUTURE_SECONDS = 7200;
 const MEDIAN_SPAN = 11;
@@ -270,7 +270,7 @@ function nextBits(parent: Block): number {
 function earliestTime(parent: Block): number {
   const times = Array.from(ancestry(parent).take(MEDIAN_SPAN), ({ time }) => time).sort((a, b) => a - b);
   const median = times[Math.floor(times.length / 2)] ?? parent.time;
-  return settings.fastBlocks ? median : median + 1;
+  return median + 1;
 }
 
 /** For each transaction's id, the valid blocks that contain it. Rival blocks often contain the same entry. */
@@ -298,9 +298,9 @@ function checkBlock(block: Block, parent: Block): void {
 
 /** The first block is not mined. Each node computes it from the rules, so a node with other rules gets another one. */
 function makeGenesis(): Block {
-  const { network, retargetInterval, targetSpacing, fastBlocks } = settings;
+  const { network, retargetInterval, targetSpacing } = settings;
   const ruleSet = 3;
-  const limits = [MEDIAN_SPAN, MAX_FUTURE_SECONDS, MAX_BLOCK_BYTES, ...(fastBlocks ? ['fastBlocks'] : [])];
+  const limits = [MEDIAN_SPAN, MAX_FUTURE_SECONDS, MAX_BLOCK_BYTES];
   const rules = JSON.stringify([ruleSet, network, EASIEST_BITS, retargetInterval, targetSpacing, ...limits]);
   const coinbase = makeCoinbase(0, sha256(rules).subarray(0, 8), network);
   return readBlock(makeBlock(NO_HASH, Date.UTC(2026, 0) / 1000, EASIEST_BITS, [coinbase]), undefined);
@@ -366,13 +366,6 @@ function switchTo(newTip: Block): void {
   receiveEntries(entries, 'the losing branch');
 }
 
-const count = (number: number, one: string, many: string): string => `${number} ${number === 1 ? one : many}`;
-
-function describe({ height, hash, transactions }: Block): string {
-  const entries = count(transactions.length - 1, 'entry', 'entries');
-  return `block ${height} (${hash.slice(0, 12)}) by ${transactions[0]?.text}, with ${entries}`;
-}
-
 // 6. Gossip
 //
 // A node is connected to a few others, its peers. It passes on whatever is both new and valid. News thus reaches every
@@ -408,15 +401,15 @@ function refuse(what: string, error: unknown): string {
   return error.message;
 }
 
+function tellPeers(message: Message, except?: Peer): void {
+  for (const peer of peers.values()) if (peer !== except) peer.send(message);
+}
+
 function announceTip(except?: Peer): void {
-  say(`The tip is now ${describe(tip)}.`);
-  const newBlock = { block: { raw: tip.raw }, tip: ourTip() };
-  for (const peer of peers.values().filter((other) => other !== except)) {
-    peer.inBackground(async () => {
-      const { result, code } = await peer.ask({ newBlock }, 'verdict');
-      if (result === 'RESULT_REJECTED') say(`${peer.name} refused our block: it breaks the rule ${code}.`);
-    });
-  }
+  const { height, hash, transactions } = tip;
+  const entries = count(transactions.length - 1, 'entry', 'entries');
+  say(`The tip is now block ${height} (${hash.slice(0, 12)}) by ${transactions[0]?.text}, with ${entries}.`);
+  tellPeers({ newBlock: { block: { raw: tip.raw }, tip: ourTip() } }, except);
 }
 
 function receiveBlock(raw: Buffer, sender?: Peer): Verdict {
@@ -448,15 +441,13 @@ function receiveEntries(received: Raw[], source: string, sender?: Peer): void {
     }
   }
   if (added.length > 3) say(`${added.length} entries from ${source} wait for a block.`);
-  else for (const { text } of added) say(`An entry from ${source} waits for a block: "${shorten(text)}"`);
+  else for (const { text } of added) say(`An entry from ${source} waits for a block: "${text}"`);
   while (added.length > 0) {
     const transactions = oneMessageOf(added, MAX_ENTRIES_SENT);
     added.splice(0, transactions.length);
-    for (const peer of peers.values()) if (peer !== sender) peer.send({ newTransactions: { transactions } });
+    tellPeers({ newTransactions: { transactions } }, sender);
   }
 }
-
-const shorten = (text: string): string => (text.length > 24 ? `${text.slice(0, 21)}...` : text);
 
 // 7. Catching up
 //
@@ -506,35 +497,18 @@ async function fetchBranch(peer: Peer): Promise<void> {
   }
 }
 
-async function fetchMempool(peer: Peer): Promise<void> {
-  const { ids } = await peer.ask({ getMempool: {} }, 'mempool');
-  const entries: Raw[] = [];
-  while (ids.length > 0) {
-    // Even 60 of the largest entries fit in one message, so no answer is cut short.
-    const { transactions } = await peer.ask({ getTransactions: { ids: ids.splice(0, 60) } }, 'transactions');
-    entries.push(...transactions);
-  }
-  receiveEntries(entries, peer.name, peer);
-}
-
 // 8. Answering
 //
 // All nodes are equal, so we answer the same questions that we ask.
 
 function answer(message: Message, peer: Peer): Message {
-  const { ping, getPeers, getChainLength, newBlock, newTransactions } = message;
-  const { getHeaders, getBlocks, getMempool, getTransactions } = message;
+  const { ping, getPeers, newBlock, newTransactions, getHeaders, getBlocks, getMempool, getTransactions } = message;
   if (ping) return { pong: { tip: ourTip() } };
-  if (getChainLength) return { chainLength: { tip: ourTip() } };
   if (getPeers) return { peers: { peers: [] } };
   if (newBlock) return { verdict: receiveBlock(newBlock.block.raw, peer) };
   if (newTransactions) receiveEntries(newTransactions.transactions, peer.name, peer);
-  if (getHeaders) return { headers: { headers: headersAfter(getHeaders.locator, getHeaders.stopHash) } };
-  if (getBlocks) {
-    const { hashes, startIndex = 0, limit } = getBlocks;
-    const found = hashes.length > 0 ? lookUp(hashes, blocks) : chain.slice(startIndex);
-    return { blocks: { blocks: oneMessageOf(found, Math.min(limit || Infinity, MAX_BLOCKS_REQUESTED)) } };
-  }
+  if (getHeaders) return { headers: { headers: headersAfter(getHeaders.locator) } };
+  if (getBlocks) return { blocks: { blocks: oneMessageOf(lookUp(getBlocks.hashes, blocks), MAX_BLOCKS_REQUESTED) } };
   if (getMempool) return { mempool: { ids: Array.from(mempool.keys().take(MAX_MEMPOOL_IDS), toBytes) } };
   if (getTransactions) {
     return { transactions: { transactions: oneMessageOf(lookUp(getTransactions.ids, mempool), MAX_ENTRIES_SENT) } };
@@ -546,10 +520,9 @@ function lookUp<T>(hashes: Buffer[], store: Map<Hash, T>): T[] {
   return hashes.flatMap((hash) => store.get(toHex(hash)) ?? []);
 }
 
-function headersAfter(theirLocator: Buffer[], stopHash: Buffer | undefined): Raw[] {
+function headersAfter(theirLocator: Buffer[]): Raw[] {
   const shared = lookUp(theirLocator, blocks).find(isFollowed) ?? genesis;
-  const last = lookUp(stopHash ? [stopHash] : [], blocks).find(isFollowed) ?? tip;
-  const next = chain.slice(shared.height + 1, Math.min(last.height, shared.height + MAX_HEADERS) + 1);
+  const next = chain.slice(shared.height + 1, shared.height + 1 + MAX_HEADERS);
   return next.map(({ raw }) => ({ raw: raw.subarray(0, 80) }));
 }
 
@@ -589,16 +562,7 @@ async function mineBlock(): Promise<void> {
 const HELP = 'Type a text to post it as an entry, or /mine or /mine 3 to mine. Ctrl-C stops.';
 say(`This is ${settings.name}, a node of the network "${settings.network}".`, HELP);
 
-joinNetwork({
-  genesisHash: toBytes(genesis.hash),
-  ourTip,
-  answer,
-  onTip: catchUp,
-  async onConnect(peer, theirTip) {
-    await catchUp(peer, theirTip);
-    await fetchMempool(peer);
-  },
-});
+joinNetwork({ genesisHash: toBytes(genesis.hash), ourTip, answer, onTip: catchUp });
 
 async function mine(blockCount: number): Promise<void> {
   say(`Mining. A block takes ${workOf(nextBits(tip))} tries on average.`);

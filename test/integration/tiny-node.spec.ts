@@ -3,7 +3,6 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { createBlock, type Block } from '../../src/consensus/block.js';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
-import { hashToBytes } from '../../src/consensus/codec.js';
 import { createCoinbase } from '../../src/consensus/coinbase.js';
 import { encodeDataTransaction } from '../../src/consensus/data-transaction.js';
 import { hash256 } from '../../src/consensus/hash.js';
@@ -191,7 +190,7 @@ describe('beside one real node', () => {
     return blocks;
   }
 
-  it("is a late node's only source of 3,000 blocks and many entries, fetches them back, and is banned only if changed", async () => {
+  it("is a late node's only source of 3,000 blocks and many entries, fetches the blocks back, and is banned only if changed", async () => {
     const blocks = longChain(3000);
     expect(new Set(blocks.map(({ header }) => header.bits)).size).toBeGreaterThan(2);
     const source = await startListening(RULES);
@@ -217,13 +216,10 @@ describe('beside one real node', () => {
     post();
     await hasAll(blocks.at(-1)?.hash, 4400);
 
-    const value = { locator: [hashToBytes(blocks[9]!.hash)], stopHash: hashToBytes(blocks[11]!.hash) };
-    const { headers } = await feeder.session.request({ $case: 'getHeaders', value }, 'headers', TIMEOUT_MS);
-    expect(headers.map(({ raw }) => hash256(raw))).toEqual([blocks[10]!.hash, blocks[11]!.hash]);
-
     const late = startTiny([...RULES, '--peer', real.p2pAddress, '--name', 'late']);
     await late.says('The tip is now block 3000 ');
-    await late.says('4400 entries from real');
+    source.tiny.type('relayed by the real node');
+    await late.says('An entry from real waits for a block: "relayed by the real node"');
     late.type('/mine');
     await source.tiny.says('The tip is now block 3001 ');
     await expectNoPenalty(real);
@@ -231,7 +227,7 @@ describe('beside one real node', () => {
     const greedy = startTiny([...RULES, '--peer', real.p2pAddress], changedCopy('REQUESTED = 512', 'REQUESTED = 513'));
     await greedy.says('Reason: banned');
     await greedy.says('oversized-message');
-    await greedy.says('minichain bans remove');
+    await greedy.says('minichain bans remove tiny');
   });
 
   /** Returns a folder with a tiny node in whose source one text is replaced. */
@@ -336,6 +332,12 @@ describe('beside one real node', () => {
       expect(await verdicts(bytes), kind).toEqual([code, code]);
     }
     for (const [verdict, raw] of casesOfEachRule()) expect(await verdicts(raw)).toEqual([verdict, verdict]);
+  });
+
+  it('says that the real node has no free slot', async () => {
+    const real = await (await processes.create('real', { NETWORK_MAX_PEERS: '1' })).spawn().ready();
+    await startTiny([...RULES, '--peer', real.p2pAddress]).says('Connected to real.');
+    await startTiny([...RULES, '--peer', real.p2pAddress, '--name', 'second']).says('no free slot');
   });
 
   it('says what to do if no node answers, connects once one does, and responds while it mines', async () => {
