@@ -92,7 +92,7 @@ function readFields(reader: Reader): Fields {
     return { kind: 'coinbase', height: reader.uint(4), extraNonce: reader.take(8), text: readMiner(reader) };
   if (kind === 2) return { kind: 'signed', key: reader.take(32), signature: reader.take(64), text: readText(reader) };
   demand(kind === 1, 'bad-txn-kind');
-  demand(reader.uint(8) < Date.UTC(10_000, 0), 'bad-txn-timestamp');
+  demand(reader.uint(8) < Date.UTC(10_000, 0), 'bad-txn-timestamp'); // The entry's time in ms, which we do not keep.
   return { kind: 'plain', salt: reader.take(reader.varint()), text: readText(reader) };
 }
 
@@ -116,7 +116,7 @@ function makeCoinbase(height: number, extraNonce: Buffer, miner: string): Buffer
 /** The random salt gives equal texts different ids. Its size avoids a total of 64 bytes, which part 4 forbids. */
 function makeEntry(text: string): Buffer {
   const data = Buffer.from(text);
-  const salt = randomBytes(data.length === 37 ? 17 : 16);
+  const salt = randomBytes(data.length === 37 ? 17 : 16); // The other fields take 27 bytes.
   return Buffer.concat([uint(1, 1), uint(8, Date.now()), varint(salt.length), salt, varint(data.length), data]);
 }
 
@@ -161,7 +161,7 @@ interface Header {
   merkleRoot: Hash;
   /** Seconds since 1970, by the miner's clock. */
   time: number;
-  /** The target as a floating-point number: one byte for its size in bytes, a sign bit, and its first 23 bits. */
+  /** The target, as its size in bytes and its first three bytes: 0x1f00ffff is 0x00ffff and then 28 zero bytes. */
   bits: number;
 }
 
@@ -186,11 +186,11 @@ function bitsOf(target: bigint): number {
   return size * 2 ** 24 + Number((target << 24n) >> BigInt(8 * size));
 }
 
-/** At difficulty 4, a hash must start with at least four zeros in hex. */
+/** The first target, and the easiest allowed. At difficulty 4, a hash must start with at least four zeros in hex. */
 const EASIEST_BITS = bitsOf(16n ** BigInt(64 - settings.difficulty) - 1n);
 
 function checkProofOfWork(header: Header): void {
-  const isNegative = (header.bits & 0x80_0000) !== 0;
+  const isNegative = (header.bits & 0x80_0000) !== 0; // Bitcoin's format has a sign bit, which must not be set.
   demand(!isNegative && targetOf(header.bits) <= targetOf(EASIEST_BITS) && meetsTarget(header), 'high-hash');
 }
 
@@ -255,7 +255,7 @@ function* ancestry(last: Block): Generator<Block, undefined> {
   for (let block: Block | undefined = last; block; block = block.parent) yield block;
 }
 
-/** A network may adjust its target at intervals: down if blocks came too fast, and up if they came too slowly. */
+/** A network may adjust its target: down (harder) if blocks came too fast, and up (easier) if they came too slowly. */
 function nextBits(parent: Block): number {
   const { retargetInterval, targetSpacing } = settings;
   if (retargetInterval === 0 || (parent.height + 1) % retargetInterval !== 0) return parent.bits;
@@ -322,7 +322,10 @@ const mempool = new Map<Hash, Transaction>();
 
 const isFollowed = (block: Block): boolean => chain[block.height] === block;
 
-/** On a tie we stay with the branch that we saw first, until the next block decides. */
+/**
+ * Work counts, and not height: by faking times, a miner can keep a branch's target easy and make many cheap blocks.
+ * On a tie we stay with the branch that we saw first, until the next block decides.
+ */
 function isBetterThanTip(block: Block): boolean {
   return block.chainWork > tip.chainWork;
 }
@@ -337,9 +340,10 @@ function acceptBlock(raw: Buffer): 'ACCEPTED' | 'DUPLICATE' | 'ORPHAN' {
   // A failure here does not make the hash invalid. Anyone can put false transactions behind an honest header.
   const block = readBlock(raw, parent);
   try {
-    demand(parent !== undefined, 'bad-prevblk');
+    demand(parent !== undefined, 'bad-prevblk'); // The child of an invalid block is invalid.
     checkBlock(block, parent);
   } catch (error) {
+    // A block from the future may become valid later.
     if (error instanceof BrokenRule && error.message !== 'time-too-new') invalid.add(block.hash);
     throw error;
   }
@@ -388,6 +392,7 @@ function oneMessageOf(items: Raw[], maxCount: number): Raw[] {
   return taken;
 }
 
+/** Real nodes read the work to decide whether to fetch our branch. We read only the hash of a peer's tip. */
 function ourTip(): Tip {
   const work = tip.chainWork.toString(16);
   const chainWork = Buffer.from(work.length % 2 === 0 ? work : `0${work}`, 'hex');
