@@ -236,10 +236,9 @@ export class ProposerRule {
   }
 
   #updatePace(hasNewBlock: boolean, round: number): void {
-    const { chain, clock, finality, mempool, ruleSwitch } = this.#deps;
+    const { chain, clock, mempool, ruleSwitch } = this.#deps;
     const [base, nowMs, previous] = [this.#base, clock.monotonicMs(), this.#openTerm];
-    // While the newest certified block is missing, successful rounds look like failed ones.
-    if (base === undefined || finality.missing !== undefined) return;
+    if (base === undefined || this.#lacksOutcome) return;
     const term = termOf(Math.max(round, this.#reachedRound, base.round + 1), base);
     this.#openTerm = hasNewBlock ? term : Math.max(term, previous);
     if (hasNewBlock) this.#pace.succeed(this.entries.bytesOf(base.block), nowMs);
@@ -278,6 +277,16 @@ export class ProposerRule {
 
   #isAtHandover(base: Base): boolean {
     return (this.#deps.scan.handover?.block.height ?? Infinity) <= base.block.height;
+  }
+
+  /**
+   * Whether the newest certificate or its block has yet to arrive. Until then, successful rounds look like failed ones.
+   * A prepare names the round of its member's certificate, and counts once more members agree than may be faulty.
+   */
+  get #lacksOutcome(): boolean {
+    const { certified, missing } = this.#deps.finality;
+    const ahead = this.#names.filter((name) => (this.#prepareOf(name)?.source ?? 0) > certified.round);
+    return missing !== undefined || ahead.length > this.#names.length - quorumOf(this.#names.length);
   }
 
   /** Undefined while the node lacks the certified block. */
