@@ -111,6 +111,11 @@ it.each<[string, (Scene | number)[], string[]]>([
     [{ acmeLength: 50 }, 1, { acmeLength: 50 }],
     ['0 acme: 16 blocks from 1'],
   ],
+  [
+    'in an open round, they are requested only after its votes',
+    [{ ...openRound, acmeLength: 50 }, 200],
+    ['150 acme: votes', '150 acme: 16 blocks from 1'],
+  ],
   ['but not beyond its allowance', [{ acmeLength: 50, isAllowanceUsedUp: true }], []],
   ['and not while the rule is off, because a sync fetches them', [{ acmeLength: 50, isOn: false }], []],
 ])('%s', async (_, steps, expected) => {

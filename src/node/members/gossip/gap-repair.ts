@@ -55,8 +55,8 @@ export class GapRepair {
       const sender = [...peers()].find((peer) => peer.key === key);
       if (sender !== undefined) this.#fetch(sender, { hashes: [hash] });
     }
-    this.#fetchUnproposed();
     const { certifiedRound, finalRound, hasGap } = plan();
+    if (!hasGap) this.#fetchUnproposed(peers());
     const progress = [finalRound, certifiedRound, ...wanted].join();
     if (progress !== this.#progress) {
       this.stop();
@@ -80,6 +80,7 @@ export class GapRepair {
       this.#deps.requestVotes(this.#waitMs < MAX_WAIT_MS ? [peer] : peers);
       const hashes = this.#wantedBlocks.filter((hash) => !this.#deps.isVerifying(hash));
       if (hashes.length > 0) this.#fetch(peer, { hashes });
+      else this.#fetchUnproposed([peer]);
     }
     this.#timer = undefined;
     this.#waitMs = Math.min(MAX_WAIT_MS, Math.round(this.#waitMs * WAIT_GROWTH));
@@ -94,13 +95,18 @@ export class GapRepair {
     return isInTransit(waitedMs) || (waitedMs < plan().timeoutMs && peers.some(isResponding));
   }
 
-  /** While blocks are rationed, no sync fetches the rest of a long `POST /mine`, so an idle node requests it in parts. */
-  #fetchUnproposed(): void {
-    const { admission, chain, isInTransit, peers, plan } = this.#deps;
+  /**
+   * While blocks are rationed, no sync fetches the rest of a long `POST /mine`, so an idle node requests it in parts.
+   *
+   * During a gap, a peer's further blocks may be final already. The request then follows the one for that peer's votes,
+   * because the certificates that show this node to be lagging would otherwise queue behind the blocks.
+   */
+  #fetchUnproposed(peers: Iterable<Peer>): void {
+    const { admission, chain, isInTransit, plan } = this.#deps;
     const { finalBlock, otherBlocks, proposals } = plan();
     const { tip } = chain;
     if (otherBlocks.name === 'all' || tip.hash !== finalBlock.hash || isInTransit(0)) return;
-    for (const peer of peers()) {
+    for (const peer of peers) {
       if (peer.tip.length <= tip.height + 1 || this.#busy.has(peer) || !admission.hasAllowance(peer)) continue;
       if (proposals.includes(peer.tip.hash)) continue;
       const tips = `${peer.tip.hash} ${tip.hash}`;
