@@ -2,7 +2,7 @@ import type { NetworkInterfaceInfo } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import { parseConfig } from '../../node/base/config/load-config.js';
 import { invitation } from './invitation.js';
-import { ownHosts } from './own-hosts.js';
+import { ownHosts } from '../../node/base/config/own-hosts.js';
 
 function interfaceWith(address: string, internal = false): NetworkInterfaceInfo {
   const rest = { netmask: '', mac: '', internal, cidr: null };

@@ -2,7 +2,7 @@ import { formatAddress, parseAddress } from '../../node/base/config/address.js';
 import { formatJoin } from '../../node/base/config/join-text.js';
 import type { NodeConfig } from '../../node/base/config/node-config.js';
 import { wrapped } from '../output/format.js';
-import { ownHosts } from './own-hosts.js';
+import { ownHosts } from '../../node/base/config/own-hosts.js';
 
 /** Placeholder for the address of a machine that is not connected to a network yet. */
 const UNKNOWN = 'ADDRESS';

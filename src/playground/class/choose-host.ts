@@ -1,5 +1,5 @@
 import { CliError, EXIT } from '../../cli/exit.js';
-import { ownHosts, type OwnHost } from '../../cli/open/own-hosts.js';
+import { ownHosts, type OwnHost } from '../../node/base/config/own-hosts.js';
 import type { Terminal } from '../../cli/output/terminal.js';
 import { ask, isInteractive } from './prompt.js';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
-import { isWildcardHost } from '../../node/base/config/address.js';
+import { isWildcardHost } from './address.js';
 
 export interface OwnHost {
   readonly host: string;
