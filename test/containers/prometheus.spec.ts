@@ -6,6 +6,7 @@ import { HardenedContainer, runToEnd } from '../support/docker-container.js';
 import { checkClusterInvariants } from '../support/docker-invariants.js';
 import { PostStream } from '../support/docker-perturbations.js';
 import { DockerPrometheus, PROMETHEUS_IMAGE, type Series } from '../support/docker-prometheus.js';
+import { PromQuery } from '../support/promql.js';
 import { waitFor } from '../support/wait.js';
 import { describeWithEngine, imageUnderTest } from './cluster.js';
 import { MEMBERS, createMembersCluster, startMembers } from './monitored-members.js';
@@ -85,7 +86,8 @@ describeWithEngine("Prometheus, with the project's configuration", () => {
     const queries = [
       ...dashboardQueries(cluster.nodes.map((node) => node.nodeId)).map(({ source, panel, expr }) => ({
         what: `${source}, ${panel}: ${expr}`,
-        expr,
+        // A ranking of faults is empty in a healthy cluster, unless its threshold is removed.
+        expr: expr.startsWith('topk(') ? new PromQuery(expr).measured : expr,
       })),
       ...alertQueries().map(({ alert, measured }) => ({ what: `${alert}: ${measured}`, expr: measured })),
     ];

@@ -57,6 +57,22 @@ it('no query selects a bucket by a whole number, which Prometheus 2 stores as 1 
   expect(queries.filter(({ expr }) => /\b(le|quantile)[!=~]+"\d+(\.0)?"/.test(expr))).toEqual([]);
 });
 
+it("no query shows the genesis block's age as the tip's", () => {
+  const ages = dashboardQueries().filter(({ expr }) => expr.includes('minichain_tip_age_seconds'));
+  expect(ages).not.toEqual([]);
+  expect(ages.filter(({ expr }) => !/ and minichain_chain_height\{.*\} > 0/.test(expr))).toEqual([]);
+});
+
+it('a ranking leaves out what never happened, and says why it is empty', () => {
+  const panels = [...dashboards.values()].flatMap((dashboard) => dashboard.panels);
+  const rankings = panels.filter(({ targets }) => targets?.some(({ expr }) => expr.includes('topk(')));
+  expect(rankings).not.toEqual([]);
+  for (const { title, targets = [], fieldConfig } of rankings) {
+    for (const { expr } of targets) expect(expr, title).toMatch(/ > 0$/);
+    expect(fieldConfig?.defaults.noValue, title).toBeDefined();
+  }
+});
+
 describe.each([...dashboards])('%s', (_, dashboard) => {
   const { panels, templating, annotations, links } = dashboard;
   const contents = panels.filter(({ type }) => type !== 'row');
