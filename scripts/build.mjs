@@ -196,7 +196,8 @@ function linkCommand() {
 function checkSetup() {
   // Vite treats # and ? in a path as URL syntax. The built files are not affected.
   if (/[#?]/.test(root)) stop(`the pages cannot be built in a folder with # or ? in its path: rename ${root}`);
-  if (!existsSync(join(root, 'node_modules'))) stop(`the packages are not installed: run \`npm ci\` in ${root}`);
+  // The dev container leaves an empty node_modules on the host.
+  if (!existsSync(join(root, 'node_modules/.bin'))) stop(`the packages are not installed: run \`npm ci\` in ${root}`);
   if (['buf', 'nest', 'asc'].every((tool) => existsSync(join(root, 'node_modules/.bin', tool)))) return;
   const why = 'NODE_ENV=production and --omit=dev leave them out';
   stop(`the packages that build minichain are not installed (${why}): run \`npm ci --include=dev\` in ${root}`);

@@ -77,6 +77,7 @@ describe('scripts', () => {
 
   it.each([
     ['the packages', [], /^minichain: the packages are not installed: run `npm ci` in [^\n]*\n$/],
+    ['the contents of node_modules', ['node_modules'], /^minichain: the packages are not installed: [^\n]*\n$/],
     [
       'the packages for building',
       ['node_modules/.bin'],
@@ -95,6 +96,14 @@ describe('scripts', () => {
     cpSync(join(copy, 'package.json'), join(folder, 'package.json'));
     const { code, err } = await run(process.execPath, [join(folder, 'scripts/start.mjs')]);
     expect([code, err]).toEqual([1, expect.stringMatching(/^minichain: [^\n]*# or \? in its path: rename [^\n]*\n$/)]);
+  });
+
+  it('./minichain reports in one line that its Node.js is for another system', async () => {
+    cpSync(join(ROOT, 'minichain'), join(copy, 'minichain'));
+    mkdirSync(join(copy, 'node_modules/.bin'), { recursive: true });
+    writeFileSync(join(copy, 'node_modules/.bin/node'), Buffer.from('7f454c4600000000', 'hex'), { mode: 0o755 });
+    const { code, err } = await run(join(copy, 'minichain'), ['--version']);
+    expect([code, err]).toEqual([1, expect.stringMatching(/^minichain: [^\n]*another system: run `npm ci`[^\n]*\n$/)]);
   });
 
   it.each([1, 2, 3])('start-node%i.sh runs its node', async (n) => {

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { isForeignHost } from '../../src/node/api/http/guards.js';
@@ -8,6 +8,7 @@ import { planCluster, withLab } from '../../src/playground/cluster/plan-cluster.
 import { temporaryDirectory } from '../support/temp-dir.js';
 
 const container = JSON.parse(readFileSync('.devcontainer/devcontainer.json', 'utf8')) as {
+  readonly initializeCommand: string;
   readonly postAttachCommand: string;
 };
 const CODESPACE = { CODESPACE_NAME: 'octocat-parakeet', GITHUB_CODESPACES_PORT_FORWARDING_DOMAIN: 'ports.example.dev' };
@@ -40,6 +41,21 @@ it("the dev container forwards and opens the first node's port, and no other", (
     portsAttributes: { [httpPort]: { onAutoForward: 'openBrowser' } },
     otherPortsAttributes: { onAutoForward: 'ignore' },
   });
+});
+
+it("the dev container installs its packages into a volume, and not into the host's clone", () => {
+  expect(container).toMatchObject({
+    mounts: [expect.stringContaining('target=${containerWorkspaceFolder}/node_modules,type=volume')],
+  });
+});
+
+it("the host's user creates the mount point, and packages that are already there stay", () => {
+  const cwd = temporaryDirectory();
+  const initialize = (): unknown => execFileSync('sh', ['-c', container.initializeCommand], { cwd, stdio: 'ignore' });
+  initialize();
+  writeFileSync(join(cwd, 'node_modules/own'), '');
+  initialize();
+  expect(readdirSync(join(cwd, 'node_modules'))).toEqual(['own']);
 });
 
 it('outside Codespaces, attaching starts the cluster with its default settings', () => {
