@@ -99,7 +99,10 @@ describe('start --open on one machine and start --join on another', () => {
 
   /** Waits for the join command that a node prints, and returns it. */
   const invitationOf = (machine: Machine): Promise<string> =>
-    waitFor('the node prints the join command', () => /^ {2}(minichain start --join .*)$/m.exec(machine.output)?.[1]);
+    waitFor(
+      'the node prints the join command',
+      () => /^ {2}(minichain start --open --join .*)$/m.exec(machine.output)?.[1],
+    );
 
   it.each([
     ['with the default settings', {}],

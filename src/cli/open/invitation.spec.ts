@@ -1,60 +1,72 @@
-import type { NetworkInterfaceInfo } from 'node:os';
-import { describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { machineWith } from '../../../test/support/machine.js';
 import { parseConfig } from '../../node/base/config/load-config.js';
-import { invitation } from './invitation.js';
-import { ownHosts } from '../../node/base/config/own-hosts.js';
+import { invite } from './invitation.js';
+import type { Machine } from './reachability.js';
 
-function interfaceWith(address: string, internal = false): NetworkInterfaceInfo {
-  const rest = { netmask: '', mac: '', internal, cidr: null };
-  return address.includes(':')
-    ? { address, family: 'IPv6', scopeid: 0, ...rest }
-    : { address, family: 'IPv4', ...rest };
+let machine: Machine;
+let said: string;
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  machine = machineWith({ wlan0: ['192.168.1.7'], docker0: ['172.17.0.1'] });
+  said = '';
+});
+afterEach(() => vi.useRealTimers());
+
+function start(env: Record<string, string> = {}, columns = 1_000): void {
+  const config = parseConfig({ env: { MINICHAIN_NODE_NODE_ID: 'a', ...env }, flags: { open: true } });
+  const output = { write: (text: string | Uint8Array) => (said += String(text)), isTTY: true, columns };
+  onTestFinished(invite(config, output, () => machine));
 }
 
-const INTERFACES = {
-  lo: [interfaceWith('127.0.0.1', true), interfaceWith('::1', true)],
-  docker0: [interfaceWith('172.17.0.1')],
-  eth1: [interfaceWith('169.254.7.7')],
-  eth2: [interfaceWith('10.0.0.7')],
-  wlan0: [interfaceWith('fe80::1'), interfaceWith('2001:db8::7'), interfaceWith('192.168.1.7')],
-  tailscale0: [interfaceWith('100.64.0.7')],
-};
+/** Returns what is printed after the machine's addresses have changed to these. */
+function changeTo(addresses: Record<string, string[]>): string {
+  said = '';
+  machine = machineWith(addresses);
+  vi.runOnlyPendingTimers();
+  return said;
+}
 
-describe('ownHosts', () => {
-  const hosts = (listenHost: string, route?: string) => ownHosts(listenHost, INTERFACES, route).map(({ host }) => host);
-
-  it("lists the default route's address first, and container and tunnel addresses last", () => {
-    expect(hosts('0.0.0.0', 'wlan0')).toEqual(['192.168.1.7', '10.0.0.7', '172.17.0.1', '100.64.0.7', '169.254.7.7']);
-    expect(hosts('0.0.0.0', 'none')[0]).toBe('10.0.0.7');
-  });
-
-  it('lists IPv6 addresses only if the node listens on IPv6', () => {
-    expect(hosts('::', 'wlan0')).toContain('2001:db8::7');
-    expect(hosts('10.0.0.7', 'wlan0')).toEqual(['10.0.0.7']);
-  });
+it('prints the command on its own line at any width, and lists the other addresses', () => {
+  start({ MINICHAIN_NETWORK_NAME: 'a-name-that-is-rather-long' }, 40);
+  expect(said).toMatch(
+    /\n\n {2}minichain start --open --join 192\.168\.1\.7:9091\/a-name-that-is-rather-long\/\w{8}\n\n/,
+  );
+  expect(said).toContain('172.17.0.1 (docker0)');
+  expect(said).not.toContain('Warning');
 });
 
-describe('invitation', () => {
-  const configOf = (env: Record<string, string> = {}) =>
-    parseConfig({ env: { MINICHAIN_NODE_NODE_ID: 'a', ...env }, flags: { open: true } });
+it('says what the command opens', () => {
+  start();
+  expect(said).toMatch(/--open, their nodes accept peers too \(TCP port 9091.*does not open REST/);
+});
 
-  it('prints the command on its own line at any width, and lists the other addresses', () => {
-    const text = invitation(configOf({ MINICHAIN_NETWORK_NAME: 'a-name-that-is-rather-long' }), 40, [
-      { host: '192.168.1.7', name: 'wlan0' },
-      { host: '172.17.0.1', name: 'docker0' },
-    ]);
-    expect(text).toMatch(/\n\n {2}minichain start --join 192\.168\.1\.7:9091\/a-name-that-is-rather-long\/\w{8}\n\n/);
-    expect(text).toContain('172.17.0.1 (docker0)');
-  });
+it('trusts an advertised address of another machine', () => {
+  machine = machineWith({ eth0: ['172.17.0.2'] }, { enclosure: 'container' });
+  start({ MINICHAIN_NODE_ADVERTISED_ADDRESS: 'node.example.org:443' });
+  expect(said).toContain('--join node.example.org:443\n');
+  expect(said).not.toContain('Warning');
+});
 
-  it('uses the advertised address', () => {
-    const env = { MINICHAIN_NODE_ADVERTISED_ADDRESS: 'node.example.org:443' };
-    expect(invitation(configOf(env))).toContain('--join node.example.org:443\n');
-  });
+it('prints a placeholder if this machine has no address yet, and the real command once it has one', () => {
+  machine = machineWith({});
+  start();
+  expect(said).toMatch(/--join ADDRESS:9091\n.*Warning: This machine is not connected to a network/s);
+  expect(changeTo({ wlan0: ['192.168.1.7'] })).toContain('--join 192.168.1.7:9091\n');
+});
 
-  it('prints a placeholder if this machine has no address yet', () => {
-    const text = invitation(configOf(), Infinity, []);
-    expect(text).toContain('--join ADDRESS:9091\n');
-    expect(text).toContain('This machine is not connected to a network');
-  });
+it('prints the new command after a change to a hotspot, and nothing while the address stays', () => {
+  start();
+  expect(changeTo({ wlan0: ['192.168.1.7'] })).toBe('');
+  expect(changeTo({})).toMatch(/^\s*This machine's address has changed\.\s*Warning: .*not connected/);
+  expect(changeTo({ wlan0: ['172.20.10.2'] })).toContain('--join 172.20.10.2:9091\n');
+});
+
+it.each([
+  ['MINICHAIN_NODE_P2P_HOST', '192.168.1.7', '172.20.10.2'],
+  ['MINICHAIN_NODE_ADVERTISED_ADDRESS', '192.168.1.7:9091', '172.20.10.2:9091'],
+])('names the new value if the address in %s has gone', (variable, old, current) => {
+  start({ [variable]: old });
+  expect(changeTo({ wlan0: ['172.20.10.2'] })).toContain(`(${variable}) to "${current}"`);
 });

@@ -1,5 +1,5 @@
 import { CliError, EXIT } from '../../cli/exit.js';
-import { ownHosts, type OwnHost } from '../../node/base/config/own-hosts.js';
+import { ownHosts, readNetwork, type OwnNetwork } from '../../node/base/config/own-hosts.js';
 import type { Terminal } from '../../cli/output/terminal.js';
 import { ask, isInteractive } from './prompt.js';
 
@@ -7,7 +7,9 @@ import { ask, isInteractive } from './prompt.js';
  * Returns the address at which phones reach this machine. If there are several, the user is asked to choose.
  * @throws CliError (usage)
  */
-export async function chooseHost(terminal: Terminal, hosts: readonly OwnHost[] = ownHosts('0.0.0.0')): Promise<string> {
+export async function chooseHost(terminal: Terminal, network: OwnNetwork = readNetwork()): Promise<string> {
+  // A machine has many IPv6 addresses, and they are hard to type. Offer one only if it is the best address.
+  const hosts = ownHosts('::', network).filter(({ host }, i) => i === 0 || !host.includes(':'));
   const [first] = hosts;
   if (first === undefined) {
     const hint = 'join the Wi-Fi of the phones, or try it on this machine alone with --class-host 127.0.0.1';

@@ -12,7 +12,7 @@ function troubles(port: number): readonly (readonly [string, string])[] {
     ['Firewall', `The link opens on this machine but not on any phone: allow TCP port ${port} in the firewall.`],
     [
       'Guest network',
-      'The firewall is open but no phone can connect: the Wi-Fi keeps devices apart (client isolation). Use the hotspot of a phone or of this machine.',
+      'The firewall is open but no phone can connect: the Wi-Fi keeps devices apart (client isolation). Use the hotspot of a phone or of this machine, and start the class again.',
     ],
   ];
 }

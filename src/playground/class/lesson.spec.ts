@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { machineWith } from '../../../test/support/machine.js';
 import { removableDirectory } from '../../../test/support/removable-directory.js';
 import { planCluster } from '../cluster/plan-cluster.js';
 import type { Terminal } from '../../cli/output/terminal.js';
@@ -28,13 +29,14 @@ function terminal(lines?: readonly string[]): Terminal {
 }
 
 describe('chooseHost', () => {
-  const hosts = [
-    { host: '192.168.1.20', name: 'wlan0' },
-    { host: '10.0.0.7', name: 'eth0' },
-  ];
+  const hosts = machineWith({ wlan0: ['192.168.1.20'], eth0: ['10.0.0.7'] });
 
   it('returns the only address without asking', async () => {
-    expect(await chooseHost(terminal(), hosts.slice(1))).toBe('10.0.0.7');
+    expect(await chooseHost(terminal(), machineWith({ eth0: ['fd00::5', '10.0.0.7'] }))).toBe('10.0.0.7');
+  });
+
+  it('returns an IPv6 address if the machine has no other', async () => {
+    expect(await chooseHost(terminal(), machineWith({ wlan0: ['fd00::5', 'fd00::6'] }))).toBe('fd00::5');
   });
 
   it.each([
@@ -47,7 +49,7 @@ describe('chooseHost', () => {
 
   it('fails if there are several addresses and no terminal, or no address at all', async () => {
     await expect(chooseHost(terminal(), hosts)).rejects.toThrow(/--class-host: 192\.168\.1\.20 \(wlan0\), 10/);
-    await expect(chooseHost(terminal(), [])).rejects.toThrow('this machine is not connected to a network');
+    await expect(chooseHost(terminal(), machineWith({}))).rejects.toThrow('this machine is not connected to a network');
   });
 });
 
@@ -125,6 +127,12 @@ describe('at the end of a lesson', () => {
     await lesson.abort();
     expect(existsSync(join(lesson.directory, 'node1'))).toBe(true);
     expect(said).toContain(`stays in ${lesson.directory}`);
+  });
+
+  it('the remedy for a lost address reopens the same chain at the new one', async () => {
+    const { room, directory: path } = await played(terminal([]));
+    expect(room.host).toBe('192.168.1.20');
+    expect(room.moveTo('172.20.10.2')).toContain(`--data-dir ${path} --class-host 172.20.10.2 --class-port 8080`);
   });
 
   it('the invitation fits 80 columns', async () => {

@@ -1,6 +1,14 @@
 import { readFileSync } from 'node:fs';
-import { networkInterfaces } from 'node:os';
-import { isWildcardHost } from './address.js';
+import { isIP } from 'node:net';
+import os from 'node:os';
+import { canonicalIPv6, isLoopback, isWildcardHost, unmapAddress } from './address.js';
+
+export interface OwnNetwork {
+  /** Empty if the system does not permit listing them, as on Android. */
+  readonly interfaces: ReturnType<typeof os.networkInterfaces>;
+  /** The interface of the default route, if it is known. */
+  readonly route: string | undefined;
+}
 
 export interface OwnHost {
   readonly host: string;
@@ -14,22 +22,22 @@ export interface OwnHost {
  */
 const VIRTUAL =
   /^(br-|bridge|cali|cni|docker|flannel|lxc|lxd|podman|tailscale|tap|tun|utun|vboxnet|veth|virbr|vmnet|wg|zt)|VirtualBox|VMware|Hyper-V|WSL|Tailscale/i;
-/**
- * These two patterns match link-local addresses. An IPv4 link-local address means that the interface was not assigned a
- * real address. An IPv6 one is unusable as printed, because other machines would have to add their own interface name.
- */
-const UNMANAGED = /^169\.254\./;
+/** A link-local IPv6 address is unusable as printed, because other machines would have to add their own interface name. */
 const UNUSABLE = /^fe80:/i;
+
+export function readNetwork(): OwnNetwork {
+  try {
+    return { interfaces: os.networkInterfaces(), route: defaultInterface() };
+  } catch {
+    return { interfaces: {}, route: undefined };
+  }
+}
 
 /**
  * Returns the addresses at which other machines can reach a server that listens on `listenHost`. The address most
  * likely to work comes first.
  */
-export function ownHosts(
-  listenHost: string,
-  interfaces: ReturnType<typeof networkInterfaces> = networkInterfaces(),
-  route: string | undefined = defaultInterface(),
-): OwnHost[] {
+export function ownHosts(listenHost: string, { interfaces, route }: OwnNetwork): OwnHost[] {
   if (!isWildcardHost(listenHost)) return [{ host: listenHost, name: '' }];
   const found = Object.entries(interfaces).flatMap(([name, addresses = []]) =>
     addresses
@@ -38,13 +46,30 @@ export function ownHosts(
       .map(({ address }) => ({ host: address, name })),
   );
   const drawbacks: readonly ((own: OwnHost) => boolean)[] = [
-    ({ host }) => UNMANAGED.test(host),
+    isUnassigned,
+    isVirtual,
     ({ host }) => host.includes(':'),
-    ({ name }) => VIRTUAL.test(name),
     ({ name }) => name !== route,
   ];
   const rank = (own: OwnHost): string => drawbacks.map((has) => (has(own) ? 1 : 0)).join('');
   return found.toSorted((one, other) => rank(one).localeCompare(rank(other)));
+}
+
+export function isVirtual({ name }: OwnHost): boolean {
+  return VIRTUAL.test(name);
+}
+
+/** An interface gives itself a link-local IPv4 address if the network assigns none. */
+export function isUnassigned({ host }: OwnHost): boolean {
+  return host.startsWith('169.254.');
+}
+
+/** Reports whether a server's host is an IP address that no connected interface has. */
+export function isGone(host: string, { interfaces }: OwnNetwork): boolean {
+  if (isIP(host) === 0 || isWildcardHost(host) || isLoopback(host)) return false;
+  const wanted = canonicalIPv6(unmapAddress(host).replace(/%.*/, ''));
+  const addresses = Object.values(interfaces).flatMap((all = []) => all.map(({ address }) => canonicalIPv6(address)));
+  return addresses.length > 0 && !addresses.includes(wanted);
 }
 
 /** Returns the interface of the default route, or undefined if there is none or the system is not Linux. */

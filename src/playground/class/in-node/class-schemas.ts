@@ -46,6 +46,7 @@ export const classSchema = z
       .string()
       .meta({ description: 'The link with which phones join. Like `code`, it is empty unless the caller may write.' }),
     code: z.string().meta({ description: 'The room code, which is also part of the link.' }),
+    isAddressGone: z.boolean().meta({ description: 'Whether the machine has lost the address in `url`.' }),
     isOpen: z.boolean(),
     mode: z.enum(MODES).meta({
       description: '`all`: every guest finds about the same number of blocks; `fastest`: each hash counts the same.',

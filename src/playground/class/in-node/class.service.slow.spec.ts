@@ -98,3 +98,10 @@ it('a guest loses its slot after a long absence but keeps it during a brief disc
   await network.pass(16_000);
   room.connect(ada, NULL_STREAM);
 });
+
+it("the class reports that the machine lacks its link's address", async () => {
+  // No machine has this address, which is reserved for documentation. A simulated node does not listen on it.
+  const moved = await network.add('b', { settings: { ...SETTINGS, CLASS_HOST: '203.0.113.77' } });
+  await network.pass(5_000);
+  expect([room, moved.app.get(ClassService)].map((each) => each.view().isAddressGone)).toEqual([false, true]);
+});

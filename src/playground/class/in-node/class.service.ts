@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
 import type { TipChange } from '../../../node/core/chain/chain.events.js';
-import type { Clock, Timer } from '../../../node/base/common/clock.js';
+import { every, type Clock, type Timer } from '../../../node/base/common/clock.js';
 import type { Service } from '../../../node/base/common/lifecycle.js';
 import { guestLabel, guestNumber } from '../../../common/guest-label.js';
 import { HttpProblem, tryAgainLater } from '../../../node/base/common/http-problem.js';
@@ -9,6 +9,7 @@ import type { Random } from '../../../node/base/common/random.js';
 import { CLOCK, NODE_CONFIG, RANDOM } from '../../../node/base/common/injection-keys.js';
 import { formatAddress } from '../../../node/base/config/address.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
+import { isGone, readNetwork } from '../../../node/base/config/own-hosts.js';
 import { WorkDesk, type SubmitResult } from './desk/work-desk.js';
 import { EventFeed } from '../../../node/api/events/event-feed.js';
 import type { ClassEvent } from '../../../node/api/events/event-schemas.js';
@@ -25,6 +26,7 @@ const MAX_TEXT_CHARACTERS = 200;
 const MAX_MESSAGES = 50;
 /** The nodes resume their configured mining once no guest has mined for this long. */
 const GUESTS_IDLE_MS = 60_000;
+const ADDRESS_POLL_MS = 2_000;
 /** Range to which the hash rate claimed by a phone is clamped, in hashes per second. */
 const SPEEDS = { min: 10_000, max: 100_000_000 };
 
@@ -50,6 +52,8 @@ export class ClassService implements Service {
   #messages: Message[] = [];
   #isOpen = true;
   #approvesNames = false;
+  #isAddressGone = false;
+  #addressWatch: Timer | undefined;
   /**
    * Set while the nodes leave the mining to the guests. It fires once no guest has mined for GUESTS_IDLE_MS, and the
    * nodes then resume mining.
@@ -83,10 +87,12 @@ export class ClassService implements Service {
     this.desk.events.on('work', (work) => {
       for (const guest of this.#guests.all) this.#notifier.work(guest, work);
     });
+    this.#addressWatch = every(this.clock, ADDRESS_POLL_MS, () => this.#noteAddress());
   }
 
   /** Closes the event streams, because the HTTP servers would otherwise wait for them to end before shutting down. */
   stop(): void {
+    this.#addressWatch?.cancel();
     this.endStreams();
   }
 
@@ -198,6 +204,7 @@ export class ClassService implements Service {
     return {
       url: this.url,
       code: this.code,
+      isAddressGone: this.#isAddressGone,
       isOpen: this.#isOpen,
       mode: this.desk.mode,
       approvesNames: this.#approvesNames,
@@ -254,6 +261,13 @@ export class ClassService implements Service {
   endStreams(): void {
     this.#isOpen = false;
     this.#notifier.end();
+  }
+
+  #noteAddress(): void {
+    const isGoneNow = isGone(this.#config.host, readNetwork());
+    if (isGoneNow === this.#isAddressGone) return;
+    this.#isAddressGone = isGoneNow;
+    this.#emit('settings');
   }
 
   #setState(guest: Guest, state: Guest['state']): void {

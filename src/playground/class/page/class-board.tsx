@@ -6,6 +6,7 @@ import { minerName, type Guest } from '../../../page/model/classroom.js';
 import { rich, t } from '../../../page/model/format.js';
 import { lastMiners } from '../../../page/model/last-miners.js';
 import { NodeBadge, NodeName } from '../../../page/ui/node-badge.jsx';
+import { AddressGone } from './address-gone.jsx';
 import { HiddenCode } from './hidden-code.jsx';
 import { QrCode } from './qr-code.jsx';
 
@@ -16,6 +17,7 @@ const MAX_SCORES = 10;
 const MAX_FINDERS = 5;
 
 export function ClassBoard({ view }: { readonly view: ClassView }): JSX.Element {
+  if (view.isAddressGone) return <AddressGone />;
   if (view.url === '') return <HiddenCode />;
   const guests = view.guests.filter(({ state }) => state === 'here' || state === 'hidden');
   return (

@@ -10,6 +10,7 @@ import { hrefOf } from '../../../page/model/route.js';
 import { NodeBadge } from '../../../page/ui/node-badge.jsx';
 import { Panel } from '../../../page/ui/panel.jsx';
 import { changeClass, classError } from './watch-class.js';
+import { AddressGone } from './address-gone.jsx';
 import { HiddenCode } from './hidden-code.jsx';
 import { QrCode } from './qr-code.jsx';
 
@@ -26,6 +27,7 @@ export function ClassPanel({ view }: { readonly view: ClassView }): JSX.Element 
       class="class"
       aside={<span class="figure">{t('class.connected', { phones: connected, most: view.most })}</span>}
     >
+      {view.isAddressGone && <AddressGone />}
       <div class="class-top">
         {view.url !== '' && <QrCode link={view.url} pixels={116} />}
         <div>
