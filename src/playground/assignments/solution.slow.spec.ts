@@ -4,6 +4,7 @@ import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { needOf } from '../../../test/support/programs.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
+import { shellQuote } from '../../common/shell-quote.js';
 import { selfishMiner } from './selfish-miner.js';
 import { NotMarkedError } from './solution.js';
 
@@ -18,11 +19,17 @@ async function mark(
   command: string,
   code = '',
   showsStderr = true,
+  onShown: (text: string) => void = () => {},
 ): Promise<{ result: unknown; shown: string; log: string }> {
   const [folder, logPath] = [temporaryDirectory(), join(temporaryDirectory(), 'logs/run.log')];
   writeFileSync(join(folder, 'a.py'), code);
   let shown = '';
-  const stderr = { write: (text: unknown): string => (shown += String(text)) };
+  const stderr = {
+    write(text: unknown): void {
+      shown += String(text);
+      onShown(String(text));
+    },
+  };
   const stdout = { write: (): never => expect.unreachable('nothing goes to standard output') };
   const terminal = { env: process.env, stdin: Readable.from([]), stdout, stderr };
   const attempt = { command, folder, seconds: 1, terminal, signal: new AbortController().signal, logPath, showsStderr };
@@ -82,6 +89,16 @@ describe.skipIf(need.isMissing)(`running a solution${need.note}`, { timeout: 120
       expect(text.length).toBeLessThan(45_000);
     }
     expect(log).toMatch(/^Command: python3 a\.py\n.*CPU time: \d.*Exit: code 1\n\n0\/10 {2}At block 1/s);
+  });
+
+  it.each(['', '>&2'])('shows the prompt of a program that waits for input (printf %s)', async (redirect) => {
+    // The program reads the first event, and ends once the test has seen its prompt.
+    const seen = join(temporaryDirectory(), 'seen');
+    const command = `read event; printf 'Your name: ' ${redirect}; mkfifo ${shellQuote(seen)}; read name < ${shellQuote(seen)}`;
+    const { shown } = await mark(command, '', true, (text) => {
+      if (text.includes('The program is idle')) writeFileSync(seen, 'Ada\n');
+    });
+    expect(shown).toMatch(/it last printed "Your name:"; if it waits for input/);
   });
 
   it('logs standard error without showing it if showsStderr is false', async () => {

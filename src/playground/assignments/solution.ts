@@ -15,6 +15,9 @@ import { CHECK_EVERY_MS, TimeLimits } from './time-limits.js';
 const KEPT_CHARS = 4_096;
 /** Timeout for reading the rest of standard error, in case a process that could not be killed keeps the pipe open. */
 const DRAIN_MS = 5_000;
+/** A program that sleeps this long after printing something may be waiting for its user to type. */
+const PROMPT_IDLE_MS = 3_000;
+const NO_TYPING = 'if it waits for input, remove that question, because nobody types during marking';
 
 export interface Attempt {
   readonly command: string;
@@ -94,6 +97,11 @@ export async function withSolution<T>(
   let notStarted: string | undefined;
 
   const lastError = (): string | undefined => errors.lines.findLast((line) => line.trim() !== '')?.slice(0, 200);
+  /** Quotes the last unread line of standard output, or else of standard error, either of which may be a prompt. */
+  const describePrompt = (): string | undefined => {
+    const line = output.trimEnd().split('\n').at(-1)?.slice(-200) || lastError();
+    return line && `it last printed "${printable(line.trim())}"; ${NO_TYPING}`;
+  };
   const fail = (why: string): void => {
     solution.fault ??= [why, lastError()].filter(Boolean).join(': ');
     wake();
@@ -161,12 +169,25 @@ export async function withSolution<T>(
     isStopped = true;
     killAll(child, cwd);
   };
+  let isPromptShown = false;
+  const showPrompt = (): void => {
+    const prompt = describePrompt();
+    if (isPromptShown || !showsStderr || prompt === undefined) return;
+    isPromptShown = true;
+    lastWrite = terminal.stderr.write(`The program is idle: ${prompt}\n`);
+  };
   const watch = setInterval(() => {
     if (solution.isHeldUp()) limits.resetIdleTime();
     const usage = measure();
     const overrun = limits.check(record.wallSeconds!, usage);
     if (signal.aborted) fail('it was stopped');
-    if (overrun !== undefined) (overrun.isOwnFault ? fail : giveUp)(overrun.reason);
+    const isIdle = limits.idleMs >= PROMPT_IDLE_MS;
+    if (isIdle) showPrompt();
+    if (overrun !== undefined) {
+      // `fail` adds the last line of standard error by itself.
+      const mayWait = (isIdle || usage === undefined) && output.trim() !== '';
+      (overrun.isOwnFault ? fail : giveUp)(mayWait ? `${overrun.reason}; ${describePrompt()}` : overrun.reason);
+    }
     if (isTooLarge(cwd)) fail(TOO_LARGE);
     if (solution.fault !== undefined) stop();
   }, CHECK_EVERY_MS);

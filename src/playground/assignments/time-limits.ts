@@ -21,6 +21,11 @@ export class TimeLimits {
 
   constructor(private readonly seconds: number) {}
 
+  /** How long the program has slept without doing any work. Always 0 where its processes cannot be measured. */
+  get idleMs(): number {
+    return this.#idleMs;
+  }
+
   /** Called when the program has responded or is waiting for the marking code. */
   resetIdleTime(): void {
     this.#idleMs = 0;
