@@ -127,7 +127,7 @@ export async function* followEntries(
         const has = newest - held.index + 1;
         const stall = await watch.poll(has, signal, { height: newest });
         if (stall !== undefined) {
-          const missing = stall.needs === 'members' ? 0 : confirmations - has;
+          const missing = stall.needs === 'blocks' ? confirmations - has : 0;
           onNoBlocks({ confirmations: has, missing, reason: stall.reason });
         }
       }

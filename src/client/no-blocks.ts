@@ -15,8 +15,8 @@ export interface NoBlocks {
   /** Number of confirmations that the entry has. */
   readonly confirmations: number;
   /**
-   * Number of blocks that are still needed to reach the required confirmations, or 0 if the entry is waiting for the
-   * members, so that mining would not help.
+   * Number of blocks that are still needed to reach the required confirmations, or 0 if mining would not help,
+   * because the entry is waiting for the members or for the node's clock.
    */
   readonly missing: number;
   /** A human-readable explanation. */
@@ -25,8 +25,8 @@ export interface NoBlocks {
 
 export interface Stall {
   readonly reason: string;
-  /** What would end the stall: blocks that anybody can mine, or the members. */
-  readonly needs: 'blocks' | 'members';
+  /** What would end the stall: blocks that anybody can mine, the members, or a later time on the clock. */
+  readonly needs: 'blocks' | 'members' | 'clock';
 }
 
 /** Detects that no new block arrives, and asks the node why. */
@@ -86,6 +86,7 @@ export function stallOf(status: Status, confirmations: number, needsVotes: boole
   const because = (reason: string | undefined, needs: Stall['needs']): Stall | undefined =>
     reason === undefined ? undefined : { reason, needs };
   if (needsVotes) return because(whyNotFinal(status), 'members');
+  if (status.chainAhead !== undefined) return because(status.chainAhead.text, 'clock');
   if (isLeftToProposer(status, confirmations)) return because(whyLogStopped(status), 'members');
   return because(whyNoBlocks(status, confirmations), 'blocks');
 }

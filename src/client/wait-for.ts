@@ -97,7 +97,7 @@ export async function waitForEntry(
       if (stall !== undefined) {
         reason = stall.reason;
         const { confirmations: has } = last;
-        const missing = stall.needs === 'members' ? 0 : (final ? 1 : confirmations) - has;
+        const missing = stall.needs === 'blocks' ? (final ? 1 : confirmations) - has : 0;
         onNoBlocks?.({ confirmations: has, missing, reason });
       }
     } catch (error) {

@@ -90,7 +90,7 @@ export async function waitForEntry(
   });
 }
 
-/** Explains a timeout. Advises `mine` only if the entry is not waiting for the members. */
+/** Explains a timeout. Advises `mine` only if the entry is waiting for neither the members nor the clock. */
 function hintOf(last: TransactionStatus | undefined, noBlocks: NoBlocks | undefined, missing: number): string {
   if (last?.backlog !== undefined) {
     return `it ${waitsInBacklog(last.backlog)}; keep the node running, and see \`minichain status\``;

@@ -56,7 +56,7 @@ function showStatus(status: Status, width: number): string {
       ['difficulty', String(status.difficulty)],
       ['peers', `${count(peers.connected)} connected, ${count(peers.known)} known`],
       ...mempoolRows(mempool),
-      ['mining', showMining(mining)],
+      ['mining', status.chainAhead ? showClockWait(status.chainAhead) : showMining(mining)],
       ['sync', describeSync(status)],
     ],
     width,
@@ -105,6 +105,10 @@ function mempoolRows(mempool: Status['mempool']): (readonly [string, string])[] 
 
 function listText({ version, fingerprint }: NonNullable<Status['memberList']>): string {
   return printable(`version ${version}, ${fingerprint}`);
+}
+
+function showClockWait({ waitSeconds }: NonNullable<Status['chainAhead']>): string {
+  return `impossible for ${duration(waitSeconds * 1000)}: the chain is ahead of the clock`;
 }
 
 function showMining({ auto, active, hashRate: rate, maxHashRate, emptyBlocks, settles }: Status['mining']): string {

@@ -8,6 +8,7 @@ import type { MemberStatus } from '../../members/member-status.js';
 import type { MempoolService } from '../../core/mempool/mempool.service.js';
 import type { MinerService } from '../../core/miner/miner.service.js';
 import type { PeersService } from '../../core/peers/peers.service.js';
+import { chainAheadOf } from './chain-ahead.js';
 import type { HealthService } from './health.service.js';
 import type { Status } from './status-schemas.js';
 
@@ -18,7 +19,7 @@ export interface StatusDeps {
     readonly class: Pick<NodeConfig['class'], 'port'>;
   };
   readonly clock: Clock;
-  readonly chain: Pick<ChainService, 'tip' | 'genesis' | 'finalBlock'>;
+  readonly chain: Pick<ChainService, 'tip' | 'genesis' | 'finalBlock' | 'params'>;
   readonly health: Pick<HealthService, 'problems'>;
   readonly members: Pick<
     MemberStatus,
@@ -44,6 +45,7 @@ export class StatusQuery {
     const { tip, genesis, finalBlock } = chain;
     const { health: logHealth, listSummary, proposerRule, summary, memberNames } = members;
     const { connected, known, problem } = peers.summary();
+    const chainAhead = chainAheadOf(chain, clock.nowMs());
     return {
       nodeId: config.node.nodeId,
       key: peers.key,
@@ -64,7 +66,8 @@ export class StatusQuery {
       },
       mining: miner.status,
       sync: peers.syncStatus(),
-      problems: health.problems(),
+      problems: [...health.problems(), ...(chainAhead ? [`clock: ${chainAhead.text}`] : [])],
+      ...(chainAhead && { chainAhead }),
       ...(summary === undefined ? {} : { members: summary, voters: [...memberNames] }),
       ...(logHealth && { health: logHealth }),
       ...(listSummary && { memberList: listSummary }),

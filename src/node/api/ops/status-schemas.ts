@@ -55,6 +55,13 @@ export const statusSchema = z
     problems: z.array(z.string()).optional().meta({
       description: 'What is wrong with the node, as "reason: detail": a full disk, its clock, a refused branch.',
     }),
+    chainAhead: z
+      .object({
+        waitSeconds: z.int().meta({ description: 'Time until the clock allows the next block.' }),
+        text: z.string().meta({ description: 'The cause and its remedies. Also shown in `problems`.' }),
+      })
+      .optional()
+      .meta({ description: "Present while the chain is so far ahead of the node's clock that no block can be mined." }),
     members: z.string().optional().meta({
       description: 'In a network with members: what is final, and who is missing. GET /members has the details.',
     }),
