@@ -15,11 +15,16 @@ const [{ output }] = await build({
   },
 });
 const script = output[0].code.replaceAll(/<(?=\/script|!--)/gi, '\\x3c').replaceAll('\r', '');
+// A script of its own, because an old browser may be unable to parse the other one.
+const notice = output.find(({ fileName }) => fileName.includes('unstarted')).source;
+const scripts = [notice, script];
+const hashes = scripts.map((text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`);
+const tags = scripts.map((text) => `<script>${text}</script>\n`);
 const licences = output.find(({ fileName }) => fileName === 'LICENSES.md').source;
 const page = readFileSync('src/page/auditor/verify.html', 'utf8')
-  .replace('%HASH%', `sha256-${createHash('sha256').update(script).digest('base64')}`)
+  .replace('%HASHES%', hashes.join(' '))
   .replace('/* %COLOURS% */', () => readFileSync('src/page/styles/colours.css', 'utf8'))
-  .replace('<!-- %SCRIPT% -->', () => `<script>${script}</script>\n<!--\n${licences}\n-->`);
+  .replace('<!-- %SCRIPT% -->', () => `${tags.join('')}<!--\n${licences}\n-->`);
 mkdirSync('dist/auditor', { recursive: true });
 writeFileSync('dist/auditor/verify.html', page);
 writeFileSync('dist/auditor/LICENSES.md', licences);

@@ -271,7 +271,9 @@ async function readBytes(answer: FetchAnswer, onPart: () => void): Promise<Uint8
 function refusal({ status, statusText, headers }: FetchAnswer, body: unknown): MinichainError {
   const problem = (typeof body === 'object' && body !== null ? body : {}) as Record<string, unknown>;
   const isSentence = (text: unknown): text is string => typeof text === 'string' && text !== '';
-  const detail = [problem['detail'], problem['title'], statusText].find(isSentence) ?? 'no reason given';
+  // A browser hides the status and the target of a redirect that it does not follow.
+  const fallback = status === 0 ? 'the request was redirected, perhaps to the login of a proxy' : 'no reason given';
+  const detail = [problem['detail'], problem['title'], statusText].find(isSentence) ?? fallback;
   const code = isSentence(problem['code']) ? problem['code'] : `http-${status}`;
   const location = headers.get('location');
   return new MinichainError({

@@ -8,3 +8,9 @@ export const BROWSERS = {
   /** The page for phones. Phones at a school are often several years old. */
   phones: ['chrome91', 'firefox114', 'safari15'],
 };
+
+/** The newest APIs that each page needs. A browser without them is told that it is too old. */
+export const NEWEST_APIS: Record<keyof typeof BROWSERS, readonly string[]> = {
+  page: ['URL.canParse', 'Promise.withResolvers', 'Intl.Segmenter', 'Array.prototype.toSorted'],
+  phones: ['Worker', 'EventSource', 'Intl.ListFormat'],
+};

@@ -26,7 +26,7 @@ export default defineConfig({
   // The code in src/consensus uses Node's Buffer and hash functions, which need replacements in a browser.
   resolve: { alias: { 'node:crypto': here('../consensus/browser/crypto.ts') } },
   plugins: [
-    unstartedNotice('assets/unstarted-[hash].js'),
+    unstartedNotice('page', 'assets/unstarted-[hash].js'),
     oneFirstScript,
     languageFiles({
       first: /^(?!about|(phone|learn|proof|class|sheet|history|log|search|past|wire|messages|cheat)\.)/,

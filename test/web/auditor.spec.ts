@@ -189,5 +189,5 @@ it('asks which of two lists to use, and reports the other file', async () => {
 
 it('shows an explanation in an old browser', async () => {
   const page = await open({}, 'delete Array.prototype.toSorted');
-  expect(await page.locator('main').innerText()).toContain('This browser cannot check proofs');
+  expect(await page.locator('main').innerText()).toContain('this browser is too old');
 });

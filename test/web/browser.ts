@@ -89,7 +89,9 @@ export async function visit(
     // The browser logs every 404 and 409. Those are expected for resources that may not exist: the lab, a search target
     // or a proof.
     const isExpected = /\/(lab|blocks\/\w+|transactions\/\w+(\/proof\?.*|\/safety)?)$/.test(message.location().url);
-    if (message.type() === 'error' && !isExpected) faults.push(message.text());
+    // The page keeps polling a node that is down, to tell that from a proxy's interference.
+    const isPollOfDeadNode = message.location().url.endsWith('/status') && message.text().includes('net::ERR_');
+    if (message.type() === 'error' && !isExpected && !isPollOfDeadNode) faults.push(message.text());
   });
   page.on('request', (request) => {
     requests.push(request.url());

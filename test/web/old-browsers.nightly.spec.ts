@@ -92,7 +92,7 @@ describe('in a browser with only the features of the oldest supported browsers',
   });
 
   it.each([
-    ['the page', '', 'delete Promise.withResolvers', 'This page has not started: it needs JavaScript'],
+    ['the page', '', 'delete Promise.withResolvers', 'This page has not started: this browser is too old'],
     ['the page for phones', 'phones', 'delete globalThis.Worker', 'This page has not started:'],
     // Ignore the worker's options, as Firefox before 114 does.
     [

@@ -299,9 +299,9 @@ function show(next: JSX.Element | undefined): void {
   );
 }
 
-// `toSorted` is the newest API that the check needs. If it is missing, the notice for old browsers stays visible.
-if ('toSorted' in Array.prototype) {
-  document.getElementById('old')!.remove();
+// These are the newest APIs that the check needs. If one is missing, the notice for old browsers stays visible.
+if ('toSorted' in Array.prototype && 'isWellFormed' in String.prototype) {
+  document.querySelector('.unstarted')!.remove();
   addEventListener('dragover', (event) => event.preventDefault());
   addEventListener('drop', (event) => {
     event.preventDefault();

@@ -5,7 +5,7 @@ import { BlockStore } from './block-store.js';
 import { t } from './format.js';
 import { request } from './rest.js';
 import { DrawnSteps, STEP_MS } from './drawn-steps.js';
-import { NodeFeed, TREE_HEIGHTS } from './node-feed.js';
+import { feeds, NodeFeed, TREE_HEIGHTS } from './node-feed.js';
 import { extendReorg, recordReorg, type ReorgRecord } from './reorgs.js';
 import { followEntries, forgetEntry, lookUpEntry } from './follow.js';
 import { announce } from './announce.js';
@@ -20,7 +20,6 @@ import type { NodeEvent, PeerEvent, PeerRow, Snapshot } from './wire.js';
 export { home, HOME_URL, nodes, type NodeState } from './node-states.js';
 
 export const blocks = new BlockStore();
-const feeds = new Map<string, NodeFeed>();
 /**
  * Key of the drawing step that shows entries arriving in a mempool. This step is shown for longer than the others,
  * because a miner may move the entries into a block within milliseconds.
@@ -84,6 +83,14 @@ export const finalityProblem = computed(() => {
   if (hasProblem || (isLate && summary.includes('not final: '))) return `${capital(summary)}.`;
   const health = status?.health;
   return health?.state === 'healthy' || health?.state === 'starting' ? undefined : health?.text;
+});
+
+/** The responding nodes that cannot mine because the chain is ahead of their clocks, and the longest wait. */
+export const chainAhead = computed(() => {
+  const waiting = nodes.value.filter(({ link, status }) => link === 'live' && status?.chainAhead !== undefined);
+  if (waiting.length === 0) return undefined;
+  const waitSeconds = Math.max(...waiting.map(({ status }) => status?.chainAhead?.waitSeconds ?? 0));
+  return { nodeIds: waiting.map(({ nodeId }) => nodeId), waitMs: waitSeconds * 1000 };
 });
 
 /**

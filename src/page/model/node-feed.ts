@@ -1,4 +1,6 @@
+import { signal } from '@preact/signals';
 import type { NodeEvents } from '../streams/streams.js';
+import { HOME_URL } from './node-states.js';
 import { requestSequenced, sequenceOf } from './rest.js';
 import { readTokens } from './tokens.js';
 import type { NodeEvent, Snapshot } from './wire.js';
@@ -7,6 +9,14 @@ const RETRY_MS = 1_500;
 /** A GET /forks request covers this many block heights. */
 export const TREE_HEIGHTS = 10_000;
 export const MEMPOOL_PAGE = 100;
+/** After this many polls in a row that show the stream to be behind, its events count as held back. */
+const MAX_POLLS_BEHIND = 5;
+
+/** The feed of each node that the page follows, by URL. */
+export const feeds = new Map<string, NodeFeed>();
+
+/** Whether the home node responds to requests, but its events do not arrive. All feeds then fetch snapshots instead. */
+export const areEventsHeld = signal(false);
 
 interface FeedListener {
   /** Delivers the node's complete state, which supersedes all earlier events. */
@@ -30,6 +40,11 @@ export class NodeFeed {
   #early: { readonly sequence: number; readonly event: NodeEvent }[] | undefined = [];
   #round = 0;
   #events: NodeEvents | undefined;
+  #isStreamOpen = false;
+  #isFetching = false;
+  /** Number of the newest event that has arrived, or that the snapshot covers. Undefined while the node is lost. */
+  #sequence: number | undefined;
+  #pollsBehind = 0;
 
   constructor(url: string, listener: FeedListener) {
     this.#url = url;
@@ -42,17 +57,26 @@ export class NodeFeed {
     this.#events = events;
     const token = readTokens.of(this.#url);
     events.follow(token, {
-      joined: () => void this.#fetch(),
+      joined: () => {
+        this.#isStreamOpen = true;
+        void this.#fetch();
+      },
       resumed: () => {
+        this.#isStreamOpen = true;
         if (this.#early === undefined) this.#listener.found();
         else void this.#fetch();
       },
       event: (event, id) => {
+        this.#sequence = sequenceOf(id);
+        this.#resetLag();
         if (event.type === 'reset') void this.#fetch();
         else if (this.#early !== undefined) this.#early.push({ sequence: sequenceOf(id), event });
         else this.#listener.event(event);
       },
-      lost: () => this.#listener.lost(),
+      lost: () => {
+        this.#isStreamOpen = false;
+        if (!areEventsHeld.peek()) this.#listener.lost();
+      },
       refused: () => void this.#reopen(events, token),
     });
   }
@@ -62,7 +86,30 @@ export class NodeFeed {
     void this.#fetch();
   }
 
+  /** Called when the node has responded to a poll, with the number of its newest event. */
+  onPoll(sequence: number): void {
+    if (this.#isFetching) return;
+    const isBehind = !this.#isStreamOpen || sequence > (this.#sequence ?? 0);
+    this.#pollsBehind = isBehind ? this.#pollsBehind + 1 : 0;
+    if (this.#url === HOME_URL && this.#pollsBehind >= MAX_POLLS_BEHIND) areEventsHeld.value = true;
+    if (areEventsHeld.peek() && sequence !== this.#sequence) void this.#fetch();
+  }
+
+  onFailedPoll(): void {
+    this.#pollsBehind = 0;
+    if (!areEventsHeld.peek()) return;
+    this.#sequence = undefined;
+    this.#listener.lost();
+  }
+
+  #resetLag(): void {
+    this.#pollsBehind = 0;
+    if (this.#url === HOME_URL) areEventsHeld.value = false;
+  }
+
   #close(): void {
+    this.#isStreamOpen = false;
+    this.#isFetching = false;
     this.#round++;
     this.#events?.unfollow();
   }
@@ -76,15 +123,19 @@ export class NodeFeed {
   async #fetch(): Promise<void> {
     const round = ++this.#round;
     this.#early = [];
+    this.#isFetching = true;
     try {
       const { snapshot, sequence } = await fetchSnapshot(this.#url);
       if (round !== this.#round) return;
       const early = this.#early;
       this.#early = undefined;
+      this.#isFetching = false;
+      this.#sequence = Math.max(sequence, early.at(-1)?.sequence ?? 0);
       this.#listener.snapshot(snapshot);
       for (const { sequence: at, event } of early) if (at > sequence) this.#listener.event(event);
     } catch {
       if (round !== this.#round) return;
+      this.#isFetching = false;
       this.#listener.lost();
       setTimeout(() => {
         if (round === this.#round) void this.#fetch();

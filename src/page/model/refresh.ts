@@ -1,3 +1,4 @@
+import { pollStatus, probe } from './connection.js';
 import { MEMPOOL_PAGE } from './node-feed.js';
 import { change, HOME_URL, nodes, states } from './node-states.js';
 import { request } from './rest.js';
@@ -30,11 +31,12 @@ export async function refresh(url: string, part: 'mempool' | 'peers'): Promise<v
 
 /** Polls the values that no event reports, such as hash rates and latencies. For the log view, it polls the whole status. */
 export async function refreshFigures(): Promise<void> {
+  for (const { url, link } of nodes.value) if (link !== 'live') probe(url);
   await Promise.all(
     nodes.value
       .filter(({ link, url }) => link === 'live' && (url === HOME_URL || !showsLog.peek()))
       .map(async ({ url }) => {
-        const status = await request(url, 'GET /status', {}).catch(() => undefined);
+        const status = await pollStatus(url);
         const state = states.value.get(url)!;
         if (showsLog.peek()) {
           if (status !== undefined) change(url, { status, tip: { hash: status.tip, height: status.height } });
@@ -44,7 +46,7 @@ export async function refreshFigures(): Promise<void> {
         if (status !== undefined && state.status !== undefined) {
           const { mining, mempool, sync, uptimeSeconds, members, voters, memberList, problems, health } = status;
           const figures = { mining, mempool, sync, uptimeSeconds, members, voters, memberList, problems, health };
-          change(url, { status: { ...state.status, ...figures } });
+          change(url, { status: { ...state.status, ...figures, chainAhead: status.chainAhead } });
         }
         await refresh(url, 'peers');
       }),

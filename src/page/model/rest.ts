@@ -10,7 +10,18 @@ export { MinichainError };
 /** Matches the errors that Chromium, Firefox, Safari and Vite report when a lazy chunk cannot be loaded. */
 const MISSING_PART = /imported module|importing a module|preload CSS/i;
 
+/** The statuses with which proxies ask for a login. A browser reports every redirect as 0. */
+const LOGIN_STATUSES = [0, 401, 403, 407, 511];
+
+/** Reports whether a proxy responded in place of the node, with a redirect, a refusal or a page of its own. */
+export function isLoginRequest(error: unknown): boolean {
+  if (!(error instanceof MinichainError)) return false;
+  // A node's own refusals have other codes.
+  return error.code === 'not-a-node' || LOGIN_STATUSES.some((status) => error.code === `http-${status}`);
+}
+
 export function reasonOf(error: unknown): string {
+  if (isLoginRequest(error)) return t('ui.trouble.login');
   if (error instanceof MinichainError) {
     const { height } = error.problem;
     const isCorrupt = error.code === 'block-damaged' && typeof height === 'number';
@@ -21,7 +32,7 @@ export function reasonOf(error: unknown): string {
 }
 
 export function retryNoticeOf(error: MinichainError): string {
-  return error.code === 'block-damaged' ? reasonOf(error) : t('ui.askingAgain');
+  return error.code === 'block-damaged' || isLoginRequest(error) ? reasonOf(error) : t('ui.askingAgain');
 }
 
 /**
@@ -70,7 +81,8 @@ export async function send<T>(method: string, url: string, body?: unknown, isInt
     try {
       return (await http.json<T>(method, path, body, { timeoutMs: isInteractive ? Infinity : undefined })).body;
     } catch (error) {
-      if (!isInteractive || !(error instanceof MinichainError) || !isTokenRefusal(error)) throw error;
+      const wantsToken = error instanceof MinichainError && isTokenRefusal(error) && !isLoginRequest(error);
+      if (!isInteractive || !wantsToken) throw error;
       const scope = error.status === 403 ? String(error.problem['scope']) : undefined;
       if ((await writeTokens.afterRefusal(origin, { token, scope })) === undefined) throw error;
     }

@@ -1,8 +1,10 @@
 import { effect, signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { Http } from '../../client/http.js';
-import { t } from '../model/format.js';
-import { HOME_URL, homeRestarts } from '../model/network.js';
+import { needsLogin } from '../model/connection.js';
+import { duration, t } from '../model/format.js';
+import { chainAhead, finalBlock, home, HOME_URL, homeRestarts } from '../model/network.js';
+import { areEventsHeld } from '../model/node-feed.js';
 
 /**
  * Reasons why the page may have stopped working:
@@ -49,18 +51,52 @@ export function watchForTrouble(): void {
   observer.observe(document.getElementById('page')!, { childList: true, subtree: true });
 }
 
-/**
- * A banner above the page. It is rendered in its own root so that it appears even if the rest of the page fails to
- * render.
- */
-export function Notice(): JSX.Element | null {
-  if (trouble.value === undefined) return null;
+/** Describes why the clock keeps the chain from growing, or returns undefined. */
+function clockTrouble(): string | undefined {
+  if (chainAhead.value !== undefined) {
+    const { nodeIds, waitMs } = chainAhead.value;
+    const cause = t('ui.trouble.chainAhead', { nodes: nodeIds, wait: duration(waitMs) });
+    // Members must not abandon their log.
+    return finalBlock.value === undefined ? `${cause} ${t('ui.trouble.emptyChain')}` : cause;
+  }
+  const { link, nodeId = '', status } = home.value ?? {};
+  const isOff = link === 'live' && status?.problems?.some((problem) => problem.startsWith('clock: ')) === true;
+  return isOff ? t('ui.trouble.clock', { node: nodeId }) : undefined;
+}
+
+/** Banners above the page. They have their own root, so that they appear even if the rest of the page fails to render. */
+export function Notice(): JSX.Element {
+  // An expired login also makes lazy chunks fail, so it is the more useful explanation.
+  const reloadFor = needsLogin.value ? 'login' : trouble.value;
+  const isHeld = areEventsHeld.value && home.value?.link === 'live';
+  const clock = clockTrouble();
   return (
-    <div class="trouble" role="alert">
-      <p>{t(`ui.trouble.${trouble.value}`)}</p>
-      <button type="button" onClick={() => location.reload()}>
-        {t('ui.reload')}
-      </button>
+    <>
+      {reloadFor !== undefined && (
+        <Banner text={t(`ui.trouble.${reloadFor}`)}>
+          <button type="button" onClick={() => location.reload()}>
+            {t('ui.reload')}
+          </button>
+        </Banner>
+      )}
+      {isHeld && <Banner text={t('ui.trouble.events')} />}
+      {/* The wait counts down, and a screen reader would read out every change of an alert. */}
+      {clock !== undefined && <Banner text={clock} role="note" />}
+    </>
+  );
+}
+
+interface BannerProps {
+  readonly text: string;
+  readonly role?: 'alert' | 'note';
+  readonly children?: JSX.Element;
+}
+
+function Banner({ text, role = 'alert', children }: BannerProps): JSX.Element {
+  return (
+    <div class="trouble" role={role}>
+      <p>{text}</p>
+      {children}
     </div>
   );
 }

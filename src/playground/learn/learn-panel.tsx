@@ -2,8 +2,8 @@ import { useEffect, useRef } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { Action } from '../lab/page/action.jsx';
 import { Instead } from '../lab/page/instead.jsx';
-import { chainBefore, lab, toChain } from '../lab/page/lab.js';
-import { finalBlock } from '../../page/model/network.js';
+import { chainBefore, lab, newChain, toChain } from '../lab/page/lab.js';
+import { chainAhead, finalBlock } from '../../page/model/network.js';
 import { learn, learnHref, sheetHref } from '../../page/model/route.js';
 import { rich, t } from '../../page/model/format.js';
 import type { Guess } from './chapter.js';
@@ -102,6 +102,7 @@ function Played({ now }: { readonly now: Lesson }): JSX.Element {
           </button>
         </>
       )}
+      {phase === 'chain-ahead' && <ChainAhead />}
       {at === 0 && setUp.length > 0 && phase !== 'over' && (
         <p class="faint">
           <WithBadges text={setUp.join(' ')} />
@@ -117,6 +118,20 @@ function Played({ now }: { readonly now: Lesson }): JSX.Element {
       {phase === 'over' && play.more?.()}
       {phase === 'over' && <Next now={now} />}
     </>
+  );
+}
+
+function ChainAhead(): JSX.Element {
+  if (chainAhead.value === undefined) return <p class="faint">{t('learn.settingUp')}</p>;
+  return (
+    <div class="late" role="status">
+      <p>{t('learn.chainAhead')}</p>
+      {lab.value?.cluster != null && (
+        <Action calls={() => newChain()} name={t('lab.new.name')} done={t('lab.new.done')} isMain>
+          {t('lab.new')}
+        </Action>
+      )}
+    </div>
   );
 }
 
@@ -231,14 +246,16 @@ function OldChain(): JSX.Element | null {
 }
 
 /** Offers to restart the chapter after an error, or if the network is not in the state that the chapter needs. */
-function Restart({ now: { number, chapter, error } }: { readonly now: Lesson }): JSX.Element | null {
+function Restart({ now: { number, chapter, phase, error } }: { readonly now: Lesson }): JSX.Element | null {
+  if (phase === 'chain-ahead' && chainAhead.value !== undefined) return null;
   const trouble = troubleOf(chapter);
   if (trouble === undefined && error === '') return null;
   return (
     <div class="late" role="status">
       {trouble !== undefined && !error.startsWith(trouble) && (
         <p>
-          <WithBadges text={trouble} /> {lab.value?.cluster != null && t('learn.restartHint')}
+          <WithBadges text={trouble} />{' '}
+          {lab.value?.cluster != null && chainAhead.value === undefined && t('learn.restartHint')}
         </p>
       )}
       <button type="button" onClick={() => begin(number)}>

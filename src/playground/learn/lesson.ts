@@ -2,7 +2,7 @@ import { signal } from '@preact/signals';
 import { addressProblem, lab } from '../lab/page/lab.js';
 import { hasLookedForNodes } from '../lab/page/reach-nodes.js';
 import { announce } from '../../page/model/announce.js';
-import { finalBlock, home, HOME_URL } from '../../page/model/network.js';
+import { chainAhead, finalBlock, home, HOME_URL, nodes } from '../../page/model/network.js';
 import { request, MinichainError, reasonOf } from '../../page/model/rest.js';
 import { goTo } from '../../page/model/route.js';
 import type { Chapter, Play } from './chapter.js';
@@ -24,7 +24,7 @@ export interface Lesson {
   /** Sentences that describe the faults that had to be removed before the chapter began. */
   readonly setUp: readonly string[];
   readonly at: number;
-  readonly phase: 'setting-up' | 'no-lab' | 'no-cluster' | 'ready' | 'acting' | 'waiting' | 'over';
+  readonly phase: 'setting-up' | 'no-lab' | 'no-cluster' | 'chain-ahead' | 'ready' | 'acting' | 'waiting' | 'over';
   readonly isLate: boolean;
   readonly error: string;
   /** Index of the guessed answer, by step index. */
@@ -100,6 +100,8 @@ async function prepare(chapter: Chapter, ended: AbortSignal): Promise<void> {
       if (ended.aborted) return;
       const { cluster, startedBy } = lab.peek()!;
       if (chapter.needsNewChain && cluster === null && startedBy !== 'compose') return change({ phase: 'no-cluster' });
+      if (!chapter.needsNewChain) await waitForClock(ended);
+      if (ended.aborted) return;
       const notes = await setUp(mining, ended);
       if (!ended.aborted) change({ setUp: notes, isLate: false });
     }
@@ -109,6 +111,15 @@ async function prepare(chapter: Chapter, ended: AbortSignal): Promise<void> {
   } catch (error) {
     if (!ended.aborted) change({ isLate: true, error: reasonOf(error) });
   }
+}
+
+/** Waits while no block can be mined, until the reader has corrected the clock or started a new chain. */
+async function waitForClock(ended: AbortSignal): Promise<void> {
+  if (chainAhead.peek() === undefined) return;
+  change({ phase: 'chain-ahead' });
+  // A node keeps its last status while it restarts, so this also waits for all nodes to return with a new chain.
+  await until(() => nodes.peek().every(({ status }) => status?.chainAhead === undefined), ended);
+  if (!ended.aborted) change({ phase: 'setting-up', isLate: false });
 }
 
 async function hasLab(): Promise<boolean> {

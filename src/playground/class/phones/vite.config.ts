@@ -14,7 +14,7 @@ export default defineConfig({
   root: here('.'),
   base: './',
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
-  plugins: [unstartedNotice('unstarted.js'), languageFiles({ first: /^(language|phone|both)\./ })],
+  plugins: [unstartedNotice('phones', 'unstarted.js'), languageFiles({ first: /^(language|phone|both)\./ })],
   worker: { format: 'es', rolldownOptions: { output: names } },
   build: {
     outDir: here('../../../../dist/phones'),
