@@ -33,10 +33,11 @@ describe('hosts that repeatedly send data that is expensive to validate', () => 
     honest: HonestPair,
     framesOf: (session: number) => readonly Buffer[],
     isEnough: () => Promise<boolean> = () => Promise.resolve(true),
+    sessions = SESSIONS,
   ) => {
     const { victim } = honest;
     const over = new AbortController();
-    const host = newHosts(SESSIONS);
+    const host = newHosts(sessions);
     const send = async (n: number): Promise<void> => {
       const frames = framesOf(n);
       while (!over.signal.aborted) {
@@ -54,7 +55,7 @@ describe('hosts that repeatedly send data that is expensive to validate', () => 
       readMetric(victim, 'minichain_peer_message_bytes_total', 'direction="received"');
     const before = await readBytes();
     const results = await probeWhile(victim, async () => {
-      const sending = Array.from({ length: SESSIONS }, (_, n) => send(n));
+      const sending = Array.from({ length: sessions }, (_, n) => send(n));
       for (let round = 0; round < ROUNDS; round++) await honest.confirmsEntries();
       await honest.keepsWorking();
       await waitFor('the flood has had the expected effect', isEnough, ENOUGH_MS);
@@ -109,5 +110,15 @@ describe('hosts that repeatedly send data that is expensive to validate', () => 
       new_transactions: { transactions: transactions.slice(1).map(({ bytes: raw }) => ({ raw })) },
     });
     (await flood(honest, () => [frame])).expectHealthy('floods of known entries');
+  });
+
+  it('cannot stall the node with bursts of small orphans', async () => {
+    const honest = pair();
+    for (let round = 0; round < 10; round++) await honest.victim.post('/mine', { blocks: 64 });
+    const parent = nodeOf(mineOn(genesis, [], { params, time: now() }), genesis);
+    // The orphan pool holds only half of them, so each has been evicted when it comes again.
+    const orphans = Array.from({ length: 400 }, () => announcing(mineOn(parent, [], { params, time: now() }).bytes));
+    const isDropped = async (): Promise<boolean> => honest.victim.output.includes('flood of newBlock');
+    (await flood(honest, () => [Buffer.concat(orphans)], isDropped, 3)).expectHealthy('bursts of small orphan blocks');
   });
 });

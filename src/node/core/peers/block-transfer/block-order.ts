@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { Hash } from '../../../../consensus/codec.js';
+import { Turns } from '../../../base/common/turns.js';
 import type { Peer } from '../peer.js';
 
 /**
@@ -12,8 +13,12 @@ const SMALL_BYTES = 32 * 1024;
  * time.
  */
 const MAX_WAITING_BYTES = 16 * 1024 * 1024;
+/** A queue lets the event loop run after this many blocks, because thousands of small ones may wait behind a slow one. */
+export const MAX_BLOCKS_AT_ONCE = 16;
 
 interface Queue {
+  /** Blocks that have entered the queue since it was last empty. */
+  entered: number;
   waitingBytes: number;
   last: Promise<unknown>;
 }
@@ -26,6 +31,8 @@ interface Queue {
 export class BlockOrder {
   readonly #queues = new Map<Peer, Queue>();
   readonly #inProgress = new Map<Hash, Promise<unknown>>();
+
+  constructor(private readonly turns: Turns) {}
 
   /** Reports whether a block of this size from the peer may be verified immediately. */
   isFree(peer: Peer, bytes: number): boolean {
@@ -47,10 +54,12 @@ export class BlockOrder {
    * @throws whatever `work` throws.
    */
   async afterEarlier<T>(peer: Peer, bytes: number, work: () => Promise<T>): Promise<T> {
-    const queue = this.#queues.get(peer) ?? { waitingBytes: 0, last: Promise.resolve() };
+    const queue = this.#queues.get(peer) ?? { entered: 0, waitingBytes: 0, last: Promise.resolve() };
     this.#queues.set(peer, queue);
     queue.waitingBytes += bytes;
-    const done = queue.last.then(work);
+    queue.entered += 1;
+    const turn = queue.entered % MAX_BLOCKS_AT_ONCE === 0 ? queue.last.then(() => this.turns.next()) : queue.last;
+    const done = turn.then(work);
     const finished = done.catch(() => {});
     queue.last = finished;
     try {

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { waitFor } from '../../../../../test/support/wait.js';
 import { systemClock } from '../../../base/common/clock.js';
 import type { Channel } from '../sessions/channel.js';
-import { GrpcChannel } from './grpc-channel.js';
+import { GrpcChannel, MAX_MESSAGES_AT_ONCE } from './grpc-channel.js';
 import { PEER_SERVICE_DEFINITION } from './grpc-definition.js';
 import { GRPC_OPTIONS, GrpcDialer } from './grpc-dialer.js';
 import { linkOf } from './grpc-link.js';
@@ -88,6 +88,31 @@ describe('GrpcChannel', () => {
     await waitFor('all messages', () => acceptor.messages.length === 21);
     expect(acceptor.messages.slice(1).every((message) => message === text)).toBe(true);
   });
+
+  it.each(['dialler', 'acceptor'] as const)(
+    'lets the event loop run while the %s reads a burst of small messages',
+    async (reader) => {
+      const ends = await pair();
+      await waitFor('the first message', () => ends.acceptor.messages.length === 1);
+      const [near, far] = [ends[reader], ends[reader === 'dialler' ? 'acceptor' : 'dialler']];
+      near.messages.length = 0;
+      const burst = Array.from({ length: 1_000 }, (_, n) => String(n));
+      for (const text of burst) far.send(text);
+      // Waiting for the bytes while paused makes them one burst, however slowly they were written.
+      near.channel.pause();
+      await waitFor('the burst has arrived', () => near.channel.receivedBytes! > 8 * burst.length);
+      near.channel.resume();
+      const perIteration: number[] = [];
+      while (near.messages.length < burst.length) {
+        const before = near.messages.length;
+        await new Promise((resolve) => setImmediate(resolve));
+        perIteration.push(near.messages.length - before);
+      }
+      // A pause may end, and the next one begin, between two of this test's turns.
+      expect(Math.max(...perIteration)).toBeLessThanOrEqual(2 * MAX_MESSAGES_AT_ONCE);
+      expect(near.messages).toEqual(burst);
+    },
+  );
 
   // The next two tests fail if Node stops exposing a stream's HTTP/2 connection. The receive window could then not be
   // enlarged, which would make transfers from distant peers slow.

@@ -12,12 +12,20 @@ const LINGER_MS = 1_000;
  * messages of up to 8 MiB each, and a ping would have to wait behind them.
  */
 const MAX_UNWRITTEN_BYTES = 256 * 1024;
+/**
+ * A stream lets the event loop run after this many messages. grpc-js delivers all that have arrived without a break,
+ * and one receive window holds thousands of small blocks. Each is cheap, but together they would take seconds.
+ */
+export const MAX_MESSAGES_AT_ONCE = 16;
 
 type Stream = ClientDuplexStream<Uint8Array, Uint8Array> | ServerDuplexStream<Uint8Array, Uint8Array>;
 
 /** Adapts a client or server gRPC stream to the Channel interface. */
 export class GrpcChannel implements Channel {
   #closed = false;
+  #isPaused = false;
+  /** Messages to deliver before the event loop must run. At 0, the stream waits for that. */
+  #messagesLeft = MAX_MESSAGES_AT_ONCE;
   #unwrittenBytes = 0;
   #drained = (): void => {};
   #remoteHost = 'unknown';
@@ -64,6 +72,8 @@ export class GrpcChannel implements Channel {
     };
     this.stream.on('data', (bytes: Uint8Array) => {
       this.link.received(bytes.length);
+      this.#messagesLeft -= 1;
+      if (this.#messagesLeft === 0) this.#yieldToEventLoop();
       if (!this.#closed) events.message(bytes);
     });
     this.#drained = () => {
@@ -90,11 +100,21 @@ export class GrpcChannel implements Channel {
   }
 
   pause(): void {
+    this.#isPaused = true;
     this.stream.pause();
   }
 
   resume(): void {
-    this.stream.resume();
+    this.#isPaused = false;
+    if (this.#messagesLeft > 0) this.stream.resume();
+  }
+
+  #yieldToEventLoop(): void {
+    this.stream.pause();
+    systemClock.after(0, () => {
+      this.#messagesLeft = MAX_MESSAGES_AT_ONCE;
+      if (!this.#isPaused) this.stream.resume();
+    });
   }
 
   close(): void {
