@@ -8,7 +8,7 @@ import { checkPublicKey } from '../../src/consensus/ed25519.js';
 import { RULE_SET, createParams } from '../../src/consensus/params.js';
 import { RULE_CODES } from '../../src/consensus/rule-error.js';
 import { DEFAULT_NETWORK, SETTINGS } from '../../src/node/base/config/schema.js';
-import { ADDRESSES, RARE_MESSAGES } from '../../src/node/core/peers/defence/allowances.js';
+import { ADDRESSES, FAILED_HANDSHAKES, RARE_MESSAGES } from '../../src/node/core/peers/defence/allowances.js';
 import { BAN_SCORE } from '../../src/node/core/peers/defence/scoring.js';
 import { Handshake } from '../../src/node/core/peers/protocol/handshake.js';
 import { readHello } from '../../src/node/core/peers/protocol/hello.js';
@@ -119,8 +119,12 @@ describe('the rates', () => {
     const stated = tableOf('Rates').map(
       ([, burst, perSecond, , name]) => [name, { burst: numberIn(burst), perSecond: numberIn(perSecond) }] as const,
     );
-    expect(Object.fromEntries(stated)).toEqual({ RARE_MESSAGES, ADDRESSES });
-    expect(argumentsOf('TokenBucket', 0, PROTOCOL_SOURCES)).toEqual(stated.map(([name]) => name));
+    expect(Object.fromEntries(stated)).toEqual({ RARE_MESSAGES, ADDRESSES, FAILED_HANDSHAKES });
+    const limiters = [
+      ...argumentsOf('TokenBucket', 0, PROTOCOL_SOURCES),
+      ...argumentsOf('RateLimiter', 0, sourcesIn(`${PEERS}/**/*.ts`)),
+    ];
+    expect(limiters.map((text) => text.replace('.perSecond', ''))).toEqual(stated.map(([name]) => name));
     expect(argumentsOf('WireError', 0).filter((code) => code.includes('too-many-messages'))).toHaveLength(1);
     expect(sectionOf('Rates')).toContain(`every ${constant('REPEAT_BYTES') / 1024} KiB`);
   });

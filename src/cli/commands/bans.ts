@@ -1,12 +1,13 @@
 import { Command } from 'commander';
 import type { BanView, Bans, LiftedBans } from '../../client/answers.js';
 import { clientCommand, clientOf, print, type ClientOptions } from '../ask/client-command.js';
-import { moment, nodeName, plural, printable, table } from '../output/format.js';
+import { moment, nodeName, plural, printable, table, wrapped } from '../output/format.js';
 import { resolveName } from '../ask/resolve-hash.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
 /** Wide enough for a key with its type prefix, which takes 69 characters. */
 const SUBJECT_WIDTH = 80;
+const PROBLEM_WIDTH = 600;
 
 export function bansCommand(terminal: Terminal): Command {
   return clientCommand('bans', 'list the nodes and hosts that are banned for misbehaviour')
@@ -36,7 +37,7 @@ function removeCommand(terminal: Terminal): Command {
     });
 }
 
-function showBans({ bans }: Bans, width: number): string {
+function showBans({ bans, bannedBy = [] }: Bans, width: number): string {
   const rows = bans.map((ban) => [
     shown(ban),
     nodeName(ban.id ?? '-'),
@@ -45,7 +46,11 @@ function showBans({ bans }: Bans, width: number): string {
   ]);
   const cuts = { who: 'end', node: 'end', for: 'end' } as const;
   const listed = rows.length > 0 ? table([['who', 'node', 'until', 'for'], ...rows], { width, cuts }) : '';
-  return `${listed}${plural(bans.length, 'ban')}\n`;
+  const advice = bans.length > 0 ? wrapped('Lift a ban with `minichain bans remove WHO`.', width) : '';
+  const others = bannedBy.map(({ address, problem }) =>
+    wrapped(`This node is banned by ${printable(address, SUBJECT_WIDTH)}; ${printable(problem, PROBLEM_WIDTH)}`, width),
+  );
+  return `${listed}${plural(bans.length, 'ban')}\n${advice}${others.join('')}`;
 }
 
 function showLifted({ lifted }: LiftedBans): string {

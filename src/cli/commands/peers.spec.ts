@@ -50,7 +50,7 @@ describe('peer commands', () => {
       },
     });
     const listed = await run(['bans', '--url', url]);
-    expect(listed.out).toMatch(/host:2001:db8::7 {2}ada +2026-11-23.* {2}high-hash\n1 ban\n$/);
+    expect(listed.out).toMatch(/host:2001:db8::7 {2}ada +2026-11-23.* {2}high-hash\n1 ban\n.*bans remove WHO`\.\n$/);
     const lifted = 'Ban of host:2001:db8::7 lifted\n';
     expect(await run(['bans', 'remove', '2001:db8::7', '--url', url, '--token', 't'])).toMatchObject({ out: lifted });
     expect(await run(['bans', '--url', url, '--token', 't', 'remove', '2001:db8::7'])).toMatchObject({ out: lifted });
@@ -59,6 +59,18 @@ describe('peer commands', () => {
     const wrong = await run(['bans', 'remove']);
     expect(wrong).toMatchObject({ code: 2, out: '' });
     expect(wrong.err).toContain('minichain bans remove --help');
+  });
+
+  it('bans names the nodes that have banned this one, and peers points to the bans that it has set', async () => {
+    const bannedBy = [{ id: null, address: '10.0.0.5:9091', problem: 'it refused us: banned (until noon)' }];
+    const url = await serve({
+      'GET /peers/bans': () => ({ body: { bans: [], bannedBy } }),
+      'GET /peers': () => ({ body: { connected: 0, peers: [], bans: 2 } }),
+    });
+    expect((await run(['bans', '--url', url])).out).toBe(
+      '0 bans\nThis node is banned by 10.0.0.5:9091; it refused us: banned (until noon)\n',
+    );
+    expect((await run(['peers', '--url', url])).out).toContain('This node has set 2 bans: see `minichain bans`.');
   });
 
   it.each([

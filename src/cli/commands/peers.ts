@@ -7,7 +7,7 @@ import { resolveName } from '../ask/resolve-hash.js';
 import type { Terminal } from '../output/terminal.js';
 
 const ADDRESS_WIDTH = 48;
-const PROBLEM_WIDTH = 300;
+const PROBLEM_WIDTH = 600;
 const MAX_PROBLEMS = 5;
 
 export function peersCommand(terminal: Terminal): Command {
@@ -56,7 +56,7 @@ function linkCommand(
     });
 }
 
-function showPeers({ connected, peers }: Peers, width: number): string {
+function showPeers({ connected, peers, bans }: Peers, width: number): string {
   const rows = peers.map((peer) => [
     nodeName(peer.id ?? '?'),
     printable(peer.address, ADDRESS_WIDTH),
@@ -78,5 +78,7 @@ function showPeers({ connected, peers }: Peers, width: number): string {
   );
   const more = problems.length > MAX_PROBLEMS ? `and ${plural(problems.length - MAX_PROBLEMS, 'more')}\n` : '';
   const why = problems.slice(0, MAX_PROBLEMS).join('') + more;
-  return `${listed}${plural(peers.length, 'peer')} known, ${count(connected)} connected\n${why}`;
+  const banned =
+    bans === undefined ? '' : wrapped(`This node has set ${plural(bans, 'ban')}: see \`minichain bans\`.`, width);
+  return `${listed}${plural(peers.length, 'peer')} known, ${count(connected)} connected\n${why}${banned}`;
 }

@@ -21,6 +21,7 @@ import type { KeyId } from './protocol/node-key.js';
 import { BlockReports } from './reports/block-reports.js';
 import { ClockWatch } from './reports/clock-watch.js';
 import { PeerControls } from './rest/peer-controls.js';
+import type { BanningPeer } from './rest/peers-schemas.js';
 import { PeerViews, type PeerView, type PeersSummary } from './rest/peer-view.js';
 import type { Channel } from './sessions/channel.js';
 import type { Session } from './sessions/session.js';
@@ -82,8 +83,7 @@ export class PeersService implements Service {
 
   /** Takes a connection from a node that has dialled us. */
   acceptInbound(channel: Channel): void {
-    if (this.openings.mayArrive(channel.remoteHost)) this.meeting.meet(channel);
-    else channel.close();
+    if (this.openings.letIn(channel)) this.meeting.meet(channel);
   }
 
   /** Sends a block that this node mined on its tip to the peers, before the block is stored locally. */
@@ -117,6 +117,11 @@ export class PeersService implements Service {
 
   list(): PeerView[] {
     return this.views.list();
+  }
+
+  /** Lists the nodes that have banned this node, as far as it knows. */
+  bannedBy(): BanningPeer[] {
+    return this.views.bannedBy();
   }
 
   summary(): PeersSummary {

@@ -33,6 +33,8 @@ export interface Entry {
   /** Monotonic time at which the node at this address last reported that it has no free slot. */
   fullAtMs?: number;
   problem?: string;
+  /** Whether `problem` is that the node at this address has banned this node. */
+  hasBannedUs?: boolean;
   /**
    * Whether the address is a name that currently resolves to several nodes or to ourselves, rather than to one other
    * node.
@@ -42,7 +44,7 @@ export interface Entry {
 
 /** The fields of an entry that are exposed to GET /peers and to other nodes. */
 export type KnownAddress = Readonly<
-  Pick<Entry, 'address' | 'source' | 'key' | 'nodeId' | 'lastSeenMs' | 'answeredAtMs' | 'problem'>
+  Pick<Entry, 'address' | 'source' | 'key' | 'nodeId' | 'lastSeenMs' | 'answeredAtMs' | 'problem' | 'hasBannedUs'>
 >;
 
 /** @param name a node id or a key. */

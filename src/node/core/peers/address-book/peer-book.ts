@@ -193,16 +193,16 @@ export class PeerBook {
     if (entry !== undefined) entry.fullAtMs = this.clock.monotonicMs();
   }
 
-  noteProblem(address: string, problem: string): void {
+  noteProblem(address: string, problem: string, hasBannedUs = false): void {
     const entry = this.#entries.get(address);
-    if (entry !== undefined) entry.problem = problem;
+    if (entry !== undefined) Object.assign(entry, { problem, hasBannedUs });
   }
 
   /** Records that we dialled this address and the node there proved its key. */
   reached(address: string, { key, nodeId }: Pick<PeerIdentity, 'key' | 'nodeId'>): void {
     const entry = this.#entries.get(address) ?? this.#add(address, 'learnt');
     const lastSeenMs = this.clock.nowMs();
-    const cleared = { claimedBy: undefined, leadsElsewhere: false, problem: undefined };
+    const cleared = { claimedBy: undefined, leadsElsewhere: false, problem: undefined, hasBannedUs: false };
     Object.assign(entry, this.#seenTimesOf(lastSeenMs), { key, nodeId, ...cleared });
     this.store.saveAddress({ address, source: entry.source, nodeId, key, lastSeenMs });
     this.#forgetFormer(key);

@@ -2,9 +2,10 @@ import { Inject, Injectable } from '@nestjs/common';
 import { NODE_CONFIG } from '../../../base/common/injection-keys.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 import { ChainService } from '../../chain/chain.service.js';
-import { Scoring } from '../defence/scoring.js';
+import { Scoring, type Ban } from '../defence/scoring.js';
 import { PeerTable } from '../peer-table.js';
 import type { Direction, Peer, PeerIdentity, Rival } from '../peer.js';
+import { BANNED } from '../protocol/farewell.js';
 import { certificateMismatch, readHello, type HelloRefusal } from '../protocol/hello.js';
 import type { BodyOf } from '../protocol/messages.js';
 import type { PeerTip } from '../protocol/wire.js';
@@ -32,6 +33,7 @@ export interface Rejection {
   readonly kind: 'banned' | 'link-refused' | 'no-slot' | 'duplicate' | 'restarted' | 'self' | 'key-in-use';
   readonly reason: string;
   readonly other?: Peer | undefined;
+  readonly ban?: Ban;
 }
 
 /** A valid Hello, which may be followed by a Proof. */
@@ -117,7 +119,8 @@ export class Acceptance {
 
   #banOrRefusal({ key, nodeId }: PeerIdentity, session: Session): Rejection | undefined {
     const { scoring, refusals } = this;
-    if (scoring.isBanned(key, session.remoteHost)) return { kind: 'banned', reason: 'banned' };
+    const ban = scoring.banOf(key, session.remoteHost);
+    if (ban !== undefined) return { kind: 'banned', reason: BANNED, ban };
     return refusals.has(nodeId, key) ? { kind: 'link-refused', reason: linkRefusal(nodeId) } : undefined;
   }
 

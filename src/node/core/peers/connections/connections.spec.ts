@@ -57,7 +57,10 @@ describe('Connections', () => {
       expect([peer.closedBecause, silent.closedBecause]).toEqual([undefined, undefined]);
       await clock.advance(200);
       expect(peer.closedBecause).toBe('no Hello in time');
-      expect(silent.last('goodbye')).toEqual({ reason: 'no Hello in time', detail: 'the Hello must arrive within 5 s' });
+      expect(silent.last('goodbye')).toEqual({
+        reason: 'no Hello in time',
+        detail: 'the Hello must arrive within 5 s',
+      });
     });
 
     it('keeps dialling while many inbound connections are silent', async () => {
@@ -137,7 +140,7 @@ describe('Connections', () => {
       peer.dial(host.address);
       peer.sayHello(host.chain.genesis, host.chain.genesis, { genesisHash: Buffer.alloc(5) });
       await clock.advance(100);
-      expect(peer.closedBecause).toBe('banned: malformed-message');
+      expect(peer.closedBecause).toBe('malformed-message');
     });
 
     it('from ourselves marks the address as never to be dialled again', async () => {
@@ -309,8 +312,8 @@ describe('Connections', () => {
       again.dial(host.address);
       again.sayHello(host.chain.genesis);
       await clock.advance(100);
-      expect(again.closedBecause).toBe('closed by the peer');
-      expect(again.received).toEqual([]);
+      expect(again.closedBecause).toBe('banned');
+      expect(again.received.map(({ $case }) => $case)).toEqual(['goodbye']);
     });
 
     it('stops us from dialling the banned host until the ban expires', async () => {
@@ -320,7 +323,10 @@ describe('Connections', () => {
         dials += 1;
         evil.open(channel);
       });
-      evil.handlers = { hello: () => evil.sayHello(genesisNode(), genesisNode(), { tip: undefined }) };
+      evil.handlers = {
+        hello: () => evil.sayHello(genesisNode()),
+        ping: () => ({ $case: 'pong', value: { tip: undefined } }),
+      };
       open('a', { bootstrap: [evil.address] });
       await clock.until('the peer is banned', () => evil.closedBecause === 'banned: malformed-message', 10_000);
       const before = dials;

@@ -13,11 +13,12 @@ import { ExtensionSlot } from '../extension/peer-extension.js';
 import { PeerTable } from '../peer-table.js';
 import { Peer, type Direction } from '../peer.js';
 import { PeersEvents } from '../peers.events.js';
+import { isBan, refusalOf, type Farewell } from '../protocol/farewell.js';
 import { PEERS_LOG } from '../reports/peers-log.js';
 import { SeenCache } from '../sessions/seen-cache.js';
 import type { Session } from '../sessions/session.js';
 import { DUPLICATE_SESSION, KEY_IN_USE, type ValidHello } from './acceptance.js';
-import { BENIGN_REASONS, SHUTTING_DOWN } from './opening-reports.js';
+import { BANNED_BY_PEER, BENIGN_REASONS, SHUTTING_DOWN } from './opening-reports.js';
 import { OwnIdentity } from './own-identity.js';
 
 /**
@@ -140,9 +141,18 @@ export class Connections {
     const facts = { peer: peer.nodeId, reason, said, detail };
     const text = `Disconnected from peer ${peer.nodeId}${suffix}`;
     const host = peer.session.remoteHost;
-    if (level === 'debug') log.debug(facts, text);
+    if (peer.farewell !== undefined && isBan(peer.farewell)) this.#reportBan(peer, peer.farewell);
+    else if (level === 'debug') log.debug(facts, text);
     else this.lines.write({ level, kind: 'ended sessions', host, perHost: MAX_SESSION_LOG_LINES }, facts, text);
     events.emit('disconnected', { nodeId: peer.nodeId, reason: said ?? reason });
     this.extension.current.disconnected();
+  }
+
+  #reportBan({ key, nodeId, session }: Peer, farewell: Farewell): void {
+    const { book } = this;
+    for (const known of book.known) if (known.key === key) book.noteProblem(known.address, refusalOf(farewell), true);
+    const facts = { peer: nodeId, said: farewell.reason, detail: farewell.detail };
+    const text = `Disconnected from peer ${nodeId}, which has banned this node`;
+    this.lines.write({ ...BANNED_BY_PEER, host: session.remoteHost }, facts, text);
   }
 }

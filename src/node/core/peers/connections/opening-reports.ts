@@ -4,13 +4,15 @@ import type { LimitedLine, LogLimiter } from '../../../base/common/log-limiter.j
 import type { Logger } from '../../../base/common/logger.js';
 import { DUPLICATE_SESSION, KEY_IN_USE, SAME_NODE } from './acceptance.js';
 import type { Peer, PeerIdentity } from '../peer.js';
-import type { Farewell } from '../protocol/farewell.js';
+import { isBan, type Farewell } from '../protocol/farewell.js';
 import { MAX_REASON_CHARS, cutText } from '../protocol/peer-text.js';
 import type { Session } from '../sessions/session.js';
 
 export const SHUTTING_DOWN = 'shutting down';
 /** Reasons for closing a session that need no attention from the operator. */
 export const BENIGN_REASONS: ReadonlySet<string> = new Set([DUPLICATE_SESSION, SAME_NODE, SHUTTING_DOWN]);
+
+export const BANNED_BY_PEER = { level: 'warn', kind: 'bans of this node' } as const;
 
 /**
  * Minimum interval before the same message is logged again. It is needed because a refused node redials every few
@@ -40,13 +42,19 @@ export class OpeningReports {
     this.#write(line, { address, reason }, `Peer at ${address} not accepted: ${reason}`);
   }
 
-  refusedBy({ remoteHost }: Session, dialled: string | undefined, { reason, detail }: Farewell): void {
+  refusedBy({ remoteHost }: Session, dialled: string | undefined, farewell: Farewell): void {
+    const { reason, detail } = farewell;
     const address = dialled ?? remoteHost;
     const level = reason === KEY_IN_USE ? 'warn' : 'info';
     const facts = { address, reason, detail };
     const message = `Peer at ${address} refused us: ${reason}`;
     if (BENIGN_REASONS.has(reason)) this.log.debug(facts, message);
+    else if (isBan(farewell)) this.#write({ ...BANNED_BY_PEER, host: remoteHost }, facts, message);
     else this.#write({ level, kind: 'refusals of this node', host: remoteHost }, facts, message);
+  }
+
+  refusedBanned(host: string, description: string): void {
+    this.#write({ level: 'info', kind: 'banned peers that return', host }, { host }, `Peer refused: ${description}`);
   }
 
   /**

@@ -1,6 +1,8 @@
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Clock, Timer } from '../../../base/common/clock.js';
+import type { Ban } from '../defence/scoring.js';
 import type { Peer } from '../peer.js';
+import type { Farewell } from '../protocol/farewell.js';
 import type { Handshake } from '../protocol/handshake.js';
 import type { BodyOf } from '../protocol/messages.js';
 import type { Handler, Session } from '../sessions/session.js';
@@ -20,8 +22,10 @@ export class Opening {
   peer: Peer | undefined;
   /** The node id in the peer's Hello, once that Hello has been accepted. */
   nodeId: string | undefined;
-  /** The peer's reason for refusing us, if it sent one. */
-  refusal: string | undefined;
+  /** The peer's Goodbye, if it has refused us. */
+  farewell: Farewell | undefined;
+  /** Our ban, if we have refused the peer because of one. */
+  ban: Ban | undefined;
   #deadline: Timer | undefined;
   #unknown = 0;
   #unknownBytes = 0;

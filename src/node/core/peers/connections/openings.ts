@@ -9,16 +9,17 @@ import { isLoopback } from '../../../base/config/address.js';
 import { ChainService } from '../../chain/chain.service.js';
 import { PeerBook } from '../address-book/peer-book.js';
 import { Seeds } from '../address-book/seeds.js';
+import { describeBan, ownBanProblem } from '../defence/ban-texts.js';
 import { Penalties } from '../defence/penalties.js';
 import { Scoring } from '../defence/scoring.js';
 import { Discovery } from '../discovery.js';
 import { NO_ANSWER, isForOperators } from '../grpc/dial-failure.js';
 import type { Peer } from '../peer.js';
 import { hostOf } from '../protocol/address.js';
-import { readGoodbye } from '../protocol/farewell.js';
+import { BANNED, isBan, readGoodbye, refusalOf } from '../protocol/farewell.js';
 import { Handshake } from '../protocol/handshake.js';
 import { NONCE_BYTES } from '../protocol/hello.js';
-import type { BodyCase, BodyOf } from '../protocol/messages.js';
+import { encodeMessage, type BodyCase, type BodyOf } from '../protocol/messages.js';
 import { explainRefusal } from '../protocol/other-network.js';
 import { PEERS_LOG } from '../reports/peers-log.js';
 import { PeersMetrics } from '../reports/peers.metrics.js';
@@ -75,12 +76,28 @@ export class Openings {
     for (const { session } of [...this.#unfinished.keys()]) session.close(SHUTTING_DOWN);
   }
 
-  /** Reports whether a host that has dialled us may begin a handshake. */
-  mayArrive(host: string): boolean {
+  /** Returns false, and closes the channel, if a host that has dialled us may not begin a handshake. */
+  letIn(channel: Channel): boolean {
+    const host = channel.remoteHost;
+    const ban = this.scoring.banOf(undefined, host);
+    if (ban === undefined && this.#hasRoomFor(host)) return true;
+    // A banned host gets no session, so nothing that it sends is read.
+    if (ban !== undefined) {
+      const value = { reason: BANNED, detail: describeBan(ban) };
+      const goodbye = encodeMessage({ id: 0, inReplyTo: 0, body: { $case: 'goodbye', value } });
+      this.metrics.sent('goodbye', goodbye.length);
+      channel.send(goodbye);
+      this.#reports.refusedBanned(host, value.detail);
+    }
+    channel.close();
+    return false;
+  }
+
+  #hasRoomFor(host: string): boolean {
     const arriving = [...this.#unfinished.keys()].filter(({ dialled }) => dialled === undefined);
     const fromHost = arriving.filter(({ session }) => session.remoteHost === host).length;
     const isFlooded = arriving.length >= MAX_ARRIVING || (fromHost >= MAX_ARRIVING_PER_HOST && !isLoopback(host));
-    return !this.#stopped && !isFlooded && !this.scoring.isBanned(undefined, host);
+    return !this.#stopped && !isFlooded;
   }
 
   open(channel: Channel, dialled: string | undefined, onEnd: () => void): Opening {
@@ -152,12 +169,16 @@ export class Openings {
     return opening.peer;
   }
 
-  #reject({ session, dialled }: Opening, rejection: Rejection): void {
+  #reject(opening: Opening, rejection: Rejection): void {
+    const { session, dialled } = opening;
     // Suggest other nodes. Otherwise a new node that knows only nodes without free slots would never find a peer.
     if (rejection.kind === 'no-slot' && dialled === undefined) {
       session.notify({ $case: 'peers', value: this.discovery.alternatives() });
     }
-    session.close(rejection.reason);
+    opening.ban = rejection.ban;
+    const detail = rejection.ban && describeBan(rejection.ban);
+    if (detail !== undefined) this.#reports.refusedBanned(session.remoteHost, detail);
+    session.close(rejection.reason, detail);
   }
 
   /** Lets a dialled node that has no slot for us suggest other addresses, once, before its Hello. */
@@ -173,9 +194,8 @@ export class Openings {
   #refused(opening: Opening, goodbye: BodyOf<'goodbye'>): void {
     const { session, dialled } = opening;
     const farewell = readGoodbye({ ...goodbye, reason: explainRefusal(goodbye.reason, this.chain.params) });
-    const { reason, detail } = farewell;
-    if (dialled !== undefined && reason === NO_FREE_SLOT) this.book.noteFull(dialled);
-    opening.refusal = `it refused us: ${reason}${detail === undefined ? '' : ` (${detail})`}`;
+    if (dialled !== undefined && farewell.reason === NO_FREE_SLOT) this.book.noteFull(dialled);
+    opening.farewell = farewell;
     this.#reports.refusedBy(session, dialled, farewell);
     // Close the session, or an unauthenticated peer could repeat the Goodbye indefinitely.
     session.close('refused by the peer');
@@ -194,12 +214,14 @@ export class Openings {
   }
 
   #closed(opening: Opening, reason: string): void {
-    const { peer, session, dialled, refusal } = opening;
+    const { peer, session, dialled, farewell, ban } = opening;
     if (peer !== undefined) return this.connections.remove(peer, reason);
     this.#finish(opening);
     this.log.debug({ address: dialled ?? session.remoteHost, reason }, `Session not opened: ${reason}`);
     if (dialled === undefined) return;
-    this.book.noteProblem(dialled, refusal ?? (reason === 'no Hello in time' ? NO_ANSWER : reason));
+    if (farewell !== undefined) this.book.noteProblem(dialled, refusalOf(farewell), isBan(farewell));
+    else if (ban !== undefined) this.book.noteProblem(dialled, ownBanProblem(ban));
+    else this.book.noteProblem(dialled, reason === 'no Hello in time' ? NO_ANSWER : reason);
     if (isForOperators(reason)) this.#reports.notAccepted(session, dialled, reason);
   }
 

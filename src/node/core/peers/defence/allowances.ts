@@ -11,6 +11,11 @@ export const RARE_MESSAGES: Rate = { perSecond: 10, burst: 1_000 };
  * addresses are ignored without a penalty, because many nodes may really be joining.
  */
 export const ADDRESSES: Rate = { perSecond: 1, burst: 200 };
+/**
+ * Rate limit per host for handshakes that fail on a malformed or early message. Within it they cost no points, because
+ * they are what a learner's first tries look like, and a whole class may share one address.
+ */
+export const FAILED_HANDSHAKES: Rate = { perSecond: 1, burst: 100 };
 
 /** A peer that exceeds the `RARE_MESSAGES` limit is penalised at most once in this interval. */
 const BLAME_EVERY_MS = 1_000;

@@ -8,9 +8,12 @@ import { ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
 import { identityOf } from '../../../../../test/support/test-identity.js';
 import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import type { Body } from '../protocol/messages.js';
 import { createHello } from '../protocol/hello.js';
 import { MAX_DETAIL_CHARS } from '../protocol/peer-text.js';
 import { encodeTip } from '../protocol/wire.js';
+import { FAILED_HANDSHAKES } from './allowances.js';
+import { announceBan, describeBan } from './ban-texts.js';
 
 let clock: VirtualClock;
 let net: MemoryNetwork;
@@ -30,7 +33,7 @@ describe('a Goodbye', () => {
     peer.session.notify({ $case: 'getBlocks', value: { hashes, startIndex: 0, limit: 0 } });
     expect(await goodbyeTo(peer)).toEqual({
       reason: 'banned: oversized-message',
-      detail: '513 hashes in a message, at most 512 allowed',
+      detail: expect.stringMatching(/^513 hashes in a message, at most 512 allowed; banned until /),
     });
   });
 
@@ -42,7 +45,7 @@ describe('a Goodbye', () => {
     expect(await goodbyeTo(peer)).toEqual({
       reason: 'banned: unexpected-message',
       detail: expect.stringMatching(
-        /^penalties have added up to 100 points; the last 20 were for: pong .*in_reply_to$/,
+        /^penalties have added up to 100 points; the last 20 were for: pong .*in_reply_to; banned until /,
       ),
     });
   });
@@ -87,6 +90,114 @@ describe('a Goodbye', () => {
     channel.end('ended by the peer');
     expect(details).toEqual(['a??[2J?'.padEnd(MAX_DETAIL_CHARS, 'b')]);
   });
+});
+
+describe('a failed handshake', () => {
+  const hello = (host: PeersHost): Body => {
+    const { genesis } = host.chain;
+    return {
+      $case: 'hello',
+      value: { ...createHello(identityOf('x'), Buffer.alloc(32), genesis, genesis), tip: undefined },
+    };
+  };
+  const attempt = (host: PeersHost, body: Body): void => {
+    const channel = new FakeChannel('10.0.0.1');
+    host.peers.acceptInbound(channel);
+    if (!channel.isClosed) channel.deliver(body);
+    expect(channel.isClosed).toBe(true);
+  };
+
+  describe.each([
+    ['an incomplete Hello', hello],
+    ['an early request', (): Body => ({ $case: 'getPeers', value: {} })],
+  ])('with %s', (_, bodyFor) => {
+    it('costs no points, even if it is repeated every second', async () => {
+      const host = open('a');
+      for (let count = 0; count < FAILED_HANDSHAKES.burst; count++) attempt(host, bodyFor(host));
+      for (let count = 0; count < 20; count++) {
+        await clock.advance(1_000);
+        attempt(host, bodyFor(host));
+      }
+      const classmate = new FakeChannel('10.0.0.1');
+      host.peers.acceptInbound(classmate);
+      classmate.greet(identityOf('ada'), host.chain.genesis);
+      expect(host.peers.list()).toMatchObject([{ id: 'ada', connected: true, score: 0 }]);
+    });
+
+    it('leads to a ban in a flood', () => {
+      const host = open('a');
+      for (let count = 0; count < FAILED_HANDSHAKES.burst + 5; count++) attempt(host, bodyFor(host));
+      expect(host.peers.controls.bans()).toMatchObject([{ subject: 'host:10.0.0.1' }]);
+    });
+  });
+});
+
+describe('a ban', () => {
+  const termsFor = (name: string): string =>
+    `until 2026-06-01 01:00:00 UTC, unless \`minichain bans remove ${name}\` is run on the banning node`;
+  const recorded = (): { log: pino.Logger; lines: string[] } => {
+    const lines: string[] = [];
+    return { lines, log: pino({ level: 'info' }, { write: (line) => void lines.push(line) }) };
+  };
+  const offend = (host: PeersHost, remoteHost: string): void => {
+    const channel = new FakeChannel(remoteHost);
+    host.peers.acceptInbound(channel);
+    channel.greet(identityOf('ada'), host.chain.genesis);
+    channel.deliver({ $case: 'ping', value: { tip: undefined } });
+  };
+
+  it('is named by both nodes when it begins', async () => {
+    const [ofA, ofB] = [recorded(), recorded()];
+    const a = open('a', { log: ofA.log });
+    const b = open('b', { log: ofB.log, bootstrap: [a.address] });
+    await clock.until('connected', () => a.connected().length + b.connected().length === 2);
+    b.peers.sessionWith(a.peers.key)?.notify({ $case: 'ping', value: { tip: undefined } });
+    await clock.until('disconnected', () => b.connected().length === 0);
+    const named = /malformed-message.*banned until 2026-06-01 01:00:0\d UTC, unless `minichain bans remove b`/;
+    expect(ofA.lines.join('')).toMatch(named);
+    expect(ofB.lines.find((line) => line.includes('which has banned this node'))).toMatch(named);
+    expect(b.peers.bannedBy()).toEqual([{ id: 'a', address: a.address, problem: expect.stringMatching(named) }]);
+    expect(a.peers.summary().problem).toMatch(/^b:9000: this node refuses it: the host b is banned for malformed/);
+  });
+
+  it('is named by both nodes when another node of that host dials, until it is lifted', async () => {
+    const [ofA, ofB] = [recorded(), recorded()];
+    const a = open('a', { log: ofA.log });
+    offend(a, 'b');
+    const b = open('b', { log: ofB.log, bootstrap: ['absent:9000', a.address] });
+    await clock.advance(60_000);
+    const description = `the host b is banned for malformed-message ${termsFor('b')}`;
+    const problem = `a:9000: it refused us: banned (${description})`;
+    expect(b.peers.summary().problem).toBe(problem);
+    expect(ofB.lines.join('')).toContain(`No peers yet, still trying. ${problem}`);
+    expect(ofA.lines.filter((line) => line.includes(`Peer refused: ${description}`))).toHaveLength(1);
+    a.peers.controls.pardon('b');
+    await clock.until('connected', () => b.connected().length === 1);
+    expect(b.peers.bannedBy()).toEqual([]);
+  });
+
+  it('is named to a node on this machine that returns', () => {
+    const host = open('a');
+    offend(host, '127.0.0.1');
+    const channel = new FakeChannel('127.0.0.1');
+    host.peers.acceptInbound(channel);
+    channel.greet(identityOf('ada'), host.chain.genesis);
+    expect(channel.sent.map(({ body }) => body.value)).toEqual([
+      { reason: 'banned', detail: `ada is banned for malformed-message ${termsFor('ada')}` },
+    ]);
+  });
+
+  it.each(['x'.repeat(64), '--url', '10.0.0.1'])(
+    'of the node %s fits into a Goodbye with a usable command',
+    (nodeId) => {
+      const subject = `node:${'ab'.repeat(32)}`;
+      const ban = { subject, nodeId, code: 'bad-txn-data-encoding', untilMs: Date.UTC(2026, 5, 1, 1) };
+      for (const detail of [describeBan(ban), announceBan(ban, 'long '.repeat(100))]) {
+        expect(detail.length).toBeLessThanOrEqual(MAX_DETAIL_CHARS);
+        expect(detail).toContain(termsFor(nodeId.startsWith('x') ? nodeId : subject));
+      }
+    },
+  );
 });
 
 describe('the ban of a peer without an address', () => {

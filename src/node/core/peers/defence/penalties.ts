@@ -7,27 +7,32 @@ import { TransientFault } from '../../../base/common/faults.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
 import { LogLimiter } from '../../../base/common/log-limiter.js';
 import type { Logger } from '../../../base/common/logger.js';
+import { RateLimiter } from '../../../base/common/token-bucket.js';
 import type { Peer } from '../peer.js';
 import { PeersEvents } from '../peers.events.js';
 import { MESSAGES, WireError, type Body, type MessageKind } from '../protocol/messages.js';
-import { PENALTIES } from '../protocol/penalty-points.js';
+import { PENALTIES, type PenaltyCode } from '../protocol/penalty-points.js';
 import { ClockWatch } from '../reports/clock-watch.js';
 import { PEERS_LOG } from '../reports/peers-log.js';
 import { PeersMetrics } from '../reports/peers.metrics.js';
 import { failureOf } from '../sessions/failure.js';
 import type { Session } from '../sessions/session.js';
-import { RARE_MESSAGES, type RareDecision } from './allowances.js';
-import { BAN_SCORE, Scoring, subjectOf } from './scoring.js';
+import { FAILED_HANDSHAKES, RARE_MESSAGES, type RareDecision } from './allowances.js';
+import { announceBan, termsOf } from './ban-texts.js';
+import { BAN_SCORE, Scoring } from './scoring.js';
 
 /**
  * A repeated block announcement counts against the peer's `RARE_MESSAGES` limit, as one message per this many bytes.
  */
 const REPEAT_BYTES = 64 * 1024;
 const RARE_LIMIT = `at most ${RARE_MESSAGES.burst} at once and then ${RARE_MESSAGES.perSecond} a second allowed`;
+const HANDSHAKE_MISTAKES: ReadonlySet<PenaltyCode> = new Set(['malformed-message', 'unexpected-message']);
 
 /** Turns misbehaviour into scores, and ends the sessions of peers that are banned or send too much. */
 @Injectable()
 export class Penalties {
+  readonly #failedHandshakes = new RateLimiter(FAILED_HANDSHAKES.perSecond, undefined, FAILED_HANDSHAKES.burst);
+
   constructor(
     private readonly scoring: Scoring,
     private readonly clockWatch: ClockWatch,
@@ -78,24 +83,26 @@ export class Penalties {
     // Some rules carry no penalty, because the fault may lie with our own clock or our own pinned blocks. Nothing is
     // logged here; the code that checks those rules reports the mismatch.
     if (PENALTIES[code] === 0) return;
-    const banned = this.scoring.penalise(peer?.key, session.remoteHost, code, name);
-    this.metrics.penalised(code, banned);
     const host = session.remoteHost;
+    const isExcused = peer === undefined && this.#excuse(host, code);
+    const banned = !isExcused && this.scoring.penalise(peer?.key, host, code, name);
+    const ban = banned ? this.scoring.banOf(peer?.key, host) : undefined;
+    this.metrics.penalised(code, banned);
     const facts = { peer: peer?.nodeId, host, code, detail: message, banned };
     const line = { level: 'warn', kind: banned ? 'banned peers' : 'misbehaving peers', host } as const;
-    this.lines.write(line, facts, `Peer ${peer?.nodeId ?? host} misbehaved: ${code}`);
+    const terms = ban === undefined ? '' : `; banned ${termsOf(ban)}`;
+    this.lines.write(line, facts, `Peer ${peer?.nodeId ?? host} misbehaved: ${code}${terms}`);
     if (peer !== undefined) {
       const { key, nodeId } = peer;
-      this.events.emit('penalised', {
-        key,
-        nodeId,
-        code,
-        points: PENALTIES[code],
-        banned: banned ? subjectOf(key, host) : undefined,
-      });
+      this.events.emit('penalised', { key, nodeId, code, points: PENALTIES[code], banned: ban?.subject });
     }
-    if (banned) session.close(`banned: ${code}`, explainBan(PENALTIES[code], message));
+    if (ban !== undefined) session.close(`banned: ${code}`, announceBan(ban, causeOf(code, message, peer)));
     else if (peer === undefined) session.close(code, message);
+  }
+
+  /** Counts a mistake in a handshake. Returns true if it costs no points. */
+  #excuse(host: string, code: PenaltyCode): boolean {
+    return HANDSHAKE_MISTAKES.has(code) && this.#failedHandshakes.take(host, this.clock.monotonicMs()) === 0;
   }
 
   /** Charges the peer for an unsolicited message. Returns false if the message must be ignored. */
@@ -122,7 +129,9 @@ export class Penalties {
 }
 
 /** A peer is not told of smaller penalties when it gets them, so the detail says that they have added up. */
-function explainBan(points: number, message: string): string {
+function causeOf(code: PenaltyCode, message: string, peer: Peer | undefined): string {
+  if (peer === undefined && HANDSHAKE_MISTAKES.has(code)) return `too many failed handshakes; the last: ${message}`;
+  const points = PENALTIES[code];
   if (points >= BAN_SCORE) return message;
   return `penalties have added up to ${BAN_SCORE} points; the last ${points} were for: ${message}`;
 }

@@ -72,16 +72,17 @@ export class Scoring {
   }
 
   isBanned(key: KeyId | undefined, remoteHost: string): boolean {
+    return this.banOf(key, remoteHost) !== undefined;
+  }
+
+  banOf(key: KeyId | undefined, remoteHost: string): Ban | undefined {
     const subject = subjectOf(key, remoteHost);
-    return subject !== undefined && (this.#bans.get(subject)?.endsAtMs ?? -Infinity) > this.clock.monotonicMs();
+    return subject === undefined ? undefined : this.#activeBan(subject);
   }
 
   /** The active bans, oldest first. */
   get bans(): readonly Ban[] {
-    const [wallMs, nowMs] = [this.clock.nowMs(), this.clock.monotonicMs()];
-    return [...this.#bans]
-      .filter(([, { endsAtMs }]) => endsAtMs > nowMs)
-      .map(([subject, { endsAtMs, ...ban }]) => ({ subject, untilMs: Math.round(wallMs + endsAtMs - nowMs), ...ban }));
+    return [...this.#bans.keys()].flatMap((subject) => this.#activeBan(subject) ?? []);
   }
 
   /**
@@ -104,6 +105,14 @@ export class Scoring {
     for (const { subject } of lifted) this.#forgetBan(subject);
     for (const subject of subjects) this.#scores.delete(subject);
     return lifted;
+  }
+
+  #activeBan(subject: string): Ban | undefined {
+    const entry = this.#bans.get(subject);
+    if (entry === undefined) return undefined;
+    const { endsAtMs, code, nodeId } = entry;
+    const leftMs = endsAtMs - this.clock.monotonicMs();
+    return leftMs > 0 ? { subject, untilMs: Math.round(this.clock.nowMs() + leftMs), code, nodeId } : undefined;
   }
 
   #scoreOf(subject: string): number {

@@ -24,6 +24,10 @@ const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
   [/EHOSTUNREACH|ENETUNREACH/, `no way to this host: ${OPEN_THE_PORT}`],
   [/ETIMEDOUT/, NO_ANSWER],
   [/^Failed to connect|ECONNRESET|socket disconnected|Socket closed/, 'the connection was closed immediately'],
+  [
+    /^ended by the peer$/,
+    'it hung up without a reason. It is busy, or it runs release 0.6.0 or older and has banned this host: run `minichain bans` there',
+  ],
 ];
 const FOR_OPERATORS: ReadonlySet<string> = new Set([SPEAKS_TLS, NOT_A_NODE, ...TLS_REASONS]);
 

@@ -4,6 +4,8 @@ import { CLOCK, NODE_CONFIG } from '../../../base/common/injection-keys.js';
 import type { Logger } from '../../../base/common/logger.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 import { PeerBook } from '../address-book/peer-book.js';
+import { banProblemOf } from '../defence/ban-texts.js';
+import { Scoring } from '../defence/scoring.js';
 import { PeerTable } from '../peer-table.js';
 import { PEERS_LOG } from '../reports/peers-log.js';
 
@@ -36,6 +38,7 @@ export class AloneReport {
     @Inject(NODE_CONFIG) config: NodeConfig,
     private readonly book: PeerBook,
     private readonly peers: PeerTable,
+    private readonly scoring: Scoring,
     @Inject(CLOCK) private readonly clock: Clock,
     @Inject(PEERS_LOG) private readonly log: Logger,
   ) {
@@ -61,13 +64,17 @@ export class AloneReport {
   }
 
   /**
-   * Describes why a dial to a bootstrap address, or to an address that a bootstrap name resolves to, has failed.
-   * Returns undefined if no dial has failed yet.
+   * Describes why a dial to a bootstrap address, or to an address that a bootstrap name resolves to, has failed. A
+   * ban comes first. Returns undefined if there is no ban, and no dial has failed yet.
    */
   #problem(): string | undefined {
     const { bootstrap, book } = this;
     const named = book.known.filter(({ address }) => bootstrap.includes(address));
     const candidates = named.length > 0 ? named : book.known.filter(({ address }) => book.isReserved(address));
+    for (const known of candidates) {
+      const ban = banProblemOf(known, this.scoring);
+      if (ban !== undefined) return `${known.address}: ${ban}`;
+    }
     const failed = candidates.find(({ problem }) => problem !== undefined);
     if (failed === undefined) return undefined;
     const { address, problem = '' } = failed;

@@ -8,6 +8,18 @@ export interface Farewell {
   readonly detail: string | undefined;
 }
 
+/** The reason for refusing a banned node. The Goodbye that begins a ban adds the rule: "banned: high-hash". */
+export const BANNED = 'banned';
+
+export function isBan({ reason }: Farewell): boolean {
+  return reason === BANNED || reason.startsWith(`${BANNED}: `);
+}
+
+/** Returns the problem of an address whose node has sent this Goodbye. */
+export function refusalOf({ reason, detail }: Farewell): string {
+  return `it refused us: ${reason}${detail === undefined ? '' : ` (${detail})`}`;
+}
+
 export function readGoodbye({ reason, detail }: BodyOf<'goodbye'>): Farewell {
   return { reason: cutText(reason, MAX_REASON_CHARS), detail: detail === '' ? undefined : safeDetail(detail) };
 }

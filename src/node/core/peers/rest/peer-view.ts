@@ -5,6 +5,7 @@ import { viewWork } from '../../chain/rest/block-view.js';
 import type { KnownAddress } from '../address-book/book-entry.js';
 import { PeerBook } from '../address-book/peer-book.js';
 import { LinkRefusals } from '../connections/link-refusals.js';
+import { banProblemOf } from '../defence/ban-texts.js';
 import { Scoring } from '../defence/scoring.js';
 import { PeerTable } from '../peer-table.js';
 import type { Peer } from '../peer.js';
@@ -12,6 +13,7 @@ import { hostOf } from '../protocol/address.js';
 import { isKeyId, type KeyId } from '../protocol/node-key.js';
 import { PeersMetrics } from '../reports/peers.metrics.js';
 import { Sync } from '../sync/sync.js';
+import type { BanningPeer } from './peers-schemas.js';
 
 /** An item of GET /peers: a connected node, a known address, or a refused node. */
 export interface PeerView {
@@ -33,7 +35,7 @@ export interface PeerView {
   readonly chainWork: string | null;
   readonly score: number;
   /**
-   * Why the last dial failed. For a connected peer, a message saying that the peer is not on the branch that the
+   * Why the last dial failed, or the ban that prevents one. For a connected peer, a message saying that the peer is not on the branch that the
    * members made final.
    */
   readonly problem: string | null;
@@ -68,10 +70,11 @@ export class PeerViews {
     });
   }
 
-  /** Lists all known nodes, connected peers first. */
+  /** Lists all known nodes, connected peers first. Those with a ban come next, because few problems are shown. */
   list(): PeerView[] {
     const { peers, refusals, scoring } = this;
-    const known = this.#notConnected();
+    const entries = this.#notConnected().map((entry) => ({ ...entry, ban: banProblemOf(entry, scoring) }));
+    const known = entries.toSorted((one, other) => Number(one.ban === undefined) - Number(other.ban === undefined));
     const others = refusals.all.filter(
       ({ name, keys }) =>
         !known.some(({ key, nodeId }) => nodeId === name || (key !== undefined && (key === name || keys.has(key)))),
@@ -86,7 +89,7 @@ export class PeerViews {
     } as const;
     return [
       ...peers.all.map((peer) => this.#viewOf(peer)),
-      ...known.map(({ address, key, nodeId, lastSeenMs, problem = null }) => ({
+      ...known.map(({ address, key, nodeId, lastSeenMs, ban, problem = null }) => ({
         id: nodeId ?? null,
         key: key ?? null,
         address,
@@ -94,7 +97,7 @@ export class PeerViews {
         refused: refusals.has(nodeId, key),
         lastSeen: lastSeenMs === undefined ? null : new Date(lastSeenMs).toISOString(),
         score: scoring.score(key, hostOf(address)),
-        problem,
+        problem: ban ?? problem,
       })),
       ...others.map(({ name, keys, address = '' }) => ({
         id: isKeyId(name) ? null : name,
@@ -107,6 +110,12 @@ export class PeerViews {
         problem: null,
       })),
     ];
+  }
+
+  bannedBy(): BanningPeer[] {
+    return this.#notConnected().flatMap(({ address, nodeId = null, hasBannedUs, problem }) =>
+      hasBannedUs === true && problem !== undefined ? { id: nodeId, address, problem } : [],
+    );
   }
 
   /** Counts the known and the connected nodes. If none is connected, also reports why a dial failed. */

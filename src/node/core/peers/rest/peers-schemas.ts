@@ -30,7 +30,7 @@ const peerSchema = z
     score: z.number().meta({ description: 'Misbehaviour score; at 100 the peer is banned.' }),
     problem: z.string().nullable().meta({
       description:
-        'Human-readable problem: why the last dial failed, or that the connected peer follows a different branch from the members.',
+        'Human-readable problem: why the last dial failed, a ban by either node, or that the connected peer follows a different branch from the members.',
     }),
   })
   .meta({ id: 'Peer' });
@@ -40,6 +40,7 @@ export const peersSchema = z
   .object({
     connected: z.int().meta({ description: 'Open sessions.' }),
     peers: z.array(peerSchema).meta({ description: 'All known nodes.' }),
+    bans: z.int().optional().meta({ description: 'Number of bans in GET /peers/bans. Omitted if there are none.' }),
   })
   .meta({ id: 'Peers' });
 
@@ -61,9 +62,22 @@ const banSchema = z
   })
   .meta({ id: 'Ban' });
 
+const banningPeerSchema = z
+  .object({
+    id: z.string().nullable().meta({ description: 'Node id; null until this node has had a session with the peer.' }),
+    address: z.string(),
+    problem: z.string().meta({ description: 'What the peer said about the ban, for a person to read.' }),
+  })
+  .meta({ id: 'BanningPeer' });
+
 /** GET /peers/bans */
 export const bansSchema = z
-  .object({ bans: z.array(banSchema).meta({ description: 'Active bans, oldest first.' }) })
+  .object({
+    bans: z.array(banSchema).meta({ description: 'Active bans, oldest first.' }),
+    bannedBy: z.array(banningPeerSchema).optional().meta({
+      description: 'The peers whose last word was that they have banned this node. Omitted if there are none.',
+    }),
+  })
   .meta({ id: 'Bans' });
 
 /** DELETE /peers/bans/:subject */
@@ -86,6 +100,7 @@ export const syncSchema = z
 
 export type Peers = z.infer<typeof peersSchema>;
 export type BanView = z.infer<typeof banSchema>;
+export type BanningPeer = z.infer<typeof banningPeerSchema>;
 export type Bans = z.infer<typeof bansSchema>;
 export type LiftedBans = z.infer<typeof liftedBansSchema>;
 export type SyncView = z.infer<typeof syncSchema>;

@@ -85,10 +85,14 @@ describe('/peers/bans', () => {
   it('lists bans, and lifts them by host, node id or subject', async () => {
     rest = await startRestApp();
     expect((await rest.get('/peers/bans')).json).toEqual({ bans: [] });
-    // An unknown remote peer sends garbage instead of a Hello.
-    const unknownPeer = new FakeChannel('203.0.113.7');
-    rest.node.peers.acceptInbound(unknownPeer);
-    unknownPeer.deliverBytes(Uint8Array.of(1, 2, 3));
+    // An unknown remote peer keeps sending garbage instead of a Hello.
+    for (let count = 0; count < 1_000; count++) {
+      const unknownPeer = new FakeChannel('203.0.113.7');
+      rest.node.peers.acceptInbound(unknownPeer);
+      if (unknownPeer.isClosed) break;
+      unknownPeer.deliverBytes(Uint8Array.of(1, 2, 3));
+    }
+    expect((await rest.get('/peers')).json).toMatchObject({ bans: 1 });
     // `until` is computed from the monotonic clock for each request and may vary by a millisecond, so match it loosely.
     const ban = { subject: 'host:203.0.113.7', until: expect.stringMatching(/Z$/), code: 'malformed-message' };
     expect((await rest.get('/peers/bans')).json).toEqual({ bans: [ban] });

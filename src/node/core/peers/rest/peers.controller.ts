@@ -41,7 +41,8 @@ export class PeersController {
   @ApiOperation({ summary: 'Connected and known nodes' })
   @ApiOkResponse({ description: 'The peers', standardSchema: peersSchema })
   getPeers(): Peers {
-    return { connected: this.peers.summary().connected, peers: this.peers.list() };
+    const bans = this.peers.controls.bans().length;
+    return { connected: this.peers.summary().connected, peers: this.peers.list(), ...(bans > 0 && { bans }) };
   }
 
   @Post('peers/:id/disconnect')
@@ -81,7 +82,8 @@ export class PeersController {
   @ApiOperation({ summary: 'Bans for misbehaviour, and when they end' })
   @ApiOkResponse({ description: 'The bans', standardSchema: bansSchema })
   getBans(): Bans {
-    return { bans: this.peers.controls.bans().map(viewBan) };
+    const bannedBy = this.peers.bannedBy();
+    return { bans: this.peers.controls.bans().map(viewBan), ...(bannedBy.length > 0 && { bannedBy }) };
   }
 
   @Delete('peers/bans/:subject')
