@@ -118,7 +118,8 @@ describe('hosts that repeatedly send data that is expensive to validate', () => 
     const parent = nodeOf(mineOn(genesis, [], { params, time: now() }), genesis);
     // The orphan pool holds only half of them, so each has been evicted when it comes again.
     const orphans = Array.from({ length: 400 }, () => announcing(mineOn(parent, [], { params, time: now() }).bytes));
-    const isDropped = async (): Promise<boolean> => honest.victim.output.includes('flood of newBlock');
+    const logged = honest.victim.output.length;
+    const isDropped = async (): Promise<boolean> => honest.victim.output.includes('flood of newBlock', logged);
     (await flood(honest, () => [Buffer.concat(orphans)], isDropped, 3)).expectHealthy('bursts of small orphan blocks');
   });
 });
