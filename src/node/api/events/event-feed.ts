@@ -3,24 +3,18 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { Clock } from '../../base/common/clock.js';
 import type { Service } from '../../base/common/lifecycle.js';
 import { tryAgainLater } from '../../base/common/http-problem.js';
-import { Slots } from '../../base/common/client-slots.js';
 import type { Random } from '../../base/common/random.js';
 import { CLOCK, RANDOM } from '../../base/common/injection-keys.js';
 import { EventRing, textOf } from './event-ring.js';
 import type { FeedEvent } from './event-schemas.js';
 import { EventStreams } from './event-streams.js';
 import { EventsMetrics } from './events.metrics.js';
+import { RETRY_AFTER_SECONDS, StreamSlots } from './stream-slots.js';
 
 /** Number of events that a client can miss and still resume without reloading all state. */
 export const RING_EVENTS = 1_000;
-export const MAX_STREAMS = 100;
-/** Per-host limit, so that a single host cannot occupy all streams. */
-export const MAX_STREAMS_PER_HOST = 16;
-/** Ten streams are reserved for local clients, so that the operator can always watch the node. */
-const LIMITS = { total: MAX_STREAMS, perClient: MAX_STREAMS_PER_HOST, local: MAX_STREAMS, remote: MAX_STREAMS - 10 };
 /** Delay before a browser reconnects after losing the connection. */
 const RETRY_MS = 1_000;
-const RETRY_AFTER_SECONDS = 5;
 
 /** An event without its timestamp, which the feed adds. */
 type Untimed<E> = E extends unknown ? Omit<E, 'atMs'> : never;
@@ -33,7 +27,7 @@ export class EventFeed implements Service {
   readonly #random: Random;
   readonly #ring = new EventRing(RING_EVENTS, () => this.#bootId);
   readonly #streams: EventStreams;
-  readonly #slots = new Slots<Writable>(LIMITS);
+  readonly #slots = new StreamSlots();
   #boot: string | undefined;
   #isEnded = false;
 
@@ -61,19 +55,17 @@ export class EventFeed implements Service {
 
   /**
    * Checks that there is capacity for another stream.
-   * @param host the client's host, as returned by clientOf().
+   * @param host the client's host, as returned by streamHostOf().
    * @throws HttpProblem 503 if no stream is available to this host, or the node is shutting down.
    */
   checkCapacity(host: string | undefined): void {
     if (this.#isEnded) throw tryAgainLater(503, 'shutting-down', 'the node is shutting down', RETRY_AFTER_SECONDS);
-    if (this.#slots.hasFree(host)) return;
-    const taken = `all ${MAX_STREAMS} event streams of this node, or all ${MAX_STREAMS_PER_HOST} allowed per host, are in use`;
-    throw tryAgainLater(503, 'too-many-streams', taken, RETRY_AFTER_SECONDS);
+    this.#slots.checkCapacity(host);
   }
 
   /**
    * Writes events to `sink` until it closes or its client stops reading. Call `checkCapacity` first.
-   * @param host the client's host, as returned by clientOf().
+   * @param host the client's host, as returned by streamHostOf().
    * @param lastId id of the last event that the client received. The stream resumes after that event, or starts with a
    * `reset` if the missed events are no longer buffered. If undefined, only future events are sent.
    */

@@ -6,7 +6,8 @@ import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js
 import { linux } from '../../../../test/support/programs.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import { waitFor } from '../../../../test/support/wait.js';
-import { EventFeed, MAX_STREAMS, MAX_STREAMS_PER_HOST, RING_EVENTS, type EmittedEvent } from './event-feed.js';
+import { EventFeed, RING_EVENTS, type EmittedEvent } from './event-feed.js';
+import { MAX_STREAMS, MAX_STREAMS_PER_HOST } from './stream-slots.js';
 import { feedEventSchema } from './event-schemas.js';
 
 let rest: RestApp;

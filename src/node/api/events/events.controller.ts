@@ -4,9 +4,9 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { STREAM_HEADERS, takeOver } from '../../base/common/raw-response.js';
 import { Reads } from '../../base/common/operation.js';
-import { clientOf } from '../../base/config/client-address.js';
-import { EventFeed, MAX_STREAMS, MAX_STREAMS_PER_HOST, RING_EVENTS } from './event-feed.js';
+import { EventFeed, RING_EVENTS } from './event-feed.js';
 import { feedEventSchema } from './event-schemas.js';
+import { MAX_STREAMS, MAX_STREAMS_PER_HOST, streamHostOf } from './stream-slots.js';
 
 const querySchema = z.object({
   lastEventId: z.string().optional().meta({
@@ -40,7 +40,7 @@ export class EventsController {
     @Req() request: FastifyRequest,
     @Res() reply: FastifyReply,
   ): void {
-    const host = clientOf(request.ip);
+    const host = streamHostOf(request);
     this.feed.checkCapacity(host);
     const raw = takeOver(reply, 200, STREAM_HEADERS);
     if (request.method === 'HEAD') return void raw.end();

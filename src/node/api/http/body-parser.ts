@@ -1,3 +1,5 @@
+import type { IncomingMessage } from 'node:http';
+import { finished } from 'node:stream/promises';
 import type { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { FastifyRequest } from 'fastify';
 import { HttpProblem } from '../../base/common/http-problem.js';
@@ -9,6 +11,8 @@ import type { RequestQueue } from './request-queue.js';
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 /** Selects the parser that leaves the body for the route to read. */
 const UNREAD = 'application/octet-stream';
+/** Time that a sender gets to finish a body that has been refused. */
+const DISCARD_MS = 2_000;
 
 /**
  * Parses every body as JSON regardless of its Content-Type, because a plain `curl -d` sends a form type and other
@@ -39,6 +43,20 @@ export function useJsonBodies(adapter: FastifyAdapter, bodyLimitBytes: number, q
     const parse = isNdjson(request) ? parseNdjson : parseJson;
     queue.begin(request, (left) => (left === undefined ? parseInto(done, () => parse(body)) : done(left)));
   });
+  instance.addHook('onSend', (request, reply, payload, done) => {
+    if (reply.statusCode === 413) void discardBody(request.raw).finally(() => done(null, payload));
+    else done(null, payload);
+  });
+}
+
+/**
+ * Reads and drops the rest of a body, for a limited time. Call it before a response that may close the connection:
+ * unread input resets the connection, and a sender that is still writing then loses the response.
+ */
+export async function discardBody(request: IncomingMessage): Promise<void> {
+  if (request.complete) return;
+  // The response is due whether the sender has finished, has left, or is too slow.
+  await finished(request.unpipe().resume(), { signal: AbortSignal.timeout(DISCARD_MS) }).catch(() => undefined);
 }
 
 function parseInto(done: (error: Error | null, body?: unknown) => void, parse: () => unknown): void {

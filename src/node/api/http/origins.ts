@@ -3,6 +3,9 @@ import { isLoopback, withoutBrackets } from '../../base/config/address.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { LAST_EVENT_HEADER } from './last-event.js';
 
+/** A browser lets a page of another origin read a response only if it has this header. */
+export const ALLOW_ORIGIN_HEADER = 'access-control-allow-origin';
+
 /** Browsers treat these names as three origins, although they refer to the same machine. */
 const LOOPBACK_NAMES = ['127.0.0.1', 'localhost', '[::1]'];
 

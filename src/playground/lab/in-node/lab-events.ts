@@ -1,13 +1,27 @@
 import { once } from 'node:events';
 import type { Writable } from 'node:stream';
 import { Inject, Injectable } from '@nestjs/common';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { readEvents } from '../../../client/events.js';
+import type { Fetch, Http } from '../../../client/http.js';
+import { nodeFetch } from '../../../client/node-fetch.js';
+import { EventFeed } from '../../../node/api/events/event-feed.js';
 import { KEEP_ALIVE, KEEP_ALIVE_MS } from '../../../node/api/events/event-streams.js';
+import { streamHostOf } from '../../../node/api/events/stream-slots.js';
+import { ALLOW_ORIGIN_HEADER } from '../../../node/api/http/origins.js';
 import { every, type Clock } from '../../../node/base/common/clock.js';
 import { CLOCK } from '../../../node/base/common/injection-keys.js';
 import type { Service } from '../../../node/base/common/lifecycle.js';
-import { httpFor, LabNodes, type Caller } from './lab-nodes.js';
+import { STREAM_HEADERS, takeOver } from '../../../node/base/common/raw-response.js';
+import { ForwardedStreams } from './forwarded-streams.js';
+import { httpFor, LabNodes } from './lab-nodes.js';
 import type { CombinedEvent } from './lab-schemas.js';
+
+interface Source {
+  /** The node's address in `lab.nodes`. */
+  readonly url: string;
+  readonly http: Http;
+}
 
 /**
  * Combines the events of all lab nodes in one stream, because a browser allows only six connections to an origin. It
@@ -21,14 +35,30 @@ export class LabEvents implements Service {
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly nodes: LabNodes,
+    private readonly feed: EventFeed,
+    private readonly streams: ForwardedStreams,
   ) {}
 
   stop(): void {
     for (const sink of this.#open) sink.destroy();
   }
 
-  /** Writes to `sink` until it closes. */
-  open(sink: Writable, caller: Caller): void {
+  /**
+   * Responds with events until the caller leaves.
+   * @throws HttpProblem 503 if no stream is available to the caller's host.
+   */
+  serve(request: FastifyRequest, reply: FastifyReply): void {
+    const host = streamHostOf(request);
+    const urls = this.nodes.listed.map(({ url }) => url);
+    this.feed.checkCapacity(host);
+    const fetch = fetchWith(this.streams.admit(urls, host, reply.raw));
+    const sink = takeOver(reply, 200, STREAM_HEADERS);
+    if (request.method === 'HEAD') return void sink.end();
+    const sources = urls.map((url) => ({ url, http: httpFor(request, url, fetch) }));
+    this.#combine(sources, sink);
+  }
+
+  #combine(sources: readonly Source[], sink: Writable): void {
     const closed = new AbortController();
     const keepAlive = every(this.clock, KEEP_ALIVE_MS, () => void sink.write(KEEP_ALIVE));
     this.#open.add(sink);
@@ -38,14 +68,24 @@ export class LabEvents implements Service {
       closed.abort();
     });
     sink.write(KEEP_ALIVE);
-    for (const { url } of this.nodes.listed) copyEvents(url, caller, sink, closed.signal).catch(() => sink.destroy());
+    for (const source of sources) copyEvents(source, sink, closed.signal).catch(() => sink.destroy());
   }
 }
 
-async function copyEvents(url: string, caller: Caller, sink: Writable, signal: AbortSignal): Promise<void> {
+/** Returns a `fetch` that adds `headers`. Like a browser, it fails if the node does not share its response with a page. */
+function fetchWith(headers: Record<string, string>): Fetch {
+  return async (address, init) => {
+    const answer = await nodeFetch(address, { ...init, headers: { ...init.headers, ...headers } });
+    if (!('origin' in init.headers) || answer.headers.get(ALLOW_ORIGIN_HEADER) !== null) return answer;
+    await answer.body?.cancel();
+    throw new Error("the node does not allow the page's origin");
+  };
+}
+
+async function copyEvents({ url, http }: Source, sink: Writable, signal: AbortSignal): Promise<void> {
   const write = (message: CombinedEvent): boolean => sink.write(`data: ${JSON.stringify(message)}\n\n`);
   let isLost = false;
-  const events = readEvents(httpFor(caller, url), {
+  const events = readEvents(http, {
     signal,
     isPatient: true,
     onOpen: () => {

@@ -2,7 +2,6 @@ import { Controller, Get, HttpCode, Post, Req, Res } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiProduces, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { Administers, Reads } from '../../../node/base/common/operation.js';
-import { STREAM_HEADERS, takeOver } from '../../../node/base/common/raw-response.js';
 import { LabEvents } from './lab-events.js';
 import { LabNodes } from './lab-nodes.js';
 import { combinedEventSchema, labSchema, listedNodesSchema, type LabView, type ListedNodes } from './lab-schemas.js';
@@ -40,9 +39,7 @@ export class LabNodesController {
   @ApiOkResponse({ description: 'Events, until one side ends the stream', standardSchema: combinedEventSchema })
   getLabEvents(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
     checkNotForwarded(request);
-    const raw = takeOver(reply, 200, STREAM_HEADERS);
-    if (request.method === 'HEAD') raw.end();
-    else this.events.open(raw, request);
+    this.events.serve(request, reply);
   }
 
   @Post('check')

@@ -1,9 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import type { Status } from '../../../client/answers.js';
-import { Http } from '../../../client/http.js';
+import { Http, type Fetch } from '../../../client/http.js';
 import { MinichainError } from '../../../client/minichain-error.js';
 import { nodeFetch } from '../../../client/node-fetch.js';
+import { isTrusted } from '../../../node/api/http/guards.js';
 import { HttpProblem } from '../../../node/base/common/http-problem.js';
 import { NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
@@ -23,15 +24,24 @@ export function isForwarded({ headers }: Caller): boolean {
   return headers[FORWARDED] !== undefined;
 }
 
-/** Returns the headers for a request to another node. This node adds no rights of its own. */
-export function headersFor({ headers: { authorization } }: Caller): Record<string, string> {
-  return { [FORWARDED]: '1', ...(authorization !== undefined && { authorization }) };
+/**
+ * Returns the headers for a request to another node. This node adds no rights of its own, and the other node judges a
+ * foreign page itself. The origin of this node's own page is left out, because no other node can recognise it behind a
+ * proxy or a forwarded port.
+ */
+export function headersFor({ headers }: Caller): Record<string, string> {
+  const names = isTrusted(headers, []) ? ['authorization'] : ['authorization', 'origin', 'sec-fetch-site'];
+  return { [FORWARDED]: '1', ...pickHeaders(headers, names) };
 }
 
-export function httpFor(caller: Caller, url: string): Http {
+export function pickHeaders(headers: Caller['headers'], names: readonly string[]): Record<string, string> {
+  return Object.fromEntries(names.flatMap((name) => (name in headers ? [[name, String(headers[name])]] : [])));
+}
+
+export function httpFor(caller: Caller, url: string, fetch: Fetch = nodeFetch): Http {
   return new Http(url, {
     timeoutMs: TIMEOUT_MS,
-    fetch: (address, init) => nodeFetch(address, { ...init, headers: { ...init.headers, ...headersFor(caller) } }),
+    fetch: (address, init) => fetch(address, { ...init, headers: { ...init.headers, ...headersFor(caller) } }),
   });
 }
 

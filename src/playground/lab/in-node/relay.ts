@@ -2,21 +2,26 @@
 //
 // The prefix is removed before routing. A request therefore passes all of this node's checks for the route that it
 // names: token, origin, host name and rate. Only then is it forwarded, with the caller's own token, to a node in
-// `lab.nodes`.
+// `lab.nodes`, which makes its own checks.
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { pipeline } from 'node:stream';
-import { Inject, Injectable } from '@nestjs/common';
+import { Inject, Injectable, PayloadTooLargeException } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { connectionReason } from '../../../client/connection-reason.js';
+import { streamHostOf } from '../../../node/api/events/stream-slots.js';
+import { discardBody } from '../../../node/api/http/body-parser.js';
 import { HTTP_SERVER, type HttpServer } from '../../../node/api/http/http.js';
 import { LAST_EVENT_HEADER } from '../../../node/api/http/last-event.js';
+import { ALLOW_ORIGIN_HEADER } from '../../../node/api/http/origins.js';
 import { HttpProblem } from '../../../node/base/common/http-problem.js';
 import { NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
 import type { Service } from '../../../node/base/common/lifecycle.js';
+import { isForShippers, operationOf } from '../../../node/base/common/operation.js';
 import { takeOver } from '../../../node/base/common/raw-response.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
-import { headersFor, isForwarded, LabNodes } from './lab-nodes.js';
+import { ForwardedStreams } from './forwarded-streams.js';
+import { headersFor, isForwarded, LabNodes, pickHeaders } from './lab-nodes.js';
 
 const PREFIX = /^\/lab\/via\/([\w.-]+)(?=\/)/;
 /** These routes concern all nodes, so this node serves them itself, whichever node the caller names. */
@@ -42,6 +47,8 @@ const RESPONSE_HEADERS = [
 ];
 /** Another node's response must not run as a page of this node's origin. */
 const AS_DATA = { 'content-security-policy': 'sandbox', 'x-content-type-options': 'nosniff' };
+/** Tells the other node that the caller may not read here, so that its public routes reveal nothing either. */
+const OUTSIDER = 'minichain-outsider';
 
 export function withoutRelayPrefix(url: string): string {
   return url.replace(PREFIX, '');
@@ -53,14 +60,17 @@ export class Relay implements Service {
   readonly #open = new Set<http.ClientRequest>();
 
   constructor(
-    @Inject(NODE_CONFIG) { node }: NodeConfig,
+    @Inject(NODE_CONFIG) private readonly config: NodeConfig,
     @Inject(HTTP_SERVER) { adapter }: HttpServer,
     private readonly nodes: LabNodes,
+    private readonly streams: ForwardedStreams,
   ) {
+    const { node } = config;
     adapter.getInstance().addHook('preParsing', (request, reply, _body, done) => {
+      if (OUTSIDER in request.headers) request.isOutsider = true;
       const nodeId = PREFIX.exec(request.originalUrl)?.[1] ?? node.nodeId;
       if (nodeId === node.nodeId || request.is404 || WHOLE_LAB.test(request.routeOptions.url ?? '')) return done();
-      this.#forward(nodeId, request, reply).catch((error: unknown) => void reply.send(error));
+      this.#forward(nodeId, request, reply).catch((error: unknown) => void reply.send(this.#asToldTo(request, error)));
     });
   }
 
@@ -71,25 +81,44 @@ export class Relay implements Service {
   /** @throws HttpProblem */
   async #forward(nodeId: string, request: FastifyRequest, reply: FastifyReply): Promise<void> {
     checkNotForwarded(request);
+    const host = streamHostOf(request);
     const origin = await this.nodes.urlOf(nodeId, request);
-    const response = await this.#send(origin, request, reply).catch((error: unknown) => {
+    const headers = {
+      ...pickHeaders(request.headers, REQUEST_HEADERS),
+      ...(request.sentType && { 'content-type': request.sentType }),
+      ...headersFor(request),
+      ...(request.isOutsider && { [OUTSIDER]: '1' }),
+      ...(operationOf(request)?.isStream && this.streams.admit([origin], host, reply.raw)),
+      // If the other node closed the connection after an early refusal, the rest of the body would reset it.
+      connection: 'keep-alive',
+    };
+    let sentBytes = 0;
+    request.raw.on('data', (chunk: Buffer) => (sentBytes += chunk.length));
+    const response = await this.#send(origin, headers, request, reply).catch(async (error: unknown) => {
+      await discardBody(request.raw);
+      if (this.#isRefusedAsTooLarge(request, error, sentBytes)) throw new PayloadTooLargeException();
       const detail = `${nodeId} is not reachable at ${origin} (${connectionReason(error)})`;
       throw new HttpProblem(502, 'node-unreachable', detail);
     });
+    await discardBody(request.raw);
     void reply.removeHeader(LAST_EVENT_HEADER);
-    const raw = takeOver(reply, response.statusCode ?? 502, { ...pick(response, RESPONSE_HEADERS), ...AS_DATA });
+    if (request.isOutsider) delete response.headers[LAST_EVENT_HEADER.toLowerCase()];
+    // A page may read the response only if both nodes allow its origin.
+    if (!(ALLOW_ORIGIN_HEADER in response.headers)) void reply.removeHeader(ALLOW_ORIGIN_HEADER);
+    const passed = pickHeaders(response.headers, RESPONSE_HEADERS);
+    const raw = takeOver(reply, response.statusCode ?? 502, { ...passed, ...AS_DATA });
     // If either side closes early, the pipeline closes the other. There is nobody left to tell.
     pipeline(response, raw, () => undefined);
   }
 
-  #send(origin: string, request: FastifyRequest, reply: FastifyReply): Promise<IncomingMessage> {
+  #send(
+    origin: string,
+    headers: http.OutgoingHttpHeaders,
+    request: FastifyRequest,
+    reply: FastifyReply,
+  ): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       if (reply.raw.destroyed) return reject(new Error('the caller has left'));
-      const headers = {
-        ...pick(request.raw, REQUEST_HEADERS),
-        ...(request.sentType && { 'content-type': request.sentType }),
-        ...headersFor(request),
-      };
       // Without an agent, the request uses neither a proxy nor a connection to a node that has since restarted.
       const options = { method: request.method, path: request.url, headers, agent: false };
       const outgoing = (origin.startsWith('https:') ? https : http).request(origin, options, resolve);
@@ -99,14 +128,25 @@ export class Relay implements Service {
       request.raw.pipe(outgoing);
     });
   }
+
+  /** Older releases reset the connection after their 413, which may then be lost. This node's own limit stands in. */
+  #isRefusedAsTooLarge(request: FastifyRequest, error: unknown, sentBytes: number): boolean {
+    const isReset = error instanceof Error && 'code' in error && ['EPIPE', 'ECONNRESET'].includes(String(error.code));
+    const bytes = Number(request.headers['content-length'] ?? sentBytes);
+    return isReset && !isForShippers(operationOf(request)) && bytes > this.config.http.bodyLimitBytes;
+  }
+
+  /** Removes the names and addresses of nodes from a problem, unless the caller may read them in GET /lab/nodes. */
+  #asToldTo(request: FastifyRequest, error: unknown): unknown {
+    const mayRead = !this.config.http.requireReadToken || request.refusalFor?.('read') === undefined;
+    if (mayRead || !(error instanceof HttpProblem)) return error;
+    const detail = 'the request could not be forwarded; send a token with the scope "read" to see the reason';
+    return new HttpProblem(error.status, error.code, detail, error.headers);
+  }
 }
 
 /** @throws HttpProblem */
 export function checkNotForwarded(request: FastifyRequest): void {
   if (!isForwarded(request)) return;
   throw new HttpProblem(508, 'forwarded-twice', 'another lab node has already forwarded this request');
-}
-
-function pick({ headers }: IncomingMessage, names: readonly string[]): http.OutgoingHttpHeaders {
-  return Object.fromEntries(names.flatMap((name) => (headers[name] === undefined ? [] : [[name, headers[name]]])));
 }

@@ -1,0 +1,33 @@
+import { finished, type Writable } from 'node:stream';
+import { Injectable } from '@nestjs/common';
+import { STREAM_HOST_HEADER, StreamSlots } from '../../../node/api/events/stream-slots.js';
+
+/**
+ * Applies a node's limits to the event streams that this node opens there for its callers. That node cannot always
+ * tell the callers apart: it believes STREAM_HOST_HEADER only from its own machine, and older releases ignore it.
+ */
+@Injectable()
+export class ForwardedStreams {
+  /** One entry for each address in `lab.nodes`. */
+  readonly #slots = new Map<string, StreamSlots>();
+
+  /**
+   * Counts a stream from each of `urls` against `host`, until `sink` closes.
+   * @returns the headers with which to open those streams.
+   * @throws HttpProblem 503
+   */
+  admit(urls: readonly string[], host: string | undefined, sink: Writable): Record<string, string> {
+    const all = [...new Set(urls)].map((url) => this.#slotsOf(url));
+    for (const slots of all) slots.checkCapacity(host);
+    for (const slots of all) slots.take(host, sink);
+    // Unlike a `close` listener, this also runs if the caller has already left.
+    finished(sink, () => all.forEach((slots) => slots.leave(sink)));
+    return host === undefined ? {} : { [STREAM_HOST_HEADER]: host };
+  }
+
+  #slotsOf(url: string): StreamSlots {
+    const slots = this.#slots.get(url) ?? new StreamSlots();
+    this.#slots.set(url, slots);
+    return slots;
+  }
+}

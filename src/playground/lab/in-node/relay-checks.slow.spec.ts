@@ -1,0 +1,186 @@
+import { once } from 'node:events';
+import { createServer, request, type IncomingMessage, type RequestOptions } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { Readable } from 'node:stream';
+import { json } from 'node:stream/consumers';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { freePort } from '../../../../test/support/free-port.js';
+import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
+import { waitFor } from '../../../../test/support/wait.js';
+import { readMessages } from '../../../client/server-sent.js';
+import { MAX_STREAMS_PER_HOST, STREAM_HOST_HEADER } from '../../../node/api/events/stream-slots.js';
+import { MAX_BODY_BYTES } from '../../../node/api/ingest/limits.js';
+
+const TOKEN = 'a'.repeat(32);
+const PUBLIC_HOST = 'lab.example.org';
+const [ALLOWED_BY_ONE, ALLOWED_BY_BOTH] = ['http://one.example', 'http://both.example'];
+const SMALL_LIMIT_BYTES = 1_024;
+
+let one: RestApp, two: RestApp, gate: RestApp;
+
+/** Stands in for release 0.6.0, which limits no forwarded stream by its caller, and resets an oversized request. */
+const older = createServer((incoming, response) => {
+  if (incoming.url === '/status') response.end(JSON.stringify({ nodeId: 'older', key: 'key' }));
+  else if (incoming.method === 'HEAD') response.end();
+  else if (incoming.url === '/events') response.writeHead(200, { 'content-type': 'text/event-stream' }).write(':\n\n');
+  else incoming.socket.resetAndDestroy();
+});
+
+const urlOf = ({ port }: { port: number }): string => `http://127.0.0.1:${port}`;
+
+function start(nodeId: string, urls: readonly string[], env: Record<string, string>): Promise<RestApp> {
+  const lab = { MINICHAIN_LAB_ENABLED: 'true', MINICHAIN_LAB_NODES: urls.join(',') };
+  return startRestApp({ MINICHAIN_NODE_NODE_ID: nodeId, ...lab, ...env });
+}
+
+/** Unlike `fetch`, this can set the Host header and the caller's address. The connection lasts until the test ends. */
+function send(node: RestApp, path: string, options: RequestOptions = {}, body?: string): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    const method = body === undefined ? 'GET' : 'POST';
+    const outgoing = request(urlOf(node) + path, { method, agent: false, ...options }, resolve);
+    onTestFinished(() => void outgoing.destroy());
+    outgoing.on('error', reject).end(body);
+  });
+}
+
+beforeAll(async () => {
+  await once(older.listen(0, '127.0.0.1'), 'listening');
+  const [first, second] = [await freePort(), await freePort()];
+  const urls = [first, second].map((port) => urlOf({ port }));
+  one = await start('node-1', [...urls, urlOf(older.address() as AddressInfo)], {
+    MINICHAIN_NODE_HTTP_PORT: String(first),
+    MINICHAIN_HTTP_ALLOWED_HOSTS: PUBLIC_HOST,
+    MINICHAIN_HTTP_CORS_ORIGINS: `${ALLOWED_BY_ONE},${ALLOWED_BY_BOTH}`,
+  });
+  two = await start('node-2', urls, {
+    MINICHAIN_NODE_HTTP_PORT: String(second),
+    MINICHAIN_HTTP_CORS_ORIGINS: ALLOWED_BY_BOTH,
+    MINICHAIN_HTTP_BODY_LIMIT_BYTES: String(SMALL_LIMIT_BYTES),
+  });
+  gate = await start('gate', urls, { MINICHAIN_HTTP_WRITE_TOKEN: TOKEN, MINICHAIN_HTTP_REQUIRE_READ_TOKEN: 'true' });
+}, 60_000);
+
+afterAll(async () => {
+  await Promise.all([one.close(), two.close(), gate.close()]);
+  older.close().closeAllConnections();
+});
+
+describe('an oversized body', () => {
+  it.each([
+    ['with its length', '/blocks', 4 * 2 ** 20, {}],
+    ['in chunks', '/blocks', 4 * 2 ** 20, { 'transfer-encoding': 'chunked' }],
+    ['that only the other node finds too large', '/blocks', 900 * SMALL_LIMIT_BYTES, {}],
+    ['of a log sender', '/ingest', MAX_BODY_BYTES + 2 ** 22, {}],
+  ])('%s gets the same refusal directly and through another node', async (_name, path, bytes, headers) => {
+    const body = 'x'.repeat(bytes);
+    const direct = await json(await send(two, path, { headers }, body));
+    expect(direct).toMatchObject({ status: 413, code: 'body-too-large' });
+    // The reset that would lose the refusal is a race.
+    for (let round = 0; round < 5; round++) {
+      expect(await json(await send(one, `/lab/via/node-2${path}`, { headers }, body))).toEqual(direct);
+    }
+  });
+
+  it('gets 413 if an older node resets the connection, unlike a body within the limit', async () => {
+    expect((await send(one, '/lab/via/older/blocks', {}, 'x'.repeat(2 ** 21))).statusCode).toBe(413);
+    expect((await send(one, '/lab/via/older/blocks', {}, '{}')).statusCode).toBe(502);
+  });
+});
+
+describe('a page', () => {
+  const post = (path: string, headers: object, body = '{"data":"x"}'): Promise<IncomingMessage> =>
+    send(one, path, { headers: { 'content-type': 'application/json', ...headers } }, body);
+
+  it.each([
+    ['behind a proxy with plain HTTP', { host: PUBLIC_HOST, origin: `http://${PUBLIC_HOST}` }],
+    ['in a codespace', { host: 'localhost:8091', origin: `https://${PUBLIC_HOST}`, 'sec-fetch-site': 'same-origin' }],
+    ['at a published port', { host: 'localhost:18091', origin: 'http://localhost:18091' }],
+  ])('of the forwarding node may use the other nodes %s', async (_name, headers) => {
+    expect((await post('/lab/via/node-2/blocks', headers)).statusCode).toBe(202);
+    expect((await post('/lab/via/node-2/lab/check', headers, '{}')).statusCode).toBe(200);
+    expect(await json(await post('/lab/heal', headers, '{}'))).toMatchObject({ missed: [{ nodeId: 'older' }] });
+  });
+
+  it.each([{}, { 'sec-fetch-site': 'cross-site' }])(
+    'of another origin writes only if both allow it: %o',
+    async (site) => {
+      expect((await post('/lab/via/node-2/blocks', { origin: ALLOWED_BY_ONE, ...site })).statusCode).toBe(403);
+      expect((await post('/lab/via/node-2/blocks', { origin: ALLOWED_BY_BOTH, ...site })).statusCode).toBe(202);
+    },
+  );
+
+  it.each([
+    [ALLOWED_BY_ONE, null, 'lost'],
+    [ALLOWED_BY_BOTH, ALLOWED_BY_BOTH, 'joined'],
+  ])('of %s reads only what both nodes share with it', async (origin, sharedWith, kind) => {
+    const { headers } = await one.get('/lab/via/node-2/status', { origin });
+    expect(headers.get('access-control-allow-origin')).toBe(sharedWith);
+    const stream = Readable.toWeb(await send(one, '/lab/events', { headers: { origin } }));
+    let first: unknown;
+    for await (const { data } of readMessages(stream as ReadableStream<Uint8Array>, 30_000)) {
+      if (data?.includes(urlOf(two)) !== true) continue;
+      first = JSON.parse(data);
+      break;
+    }
+    expect(first).toEqual({ url: urlOf(two), kind });
+  });
+});
+
+// Only Linux has loopback addresses beyond 127.0.0.1 by default. A node counts them as remote hosts.
+describe.runIf(process.platform === 'linux')('event streams', () => {
+  const statusOf = async (node: RestApp, path: string, options: RequestOptions): Promise<number | undefined> =>
+    (await send(node, path, { method: 'HEAD', ...options })).statusCode;
+
+  it.each([
+    ['/lab/events', '127.0.0.9'],
+    ['/lab/via/node-2/events', '127.0.0.10'],
+    ['/lab/via/older/events', '127.0.0.11'],
+  ])('of %s are limited per host, until they close', async (path, localAddress) => {
+    const burst = Array.from({ length: MAX_STREAMS_PER_HOST + 3 }, () => send(one, path, { localAddress }));
+    const streams = await Promise.all(burst);
+    const refused = streams.filter(({ statusCode }) => statusCode !== 200);
+    expect(await Promise.all(refused.map(json))).toMatchObject(
+      Array.from({ length: 3 }, () => ({ code: 'too-many-streams' })),
+    );
+    expect(await statusOf(one, path, { localAddress: '127.0.0.20' })).toBe(200);
+    for (const stream of streams) stream.destroy();
+    await waitFor('a stream is free', async () => (await statusOf(one, path, { localAddress })) === 200);
+  });
+
+  it.each([
+    ['/lab/events', '127.0.0.12'],
+    ['/lab/via/node-2/events', '127.0.0.13'],
+  ])("of %s count against the caller's host on the other node", async (path, localAddress) => {
+    for (let n = 0; n < MAX_STREAMS_PER_HOST; n++) await send(one, path, { localAddress });
+    await waitFor('node-2 refuses the host', async () => (await statusOf(two, '/events', { localAddress })) === 503);
+    expect(await statusOf(two, '/events', { localAddress, headers: { [STREAM_HOST_HEADER]: 'other' } })).toBe(503);
+    expect(await statusOf(two, '/events', {})).toBe(200);
+  });
+});
+
+describe('a caller who may not read', () => {
+  const reader = { authorization: `Bearer ${TOKEN}` };
+
+  it("gets the status of another node's public route, without the details", async () => {
+    const reasons = vi.spyOn(two.health, 'reasons').mockReturnValue(['behind node-1']);
+    onTestFinished(() => reasons.mockRestore());
+    expect((await gate.get('/lab/via/node-2/health/live')).status).toBe(200);
+    expect((await gate.get('/lab/via/node-2/health/ready', reader)).json.reasons).toEqual(['behind node-1']);
+    const { status, text, headers } = await gate.get('/lab/via/node-2/health/ready');
+    expect([status, headers.get('x-event-id')]).toEqual([503, null]);
+    expect(text).not.toContain('node-1');
+  });
+
+  it('learns no name or address if a node is unknown or down', async () => {
+    await gate.get('/lab/nodes', reader);
+    await two.close();
+    for (const [nodeId, status, secret] of [
+      ['nobody', 404, 'node-2'],
+      ['node-2', 502, urlOf(two)],
+    ] as const) {
+      const path = `/lab/via/${nodeId}/health/live`;
+      expect(await gate.get(path, reader)).toMatchObject({ status, text: expect.stringContaining(secret) });
+      expect(await gate.get(path)).toMatchObject({ status, text: expect.not.stringContaining(secret) });
+    }
+  });
+});
