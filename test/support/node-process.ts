@@ -71,8 +71,11 @@ export class NodeProcess {
     return this.#output.join('');
   }
 
-  /** Starts the process. Use ready() to wait until the node responds. */
-  spawn(bootstrap: readonly Pick<NodeProcess, 'p2pAddress'>[] = []): this {
+  /**
+   * Starts the process. Use ready() to wait until the node responds.
+   * @param more settings that were not known when the node was created.
+   */
+  spawn(bootstrap: readonly Pick<NodeProcess, 'p2pAddress'>[] = [], more: Readonly<Record<string, string>> = {}): this {
     const [command, ...args] = [...this.prefix, process.execPath, ...NODE_FLAGS, this.launcher, 'start'];
     const child = spawn(command, args, {
       env: {
@@ -84,7 +87,9 @@ export class NodeProcess {
         MINICHAIN_NODE_DATA_DIR: this.dataDir,
         MINICHAIN_NETWORK_BOOTSTRAP_NODES: bootstrap.map((node) => node.p2pAddress).join(','),
         MINICHAIN_BLOCKCHAIN_THREADS: '1',
-        ...Object.fromEntries(Object.entries(this.settings).map(([key, value]) => [`MINICHAIN_${key}`, value])),
+        ...Object.fromEntries(
+          Object.entries({ ...this.settings, ...more }).map(([key, value]) => [`MINICHAIN_${key}`, value]),
+        ),
       },
       stdio: ['ignore', 'pipe', 'pipe'],
     });

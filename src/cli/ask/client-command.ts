@@ -3,9 +3,13 @@ import type { Trust } from '../../client/node-fetch.js';
 import { isSameHost, parseUrl } from '../../client/node-url.js';
 import { readPastedNumber } from '../../common/pasted.js';
 import { CliError, EXIT } from '../exit.js';
+import { findNode } from './find-node.js';
 import { DEFAULT_URL, NodeClient, type Answer } from './node-client.js';
 import type { Terminal } from '../output/terminal.js';
 import { trustAuthority, trustOwnNode } from './trust.js';
+
+/** The second and third node that `minichain cluster` starts. */
+const OTHER_URLS = [8092, 8093].map((port) => `http://127.0.0.1:${port}`);
 
 export const CA_HELP = 'certificate of the private authority to trust for HTTPS (default: $MINICHAIN_CA)';
 
@@ -33,7 +37,7 @@ export function clientCommand(
 export function nodeCommand(nameAndArguments: string, summary: string): Command {
   return urlCommand(nameAndArguments, summary).option(
     '--node <id>',
-    'another node of the lab, such as node-3, reached through the node at --url',
+    'another node of the lab, such as node-3, reached through the node at --url, or else through any on ports 8091 to 8093',
   );
 }
 
@@ -51,7 +55,25 @@ export function urlCommand(nameAndArguments: string, summary: string): Command {
 }
 
 /** @throws CliError (usage) */
-export function clientOf(options: ClientOptions, { env, stderr }: Terminal): NodeClient {
+export function clientOf(options: ClientOptions, terminal: Terminal): NodeClient {
+  const { node } = options;
+  const client = clientAtUrl(options, terminal);
+  return node === undefined ? client : client.via(node, () => findNode(node, candidatesOf(options, terminal)));
+}
+
+/**
+ * Returns the nodes through which a command may reach a lab: the one that the user chose, or else those on the default
+ * ports, because the first may have been killed.
+ * @throws CliError (usage)
+ */
+export function candidatesOf(options: ClientOptions, terminal: Terminal): NodeClient[] {
+  const { env } = terminal;
+  const isChosen = (options.url ?? env['MINICHAIN_URL'] ?? env['MINICHAIN_NODE_HTTP_PORT']) !== undefined;
+  const others = isChosen ? [] : OTHER_URLS.map((url) => clientAtUrl({ ...options, url }, terminal));
+  return [clientAtUrl(options, terminal), ...others];
+}
+
+function clientAtUrl(options: ClientOptions, { env, stderr }: Terminal): NodeClient {
   const lowerCase = Object.keys(env).find(
     (name) => /^minichain_(url|token|ca)$/i.test(name) && !(name.toUpperCase() in env),
   );
@@ -68,8 +90,7 @@ export function clientOf(options: ClientOptions, { env, stderr }: Terminal): Nod
   const ownUrl = `${ownCert === undefined ? 'http' : 'https'}://127.0.0.1:${ownPort}`;
   const trust = ownCert === undefined || options.ca !== undefined ? trustOf(options, env) : trustOwnNode(ownCert);
   const onWarning = (warning: string): void => void stderr.write(`minichain: warning: ${warning}\n`);
-  const client = new NodeClient(url ?? ownUrl, { token, trust, onWarning });
-  return options.node === undefined ? client : client.via(options.node);
+  return new NodeClient(url ?? ownUrl, { token, trust, onWarning });
 }
 
 /**

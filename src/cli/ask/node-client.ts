@@ -54,8 +54,10 @@ export class NodeBusyError extends CliError {
 
 /** A node's REST API for use by commands. Every failure becomes a CliError that says what to do. */
 export class NodeClient {
-  readonly #api: MinichainClient;
-  readonly #access: NodeAccess & { readonly url: string };
+  #api: MinichainClient;
+  #access: NodeAccess & { readonly url: string };
+  /** Set until the node's address is certain. */
+  #find: (() => Promise<NodeClient>) | undefined;
 
   /** @throws CliError (usage) when `url` is not the address of an HTTP server. */
   constructor(url: string, access: NodeAccess = {}) {
@@ -78,16 +80,19 @@ export class NodeClient {
 
   /**
    * Returns a client for another node of this node's lab.
+   * @param find is called before the first request, and may return another way to that node.
    * @throws CliError (usage)
    */
-  via(nodeId: string): NodeClient {
+  via(nodeId: string, find?: () => Promise<NodeClient>): NodeClient {
     if (!isName(nodeId)) {
       throw new CliError(
         `"${printable(nodeId)}" is not a node id such as node-3; give an address with --url`,
         EXIT.usage,
       );
     }
-    return this.at(relayUrl(this.url, nodeId));
+    const relayed = this.at(relayUrl(this.url, nodeId));
+    relayed.#find = find;
+    return relayed;
   }
 
   /** Returns a client that uses the same token and trust at `url`, which must belong to this node's lab. */
@@ -101,6 +106,7 @@ export class NodeClient {
    * @throws CliError
    */
   async call<T>(use: (api: MinichainClient) => Promise<T>): Promise<T> {
+    if (this.#find !== undefined) await this.#locate();
     try {
       return await use(this.#api);
     } catch (error) {
@@ -132,8 +138,19 @@ export class NodeClient {
     return (await new Http(url, { token, fetch }).json('POST', path, undefined, options)).body;
   }
 
-  events(options: EventsOptions): AsyncGenerator<ReceivedEvent, void, void> {
-    return this.#api.events(options);
+  async *events(options: EventsOptions): AsyncGenerator<ReceivedEvent, void, void> {
+    // The stream reports an absent node in its own way, and may wait for it.
+    await this.#locate().catch(() => undefined);
+    yield* this.#api.events(options);
+  }
+
+  /** @throws CliError */
+  async #locate(): Promise<void> {
+    const found = await this.#find?.();
+    if (found === undefined) return;
+    this.#api = found.#api;
+    this.#access = found.#access;
+    this.#find = undefined;
   }
 }
 

@@ -26,8 +26,8 @@ export async function watchedNodes(
   options: ClientOptions,
   terminal: Terminal,
 ): Promise<readonly WatchedNode[]> {
-  if (named.length === 0) return nodesOfLab(options, terminal);
-  const inLab = named.some(isBareName) ? await nodesOfLab(options, terminal).catch(() => []) : [];
+  if (named.length === 0) return nodesOfLab('GET /status', options, terminal);
+  const inLab = named.some(isBareName) ? await nodesOfLab('GET /lab', options, terminal).catch(() => []) : [];
   const nodes = named.map((name) => {
     const client = inLab.find((node) => node.name === name)?.client;
     return client === undefined ? nodeAt(name, options, terminal) : { client, name };
@@ -35,22 +35,29 @@ export async function watchedNodes(
   return requireAnyReachable(nodes);
 }
 
-function nodesOfLab(options: ClientOptions, terminal: Terminal): Promise<readonly WatchedNode[]> {
-  return reachNode(options, terminal, async (client) => {
-    const own = { client, name: (await client.ask('GET /status', {})).body.nodeId };
-    const lab = await unlessRefused(client.ask('GET /lab', {}));
-    if (lab === undefined) return [own];
-    const listed =
-      lab.cluster?.nodes ??
-      (await unlessRefused(client.ask('GET /lab/nodes', {})))?.nodes ??
-      lab.nodes.map((url) => ({ url, nodeId: null }));
-    const others = listed.flatMap(({ url, nodeId }): WatchedNode[] => {
-      if (nodeId === own.name || isSameAddress(url, client.url)) return [];
-      if (isInsideLab(client.url, lab)) return [{ ...nodeAt(url, options, terminal), ...(nodeId && { name: nodeId }) }];
-      return nodeId === null ? [] : [{ client: client.via(nodeId), name: nodeId }];
-    });
-    return [own, ...others];
+/** @param route the first node that serves this route is asked for the others. */
+async function nodesOfLab(
+  route: 'GET /status' | 'GET /lab',
+  options: ClientOptions,
+  terminal: Terminal,
+): Promise<readonly WatchedNode[]> {
+  const own = await reachNode(options, terminal, async (reached, limits) => ({
+    client: reached,
+    name: (await reached.ask(route, {}, limits)).body.nodeId,
+  }));
+  const { client } = own;
+  const lab = await unlessRefused(client.ask('GET /lab', {}));
+  if (lab === undefined) return [own];
+  const listed =
+    lab.cluster?.nodes ??
+    (await unlessRefused(client.ask('GET /lab/nodes', {})))?.nodes ??
+    lab.nodes.map((url) => ({ url, nodeId: null }));
+  const others = listed.flatMap(({ url, nodeId }): WatchedNode[] => {
+    if (nodeId === own.name || isSameAddress(url, client.url)) return [];
+    if (isInsideLab(client.url, lab)) return [{ ...nodeAt(url, options, terminal), ...(nodeId && { name: nodeId }) }];
+    return nodeId === null ? [] : [{ client: client.via(nodeId), name: nodeId }];
   });
+  return [own, ...others];
 }
 
 function nodeAt(url: string, options: ClientOptions, terminal: Terminal): WatchedNode {

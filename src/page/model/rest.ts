@@ -73,13 +73,19 @@ export async function getJson(url: string): Promise<unknown> {
  * stronger token.
  * @throws MinichainError
  */
-export async function send<T>(method: string, url: string, body?: unknown, isInteractive = true): Promise<T> {
+export async function send<T>(
+  method: string,
+  url: string,
+  body?: unknown,
+  isInteractive = true,
+  signal?: AbortSignal,
+): Promise<T> {
   const { origin, path } = locate(url);
   for (;;) {
     const token = writeTokens.of(origin) ?? readTokens.of(origin);
     const http = new Http(origin, { token });
     try {
-      return (await http.json<T>(method, path, body, { timeoutMs: isInteractive ? Infinity : undefined })).body;
+      return (await http.json<T>(method, path, body, { signal, timeoutMs: isInteractive ? Infinity : undefined })).body;
     } catch (error) {
       const wantsToken = error instanceof MinichainError && isTokenRefusal(error) && !isLoginRequest(error);
       if (!isInteractive || !wantsToken) throw error;

@@ -61,7 +61,8 @@ export function sourceOf(code: string): string | undefined {
 }
 
 /** Says what the receiver did with the block. */
-export function outcomeText({ result, code, place }: CheatVerdict): string {
+export function outcomeText({ result, code, place, problem }: CheatVerdict): string {
+  if (problem !== undefined) return t('cheat.leftOut', { reason: problem });
   if (result === 'rejected') return t('cheat.rejected', { rule: ruleText(code) });
   if (result === 'accepted') return t(place === 'side' ? 'cheat.side' : 'cheat.accepted');
   return t(`cheat.${result}`);

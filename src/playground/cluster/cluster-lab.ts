@@ -11,8 +11,8 @@ import { ChainChange } from './chain-change.js';
 import type { Cluster } from './cluster.js';
 import { refusalOf } from './cluster-refusal.js';
 
-/** How long to wait for a node to acknowledge an order. A node that takes longer is busy or has died unnoticed. */
-const ORDER_TIMEOUT_MS = 3_000;
+/** How long to wait for a node to acknowledge an order. A node that takes longer is busy, or was paused from outside. */
+const ORDER_TIMEOUT_MS = 1_500;
 
 /**
  * Starts the cluster's side of the lab. It receives lab requests from individual nodes and applies them to all nodes.
@@ -154,7 +154,7 @@ class ClusterLab {
   async #heal(kind: 'heal' | 'reset'): Promise<void> {
     this.#partition = undefined;
     await this.#order({ kind });
-    await this.#order({ kind: 'dial' });
+    void this.#order({ kind: 'dial' });
   }
 
   async #startAll(): Promise<void> {

@@ -6,10 +6,10 @@ import type { LabView } from '../../client/answers.js';
 import { labCalls } from '../../client/lab-calls.js';
 import { clientCommand, print, type ClientOptions } from '../../cli/ask/client-command.js';
 import { NodeBusyError, type Answer, type NodeClient } from '../../cli/ask/node-client.js';
-import { reachNode } from '../../cli/ask/reach-node.js';
 import { CliError, EXIT } from '../../cli/exit.js';
 import { printable, table } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
+import { reachLab } from './lab-network.js';
 
 /** Timeout for a chain switch. The nodes have 10 s to stop and must then start again. */
 const SWITCH_TIMEOUT_MS = 90_000;
@@ -33,10 +33,8 @@ export function chainCommands(terminal: Terminal): readonly (readonly [Command, 
   const callsOf = (one: Command) =>
     labCalls(async (route, input) => {
       const options = one.optsWithGlobals<ClientOptions>();
-      const { client, answer } = await reachNode(options, terminal, async (reached) => ({
-        client: reached,
-        answer: await reached.ask(route, input),
-      }));
+      const { client } = await reachLab(options, terminal);
+      const answer = await client.ask(route, input);
       show(options, await waitForChain(client, currentOf(answer.body).name));
     });
 
@@ -68,7 +66,7 @@ export function chainCommands(terminal: Terminal): readonly (readonly [Command, 
   const chains = clientCommand('chains', 'list the chains that the cluster can switch to');
   chains.action(async () => {
     const options = chains.optsWithGlobals<ClientOptions>();
-    show(options, await reachNode(options, terminal, (client) => client.ask('GET /lab', {})));
+    show(options, (await reachLab(options, terminal)).answer);
   });
   return [
     [newChain, 'new-chain --retarget-interval 10 --target-spacing 5'],

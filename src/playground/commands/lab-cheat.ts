@@ -1,13 +1,14 @@
 import { Argument, type Command } from 'commander';
 import type { Cheat, CheatKind, CheatVerdict } from '../../client/answers.js';
+import { whileResponding } from '../../client/lab-absence.js';
 import { CHEATS } from '../../client/lab-limits.js';
 import { clientCommand, print, type ClientOptions } from '../../cli/ask/client-command.js';
-import { reachNode } from '../../cli/ask/reach-node.js';
 import { pairs, printable, wrapped } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
 import '../../common/english.js';
 import { t } from '../../common/texts.js';
 import { outcomeText, penaltyText, reasonText, sourceOf } from '../cheats/rules.js';
+import { namingNode, reachLab } from './lab-network.js';
 
 const SHOWN_HASH_DIGITS = 16;
 
@@ -24,9 +25,17 @@ export function labCheatCommand(terminal: Terminal): Command {
     );
   return command.action(async (kind: CheatKind) => {
     const options = command.optsWithGlobals<ClientOptions>();
-    const answer = await reachNode(options, terminal, (client) =>
-      client.ask('POST /lab/cheat', { body: { kind } }, { timeoutMs: Infinity }),
-    );
+    const { client, answer: state } = await reachLab(options, terminal);
+    const answer = await client
+      .call((api) =>
+        whileResponding(
+          (limits) => api.ask('GET /health/live', {}, limits),
+          (signal) => api.ask('POST /lab/cheat', { body: { kind } }, { signal, timeoutMs: Infinity }),
+        ),
+      )
+      .catch((error: unknown) => {
+        throw namingNode(state.body.nodeId, error);
+      });
     print(terminal, options, answer, (cheat) => showCheat(cheat, kind, widthOf(terminal.stdout)));
   });
 }

@@ -1,17 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { clientCommand, clientOf, wholeNumberArgument, type ClientOptions } from '../../cli/ask/client-command.js';
+import { clientCommand, wholeNumberArgument, type ClientOptions } from '../../cli/ask/client-command.js';
 import { CliError, EXIT } from '../../cli/exit.js';
 import { untilStopped } from '../../cli/live/until-stopped.js';
-import { watchedNodes, type WatchedNode } from '../../cli/live/watched-nodes.js';
 import { printable, wrapped } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
 import { MESSAGE_KINDS, type RecordedKind } from '../messages/kinds.js';
-import { MessageReader, type Reading } from './message-reader.js';
+import { isPresent, namesOf, survey, warn, type LabNode } from './lab-network.js';
+import { MAX_LIMIT, MessageReader, type Reading } from './message-reader.js';
 import { jsonOf, lineOf, mermaidOf } from './message-texts.js';
 
 const POLL_MS = 250;
-const MAX_LIMIT = 1_000;
 
 interface Options extends ClientOptions {
   readonly follow?: boolean;
@@ -45,53 +44,54 @@ Examples:\n  minichain lab messages --follow\n  minichain lab messages --block 7
     );
   return command.action(async () => {
     const options = command.optsWithGlobals<Options>();
-    const { block, kind, all: routine, limit } = options;
-    const { nodes, peer } = await sourceOf(options, terminal);
+    const { block, kind, all: routine, limit, node: peer } = options;
+    const nodes = await survey(options, terminal);
+    if (peer !== undefined) await checkKnown(peer, nodes);
+    const { client } = nodes.filter(isPresent).find(({ name }) => name === peer) ?? nodes[0];
     const about =
       block !== undefined && isHeight(block)
-        ? (await nodes[0]!.client.ask('GET /blocks/:id', { params: { id: block } })).body.hash
+        ? (await client.ask('GET /blocks/:id', { params: { id: block } })).body.hash
         : (block ?? options.entry);
-    const reader = new MessageReader(nodes, { about, kind, peer, routine, limit });
-    const first = await reader.next();
-    if (options.mermaid) terminal.stdout.write(mermaidOf(first.arrows, first.notes));
-    else show(first, options, terminal);
-    if (!options.follow) {
-      if (first.arrows.length === 0) terminal.stderr.write('No such message is among the recent ones.\n');
-      return;
+    const reader = new MessageReader(nodes, { about, kind, peer, routine, limit }, options.follow);
+    try {
+      await (options.follow ? follow(reader, options, terminal) : showOnce(reader, options, terminal));
+    } finally {
+      reader.close();
     }
-    await untilStopped(async (signal) => {
-      while (await sleep(POLL_MS, true, { signal }).catch(() => false)) show(await reader.next(), options, terminal);
-    });
   });
 }
 
-/** The nodes whose records are read, and the peer to which those records are narrowed. */
-interface Source {
-  readonly nodes: readonly WatchedNode[];
-  readonly peer?: string;
+async function showOnce(reader: MessageReader, options: Options, terminal: Terminal): Promise<void> {
+  const reading = await reader.next();
+  if (options.mermaid) {
+    const { text, notes } = mermaidOf(reading);
+    for (const note of notes) warn(terminal, note);
+    terminal.stdout.write(text);
+  } else show(reading, options, terminal);
+  if (reading.arrows.length === 0) terminal.stderr.write('No such message is among the recent ones.\n');
 }
 
-/**
- * A node outside the lab has no record that we can read, so its messages come from the records of the lab's nodes.
- * @throws CliError if --node names neither a node of the lab nor a peer in those records.
- */
-async function sourceOf({ node: name, ...options }: Options, terminal: Terminal): Promise<Source> {
-  const nodes = await watchedNodes([], options, terminal);
-  if (name === undefined) return { nodes };
-  if (nodes.some((node) => node.name === name)) {
-    return { nodes: [{ client: clientOf({ ...options, node: name }, terminal), name }] };
-  }
-  const { arrows } = await new MessageReader(nodes, { peer: name, routine: true, limit: 1 }).next();
-  if (arrows.length > 0) return { nodes, peer: name };
-  const names = printable(nodes.map((node) => node.name).join(', '));
+function follow(reader: MessageReader, options: Options, terminal: Terminal): Promise<void> {
+  return untilStopped(async (signal) => {
+    do show(await reader.next(), options, terminal);
+    while (await sleep(POLL_MS, true, { signal }).catch(() => false));
+  });
+}
+
+/** @throws CliError if --node names neither a node of the lab nor a peer in the records of those nodes. */
+async function checkKnown(name: string, nodes: readonly LabNode[]): Promise<void> {
+  if (nodes.some((node) => node.name === name)) return;
+  const { arrows } = await new MessageReader(nodes.filter(isPresent), { peer: name, routine: true, limit: 1 }).next();
+  if (arrows.length > 0) return;
   throw new CliError(
-    `there is no node "${printable(name)}" in the lab (${names}), and no recent message is from a peer of that name`,
+    `there is no node "${printable(name)}" in the lab (${namesOf(nodes)}), and no recent message is from a peer of that name`,
     EXIT.failed,
   );
 }
 
-function show({ arrows, notes }: Reading, { json }: Options, { stdout, stderr }: Terminal): void {
-  for (const note of notes) stderr.write(`minichain: warning: ${note}\n`);
+function show({ arrows, notes }: Reading, { json }: Options, terminal: Terminal): void {
+  const { stdout } = terminal;
+  for (const note of notes) warn(terminal, note);
   for (const arrow of arrows) stdout.write(`${json ? jsonOf(arrow) : lineOf(arrow, widthOf(stdout))}\n`);
 }
 

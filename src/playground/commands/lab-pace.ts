@@ -26,7 +26,9 @@ export function labPaceCommand(terminal: Terminal): Command {
     );
   return command.action(async () => {
     const { blocks, ...options } = command.optsWithGlobals<PaceOptions>();
-    const answer = await reachNode(options, terminal, (client) => client.ask('GET /chain/pace', { query: { blocks } }));
+    const answer = await reachNode(options, terminal, (client, limits) =>
+      client.ask('GET /chain/pace', { query: { blocks } }, limits),
+    );
     const width = widthOf(terminal.stdout);
     print(
       terminal,

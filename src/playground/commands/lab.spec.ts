@@ -26,11 +26,11 @@ describe('lab', () => {
         return { body: { ...LAB, links } };
       },
     });
-    expect((await run(['lab', '--url', url])).out).toContain('No link is cut or slow\nnode-1 mines');
+    expect((await run(['lab', '--url', url])).out).toMatch(/^No link is cut or slow\n\nnode +state/);
     const { code, out } = await run(['lab', 'cut', 'node-2', '--url', url]);
     expect([code, bodies]).toEqual([0, ['{"cut":true}']]);
-    expect(out).toMatch(/^The link of node-1 with node-2 is cut, for 10 min\nnode-1 mines: entries/);
-    expect((await run(['lab', 'status', '--url', url])).out).toBe(out);
+    expect(out).toBe('The link of node-1 with node-2 is cut, for 10 min\n');
+    expect((await run(['lab', 'status', '--url', url])).out).toContain(out);
   });
 
   it('draws the pace of a node even if its lab is off', async () => {
@@ -103,7 +103,10 @@ describe('lab', () => {
         'GET /lab': () => ({ body: lab() }),
         'POST /lab/heal': () => ({ body: { ...lab(), missed: missed() } }),
       }),
-      await serve({ 'POST /lab/heal': () => ((isHealed = true), { body: lab() }) }),
+      await serve({
+        'GET /lab': () => ({ body: { ...lab(), nodeId: 'node-2' } }),
+        'POST /lab/heal': () => ((isHealed = true), { body: lab() }),
+      }),
     );
     expect(await run(['lab', 'heal', '--url', urls[0]!])).toMatchObject({ code: 0, err: '' });
     expect(isHealed).toBe(true);

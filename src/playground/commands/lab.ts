@@ -1,6 +1,7 @@
 import { Argument, type Command } from 'commander';
-import type { LabView, MiningMode } from '../../client/answers.js';
-import { isInsideLab, labCalls } from '../../client/lab-calls.js';
+import type { LabView, MiningMode, MiningRequest } from '../../client/answers.js';
+import { RELAYED_ABSENT_MS } from '../../client/lab-absence.js';
+import { labCalls } from '../../client/lab-calls.js';
 import { MAX, MINING_MODES } from '../../client/lab-limits.js';
 import { clientCommand, print, wholeNumberArgument, type ClientOptions } from '../../cli/ask/client-command.js';
 import { chainCommands } from './lab-chains.js';
@@ -8,10 +9,22 @@ import { CliError, EXIT } from '../../cli/exit.js';
 import { labCheatCommand } from './lab-cheat.js';
 import { labMessagesCommand } from './lab-messages.js';
 import { labPaceCommand } from './lab-pace.js';
-import { miningText } from '../lab/mining-text.js';
-import { duration, printable, table } from '../../cli/output/format.js';
+import { faultsOf, showFaults, showHealed, showMining, showProcesses, type Fault } from './lab-faults.js';
+import {
+  absenceOf,
+  errorOf,
+  isPresent,
+  nodeNamed,
+  reachLab,
+  reread,
+  survey,
+  warn,
+  type Absence,
+  type LabNode,
+  type PresentNode,
+} from './lab-network.js';
+import { printable } from '../../cli/output/format.js';
 import type { Answer, NodeClient } from '../../cli/ask/node-client.js';
-import { reachNode } from '../../cli/ask/reach-node.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
 
 /** Request timeout, which allows for the 10 s that a node may take to stop. */
@@ -48,33 +61,33 @@ export function labCommand(terminal: Terminal): Command {
         '  minichain lab reset',
       ].join('\n'),
     )
-    .action(async (options: ClientOptions) => show(terminal, options, await read(terminal, options)));
+    .action(async (options: ClientOptions) => showStatus(options, terminal));
   const add = (one: Command, example: string): void => {
     command.addCommand(one.addHelpText('after', `\nExample:\n  minichain lab ${example}`));
   };
-  /** Returns the lab operations for this command. They send their requests with the command's options. */
-  const callsOf = (one: Command) =>
+  /** Returns the operations that concern all nodes. They send their requests with the command's options. */
+  const callsOf = (one: Command, report: Report) =>
+    labCalls((route, input) =>
+      changeAll((client) => client.ask(route, input, TIMEOUT), report, one.optsWithGlobals(), terminal),
+    );
+  const linkCallsOf = (one: Command) =>
+    labCalls((route, input) =>
+      changeLink((client) => client.ask(route, input, TIMEOUT), one.optsWithGlobals(), terminal),
+    );
+  const processCallsOf = (one: Command) =>
     labCalls(async (route, input) => {
       const options = one.optsWithGlobals<ClientOptions>();
-      const { client } = await read(terminal, options);
-      const answer = await client.ask(route, input, TIMEOUT);
-      show(terminal, options, { answer });
-      for (const { url, nodeId, reason } of answer.body.missed ?? []) {
-        // This command may trust a certificate that the node does not.
-        const direct = isInsideLab(client.url, answer.body) && client.at(url);
-        if (direct && (await direct.ask(route, input).catch(() => undefined))) continue;
-        terminal.stderr.write(
-          `minichain: warning: ${printable(`${nodeId ?? url} has missed this change: ${reason}`)}\n`,
-        );
-      }
+      const answer = await (await reachLab(options, terminal)).client.ask(route, input, TIMEOUT);
+      print(terminal, options, answer, (lab) => showProcesses(lab, widthOf(terminal.stdout)));
     });
 
-  const status = clientCommand('status', 'list the active faults and the nodes of the cluster');
+  const status = clientCommand(
+    'status',
+    'list the cuts, delays and bans of all nodes, and the nodes of the cluster',
+    "print the addressed node's state as JSON, with that of the other nodes in `others`",
+  );
   add(
-    status.action(async () => {
-      const options = status.optsWithGlobals<ClientOptions>();
-      show(terminal, options, await read(terminal, options));
-    }),
+    status.action(() => showStatus(status.optsWithGlobals(), terminal)),
     'status',
   );
 
@@ -85,7 +98,7 @@ export function labCommand(terminal: Terminal): Command {
   );
   add(
     partition.action((words: string[], { seconds }: Timed) =>
-      callsOf(partition).partition(parseGroups(words), seconds),
+      callsOf(partition, REPORTS.faults).partition(parseGroups(words), seconds),
     ),
     'partition node-1 / node-2,node-3',
   );
@@ -105,7 +118,7 @@ export function labCommand(terminal: Terminal): Command {
     );
   add(
     slow.action((id: string, delayMs: number, { jitter = 0, seconds }: Timed & { jitter?: number }) =>
-      callsOf(slow).disturb(id, { delayMs, jitterMs: jitter, seconds }),
+      linkCallsOf(slow).disturb(id, { delayMs, jitterMs: jitter, seconds }),
     ),
     'slow node-2 800 --jitter 200',
   );
@@ -113,7 +126,7 @@ export function labCommand(terminal: Terminal): Command {
   const cut = timed(clientCommand('cut', 'cut the link between the addressed node and another node'));
   cut.argument('<node-id>', 'the other node');
   add(
-    cut.action((id: string, { seconds }: Timed) => callsOf(cut).disturb(id, { cut: true, seconds })),
+    cut.action((id: string, { seconds }: Timed) => linkCallsOf(cut).disturb(id, { cut: true, seconds })),
     'cut node-3',
   );
 
@@ -131,16 +144,9 @@ export function labCommand(terminal: Terminal): Command {
       wholeNumberArgument(0, MAX.hashRate),
     );
   add(
-    mining.action(async (mode: MiningMode, nodeIds: string[], { hashRate }: { hashRate?: number }) => {
-      const options = mining.optsWithGlobals<ClientOptions>();
-      const { node, ...first } = options;
-      const reached = await read(terminal, first);
-      const named = node === undefined ? nodeIds : [node, ...nodeIds];
-      for (const nodeId of named.length > 0 ? named : await runningIds(reached)) {
-        await clientFor(nodeId, reached).ask('POST /lab/mining', { body: { mode, hashRate } });
-      }
-      show(terminal, options, await read(terminal, options));
-    }),
+    mining.action((mode: MiningMode, nodeIds: string[], { hashRate }: { hashRate?: number }) =>
+      setMining({ mode, hashRate }, nodeIds, mining.optsWithGlobals(), terminal),
+    ),
     'mining always node-1 --hash-rate 5000',
   );
 
@@ -153,7 +159,9 @@ export function labCommand(terminal: Terminal): Command {
       wholeNumberArgument(1, MAX.blockSeconds),
     );
   add(
-    shares.action((words: string[], { seconds }: Timed) => callsOf(shares).steady(seconds, parseShares(words))),
+    shares.action((words: string[], { seconds }: Timed) =>
+      callsOf(shares, REPORTS.mining).steady(seconds, parseShares(words)),
+    ),
     'shares node-3=30 --seconds 5',
   );
 
@@ -162,7 +170,7 @@ export function labCommand(terminal: Terminal): Command {
     if (verb === 'pause') timed(one);
     add(
       one.action((id: string, { seconds }: Timed) =>
-        callsOf(one).process(id, verb, verb === 'pause' ? { seconds } : undefined),
+        processCallsOf(one).process(id, verb, verb === 'pause' ? { seconds } : undefined),
       ),
       `${verb} node-3`,
     );
@@ -171,12 +179,12 @@ export function labCommand(terminal: Terminal): Command {
 
   const heal = clientCommand('heal', 'restore all links and lift the bans; processes and mining stay as they are');
   add(
-    heal.action(() => callsOf(heal).heal()),
+    heal.action(() => callsOf(heal, REPORTS.heal).heal()),
     'heal',
   );
   const reset = clientCommand('reset', 'heal, start all nodes of a cluster, and let them mine as they are configured');
   add(
-    reset.action(() => callsOf(reset).reset()),
+    reset.action(() => callsOf(reset, REPORTS.reset).reset()),
     'reset',
   );
   command.addCommand(labMessagesCommand(terminal));
@@ -189,37 +197,146 @@ function timed(command: Command): Command {
   return command.option('--seconds <n>', 'how long it lasts (default: 600)', wholeNumberArgument(1, MAX.seconds));
 }
 
-interface Reached {
-  readonly client: NodeClient;
-  readonly answer: Answer<LabView>;
+type Send = (client: NodeClient) => Promise<Answer<LabView>>;
+
+/** The network before and after a change. */
+interface Outcome {
+  readonly before: readonly Fault[];
+  readonly after: readonly Fault[];
+  readonly nodes: readonly LabNode[];
+  /** The response to the change. */
+  readonly lab: LabView;
+}
+
+type Report = (outcome: Outcome, width: number) => string;
+
+const REPORTS = {
+  faults: ({ after, nodes }, width) => showFaults(after, nodes, width),
+  mining: ({ nodes }, width) => showMining(nodes, width),
+  heal: ({ before, after }, width) => showHealed(before, after, width),
+  reset: ({ before, after, lab }, width) =>
+    withProcesses(`${showHealed(before, after, width)}The nodes mine as they are configured\n`, lab, width),
+} satisfies Record<string, Report>;
+
+/** @throws CliError if the addressed node is absent, after it has shown the others. */
+async function showStatus(options: ClientOptions, terminal: Terminal): Promise<void> {
+  const nodes = await survey(options, terminal);
+  const addressed = addressedIn(nodes, options);
+  if (!options.json) {
+    const width = widthOf(terminal.stdout);
+    terminal.stdout.write(withProcesses(showFaults(await faultsOf(nodes), nodes, width), nodes[0].answer.body, width));
+  }
+  const others = nodes.filter((node) => node !== addressed);
+  warnOfUnread(others, terminal);
+  if (!isPresent(addressed)) throw errorOf(addressed.name, addressed.absence);
+  if (!options.json) return;
+  const states = others.map((node) =>
+    isPresent(node) ? node.answer.body : { nodeId: node.name, problem: node.absence.reason },
+  );
+  terminal.stdout.write(`${JSON.stringify({ ...addressed.answer.body, others: states })}\n`);
+}
+
+/** Makes a change for all nodes. Any node can pass it on, so the addressed one may be absent. */
+async function changeAll(send: Send, report: Report, options: ClientOptions, terminal: Terminal): Promise<void> {
+  const found = await survey(options, terminal);
+  const [first, ...others] = found;
+  if (options.node !== undefined) nodeNamed(found, options.node);
+  const before = await faultsOf(found);
+  const answer = await send(first.client);
+  if (answer.body.cluster === null) await completeChange(answer.body, others, send, terminal);
+  else
+    warnOfUnread(
+      others.filter(({ name }) => !hasStarted(name, first.answer.body, answer.body)),
+      terminal,
+    );
+  const nodes = await Promise.all(found.map(reread));
+  const outcome = { before, after: await faultsOf(nodes), nodes, lab: answer.body };
+  print(terminal, options, answer, () => report(outcome, widthOf(terminal.stdout)));
 }
 
 /**
- * Fetches the lab state from the node that the options select. If they select none, tries the default cluster ports in
- * turn.
- * @throws the CliError of the first node tried if no node responds.
+ * Sends a change to the nodes that have not got it from the first node, and names those that remain. The first node may
+ * be too old to pass changes on, or this command may trust a certificate that the node does not.
  */
-function read(terminal: Terminal, options: ClientOptions): Promise<Reached> {
-  return reachNode(options, terminal, async (client) => ({ client, answer: await client.ask('GET /lab', {}) }));
+async function completeChange(lab: LabView, others: readonly LabNode[], send: Send, terminal: Terminal): Promise<void> {
+  for (const node of others) {
+    const missed = lab.missed?.find(({ url, nodeId }) => (nodeId ?? url) === node.name || url === node.client?.url);
+    if (lab.missed !== undefined && missed === undefined) continue;
+    const { absence } = isPresent(node) ? await sendTo(node, send) : node;
+    if (absence !== undefined) warnOfMissed(node.name, absence, terminal);
+  }
 }
 
-function show(terminal: Terminal, options: ClientOptions, { answer }: Pick<Reached, 'answer'>): void {
-  print(terminal, options, answer, (lab) => showLab(lab, widthOf(terminal.stdout)));
+/** Reports whether a change has started or resumed a node of the cluster. */
+function hasStarted(name: string, before: LabView, after: LabView): boolean {
+  const isRunning = ({ cluster }: LabView): boolean =>
+    cluster?.nodes.some(({ nodeId, state }) => nodeId === name && state === 'running') === true;
+  return isRunning(after) && !isRunning(before);
 }
 
-/** A direct request is preferred to the relay, because this command may trust a certificate that the node does not. */
-function clientFor(nodeId: string, { client, answer: { body: lab } }: Reached): NodeClient {
-  const node = lab.cluster?.nodes.find((other) => other.nodeId === nodeId && other.state === 'running');
-  return node !== undefined && isInsideLab(client.url, lab) ? client.at(node.url) : client.via(nodeId);
+/** @throws CliError if the addressed node is absent. */
+async function changeLink(send: Send, options: ClientOptions, terminal: Terminal): Promise<void> {
+  const found = await survey(options, terminal);
+  const addressed = addressedIn(found, options);
+  if (!isPresent(addressed)) throw errorOf(addressed.name, addressed.absence);
+  const answer = await send(addressed.client);
+  const nodes = found.map((node) => (node === addressed ? { ...addressed, answer } : node));
+  const faults = await faultsOf(nodes);
+  print(terminal, options, answer, () => showFaults(faults, nodes, widthOf(terminal.stdout)));
 }
 
-async function runningIds({ client, answer: { body: lab } }: Reached): Promise<string[]> {
-  if (lab.cluster !== null)
-    return lab.cluster.nodes.flatMap(({ nodeId, state }) => (state === 'running' ? nodeId : []));
-  const { nodes } = (await client.ask('GET /lab/nodes', {})).body;
-  return [
-    ...new Set([lab.nodeId, ...nodes.flatMap(({ nodeId, problem }) => (problem === null ? (nodeId ?? []) : []))]),
-  ];
+/** @throws CliError if a named node has missed the change, after the others have got it. */
+async function setMining(
+  body: MiningRequest,
+  nodeIds: readonly string[],
+  options: ClientOptions,
+  terminal: Terminal,
+): Promise<void> {
+  const found = await survey(options, terminal);
+  const named = new Set(options.node === undefined ? nodeIds : [options.node, ...nodeIds]);
+  const chosen = named.size === 0 ? found : [...named].map((name) => nodeNamed(found, name));
+  const send: Send = (client) => client.ask('POST /lab/mining', { body }, { timeoutMs: RELAYED_ABSENT_MS });
+  const [first] = found;
+  // The first node's refusal, such as for a token, comes with advice and would be the same on the others.
+  const own = chosen.includes(first) ? { ...first, answer: await send(first.client) } : first;
+  const nodes = await Promise.all(
+    chosen.map(async (node) => (node === first ? own : isPresent(node) ? sendTo(node, send) : node)),
+  );
+  const shown = nodes.find(({ name }) => name === options.node) ?? own;
+  if (!options.json) terminal.stdout.write(showMining(nodes, widthOf(terminal.stdout)));
+  else if (isPresent(shown)) terminal.stdout.write(`${shown.answer.text.trimEnd()}\n`);
+  const absent = nodes.flatMap((node) => (isPresent(node) ? [] : node));
+  const fatal = named.size > 0 ? absent.pop() : undefined;
+  for (const { name, absence } of absent) warnOfMissed(name, absence, terminal);
+  if (fatal !== undefined) throw errorOf(fatal.name, fatal.absence);
+}
+
+/** Returns the node with its new state, or with the reason why it has missed the change. */
+async function sendTo({ name, client }: PresentNode, send: Send): Promise<LabNode> {
+  try {
+    return { name, client, answer: await send(client) };
+  } catch (error) {
+    return { name, client, absence: absenceOf(error) };
+  }
+}
+
+/** @throws CliError if --node names no node of the lab. */
+function addressedIn(nodes: readonly [PresentNode, ...LabNode[]], { node }: ClientOptions): LabNode {
+  return node === undefined ? nodes[0] : nodeNamed(nodes, node);
+}
+
+function warnOfMissed(name: string, { reason }: Absence, terminal: Terminal): void {
+  warn(terminal, `${printable(name)} has missed this change: ${reason}`);
+}
+
+function warnOfUnread(nodes: readonly LabNode[], terminal: Terminal): void {
+  for (const { name, absence } of nodes) {
+    if (absence !== undefined) warn(terminal, `the state of ${printable(name)} is missing: ${absence.reason}`);
+  }
+}
+
+function withProcesses(text: string, lab: LabView, width: number): string {
+  return lab.cluster === null ? text : `${text}\n${showProcesses(lab, width)}`;
 }
 
 /** Parses "node-1 / node-2,node-3", regardless of how the shell split it into words. */
@@ -244,29 +361,4 @@ function parseShares(words: readonly string[]): Record<string, number> {
   const twice = shares.find(([nodeId], i) => shares.findIndex(([other]) => other === nodeId) !== i);
   if (twice !== undefined) throw new CliError(`${printable(twice[0])} is given two shares: name it once`, EXIT.usage);
   return Object.fromEntries(shares);
-}
-
-function showLab(lab: LabView, width: number): string {
-  const { nodeId, mining, links, groups, groupsEndInSeconds, cluster, banned = [] } = lab;
-  const isAlone = cluster === null && lab.nodes.length < 2;
-  const sides = groups?.map((group) => printable(group.join(', '))).join(' / ');
-  const whole = isAlone ? `${printable(nodeId)} is connected to all nodes` : 'No link is cut or slow';
-  const cut = isAlone ? `${printable(nodeId)} is connected only to the nodes of its group` : 'The network is cut';
-  const lines = [
-    ...(sides === undefined ? [] : [`${cut}: ${sides}, for ${duration((groupsEndInSeconds ?? 0) * 1000)}`]),
-    ...(sides === undefined && links.length + banned.length === 0 ? [whole] : []),
-    ...banned.map((other) => `${printable(nodeId)} has banned ${printable(other)}, until \`minichain lab heal\``),
-    ...links.map((link) => {
-      const jitter = link.jitterMs === 0 ? '' : ` to ${link.delayMs + link.jitterMs}`;
-      const what = link.cut ? 'cut' : `slower by ${link.delayMs}${jitter} ms`;
-      return `The link of ${printable(nodeId)} with ${printable(link.nodeId)} is ${what}, for ${duration(link.endsInSeconds * 1000)}`;
-    }),
-    `${printable(nodeId)} mines: ${miningText(mining)}`,
-  ];
-  const rows = (cluster?.nodes ?? []).map((node) => [printable(node.nodeId), node.state, printable(node.url)]);
-  const nodes =
-    rows.length > 0
-      ? `\n${table([['node', 'state', 'REST'], ...rows], { width, cuts: { REST: 'end', node: 'end' } })}`
-      : '';
-  return `${lines.join('\n')}\n${nodes}`;
 }

@@ -39,7 +39,7 @@ const place = z.enum(['active', 'side', 'none']).meta({ description: "Where the 
 export const standingSchema = z.object({ points, isBanned: z.boolean(), place });
 
 const verdictSchema = z.object({
-  nodeId: z.string(),
+  nodeId: z.string().meta({ description: 'The receiver, or its address if it has never responded.' }),
   result: z.enum(['accepted', 'duplicate', 'orphan', 'rejected', 'unreached']).meta({
     description: "The receiver's Verdict message, or `unreached` if none came.",
   }),
@@ -48,6 +48,9 @@ const verdictSchema = z.object({
   points: points.nullable(),
   isBanned: z.boolean(),
   place: place.nullable(),
+  problem: z.string().optional().meta({
+    description: 'Set if the block was not sent to this node, because its bans could not be lifted. It says why.',
+  }),
 });
 
 export const cheatSchema = z

@@ -14,8 +14,10 @@ import type { BodyOf } from '../../../node/core/peers/protocol/messages.js';
 import { RequestFailedError } from '../../../node/core/peers/sessions/open-requests.js';
 import { encodeTip } from '../../../node/core/peers/protocol/wire.js';
 import { PeersService } from '../../../node/core/peers/peers.service.js';
+import { checkCallerWaits } from '../../lab/in-node/abandoned-changes.js';
 import { LabBans } from '../../lab/in-node/lab-bans.js';
 import { httpFor, LabNodes, type Caller } from '../../lab/in-node/lab-nodes.js';
+import type { ListedNode } from '../../lab/in-node/lab-schemas.js';
 import { cut, resultName } from '../../messages/in-node/describe.js';
 import { makeBadBlock } from './bad-blocks.js';
 import type { Cheat, CheatRequest, CheatVerdict, Standing, StandingQuery } from './cheat-schemas.js';
@@ -75,36 +77,49 @@ export class CheatService implements Service {
 
   async #cheat({ kind, block = '' }: CheatRequest, caller: Caller): Promise<Cheat> {
     const { nodeId } = this.config.node;
-    const receivers = (await this.nodes.find(caller)).flatMap(({ url, nodeId: id, key, problem }) =>
-      id === null || key === null || id === nodeId ? [] : [{ url, nodeId: id, key, problem }],
-    );
-    if (receivers.every(({ problem }) => problem !== null)) {
-      throw new HttpProblem(
-        409,
-        'no-receivers',
-        'a cheat goes only to the other nodes in lab.nodes, and none is running',
-      );
-    }
+    const found = await this.nodes.find(caller);
+    const others = found.filter((node) => node.nodeId !== nodeId);
+    checkAnyReceiver(others);
     const workshop = { chain: this.chain, nodeId, nowMs: this.clock.nowMs(), mine: this.#mine };
     const raw = kind === undefined ? Buffer.from(block, 'base64') : (await makeBadBlock(kind, workshop)).bytes;
     const hash = hash256(raw.subarray(0, HEADER_BYTES));
+    await checkCallerWaits(caller);
     await this.bans.lift();
-    await this.nodes.passOn('/lab/pardon', undefined, caller);
+    // A node that does not lift its bans now would keep the next one for a day, so it gets no block.
+    const missed = await this.nodes.passOn(found, '/lab/pardon', undefined, caller);
+    const receivers = others.map((node) => ({
+      ...node,
+      problem: missed.find(({ url }) => url === node.url)?.reason ?? null,
+    }));
+    checkAnyReceiver(receivers);
+    await checkCallerWaits(caller);
     this.#log.warn(
       { block: hash },
       `Lab: sending ${kind === undefined ? "a caller's block" : `a bad block (${kind})`}`,
     );
     const verdicts = receivers.map(async ({ url, nodeId: receiver, key, problem }): Promise<CheatVerdict> => {
-      const verdict = problem === null ? await this.#send(key, raw) : undefined;
+      const verdict = problem === null && key !== null ? await this.#send(key, raw) : undefined;
       const result = RESULTS.find((known) => known === resultName(verdict?.result ?? 0)) ?? 'unreached';
-      const said = { nodeId: receiver, result, code: cut(verdict?.code ?? ''), detail: verdict?.detail ?? '' } as const;
+      const said = {
+        nodeId: receiver ?? url,
+        result,
+        code: cut(verdict?.code ?? ''),
+        detail: verdict?.detail ?? '',
+      } as const;
       const path = `/lab/standing?key=${this.peers.key}&block=${hash}`;
       const standing =
         verdict &&
         (await httpFor(caller, url)
           .json<Standing>('GET', path)
           .catch(() => undefined));
-      return { ...said, points: null, isBanned: false, place: null, ...standing?.body };
+      return {
+        ...said,
+        points: null,
+        isBanned: false,
+        place: null,
+        ...(problem !== null && { problem }),
+        ...standing?.body,
+      };
     });
     return { nodeId, kind: kind ?? null, hash, verdicts: await Promise.all(verdicts) };
   }
@@ -153,4 +168,12 @@ export class CheatService implements Service {
   #pause(ms: number): Promise<void> {
     return new Promise((resolve) => void this.clock.after(ms, resolve));
   }
+}
+
+/** @throws HttpProblem */
+function checkAnyReceiver(others: readonly ListedNode[]): void {
+  if (others.some(({ problem }) => problem === null)) return;
+  const reasons = others.map(({ url, nodeId, problem }) => `; ${nodeId ?? url}: ${problem}`).join('');
+  const detail = `a cheat goes only to other nodes in lab.nodes on which you can lift the ban, and there is none${reasons}`;
+  throw new HttpProblem(409, 'no-receivers', detail);
 }

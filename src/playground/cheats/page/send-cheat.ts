@@ -1,13 +1,13 @@
 import type { Cheat, CheatRequest } from '../../../client/answers.js';
-import { send } from '../../../page/model/rest.js';
-import { labNodes, type LabNode } from '../../lab/page/lab.js';
+import { labNodes, labs, sendToLab, type LabNode } from '../../lab/page/lab.js';
 
-/** The last running node cheats, so that the first, whose page is usually open, is one of the receivers. */
+/** The last running node whose lab has cheats is the sender, so that the first, whose page is usually open, is one of the receivers. */
 export function cheater(): LabNode | undefined {
-  return labNodes.value.findLast(({ state }) => state === 'running');
+  const running = labNodes.value.filter(({ state }) => state === 'running');
+  return running.findLast(({ nodeId }) => labs.value.get(nodeId)?.banned !== undefined) ?? running.at(-1);
 }
 
 /** @throws MinichainError */
 export function sendCheat({ url }: LabNode, request: CheatRequest): Promise<Cheat> {
-  return send<Cheat>('POST', `${url}/lab/cheat`, request);
+  return sendToLab<Cheat>('POST', `${url}/lab/cheat`, request);
 }

@@ -2,23 +2,33 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import type { Status } from '../../../client/answers.js';
 import { Http, type Fetch } from '../../../client/http.js';
+import { ABSENT_MS, whyAbsent } from '../../../client/lab-absence.js';
 import { MinichainError } from '../../../client/minichain-error.js';
 import { nodeFetch } from '../../../client/node-fetch.js';
 import { isTrusted } from '../../../node/api/http/guards.js';
+import type { Clock } from '../../../node/base/common/clock.js';
 import { HttpProblem } from '../../../node/base/common/http-problem.js';
-import { NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
+import { CLOCK, NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { PeersService } from '../../../node/core/peers/peers.service.js';
 import type { ListedNode, MissedNode } from './lab-schemas.js';
 import { unknownNode } from './plan-groups.js';
 
-/** A paused node accepts connections, but never responds. */
-const TIMEOUT_MS = 3_000;
+/** For a node that has just responded. An older one waits 3 s for each absent node before it makes a change. */
+const TIMEOUT_MS = 5_000;
+/**
+ * One command may cause several searches, on several nodes. Only the first waits long for a silent node. For
+ * `RECENT_MS` after that, the node gets just enough time to show that it is back.
+ */
+const SECOND_TRY_MS = 400;
+const RECENT_MS = 5_000;
+/** Lists the addresses that were silent when the sender of a change looked for the nodes. */
+const SILENT = 'minichain-silent';
 /** Marks a request that a lab node has sent for its caller. Such a request is never forwarded again. */
 const FORWARDED = 'minichain-forwarded';
 
 /** The request on whose behalf this node contacts the others. */
-export type Caller = Pick<FastifyRequest, 'headers'>;
+export type Caller = Pick<FastifyRequest, 'headers'> & Partial<Pick<FastifyRequest, 'raw'>>;
 
 export function isForwarded({ headers }: Caller): boolean {
   return headers[FORWARDED] !== undefined;
@@ -50,9 +60,13 @@ export function httpFor(caller: Caller, url: string, fetch: Fetch = nodeFetch): 
 export class LabNodes {
   readonly #nodeId: string;
   #listed: readonly ListedNode[];
+  /** When a search last waited in vain, by address. `lab.nodes` bounds it. */
+  readonly #silentAtMs = new Map<string, number>();
+  #isLearning = false;
 
   constructor(
     @Inject(NODE_CONFIG) { lab, node }: NodeConfig,
+    @Inject(CLOCK) private readonly clock: Clock,
     private readonly peers: PeersService,
   ) {
     this.#nodeId = node.nodeId;
@@ -69,20 +83,26 @@ export class LabNodes {
    * @throws HttpProblem if the setting lists another lab, as in a second clone whose ports were changed elsewhere.
    */
   async find(caller: Caller): Promise<readonly ListedNode[]> {
-    const found = await Promise.all(
-      this.#listed.map(async (before) => {
-        try {
-          const { nodeId, key } = (await httpFor(caller, before.url).json<Status>('GET', '/status')).body;
-          return { url: before.url, nodeId, key, problem: null };
-        } catch (error) {
-          return { ...before, problem: reasonOf(error) };
-        }
-      }),
-    );
-    const namesake = found.find(({ nodeId, key }) => nodeId === this.#nodeId && key !== this.peers.key);
+    const found = await Promise.all(this.#listed.map((before) => this.#ask(before, caller)));
+    const namesake = found.find((node) => this.#isNamesake(node));
     if (namesake === undefined) return (this.#listed = found);
     const detail = `another node named ${this.#nodeId} runs at ${namesake.url}: correct lab.nodes in the configuration`;
     throw new HttpProblem(409, 'other-lab', detail);
+  }
+
+  /** Asks the nodes that have never responded for their ids, so that they can be named once they are absent. */
+  async learnIds(): Promise<void> {
+    if (this.#isLearning) return;
+    this.#isLearning = true;
+    const unknown = this.#listed.filter(({ nodeId }) => nodeId === null);
+    await Promise.all(
+      unknown.map(async ({ url }) => {
+        const found = await identify(url, { headers: {} }, ABSENT_MS).catch(() => undefined);
+        if (found === undefined || this.#isNamesake(found)) return;
+        this.#listed = this.#listed.map((node) => (node.url === url && node.nodeId === null ? found : node));
+      }),
+    );
+    this.#isLearning = false;
   }
 
   /** @throws HttpProblem 404 if no listed node is known to have this id. */
@@ -94,22 +114,57 @@ export class LabNodes {
     throw unknownNode(nodeId, [this.#nodeId, ...this.#listed.flatMap((other) => other.nodeId ?? [])], silent.join(''));
   }
 
-  /** Posts a change to the other nodes that responded to `find`, and returns those that have not applied it. */
-  async passOn(path: string, body: unknown, caller: Caller): Promise<MissedNode[]> {
-    const others = this.#listed.filter(({ nodeId }) => nodeId !== this.#nodeId);
+  /**
+   * Posts a change to the other nodes, and returns those that have not applied it.
+   * @param found the result of `find`. A node that has not responded gets nothing, because an older one would apply the
+   * change whenever it resumes.
+   */
+  async passOn(found: readonly ListedNode[], path: string, body: unknown, caller: Caller): Promise<MissedNode[]> {
+    const silent = found.flatMap(({ url, problem }) => (problem === null ? [] : encodeURI(url))).join(' ');
+    const withSilent: Fetch = (address, init) =>
+      nodeFetch(address, { ...init, headers: { ...init.headers, [SILENT]: silent } });
+    const others = found.filter(({ nodeId }) => nodeId !== this.#nodeId);
     const missed = others.map(async ({ url, nodeId, problem }) => {
       const reason =
         problem ??
-        (await httpFor(caller, url)
+        (await httpFor(caller, url, withSilent)
           .json('POST', path, body)
           .then(() => null, reasonOf));
       return reason === null ? [] : [{ url, nodeId, reason }];
     });
     return (await Promise.all(missed)).flat();
   }
+
+  async #ask(before: ListedNode, caller: Caller): Promise<ListedNode> {
+    const { url } = before;
+    const wasSilent =
+      this.clock.monotonicMs() - (this.#silentAtMs.get(url) ?? -Infinity) < RECENT_MS ||
+      String(caller.headers[SILENT]).split(' ').includes(encodeURI(url));
+    try {
+      const found = await identify(url, caller, wasSilent ? SECOND_TRY_MS : ABSENT_MS);
+      this.#silentAtMs.delete(url);
+      return found;
+    } catch (error) {
+      if (!(error instanceof MinichainError)) throw error;
+      if (error.code !== 'timeout') return { ...before, problem: error.detail };
+      if (!wasSilent) this.#silentAtMs.set(url, this.clock.monotonicMs());
+      return { ...before, problem: `the node at ${url} does not respond` };
+    }
+  }
+
+  #isNamesake({ nodeId, key }: ListedNode): boolean {
+    return nodeId === this.#nodeId && key !== this.peers.key;
+  }
+}
+
+/** @throws MinichainError */
+async function identify(url: string, caller: Caller, timeoutMs: number): Promise<ListedNode> {
+  const { body } = await httpFor(caller, url).json<Partial<Status> | null>('GET', '/status', undefined, { timeoutMs });
+  if (typeof body?.nodeId === 'string') return { url, nodeId: body.nodeId, key: body.key ?? null, problem: null };
+  throw new MinichainError({ code: 'not-a-node', detail: `the server at ${url} is not a minichain node` });
 }
 
 function reasonOf(error: unknown): string {
-  if (error instanceof MinichainError) return error.detail;
+  if (error instanceof MinichainError) return whyAbsent(error);
   throw error;
 }

@@ -15,6 +15,7 @@ import { EventFeed } from '../../../node/api/events/event-feed.js';
 import type { LabEvent } from '../../../node/api/events/event-schemas.js';
 import { MinerService } from '../../../node/core/miner/miner.service.js';
 import { PeersService } from '../../../node/core/peers/peers.service.js';
+import { checkCallerWaits } from './abandoned-changes.js';
 import {
   ClusterPort,
   type ClusterChain,
@@ -96,6 +97,10 @@ export class LabService implements Service, ClusterListener {
     peers.events.on('disconnected', ({ nodeId }) => this.#remember(nodeId));
     // The session must not end while the core is still setting it up.
     peers.events.on('connected', ({ nodeId }) => queueMicrotask(() => this.#faults.connected(nodeId)));
+    peers.events.on('connected', () => {
+      // This node has no token of its own for the others.
+      if (this.#isAlone && !config.http.requireReadToken) void labNodes.learnIds();
+    });
   }
 
   async start(): Promise<void> {
@@ -179,7 +184,10 @@ export class LabService implements Service, ClusterListener {
     await this.#findOthers(caller);
     const { shares, seconds, lease } = request;
     const named = Object.entries(shares);
-    for (const [nodeId] of named) checkKnown(nodeId, this.#known);
+    // A peer outside the lab would ignore its share.
+    const isListed = this.#isAlone && this.#reachesOthers && !isForwarded(caller);
+    const miners = isListed ? new Set([this.#config.node.nodeId, ...this.#listedIds]) : this.#known;
+    for (const [nodeId] of named) checkKnown(nodeId, miners);
     // Compute the total hash rate here, once for all nodes. It depends on the current difficulty, and a node that
     // starts later may not have the latest blocks yet.
     const tries = Number(workOf(nextBits(this.chain.tip, this.chain.params)));
@@ -265,6 +273,7 @@ export class LabService implements Service, ClusterListener {
   /** Lifts this node's bans on the lab's other nodes. */
   async pardon(caller: Caller): Promise<LabView> {
     await this.labNodes.find(caller);
+    await checkCallerWaits(caller);
     await this.bans.lift();
     this.feed.emit({ type: 'lab', change: 'link', text: 'Bans on the nodes of the lab lifted' });
     return this.view();
@@ -383,8 +392,10 @@ export class LabService implements Service, ClusterListener {
       await this.#request(order);
       return this.view();
     }
+    const found = this.labNodes.listed;
+    await checkCallerWaits(caller);
     this.applyOrder(order);
-    const missed = isForwarded(caller) ? [] : await this.labNodes.passOn(path, body, caller);
+    const missed = isForwarded(caller) ? [] : await this.labNodes.passOn(found, path, body, caller);
     return { ...this.view(), missed };
   }
 

@@ -1,6 +1,9 @@
 import { computed, effect, signal, untracked } from '@preact/signals';
 import type { LabView, MiningRequest } from '../../../client/answers.js';
+import { Http } from '../../../client/http.js';
+import { whileResponding, whyAbsent } from '../../../client/lab-absence.js';
 import { labCalls, relayUrl } from '../../../client/lab-calls.js';
+import { pause } from '../../../client/retry.js';
 import { requestOf } from '../../../client/routes.js';
 import { announce } from '../../../page/model/announce.js';
 import { t } from '../../../page/model/format.js';
@@ -26,6 +29,8 @@ export interface LabCall {
 }
 
 const RETRY_MS = 2_000;
+/** How long a button stays busy for the new state. Reading it takes longer while a node is paused. */
+const REFRESH_MS = 1_000;
 /** Request timeout. A paused process accepts requests but never responds. */
 const TIMEOUT_MS = 3_000;
 
@@ -234,39 +239,90 @@ export function stopLease(): boolean {
   return wasHere;
 }
 
-/** Sends the requests in sequence, then announces `done` or shows the lab's error. */
+/** Sends the requests in sequence, then announces `done`, or shows the lab's error or the nodes that were missed. */
 export async function run(done: string, calls: readonly LabCall[]): Promise<void> {
   labError.value = '';
   commandInstead.value = undefined;
   if (calls.some(({ lease }) => lease !== undefined)) startLease();
   try {
-    await performAll(calls);
-    announce(done);
+    const { missed } = await sendAll(calls);
+    await Promise.race([readLab(), pause(REFRESH_MS, undefined)]);
+    if (missed.length === 0) announce(done);
+    else labError.value = missed.join(' ');
   } catch (error) {
     const needsCluster = isRefusal(error) && error.code === 'no-cluster';
     if (needsCluster) commandInstead.value = { command: error.problem['instead'] as string | undefined };
     else labError.value = reasonOf(error);
+    void readLab();
   }
 }
 
+/** The error codes for a node that is dead, paused, older or without the lab. */
+const ABSENCES: ReadonlySet<string> = new Set(['unreachable', 'node-unreachable', 'timeout', 'not-found']);
+
+interface Outcome {
+  /** A sentence for each node that has not applied a request. */
+  readonly missed: readonly string[];
+  /** The first failure of a request whose own node is absent. */
+  readonly absence: MinichainError | undefined;
+}
+
 /**
- * Sends the requests in sequence, then reads the resulting lab state.
+ * Sends the requests in sequence. If a node is absent, the others still get theirs.
+ * @throws MinichainError if a node refuses.
+ */
+async function sendAll(calls: readonly LabCall[]): Promise<Outcome> {
+  const missed = new Map<string, string>();
+  const absent = new Map<string, MinichainError>();
+  for (const { method, url, body, lease } of calls) {
+    const { nodeId } = nodeAt(url);
+    if (absent.has(nodeId)) continue;
+    try {
+      const leasedBody = lease === undefined ? body : { ...(body as object), lease };
+      for (const other of (await sendToLab<Partial<LabView>>(method, url, leasedBody)).missed ?? []) {
+        const node = other.nodeId ?? other.url;
+        missed.set(node, t('lab.missed', { node, reason: other.reason }));
+      }
+    } catch (error) {
+      if (!(error instanceof MinichainError) || !ABSENCES.has(error.code)) throw error;
+      absent.set(nodeId, error);
+      const reason = error.code === 'not-found' ? whyAbsent(error) : undefined;
+      missed.set(nodeId, reason ? t('lab.missed', { node: nodeId, reason }) : t('lab.silent', { node: nodeId }));
+    }
+  }
+  return { missed: [...missed.values()], absence: absent.values().next().value };
+}
+
+/**
+ * Like `send`, but gives up once the node stops responding.
  * @throws MinichainError
  */
-async function performAll(calls: readonly LabCall[]): Promise<void> {
+export function sendToLab<T>(method: string, url: string, body: unknown): Promise<T> {
+  const http = new Http(nodeAt(url).url);
+  return whileResponding(
+    (options) => http.json('GET', '/health/live', undefined, options),
+    (cancelled) => send<T>(method, url, body, true, cancelled),
+  );
+}
+
+/** Returns the node that serves a request to `url`. */
+function nodeAt(url: string): Pick<LabNode, 'nodeId' | 'url'> {
+  const other = labNodes.peek().find((node) => node.url !== HOME_URL && url.startsWith(`${node.url}/`));
+  return other ?? { nodeId: home.peek()?.nodeId ?? HOME_URL, url: HOME_URL };
+}
+
+/**
+ * Sends the requests of a tutorial chapter with this page's lease, then reads the resulting lab state.
+ * @throws MinichainError
+ */
+export async function perform(calls: readonly LabCall[]): Promise<void> {
   try {
-    for (const { method, url, body, lease } of calls)
-      await send(method, url, lease === undefined ? body : { ...(body as object), lease });
+    const { absence } = await sendAll(leased(calls));
+    if (absence !== undefined) throw absence;
   } finally {
     await readLab();
   }
 }
-
-/**
- * Like `performAll`, but with this page's lease. The tutorial chapters use this function.
- * @throws MinichainError
- */
-export const perform = (calls: readonly LabCall[]): Promise<void> => performAll(leased(calls));
 
 export function curlOf({ method, url, body }: LabCall): string {
   return curlLine(method, url, body);

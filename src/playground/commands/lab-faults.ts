@@ -1,0 +1,99 @@
+import type { Bans, LabView } from '../../client/answers.js';
+import { ABSENT_MS } from '../../client/lab-absence.js';
+import { duration, moment, printable, table, wrapped } from '../../cli/output/format.js';
+import { miningText } from '../lab/mining-text.js';
+import { byName, isPresent, namesOf, type LabNode, type PresentNode } from './lab-network.js';
+
+export interface Fault {
+  /** A printable sentence without its full stop. It is the same for as long as the fault lasts. */
+  readonly what: string;
+  /** When or how the fault ends. */
+  readonly end: string;
+}
+
+/** Returns every cut, delay and ban that the nodes report. */
+export async function faultsOf(nodes: readonly LabNode[]): Promise<Fault[]> {
+  const present = byName(nodes.filter(isPresent));
+  const bans = await Promise.all(byName(nodes).map(bansOf));
+  return [...partitionsOf(present), ...present.flatMap(({ answer }) => linksOf(answer.body)), ...bans.flat()];
+}
+
+/** The nodes disagree if one has missed a change, or has restarted. */
+function partitionsOf(nodes: readonly PresentNode[]): Fault[] {
+  const bySides = Map.groupBy(nodes, ({ answer }) => answer.body.groups?.map((group) => group.join(', ')).join(' / '));
+  return [...bySides].flatMap(([sides, holders]) => {
+    const lab = holders[0]?.answer.body;
+    if (sides === undefined || lab === undefined) return [];
+    const cut = isAlone(lab) ? `${lab.nodeId} is connected only to the nodes of its group` : 'The network is cut';
+    const where = holders.length < nodes.length ? `, only on ${namesOf(holders)}` : '';
+    return {
+      what: printable(`${cut}: ${sides}`),
+      end: `for ${duration((lab.groupsEndInSeconds ?? 0) * 1000)}${where}`,
+    };
+  });
+}
+
+function linksOf({ nodeId, links }: LabView): Fault[] {
+  return links.map((link) => {
+    const jitter = link.jitterMs === 0 ? '' : ` to ${link.delayMs + link.jitterMs}`;
+    const state = link.cut ? 'cut' : `slower by ${link.delayMs}${jitter} ms`;
+    return {
+      what: printable(`The link of ${nodeId} with ${link.nodeId} is ${state}`),
+      end: `for ${duration(link.endsInSeconds * 1000)}`,
+    };
+  });
+}
+
+/** Includes the bans that the lab does not lift: those on other peers, and those of a node without the lab. */
+async function bansOf(node: LabNode): Promise<Fault[]> {
+  if (node.client === undefined || node.absence?.isSilent === true) return [];
+  const byLab = isPresent(node) ? (node.answer.body.banned ?? []) : [];
+  const all = await node.client.ask('GET /peers/bans', {}, { timeoutMs: ABSENT_MS }).then(
+    ({ body }) => body.bans,
+    (): Bans['bans'] => [],
+  );
+  const banOf = (who: string, end: string): Fault => ({ what: printable(`${node.name} has banned ${who}`), end });
+  return [
+    ...byLab.map((other) => banOf(other, 'until `minichain lab heal`')),
+    ...all
+      .filter(({ id }) => id === undefined || !byLab.includes(id))
+      .map(({ id, subject, until }) => banOf(id ?? subject, `until ${moment(until)}; see \`minichain peers bans\``)),
+  ];
+}
+
+export function showFaults(faults: readonly Fault[], nodes: readonly LabNode[], width: number): string {
+  if (faults.length > 0) return faults.map(({ what, end }) => wrapped(`${what}, ${end}`, width)).join('');
+  const present = nodes.filter(isPresent);
+  if (present.some(({ answer }) => isAlone(answer.body)) && nodes.length === 1) {
+    return `${namesOf(nodes)} is connected to all nodes\n`;
+  }
+  return wrapped(`No link is cut or slow${present.length < nodes.length ? ` on ${namesOf(present)}` : ''}`, width);
+}
+
+/** Says what a heal has ended, and what it has left. */
+export function showHealed(before: readonly Fault[], after: readonly Fault[], width: number): string {
+  const ended = before.filter(({ what }) => !after.some((fault) => fault.what === what));
+  const lines = [
+    ...ended.map(({ what }) => `Ended: ${what}`),
+    ...(ended.length === 0 ? ['Found no cut, delay or ban to end'] : []),
+    ...after.map(({ what, end }) => `Not ended: ${what}, ${end}`),
+  ];
+  return lines.map((line) => wrapped(line, width)).join('');
+}
+
+export function showMining(nodes: readonly LabNode[], width: number): string {
+  return byName(nodes.filter(isPresent))
+    .map(({ name, answer }) => wrapped(`${printable(name)} mines: ${miningText(answer.body.mining)}`, width))
+    .join('');
+}
+
+/** Returns the table of a cluster's nodes, or nothing without a cluster. */
+export function showProcesses({ cluster }: LabView, width: number): string {
+  const rows = (cluster?.nodes ?? []).map((node) => [printable(node.nodeId), node.state, printable(node.url)]);
+  if (rows.length === 0) return '';
+  return table([['node', 'state', 'REST'], ...rows], { width, cuts: { REST: 'end', node: 'end' } });
+}
+
+function isAlone({ cluster, nodes }: LabView): boolean {
+  return cluster === null && nodes.length < 2;
+}
