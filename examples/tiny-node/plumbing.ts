@@ -96,8 +96,6 @@ const PING_MS = 5000;
 const PATIENCE_MS = 30_000;
 const REDIAL_MS = 2000;
 const UNREACHABLE = 'unreachable';
-/** This is how a real node treats a host that it has banned. */
-const HUNG_UP = 'banned, probably: it hangs up without a word';
 
 /** The connected peers, by public key. */
 export const peers = new Map<string, Peer>();
@@ -136,7 +134,7 @@ export class Peer {
   async read(): Promise<Message> {
     const next = await this.#incoming.next();
     const message = next.done ? undefined : next.value[0];
-    if (!message) throw new Error(this.name === '' ? HUNG_UP : 'the connection has closed');
+    if (!message) throw new Error('the connection has closed');
     const { goodbye, inReplyTo = 0 } = message;
     if (goodbye) throw new Error(goodbye.detail ? `${goodbye.reason} (${goodbye.detail})` : goodbye.reason);
     this.#waiting.get(inReplyTo)?.(message);
@@ -232,10 +230,7 @@ function adviceFor(address: string, reason: string): string[] {
     const advice = 'Pass its --network, --difficulty, --retarget-interval and --target-spacing.';
     return [`The node at ${address} has other rules, or is in another network.`, advice];
   }
-  if (reason.startsWith('banned')) {
-    const advice = `See the ban with \`./minichain bans\`, and lift it with \`./minichain bans remove ${settings.name}\`.`;
-    return [`The node at ${address} refuses this node.`, `Reason: ${reason}`, advice];
-  }
+  if (reason.startsWith('banned')) return [`The node at ${address} refuses this node.`, `Reason: ${reason}`];
   return [`No session with ${address}: ${reason}.`];
 }
 
@@ -259,8 +254,9 @@ async function keepDialling(node: Node, address: string): Promise<never> {
     const client = new grpc.Client(address, grpc.credentials.createInsecure(), GRPC_OPTIONS);
     const stream = client.makeBidiStreamRequest(Connect.path, Connect.requestSerialize, Connect.responseDeserialize);
     const reason = await converse(node, stream, true);
-    // After "banned: RULE", each further dial is refused with only "banned".
-    if (!lastReason.startsWith(reason)) say(...adviceFor(address, reason));
+    // After "banned: RULE", each further dial is told of the same ban in other words.
+    const isSameBan = reason.startsWith('banned') && lastReason.startsWith('banned');
+    if (reason !== lastReason && !isSameBan) say(...adviceFor(address, reason));
     lastReason = reason;
     await sleep(REDIAL_MS);
     stream.cancel();
