@@ -106,6 +106,11 @@ describe('scripts', () => {
     expect([code, err]).toEqual([1, expect.stringMatching(/^minichain: [^\n]*another system: run `npm ci`[^\n]*\n$/)]);
   });
 
+  it('./minichain does not blame another system for an invalid NODE_OPTIONS', async () => {
+    const { err } = await run('env', ['NODE_OPTIONS=--no-such-flag', join(ROOT, 'minichain'), '--version']);
+    expect(err).toContain('--no-such-flag is not allowed in NODE_OPTIONS');
+  });
+
   it.each([1, 2, 3])('start-node%i.sh runs its node', async (n) => {
     const script = join(copy, `scripts/start-node${n}.sh`);
     mkdirSync(join(copy, 'node_modules/.bin'), { recursive: true });
