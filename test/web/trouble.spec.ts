@@ -37,6 +37,8 @@ interface Proxy {
   login?: ((response: ServerResponse) => void) | undefined;
   /** The part of an event stream that the proxy never passes on. */
   holds?: 'everything' | 'the body';
+  /** Closes all connections, including event streams. It is set when the proxy starts. */
+  disconnect?: () => void;
 }
 
 async function startProxy(test: TestContext, { port }: RestApp, proxy: Proxy): Promise<string> {
@@ -52,6 +54,7 @@ async function startProxy(test: TestContext, { port }: RestApp, proxy: Proxy): P
     near.pipe(far.on('error', () => response.destroy()));
     response.on('close', () => far.destroy());
   });
+  proxy.disconnect = () => server.closeAllConnections();
   await once(server.listen(0, '127.0.0.1'), 'listening');
   test.onTestFinished(() => server.close().closeAllConnections());
   return urlOf(server.address() as AddressInfo);
@@ -86,8 +89,11 @@ describe.concurrent('the page explains', () => {
     await banner.waitFor();
     await page.getByRole('button', { name: 'Post to rest' }).click();
     await page.locator('.composer').getByText('your login has expired').waitFor();
+    proxy.disconnect?.();
+    await page.locator('h1', { hasText: 'You are signed out.' }).waitFor();
     proxy.login = undefined;
     await banner.waitFor({ state: 'detached' });
+    await page.locator('h1', { hasText: 'Nothing mined yet.' }).waitFor();
   });
 
   it('a chain that is ahead of the clock, and starts the lesson once the clock allows a block', async (test) => {

@@ -2,6 +2,7 @@ import { batch, computed, signal } from '@preact/signals';
 import type { Status } from '../../client/answers.js';
 import { streamOf } from '../streams/streams.js';
 import { BlockStore } from './block-store.js';
+import { needsLogin } from './connection.js';
 import { t } from './format.js';
 import { request } from './rest.js';
 import { DrawnSteps, STEP_MS } from './drawn-steps.js';
@@ -10,7 +11,7 @@ import { extendReorg, recordReorg, type ReorgRecord } from './reorgs.js';
 import { followEntries, forgetEntry, lookUpEntry } from './follow.js';
 import { announce } from './announce.js';
 import { minerName } from './classroom.js';
-import { sentence, type NodeTip } from '../../common/network-sentence.js';
+import { sentence, type NodeTip, type Sentence } from '../../common/network-sentence.js';
 import { capital } from '../../common/words.js';
 import { byName, change, home, HOME_URL, nodes, states } from './node-states.js';
 import { drawEntries, refresh } from './refresh.js';
@@ -59,7 +60,9 @@ export const nodeTips = computed<readonly NodeTip[]>(() => {
 /** Whether the lab has partitioned the nodes into groups that cannot reach each other. */
 export const isCut = signal(false);
 
-export const summary = computed(() => {
+export const summary = computed((): Sentence => {
+  // Behind a proxy's login, the page cannot tell whether the nodes respond.
+  if (needsLogin.value && home.value?.link !== 'live') return { text: t('state.signedOut'), mood: 'down' };
   const sync = home.value?.status?.sync;
   void blocks.version.value;
   return sentence({
