@@ -57,7 +57,7 @@ async function bansOf(node: LabNode): Promise<Fault[]> {
     ...byLab.map((other) => banOf(other, 'until `minichain lab heal`')),
     ...all
       .filter(({ id }) => id === undefined || !byLab.includes(id))
-      .map(({ id, subject, until }) => banOf(id ?? subject, `until ${moment(until)}; see \`minichain peers bans\``)),
+      .map(({ id, subject, until }) => banOf(id ?? subject, `until ${moment(until)}; see \`minichain bans\``)),
   ];
 }
 
