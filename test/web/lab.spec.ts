@@ -414,3 +414,19 @@ describe('standalone nodes with a write token', () => {
     await page.context().close();
   });
 });
+
+it('a button gives up on a paused node and names it, and the other nodes get the change', async () => {
+  const network = await startThreeNodes({ labs: ALL });
+  onTestFinished(() => network.stop());
+  const { page } = await visit(browser, network.nodes[0], { details: true });
+  onTestFinished(() => page.context().close());
+  const mine = button(page, 'Mine here: node-3');
+  await mine.waitFor();
+  process.kill(Number(network.nodes[2].pid), 'SIGSTOP');
+  await mine.click();
+  const alert = page.locator('.lab').getByRole('alert');
+  await alert.getByText('node-3 does not respond.').waitFor();
+  await button(page, 'Cut off node-2').click();
+  await alert.getByText(/^node-3 has missed this change: /).waitFor();
+  expect(await network.nodes[1].get('/lab')).toMatchObject({ groups: [['node-2'], ['node-1', 'node-3']] });
+});

@@ -52,11 +52,15 @@ async function bansOf(node: LabNode): Promise<Fault[]> {
     ({ body }) => body.bans,
     (): Bans['bans'] => [],
   );
+  // An older node lists its bans without ids. The lab's own are the newest, because they end at a restart.
+  const unnamed = all.filter(({ id }) => id === undefined);
+  const unmatched = byLab.filter((other) => !all.some(({ id }) => id === other));
+  const ownUnnamed = new Set(unnamed.slice(Math.max(0, unnamed.length - unmatched.length)));
   const banOf = (who: string, end: string): Fault => ({ what: printable(`${node.name} has banned ${who}`), end });
   return [
     ...byLab.map((other) => banOf(other, 'until `minichain lab heal`')),
     ...all
-      .filter(({ id }) => id === undefined || !byLab.includes(id))
+      .filter((ban) => (ban.id === undefined ? !ownUnnamed.has(ban) : !byLab.includes(ban.id)))
       .map(({ id, subject, until }) => banOf(id ?? subject, `until ${moment(until)}; see \`minichain bans\``)),
   ];
 }

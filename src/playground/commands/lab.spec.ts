@@ -93,7 +93,10 @@ describe('lab', () => {
     ]);
   });
 
-  it('sends a change itself to a node that the addressed node could not reach', async () => {
+  it.each([
+    ['could not reach', true],
+    ['is too old to tell', false],
+  ])('sends a change itself to a node that the addressed node %s', async (_, passesOn) => {
     const urls: string[] = [];
     const lab = (): LabView => ({ ...LAB, cluster: null, nodes: urls });
     let isHealed = false;
@@ -101,7 +104,7 @@ describe('lab', () => {
     urls.push(
       await serve({
         'GET /lab': () => ({ body: lab() }),
-        'POST /lab/heal': () => ({ body: { ...lab(), missed: missed() } }),
+        'POST /lab/heal': () => ({ body: { ...lab(), missed: passesOn ? missed() : undefined } }),
       }),
       await serve({
         'GET /lab': () => ({ body: { ...lab(), nodeId: 'node-2' } }),
