@@ -164,8 +164,10 @@ async function listedBy({ client, answer: { body: lab } }: Reached): Promise<rea
   try {
     return (await client.ask('GET /lab/nodes', {})).body.nodes;
   } catch (error) {
-    if (causeOf(error)?.code !== 'not-found') throw error;
-    const problem = `${lab.nodeId} runs an older version, which cannot forward requests`;
+    const cause = causeOf(error);
+    if (cause?.code !== 'not-found' && cause?.code !== 'other-lab') throw error;
+    const isOlder = cause.code === 'not-found';
+    const problem = isOlder ? `${lab.nodeId} runs an older version, which cannot forward requests` : cause.detail;
     return lab.nodes.map((url) => ({ url, nodeId: null, key: null, problem }));
   }
 }

@@ -236,7 +236,10 @@ async function showStatus(options: ClientOptions, terminal: Terminal): Promise<v
   terminal.stdout.write(`${JSON.stringify({ ...addressed.answer.body, others: states })}\n`);
 }
 
-/** Makes a change for all nodes. Any node can pass it on, so the addressed one may be absent. */
+/**
+ * Makes a change for all nodes. Any node can pass it on, so the addressed one may be absent. --json prints the state of
+ * the addressed node if it is present.
+ */
 async function changeAll(send: Send, report: Report, options: ClientOptions, terminal: Terminal): Promise<void> {
   const found = await survey(options, terminal);
   const [first, ...others] = found;
@@ -251,7 +254,9 @@ async function changeAll(send: Send, report: Report, options: ClientOptions, ter
     );
   const nodes = await Promise.all(found.map(reread));
   const outcome = { before, after: await faultsOf(nodes), nodes, lab: answer.body };
-  print(terminal, options, answer, () => report(outcome, widthOf(terminal.stdout)));
+  const shown = nodes.filter(isPresent).find(({ name }) => name === options.node && name !== first.name);
+  const text = shown === undefined ? answer.text : JSON.stringify({ ...shown.answer.body, missed: answer.body.missed });
+  print(terminal, options, { ...answer, text }, () => report(outcome, widthOf(terminal.stdout)));
 }
 
 /**

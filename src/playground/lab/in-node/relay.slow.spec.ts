@@ -122,7 +122,8 @@ it('one request partitions and heals all nodes, and --node addresses each of the
   for (const node of [one, two, three]) expect((await ask(`${node.url}/lab`)).body['groups']).toHaveLength(2);
   expect(await lab('mine', '2', '--node', 'node-1')).toMatchObject({ code: 0 });
   expect([await heightOf(one), await heightOf(two)]).toEqual([start + 2, start]);
-  await lab('lab', 'heal');
+  const healed: unknown = JSON.parse((await lab('lab', 'heal', '--node', 'node-3', '--json')).text);
+  expect(healed).toMatchObject({ nodeId: 'node-3', groups: null, missed: [] });
   for (const node of [two, three]) {
     await waitFor(`${node.nodeId} has the blocks`, async () => (await heightOf(node)) === start + 2);
   }
@@ -182,6 +183,8 @@ it('a node refuses to control another lab that has a node of its own name', asyn
   const refused = await post(`${twin.url}/lab/partition`, { groups: [['node-1']] });
   expect(refused).toMatchObject({ status: 409, body: { code: 'other-lab' } });
   expect((await ask(`${two.url}/lab`)).body['groups']).toBeNull();
+  const { code, text } = await runCommand(twin.url, 'lab', 'status');
+  expect([code, text]).toEqual([0, expect.stringContaining('another node named node-1 runs at')]);
 });
 
 it('a node that is down is named, and the others still get the change', async () => {
