@@ -11,7 +11,7 @@ import type { InputOf } from '../../client/routes.js';
 import type { NodeClient } from '../../cli/ask/node-client.js';
 import { count, printable } from '../../cli/output/format.js';
 import { conversationOf, timeOf, type Arrow } from '../messages/conversation.js';
-import { absenceOf, namingNode, type Absence, type LabNode } from './lab-network.js';
+import { absenceOf, namingNode, type Absence } from './lab-network.js';
 
 export const MAX_LIMIT = 1_000;
 /** The receiver's record of a message comes at most a few seconds after the sender's. */
@@ -39,6 +39,12 @@ export interface Reading {
   readonly notes: readonly string[];
 }
 
+interface ReadNode {
+  readonly name: string;
+  readonly client: NodeClient | undefined;
+  readonly absence?: Absence | undefined;
+}
+
 interface Source {
   name: string;
   readonly client: NodeClient | undefined;
@@ -56,7 +62,9 @@ interface Source {
 }
 
 export class MessageReader {
-  readonly #sources: readonly Source[];
+  readonly #all: readonly Source[];
+  /** The sources of the current reading. */
+  #sources: readonly Source[] = [];
   readonly #returned = new Set<string>();
   /** When each held message was first read, by id. */
   #heldSinceMs = new Map<string, number>();
@@ -66,11 +74,11 @@ export class MessageReader {
 
   /** @param query its `peer` selects the messages of one node, which may be in the lab or outside. */
   constructor(
-    nodes: readonly LabNode[],
+    nodes: readonly ReadNode[],
     private readonly query: Query,
     private readonly isFollowing = false,
   ) {
-    this.#sources = nodes.map(({ name, client, absence }) => {
+    this.#all = nodes.map(({ name, client, absence }) => {
       if (absence !== undefined) this.#notes.push(noteOf(name, absence));
       return { name, client, absence, startedMs: 0, completeSinceMs: 0, records: [], closed: new Set() };
     });
@@ -78,9 +86,11 @@ export class MessageReader {
 
   /**
    * Returns what has happened since the previous call.
+   * @param names the nodes to read, if the caller knows that the others are not running.
    * @throws CliError if no node has ever returned its record, or if all refuse.
    */
-  async next(): Promise<Reading> {
+  async next(names?: readonly string[]): Promise<Reading> {
+    this.#sources = this.#all.filter(({ name }) => names?.includes(name) ?? true);
     await Promise.all(this.#sources.map((source) => this.#poll(source)));
     this.#checkAnySource();
     const arrows = this.#withArrivals(conversationOf(this.#sources.map(({ records }) => records)));
@@ -138,7 +148,7 @@ export class MessageReader {
   #checkAnySource(): void {
     const isUseless = ({ absence, cursor }: Source): boolean =>
       absence !== undefined && (!absence.isSilent || cursor === undefined);
-    if (this.#sources.every(isUseless)) throw this.#sources[0]?.failure;
+    if (this.#sources.length > 0 && this.#sources.every(isUseless)) throw this.#sources[0]?.failure;
   }
 
   #withArrivals(arrows: readonly Arrow[]): ReadArrow[] {

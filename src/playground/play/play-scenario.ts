@@ -5,7 +5,6 @@ import { NodeBusyError } from '../../cli/ask/node-client.js';
 import { CliError, EXIT } from '../../cli/exit.js';
 import { makeTemporaryDirectory } from '../../cli/files/out-file.js';
 import { untilStopped } from '../../cli/live/until-stopped.js';
-import type { WatchedNode } from '../../cli/live/watched-nodes.js';
 import { duration } from '../../cli/output/format.js';
 import { ProgressLine, QUIET_MS } from '../../cli/output/progress-line.js';
 import type { Terminal } from '../../cli/output/terminal.js';
@@ -114,12 +113,9 @@ async function perform(scenario: Scenario, stage: Stage, options: PlayOptions): 
 /** Returns a function that adds the messages since its previous call to the story. */
 function messagePrinter({ nodeIds }: Scenario, stage: Stage, { story, terminal }: PlayOptions): () => Promise<void> {
   const all = nodeIds.map((name) => ({ name, client: stage.client(name) }));
-  // The reader gets only the running nodes, because it warns of each node that does not respond.
-  const running: WatchedNode[] = [];
-  const reader = new MessageReader(running, { limit: MAX_MESSAGES });
+  const reader = new MessageReader(all, { limit: MAX_MESSAGES });
   return async () => {
-    running.splice(0, running.length, ...all.filter(({ name }) => stage.up.includes(name)));
-    const { arrows, notes } = await reader.next();
+    const { arrows, notes } = await reader.next(stage.up);
     for (const note of notes) terminal.stderr.write(`minichain: warning: ${note}\n`);
     for (const arrow of arrows) story.message(arrow);
   };
