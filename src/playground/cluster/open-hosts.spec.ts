@@ -13,6 +13,14 @@ it('a cluster on loopback awaits no other machine', () => {
   expect(listenersOf({})).toEqual([]);
 });
 
+it.each([
+  ['127.0.0.1', []],
+  ['::1', []],
+  ['192.168.1.7', ['192.168.1.7']],
+])('a class on %s awaits other machines on %j', (host, hosts) => {
+  expect(openListeners([], WIFI, { host, moveTo: String }).map((listener) => listener.host)).toEqual(hosts);
+});
+
 it('an open cluster warns once that its address has gone, and says when it is back', () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());

@@ -10,8 +10,10 @@ import { widthOf, type Output } from '../../cli/output/terminal.js';
 import { isLoopback } from '../../node/base/config/address.js';
 import type { PlannedNode } from './plan-cluster.js';
 
-/** Returns one listener for each host on which the nodes await other machines. By default there is none. */
-export function openListeners(nodes: readonly PlannedNode[], machine: Machine): Listener[] {
+/** Returns one listener for each host on which the cluster awaits other machines. By default there is none. */
+export function openListeners(nodes: readonly PlannedNode[], machine: Machine, room?: Listener): Listener[] {
+  // A class's nodes listen only on loopback. So does its room, if the user asks for that.
+  if (room !== undefined) return isLoopback(room.host) ? [] : [room];
   const listeners = nodes.flatMap(({ config }): Listener[] => {
     const rest = {
       host: config.node.httpHost,
