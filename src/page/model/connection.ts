@@ -6,6 +6,7 @@ import type { Status } from '../../client/answers.js';
 import { areEventsHeld, feeds } from './node-feed.js';
 import { HOME_URL } from './node-states.js';
 import { isLoginRequest, requestSequenced } from './rest.js';
+import { readTokens } from './tokens.js';
 
 /** Whether a proxy responds to the page's requests with its login. */
 export const needsLogin = signal(false);
@@ -29,6 +30,7 @@ const probing = new Set<string>();
 
 /** Polls a node whose events do not arrive. The caller does not wait, because a paused node takes long to time out. */
 export function probe(url: string): void {
+  if (readTokens.isDeclined(url)) return;
   // The other nodes are probably just down, unless the home node's events are missing too.
   if (probing.has(url) || (url !== HOME_URL && !areEventsHeld.peek())) return;
   probing.add(url);

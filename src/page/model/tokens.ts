@@ -36,6 +36,10 @@ class Tokens {
     return this.#byOrigin.value.get(new URL(url).origin);
   }
 
+  isDeclined(url: string): boolean {
+    return this.#declined.has(new URL(url).origin);
+  }
+
   /** Returns the token to retry with, or undefined if the user cancels. */
   afterRefusal(url: string, refusal: Refusal): Promise<string | undefined> {
     const result = asking.then(() => this.#replace(new URL(url).origin, refusal));
