@@ -22,7 +22,12 @@ export default function setup(project: TestProject): void {
 
 function buildFor(files: readonly string[]): void {
   if (files.length === 0) return;
-  execFileSync(process.execPath, ['scripts/build.mjs', ...GENERATED_CODE, ...targetsOf(files)], { stdio: 'inherit' });
+  // Vitest sets NODE_ENV to "test", with which Vite builds larger pages than those that users get.
+  const env = { ...process.env, NODE_ENV: undefined };
+  execFileSync(process.execPath, ['scripts/build.mjs', ...GENERATED_CODE, ...targetsOf(files)], {
+    env,
+    stdio: 'inherit',
+  });
 }
 
 /** Returns the targets that the files declare, either themselves or in a helper that they import from test/. */
