@@ -37,6 +37,11 @@ export interface EventsOptions {
   readonly silenceMs?: number | undefined;
 }
 
+export interface ReadOptions extends EventsOptions {
+  /** Called when the first message of each stream arrives. A buffering proxy may pass on the headers alone. */
+  readonly onFlow?: (() => void) | undefined;
+}
+
 /**
  * Yields the events of a node in order, and resumes an interrupted stream after the last event. A `reset` event means
  * that the node no longer has the missed events, so the caller must fetch its state again.
@@ -44,7 +49,7 @@ export interface EventsOptions {
  */
 export async function* readEvents(
   http: Pick<Http, 'stream' | 'url'>,
-  { lastEventId, signal, onOpen, onBreak, isPatient = false, silenceMs = SILENCE_MS }: EventsOptions,
+  { lastEventId, signal, onOpen, onFlow, onBreak, isPatient = false, silenceMs = SILENCE_MS }: ReadOptions,
 ): AsyncGenerator<ReceivedEvent, void, void> {
   let lastId = lastEventId;
   let retryMs = RETRY_MS;
@@ -60,7 +65,10 @@ export async function* readEvents(
       const body = await http.stream(`/events${query}`, combined);
       wasOpen = true;
       onOpen?.();
+      let isFlowing = false;
       for await (const message of readMessages(body, silenceMs)) {
+        if (!isFlowing) onFlow?.();
+        isFlowing = true;
         retryMs = message.retryMs ?? retryMs;
         lastId = message.id ?? lastId;
         failures = 0;

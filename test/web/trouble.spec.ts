@@ -36,7 +36,9 @@ interface Proxy {
   /** Responds in place of the node while it is set. */
   login?: ((response: ServerResponse) => void) | undefined;
   /** The part of an event stream that the proxy never passes on. */
-  holds?: 'everything' | 'the body';
+  holds?: 'everything' | 'the body' | undefined;
+  /** Refuses event streams as a node does at its limit. */
+  isFull?: boolean;
   /** Closes all connections, including event streams. It is set when the proxy starts. */
   disconnect?: () => void;
 }
@@ -45,6 +47,10 @@ async function startProxy(test: TestContext, { port }: RestApp, proxy: Proxy): P
   const server = createServer((near, response) => {
     if (proxy.login !== undefined) return proxy.login(response);
     const { url: path, method, headers } = near;
+    if (proxy.isFull === true && path?.startsWith('/events') === true) {
+      response.writeHead(503, { 'content-type': 'application/problem+json' }).end('{"code":"too-many-streams"}');
+      return;
+    }
     const far = request({ host: '127.0.0.1', port, path, method, headers }, (answer) => {
       const holds = answer.headers['content-type'] === 'text/event-stream' ? proxy.holds : undefined;
       answer.on('error', () => response.destroy());
@@ -66,15 +72,27 @@ describe.concurrent('the page explains', () => {
     'a tunnel that holds back %s of the event stream, and polls instead',
     async (holds, test) => {
       const node = await startNode(test);
-      const page = await open(test, await startProxy(test, node, { holds }));
+      const proxy: Proxy = { holds };
+      const page = await open(test, await startProxy(test, node, proxy));
       if (holds === 'the body') await page.getByText('Nothing mined yet.').waitFor();
       await node.post('/mine', {});
       await page.getByRole('alert').getByText('a proxy or tunnel may be holding them back').waitFor();
       await page.locator('h1', { hasText: 'rest is on block 1' }).waitFor();
       await node.post('/mine', {});
       await page.locator('h1', { hasText: 'rest is on block 2' }).waitFor();
+      proxy.holds = undefined;
+      proxy.disconnect?.();
+      await page.getByText('Live events do not arrive').waitFor({ state: 'detached' });
     },
   );
+
+  it('a node whose streams are all in use, until one is free', async (test) => {
+    const proxy: Proxy = { isFull: true };
+    const page = await open(test, await startProxy(test, await startNode(test), proxy));
+    await page.getByRole('alert').getByText('event streams are in use').waitFor();
+    proxy.isFull = false;
+    await page.getByText('Live events do not arrive').waitFor({ state: 'detached' });
+  });
 
   it.for([
     ['a redirect', 302],

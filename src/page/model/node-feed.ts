@@ -18,6 +18,9 @@ export const feeds = new Map<string, NodeFeed>();
 /** Whether the home node responds to requests, but its events do not arrive. All feeds then fetch snapshots instead. */
 export const areEventsHeld = signal(false);
 
+/** Whether the home node has refused the latest stream because all of its streams are in use. */
+export const areStreamsFull = signal(false);
+
 interface FeedListener {
   /** Delivers the node's complete state, which supersedes all earlier events. */
   snapshot(snapshot: Snapshot): void;
@@ -58,14 +61,15 @@ export class NodeFeed {
     const token = readTokens.of(this.#url);
     events.follow(token, {
       joined: () => {
-        this.#isStreamOpen = true;
+        this.#setStream('open');
         void this.#fetch();
       },
       resumed: () => {
-        this.#isStreamOpen = true;
+        this.#setStream('open');
         if (this.#early === undefined) this.#listener.found();
         else void this.#fetch();
       },
+      flowing: () => this.#resetLag(),
       event: (event, id) => {
         this.#sequence = sequenceOf(id);
         this.#resetLag();
@@ -73,10 +77,8 @@ export class NodeFeed {
         else if (this.#early !== undefined) this.#early.push({ sequence: sequenceOf(id), event });
         else this.#listener.event(event);
       },
-      lost: () => {
-        this.#isStreamOpen = false;
-        if (!areEventsHeld.peek()) this.#listener.lost();
-      },
+      lost: () => this.#setStream('lost'),
+      full: () => this.#setStream('full'),
       refused: () => void this.#reopen(events, token),
     });
   }
@@ -100,6 +102,12 @@ export class NodeFeed {
     if (!areEventsHeld.peek()) return;
     this.#sequence = undefined;
     this.#listener.lost();
+  }
+
+  #setStream(state: 'open' | 'lost' | 'full'): void {
+    this.#isStreamOpen = state === 'open';
+    if (this.#url === HOME_URL) areStreamsFull.value = state === 'full';
+    if (state !== 'open' && !areEventsHeld.peek()) this.#listener.lost();
   }
 
   #resetLag(): void {

@@ -40,7 +40,7 @@ describe('EventHub', () => {
     const received: string[] = [];
     port1.addEventListener('message', ({ data }: MessageEvent<HubMessage>) => {
       if (data.kind === 'event') received.push(`event ${(data.event as { height: number }).height}`);
-      else if (data.kind !== 'ready') received.push(data.kind);
+      else if (data.kind !== 'ready' && data.kind !== 'flowing') received.push(data.kind);
     });
     port1.start();
     hub.attach(port2);

@@ -1,4 +1,4 @@
-import type { EventsOptions, ReceivedEvent } from '../../client/events.js';
+import type { ReadOptions, ReceivedEvent } from '../../client/events.js';
 import type { HubMessage, Source, TabMessage } from './messages.js';
 
 /** The end of a MessageChannel that leads to a tab. */
@@ -9,7 +9,7 @@ interface TabPort {
   start?(): void;
 }
 
-type OpenStream = (source: Source, options: EventsOptions) => AsyncIterable<ReceivedEvent>;
+type OpenStream = (source: Source, options: ReadOptions) => AsyncIterable<ReceivedEvent>;
 
 /**
  * A tab that sends no message for this long is assumed to be closed or suspended. The hub resumes sending it events
@@ -78,10 +78,11 @@ class NodeStream {
         this.isOpen = true;
         for (const tab of this.tabs()) this.greet(tab);
       },
+      onFlow: () => this.#tell('flowing'),
       onBreak: ({ code }) => {
-        const kind = code === 'unauthorized' ? 'refused' : 'lost';
         this.isOpen = false;
-        for (const { port } of this.tabs()) port.postMessage({ url: this.source.url, kind });
+        if (code === 'unauthorized') this.#tell('refused');
+        else this.#tell(code === 'too-many-streams' ? 'full' : 'lost');
       },
     });
     for await (const { id, event } of events) {
@@ -89,6 +90,10 @@ class NodeStream {
       this.#lastId = id || undefined;
       for (const { port } of this.joined) port.postMessage({ url: this.source.url, kind: 'event', id, event });
     }
+  }
+
+  #tell(kind: 'flowing' | 'lost' | 'full' | 'refused'): void {
+    for (const { port } of this.tabs()) port.postMessage({ url: this.source.url, kind });
   }
 
   greet(tab: Tab): void {

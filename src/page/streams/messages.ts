@@ -19,9 +19,9 @@ export type HubMessage =
   /**
    * `joined` means that the tab receives events only from now on, so it must fetch a snapshot of the node's state.
    * `resumed` means that the stream continues and no events were missed. `refused` means that the node wants
-   * another token.
+   * another token. `StreamListener` describes the others.
    */
-  | { readonly kind: 'joined' | 'resumed' | 'lost' | 'refused'; readonly url: string }
+  | { readonly kind: 'joined' | 'resumed' | 'flowing' | 'lost' | 'full' | 'refused'; readonly url: string }
   | { readonly kind: 'event'; readonly url: string; readonly id: string; readonly event: FeedEvent };
 
 /** Interval between a tab's `here` messages. Browsers throttle a hidden tab to one per minute. */

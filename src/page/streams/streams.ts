@@ -6,9 +6,13 @@ export interface StreamListener {
   joined(): void;
   /** Called when the stream continues without having missed any events. */
   resumed(): void;
+  /** Called when the body of a stream starts to arrive, even if the node has no event to report. */
+  flowing(): void;
   event(event: FeedEvent, id: string): void;
   /** Called when the stream breaks or the node's keep-alives stop. The stream is reopened automatically. */
   lost(): void;
+  /** Called instead of `lost` when all of the node's streams are in use. */
+  full(): void;
   /** Called when the node wants another token. */
   refused(): void;
 }

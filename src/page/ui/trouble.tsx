@@ -4,7 +4,7 @@ import { Http } from '../../client/http.js';
 import { needsLogin } from '../model/connection.js';
 import { duration, t } from '../model/format.js';
 import { chainAhead, finalBlock, home, HOME_URL, homeRestarts } from '../model/network.js';
-import { areEventsHeld } from '../model/node-feed.js';
+import { areEventsHeld, areStreamsFull } from '../model/node-feed.js';
 
 /**
  * Reasons why the page may have stopped working:
@@ -79,7 +79,7 @@ export function Notice(): JSX.Element {
           </button>
         </Banner>
       )}
-      {isHeld && <Banner text={t('ui.trouble.events')} />}
+      {isHeld && <Banner text={t(areStreamsFull.value ? 'ui.trouble.streams' : 'ui.trouble.events')} />}
       {/* The wait counts down, and a screen reader would read out every change of an alert. */}
       {clock !== undefined && <Banner text={clock} role="note" />}
     </>

@@ -8,8 +8,8 @@ const combined = streamOf(`${HOME_URL}/lab`);
 const listeners = new Map<string, StreamListener>();
 let isOpen = false;
 
-function tellAll(what: 'joined' | 'lost' | 'refused'): void {
-  isOpen = what === 'joined';
+function tellAll(what: 'joined' | 'flowing' | 'lost' | 'full' | 'refused'): void {
+  isOpen = what === 'joined' || what === 'flowing';
   // A listener that was refused removes itself, and returns later.
   for (const listener of Array.from(listeners.values())) listener[what]();
 }
@@ -18,7 +18,9 @@ const splitter: StreamListener = {
   joined: () => tellAll('joined'),
   // This stream has no ids, so it may have missed events.
   resumed: () => tellAll('joined'),
+  flowing: () => tellAll('flowing'),
   lost: () => tellAll('lost'),
+  full: () => tellAll('full'),
   refused: () => tellAll('refused'),
   event(event) {
     const message = event as unknown as CombinedEvent;
