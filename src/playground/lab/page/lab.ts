@@ -246,7 +246,8 @@ export async function run(done: string, calls: readonly LabCall[]): Promise<void
   if (calls.some(({ lease }) => lease !== undefined)) startLease();
   try {
     const { missed } = await sendAll(calls);
-    await Promise.race([readLab(), pause(REFRESH_MS, undefined)]);
+    // An absent node has already delayed the button, and would delay this read too.
+    await Promise.race([readLab(), pause(missed.length === 0 ? REFRESH_MS : 0, undefined)]);
     if (missed.length === 0) announce(done);
     else labError.value = missed.join(' ');
   } catch (error) {
