@@ -20,8 +20,8 @@ function record(
 }
 
 /** Serves a node that returns each added record once. */
-async function nodeWith(nodeId: string, records: RecordedMessage[]): Promise<PresentNode> {
-  const reply = () => ({ body: { nodeId, cursor: 'c', startedMs: 0, skipped: 0, messages: records.splice(0) } });
+async function nodeWith(nodeId: string, records: RecordedMessage[], nowMs?: number): Promise<PresentNode> {
+  const reply = () => ({ body: { nodeId, cursor: 'c', startedMs: 0, nowMs, skipped: 0, messages: records.splice(0) } });
   const url = await serve({ 'GET /lab/messages?limit=1': reply, 'GET /lab/messages?limit=1000&after=c': reply });
   return { name: nodeId, client: new NodeClient(url), answer: { body: {} as LabView, text: '', eventId: undefined } };
 }
@@ -73,6 +73,15 @@ it("without the receiver's record, only the messages after its last response are
   const reading = await reader.next();
   expect(reading.arrows.map(({ arrival }) => arrival)).toEqual([undefined, undefined, undefined, 'unconfirmed']);
   expect(mermaidOf(reading).text).toMatch(/n1--xn2: new block 1 \(may not have arrived\)\n$/);
+});
+
+it.each([
+  ['is a minute behind', -60_000, START_MS - 59_000, 'underway'],
+  ['is an hour ahead', 3_600_000, START_MS + 3_660_000, 'lost'],
+  ['is not reported', -60_000, undefined, 'lost'],
+])("the first reading judges a message's age if the sender's clock %s", async (_, afterMs, nowMs, arrival) => {
+  const nodes = [await nodeWith('a', [record('1', 'sent', afterMs)], nowMs), await nodeWith('b', [], START_MS)];
+  expect((await new MessageReader(nodes, { limit: 1 }).next()).arrows).toMatchObject([{ arrival }]);
 });
 
 it('a diagram keeps the newest messages that Mermaid renders, and says so', async () => {

@@ -53,6 +53,8 @@ interface Source {
   request?: Promise<void> | undefined;
   failure?: unknown;
   startedMs: number;
+  /** The time of the latest reading on this node's clock. An older node does not report it. */
+  nowMs?: number | undefined;
   /** Older messages may be missing because they were skipped. */
   completeSinceMs: number;
   /** The records of the messages that have not been returned. `MAX_UNDERWAY_MS` bounds it. */
@@ -130,8 +132,8 @@ export class MessageReader {
     };
     try {
       const { body } = await client.ask('GET /lab/messages', { query }, { signal, timeoutMs: ABSENT_MS });
-      const { nodeId, cursor, startedMs, skipped, messages } = body;
-      Object.assign(source, { name: nodeId, cursor, startedMs, absence: undefined });
+      const { nodeId, cursor, startedMs, nowMs, skipped, messages } = body;
+      Object.assign(source, { name: nodeId, cursor, startedMs, nowMs, absence: undefined });
       source.records = [...source.records, ...messages.filter(({ id }) => !this.#returned.has(id))];
       for (const { kind, session } of messages) if (kind === 'closed') source.closed.add(session);
       if (skipped === 0) return;
@@ -173,9 +175,13 @@ export class MessageReader {
     if (receiver.absence !== undefined) return receiver.absence.isSilent ? 'unconfirmed' : undefined;
     if (sentMs < receiver.startedMs) return 'unconfirmed';
     if (sentMs <= receiver.completeSinceMs) return undefined;
-    // The sender's clock may differ from ours, so it is used only for messages from before the first reading.
-    const ageMs = Date.now() - (this.#heldSinceMs.get(arrow.id) ?? (this.#hasRead ? Date.now() : sentMs));
-    return receiver.closed.has(arrow.session) || ageMs > MAX_UNDERWAY_MS ? 'lost' : 'underway';
+    return receiver.closed.has(arrow.session) || this.#ageMsOf(arrow) > MAX_UNDERWAY_MS ? 'lost' : 'underway';
+  }
+
+  /** The sender's clock may differ from ours, so the time of sending is compared with ours only as a last resort. */
+  #ageMsOf(arrow: Arrow): number {
+    if (this.#hasRead) return Date.now() - (this.#heldSinceMs.get(arrow.id) ?? Date.now());
+    return (this.#sourceOf(arrow.from)?.nowMs ?? Date.now()) - timeOf(arrow);
   }
 
   #isIncomplete(arrow: ReadArrow): boolean {

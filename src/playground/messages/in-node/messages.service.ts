@@ -26,7 +26,7 @@ export class MessagesService {
 
   constructor(
     @Inject(NODE_CONFIG) { node }: NodeConfig,
-    @Inject(CLOCK) clock: Clock,
+    @Inject(CLOCK) private readonly clock: Clock,
     private readonly recorder: Recorder,
     private readonly chain: ChainService,
     private readonly feed: EventFeed,
@@ -47,6 +47,7 @@ export class MessagesService {
       nodeId: this.#nodeId,
       cursor: `${run}-${dropped + records.length}`,
       startedMs: this.#startedMs,
+      nowMs: this.clock.nowMs(),
       skipped: Math.max(0, dropped - after) + matches.length - newest.length,
       messages: await collect(newest, (record) => this.#describe(record)),
     };
