@@ -12,7 +12,7 @@ import { CliError, EXIT } from '../../cli/exit.js';
 import { printable } from '../../cli/output/format.js';
 import type { Terminal } from '../../cli/output/terminal.js';
 
-const MAX_REASON_CHARS = 300;
+export const MAX_REASON_CHARS = 300;
 
 export interface Reached {
   readonly client: NodeClient;

@@ -116,6 +116,23 @@ describe('lab', () => {
   });
 
   it.each([
+    ['names a node that misses', true, 'minichain: warning: node-2 has missed this change: it is busy\n'],
+    ['does not name a node that gets', false, ''],
+  ])('%s a change when it is repeated through the relay', async (_, missesAgain, err) => {
+    const other = { url: await serve({}), nodeId: 'node-2' };
+    const lab: LabView = { ...LAB, cluster: null, nodes: [other.url] };
+    const missed = [{ ...other, reason: 'it is busy' }];
+    const url = await serve({
+      'GET /lab': () => ({ body: lab }),
+      'GET /lab/nodes': () => ({ body: { nodes: [{ ...other, key: null, problem: null }] } }),
+      'GET /lab/via/node-2/lab': () => ({ body: { ...lab, nodeId: 'node-2' } }),
+      'POST /lab/partition': () => ({ body: { ...lab, missed } }),
+      'POST /lab/via/node-2/lab/partition': () => ({ body: { ...lab, missed: missesAgain ? missed : [] } }),
+    });
+    expect(await run(['lab', 'partition', 'node-1', '--url', url])).toMatchObject({ code: 0, err });
+  });
+
+  it.each([
     ['node-3', '"node-3" is not a share: write a node id and its percentage, such as node-3=30'],
     ['node-3=-5', '"node-3=-5" is not a share'],
     ['node-3=30 node-3=40', 'node-3 is given two shares: name it once'],

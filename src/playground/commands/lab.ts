@@ -14,12 +14,12 @@ import {
   absenceOf,
   errorOf,
   isPresent,
+  MAX_REASON_CHARS,
   nodeNamed,
   reachLab,
   reread,
   survey,
   warn,
-  type Absence,
   type LabNode,
   type PresentNode,
 } from './lab-network.js';
@@ -265,11 +265,18 @@ async function changeAll(send: Send, report: Report, options: ClientOptions, ter
  */
 async function completeChange(lab: LabView, others: readonly LabNode[], send: Send, terminal: Terminal): Promise<void> {
   for (const node of others) {
-    const missed = lab.missed?.find(({ url, nodeId }) => (nodeId ?? url) === node.name || url === node.client?.url);
-    if (lab.missed !== undefined && missed === undefined) continue;
-    const { absence } = isPresent(node) ? await sendTo(node, send) : node;
-    if (absence !== undefined) warnOfMissed(node.name, absence, terminal);
+    if (lab.missed !== undefined && whyMissed(node, lab) === undefined) continue;
+    const after = isPresent(node) ? await sendTo(node, send) : node;
+    // The relay does not forward a change for all nodes. The first node repeats it, and may miss this node again.
+    const reason = isPresent(after) ? whyMissed(node, after.answer.body) : after.absence.reason;
+    if (reason !== undefined) warnOfMissed(node.name, reason, terminal);
   }
+}
+
+/** Returns a printable reason if the response to a change lists the node as missed. */
+function whyMissed({ name, client }: LabNode, { missed }: LabView): string | undefined {
+  const entry = missed?.find(({ url, nodeId }) => (nodeId ?? url) === name || url === client?.url);
+  return entry === undefined ? undefined : printable(entry.reason, MAX_REASON_CHARS);
 }
 
 /** Reports whether a change has started or resumed a node of the cluster. */
@@ -312,7 +319,7 @@ async function setMining(
   else if (isPresent(shown)) terminal.stdout.write(`${shown.answer.text.trimEnd()}\n`);
   const absent = nodes.flatMap((node) => (isPresent(node) ? [] : node));
   const fatal = named.size > 0 ? absent.pop() : undefined;
-  for (const { name, absence } of absent) warnOfMissed(name, absence, terminal);
+  for (const { name, absence } of absent) warnOfMissed(name, absence.reason, terminal);
   if (fatal !== undefined) throw errorOf(fatal.name, fatal.absence);
 }
 
@@ -330,7 +337,7 @@ function addressedIn(nodes: readonly [PresentNode, ...LabNode[]], { node }: Clie
   return node === undefined ? nodes[0] : nodeNamed(nodes, node);
 }
 
-function warnOfMissed(name: string, { reason }: Absence, terminal: Terminal): void {
+function warnOfMissed(name: string, reason: string, terminal: Terminal): void {
   warn(terminal, `${printable(name)} has missed this change: ${reason}`);
 }
 
