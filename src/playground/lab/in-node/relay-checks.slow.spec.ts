@@ -4,12 +4,14 @@ import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { serve } from '../../../../test/support/cli-rig.js';
 import { freePort } from '../../../../test/support/free-port.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { waitFor } from '../../../../test/support/wait.js';
 import { readMessages } from '../../../client/server-sent.js';
 import { MAX_STREAMS_PER_HOST, STREAM_HOST_HEADER } from '../../../node/api/events/stream-slots.js';
 import { MAX_BODY_BYTES } from '../../../node/api/ingest/limits.js';
+import { PeersService } from '../../../node/core/peers/peers.service.js';
 
 const TOKEN = 'a'.repeat(32);
 const PUBLIC_HOST = 'lab.example.org';
@@ -63,6 +65,39 @@ beforeAll(async () => {
 afterAll(async () => {
   await Promise.all([one.close(), two.close(), gate.close()]);
   older.close().closeAllConnections();
+});
+
+describe('the nodes of a lab', () => {
+  it('all get the group of the remaining nodes if a partition is sent through the relay', async () => {
+    onTestFinished(async () => void (await two.post('/lab/heal')));
+    await two.post('/lab/via/node-1/lab/partition', { groups: [['node-1']] });
+    expect((await one.get('/lab')).json.groups).toEqual([['node-1'], ['node-2']]);
+  });
+
+  it('do not include a mere peer, which would ignore its share of the hash rate', async () => {
+    const peer = { id: 'visitor', connected: true } as ReturnType<PeersService['list']>[number];
+    const list = vi.spyOn(two.node.app.get(PeersService), 'list').mockReturnValue([peer]);
+    onTestFinished(() => list.mockRestore());
+    expect((await two.fetch('/lab/links/visitor', { method: 'DELETE' })).status).toBe(200);
+    expect((await two.post('/lab/shares', { shares: { visitor: 30 } })).json).toMatchObject({
+      status: 404,
+      detail: 'there is no node "visitor" here, only node-1, node-2',
+    });
+  });
+
+  it('do not include a server whose status is null', async () => {
+    const url = await serve({ 'GET /status': () => ({ body: null }) });
+    const node = await start('node-3', [url], {});
+    onTestFinished(() => node.close());
+    expect((await node.post('/lab/heal')).json.missed).toEqual([
+      { url, nodeId: null, reason: `the server at ${url} is not a minichain node` },
+    ]);
+  });
+
+  it('report their own time with their messages', async () => {
+    const { startedMs, nowMs } = (await one.get('/lab/messages')).json;
+    expect(nowMs).toBeGreaterThan(startedMs);
+  });
 });
 
 describe('an oversized body', () => {
