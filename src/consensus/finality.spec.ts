@@ -131,6 +131,16 @@ describe('finalising a block', () => {
     expect([core.final.hash, core.missing]).toEqual([fakeHash(2), undefined]);
   });
 
+  it('keeps the commits for a missing block if the prepares of their round arrive later', () => {
+    const chain = linearChain(1);
+    const core = ann(chain);
+    core.addVotes([vote('bob', 'commit', 4, 2), vote('cyd', 'commit', 4, 2)]);
+    core.addVotes([vote('bob', 'prepare', 4, 2), vote('cyd', 'prepare', 4, 2)]);
+    chain.add(2, 1);
+    core.onBlocks();
+    expect(core.final.hash).toBe(fakeHash(2));
+  });
+
   it('stops fetching a block that was only prepared in an earlier round', () => {
     const core = ann(linearChain(1));
     core.addVotes([vote('bob', 'prepare', 1, 9), vote('cyd', 'prepare', 1, 9)]);

@@ -455,7 +455,9 @@ export class Finality<V extends Vote> {
     const node = this.#options.chain.node(hash);
     if (isOld) this.contradiction ??= found;
     else if (node === undefined) {
-      if (round >= (this.#missing?.round ?? 0)) this.#missing = found;
+      // Commits outrank the prepares of their round, so that the block is final as soon as it arrives.
+      const missingRound = this.#missing?.round ?? 0;
+      if (round > missingRound || (round === missingRound && kind === 'commit')) this.#missing = found;
       if (kind === 'commit' && round > (this.#committed?.round ?? 0)) this.#committed = found;
     } else if (!this.#has(node, this.#final.hash)) this.contradiction ??= found;
     else {
