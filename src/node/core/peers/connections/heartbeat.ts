@@ -4,6 +4,7 @@ import { CLOCK, NODE_CONFIG } from '../../../base/common/injection-keys.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 import { ChainService } from '../../chain/chain.service.js';
 import { Penalties } from '../defence/penalties.js';
+import { PeerTable } from '../peer-table.js';
 import type { Peer } from '../peer.js';
 import { WireError, type Body, type BodyOf } from '../protocol/messages.js';
 import { decodeTip, encodeTip } from '../protocol/wire.js';
@@ -33,9 +34,13 @@ export class Heartbeat {
     private readonly sync: Sync,
     private readonly penalties: Penalties,
     private readonly clockWatch: ClockWatch,
+    peers: PeerTable,
     @Inject(CLOCK) private readonly clock: Clock,
   ) {
     this.#periodMs = config.network.heartbeatSeconds * 1000;
+    chain.events.on('tip', () => {
+      for (const peer of peers.all) this.#compareTips(peer);
+    });
   }
 
   /**
@@ -103,8 +108,12 @@ export class Heartbeat {
   #recordTip(peer: Peer, tip: BodyOf<'pong'>['tip']): void {
     peer.lastSeenMs = this.clock.nowMs();
     peer.sawTip(decodeTip(tip));
-    // Two nodes that both get their blocks from a third one exchange only tips.
-    if (peer.tip.hash === this.chain.tip.hash) this.clockWatch.agreed(peer, this.chain.tip.time);
+    this.#compareTips(peer);
     this.sync.consider(peer);
+  }
+
+  /** Two nodes that both get their blocks from a third one exchange only tips. Either may be the last to get a block. */
+  #compareTips(peer: Peer): void {
+    if (peer.tip.hash === this.chain.tip.hash) this.clockWatch.agreed(peer, this.chain.tip.time);
   }
 }
