@@ -116,6 +116,18 @@ it.each<[string, (Scene | number)[], string[]]>([
     [{ ...openRound, acmeLength: 50 }, 200],
     ['150 acme: votes', '150 acme: 16 blocks from 1'],
   ],
+  [
+    'a missing block that the peer may lack does not keep them from being requested',
+    [{ ...missing, acmeLength: 50 }, 800],
+    [
+      '150 acme: votes',
+      '150 acme: 16 blocks from 1',
+      '375 corp: votes',
+      '375 corp: next',
+      '713 acme: votes',
+      '713 acme: next',
+    ],
+  ],
   ['but not beyond its allowance', [{ acmeLength: 50, isAllowanceUsedUp: true }], []],
   ['and not while the rule is off, because a sync fetches them', [{ acmeLength: 50, isOn: false }], []],
 ])('%s', async (_, steps, expected) => {

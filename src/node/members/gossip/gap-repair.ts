@@ -78,9 +78,9 @@ export class GapRepair {
     if (peer !== undefined && this.#deps.plan().hasGap && !this.#isBlockArriving(peers)) {
       // Once the wait is long, each silent peer in the rotation would add too much to it.
       this.#deps.requestVotes(this.#waitMs < MAX_WAIT_MS ? [peer] : peers);
+      this.#fetchUnproposed([peer]);
       const hashes = this.#wantedBlocks.filter((hash) => !this.#deps.isVerifying(hash));
       if (hashes.length > 0) this.#fetch(peer, { hashes });
-      else this.#fetchUnproposed([peer]);
     }
     this.#timer = undefined;
     this.#waitMs = Math.min(MAX_WAIT_MS, Math.round(this.#waitMs * WAIT_GROWTH));
