@@ -53,9 +53,11 @@ async function slowLinks({ net, network, load, order: [, sender] }: Cast, mbit: 
   };
   await load.keepFilling([sender], 3_000);
   bytes = 0;
-  const { perSecond, failedRounds } = await load.measure(() => load.keepFilling([sender], 6_000));
+  // Records become final a block at a time, so a shorter measurement varies by several percent with its start.
+  const seconds = 24;
+  const { perSecond, failedRounds } = await load.measure(() => load.keepFilling([sender], seconds * 1_000));
   atMost('70 % of the link', 0.7 * mbit * MBIT, perSecond * load.recordBytes);
-  atMost('copies per member', bytes / (6 * perSecond * load.recordBytes) / (network.members.length - 1), 1.5);
+  atMost('copies per member', bytes / (seconds * perSecond * load.recordBytes) / (network.members.length - 1), 1.5);
   atMost('failed rounds', failedRounds, 0);
 }
 
