@@ -17,7 +17,7 @@ export default defineConfig({
     lib: { entry: here('client.ts'), formats: ['es'], fileName: () => 'browser.js' },
     rolldownOptions: {
       output: { minify: true },
-      transform: { inject: { Buffer: ['buffer/index.js', 'Buffer'] } },
+      transform: { inject: { Buffer: [here('../consensus/browser/corrected-buffer.ts'), 'Buffer'] } },
     },
     license: { fileName: 'LICENSES.md' },
     reportCompressedSize: false,

@@ -2,6 +2,7 @@
 // trusts the declared sizes, and notices neither encryption nor a wrong checksum.
 import { Inflate } from 'fflate';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
+import { crc32 } from './crc32.js';
 
 const MAX_MIB = 32;
 /** Limits what is read or unpacked at once: a zip's directory, or the files of one part of a history. */
@@ -159,15 +160,6 @@ function inflate(packed: Buffer, size: number): Uint8Array {
     stream.push(packed.subarray(at, at + STEP_BYTES), at + STEP_BYTES >= packed.length);
   }
   return content.subarray(0, length);
-}
-
-function crc32(bytes: Uint8Array): number {
-  let crc = -1;
-  for (const byte of bytes) {
-    crc ^= byte;
-    for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (0xedb88320 & -(crc & 1));
-  }
-  return ~crc >>> 0;
 }
 
 function uint64(bytes: Buffer, at: number): number {

@@ -1,10 +1,12 @@
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { sha256, sha512 } from '@noble/hashes/sha2.js';
-import { Buffer } from 'buffer/index.js';
+import { Buffer } from './corrected-buffer.js';
 
 // Browser replacement for node:crypto. Each function supports only the call signature that consensus/ uses.
 
-const HASHES = { sha256, sha512 };
+export const HASHES = { sha256, sha512 };
+/** The DER prefix of a public key (RFC 8410). */
+const SPKI_HEAD = '302a300506032b6570032100';
 
 export function hash(algorithm: keyof typeof HASHES, bytes: Uint8Array, encoding: 'binary'): string {
   return Buffer.from(HASHES[algorithm](bytes)).toString(encoding);
@@ -25,6 +27,7 @@ export function verify(
   { key }: { key: Uint8Array },
   signature: Uint8Array,
 ): boolean {
+  if (signature.length !== 64) return false;
   // Kept inside the function so that the bundler can drop the curve code from bundles that only hash.
   const { Point } = ed25519;
   const publicKey = key.slice(-32);
@@ -52,8 +55,8 @@ interface DerKey {
   readonly type: 'spki' | 'pkcs8';
 }
 
-export function createPrivateKey(key: DerKey): DerKey {
-  return key;
+export function createPrivateKey(der: DerKey): DerKey & { asymmetricKeyType: 'ed25519' } {
+  return { ...der, asymmetricKeyType: 'ed25519' };
 }
 
 /**
@@ -61,7 +64,10 @@ export function createPrivateKey(key: DerKey): DerKey {
  * `export` if `der` is a public key.
  */
 export function createPublicKey(der: DerKey): DerKey & { export(): Buffer } {
-  return { ...der, export: () => Buffer.from(ed25519.getPublicKey(der.key.slice(-32))) };
+  return {
+    ...der,
+    export: () => Buffer.concat([Buffer.from(SPKI_HEAD, 'hex'), ed25519.getPublicKey(der.key.slice(-32))]),
+  };
 }
 
 function numberOf(littleEndian: Uint8Array): bigint {
