@@ -2,6 +2,7 @@
 //
 // Recording decodes only a session's Hellos. Everything else is decoded when somebody reads it, so a node that nobody
 // watches pays for one copy of each message. Readers take what is in the ring, and the node never waits for them.
+import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../node/base/common/clock.js';
 import { isNodeId } from '../../../node/base/config/node-id.js';
 import type { Channel, ChannelEvents } from '../../../node/core/peers/sessions/channel.js';
@@ -158,7 +159,7 @@ class RecordedChannel implements Channel {
     if (this.#isClosed) return;
     if (this.#received === 0) {
       const hello = helloOf(bytes);
-      this.#session.id ||= hello?.id ?? crypto.randomUUID();
+      this.#session.id ||= hello?.id ?? randomUUID();
       this.#session.peer = hello !== undefined && isNodeId(hello.nodeId) ? hello.nodeId : this.inner.remoteHost;
       for (const record of this.#unconfirmed.splice(0)) this.add(record);
     }
