@@ -22,7 +22,7 @@ const oneFirstScript: Plugin = {
  * Makes each module of src/consensus that uses the global Buffer import its replacement. The bundler groups modules into
  * shared chunks, so an import at the top of a lazy part does not ensure that the replacement is evaluated first.
  */
-const bufferFirst: Plugin = {
+export const bufferFirst: Plugin = {
   name: 'buffer-first',
   transform(code, id) {
     if (!/\/src\/consensus\/(?!browser\/)/.test(id) || !/\bBuffer\./.test(code)) return undefined;
@@ -45,7 +45,7 @@ export default defineConfig({
     oneFirstScript,
     bufferFirst,
     languageFiles({
-      first: new RegExp(String.raw`^(?!about|phone\.|money\.|${LATER})`),
+      first: new RegExp(String.raw`^(?!about|phone\.|tab\.|money\.|${LATER})`),
       later: new RegExp(`^(${LATER})`),
       money: /^money\./,
     }),

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { IS_IN_TAB } from '../in-tab.js';
 import type { WalletOutput, WalletView } from '../../client/answers.js';
 import { formatAmount } from '../../consensus/coins/amount.js';
 import { t } from '../model/format.js';
@@ -172,8 +173,8 @@ function Banknote({ output, page }: { readonly output: WalletOutput; readonly pa
         {face}
       </a>
     );
-  // The browser cannot open the page of a node that it reaches only through the home node.
-  if (page.startsWith(`${HOME_URL}/`))
+  // The browser cannot open the page of a node inside the tab, or of one that it reaches only through the home node.
+  if (IS_IN_TAB || page.startsWith(`${HOME_URL}/`))
     return (
       <span {...look} role="img">
         {face}

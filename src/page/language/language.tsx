@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import languages from 'virtual:languages';
+import { IS_IN_TAB } from '../in-tab.js';
 import { addTexts, t } from '../../common/texts.js';
 import { bestLanguage } from './best-language.js';
 import { keep, recall } from './kept.js';
@@ -10,7 +11,7 @@ const preferences = [
   ...navigator.languages,
   'en',
 ];
-const language = bestLanguage(languages, preferences)!;
+let language = bestLanguage(languages, preferences)!;
 
 /**
  * Fetches the texts that the initial view needs (`first`), those for the lazily loaded parts of the page (`later`), or
@@ -25,7 +26,12 @@ function choose(code: string): void {
   keep('language', code);
   const url = new URL(location.href);
   url.searchParams.set('lang', code);
-  location.replace(url);
+  if (IS_IN_TAB) {
+    // A reload would forget the chain. In this build, the first part has all texts, and the page redraws when they change.
+    history.replaceState(null, '', url);
+    language = bestLanguage(languages, [code]) ?? language;
+    void loadTexts('first');
+  } else location.replace(url);
 }
 
 export function LanguageSwitch(): JSX.Element {

@@ -1,4 +1,5 @@
 import { computed, signal } from '@preact/signals';
+import { IS_IN_TAB } from '../in-tab.js';
 import type { Status } from '../../client/answers.js';
 import type { Entry, PeerRow } from './wire.js';
 
@@ -17,7 +18,7 @@ export interface NodeState {
 }
 
 /** URL of the home node, which serves this page. Behind a proxy it may include a path, such as /chain-a/. */
-export const HOME_URL = new URL('.', location.href).href.replace(/\/$/, '');
+export const HOME_URL = IS_IN_TAB ? 'http://127.0.0.1:8091' : new URL('.', location.href).href.replace(/\/$/, '');
 
 /** Node states by URL. Only the code that follows the nodes may change them. */
 export const states = signal<ReadonlyMap<string, NodeState>>(new Map());

@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import { IS_IN_TAB } from '../in-tab.js';
 import { readPastedHash } from '../../common/pasted.js';
 
 /** Selects the view. In a network with members, `overview` is the log and `blocks` is the tree with its panels. */
@@ -49,7 +50,8 @@ function hrefWith(name: string, value: string | undefined): string {
   if (value === undefined) query.delete(name);
   else query.set(name, value);
   const text = String(query).replaceAll(/=(?=&|$)/g, '');
-  return text === '' ? './' : `./?${text}`;
+  const page = IS_IN_TAB ? location.href.replace(/[?#].*/, '') : './';
+  return text === '' ? page : `${page}?${text}`;
 }
 
 function goToSettings(href: string): void {

@@ -2,6 +2,7 @@ import type { Block } from '../../consensus/block.js';
 import type { Consensus } from '../browser/load-consensus.js';
 import { t } from '../model/format.js';
 import type { MineReport, MineRequest } from './mine-worker.js';
+import MineWorker from './mine-worker.ts?worker';
 import { withHeader } from './rewrite.js';
 
 /**
@@ -14,7 +15,7 @@ export function mineAgain(
   onTried: (hashes: number) => void,
   signal: AbortSignal,
 ): Promise<Block> {
-  const worker = new Worker(new URL('./mine-worker.ts', import.meta.url), { type: 'module' });
+  const worker = new MineWorker();
   const { promise, resolve, reject } = Promise.withResolvers<Block>();
   const giveUp = (): void => reject(new Error('given up'));
   signal.addEventListener('abort', giveUp);

@@ -1,6 +1,7 @@
 import type { FeedEvent } from '../../client/answers.js';
 import { catchUp, inBatch, runBatch } from './batches.js';
 import { CHECK_IN_MS, type HubMessage, type TabMessage } from './messages.js';
+import { openHub, type Port } from './open-hub.js';
 
 export interface StreamListener {
   /** Called when events start to arrive. The listener must fetch a snapshot. */
@@ -23,8 +24,6 @@ export interface NodeEvents {
   follow(token: string | undefined, listener: StreamListener): void;
   unfollow(): void;
 }
-
-type Port = Pick<Worker, 'postMessage' | 'addEventListener'>;
 
 /**
  * A hidden tab keeps this many of the hub's messages, so that it can show a reorganisation that happened meanwhile. It
@@ -82,9 +81,7 @@ function keepCheckingIn(): void {
 }
 
 async function connect(): Promise<Port> {
-  // Some mobile browsers have no shared workers. Fall back to a dedicated worker, which closes its streams while the
-  // tab is hidden.
-  const open = (await sharedPort()) ?? new Worker(new URL('./hub-worker.ts', import.meta.url), { type: 'module' });
+  const open = await openHub();
   open.addEventListener('message', ({ data }: MessageEvent<HubMessage>) => receive(data));
   return open;
 }
@@ -99,20 +96,4 @@ function receive(message: HubMessage): void {
   // The other messages are rare, and the first view waits for one of them.
   if (message.kind !== 'event') runBatch();
   if (document.hidden && ++unseen === MAX_UNSEEN) checkIn();
-}
-
-/** Returns undefined if the browser has no shared workers or does not let this one start. */
-async function sharedPort(): Promise<Port | undefined> {
-  if (!('SharedWorker' in globalThis)) return undefined;
-  try {
-    const worker = new SharedWorker(new URL('./hub-worker.ts', import.meta.url), { type: 'module' });
-    return await new Promise((resolve) => {
-      worker.addEventListener('error', () => resolve(undefined), { once: true });
-      // The hub's first message is `ready`, so any message means that the worker has started.
-      worker.port.addEventListener('message', () => resolve(worker.port), { once: true });
-      worker.port.start();
-    });
-  } catch {
-    return undefined;
-  }
 }

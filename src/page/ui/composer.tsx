@@ -1,6 +1,7 @@
 import { computed, signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
+import { IS_IN_TAB } from '../in-tab.js';
 import { showsDetails } from '../model/details.js';
 import { followEntry } from '../model/follow.js';
 import { t } from '../model/format.js';
@@ -62,7 +63,7 @@ export function Composer({ hasTitle }: { readonly hasTitle: boolean }): JSX.Elem
           <NodeChoice />
         </span>
       </div>
-      {showsDetails.value && <CurlLine line={curlLine('POST', `${url}/blocks`, { data: text })} />}
+      {!IS_IN_TAB && showsDetails.value && <CurlLine line={curlLine('POST', `${url}/blocks`, { data: text })} />}
       {error !== '' && (
         <p class="error" role="alert">
           {error}

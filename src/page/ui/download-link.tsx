@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { ComponentChildren, JSX } from 'preact';
+import { IS_IN_TAB } from '../in-tab.js';
 import { getBytes, reasonOf } from '../model/rest.js';
 import { readTokens } from '../model/tokens.js';
 
@@ -13,11 +14,14 @@ interface DownloadLinkProps {
   readonly children: ComponentChildren;
 }
 
-/** A link to a file of a node. A browser sends no token with a link, so the page fetches the file if one is needed. */
+/**
+ * A link to a file of a node. The page fetches the file itself if a link cannot: a browser sends no token with a link,
+ * and no link reaches a node inside the tab.
+ */
 export function DownloadLink({ children, ...link }: DownloadLinkProps): JSX.Element {
   const [error, setError] = useState('');
   const onClick = (event: Event): void => {
-    if (readTokens.of(link.href) === undefined) return;
+    if (!IS_IN_TAB && readTokens.of(link.href) === undefined) return;
     event.preventDefault();
     setError('');
     getBytes(link.href)
@@ -26,9 +30,15 @@ export function DownloadLink({ children, ...link }: DownloadLinkProps): JSX.Elem
   };
   return (
     <>
-      <a {...link} onClick={onClick}>
-        {children}
-      </a>
+      {IS_IN_TAB ? (
+        <button type="button" class={link.class} onClick={onClick}>
+          {children}
+        </button>
+      ) : (
+        <a {...link} onClick={onClick}>
+          {children}
+        </a>
+      )}
       {error !== '' && (
         <span class="error" role="alert">
           {error}

@@ -1,6 +1,7 @@
 import { computed, useSignalEffect } from '@preact/signals';
 import { useRef, useState } from 'preact/hooks';
 import type { ComponentChildren, JSX } from 'preact';
+import { IS_IN_TAB } from '../in-tab.js';
 import { showsDetails } from '../model/details.js';
 import { t } from '../model/format.js';
 import { home } from '../model/network.js';
@@ -28,9 +29,11 @@ export function Panel({ title, url, aside, children, class: extra = '' }: PanelP
         {aside}
         {showsDetails.value && (
           <span class="sources">
-            <button type="button" class="quiet" aria-expanded={shown === 'curl'} onClick={() => toggle('curl')}>
-              curl
-            </button>
+            {!IS_IN_TAB && (
+              <button type="button" class="quiet" aria-expanded={shown === 'curl'} onClick={() => toggle('curl')}>
+                curl
+              </button>
+            )}
             <button type="button" class="quiet" aria-expanded={shown === 'json'} onClick={() => toggle('json')}>
               JSON
             </button>

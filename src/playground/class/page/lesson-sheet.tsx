@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { IS_IN_TAB } from '../../../page/in-tab.js';
 import { t } from '../../../common/texts.js';
 import { LanguageSwitch } from '../../../page/language/language.jsx';
 import './lesson-sheet.css';
@@ -56,8 +57,12 @@ export function LessonSheet(): JSX.Element {
       <p>{t('sheet.more')}</p>
       <h2>{t('sheet.questions')}</h2>
       {QUESTIONS.map((topic) => asked(`sheet.${topic}`))}
-      <h2>{t('sheet.phones')}</h2>
-      {WITH_PHONES.map((topic) => step(`sheet.${topic}`, t(`sheet.${topic}.do`)))}
+      {!IS_IN_TAB && (
+        <>
+          <h2>{t('sheet.phones')}</h2>
+          {WITH_PHONES.map((topic) => step(`sheet.${topic}`, t(`sheet.${topic}.do`)))}
+        </>
+      )}
       <h2>{t('money.lesson.sheet.title')}</h2>
       <p>{t('money.lesson.sheet.intro', { minutes: MONEY_MINUTES })}</p>
       {MONEY_CHAPTERS.map(({ name, title, minutes }, i) =>

@@ -11,6 +11,7 @@ import { home, HOME_URL, isCut, labChanges, nodes } from '../../../page/model/ne
 import { request, curlLine, MinichainError, reasonOf, send } from '../../../page/model/rest.js';
 import { whenVisibleAfter } from '../../../page/streams/batches.js';
 import { nodeUrls, reachNodes, silentIds } from './reach-nodes.js';
+import TicksWorker from './ticks.ts?worker';
 
 export interface LabNode {
   readonly nodeId: string;
@@ -225,7 +226,7 @@ export function leased(calls: readonly LabCall[]): LabCall[] {
  */
 export function startLease(): void {
   if (ticks !== undefined) return;
-  ticks = new Worker(new URL('./ticks.ts', import.meta.url), { type: 'module' });
+  ticks = new TicksWorker();
   ticks.addEventListener('message', () => {
     for (const { url } of running())
       void send('POST', `${url}/lab/leases/${LEASE}`, undefined, false).catch(() => undefined);
