@@ -6,7 +6,7 @@ import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import { t } from '../model/format.js';
 import { headerRows } from './header-rows.js';
 import { HexField, SegmentNames } from './hex-field.jsx';
-import { HEADER_SEGMENTS } from './proof-bytes.js';
+import { headerSegments } from './proof-bytes.js';
 import { isHeaderGood, type Verdict } from './verdict.js';
 import type { Wording } from './wording.js';
 
@@ -52,7 +52,7 @@ export function HeadersList({ proof, before, verdict, wording, onChange }: Heade
   }, [unfolded]);
   return (
     <>
-      <SegmentNames segments={HEADER_SEGMENTS} />
+      <SegmentNames segments={headerSegments()} />
       <ol class="headers" ref={list}>
         {headerRows(first, last, shown).map((row) =>
           row.kind === 'run' ? (
@@ -128,7 +128,7 @@ function HeaderLine({
           name={t('proof.header.bytes', { height: String(height) })}
           hex={hex}
           before={before.headers[at] ?? hex}
-          segments={HEADER_SEGMENTS}
+          segments={headerSegments()}
           onChange={onChange}
         />
       )}

@@ -21,7 +21,7 @@ export interface Change {
   readonly bytes: readonly number[];
 }
 
-export const HEADER_SEGMENTS: readonly Segment[] = [
+export const headerSegments = (): readonly Segment[] => [
   { name: t('header.version'), from: 0, to: 4 },
   { name: t('header.previous'), from: 4, to: 36 },
   { name: t('header.root'), from: 36, to: 68 },

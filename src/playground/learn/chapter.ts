@@ -43,16 +43,17 @@ export interface Play {
 }
 
 export interface Story {
-  readonly text: string;
+  text(): string;
   readonly source: string;
 }
 
 /** How the nodes mine when a chapter begins: `off`, or about one block every `seconds` across all nodes. */
 export type Mining = 'off' | { readonly mode: 'entries' | 'always'; readonly seconds: number };
 
+/** The texts are functions, because minichain.html changes its language without a reload. */
 export interface Chapter {
-  readonly title: string;
-  readonly intro: string;
+  title(): string;
+  intro(): string;
   /**
    * How the nodes mine when the chapter begins. Undefined if the chapter does not need the lab and leaves the network
    * unchanged.
@@ -83,15 +84,15 @@ export interface CourseChain {
 /** The chapters of one lesson, and what surrounds them. */
 export interface Course {
   /** Shown before the chapter numbers. */
-  readonly title?: string;
+  title?(): string;
   /** The number of the first chapter in the page's address. The reader sees numbers from 1. */
   readonly firstNumber: number;
   readonly chapters: readonly Chapter[];
   /** The link to the other lesson. */
-  readonly other: { readonly label: string; readonly number: number };
+  readonly other: { label(): string; readonly number: number };
   readonly chain?: CourseChain;
   /** Returns the list items that say where to go after the last chapter. */
   further(): JSX.Element;
   /** The label of the button that closes the lesson after the last chapter, if it has one. */
-  readonly endLabel?: string;
+  endLabel?(): string;
 }

@@ -7,7 +7,7 @@ import { CHAPTERS } from './chapters.js';
 export const FIRST_COURSE: Course = {
   firstNumber: 1,
   chapters: CHAPTERS,
-  other: { label: t('learn.toMoney'), number: FIRST_MONEY_CHAPTER },
+  other: { label: () => t('learn.toMoney'), number: FIRST_MONEY_CHAPTER },
   further: () => (
     <>
       <li>{rich('learn.further.money', { link: <MoneyLink /> })}</li>

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import type { Block } from '../../consensus/block.js';
 import { targetOf } from '../../consensus/target.js';
 import { count, t } from '../../page/model/format.js';
-import { HEADER_SEGMENTS } from '../../page/proof/proof-bytes.js';
+import { headerSegments } from '../../page/proof/proof-bytes.js';
 import { HashChip } from '../../page/ui/hash-chip.jsx';
 
 const HASH_DIGITS = 64;
@@ -24,8 +24,8 @@ export function HashingPicture({ block, showsHash, tries }: HashingProps): JSX.E
     <figure class="panel hashing">
       <h2>{t('header.bytes')}</h2>
       <dl>
-        {HEADER_SEGMENTS.map(({ name, from, to }, i) => {
-          const isNonce = i === HEADER_SEGMENTS.length - 1;
+        {headerSegments().map(({ name, from, to }, i, all) => {
+          const isNonce = i === all.length - 1;
           return (
             <div key={name} class={`field-${i} ${isNonce ? 'nonce' : ''}`}>
               <dt>{name}</dt>

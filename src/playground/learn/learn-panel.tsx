@@ -1,5 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { JSX } from 'preact';
+import { locale } from '../../common/texts.js';
 import { Action } from '../lab/page/action.jsx';
 import { Instead } from '../lab/page/instead.jsx';
 import { chainBefore, lab, newChain, toChain } from '../lab/page/lab.js';
@@ -18,9 +19,7 @@ import { WithBadges } from './with-badges.jsx';
 import './learn.css';
 
 const MoneyChapters = lazy(async () => {
-  // The chapters read their texts as they load.
-  await loadTexts('money');
-  const { MONEY_COURSE } = await import('./money/course.jsx');
+  const [{ MONEY_COURSE }] = await Promise.all([import('./money/course.jsx'), loadTexts('money')]);
   return function Money({ address }: { readonly address: number }) {
     return <Chapters course={MONEY_COURSE} address={address} />;
   };
@@ -42,7 +41,8 @@ export function LearnPanel({ number }: { readonly number: number }): JSX.Element
 /** @param address the chapter's number in the page's address. */
 function Chapters({ course, address }: { readonly course: Course; readonly address: number }): JSX.Element {
   const number = Math.min(address - course.firstNumber + 1, course.chapters.length);
-  useEffect(() => begin(course, number), [course, number]);
+  // A play keeps the texts that it began with, so a change of language restarts the chapter.
+  useEffect(() => begin(course, number), [course, number, locale()]);
   useEffect(() => () => end(course), [course]);
   const now = lesson.value;
   const subject = now?.play.subject?.();
@@ -83,15 +83,15 @@ function showCards(): () => void {
 function Contents({ course, number }: Pick<Lesson, 'course' | 'number'>): JSX.Element {
   return (
     <nav aria-label={t('learn.chapters')}>
-      {course.title !== undefined && <b>{course.title}</b>}
+      {course.title !== undefined && <b>{course.title()}</b>}
       <ol>
-        {course.chapters.map(({ title }, i) => (
-          <li key={title}>
+        {course.chapters.map((chapter, i) => (
+          <li key={i}>
             <ChapterLink
               to={course.firstNumber + i}
               aria-current={i + 1 === number ? 'step' : undefined}
-              aria-label={t('learn.chapter', { number: i + 1, title })}
-              title={title}
+              aria-label={t('learn.chapter', { number: i + 1, title: chapter.title() })}
+              title={chapter.title()}
             >
               {i + 1}
             </ChapterLink>
@@ -99,7 +99,7 @@ function Contents({ course, number }: Pick<Lesson, 'course' | 'number'>): JSX.El
         ))}
       </ol>
       <span class="leave">
-        <ChapterLink to={course.other.number}>{course.other.label}</ChapterLink>
+        <ChapterLink to={course.other.number}>{course.other.label()}</ChapterLink>
         <ChapterLink to={undefined}>{t('learn.close')}</ChapterLink>
       </span>
     </nav>
@@ -114,9 +114,9 @@ function Played({ now }: { readonly now: Lesson }): JSX.Element {
   return (
     <>
       <h2 ref={heading} tabIndex={-1}>
-        <span class="faint">{number}</span> {chapter.title}
+        <span class="faint">{number}</span> {chapter.title()}
       </h2>
-      {at === 0 && phase !== 'over' && <p>{chapter.intro}</p>}
+      {at === 0 && phase !== 'over' && <p>{chapter.intro()}</p>}
       {phase === 'setting-up' && now.error === '' && <p class="faint">{now.advice ?? t('learn.settingUp')}</p>}
       {phase === 'other-network' && now.advice}
       {phase === 'no-lab' && (
@@ -237,7 +237,7 @@ function Over({ now: { play, chapter, guesses } }: { readonly now: Lesson }): JS
       })}
       <details>
         <summary>{t('learn.story')}</summary>
-        <p>{chapter.story.text}</p>
+        <p>{chapter.story.text()}</p>
         <p>
           <a href={chapter.story.source} rel="noreferrer" target="_blank">
             {t('learn.source', { site: new URL(chapter.story.source).hostname })}
@@ -263,12 +263,12 @@ function Next({ now: { course, number } }: { readonly now: Lesson }): JSX.Elemen
     <p class="row onward">
       {next !== undefined && (
         <button type="button" class="primary" onClick={() => learn(course.firstNumber + number)}>
-          {t('learn.next', { title: next.title })}
+          {t('learn.next', { title: next.title() })}
         </button>
       )}
       {next === undefined && course.endLabel !== undefined && (
         <button type="button" class="primary" onClick={() => learn(undefined)}>
-          {course.endLabel}
+          {course.endLabel()}
         </button>
       )}
       <button type="button" onClick={() => begin(course, number)}>

@@ -7,11 +7,11 @@ import { EntryField } from '../entry-field.jsx';
 import { isMinedEverywhere, liveNodes, postTo } from '../world.js';
 
 export const block: Chapter = {
-  title: t('learn.block.title'),
-  intro: t('learn.block.intro'),
+  title: () => t('learn.block.title'),
+  intro: () => t('learn.block.intro'),
   mining: { mode: 'entries', seconds: 6 },
   story: {
-    text: t('learn.block.story'),
+    text: () => t('learn.block.story'),
     source: 'https://en.bitcoin.it/wiki/Genesis_block',
   },
   play,

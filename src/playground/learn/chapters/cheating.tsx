@@ -7,15 +7,12 @@ import { Race, RaceControls, ShareChoice } from '../race.jsx';
 import { mineLike } from '../set-up.js';
 import { blockOf, isMinedEverywhere, postTo } from '../world.js';
 
-const TO_SHOP = t('learn.cheating.toShop');
-const TO_EVE = t('learn.cheating.toEve');
-
 export const cheating: Chapter = {
-  title: t('learn.cheating.title'),
-  intro: t('learn.cheating.intro'),
+  title: () => t('learn.cheating.title'),
+  intro: () => t('learn.cheating.intro'),
   mining: 'off',
   story: {
-    text: t('learn.cheating.story'),
+    text: () => t('learn.cheating.story'),
     source: 'http://fortune.com/2018/05/29/bitcoin-gold-hack/',
   },
   play,
@@ -30,6 +27,8 @@ interface Payment {
 function play(): Play {
   const race = new Race();
   const { shop, eve } = race;
+  const toShop = t('learn.cheating.toShop');
+  const toEve = t('learn.cheating.toEve');
   let honestId = '';
   let secretId = '';
   let payments: readonly Payment[] = [];
@@ -37,7 +36,7 @@ function play(): Play {
   return {
     steps: [
       {
-        text: () => t('learn.cheating.plan', { node: eve.nodeId, toShop: TO_SHOP, toEve: TO_EVE }),
+        text: () => t('learn.cheating.plan', { node: eve.nodeId, toShop, toEve }),
         guess: {
           question: t('learn.cheating.question'),
           answers: [t('learn.cheating.answer1'), t('learn.cheating.answer2'), t('learn.cheating.answer3')],
@@ -47,8 +46,8 @@ function play(): Play {
         button: t('learn.cheating.pay'),
         async act() {
           await race.cutEveOff();
-          honestId = await postTo(shop, TO_SHOP);
-          secretId = await postTo(eve, TO_EVE);
+          honestId = await postTo(shop, toShop);
+          secretId = await postTo(eve, toEve);
           await race.start();
         },
         hasHappened: async () => race.lengths.honest > 0 && (await blockOf(shop, honestId)) !== undefined,
@@ -68,7 +67,7 @@ function play(): Play {
     ],
     explain: () => {
       const [first, second] = payments;
-      const isRobbed = first!.text === TO_EVE;
+      const isRobbed = first!.text === toEve;
       return [
         race.describeEnd(isRobbed),
         t('learn.cheating.order', {
@@ -97,8 +96,8 @@ async function orderPayments(
   secretId: string,
 ): Promise<Payment[]> {
   const found = [
-    { text: TO_SHOP, ...(await blockOf(node, honestId))! },
-    { text: TO_EVE, ...(await blockOf(node, secretId))! },
+    { text: t('learn.cheating.toShop'), ...(await blockOf(node, honestId))! },
+    { text: t('learn.cheating.toEve'), ...(await blockOf(node, secretId))! },
   ];
   return found
     .toSorted((a, b) => a.height - b.height)

@@ -19,11 +19,11 @@ import {
 const BLOCKS = 2;
 
 export const cut: Chapter = {
-  title: t('learn.cut.title'),
-  intro: t('learn.cut.intro'),
+  title: () => t('learn.cut.title'),
+  intro: () => t('learn.cut.intro'),
   mining: 'off',
   story: {
-    text: t('learn.cut.story'),
+    text: () => t('learn.cut.story'),
     source: 'https://github.com/bitcoin/bips/blob/master/bip-0050.mediawiki',
   },
   play,

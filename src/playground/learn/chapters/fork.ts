@@ -12,11 +12,11 @@ const SLOW_MS = 2_500;
 const SECONDS = 2;
 
 export const fork: Chapter = {
-  title: t('learn.fork.title'),
-  intro: t('learn.fork.intro'),
+  title: () => t('learn.fork.title'),
+  intro: () => t('learn.fork.intro'),
   mining: 'off',
   story: {
-    text: t('learn.fork.story'),
+    text: () => t('learn.fork.story'),
     source: 'https://en.bitcoin.it/wiki/July_2015_Forks',
   },
   play,

@@ -12,11 +12,11 @@ import { agree, heightOf, liveNodes, mineAt } from '../world.js';
 const SLOW_MS = 1_500;
 
 export const news: Chapter = {
-  title: t('learn.news.title'),
-  intro: t('learn.news.intro'),
+  title: () => t('learn.news.title'),
+  intro: () => t('learn.news.intro'),
   mining: 'off',
   story: {
-    text: t('learn.news.story'),
+    text: () => t('learn.news.story'),
     source: 'http://bitcoinstats.com/network/propagation/2014/03/24',
   },
   play,

@@ -8,7 +8,6 @@ import { outcomeText } from '../../cheats/rules.js';
 import type { Chapter, Play } from '../chapter.js';
 import { agree, blockOf, heightOf, liveNodes, mineAt, postTo } from '../world.js';
 
-const TEXT = t('learn.past.example');
 /** Number of blocks to mine, including the block that contains the text. */
 const BLOCKS = 3;
 /** The nodes mine only this many blocks while the reader edits, so that a slow reader can still overtake them. */
@@ -16,11 +15,11 @@ const MAX_LEAD = 3;
 const BLOCK_MS = 3_000;
 
 export const past: Chapter = {
-  title: t('learn.past.title'),
-  intro: t('learn.past.intro'),
+  title: () => t('learn.past.title'),
+  intro: () => t('learn.past.intro'),
   mining: 'off',
   story: {
-    text: t('learn.past.story'),
+    text: () => t('learn.past.story'),
     source:
       'https://www.cryptoglobe.com/latest/2019/05/cz-binance-has-decided-not-to-pursue-the-re-org-approach-to-recovering-stolen-btc/',
   },
@@ -28,6 +27,7 @@ export const past: Chapter = {
 };
 
 function play(): Play {
+  const example = t('learn.past.example');
   const first = liveNodes()[0]!;
   let id = '';
   /** The height of the original entry's block, before and after the reader's branch wins. */
@@ -57,10 +57,10 @@ function play(): Play {
   return {
     steps: [
       {
-        text: () => t('learn.past.first', { text: TEXT }),
+        text: () => t('learn.past.first', { text: example }),
         button: t('learn.past.write'),
         async act() {
-          id = await postTo(first, TEXT);
+          id = await postTo(first, example);
           await mineAt(first, BLOCKS);
         },
         async hasHappened() {
@@ -136,7 +136,7 @@ function play(): Play {
         waiting: () => t('learn.past.onTheirWay'),
       },
     ],
-    explain: () => [...summary, t('past.minedAgain', { text: TEXT, height: laterHeight })],
+    explain: () => [...summary, t('past.minedAgain', { text: example, height: laterHeight })],
   };
 }
 

@@ -7,11 +7,11 @@ import { mineLike } from '../set-up.js';
 import { blockOf, isMinedEverywhere, liveNodes, mineAt, postTo } from '../world.js';
 
 export const winner: Chapter = {
-  title: t('learn.winner.title'),
-  intro: t('learn.winner.intro'),
+  title: () => t('learn.winner.title'),
+  intro: () => t('learn.winner.intro'),
   mining: 'off',
   story: {
-    text: t('learn.winner.story'),
+    text: () => t('learn.winner.story'),
     source: 'https://en.bitcoin.it/wiki/Value_overflow_incident',
   },
   play,

@@ -17,10 +17,10 @@ const ZEROS = 4;
 const BY_HAND = 5;
 
 export const work: Chapter = {
-  title: t('learn.work.title'),
-  intro: t('learn.work.intro'),
+  title: () => t('learn.work.title'),
+  intro: () => t('learn.work.intro'),
   story: {
-    text: t('learn.work.story'),
+    text: () => t('learn.work.story'),
     source: 'https://bitcointalk.org/index.php?topic=1976.0',
   },
   play,

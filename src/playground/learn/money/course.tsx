@@ -5,10 +5,10 @@ import { CHAPTERS } from './chapters.js';
 import { enterChain, leaveChain, START_WITH_COINS } from './lesson-chain.jsx';
 
 export const MONEY_COURSE: Course = {
-  title: t('learn.toMoney'),
+  title: () => t('learn.toMoney'),
   firstNumber: FIRST_MONEY_CHAPTER,
   chapters: CHAPTERS,
-  other: { label: t('money.lesson.toFirst'), number: 1 },
+  other: { label: () => t('money.lesson.toFirst'), number: 1 },
   chain: { enter: enterChain, leave: leaveChain },
   further: () => (
     <>
@@ -16,5 +16,5 @@ export const MONEY_COURSE: Course = {
       <li>{rich('money.lesson.further.manual', { path: <code>docs/coins.md</code> })}</li>
     </>
   ),
-  endLabel: t('money.lesson.finish'),
+  endLabel: () => t('money.lesson.finish'),
 };

@@ -35,11 +35,11 @@ const OTHERS: readonly Plan[] = [
 ];
 
 export const fees: Chapter = {
-  title: t('money.fees.title'),
-  intro: t('money.fees.intro', { room: ROOM }),
+  title: () => t('money.fees.title'),
+  intro: () => t('money.fees.intro', { room: ROOM }),
   mining: 'off',
   story: {
-    text: t('money.fees.story'),
+    text: () => t('money.fees.story'),
     source: 'https://www.pcgamer.com/valve-drops-bitcoin-as-a-steam-payment-option/',
   },
   play,

@@ -19,11 +19,11 @@ import { askEveryNode, checkAnswer, Verdicts, type Attempt } from '../verdicts.j
 const MIN_REWARD_CENTS = 3;
 
 export const paying: Chapter = {
-  title: t('money.paying.title'),
-  intro: t('money.paying.intro'),
+  title: () => t('money.paying.title'),
+  intro: () => t('money.paying.intro'),
   mining: 'off',
   isLabOptional: true,
-  story: { text: t('money.paying.story'), source: 'https://bitcointalk.org/index.php?topic=2346992.msg24163085' },
+  story: { text: () => t('money.paying.story'), source: 'https://bitcointalk.org/index.php?topic=2346992.msg24163085' },
   play,
 };
 

@@ -25,11 +25,11 @@ const MAX_BLOCKS_TO_HALVING = 20;
 const BARS = 7;
 
 export const source: Chapter = {
-  title: t('money.source.title'),
-  intro: t('money.source.intro'),
+  title: () => t('money.source.title'),
+  intro: () => t('money.source.intro'),
   mining: 'off',
   isLabOptional: true,
-  story: { text: t('money.source.story'), source: 'https://mineforeman.com/tag/halving/' },
+  story: { text: () => t('money.source.story'), source: 'https://mineforeman.com/tag/halving/' },
   play,
 };
 

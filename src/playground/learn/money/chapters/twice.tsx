@@ -14,11 +14,11 @@ const MINORITY = 20;
 const price = formatAmount(PRICE_CENTS);
 
 export const twice: Chapter = {
-  title: t('money.twice.title'),
-  intro: t('money.twice.intro'),
+  title: () => t('money.twice.title'),
+  intro: () => t('money.twice.intro'),
   mining: 'off',
   story: {
-    text: t('money.twice.story'),
+    text: () => t('money.twice.story'),
     source: 'https://www.coinbase.com/blog/deep-chain-reorganization-detected-on-ethereum-classic-etc',
   },
   play,
