@@ -1,10 +1,11 @@
 import { fileURLToPath } from 'node:url';
-import { defineConfig, type Plugin } from 'vite';
+import { defineConfig, normalizePath, type Plugin } from 'vite';
 import { BROWSERS } from '../common/browsers.js';
 import { languageFiles } from './language/language-files.js';
 import { unstartedNotice } from './language/unstarted-notice.js';
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+const SOURCES = normalizePath(here('../'));
 
 /**
  * Bundles the scripts that the page loads at startup into one file, which compresses better than several. The plugin
@@ -19,13 +20,13 @@ const oneFirstScript: Plugin = {
 };
 
 /**
- * Makes each module of src/consensus that uses the global Buffer import its replacement. The bundler groups modules into
+ * Makes each module of src that uses the global Buffer import its replacement. The bundler groups modules into
  * shared chunks, so an import at the top of a lazy part does not ensure that the replacement is evaluated first.
  */
 export const bufferFirst: Plugin = {
   name: 'buffer-first',
   transform(code, id) {
-    if (!/\/src\/consensus\/(?!browser\/)/.test(id) || !/\bBuffer\./.test(code)) return undefined;
+    if (!id.startsWith(SOURCES) || id.includes('/consensus/browser/') || !/\bBuffer\./.test(code)) return undefined;
     return { code: `import ${JSON.stringify(here('../consensus/browser/buffer.ts'))};${code}`, map: null };
   },
 };

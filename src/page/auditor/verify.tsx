@@ -1,6 +1,5 @@
 // The script of verify.html, where an auditor drags in documents, their proofs and the member list to check them. No
 // node and no network are needed.
-import '../../consensus/browser/buffer.js';
 import { render, type JSX } from 'preact';
 import { readFingerprint } from '../../consensus/membership/export.js';
 import { readSignerFile } from '../../consensus/proofs/allowed-signers.js';

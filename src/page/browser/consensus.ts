@@ -1,5 +1,3 @@
-import '../../consensus/browser/buffer.js';
-
 // The consensus code that the node uses, loaded lazily when the page first needs it.
 export { linkHeader } from '../../consensus/block-tree.js';
 export { createBlock, decodeBlock } from '../../consensus/block.js';

@@ -1,4 +1,3 @@
-import '../../consensus/browser/buffer.js';
 import type { JSX } from 'preact';
 import { keysOf } from '../../consensus/history/keys.js';
 import { t } from '../model/format.js';

@@ -1,5 +1,4 @@
 import { privateEntryOf } from '../../client/private-rows.js';
-import '../../consensus/browser/buffer.js';
 import './timeline.css';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';

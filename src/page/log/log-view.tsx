@@ -1,4 +1,3 @@
-import '../../consensus/browser/buffer.js';
 import './log.css';
 import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect } from 'preact/hooks';

@@ -1,4 +1,3 @@
-import '../../consensus/browser/buffer.js';
 import { useSignalEffect } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';

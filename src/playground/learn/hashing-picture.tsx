@@ -1,4 +1,3 @@
-import '../../consensus/browser/buffer.js';
 import type { JSX } from 'preact';
 import type { Block } from '../../consensus/block.js';
 import { targetOf } from '../../consensus/target.js';

@@ -1,4 +1,3 @@
-import '../../consensus/browser/buffer.js';
 import type { JSX } from 'preact';
 import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import { t } from '../../page/model/format.js';

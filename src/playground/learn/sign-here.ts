@@ -1,4 +1,3 @@
-import '../../consensus/browser/buffer.js';
 import { signEntry } from '../../client/sign-entry.js';
 import type { PreparedEntry } from '../../client/prepare-entry.js';
 import { publicKeyOf, signWith } from '../../consensus/ed25519.js';
