@@ -2,6 +2,7 @@ import type { Block } from '../../consensus/block.js';
 import type { Consensus } from '../browser/load-consensus.js';
 import { t } from '../model/format.js';
 import type { MineReport, MineRequest } from './mine-worker.js';
+// oxlint-disable-next-line import/default -- Vite generates the export.
 import MineWorker from './mine-worker.ts?worker';
 import { withHeader } from './rewrite.js';
 
