@@ -1,0 +1,1 @@
+export function licences(modules: readonly string[]): string;

@@ -1,0 +1,46 @@
+import { fileURLToPath } from 'node:url';
+import { defineConfig, normalizePath, type Plugin } from 'vite';
+import { BROWSERS, NEWEST_APIS } from '../../../common/browsers.js';
+import { languageFiles } from '../../../page/language/language-files.js';
+import { unstartedNotice } from '../../../page/language/unstarted-notice.js';
+import pageConfig, { bufferFirst } from '../../../page/vite.config.js';
+
+const here = (path: string): string => normalizePath(fileURLToPath(new URL(path, import.meta.url)));
+
+const REPLACEMENTS = new Map([
+  [here('../../../common/texts.ts'), here('texts.ts')],
+  [here('../../../page/in-tab.ts'), here('in-tab.ts')],
+  [here('../../../page/streams/open-hub.ts'), here('open-hub.ts')],
+]);
+
+/** Resolves modules to their replacements, which may import the originals, and workers to their inline form. */
+const replacements: Plugin = {
+  name: 'replacements',
+  enforce: 'pre',
+  async resolveId(source, importer, options) {
+    if (source.endsWith('?worker')) return this.resolve(`${source}&inline`, importer, options);
+    const resolved = await this.resolve(source, importer, options);
+    const replacement = REPLACEMENTS.get(resolved?.id ?? '');
+    return replacement === undefined || replacement === importer ? resolved : replacement;
+  },
+};
+
+const NO_TEXT = /^$/;
+
+/** Builds the page as one script and one style sheet, which build/html.ts puts into minichain.html. */
+export default defineConfig({
+  ...pageConfig,
+  plugins: [
+    replacements,
+    unstartedNotice('page', 'unstarted.js', [...NEWEST_APIS.page, 'WebAssembly', 'Worker', 'DecompressionStream']),
+    bufferFirst,
+    languageFiles({ first: /^(?!about|phone\.)/, later: NO_TEXT, money: NO_TEXT }),
+  ],
+  // A file from disk may not start module workers.
+  worker: { format: 'iife' },
+  build: {
+    write: false,
+    target: BROWSERS.page,
+    lib: { entry: here('main.tsx'), formats: ['iife'], name: 'tab', cssFileName: 'tab' },
+  },
+});
