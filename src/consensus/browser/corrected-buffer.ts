@@ -1,9 +1,9 @@
 import { Buffer as PackageBuffer } from 'buffer/index.js';
 
 /**
- * The Buffer of the npm package, corrected where it silently gives another result than that of Node.js. The package
- * makes too many replacement characters of a truncated UTF-8 sequence, drops some lone surrogates, and reads "1g" or
- * "-1" as a hex byte. A browser could then accept a proof that a node refuses, or the reverse.
+ * The Buffer of the npm package, corrected so that a browser reaches the same verdicts as a node. The package makes too
+ * many replacement characters of a truncated UTF-8 sequence, drops some lone surrogates, reads "1g" or "-1" as a hex
+ * byte, and throws if `equals`, `copy` or `indexOf` gets a plain Uint8Array.
  */
 export const Buffer = PackageBuffer as unknown as typeof globalThis.Buffer;
 
@@ -15,12 +15,15 @@ interface Statics {
 interface Methods {
   toString: (this: Buffer, encoding?: string, start?: number, end?: number) => string;
   write: (this: Buffer, text: string, ...rest: (number | string | undefined)[]) => number;
+  equals: (this: Buffer, other: Uint8Array) => boolean;
+  copy: (this: Buffer, target: Uint8Array, ...range: number[]) => number;
+  indexOf: (this: Buffer, value: unknown, ...rest: unknown[]) => number;
 }
 
 const statics = Buffer as unknown as Statics;
 const methods = Buffer.prototype as Methods;
 const { from, byteLength } = statics;
-const { toString, write } = methods;
+const { toString, write, copy, indexOf } = methods;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
@@ -43,6 +46,18 @@ methods.write = function (text, ...rest) {
   return encoder.encodeInto(text, this.subarray(offset, offset + length)).written;
 };
 
+methods.equals = function (other) {
+  return this.length === other.length && this.every((byte, at) => byte === other[at]);
+};
+
+methods.copy = function (target, ...range) {
+  return copy.call(this, viewOf(target), ...range);
+};
+
+methods.indexOf = function (value, ...rest) {
+  return indexOf.call(this, value instanceof Uint8Array ? viewOf(value) : value, ...rest);
+};
+
 function meansUtf8(encoding: unknown): boolean {
   return typeof encoding !== 'string' || /^(utf-?8)?$/i.test(encoding);
 }
@@ -50,4 +65,9 @@ function meansUtf8(encoding: unknown): boolean {
 function leadingHexBytes(text: string): string {
   const digits = text.search(/[^\da-f]|$/i);
   return text.slice(0, digits - (digits % 2));
+}
+
+/** Returns a Buffer that shares its memory with `bytes`. */
+function viewOf(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }

@@ -4,32 +4,21 @@ import { Buffer } from '../../../consensus/browser/corrected-buffer.js';
 
 export { Buffer };
 
-/** The methods that are replaced. Each is called with a Buffer as `this`. */
 interface Methods extends Record<string, unknown> {
   toString: (this: Buffer, encoding?: BufferEncoding, start?: number, end?: number) => string;
-  equals: (this: Buffer, other: Uint8Array) => boolean;
-  copy: (this: Buffer, target: Uint8Array, ...range: number[]) => number;
-  indexOf: (this: Buffer, value: unknown, ...rest: unknown[]) => number;
 }
 
 const methods = Buffer.prototype as Methods;
-const { toString, copy, indexOf } = methods;
+const { toString } = methods;
+const statics = Buffer as { from: (value: unknown, ...rest: unknown[]) => Buffer };
+const { from } = statics;
+
+// The package's base64 decoder reads both alphabets.
+statics.from = (value, encoding, length) => from(value, encoding === 'base64url' ? 'base64' : encoding, length);
 
 methods.toString = function (encoding, start, end) {
   if (encoding !== 'base64url') return toString.call(this, encoding, start, end);
   return toString.call(this, 'base64', start, end).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
-};
-
-methods.equals = function (other) {
-  return this.length === other.length && this.every((byte, at) => byte === other[at]);
-};
-
-methods.copy = function (target, ...range) {
-  return copy.call(this, viewOf(target), ...range);
-};
-
-methods.indexOf = function (value, ...rest) {
-  return indexOf.call(this, value instanceof Uint8Array ? viewOf(value) : value, ...rest);
 };
 
 for (const name of ['readBigUInt64LE', 'readBigUInt64BE', 'writeBigUInt64LE', 'writeBigUInt64BE']) {
@@ -44,8 +33,3 @@ export const isUtf8: typeof original.isUtf8 = (input) => {
     return false;
   }
 };
-
-/** Returns a Buffer that shares its memory with `bytes`. */
-function viewOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-}

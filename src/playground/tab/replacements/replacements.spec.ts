@@ -60,6 +60,7 @@ describe('the replacement of node:buffer', () => {
         const found = other.length > 0 && buffer.indexOf(other);
         return [
           buffer.toString('base64url'),
+          ...Class.from(buffer.toString('base64url'), 'base64url'),
           buffer.equals(other),
           buffer.compare(other),
           found,
