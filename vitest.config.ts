@@ -2,6 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { IS_LONG } from './test/support/scale.js';
+import { withReplacements } from './test/support/with-replacements.js';
 
 type ProjectOptions = NonNullable<TestProjectInlineConfiguration['test']>;
 
@@ -87,6 +88,27 @@ function ordinary(suite: Suite, group: ProjectOptions): TestProjectInlineConfigu
   );
 }
 
+/** Runs the fast tests of src/consensus a second time, with the replacements that a browser has for Node.js. */
+function consensusInBrowser(): TestProjectInlineConfiguration {
+  const options = {
+    ...SELF_CONTAINED,
+    ...GROUPS.ordinary,
+    name: 'slow-replacements',
+    include: filesOf('fast').filter((path) => path.startsWith('src/consensus/')),
+    exclude: [
+      // These tests compare the replacements with the originals.
+      'src/consensus/browser/**',
+      // bitcore-lib accepts only the Buffer of Node.js.
+      '**/merkle-block.spec.ts',
+      // It takes seconds to check its signatures, on the paths that tlog-proof.spec.ts covers.
+      '**/changed-byte.spec.ts',
+    ],
+    setupFiles: [...SELF_CONTAINED.setupFiles, 'test/support/check-replacements.ts'],
+    isolate: false,
+  };
+  return { ...project('slow', IS_LONG ? 15 : 5, options), plugins: [withReplacements] };
+}
+
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
@@ -100,6 +122,7 @@ export default defineConfig({
     projects: [
       ...ordinary('fast', GROUPS.fast),
       ...ordinary('slow', GROUPS.ordinary),
+      consensusInBrowser(),
       project('slow-stress', 15, { ...SELF_CONTAINED, ...GROUPS.stress }),
       project('upgrade', 15, { ...SELF_CONTAINED, ...GROUPS.alone }),
       project('long', 15, { ...SELF_CONTAINED, ...GROUPS.alone }),

@@ -32,7 +32,8 @@ const VECTORS = process.env['TEST_VECTORS'] ?? '';
 export const vectors = need(VECTORS !== '', 'TEST_VECTORS is not set; see "Public test data" in test/README.md');
 
 export function readVector(name: string): Buffer {
-  return readFileSync(resolve(VECTORS, name));
+  // The copy has the class that with-replacements.ts substitutes for Buffer.
+  return Buffer.from(readFileSync(resolve(VECTORS, name)));
 }
 
 export function readVectorText(name: string): string {
