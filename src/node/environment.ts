@@ -12,6 +12,7 @@ import { systemRandom, type Random } from './base/common/random.js';
 import {
   CLOCK,
   CONSENSUS_PARAMS,
+  GIVEN_DATABASE,
   LOADING_REPORT,
   LOGGER,
   LOG_OUTPUT,
@@ -24,10 +25,14 @@ import { WaitingRequests } from './base/common/waiting-requests.js';
 import { Warnings } from './base/common/warnings.js';
 import { paramsOf } from './base/config/consensus-params.js';
 import type { NodeConfig } from './base/config/node-config.js';
+import type { Database } from './base/storage/database.js';
 import { NodeTls } from './base/tls/live-tls.js';
 import { waitingRequestsOf } from './api/http/descriptors.js';
 import { HTTP_SERVER, createHttpServer } from './api/http/http.js';
 import { TREE_SIZES, type TreeSizes } from './core/chain/tree/tree-sizes.js';
+import { NEW_HASHER, type NewHasher } from './core/miner/hashing/hasher.js';
+import { usualHashers } from './core/miner/hashing/usual-hashers.js';
+import { GIVEN_KEY, type NodeKey } from './core/peers/protocol/node-key.js';
 import type { Dialer } from './core/peers/sessions/channel.js';
 import { TRANSPORT_OPTIONS, type TransportOptions } from './core/peers/grpc/transport.js';
 
@@ -41,6 +46,12 @@ export interface NodeOverrides {
   /** Receives progress reports while a long chain loads. By default they are logged. */
   readonly loading?: LoadingReport | undefined;
   readonly treeSizes?: TreeSizes | undefined;
+  /** The node's identity. By default it is read from the data directory. */
+  readonly key?: NodeKey;
+  /** An open database in memory, either empty or from an earlier run. The node migrates it, and closes it at the end. */
+  readonly database?: Database;
+  /** By default the node hashes in `blockchain.threads` threads. */
+  readonly newHasher?: NewHasher;
   readonly dialer?: Dialer;
   /**
    * Whether other nodes can dial this one over gRPC (default true). If false, inbound channels arrive only through
@@ -77,16 +88,23 @@ export async function createEnvironment(settings: NodeConfig, overrides: NodeOve
   const additions = (await overrides.additions?.(config)) ?? [];
   const http = createHttpServer(config, clock, tls, additions.find((one) => one.rewriteUrl)?.rewriteUrl);
   const registry = createRegistry(config);
+  const nodeClock = new NodeClock(clock);
   const providers: Provider[] = [
     { provide: NODE_CONFIG, useValue: config },
     { provide: CONSENSUS_PARAMS, useValue: paramsOf(config) },
-    { provide: CLOCK, useValue: new NodeClock(clock) },
+    { provide: CLOCK, useValue: nodeClock },
     { provide: RANDOM, useValue: random },
     { provide: LOGGER, useValue: logger },
     { provide: LOG_OUTPUT, useValue: log.output },
     { provide: REGISTRY, useValue: registry },
     { provide: LOADING_REPORT, useValue: overrides.loading ?? loadingLog(logger.child({ module: 'chain' })) },
     { provide: TREE_SIZES_KEY, useValue: overrides.treeSizes ?? TREE_SIZES },
+    { provide: GIVEN_KEY, useValue: overrides.key ?? null },
+    { provide: GIVEN_DATABASE, useValue: overrides.database ?? null },
+    {
+      provide: NEW_HASHER,
+      useValue: overrides.newHasher ?? usualHashers(config.blockchain.threads, logger, nodeClock),
+    },
     { provide: WaitingRequests, useValue: new WaitingRequests(waitingRequestsOf(config), registry) },
     { provide: TRANSPORT_OPTIONS, useValue: { dialer, hasServer } satisfies TransportOptions },
     { provide: NodeTls, useValue: tls },

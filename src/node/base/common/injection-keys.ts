@@ -7,5 +7,6 @@ export const REGISTRY = Symbol('Registry');
 export const NODE_CONFIG = Symbol('NodeConfig');
 export const CONSENSUS_PARAMS = Symbol('ConsensusParams');
 export const DATABASE = Symbol('Database');
+export const GIVEN_DATABASE = Symbol('NodeOverrides.database');
 export const TREE_SIZES_KEY = Symbol('TreeSizes');
 export const LOADING_REPORT = Symbol('LoadingReport');

@@ -9,7 +9,7 @@ export const FULL_SYNC = 'PRAGMA fullfsync = ON; PRAGMA checkpoint_fullfsync = O
 
 /** A connection to SQLite. The program opens its connections through this class, so that they all use FULL_SYNC. */
 export class Connection extends Sqlite {
-  constructor(file: string, options?: Sqlite.Options) {
+  constructor(file: string | Buffer, options?: Sqlite.Options) {
     super(file, options);
     this.exec(FULL_SYNC);
   }

@@ -121,7 +121,7 @@ class LockedDatabase extends Connection {
  * DatabaseUnusableError, DatabaseBusyError
  */
 export function openDatabase(dataDir: string, log: Logger): Database {
-  if (dataDir === ':memory:') return prepare(new Connection(dataDir), dataDir, log);
+  if (dataDir === ':memory:') return adoptDatabase(new Connection(dataDir), log);
   prepareFiles(dataDir);
   // Use an absolute path, because better-sqlite3 trims spaces from file names.
   const directory = resolve(dataDir);
@@ -143,6 +143,11 @@ export function openDatabase(dataDir: string, log: Logger): Database {
     (database ?? lock).close();
     throw error;
   }
+}
+
+/** Configures and migrates a database in memory that the caller has opened. */
+export function adoptDatabase(database: Database, log: Logger): Database {
+  return prepare(database, ':memory:', log);
 }
 
 /**

@@ -1,8 +1,8 @@
 import { Global, Inject, Module, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from '../common/logger.js';
-import { DATABASE, LOGGER, NODE_CONFIG } from '../common/injection-keys.js';
+import { DATABASE, GIVEN_DATABASE, LOGGER, NODE_CONFIG } from '../common/injection-keys.js';
 import type { NodeConfig } from '../config/node-config.js';
-import { openDatabase, type Database } from './database.js';
+import { adoptDatabase, openDatabase, type Database } from './database.js';
 
 import { StorageWatch } from './storage-watch.js';
 
@@ -12,9 +12,11 @@ import { StorageWatch } from './storage-watch.js';
   providers: [
     {
       provide: DATABASE,
-      useFactory: (config: NodeConfig, log: Logger): Database =>
-        openDatabase(config.node.dataDir, log.child({ module: 'storage' })),
-      inject: [NODE_CONFIG, LOGGER],
+      useFactory: (given: Database | null, config: NodeConfig, logger: Logger): Database => {
+        const log = logger.child({ module: 'storage' });
+        return given === null ? openDatabase(config.node.dataDir, log) : adoptDatabase(given, log);
+      },
+      inject: [GIVEN_DATABASE, NODE_CONFIG, LOGGER],
     },
     StorageWatch,
   ],

@@ -12,6 +12,7 @@ import { systemRandom } from '../../base/common/random.js';
 import {
   CLOCK,
   CONSENSUS_PARAMS,
+  GIVEN_DATABASE,
   LOADING_REPORT,
   LOGGER,
   NODE_CONFIG,
@@ -23,8 +24,9 @@ import { parseConfig } from '../../base/config/load-config.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { StorageModule } from '../../base/storage/storage.module.js';
 import { HashPool } from './hashing/hash-pool.js';
-import { HASHER } from './hashing/hasher.js';
+import { HASHER, NEW_HASHER } from './hashing/hasher.js';
 import { InlineHasher } from './hashing/inline-hasher.js';
+import { usualHashers } from './hashing/usual-hashers.js';
 import { MinerModule } from './miner.module.js';
 import { MinerService } from './miner.service.js';
 import { MinerStoppedError } from './scheduling/mine-queue.js';
@@ -48,6 +50,8 @@ function startApp(config: NodeConfig): Promise<INestApplicationContext> {
     { provide: LOGGER, useValue: silentLog },
     { provide: REGISTRY, useValue: new Registry() },
     { provide: LOADING_REPORT, useValue: () => {} },
+    { provide: GIVEN_DATABASE, useValue: null },
+    { provide: NEW_HASHER, useValue: usualHashers(config.blockchain.threads, silentLog, systemClock) },
     Faults,
   ];
   const environment = { module: EnvironmentModule, global: true, providers, exports: providers };

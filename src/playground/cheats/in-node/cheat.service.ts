@@ -8,8 +8,7 @@ import type { Service } from '../../../node/base/common/lifecycle.js';
 import type { Logger } from '../../../node/base/common/logger.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
-import { encodeTarget } from '../../../node/core/miner/hashing/hasher.js';
-import { createHasher } from '../../../node/core/miner/miner.module.js';
+import { encodeTarget, NEW_HASHER, type NewHasher } from '../../../node/core/miner/hashing/hasher.js';
 import type { BodyOf } from '../../../node/core/peers/protocol/messages.js';
 import { RequestFailedError } from '../../../node/core/peers/sessions/open-requests.js';
 import { encodeTip } from '../../../node/core/peers/protocol/wire.js';
@@ -43,6 +42,7 @@ export class CheatService implements Service {
     @Inject(NODE_CONFIG) private readonly config: NodeConfig,
     @Inject(CLOCK) private readonly clock: Clock,
     @Inject(LOGGER) logger: Logger,
+    @Inject(NEW_HASHER) private readonly newHasher: NewHasher,
     private readonly chain: ChainService,
     private readonly peers: PeersService,
     private readonly nodes: LabNodes,
@@ -148,8 +148,7 @@ export class CheatService implements Service {
    * @throws HttpProblem
    */
   readonly #mine = async (header: BlockHeader): Promise<number> => {
-    const blockchain = { ...this.config.blockchain, maxHashRate: 0 };
-    const hasher = createHasher({ ...this.config, blockchain }, this.#log, this.clock);
+    const hasher = this.newHasher(0);
     const cancel = (): void => hasher.cancel();
     const timer = this.clock.after(MINE_MS, cancel);
     this.#stopped.signal.addEventListener('abort', cancel);

@@ -3,6 +3,10 @@ import { formatBits, targetOf } from '../../../../consensus/target.js';
 /** Injection key of the node's Hasher. */
 export const HASHER = Symbol('Hasher');
 
+export const NEW_HASHER = Symbol('NewHasher');
+/** Creates a hasher with this initial limit (see Hasher.limit). */
+export type NewHasher = (maxHashRate: number) => Hasher;
+
 export type SearchResult =
   | { readonly kind: 'found'; readonly nonce: number }
   /** The search was ended by cancel(), a later search() or stop(). */

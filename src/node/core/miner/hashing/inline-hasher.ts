@@ -2,7 +2,7 @@ import { systemClock, type Clock, type Timer } from '../../../base/common/clock.
 import { NONCE_COUNT } from '../nonce-loop.js';
 import { HashThrottle } from './hash-throttle.js';
 import type { Hasher, SearchResult } from './hasher.js';
-import { createKernel, type Kernel } from '../kernel/kernel.js';
+import { createKernel, type Kernel, type KernelSource } from '../kernel/kernel.js';
 
 /**
  * The number of nonces to try before yielding to the event loop. They take about 2 ms, which is short enough not to
@@ -10,13 +10,23 @@ import { createKernel, type Kernel } from '../kernel/kernel.js';
  */
 const SLICE_NONCES = 512;
 
+interface InlineHasherOptions {
+  /** The number of nonces to try before a header counts as exhausted. */
+  readonly nonces?: number;
+  readonly clock?: Clock;
+  /** See Hasher.limit. */
+  readonly maxHashRate?: number;
+  /** By default the plain loop. */
+  readonly kernel?: KernelSource;
+}
+
 /**
- * Searches in the calling thread with the plain loop, and yields to the event loop after each slice of SLICE_NONCES
+ * Searches in the calling thread, and yields to the event loop after each slice of SLICE_NONCES
  * nonces. Used for `threads = 0` and in simulations. It starts at nonce 0, so the same header always gives the same
  * nonce. Without a rate limit it reads no clock, and a nonce in the first slice is found within a microtask.
  */
 export class InlineHasher implements Hasher {
-  readonly #kernel: Kernel = createKernel({ kind: 'crypto' });
+  readonly #kernel: Kernel;
   readonly #nonces: number;
   readonly #clock: Clock;
   readonly #throttle = new HashThrottle();
@@ -26,11 +36,8 @@ export class InlineHasher implements Hasher {
   #hashesDone = 0;
   #cancelCurrent: (() => void) | undefined;
 
-  /**
-   * @param options `nonces` is the number of nonces to try before a header counts as exhausted. For `maxHashRate`, see
-   * Hasher.limit.
-   */
-  constructor(options: { readonly nonces?: number; readonly clock?: Clock; readonly maxHashRate?: number } = {}) {
+  constructor(options: InlineHasherOptions = {}) {
+    this.#kernel = createKernel(options.kernel ?? { kind: 'crypto' });
     this.#nonces = options.nonces ?? NONCE_COUNT;
     this.#clock = options.clock ?? systemClock;
     this.#hashesPerSecond = options.maxHashRate ?? 0;

@@ -9,7 +9,7 @@ import { ExtensionSlot } from '../extension/peer-extension.js';
 import { advertise } from '../protocol/address.js';
 import { FEATURE_NAMES, type Feature } from '../protocol/features.js';
 import type { SelfIdentity } from '../protocol/hello.js';
-import { openNodeKey, type NodeKey } from '../protocol/node-key.js';
+import { GIVEN_KEY, openNodeKey, type NodeKey } from '../protocol/node-key.js';
 import { PEERS_LOG } from '../reports/peers-log.js';
 
 @Injectable()
@@ -23,6 +23,7 @@ export class OwnIdentity implements SelfIdentity {
   constructor(
     @Inject(NODE_CONFIG) config: NodeConfig,
     @Inject(RANDOM) random: Random,
+    @Inject(GIVEN_KEY) givenKey: NodeKey | null,
     @Inject(PEERS_LOG) log: Logger,
     private readonly extension: ExtensionSlot,
     // Makes Nest wait until the data directory is locked and its chain is loaded. Only then may a key be created in it.
@@ -30,7 +31,7 @@ export class OwnIdentity implements SelfIdentity {
   ) {
     const { advertisedAddress, dataDir, nodeId, p2pHost, p2pPort } = config.node;
     this.nodeId = nodeId;
-    this.key = openNodeKey(dataDir, random, log);
+    this.key = givenKey ?? openNodeKey(dataDir, random, log);
     this.instanceNonce = Buffer.from(random.bytes(8)).readBigUInt64LE();
     this.advertisedAddress = advertisedAddress ?? advertise(p2pHost, p2pPort);
   }

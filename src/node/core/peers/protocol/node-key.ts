@@ -18,6 +18,8 @@ const SEED_BYTES = 32;
 const PKCS8_HEAD = Buffer.from('302e020100300506032b657004220420', 'hex');
 const SPKI_HEAD = Buffer.from('302a300506032b6570032100', 'hex');
 
+export const GIVEN_KEY = Symbol('NodeOverrides.key');
+
 /** A node's Ed25519 public key as 64 hex digits. */
 export type KeyId = string;
 
