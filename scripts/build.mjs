@@ -2,6 +2,7 @@
  * Builds what has changed since the last time.
  *   npm run build               the program, its pages and their bill of materials
  *   node scripts/build.mjs all  these, and what else the package has
+ *   npm run build:tab           minichain.html, which is not part of the package
  */
 import './check-node.mjs';
 import { spawnSync } from 'node:child_process';
@@ -55,15 +56,16 @@ const TARGETS = {
       '.swcrc',
       'package-lock.json',
     ],
-    except: /^src\/(page|playground\/(learn|\w+\/page|class\/phones)|consensus\/browser)\//,
+    except: /^src\/(page|playground\/(learn|tab|\w+\/page|class\/phones)|consensus\/browser)\//,
     outputs: ['dist/bundle', 'dist/client/node.js', 'dist/swagger-ui'],
     // `nest build` does not remove stale output.
-    removes: (name) => !['page', 'phones', 'auditor'].includes(name),
+    removes: (name) => !['page', 'phones', 'auditor', 'tab'].includes(name),
     commands: ['nest build', 'node scripts/bundle.mjs'],
   },
   page: {
     needs: ['protocol'],
     inputs: ['src/page', 'src/client', 'src/common', 'src/consensus', 'src/playground', 'package-lock.json'],
+    except: /^src\/playground\/tab\//,
     outputs: ['dist/page', 'dist/auditor/verify.html', 'dist/auditor/LICENSES.md'],
     commands: [
       'vite build --config src/page/vite.config.ts --logLevel warn',
@@ -90,13 +92,19 @@ const TARGETS = {
   client: {
     needs: ['program'],
     inputs: ['src', 'scripts/client-types.mjs', 'package-lock.json'],
-    except: /^src\/(page|playground\/(learn|\w+\/page|class\/phones))\//,
+    except: /^src\/(page|playground\/(learn|tab|\w+\/page|class\/phones))\//,
     outputs: ['dist/client/browser.js', 'dist/client/types'],
     commands: [
       'vite build --config src/client/browser.vite.config.ts --logLevel warn',
       'tsc -p src/client',
       'node scripts/client-types.mjs',
     ],
+  },
+  tab: {
+    needs: ['protocol', 'kernel'],
+    inputs: ['src', 'scripts/licences.mjs', 'scripts/licences', 'LICENSE', 'package-lock.json'],
+    outputs: ['dist/tab/minichain.html'],
+    commands: ['node src/playground/tab/build/main.ts'],
   },
   sbom: {
     needs: ['program', 'page', 'phone'],
@@ -210,6 +218,6 @@ function stop(message) {
 
 if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href) {
   const [name] = process.argv.slice(2);
-  if (name === 'all') build(...Object.keys(TARGETS));
+  if (name === 'all') build(...Object.keys(TARGETS).filter((target) => target !== 'tab'));
   else build(...(name === undefined ? ['program', 'page', 'phone', 'sbom'] : process.argv.slice(2)));
 }

@@ -37,7 +37,7 @@ const SENTENCES = {
  * ES5, so that it runs where the page's modules do not. It has the same preferences as language.tsx. It runs before the
  * modules, so that it hears of syntax that the browser cannot parse.
  */
-function scriptOf(page: Page, apis: readonly string[]): string {
+function scriptOf(page: Page): string {
   const [chrome, firefox, safari] = BROWSERS[page].map((browser) => browser.replace(/^[a-z]+/, ''));
   return `(function () {
   var sentences = ${JSON.stringify(SENTENCES)};
@@ -53,7 +53,7 @@ function scriptOf(page: Page, apis: readonly string[]): string {
     notice.textContent = parts[0] + parts[2] + ' Chrome ${chrome} / Edge ${chrome} / Firefox ${firefox} / Safari ${safari}.';
     notice.className = 'unstarted too-old';
   }
-  if (!('noModule' in document.createElement('script') && ${apis.map((api) => `window.${api}`).join(' && ')})) tooOld();
+  if (!('noModule' in document.createElement('script') && ${NEWEST_APIS[page].map((api) => `window.${api}`).join(' && ')})) tooOld();
   addEventListener('error', function (event) { if (event.error instanceof SyntaxError) tooOld(); });
 })();
 `;
@@ -63,10 +63,9 @@ function scriptOf(page: Page, apis: readonly string[]): string {
  * Vite plugin that adds the sentence for browsers that cannot start the page. The script that translates it is a file,
  * because the content security policy forbids inline scripts.
  * @param pattern the script's file name, which may contain `[hash]`.
- * @param apis the globals without which the page cannot start.
  */
-export function unstartedNotice(page: Page, pattern: string, apis = NEWEST_APIS[page]): Plugin {
-  const source = scriptOf(page, apis);
+export function unstartedNotice(page: Page, pattern: string): Plugin {
+  const source = scriptOf(page);
   const fileName = pattern.replace('[hash]', createHash('sha256').update(source).digest('hex').slice(0, 8));
   const [start, unknownCause] = SENTENCES.en;
   return {

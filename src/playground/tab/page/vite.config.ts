@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig, normalizePath, type Plugin } from 'vite';
-import { BROWSERS, NEWEST_APIS } from '../../../common/browsers.js';
+import { BROWSERS } from '../../../common/browsers.js';
 import { languageFiles } from '../../../page/language/language-files.js';
 import { unstartedNotice } from '../../../page/language/unstarted-notice.js';
 import pageConfig, { bufferFirst } from '../../../page/vite.config.js';
@@ -32,7 +32,7 @@ export default defineConfig({
   ...pageConfig,
   plugins: [
     replacements,
-    unstartedNotice('page', 'unstarted.js', [...NEWEST_APIS.page, 'WebAssembly', 'Worker', 'DecompressionStream']),
+    unstartedNotice('tab', 'unstarted.js'),
     bufferFirst,
     languageFiles({ first: /^(?!about|phone\.)/, later: NO_TEXT, money: NO_TEXT }),
   ],
@@ -40,7 +40,7 @@ export default defineConfig({
   worker: { format: 'iife' },
   build: {
     write: false,
-    target: BROWSERS.page,
+    target: BROWSERS.tab,
     lib: { entry: here('main.tsx'), formats: ['iife'], name: 'tab', cssFileName: 'tab' },
   },
 });

@@ -1,0 +1,27 @@
+// The script of all four workers. Its first message makes a worker the cluster or a node, and it evaluates only the
+// modules for that role.
+import './globals.js';
+import type { StartCluster, StartNode, ToCluster, ToNodeWorker } from '../cluster-messages.js';
+
+async function start(message: StartCluster | StartNode): Promise<(message: never) => void> {
+  if (message.kind === 'start-cluster') {
+    const { runCluster } = await import('./run-cluster.js');
+    return runCluster(message);
+  }
+  const { runNode } = await import('./run-node.js');
+  return runNode(message);
+}
+
+let started: ReturnType<typeof start> | undefined;
+
+addEventListener('message', ({ data }: MessageEvent<ToCluster | ToNodeWorker>) => {
+  if (data.kind === 'start-cluster' || data.kind === 'start-node') started = start(data);
+  // Messages that arrive while the modules load wait here, in their order.
+  else void started?.then((receive) => receive(data as never));
+});
+
+// Only an error event reaches whoever has started this worker.
+addEventListener('unhandledrejection', (event) => {
+  event.preventDefault();
+  reportError(event.reason);
+});
