@@ -9,6 +9,8 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** Editors' temporary files start with a dot, or have another ending. */
 const SOURCE = /^[^.].*(?<!\.spec)\.(tsx?|mjs|proto|css|html|svg|json|toml)$/;
+/** The cluster does not contain minichain.html. */
+const TAB = join(root, 'src/playground/tab');
 /** Saving a file causes several events, and a formatter or git may change many files. */
 const QUIET_MS = 150;
 
@@ -70,7 +72,7 @@ function watchFolder(folder) {
     watchers.push(watch(folder, onEvent).on('error', onEvent));
     return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
       const path = join(folder, entry.name);
-      if (entry.isDirectory()) return entry.name === 'generated' ? [] : watchFolder(path);
+      if (entry.isDirectory()) return entry.name === 'generated' || path === TAB ? [] : watchFolder(path);
       return SOURCE.test(entry.name) ? `${path} ${statSync(path, { throwIfNoEntry: false })?.mtimeMs}` : [];
     });
   } catch (error) {
