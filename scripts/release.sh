@@ -2,8 +2,9 @@
 # The steps of a release. .github/workflows/release.yml calls them when a tag is pushed; each runs on any machine.
 #   scripts/release.sh all [NAME]          builds every artefact: the steps package, windows and image
 #   scripts/release.sh check v0.6.0        checks that the tag matches package.json and the top of the changelog
-#   scripts/release.sh package             release/minichain-0.6.0.tgz, verify.html for auditors, and their SHA-256
+#   scripts/release.sh package             release/minichain-0.6.0.tgz, verify.html, minichain.html, and their SHA-256
 #   scripts/release.sh windows             release/minichain-0.6.0-windows.zip: the package with Node.js, to double-click
+#   scripts/release.sh site                dist/tab/site, a static site with minichain.html as its index.html
 #   scripts/release.sh notes               the changelog section of this version
 #   scripts/release.sh image NAME [...]    the image, with further options for `docker build`
 set -euo pipefail
@@ -30,8 +31,9 @@ package)
   rm -rf release
   mkdir release
   node scripts/build.mjs all
+  node scripts/build.mjs tab
   npm pack --silent --ignore-scripts --pack-destination release
-  cp dist/auditor/verify.html release
+  cp dist/auditor/verify.html dist/tab/minichain.html release
   (cd release && sha256sum ./*.tgz ./*.html | tee SHA256SUMS)
   ;;
 windows)
@@ -57,6 +59,11 @@ windows)
   (cd "$work/zip" && python3 -m zipfile -c "$zip" ./*)
   (cd release && sha256sum ./*.tgz ./*.html ./*.zip | tee SHA256SUMS)
   ;;
+site)
+  node scripts/build.mjs tab
+  mkdir -p dist/tab/site
+  cp dist/tab/minichain.html dist/tab/site/index.html
+  ;;
 all)
   scripts/release.sh package
   scripts/release.sh windows
@@ -70,5 +77,5 @@ image)
   shift 2
   docker build --tag "$name:$version" --build-arg "VERSION=$version" --build-arg "REVISION=$(git rev-parse HEAD)" "$@" .
   ;;
-*) fail "${1:-nothing} is not a step: all, check, package, windows, notes or image" ;;
+*) fail "${1:-nothing} is not a step: all, check, package, windows, site, notes or image" ;;
 esac

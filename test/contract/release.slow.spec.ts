@@ -1,12 +1,18 @@
-import { spawnSync } from 'node:child_process';
-import { accessSync, constants, cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { accessSync, constants, cpSync, globSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
+interface Step {
+  readonly run?: string;
+  readonly uses?: string;
+  readonly with?: { readonly path?: string };
+}
+
 interface Workflow {
-  readonly jobs: Readonly<Record<string, { readonly steps: readonly { readonly run?: string }[] }>>;
+  readonly jobs: Readonly<Record<string, { readonly steps: readonly Step[] }>>;
 }
 
 const { scripts, version } = JSON.parse(readFileSync('package.json', 'utf8')) as {
@@ -17,6 +23,24 @@ const release = (...args: string[]): string => {
   const { stdout, stderr } = spawnSync('scripts/release.sh', args, { encoding: 'utf8' });
   return stdout + stderr;
 };
+
+/** Writes the name of its target into the file that the real build makes for that target. */
+const BUILD = `
+  import { mkdirSync, writeFileSync } from 'node:fs';
+  import { dirname } from 'node:path';
+  const target = process.argv[2];
+  const file = { all: 'dist/auditor/verify.html', tab: 'dist/tab/minichain.html' }[target];
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, target);`;
+
+/** Runs a step in a folder with the project's package.json and with BUILD, and returns that folder. */
+function folderAfter(step: string): string {
+  const folder = temporaryDirectory();
+  for (const path of ['scripts/release.sh', 'package.json']) cpSync(path, join(folder, path));
+  writeFileSync(join(folder, 'scripts/build.mjs'), BUILD);
+  execFileSync(join(folder, 'scripts/release.sh'), [step]);
+  return folder;
+}
 
 describe('a release', () => {
   it.each(globSync('.github/workflows/*.yml'))('%s runs only scripts that exist', (path) => {
@@ -44,6 +68,26 @@ describe('a release', () => {
     const { jobs } = parse(readFileSync('.github/workflows/release.yml', 'utf8')) as Workflow;
     const commands = jobs['release']!.steps.flatMap(({ run }) => run ?? []);
     expect(commands.find((command) => /^npm |release\.sh (package|windows)/.test(command))).toBe('npm ci');
+  });
+
+  it('has minichain.html beside the package, not in it, and a checksum for each file', () => {
+    const cwd = join(folderAfter('package'), 'release');
+    const tarball = `minichain-${version}.tgz`;
+    expect(execFileSync('sha256sum', ['--check', 'SHA256SUMS'], { cwd, encoding: 'utf8' })).toBe(
+      `./${tarball}: OK\n./minichain.html: OK\n./verify.html: OK\n`,
+    );
+    const packed = execFileSync('tar', ['tzf', tarball], { cwd, encoding: 'utf8' });
+    expect(packed.match(/dist\/.*/g)).toEqual(['dist/auditor/verify.html']);
+  });
+
+  it('publishes only minichain.html on GitHub Pages, as index.html', () => {
+    const { jobs } = parse(readFileSync('.github/workflows/pages.yml', 'utf8')) as Workflow;
+    const steps = Object.values(jobs).flatMap((job) => job.steps);
+    expect(steps.flatMap(({ run }) => run ?? [])).toEqual(['npm ci', 'scripts/release.sh site']);
+    const upload = steps.find(({ uses }) => uses?.startsWith('actions/upload-pages-artifact@'));
+    const site = join(folderAfter('site'), upload?.with?.path ?? '');
+    expect(readdirSync(site)).toEqual(['index.html']);
+    expect(readFileSync(join(site, 'index.html'), 'utf8')).toBe('tab');
   });
 
   it('names the image in lower case, whatever the repository is called', () => {
@@ -87,7 +131,7 @@ describe('a release', () => {
 
   it('lists the valid steps when given an unknown one', () => {
     expect(release('publish')).toBe(
-      'release.sh: publish is not a step: all, check, package, windows, notes or image\n',
+      'release.sh: publish is not a step: all, check, package, windows, site, notes or image\n',
     );
   });
 });
