@@ -47,8 +47,10 @@ export async function runNode(start: StartNode): Promise<(message: ToNodeWorker)
   await loadSqlite(start.sqlite);
   const database = new KeptDatabase(start.database ? Buffer.from(start.database) : ':memory:');
   const parent = new ParentChannel();
+  let hasEnded = false;
   // This runs between two tasks, when no transaction is open. A real SIGKILL can also strike inside one.
   const exit = (end: ChildEnd): void => {
+    hasEnded = true;
     setPaused(true);
     post({ kind: 'ended', end, database: database.content });
   };
@@ -60,16 +62,22 @@ export async function runNode(start: StartNode): Promise<(message: ToNodeWorker)
 
   const created = create(start, database, parent);
   const started = created.then(listen);
-  return (message) => {
-    if (message.kind === 'frame') runUnlessPaused(() => endpoint.receive(message.frame));
-    else if (message.kind === 'lab') runUnlessPaused(() => parent.emit('message', message.message));
-    else if (message.kind === 'visibility')
-      void created.then(({ miner }) => miner.setPaused('hidden', message.isHidden));
-    else if (message.kind !== 'signal') return;
-    else if (message.signal === 'SIGKILL') exit({ code: null, signal: 'SIGKILL' });
-    else if (message.signal === 'SIGTERM')
+  const onSignal = (signal: NodeJS.Signals): void => {
+    if (signal === 'SIGKILL') exit({ code: null, signal });
+    else if (signal === 'SIGTERM')
       void started.then((node) => node.close()).then(() => exit({ code: 0, signal: null }));
-    else setPaused(message.signal === 'SIGSTOP');
+    else setPaused(signal === 'SIGSTOP');
+  };
+  return (message) => {
+    // The cluster sends SIGCONT right after SIGKILL.
+    if (hasEnded) return;
+    if (message.kind === 'signal') return onSignal(message.signal);
+    runUnlessPaused(() => {
+      if (message.kind === 'frame') endpoint.receive(message.frame);
+      else if (message.kind === 'lab') parent.emit('message', message.message);
+      else if (message.kind === 'visibility')
+        void created.then(({ miner }) => miner.setPaused('hidden', message.isHidden));
+    });
   };
 }
 
