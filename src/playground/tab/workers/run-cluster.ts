@@ -31,12 +31,21 @@ export function runCluster({ script, sqlite }: StartCluster): (message: ToCluste
   );
   openLab(cluster);
   cluster.startAll();
-  void outcomeOfStart(cluster).then(post);
+  void report(cluster);
 
   return (message) => {
     if (message.kind === 'frame') machine.network.forward(page, message.frame);
     else if (message.kind === 'visibility') machine.setHidden(message.isHidden);
   };
+}
+
+async function report(cluster: Cluster): Promise<void> {
+  const outcome = await outcomeOfStart(cluster);
+  post(outcome);
+  if (outcome.kind === 'failed') return;
+  // Only a running node can pass on a request to start another one.
+  await cluster.allEnded;
+  post({ kind: 'failed', reason: 'all nodes have ended' });
 }
 
 async function outcomeOfStart(cluster: Cluster): Promise<FromCluster> {
