@@ -102,7 +102,17 @@ const TARGETS = {
   },
   tab: {
     needs: ['protocol', 'kernel'],
-    inputs: ['src', 'scripts/licences.mjs', 'scripts/licences', 'LICENSE', 'package-lock.json'],
+    inputs: [
+      'src',
+      'proto',
+      'scripts/build-kernel.mjs',
+      'scripts/licences.mjs',
+      'scripts/licences',
+      'LICENSE',
+      'tsconfig.json',
+      'package.json',
+      'package-lock.json',
+    ],
     outputs: ['dist/tab/minichain.html'],
     commands: ['node src/playground/tab/build/main.ts'],
   },
