@@ -58,7 +58,7 @@ export const ES_MODULES: Readonly<Record<string, Replacement>> = {
   url: { small: 'fileURLToPath' },
   util: { small: 'format inherits inspect isDeepStrictEqual promisify types', inert: 'debuglog', absent: 'styleText' },
   worker_threads: { absent: 'Worker' },
-  zlib: { from: './zlib.ts', inert: 'constants', absent: 'gzip' },
+  zlib: { from: './zlib.ts', inert: 'constants', absent: 'gunzipSync gzip' },
 
   '@fastify/static': {},
   '@grpc/grpc-js': {

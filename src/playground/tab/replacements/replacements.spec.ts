@@ -141,13 +141,4 @@ describe('the replacement of node:zlib', () => {
       ),
     );
   });
-
-  it('decompresses several members up to the limit, and refuses corrupt ones', () => {
-    const content = nodeCrypto.randomBytes(3_000);
-    const packed = Buffer.concat([nodeZlib.gzipSync(content), nodeZlib.gzipSync('end')]);
-    expect([...zlib.gunzipSync(packed, { maxOutputLength: 3_003 })]).toEqual([...content, ...Buffer.from('end')]);
-    expect(() => zlib.gunzipSync(packed, { maxOutputLength: 3_002 })).toThrow(RangeError);
-    expect(() => zlib.gunzipSync(packed.subarray(0, 2_000))).toThrow('unexpected EOF');
-    expect(() => zlib.gunzipSync(packed.fill(0, packed.length - 8, packed.length - 4))).toThrow('incorrect data check');
-  });
 });
