@@ -1,5 +1,5 @@
 // The tab's loopback interface: connections between the page, the cluster and the nodes, by port number. Each of them
-// has an Endpoint. All frames pass through the cluster's Switch, because a browser tells nobody when a worker has ended.
+// has an Endpoint. All frames pass through the cluster's Switch, because a browser does not report the end of a worker.
 
 /** What a connection carries: a peer's messages as `bytes`, or one HTTP exchange. */
 export type Packet =

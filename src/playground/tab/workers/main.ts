@@ -20,7 +20,7 @@ addEventListener('message', ({ data }: MessageEvent<ToCluster | ToNodeWorker>) =
   else void started?.then((receive) => receive(data as never));
 });
 
-// Only an error event reaches whoever has started this worker.
+// As under Node.js, an unhandled rejection counts as an uncaught error.
 addEventListener('unhandledrejection', (event) => {
   event.preventDefault();
   reportError(event.reason);

@@ -21,9 +21,9 @@ interface InlineHasherOptions {
 }
 
 /**
- * Searches in the calling thread, and yields to the event loop after each slice of SLICE_NONCES
- * nonces. Used for `threads = 0` and in simulations. It starts at nonce 0, so the same header always gives the same
- * nonce. Without a rate limit it reads no clock, and a nonce in the first slice is found within a microtask.
+ * Searches in the calling thread, and yields to the event loop after each slice of SLICE_NONCES nonces. Used for
+ * `threads = 0` and in simulations. It starts at nonce 0, so the same header always gives the same nonce. Without a rate
+ * limit it reads no clock, and a nonce in the first slice is found within a microtask.
  */
 export class InlineHasher implements Hasher {
   readonly #kernel: Kernel;
