@@ -96,8 +96,7 @@ function packed(id: string, content: string | Uint8Array): string {
 
 function licencesOf(moduleIds: readonly string[]): string {
   const own = `minichain\n\n${readFileSync(here('../../../../LICENSE'), 'utf8').trim()}`;
-  const sqlite = 'SQLite (public domain)\n\nThe authors of SQLite disclaim copyright to its source code.';
-  return [own, sqlite, licences(moduleIds)].join(`\n\n${'-'.repeat(80)}\n`);
+  return [own, licences(moduleIds)].join(`\n\n${'-'.repeat(80)}\n`);
 }
 
 function escapeHtml(text: string): string {
