@@ -40,6 +40,7 @@ export default defineConfig({
   worker: { format: 'iife' },
   build: {
     write: false,
+    rolldownOptions: { checks: { bundlerTimings: false } },
     target: BROWSERS.tab,
     lib: { entry: here('main.tsx'), formats: ['iife'], name: 'tab', cssFileName: 'tab' },
   },
