@@ -16,7 +16,9 @@ interface ClusterListener {
  */
 export async function startCluster(listener: ClusterListener): Promise<void> {
   await untilParsed();
-  const [script, sqlite] = await Promise.all([unpack('script').text(), unpack('sqlite').arrayBuffer()]);
+  // SQLite comes last in the file, so its absence reveals a cut before the script is read.
+  const sqlite = await unpack('sqlite').arrayBuffer();
+  const script = await unpack('script').text();
   const worker = new Worker(URL.createObjectURL(new Blob([script], { type: 'text/javascript' })), { name: 'cluster' });
   const post = (message: ToCluster): void => worker.postMessage(message, []);
   const endpoint = new Endpoint((frame) => post({ kind: 'frame', frame }));
