@@ -6,6 +6,7 @@ import { ClusterProcess } from '../support/cluster-process.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit } from './browser.js';
 import { play } from './chapters.js';
+import { BROKEN_GERMAN, FIRST_LESSON } from './summaries.js';
 
 const SCREEN = { width: 1024, height: 768 };
 const PHONE = { width: 390, height: 844 };
@@ -113,34 +114,7 @@ describe('the chapters of the guided mode', () => {
     await page.context().close();
   });
 
-  it.each([
-    [1, 'Ein Block', /node-1 hatte deinen Eintrag zuerst, .* Block \d+ gefunden und deinen Eintrag hinein/s],
-    [2, 'Arbeit', /Der Computer hat [\d.]+ in .* die Zahl [\d.]+ den Hashwert 0000/],
-    [
-      3,
-      'Die Vergangenheit',
-      /„Anna schuldet Ben 500 Euro“ in Block \d+ geschrieben\. Das hat \d+ Blöcke ungültig.*node-1 hat ihn als Seitenblock gespeichert\. node-2 hat ihn als Seitenblock/s,
-    ],
-    [
-      4,
-      'Neues braucht Zeit',
-      /node-1 hat Block \d+ gefunden\. node-2 hatte ihn nach .* und node-3 hatte ihn nach [1-9]\d*(,\d)? s/,
-    ],
-    [5, 'Eine Gabelung', /node-\d hat Block (\d+) um .* einen anderen Block \1 /],
-    [
-      6,
-      'Wer gewinnt?',
-      /(verloren\. Sein Eintrag nicht: „gefunden von node-\d“ kam zurück|hat beide Blöcke ersetzt).*Zahlungen sind die Ausnahme/s,
-    ],
-    [
-      7,
-      'Eine Trennung',
-      /node-1 und node-2 haben \d+ (Block|Blöcke) gefunden, node-3 hat \d+ (Block|Blöcke).*Zahlungen sind die Ausnahme/s,
-    ],
-    [8, 'Betrug', /„Eve an (Eve|den Laden) \(Münze 7\)“ steht zuerst da, in Block \d+: Das gilt/],
-    [9, 'Der Beweis', /„Ich werde die Blumen gießen“ steht in Block \d+, signiert mit dem Schlüssel, den dein Browser/],
-    [10, 'Das Tempo', /brauchte ein Block etwa [\d.]+ Versuche, jetzt braucht er [\d.]+/],
-  ])(
+  it.each(FIRST_LESSON)(
     'chapter %d (%s) plays to its end in German on real nodes, shows a phone each question with its subject, and summarises what happened',
     async (number, title, summary) => {
       const { page, faults } = await visit(
@@ -151,7 +125,7 @@ describe('the chapters of the guided mode', () => {
       await page.getByRole('heading', { name: `${number} ${title}` }).waitFor();
       const text = await play(page, 0, () => checkOnPhone(page, number));
       expect(text).toMatch(summary);
-      expect(text).not.toMatch(/undefined|NaN|Infinity|\[object|[{}]|\b(the|and)\b/);
+      expect(text).not.toMatch(BROKEN_GERMAN);
       expect(text).toMatch(/geraten/);
       await page.evaluate(() => scrollTo(0, 0));
       await ENDINGS[number]?.(page);

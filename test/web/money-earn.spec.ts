@@ -5,10 +5,10 @@ import { ClusterProcess } from '../support/cluster-process.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit, type Visit } from './browser.js';
 import { play } from './chapters.js';
+import { BROKEN_TEXT, MONEY_LESSON } from './summaries.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
 const PHONE = { width: 390, height: 844 };
-const BROKEN_TEXT = /undefined|NaN|Infinity|\[object|[{}]|money\./;
 
 let browser: Browser;
 beforeAll(async () => {
@@ -68,10 +68,7 @@ describe('on the chain of the lesson', () => {
     const client = new MinichainClient(cluster.url(3));
 
     const source = await playThrough(visited);
-    expect(source.summary).toContain('Block 1 hat für dich einen Output von 50 erzeugt.');
-    expect(source.summary).toContain('Für Block 4 nahmen sie genau dieselbe Zahlung an.');
-    expect(source.summary).toContain('Bei Block 10 fiel die Belohnung von 50 auf 25.');
-    expect(source.summary).toContain('nie mehr als 949.50 Münzen');
+    for (const sentence of MONEY_LESSON.source) expect(source.summary).toContain(sentence);
     expect(source.stages.at(-1)).toMatch(/50 Block 9 25 Block 10$/);
     expect(await page.locator('.supply-limit').allInnerTexts()).toEqual(['Grenze: 949.50', 'Grenze: 21.000.000']);
     expect(await client.balance('bob')).toMatchObject({ height: 10, spendableCents: 5_000 });
@@ -79,8 +76,7 @@ describe('on the chain of the lesson', () => {
     await page.locator('.learn .onward .primary').click();
     await page.getByRole('heading', { name: '2 Bezahlen' }).waitFor();
     const paying = await playThrough(visited);
-    expect(paying.summary).toContain('Aus deinen 25 wurden 5 für bob und 19.90 für dich. Die Gebühr von 0.10');
-    expect(paying.summary).toContain('olga hat ihre 25 noch');
+    for (const sentence of MONEY_LESSON.paying) expect(paying.summary).toContain(sentence);
     expect((await page.locator('.attempts .answer').allInnerTexts()).map(oneLine)).toEqual([
       expect.stringMatching(/^Abgelehnt.* bad-txns-inputs-owner .*node-1.*node-2.*node-3$/),
       expect.stringMatching(/^Abgelehnt.* bad-sig .*node-1.*node-2.*node-3$/),

@@ -8,6 +8,7 @@ import { ClusterProcess } from '../support/cluster-process.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit, type Visit, type VisitOptions } from './browser.js';
 import { play } from './chapters.js';
+import { MONEY_LESSON } from './summaries.js';
 
 const PHONE = { width: 390, height: 844 };
 const WAIT_MS = 60_000;
@@ -22,8 +23,7 @@ afterAll(() => Promise.all([browser.close(), cluster.stop()]));
 it('the chapter about fees mines by fee per byte, and lifts its limit when the reader goes on', async () => {
   const { page, faults } = await open(13, { viewport: PHONE });
   const text = await play(page, 1, () => expectInView(page, '.fee-queue'));
-  expect(text).toContain('With a fee of 0.01, your payment took 3 blocks. With 0.50, it took 1.');
-  expect(text).toContain('earned 1.51 in fees');
+  for (const sentence of MONEY_LESSON.fees) expect(text).toContain(sentence);
   const blocks = await page.locator('.fee-queue .is-mined').allInnerTexts();
   expect(blocks.map((block) => block.match(/\w+ → \w+/g))).toEqual([
     ['carol → dave', 'eve → bob'],
@@ -120,7 +120,7 @@ it.each([
   const [hasty, patient, why] = await page.locator('.learn .over > p').allInnerTexts();
   expect(hasty).toContain(first);
   expect(patient).toContain(second);
-  expect(why).toContain('That is why a shop waits');
+  for (const sentence of MONEY_LESSON.twice) expect(why).toContain(sentence);
   expect(shares).toEqual([{ 'node-3': 70 }, { 'node-3': 20 }]);
   expect(await seriousFaults(page)).toEqual([]);
   // The browser logs the node's refusal.
