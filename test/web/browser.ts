@@ -97,7 +97,8 @@ export async function visit(
   });
   page.on('request', (request) => {
     requests.push(request.url());
-    if (new URL(request.url()).hostname !== '127.0.0.1') faults.push(`requested ${request.url()}`);
+    // A file, a blob and a data URL have no host.
+    if (!['127.0.0.1', ''].includes(new URL(request.url()).hostname)) faults.push(`requested ${request.url()}`);
   });
   await prepare?.(page);
   await page.goto(`${node.url}/${path}`);

@@ -64,24 +64,28 @@ function removeFeatures(names: readonly string[]): void {
 }
 
 /** Returns the source of each built script of a page, keyed by file name. */
-export function scriptsOf(page: keyof typeof BROWSERS): ReadonlyMap<string, string> {
+export function scriptsOf(page: 'page' | 'phones'): ReadonlyMap<string, string> {
   const folder = page === 'page' ? 'dist/page/assets/' : 'dist/phones/';
   const names = readdirSync(folder).filter((name) => name.endsWith('.js'));
   return new Map(names.map((name) => [name, readFileSync(folder + name, 'utf8')]));
 }
 
 /**
- * Simulates the oldest supported browsers by removing from Chromium the features that any of them lacks. Only features
- * whose names occur in the page's scripts are removed.
+ * Returns a script that simulates the oldest supported browsers by removing from Chromium the features that any of them
+ * lacks. Only features whose names occur in `scripts` are removed.
  */
-export async function makeOld(context: BrowserContext, page: keyof typeof BROWSERS): Promise<void> {
-  const words = new Set([...scriptsOf(page).values()].flatMap((script) => script.match(/[\w$]+/g)));
+export function ageingScript(page: keyof typeof BROWSERS, scripts: Iterable<string>): string {
+  const words = new Set([...scripts].flatMap((script) => script.match(/[\w$]+/g)));
   const missing = missingIn(BROWSERS[page]).filter((name) => words.has(/(\w+?)(_static)?$/.exec(name)![1]!));
-  await context.addInitScript(removeFeatures, missing);
+  return `(${String(removeFeatures)})(${JSON.stringify(missing)});\n`;
+}
+
+export async function makeOld(context: BrowserContext, page: 'page' | 'phones'): Promise<void> {
+  const ageing = ageingScript(page, scriptsOf(page).values());
+  await context.addInitScript(ageing);
   // Init scripts do not run in workers, so prepend the same code to each worker script.
   await context.route(/worker-[\w-]+\.js|mine\.js/, async (route) => {
     const response = await route.fetch();
-    const script = `(${String(removeFeatures)})(${JSON.stringify(missing)});\n${await response.text()}`;
-    await route.fulfill({ response, body: script });
+    await route.fulfill({ response, body: ageing + (await response.text()) });
   });
 }

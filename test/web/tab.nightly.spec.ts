@@ -1,0 +1,129 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import type { Browser } from 'playwright-core';
+import { transformSync } from 'rolldown/utils';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { BROWSERS } from '../../src/common/browsers.js';
+import { run } from '../support/cli-rig.js';
+import { removableDirectory } from '../support/removable-directory.js';
+import { waitFor } from '../support/wait.js';
+import { openBrowser } from './browser.js';
+import { play } from './chapters.js';
+import { button } from './lab-controls.js';
+import { ageingScript } from './old-browser.js';
+import { BROKEN_GERMAN, BROKEN_TEXT, FIRST_LESSON, MONEY_LESSON } from './summaries.js';
+import { copyWith, partOf, Tab, TAB_FILE } from './tab.js';
+
+let browser: Browser;
+const files = removableDirectory();
+beforeAll(async () => {
+  browser = await openBrowser();
+});
+afterAll(async () => {
+  await browser.close();
+  files.remove();
+});
+
+/** Posts an entry through the page, and resolves with its id when all nodes have it in a block. */
+async function post(tab: Tab, text: string): Promise<string> {
+  await tab.page.locator('#entry').fill(text);
+  await button(tab.page, 'Post to node-1').click();
+  await tab.page.getByText(/^All 3 nodes agree on block [1-9]/).waitFor();
+  return waitFor('block 1 has the entry', async () => {
+    const { transactions } = await tab.nodes[0].block(1);
+    return transactions.find(({ data }) => data === text)?.id;
+  });
+}
+
+it('minichain.html runs on a static host under a sub-path, and saves a proof that `minichain verify` accepts', async () => {
+  const path = '/school/class%207/minichain.html';
+  const requested: (string | undefined)[] = [];
+  const host = createServer((request, response) => {
+    requested.push(request.url);
+    response.setHeader('content-type', 'text/html').end(readFileSync(TAB_FILE));
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => void host.close());
+  await once(host, 'listening');
+  const file = `http://127.0.0.1:${(host.address() as AddressInfo).port}${path}`;
+  const tab = await Tab.open(browser, { file });
+  onTestFinished(() => tab.close());
+  const { page } = tab;
+
+  const text = 'Grüße aus 東京';
+  await tab.goTo(`#/entry/${await post(tab, text)}`);
+  const saving = page.waitForEvent('download');
+  await button(page, 'JSON').click();
+  const download = await saving;
+  const proof = join(files.path, download.suggestedFilename());
+  await download.saveAs(proof);
+  expect(await run(['verify', proof])).toMatchObject({ code: 0, out: expect.stringContaining(text) as unknown });
+
+  await page.getByRole('link', { name: 'Start the lesson' }).click();
+  await page.getByRole('heading', { name: '1 A block' }).waitFor();
+  expect(page.url().replace(/#.*/, '')).toBe(`${file}?learn=1`);
+  expect(requested).toEqual([path]);
+  expect(tab.takeFaults()).toEqual([]);
+});
+
+it('minichain.html needs only the syntax and the features of its oldest supported browsers', async () => {
+  const script = String(partOf('script'));
+  const forTarget = (target: string | string[]): string => transformSync('workers.js', script, { target }).code;
+  // A difference between two texts of this length would take minutes to print.
+  expect(forTarget(BROWSERS.tab) === forTarget('esnext')).toBe(true);
+
+  const ageing = ageingScript('tab', [script, readFileSync(TAB_FILE, 'utf8')]);
+  const tab = await Tab.open(browser, {
+    file: copyWith(files.path, 'script', ageing + script),
+    prepare: (page) => page.addInitScript(ageing),
+  });
+  onTestFinished(() => tab.close());
+  await tab.goTo(`#/entry/${await post(tab, 'from an old browser')}`);
+  await button(tab.page, 'Check it here').click();
+  await tab.page.getByText('✓ The proof is valid.').waitFor();
+
+  await tab.newChain({ coins: true, maturity: 1 });
+  const [one, , three] = tab.nodes;
+  await one.mine(2, { to: 'alice' });
+  await one.pay({ from: 'alice', to: 'bob', amountCents: 100 });
+  await expect.poll(() => three.balance('bob')).toMatchObject({ spendableCents: 100 });
+  expect(tab.takeFaults()).toEqual([]);
+});
+
+describe('the lessons in minichain.html', () => {
+  let tab: Tab;
+  beforeAll(async () => {
+    tab = await Tab.open(browser, { locale: 'de' });
+  });
+  afterEach(() => tab.checkNoFaults());
+  afterAll(() => tab.close());
+
+  // tab.spec.ts plays the first chapter.
+  it.each(FIRST_LESSON.slice(1))('chapter %d (%s) plays to its end', async (number, title, summary) => {
+    await tab.openChapter(number, `${number} ${title}`);
+    const text = await play(tab.page);
+    expect(text).toMatch(summary);
+    expect(text).not.toMatch(BROKEN_GERMAN);
+  });
+
+  it("the chapters about money play to their ends, and the nodes return to the reader's chain", async () => {
+    const { network, key } = await tab.nodes[0].status();
+    const { source, paying, fees, twice } = MONEY_LESSON;
+    for (const [number, language, sentences] of [
+      [1, 'de', source],
+      [2, 'de', paying],
+      [3, 'en', fees],
+      [4, 'en', twice],
+    ] as const) {
+      await tab.openChapter(10 + number, new RegExp(`^${number} `));
+      await tab.speak(language);
+      const text = await play(tab.page, 1);
+      for (const sentence of sentences) expect(text).toContain(sentence);
+      expect(text).not.toMatch(BROKEN_TEXT);
+    }
+    await tab.page.locator('.learn').getByRole('link', { name: 'Close', exact: true }).click();
+    await expect.poll(() => tab.nodes[0].status()).toMatchObject({ network, key });
+  });
+});
