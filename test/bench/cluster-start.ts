@@ -13,7 +13,7 @@ export async function run(): Promise<Report> {
   const bare: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     bare.push(await bareStarts());
-    ours.push(await clusterStart());
+    ours.push(await withCluster((startMs) => performance.now() - startMs));
   }
   return {
     name: `launch of three nodes, medians of ${ROUNDS} rounds`,
@@ -29,7 +29,8 @@ export async function run(): Promise<Report> {
   };
 }
 
-async function clusterStart(): Promise<number> {
+/** Starts `minichain cluster` on its default ports, and calls `measure` once its nodes are connected. */
+export async function withCluster<T>(measure: (startMs: number) => T | Promise<T>): Promise<T> {
   const directory = removableDirectory();
   const startMs = performance.now();
   const child = spawn(process.execPath, ['scripts/minichain.mjs', 'cluster', '--data-dir', directory.path], {
@@ -37,7 +38,7 @@ async function clusterStart(): Promise<number> {
   });
   try {
     await waitForOutput(child, /nodes connected in/);
-    return performance.now() - startMs;
+    return await measure(startMs);
   } finally {
     child.kill('SIGINT');
     if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');

@@ -44,7 +44,7 @@ const all = readdirSync(new URL('.', import.meta.url))
   .filter((file) => file.endsWith('.ts') && !file.endsWith('.spec.ts'))
   .map((file) => file.slice(0, -3))
   .filter((name) => !SUPPORT.has(name));
-const NEEDS_BROWSER = new Set(['page', 'busy-page']);
+const NEEDS_BROWSER = new Set(['page', 'busy-page', 'tab']);
 const short = all.filter((name) => !LONG.has(name) && !NEEDS_BROWSER.has(name));
 const USAGE = `npm run bench [-- [--json FILE] [--seconds N] name ...]
   names: ${short.join(', ')}; by default all of these
@@ -85,6 +85,7 @@ save();
 
 const runOne = fileURLToPath(new URL('run-one.mjs', import.meta.url));
 build();
+if (wanted.includes('tab')) build('build:tab');
 const output = compile(['test/bench', 'test/sim', 'test/web'], '.bench');
 
 /** @returns {Promise<import('./report.js').Report>} */

@@ -23,6 +23,6 @@ export function compile(folders, name) {
 }
 
 /** Builds dist/, for programs that start nodes. */
-export function build() {
-  execFileSync('npm', ['run', '--silent', 'build'], { stdio: 'inherit' });
+export function build(script = 'build') {
+  execFileSync('npm', ['run', '--silent', script], { stdio: 'inherit' });
 }
