@@ -99,7 +99,7 @@ describe('minichain.html, opened from the disk', () => {
     for (const worker of page.workers()) expect(await worker.evaluate(request, `${url}/worker`)).toBe('error');
     expect(paths).toEqual(['/without-policy']);
 
-    // The other tests rely on hearing of an error in any worker, including those that the cluster's worker has started.
+    // The other tests rely on hearing of an error in any worker.
     const names = await Promise.all(page.workers().map((worker) => worker.evaluate(() => self.name)));
     expect(names).toEqual(expect.arrayContaining(['cluster', 'node-1', 'node-2', 'node-3']));
     for (const worker of page.workers()) await worker.evaluate(() => console.error(`error in ${self.name}`));

@@ -5,14 +5,15 @@ import type { Frame } from './wire.js';
 
 export interface StartCluster {
   readonly kind: 'start-cluster';
-  /** The source of the workers' script, from which the cluster starts the nodes. */
-  readonly script: string;
   /** SQLite's WebAssembly. */
   readonly sqlite: ArrayBuffer;
 }
 
+/** The page passes this to a new worker. In WebKit, a worker cannot start another one if the file is opened from disk. */
 export interface StartNode {
   readonly kind: 'start-node';
+  /** Carries all further messages between the cluster and the node. */
+  readonly port: MessagePort;
   readonly config: NodeConfig;
   readonly sqlite: ArrayBuffer;
   readonly keySeed: Uint8Array;
@@ -25,15 +26,19 @@ type Visibility = { readonly kind: 'visibility'; readonly isHidden: boolean };
 /** What a node's process and its parent would send over their IPC channel. */
 type Lab = { readonly kind: 'lab'; readonly message: unknown };
 
-export type ToCluster = StartCluster | Framed | Visibility;
-export type FromCluster = Framed | { readonly kind: 'up' } | { readonly kind: 'failed'; readonly reason: string };
-
-export type ToNodeWorker =
-  | StartNode
+export type ToCluster =
+  | StartCluster
   | Framed
   | Visibility
-  | Lab
-  | { readonly kind: 'signal'; readonly signal: NodeJS.Signals };
+  | { readonly kind: 'node-failed'; readonly nodeId: string; readonly reason: string };
+export type FromCluster =
+  | Framed
+  | StartNode
+  | { readonly kind: 'end-node'; readonly nodeId: string }
+  | { readonly kind: 'up' }
+  | { readonly kind: 'failed'; readonly reason: string };
+
+export type ToNodeWorker = Framed | Visibility | Lab | { readonly kind: 'signal'; readonly signal: NodeJS.Signals };
 export type FromNodeWorker =
   | Framed
   | Lab

@@ -1,4 +1,4 @@
-import type { FromCluster, ToCluster } from '../cluster-messages.js';
+import type { FromCluster, StartNode, ToCluster } from '../cluster-messages.js';
 import { Endpoint, fetchOver } from '../wire.js';
 
 /** A browser that runs out of memory may end a worker without any event. */
@@ -11,7 +11,7 @@ interface ClusterListener {
 }
 
 /**
- * Starts the worker that runs the cluster, and points the page's `fetch` at its nodes.
+ * Starts the cluster's worker and the workers that it asks for, and points the page's `fetch` at the nodes.
  * @throws Error if the file is incomplete, or if the browser refuses the worker.
  */
 export async function startCluster(listener: ClusterListener): Promise<void> {
@@ -19,18 +19,31 @@ export async function startCluster(listener: ClusterListener): Promise<void> {
   // SQLite comes last in the file, so its absence reveals a cut before the script is read.
   const sqlite = await unpack('sqlite').arrayBuffer();
   const script = await unpack('script').text();
-  const worker = new Worker(URL.createObjectURL(new Blob([script], { type: 'text/javascript' })), { name: 'cluster' });
+  const scriptUrl = URL.createObjectURL(new Blob([script], { type: 'text/javascript' }));
+  const worker = new Worker(scriptUrl, { name: 'cluster' });
   const post = (message: ToCluster): void => worker.postMessage(message, []);
   const endpoint = new Endpoint((frame) => post({ kind: 'frame', frame }));
   globalThis.fetch = fetchOver(endpoint);
 
+  const nodes = new Map<string, Worker>();
+  const startNode = (start: StartNode): void => {
+    const { nodeId } = start.config.node;
+    const node = new Worker(scriptUrl, { name: nodeId });
+    nodes.set(nodeId, node);
+    // A node reports its own errors, so this is a worker that could not load.
+    node.addEventListener('error', (event) => {
+      event.preventDefault();
+      post({ kind: 'node-failed', nodeId, reason: reasonOf(event) });
+    });
+    node.postMessage(start, [start.port]);
+  };
+
   const fail = (reason: string): void => {
     endStart();
-    worker.terminate();
+    for (const each of [worker, ...nodes.values()]) each.terminate();
     listener.failed(reason);
   };
-  // The event has no message if the script could not be loaded.
-  const onError = ({ message }: ErrorEvent): void => fail(message || 'the worker could not start');
+  const onError = (event: ErrorEvent): void => fail(reasonOf(event));
   const timer = setTimeout(() => fail(`no response within ${START_TIMEOUT_MS / 1_000} s`), START_TIMEOUT_MS);
   const endStart = (): void => {
     clearTimeout(timer);
@@ -39,6 +52,8 @@ export async function startCluster(listener: ClusterListener): Promise<void> {
   worker.addEventListener('error', onError);
   worker.addEventListener('message', ({ data }: MessageEvent<FromCluster>) => {
     if (data.kind === 'frame') endpoint.receive(data.frame);
+    else if (data.kind === 'start-node') startNode(data);
+    else if (data.kind === 'end-node') nodes.get(data.nodeId)?.terminate();
     else if (data.kind === 'failed') fail(data.reason);
     else {
       endStart();
@@ -46,10 +61,15 @@ export async function startCluster(listener: ClusterListener): Promise<void> {
     }
   });
 
-  post({ kind: 'start-cluster', script, sqlite });
+  post({ kind: 'start-cluster', sqlite });
   const postVisibility = (): void => post({ kind: 'visibility', isHidden: document.hidden });
   postVisibility();
   document.addEventListener('visibilitychange', postVisibility);
+}
+
+/** The event has no message if the script could not be loaded. */
+function reasonOf({ message }: ErrorEvent): string {
+  return message || 'the worker could not start';
 }
 
 /** The packed parts follow the page's script, so that a slow download already shows a text. */

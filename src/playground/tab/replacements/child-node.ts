@@ -3,31 +3,42 @@ import { join } from 'node:path';
 import type * as ports from '../../../cli/open/check-ports.js';
 import { DATABASE_FILE, NODE_KEY_FILE } from '../../../node/base/storage/data-files.js';
 import type * as original from '../../cluster/child-node.js';
-import type { FromNodeWorker, ToNodeWorker } from '../cluster-messages.js';
+import type { FromCluster, FromNodeWorker, ToNodeWorker } from '../cluster-messages.js';
 import { Switch, type Host } from '../wire.js';
 import { findFile, writeOut } from './fs.js';
 
 /** A node that does not hand over its database in this time is ended without it. */
 const KILL_MS = 5_000;
 
-const running = new Set<Worker>();
+interface RunningNode {
+  post(message: ToNodeWorker): void;
+  end(end: original.ChildEnd): void;
+}
+
+const toPage = (message: FromCluster, transfer: Transferable[] = []): void => postMessage(message, { transfer });
+
+const running = new Map<string, RunningNode>();
 let isHidden = false;
 
 /** What the nodes' workers share. run-cluster.ts fills it in. */
 export const machine = {
-  scriptUrl: '',
   sqlite: new ArrayBuffer(0),
   network: new Switch(),
   setHidden(value: boolean): void {
     isHidden = value;
-    for (const worker of running) worker.postMessage({ kind: 'visibility', isHidden } satisfies ToNodeWorker);
+    for (const node of running.values()) node.post({ kind: 'visibility', isHidden });
+  },
+  fail(nodeId: string, errorLine: string): void {
+    running.get(nodeId)?.end({ code: 1, signal: null, errorLine });
   },
 };
 
 export class ChildNode implements Pick<original.ChildNode, keyof original.ChildNode> {
   readonly #ended = Promise.withResolvers<original.ChildEnd>();
   readonly ended = this.#ended.promise;
-  readonly #worker: Worker;
+  readonly #nodeId: string;
+  readonly #port: MessagePort;
+  #isRunning = true;
   readonly #host: Host = (frame) => this.#post({ kind: 'frame', frame });
   #listener: ((message: unknown) => void) | undefined;
 
@@ -37,9 +48,11 @@ export class ChildNode implements Pick<original.ChildNode, keyof original.ChildN
     const keySeed = findFile(keyFile) ?? crypto.getRandomValues(new Uint8Array(32));
     writeOut(keyFile, keySeed);
 
-    this.#worker = new Worker(machine.scriptUrl, { name: nodeId });
-    running.add(this.#worker);
-    this.#worker.addEventListener('message', ({ data }: MessageEvent<FromNodeWorker>) => {
+    const { port1, port2: port } = new MessageChannel();
+    this.#nodeId = nodeId;
+    this.#port = port1;
+    running.set(nodeId, { post: (message) => this.#post(message), end: (end) => this.#end(end) });
+    this.#port.addEventListener('message', ({ data }: MessageEvent<FromNodeWorker>) => {
       if (data.kind === 'frame') machine.network.forward(this.#host, data.frame);
       else if (data.kind === 'lab') this.#listener?.(data.message);
       else {
@@ -47,12 +60,9 @@ export class ChildNode implements Pick<original.ChildNode, keyof original.ChildN
         this.#end(data.end);
       }
     });
-    // A node reports its own errors, so this is a worker that could not load.
-    this.#worker.addEventListener('error', (event) => {
-      event.preventDefault();
-      this.#end({ code: 1, signal: null, errorLine: event.message });
-    });
-    this.#post({ kind: 'start-node', config, sqlite: machine.sqlite, keySeed, database: findFile(databaseFile) });
+    this.#port.start();
+    const database = findFile(databaseFile);
+    toPage({ kind: 'start-node', port, config, sqlite: machine.sqlite, keySeed, database }, [port]);
     this.#post({ kind: 'visibility', isHidden });
   }
 
@@ -62,7 +72,7 @@ export class ChildNode implements Pick<original.ChildNode, keyof original.ChildN
 
   send(message: unknown): boolean {
     this.#post({ kind: 'lab', message });
-    return running.has(this.#worker);
+    return this.#isRunning;
   }
 
   kill(signal: NodeJS.Signals): void {
@@ -71,12 +81,16 @@ export class ChildNode implements Pick<original.ChildNode, keyof original.ChildN
   }
 
   #post(message: ToNodeWorker): void {
-    this.#worker.postMessage(message);
+    this.#port.postMessage(message, []);
   }
 
   #end(end: original.ChildEnd): void {
-    this.#worker.terminate();
-    running.delete(this.#worker);
+    // The timer of a kill may fire when the node's next worker is already running.
+    if (!this.#isRunning) return;
+    this.#isRunning = false;
+    this.#port.close();
+    toPage({ kind: 'end-node', nodeId: this.#nodeId });
+    running.delete(this.#nodeId);
     machine.network.drop(this.#host);
     this.#ended.resolve(end);
   }

@@ -1,11 +1,11 @@
 import { Endpoint, type Host } from '../wire.js';
 
-let uplink: Host = (frame) => postMessage({ kind: 'frame', frame });
+let uplink: Host | undefined;
 
-/** This worker's connections. A node's frames go to the cluster. */
-export const endpoint = new Endpoint((frame) => uplink(frame));
+/** This worker's connections. */
+export const endpoint = new Endpoint((frame) => uplink?.(frame));
 
-/** For the cluster, whose frames go straight to its own switch. */
+/** A worker calls this before it connects or listens. */
 export function routeFramesTo(host: Host): void {
   uplink = host;
 }

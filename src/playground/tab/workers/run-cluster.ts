@@ -16,8 +16,7 @@ const STOP_TIMEOUT_MS = 10_000;
 const post = (message: FromCluster): void => postMessage(message);
 
 /** @returns the receiver of all further messages from the page. */
-export function runCluster({ script, sqlite }: StartCluster): (message: ToCluster) => void {
-  machine.scriptUrl = URL.createObjectURL(new Blob([script], { type: 'text/javascript' }));
+export function runCluster({ sqlite }: StartCluster): (message: ToCluster) => void {
   machine.sqlite = sqlite;
   const page: Host = (frame) => post({ kind: 'frame', frame });
   const own: Host = (frame) => queueMicrotask(() => endpoint.receive(frame));
@@ -36,6 +35,7 @@ export function runCluster({ script, sqlite }: StartCluster): (message: ToCluste
   return (message) => {
     if (message.kind === 'frame') machine.network.forward(page, message.frame);
     else if (message.kind === 'visibility') machine.setHidden(message.isHidden);
+    else if (message.kind === 'node-failed') machine.fail(message.nodeId, message.reason);
   };
 }
 

@@ -14,10 +14,10 @@ import type { FromNodeWorker, StartNode, ToNodeWorker } from '../cluster-message
 import { loadSqlite } from '../replacements/better-sqlite3.js';
 import { runUnlessPaused, setPaused } from '../replacements/timers.js';
 import { channelOn } from '../channel.js';
-import { endpoint } from './endpoint.js';
+import { endpoint, routeFramesTo } from './endpoint.js';
 import { limitContinuousMining } from './mining-limit.js';
 
-const post = (message: FromNodeWorker): void => postMessage(message);
+type Post = (message: FromNodeWorker) => void;
 
 /** Keeps its content when the node closes it, so that the node's next worker can start with it. */
 class KeptDatabase extends SqliteConnection {
@@ -36,17 +36,23 @@ class KeptDatabase extends SqliteConnection {
 class ParentChannel extends EventEmitter {
   readonly connected = true;
 
+  constructor(private readonly post: Post) {
+    super();
+  }
+
   send(message: unknown): boolean {
-    post({ kind: 'lab', message });
+    this.post({ kind: 'lab', message });
     return true;
   }
 }
 
 /** @returns the receiver of all further messages from the cluster. */
 export async function runNode(start: StartNode): Promise<(message: ToNodeWorker) => void> {
+  const post: Post = (message) => start.port.postMessage(message, []);
+  routeFramesTo((frame) => post({ kind: 'frame', frame }));
   await loadSqlite(start.sqlite);
   const database = new KeptDatabase(start.database ? Buffer.from(start.database) : ':memory:');
-  const parent = new ParentChannel();
+  const parent = new ParentChannel(post);
   let hasEnded = false;
   // This runs between two tasks, when no transaction is open. A real SIGKILL can also strike inside one.
   const exit = (end: ChildEnd): void => {
