@@ -71,7 +71,8 @@ export class Tab {
       async ([address, options]) => {
         const response = await fetch(address, options);
         const { status, statusText } = response;
-        return { status, statusText, headers: [...response.headers], bytes: [...(await response.bytes())] };
+        const bytes = [...new Uint8Array(await response.arrayBuffer())];
+        return { status, statusText, headers: [...response.headers], bytes };
       },
       [url, request] as const,
     );
