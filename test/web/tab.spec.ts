@@ -64,7 +64,14 @@ describe('minichain.html, opened from the disk', () => {
     await page.getByText('Real nodes run inside this tab, and a reload forgets their chain.').waitFor();
     await button(page, 'Licences').click();
     const licences = await page.locator('#licences:popover-open').innerText();
-    for (const name of ['minichain', 'SQLite', '@nestjs/core', 'fastify', 'preact', 'readable-stream']) {
+    for (const name of [
+      'minichain',
+      '@sqlite.org/sqlite-wasm',
+      '@nestjs/core',
+      'fastify',
+      'preact',
+      'readable-stream',
+    ]) {
       expect(licences).toMatch(new RegExp(`^${name}\\b`, 'm'));
     }
     expect(licences).toContain('Permission is hereby granted');
