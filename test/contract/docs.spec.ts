@@ -8,7 +8,11 @@ import { OTHER_VARIABLES } from '../../src/node/base/config/read-settings.js';
 import { SETTINGS } from '../../src/node/base/config/schema.js';
 import { exportedSeries } from '../support/exported-series.js';
 
-const PAGES = globSync(['*.md', '{docs,proto,test}/*.md', '{examples,src/consensus,src/node}/**/*.md']).sort();
+const PAGES = globSync([
+  '*.md',
+  '{docs,proto,test,test/bench}/*.md',
+  '{examples,src/consensus,src/node}/**/*.md',
+]).sort();
 const textOf = (page: string): string => readFileSync(page, 'utf8');
 const ALL = PAGES.map(textOf).join('\n');
 
