@@ -38,6 +38,7 @@ describe.each([
   ['security.md', 30],
   ['Attacks without a known remaining risk', 20],
   ['guarantees.md', 10],
+  ['coins.md', 10],
   ['minichain.html', 5],
 ])('%s', (heading, minClaims) => {
   const claims = claimsOf(heading);
