@@ -261,7 +261,7 @@ async function keepDialling(node: Node, address: string): Promise<never> {
     const client = new grpc.Client(address, grpc.credentials.createInsecure(), GRPC_OPTIONS);
     const stream = client.makeBidiStreamRequest(Connect.path, Connect.requestSerialize, Connect.responseDeserialize);
     const reason = await converse(node, stream, true);
-    // After "banned: RULE", each further dial is told of the same ban in other words.
+    // After "banned: RULE", the peer reports the same ban in other words at each further dial.
     const isSameBan = reason.startsWith('banned') && lastReason.startsWith('banned');
     if (reason !== lastReason && !isSameBan) say(...adviceFor(address, reason));
     lastReason = reason;

@@ -105,7 +105,7 @@ describe('follow', () => {
     expect(await firstOf(client, {})).toEqual(['http-503', 'unreachable', 'not-a-node']);
   });
 
-  it('retries every refusal with isPatient, and otherwise throws it', async () => {
+  it('retries after a 404 or 500 only with isPatient, and throws without it', async () => {
     const refusals = (): Response[] => [404, 500].map((status) => new Response('{}', { status }));
     expect(await firstOf(behindProxy(...refusals()), { isPatient: true })).toEqual(['http-404', 'http-500']);
     await expect(firstOf(behindProxy(...refusals()), {})).rejects.toMatchObject({ code: 'http-404' });

@@ -23,7 +23,10 @@ interface Group {
 export class SharedPosts {
   #open: Group | undefined;
 
-  /** @param post resolves with one acknowledgement per entry, or with none if they cannot be posted together. */
+  /**
+   * @param post sends one list, and returns an acknowledgement for each entry. An empty result means that each caller
+   * must post its own entry.
+   */
   constructor(private readonly post: (entries: readonly SharedEntry[]) => Promise<readonly Acknowledgement[]>) {}
 
   /**

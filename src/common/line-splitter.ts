@@ -15,7 +15,7 @@ const UTF16_MARK = /^(\xff\xfe|\xfe\xff)/;
 // oxlint-disable-next-line no-control-regex
 const UTF16_TEXT = /^([\t -~]\0){4}|^([\t -~]\0)+[ -~]\0$|(^|\0)\r\0$/;
 
-/** What to tell the sender of input that is not made of UTF-8 lines. */
+/** The advice for a sender whose input is not made of UTF-8 lines. */
 export const FORMAT_ADVICE = {
   utf16: 'is UTF-16: convert it with `iconv -f UTF-16 -t UTF-8`',
   'cr-endings': "has CR line endings: convert them with `tr '\\r' '\\n'`",

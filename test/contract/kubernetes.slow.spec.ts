@@ -337,7 +337,7 @@ describe.skipIf(kubectl.isMissing)(`the members overlay${kubectl.note}`, () => {
     expect(selects(variant.only('PodDisruptionBudget').selector, labels)).toBe(true);
   });
 
-  it("runs the guard with the node's image and privileges, outside the services but with access to REST", () => {
+  it("gives the guard the node's image and privileges, lets it reach REST, and routes no service to it", () => {
     const { metadata, spec } = variant.only('Deployment').template;
     const { image, securityContext } = variant.container;
     expect(spec.containers).toMatchObject([{ image, securityContext }]);

@@ -48,7 +48,8 @@ describe('terminal cells', () => {
     );
   });
 
-  it('limits the number of combining marks on one character', () => {
-    expect(cutEnd(`a${'\u0301'.repeat(1_000)}bcd`, 3).length).toBeLessThan(20);
+  it('keeps accents, but ends before a character with a long run of combining marks', () => {
+    expect(cutEnd('a\u0301b\u0301cde', 3)).toBe('a\u0301b\u0301…');
+    expect(cutEnd(`a\u0301b${'\u0301'.repeat(1_000)}cde`, 3)).toBe('a\u0301…');
   });
 });

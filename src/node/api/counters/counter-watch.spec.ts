@@ -45,7 +45,7 @@ it('warns about the pages of the database', () => {
   expect(warnings()).toEqual([expect.stringContaining('100 % of the database pages are used')]);
 });
 
-it('logs a warning again with each further percent', async () => {
+it('logs one warning at 75 %, and another each time the percentage rises', async () => {
   const lastId = vi.spyOn(node.chain.blocks, 'lastId', 'get');
   for (const ratio of [0.749, 0.751, 0.759, 0.761]) {
     lastId.mockReturnValue(Math.round(ratio * MAX_BLOCK_ID));

@@ -87,7 +87,7 @@ export class CounterWatch implements Service {
     });
   }
 
-  /** A warning contains the percentage, so it is logged again with each further percent. */
+  /** A warning contains the percentage, so it is logged again whenever that rises. */
   #logNewWarnings(): void {
     const { warnings } = this;
     for (const text of warnings) if (!this.#logged.includes(text)) this.#log.warn(text);

@@ -10,7 +10,7 @@ const NEARLY_FOR_SHIPPERS = /^[^?]*\/(?:ingest|v1\/logs)/;
 /** These details quote the URL, which may contain a secret. */
 const QUOTES_URL = 'invalid-request';
 
-/** Tells the operator of each refused batch, because senders drop such batches without showing the response. */
+/** Reports each refused batch to the operator, because senders drop such batches without showing the response. */
 export class RefusedBatches {
   readonly #count: Counter<'kind'>;
 

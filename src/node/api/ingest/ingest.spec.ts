@@ -135,7 +135,7 @@ describe('POST /ingest', () => {
     expect(lines).toEqual(['{"key":"방"}', expect.toBeOneOf(['똠', btoa('\x8c\x63')]), '{"id":"방"}']);
   });
 
-  it('tells the operator of refused batches, keeps Retry-After short, and takes a token under any host name', async () => {
+  it('reports refused batches to the operator, keeps Retry-After short, and takes a token under any host name', async () => {
     const file = join(temporaryDirectory(), 'tokens');
     const [app, viewer] = ['5f0c1d9e7a2b48c6b3e1f4a7d8902c55', '6e1d2c8f7a2b48c6b3e1f4a7d8902c66'];
     writeFileSync(file, `app ${app} 1kB\nviewer ${viewer} scope=read\n`, { mode: 0o600 });

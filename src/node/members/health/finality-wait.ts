@@ -25,7 +25,8 @@ export class FinalityWait {
   }
 
   start(finalBlock: () => BlockNode): void {
-    // Events cannot replace the poll: during a reorganisation, entries are briefly in neither the chain nor the mempool.
+    // During a reorganisation, entries are briefly in neither the chain nor the mempool. An event listener would then
+    // see nothing waiting and restart the wait, so this polls instead.
     this.#timer = every(this.deps.clock, POLL_MS, () => (this.#waitingSinceMs = this.#startOfWaitMs(finalBlock())));
   }
 

@@ -20,7 +20,7 @@ const HASH: OtsStep = { op: 'sha256' };
 
 type Chain = Pick<ChainService, 'nodeAt' | 'isActive'>;
 
-/** One computation over the blocks up to `tip`. */
+/** What the steps of computing one root or path share. The tree has the blocks from the genesis to `tip`. */
 interface Walk {
   readonly tip: BlockNode;
   readonly slice: Slice;

@@ -22,7 +22,10 @@ describe('short ids', () => {
     for (const position of [0, 1, 2]) expect(shortIdAt(other, position)).not.toBe(shortIdAt(one, position));
   });
 
-  it('are empty for an empty list of ids', () => {
-    expect(shortIdsOf(counting(0), [])).toHaveLength(0);
+  it.each([0, 1, 200])('take five bytes each, and differ, for a list of %d ids', (length) => {
+    const ids = Array.from({ length }, (_, n) => counting(n));
+    const shortIds = shortIdsOf(counting(0), ids);
+    expect(shortIds).toHaveLength(5 * length);
+    expect(new Set(ids.map((_, position) => shortIdAt(shortIds, position))).size).toBe(length);
   });
 });

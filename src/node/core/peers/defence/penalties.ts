@@ -128,7 +128,7 @@ export class Penalties {
   }
 }
 
-/** A peer is not told of smaller penalties when it gets them, so the detail says that they have added up. */
+/** Smaller penalties are not reported to the peer, so the detail says that they have added up. */
 function causeOf(code: PenaltyCode, message: string, peer: Peer | undefined): string {
   if (peer === undefined && HANDSHAKE_MISTAKES.has(code)) return `too many failed handshakes; the last: ${message}`;
   const points = PENALTIES[code];
