@@ -10,6 +10,9 @@
  * A complaint proves nothing. The member itself may be the slow one, or it may lie to get the role. A member with a
  * lasting complaint is therefore passed over, as long as a quorum of others is content. A complaint for a follower ends
  * terms like any other, but does not count against the member, because any peer can cause one.
+ *
+ * Members can disagree about a term. One that has just started takes an old complaint for a new one, and gives up before
+ * the others. A proposer whose own timeout has grown more than the others' resigns too late, and is reported.
  */
 import type { LiveMember } from './presence.js';
 
