@@ -29,7 +29,7 @@ export function mempoolCommand(terminal: Terminal): Command {
   return withWatch(
     clientCommand(
       'mempool',
-      'list the pending entries in the order in which they will be mined',
+      'list the pending entries in the order in which they will be mined, and any payments',
       'print the REST response body unchanged, or the events with --follow',
     ),
   )

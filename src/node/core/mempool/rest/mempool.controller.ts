@@ -42,7 +42,7 @@ export class MempoolController {
 
   @Get('mempool')
   @Reads({ query: pageQuerySchema })
-  @ApiOperation({ summary: 'Entries waiting to be mined' })
+  @ApiOperation({ summary: 'Entries, and any payments, waiting to be mined' })
   @ApiOkResponse({ description: 'Totals, and a page of the entries', standardSchema: mempoolPageSchema })
   getMempool(@Query({ schema: pageQuerySchema }) query: z.infer<typeof pageQuerySchema>): StreamableFile {
     const { offset = 0, limit = DEFAULT_ENTRIES, author } = query;
