@@ -54,16 +54,15 @@ describe('the lab of a real cluster', () => {
     await waitFor('node-1 logs the reorganisation', () => /node-1 \|.*Reorganisation after block/.test(cluster.output));
   });
 
-  it('produces a fork and a reorganisation with two commands', async () => {
+  it('partitions and heals the network with two commands', async () => {
     const cut = await cluster.command(1, 'lab', 'partition', 'node-1', '/', 'node-2,node-3');
     expect(cut).toMatchObject({
       code: 0,
       text: expect.stringContaining('The network is cut: node-1 / node-2, node-3'),
     });
-    await cluster.mine(1, 1);
-    const winner = await cluster.mine(2, 2);
+    await cluster.connected(1, 0);
     expect(await cluster.command(2, 'lab', 'heal')).toMatchObject({ code: 0 });
-    await cluster.agree(winner, 1, 2, 3);
+    await cluster.connected(1, 2);
   });
 
   it('keeps a killed node down until any other node starts it', async () => {
