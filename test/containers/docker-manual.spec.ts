@@ -1,100 +1,13 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, inject, it, onTestFinished } from 'vitest';
-import { freePort } from '../support/free-port.js';
-import { fencesOf } from '../support/manual.js';
-import { removableDirectory } from '../support/removable-directory.js';
+import { expect, it } from 'vitest';
 import { describeWithEngine } from './cluster.js';
-import { ComposeProject, manual, runShell } from './compose-project.js';
+import { ComposeProject } from './compose-project.js';
 
-const GUIDE = 'docs/members.md';
-const POLL = { timeout: 90_000, interval: 500 };
-
-// members.spec.ts runs the commands for members.
 describeWithEngine('docs/docker.md', () => {
-  it('starts plain nodes, adds TLS, renews certificates, upgrades, restores and reindexes', async () => {
-    const project = await ComposeProject.create('plain');
-    expect(await project.run('docker compose version')).toMatch(/^Docker Compose version/);
-    await project.run(manual('--scale node=3'));
-
-    project.variables['MINICHAIN_HTTP_WRITE_TOKEN'] = 'until-the-manual-sets-one';
-    await project.run(`${manual('compose.tls.yml')}docker compose up -d --wait node1`);
-    const certificate = (): Promise<string> => project.run('docker compose exec node1 cat /tls/node.crt');
-    const first = await certificate();
-    await project.run(manual('rm /authority'));
-    expect(await certificate()).not.toBe(first);
-    await expect.poll(() => project.run('docker compose logs node1'), POLL).toContain('Reloaded');
-
-    await project.run(manual('--no-build'));
-    await project.run('docker compose exec node1 minichain submit "in the backup" --wait');
-    // Without peers, the entry can only come from the backup.
-    await project.run('docker compose kill node2 node3');
-    await project.run(manual('restore /backup.db') + manual('node1 reindex'));
-    await expect
-      .poll(() => project.run('docker compose exec node1 minichain search "the backup"'), POLL)
-      .toContain('in the backup');
-  });
-
   it("pulls the nodes' image only if MINICHAIN_IMAGE names one", async () => {
     const project = await ComposeProject.create('pull');
     const policies = async (prefix: string): Promise<Set<string>> =>
       new Set((await project.run(`${prefix} docker compose config`)).match(/(?<=pull_policy: )\w+/g));
     expect(await policies('')).toEqual(new Set(['missing']));
     expect(await policies('env -u MINICHAIN_IMAGE')).toEqual(new Set(['never']));
-  });
-
-  it("runs a company's node with the files and commands of the members guide", async () => {
-    const directory = removableDirectory();
-    const container = `${inject('run')}-acme`;
-    const [httpPort, peerPort] = [await freePort(), await freePort()];
-    for (const name of ['etc', 'lib', 'bin']) mkdirSync(join(directory.path, name));
-    const adapt = (text: string): string =>
-      text
-        .replaceAll('/etc/minichain', join(directory.path, 'etc'))
-        .replaceAll('/var/lib/minichain', join(directory.path, 'lib'))
-        .replaceAll('/usr/local/bin', join(directory.path, 'bin'))
-        .replaceAll(/\$\(id -[ug] minichain\)/g, '4321')
-        .replace('--name minichain', `--name ${container}`);
-    const run = (commands: string): Promise<string> =>
-      runShell(adapt(commands), directory.path, {
-        PATH: `${join(directory.path, 'bin')}:${process.env['PATH']}`,
-      });
-    /**
-     * Runs commands as root in a container, to reach files that containers own even if the tests do not run as root.
-     */
-    const asRoot = (commands: string): Promise<string> =>
-      run(`docker run --rm --user 0 -v "$PWD:$PWD" -w "$PWD" --entrypoint sh ${inject('image')} -ec '${commands}'`);
-    onTestFinished(async () => {
-      await run(`docker rm --force --volumes ${container} || true`);
-      await asRoot('rm -rf ./*');
-      directory.remove();
-    }, 60_000);
-
-    // Acme is the only member here, and stays on loopback.
-    const configuration = fencesOf(GUIDE)
-      .find(({ language }) => language === 'toml')!
-      .text.replace(/^p2p_host.*/m, `http_port = ${httpPort}\np2p_port = ${peerPort}`)
-      .replaceAll(/^(bootstrap_nodes|http_host).*/gm, '');
-    writeFileSync(join(directory.path, 'etc/node.toml'), adapt(configuration));
-    await run(manual('cat > /usr/local/bin/minichain'));
-    await run(`minichain certs --out certs --nodes acme --https 10.0.0.1\n${manual('member key acme', GUIDE)}`);
-    await asRoot(
-      'cp certs/acme.* certs/https.* certs/ca.crt etc; cp certs/ca.crt acme-ca.crt; cp acme.txt etc/members.txt',
-    );
-    await run(manual('token add operator', GUIDE).split('\n')[0]!);
-    await asRoot('chown -R 4321 etc lib');
-    await run('minichain check-config --config /etc/minichain/node.toml');
-    await run(manual('start --config /etc/minichain/node.toml'));
-
-    const variables = manual('export MINICHAIN_URL', GUIDE).replace('8091', String(httpPort));
-    await run(manual('token add billing', GUIDE));
-    await expect.poll(() => run(variables + manual('submit "it works"', GUIDE)), POLL).toContain('final');
-    await run(variables + manual('acme-audit.txt', GUIDE));
-    expect(readFileSync(join(directory.path, 'acme-audit.txt'), 'utf8')).toContain('acme');
-    // node.toml must override the image's defaults, which are to listen on all addresses and keep the data in /data.
-    await asRoot('test -e lib/data/node.db');
-    await expect(fetch(`https://127.0.0.2:${httpPort}/status`)).rejects.toMatchObject({
-      cause: { code: 'ECONNREFUSED' },
-    });
   });
 });

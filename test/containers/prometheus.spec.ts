@@ -9,6 +9,7 @@ import { DockerPrometheus, PROMETHEUS_IMAGE, type Series } from '../support/dock
 import { PromQuery } from '../support/promql.js';
 import { waitFor } from '../support/wait.js';
 import { describeWithEngine, imageUnderTest } from './cluster.js';
+import { firing } from './firing-alerts.js';
 import { MEMBERS, createMembersCluster, startMembers } from './monitored-members.js';
 
 const INSTANCES = ['node1:8091', 'node2:8091', 'node3:8091'];
@@ -49,13 +50,6 @@ describeWithEngine("Prometheus, with the project's configuration", () => {
     await cluster.end();
     prometheus.remove();
   });
-
-  /** Returns the value of `label` for each firing alert with this name, sorted. */
-  const firing = async (name: string, label: string): Promise<string[]> =>
-    (await prometheus.alerts())
-      .filter(({ labels, state }) => labels['alertname'] === name && state === 'firing')
-      .map(({ labels }) => labels[label] ?? '')
-      .toSorted();
 
   // This test comes first, because it needs a cluster without blocks.
   it('has data for every panel of the home dashboard in a new cluster, unless the panel says why it is empty', async () => {
@@ -120,37 +114,14 @@ describeWithEngine("Prometheus, with the project's configuration", () => {
     await node.kill();
     await waitFor(
       'the alert fires',
-      async () => String(await firing('MinichainNodeDown', 'instance')) === 'node2:8091',
+      async () => String(await firing(prometheus, 'MinichainNodeDown', 'instance')) === 'node2:8091',
     );
     await (await node.start()).ready();
     await waitFor(
       'the alert is resolved',
-      async () => (await firing('MinichainNodeDown', 'instance')).length === 0,
+      async () => (await firing(prometheus, 'MinichainNodeDown', 'instance')).length === 0,
       TIMEOUT_MS,
     );
-  });
-
-  it('alerts on a node without peers and on differing tips, until the partition heals', async () => {
-    const isolated = cluster.node('node-3');
-    const stream = new PostStream(cluster);
-    await cluster.cut(isolated);
-    await waitFor(
-      'MinichainNoPeers fires',
-      async () => String(await firing('MinichainNoPeers', 'node')) === 'node-3',
-      TIMEOUT_MS,
-    );
-    await waitFor(
-      'MinichainTipsDisagree fires',
-      async () => (await firing('MinichainTipsDisagree', 'job')).length === 1,
-      TIMEOUT_MS,
-    );
-    await stream.stop();
-    await cluster.heal(isolated);
-    await checkClusterInvariants(cluster);
-    const names = new Set(['MinichainNoPeers', 'MinichainTipsDisagree']);
-    const areResolved = async (): Promise<boolean> =>
-      !(await prometheus.alerts()).some(({ labels }) => names.has(labels['alertname']!));
-    await waitFor('both alerts are resolved', areResolved, TIMEOUT_MS);
   });
 });
 

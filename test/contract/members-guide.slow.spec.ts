@@ -14,6 +14,7 @@ import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
 import { fencesOf } from '../support/manual.js';
 import { onOutput } from '../support/on-output.js';
 import { removableDirectory } from '../support/removable-directory.js';
+import { scaled } from '../support/scale.js';
 import { waitFor } from '../support/wait.js';
 
 const PAGE = 'docs/members.md';
@@ -274,66 +275,69 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     expect(await readText(response)).toContain('minichain_chain_height');
   });
 
-  it('no member follows a company that forges a log with more work', async () => {
-    const { hash } = await get<{ hash: string }>('acme', '/blocks/1');
-    const forgedHeight = (await get<Status>('acme', '/status')).height + 10;
-    await stop('corp');
-    const settings = readFileSync(machine('corp', 'etc/node.toml'), 'utf8');
-    const forged = settings.replace(/\[members\][^[]*/, '').replace('/data"', '/forged"');
-    const alone = forged
-      .replace(/bootstrap_nodes = .*/, '')
-      .replace(/p2p_port = \d+/, `p2p_port = ${await freePort()}`);
-    writeFileSync(machine('corp', 'alone.toml'), alone);
-    writeFileSync(machine('corp', 'forged.toml'), forged);
-    start('corp', 'alone.toml');
-    await waitForPeers('corp', 0).catch(() => waitForPeers('corp', 0));
-    run('corp', `minichain mine ${forgedHeight}`);
-    await stop('corp');
-    start('corp', 'forged.toml');
-    await waitForPeers('corp', 2);
-    submit('acme', 'after the forger came');
-    for (const company of ['acme', 'bolt'] as const) {
-      expect((await get<{ hash: string }>(company, '/blocks/1')).hash).toBe(hash);
-      expect((await get<Status>(company, '/status')).height).toBeLessThan(forgedHeight);
-    }
-    expect((await get<Status>('corp', '/status')).height).toBeGreaterThanOrEqual(forgedHeight);
-    await stop('corp');
-    start('corp');
-    await waitForPeers('corp', 2);
-    submit('corp', 'and honest again');
-  });
+  // These two run no new command of the guide, and test/sim covers both situations in every run.
+  describe.each(scaled([], ['in the long form']))('%s', () => {
+    it('no member follows a company that forges a log with more work', async () => {
+      const { hash } = await get<{ hash: string }>('acme', '/blocks/1');
+      const forgedHeight = (await get<Status>('acme', '/status')).height + 10;
+      await stop('corp');
+      const settings = readFileSync(machine('corp', 'etc/node.toml'), 'utf8');
+      const forged = settings.replace(/\[members\][^[]*/, '').replace('/data"', '/forged"');
+      const alone = forged
+        .replace(/bootstrap_nodes = .*/, '')
+        .replace(/p2p_port = \d+/, `p2p_port = ${await freePort()}`);
+      writeFileSync(machine('corp', 'alone.toml'), alone);
+      writeFileSync(machine('corp', 'forged.toml'), forged);
+      start('corp', 'alone.toml');
+      await waitForPeers('corp', 0).catch(() => waitForPeers('corp', 0));
+      run('corp', `minichain mine ${forgedHeight}`);
+      await stop('corp');
+      start('corp', 'forged.toml');
+      await waitForPeers('corp', 2);
+      submit('acme', 'after the forger came');
+      for (const company of ['acme', 'bolt'] as const) {
+        expect((await get<{ hash: string }>(company, '/blocks/1')).hash).toBe(hash);
+        expect((await get<Status>(company, '/status')).height).toBeLessThan(forgedHeight);
+      }
+      expect((await get<Status>('corp', '/status')).height).toBeGreaterThanOrEqual(forgedHeight);
+      await stop('corp');
+      start('corp');
+      await waitForPeers('corp', 2);
+      submit('corp', 'and honest again');
+    });
 
-  it('a company that is cut off and killed recovers from an empty disk with only its key', async () => {
-    const bolt = nodes.get('bolt')!;
-    // A stopped process keeps its connections open but silent, as after a link failure.
-    bolt.kill('SIGSTOP');
-    try {
-      submit('acme', 'while bolt is cut off');
-    } finally {
-      bolt.kill('SIGKILL');
-      await once(bolt, 'exit');
-    }
-    const { final } = await get<Members>('acme', '/members');
-    for (const lost of ['data', 'member/votes.json']) rmSync(machine('bolt', lost), { recursive: true });
-    start('bolt');
-    await waitFor(
-      'bolt has the final block and votes',
-      async () => {
-        const view = await get<Members>('bolt', '/members');
-        return view.final?.hash === final!.hash && view.problem === null;
-      },
-      TIMEOUT_MS,
-    );
-    expect(run('bolt', 'minichain search "it works"')).toContain('it works');
-    await stop('corp');
-    submit('bolt', 'with the vote of bolt');
-    start('corp');
-    await waitForPeers('corp', 2);
-    await expectNoEvidence(FOUNDERS);
+    it('a company that is cut off and killed recovers from an empty disk with only its key', async () => {
+      const bolt = nodes.get('bolt')!;
+      // A stopped process keeps its connections open but silent, as after a link failure.
+      bolt.kill('SIGSTOP');
+      try {
+        submit('acme', 'while bolt is cut off');
+      } finally {
+        bolt.kill('SIGKILL');
+        await once(bolt, 'exit');
+      }
+      const { final } = await get<Members>('acme', '/members');
+      for (const lost of ['data', 'member/votes.json']) rmSync(machine('bolt', lost), { recursive: true });
+      start('bolt');
+      await waitFor(
+        'bolt has the final block and votes',
+        async () => {
+          const view = await get<Members>('bolt', '/members');
+          return view.final?.hash === final!.hash && view.problem === null;
+        },
+        TIMEOUT_MS,
+      );
+      expect(run('bolt', 'minichain search "it works"')).toContain('it works');
+      await stop('corp');
+      submit('bolt', 'with the vote of bolt');
+      start('corp');
+      await waitForPeers('corp', 2);
+      await expectNoEvidence(FOUNDERS);
+    });
   });
 
   it('companies upgrade one at a time while the others keep finalising entries', async () => {
-    for (const [index, company] of FOUNDERS.entries()) {
+    for (const [index, company] of FOUNDERS.slice(0, scaled(1, FOUNDERS.length)).entries()) {
       run(company, line('minichain backup'));
       await stop(company);
       submit(FOUNDERS[(index + 1) % 3]!, `while ${index} is away`);

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { scaled } from '../support/scale.js';
+import { IS_LONG, scaled } from '../support/scale.js';
 import { drawSeed } from '../support/seeded-random.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 import { findViolations } from './checks.js';
@@ -14,23 +14,26 @@ import { recordRun } from './record-run.js';
 const NAMES = ['acme', 'bolt', 'corp', 'dora'];
 const SIZES = scaled([3], [3, 4]);
 const ROUNDS = scaled(1, 5);
+/** Each of these resembles a fault that every run injects. */
+const LONG_ONLY = new Set(['pause', 'full-data-directory', 'full-member-folder']);
 /** The long form ends by fetching and verifying the proofs of some 15,000 entries. */
 const TIMEOUT_MS = scaled(15, 45) * 60_000;
 
 describe('finality in a cluster of real processes', { timeout: TIMEOUT_MS }, () => {
   it.skipIf(smallDisks.isMissing).each(SIZES)(
-    `is correct for %i members through changes of members, kills, pauses, partitions and full disks${smallDisks.note}`,
+    `is correct for %i members through changes of members, kills, partitions, overload and full disks${smallDisks.note}`,
     (size) => expectCorrectRecording(size, [...PORTABLE_FAULTS, ...DISK_FAULTS]),
   );
 
   // Replaces the test above on machines that have to skip it.
   it.each(smallDisks.isMissing ? SIZES : [])(
-    'is correct for %i members through changes of members, kills, pauses and partitions',
+    'is correct for %i members through changes of members, kills, partitions and overload',
     (size) => expectCorrectRecording(size, PORTABLE_FAULTS),
   );
 });
 
-async function expectCorrectRecording(size: number, faults: readonly Fault[]): Promise<void> {
+async function expectCorrectRecording(size: number, available: readonly Fault[]): Promise<void> {
+  const faults = available.filter(({ kind }) => IS_LONG || !LONG_ONLY.has(kind));
   const seed = drawSeed();
   const cluster = new Cluster(temporaryDirectory());
   onTestFinished(() => cluster.close());

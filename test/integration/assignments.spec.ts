@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { run } from '../support/cli-rig.js';
 import { LAUNCHER } from '../support/launcher.js';
 import { needOf } from '../support/programs.js';
+import { scaled } from '../support/scale.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait.js';
 
@@ -69,11 +70,12 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
     ]);
   });
 
-  it.each([
+  const miners: [string, string, number, RegExp][] = [
     ['a correct selfish miner', SELFISH, 0, /got 4[78]\.\d %.*10 of 10 points, passed/s],
     ['the honest starter', '$&', 1, /got (39|40)\.\d %.*2 of 10 points/s],
     ['a miner that waits until its lead is gone', SELFISH.replace('<= 1', '<= 0'), 1, /2 of 10 points/],
-  ])('marks %s', async (_, code, exit, expected) => {
+  ];
+  it.each(scaled(miners.slice(0, 2), miners))('marks %s', async (_, code, exit, expected) => {
     const args = ['--mark', 'python3 selfish.py', '--seed', '1', '--seconds', '110'];
     const result = await assignment(await solve('selfish-miner', code), 'selfish-miner', ...args);
     expect(result).toEqual({ code: exit, text: expect.stringMatching(expected) });
@@ -87,17 +89,23 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
     expect(text).toContain(`It mined ${wins.reduce((sum, [, own]) => sum + Number(own), 0)} of the`);
   });
 
-  it.each([
+  const failures: [string, string, number, RegExp][] = [
     ['does not start', 'no-such-program', 60, /it did not start: .*no-such-program/],
     ['never responds', 'sleep 600', 1, /it did nothing for 20 seconds/],
     ['prints nonsense', 'echo hello; sleep 600', 60, /it printed `hello`, not \{"action"/],
+  ];
+  const costlyFailures: typeof failures = [
     ['prints endlessly', 'cat /dev/zero', 1, /1 second of CPU time/],
     ['fills the disk', 'for n in 1 2 3; do head -c 70000000 /dev/zero >$n; done; sleep 600', 60, /more than 200 MB/],
-  ])('explains the failure of a program that %s', async (_, command, seconds, expected) => {
-    const folder = temporaryDirectory();
-    const result = await assignment(folder, 'selfish-miner', '--mark', command, '--seconds', String(seconds));
-    expect([result, readdirSync(folder)]).toEqual([{ code: 1, text: expect.stringMatching(expected) }, []]);
-  });
+  ];
+  it.each([...failures, ...scaled([], costlyFailures)])(
+    'explains the failure of a program that %s',
+    async (_, command, seconds, expected) => {
+      const folder = temporaryDirectory();
+      const result = await assignment(folder, 'selfish-miner', '--mark', command, '--seconds', String(seconds));
+      expect([result, readdirSync(folder)]).toEqual([{ code: 1, text: expect.stringMatching(expected) }, []]);
+    },
+  );
 
   it('kills child processes, including one that has left the process group', async () => {
     const file = join(temporaryDirectory(), 'pids');

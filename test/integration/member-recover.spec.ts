@@ -9,6 +9,7 @@ import { fencesOf } from '../support/manual.js';
 import { memberFolder, writeMembers } from '../support/members.js';
 import type { NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';
+import { scaled } from '../support/scale.js';
 import { waitFor } from '../support/wait.js';
 
 const EXAMPLE_HEIGHT = '120';
@@ -141,48 +142,51 @@ describe('the recovery runbooks', () => {
     await resume(['acme', 'bolt'], [waiting], ['before']);
   });
 
-  it('resume after contradicting final blocks', { timeout: TIMEOUT_MS }, async () => {
-    await createNetwork('acme', 'bolt', 'corp');
-    await prove('before', 'acme', 'bolt', 'corp');
-    await stop('bolt', 'corp');
-    await add('twin', ['acme', 'bolt', 'corp']);
-    cpSync(join(company('bolt').home, 'member'), join(company('twin').home, 'member'), { recursive: true });
-    cpSync(company('bolt').node.dataDir, company('twin').node.dataDir, { recursive: true });
-    await start('bolt');
-    await prove('chosen', 'acme', 'bolt');
-    const height = await finalHeight('acme');
-    await stop('acme', 'bolt');
-    await start('corp', 'twin');
-    // The losing branch has more work.
-    const dropped = [await prove('losing', 'corp', 'twin'), await prove('losing-too', 'corp', 'twin')];
-    await stop('twin');
-    await start('acme');
-    const { node } = company('corp');
-    await waitFor('the alarm', async () => (await text(node, '/members'))?.includes('contradicts'));
-    await stop('acme', 'corp');
-    const shown = await runRunbook('--at', height);
-    expect(shown['corp']).toMatch(/drops its final blocks \d+ to \d+, with 2 entries\. .* Monitors will report/);
-    await resume(['acme', 'corp'], dropped, ['before', 'chosen', 'losing', 'losing-too']);
-  });
+  // These runbooks differ only in their options, which test/sim covers in every run.
+  describe.each(scaled([], ['in the long form']))('%s', () => {
+    it('resume after contradicting final blocks', { timeout: TIMEOUT_MS }, async () => {
+      await createNetwork('acme', 'bolt', 'corp');
+      await prove('before', 'acme', 'bolt', 'corp');
+      await stop('bolt', 'corp');
+      await add('twin', ['acme', 'bolt', 'corp']);
+      cpSync(join(company('bolt').home, 'member'), join(company('twin').home, 'member'), { recursive: true });
+      cpSync(company('bolt').node.dataDir, company('twin').node.dataDir, { recursive: true });
+      await start('bolt');
+      await prove('chosen', 'acme', 'bolt');
+      const height = await finalHeight('acme');
+      await stop('acme', 'bolt');
+      await start('corp', 'twin');
+      // The losing branch has more work.
+      const dropped = [await prove('losing', 'corp', 'twin'), await prove('losing-too', 'corp', 'twin')];
+      await stop('twin');
+      await start('acme');
+      const { node } = company('corp');
+      await waitFor('the alarm', async () => (await text(node, '/members'))?.includes('contradicts'));
+      await stop('acme', 'corp');
+      const shown = await runRunbook('--at', height);
+      expect(shown['corp']).toMatch(/drops its final blocks \d+ to \d+, with 2 entries\. .* Monitors will report/);
+      await resume(['acme', 'corp'], dropped, ['before', 'chosen', 'losing', 'losing-too']);
+    });
 
-  it('resume after final blocks from the future', { timeout: TIMEOUT_MS }, async () => {
-    const setClocks = (script: string): void => {
-      for (const name of ['acme', 'bolt']) writeFileSync(join(company(name).home, 'clock.cjs'), script);
-    };
-    await createNetwork('acme', 'bolt', 'corp');
-    await prove('before', 'acme', 'bolt', 'corp');
-    const height = await finalHeight('acme');
-    await stop('acme', 'bolt');
-    setClocks(`const { now } = Date; Date.now = () => now() + ${MONTH_MS};`);
-    await start('acme', 'bolt');
-    await company('acme').node.post('/mine', { blocks: 7 });
-    // An entry would take the place of the empty blocks that are not final yet.
-    await waitFor('the blocks are final', async () => (await finalHeight('acme')) >= height + 7);
-    const dropped = await prove('future', 'acme', 'bolt');
-    await stop('acme', 'bolt', 'corp');
-    setClocks('');
-    const shown = await runRunbook('--before', height + 1);
-    expect(shown['bolt']).toMatch(new RegExp(`drops its final blocks ${height + 1} to \\d+, with 1 entry`));
-    await resume(['acme', 'bolt', 'corp'], [dropped], ['before', 'future']);
+    it('resume after final blocks from the future', { timeout: TIMEOUT_MS }, async () => {
+      const setClocks = (script: string): void => {
+        for (const name of ['acme', 'bolt']) writeFileSync(join(company(name).home, 'clock.cjs'), script);
+      };
+      await createNetwork('acme', 'bolt', 'corp');
+      await prove('before', 'acme', 'bolt', 'corp');
+      const height = await finalHeight('acme');
+      await stop('acme', 'bolt');
+      setClocks(`const { now } = Date; Date.now = () => now() + ${MONTH_MS};`);
+      await start('acme', 'bolt');
+      await company('acme').node.post('/mine', { blocks: 7 });
+      // An entry would take the place of the empty blocks that are not final yet.
+      await waitFor('the blocks are final', async () => (await finalHeight('acme')) >= height + 7);
+      const dropped = await prove('future', 'acme', 'bolt');
+      await stop('acme', 'bolt', 'corp');
+      setClocks('');
+      const shown = await runRunbook('--before', height + 1);
+      expect(shown['bolt']).toMatch(new RegExp(`drops its final blocks ${height + 1} to \\d+, with 1 entry`));
+      await resume(['acme', 'bolt', 'corp'], [dropped], ['before', 'future']);
+    });
   });
 });

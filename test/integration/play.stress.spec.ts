@@ -13,7 +13,7 @@ import { waitFor } from '../support/wait.js';
 const tmux = needOf('tmux');
 const BUILT_IN = globSync('src/playground/play/scenarios/*.toml').map((path) => basename(path, '.toml'));
 /** The scenarios to run. Each starts its own nodes. */
-const PLAYED = scaled(['late-joiner', 'forger', 'bad-block', 'lost-payment'], BUILT_IN);
+const PLAYED = scaled(['forger', 'lost-payment'], BUILT_IN);
 
 /** A `minichain play` process with its own temporary directory, in which its nodes keep their data. */
 class Play {
@@ -23,8 +23,14 @@ class Play {
   readonly #child: ChildProcess;
 
   constructor(...args: readonly string[]) {
-    // The port represents the user's own node settings, which the scenario's nodes must ignore.
-    const env = { PATH: process.env['PATH'], TMPDIR: this.directory, MINICHAIN_NODE_HTTP_PORT: '1' };
+    const env = {
+      PATH: process.env['PATH'],
+      TMPDIR: this.directory,
+      // Without this variable, which CI sets, each run compiles the program again into its temporary directory.
+      NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'],
+      // The port represents the user's own node settings, which the scenario's nodes must ignore.
+      MINICHAIN_NODE_HTTP_PORT: '1',
+    };
     this.#child = spawn(process.execPath, [LAUNCHER, 'play', ...args], { env, stdio: ['ignore', 'pipe', 'pipe'] });
     this.#child.stdout!.setEncoding('utf8').on('data', (chunk: string) => (this.out += chunk));
     this.#child.stderr!.setEncoding('utf8').on('data', (chunk: string) => (this.err += chunk));

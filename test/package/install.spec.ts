@@ -1,15 +1,12 @@
-import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, globSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { fencesOf } from '../support/manual.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
-import { expectToWork, installed, run } from './installation.js';
+import { expectSmallFootprint, expectToWork, installed, pack, run } from './installation.js';
 
 const ROOT = resolve('.');
-/** Size limit of a complete installation. About 40 MiB of it is the native package, which supports every platform. */
-const MAX_INSTALLED_MIB = 60;
 
 const TYPED = `
 import { MinichainClient, MinichainError, prepareEntry, trustHeaders, verifyProof, type FeedEvent } from 'minichain/client';
@@ -45,28 +42,19 @@ describe('minichain, installed in an empty folder', () => {
   let tarball: string;
 
   beforeAll(() => {
-    const name = execFileSync('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', packed]);
-    tarball = join(packed, name.toString().trim());
+    tarball = pack(packed);
   });
   afterAll(() => rmSync(packed, { recursive: true }));
 
-  it.each([[], ['--ignore-scripts']])(
-    'runs nodes and the client when installed from the package with npm install %s',
-    async (...flags) => {
-      const folder = installed(...flags, tarball);
-      await expectToWork(folder);
-      const mebibytes = Number(run(folder, 'du', '-sm', 'node_modules').split('\t')[0]);
-      expect(mebibytes).toBeLessThan(MAX_INSTALLED_MIB);
-      // The package must not replace the project's Node.js, and must not install telemetry.
-      expect(readdirSync(join(folder, 'node_modules/.bin'))).toEqual(['minichain']);
-      expect(readdirSync(join(folder, 'node_modules'))).not.toContain('@scarf');
-    },
-  );
+  it('runs nodes and the client when installed from the package', async () => {
+    const folder = installed(tarball);
+    await expectToWork(folder);
+    expectSmallFootprint(folder);
+  });
 
   it('has types that strict projects of all kinds compile against', () => {
-    const folder = installed(tarball);
     // The Node.js types are optional, and extend the package's types when present.
-    run(folder, 'npm', 'install', '--no-audit', '--no-fund', `@types/node@${versionOf('@types/node')}`);
+    const folder = installed(tarball, `@types/node@${versionOf('@types/node')}`);
     // Check the package's declarations, but not those that ship with TypeScript.
     const checks = { strict: true, skipLibCheck: false, skipDefaultLibCheck: true };
     const strict = { ...checks, declaration: true, target: 'es2024', outDir: 'out' };

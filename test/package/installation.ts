@@ -1,11 +1,14 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { freePort } from '../support/free-port.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait.js';
+
+/** Size limit of a complete installation. About 40 MiB of it is the native package, which supports every platform. */
+const MAX_INSTALLED_MIB = 60;
 
 /** A program that posts on one node, reads on another, and verifies the proof locally. */
 const PROGRAM = `
@@ -34,12 +37,26 @@ export function run(cwd: string, command: string, ...args: string[]): string {
   });
 }
 
+/** Packs the current build. @returns the path of the tarball. */
+export function pack(destination: string): string {
+  const name = execFileSync('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', destination]);
+  return join(destination, name.toString().trim());
+}
+
 export function installed(...args: string[]): string {
   // A name that a user might choose. The characters # and % have a special meaning in URLs.
   const folder = join(temporaryDirectory(), 'Meine Projekte', '100%25 Müller #1?');
   mkdirSync(folder, { recursive: true });
   run(folder, 'npm', 'install', '--no-audit', '--no-fund', ...args);
   return folder;
+}
+
+export function expectSmallFootprint(folder: string): void {
+  const mebibytes = Number(run(folder, 'du', '-sm', 'node_modules').split('\t')[0]);
+  expect(mebibytes).toBeLessThan(MAX_INSTALLED_MIB);
+  // The package must not replace the project's Node.js, and must not install telemetry.
+  expect(readdirSync(join(folder, 'node_modules/.bin'))).toEqual(['minichain']);
+  expect(readdirSync(join(folder, 'node_modules'))).not.toContain('@scarf');
 }
 
 /** Starts three nodes from the folder. @returns their URLs. */

@@ -122,10 +122,15 @@ async function act(): Promise<void> {
 }
 
 describe.each([
-  { hasMembers: true, maxPending: 50_000 },
   { hasMembers: true, maxPending: 20 },
   { hasMembers: false, maxPending: 50_000 },
-  { hasMembers: false, maxPending: 20 },
+  ...scaled(
+    [],
+    [
+      { hasMembers: true, maxPending: 50_000 },
+      { hasMembers: false, maxPending: 20 },
+    ],
+  ),
 ])('with members: $hasMembers, and mempools for $maxPending entries', ({ hasMembers, maxPending }) => {
   it.each(Array.from({ length: SEEDS }, (_, run) => run))(
     'the lines of each node keep their order across cuts and restarts, run %i',

@@ -3,18 +3,23 @@ import { decodeBlock } from '../../src/consensus/block.js';
 import { LinkedNode } from '../../src/consensus/block-tree.js';
 import { REGISTRY } from '../../src/node/base/common/injection-keys.js';
 import { accept } from '../support/chain-builders.js';
+import { scaled } from '../support/scale.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { CASES, proposerCase, type CaseName } from './proposer/cases.js';
 import { FAULT_NAMES } from './proposer/faults.js';
 import { MemberNetwork, membersOf, nameOf } from './proposer/network.js';
+import { NIGHTLY_CASES, NIGHTLY_FAULTS } from './proposer/nightly.js';
 import { proposerWith } from './proposer/scenario.js';
 import { playScenario } from './scenario.js';
 
-it.each(FAULT_NAMES)('entries become final in time despite one faulty party: %s', async (fault) => {
+const faults = FAULT_NAMES.filter((name) => !NIGHTLY_FAULTS.includes(name));
+const cases = (Object.keys(CASES) as CaseName[]).filter((name) => !NIGHTLY_CASES.includes(name));
+
+it.each(faults)('entries become final in time despite one faulty party: %s', async (fault) => {
   await expect(playScenario(proposerWith([fault]), { seed: 1 })).resolves.toMatchObject({ entries: 10 });
 });
 
-it.each(Object.keys(CASES) as CaseName[])('special case: %s', async (name) => {
+it.each(cases)('special case: %s', async (name) => {
   await expect(playScenario(proposerCase(name), { seed: 1 })).resolves.toBeDefined();
 });
 
@@ -34,7 +39,7 @@ describe('the proposer of three members', () => {
     for (const node of net.nodes) node.miner.events.on('sealed', () => found.push(nameOf(node)));
   }
 
-  it.each([1, 100])('mines the entries of all nodes, on links of %i ms', async (latencyMs) => {
+  it.each(scaled([100], [1, 100]))('mines the entries of all nodes, on links of %i ms', async (latencyMs) => {
     await start(latencyMs);
     const { proposer, successors } = network;
     const { chain, app } = net.node('follower');

@@ -4,34 +4,33 @@ import { chooseSeed } from '../support/seeded-random.js';
 import { membershipWith } from './membership/scenario.js';
 import { playScenario, type PlayResult, type Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios.js';
-import { votingWith } from './voting.js';
 
 /**
  * Node counts and seeds for the short run. The long run uses each scenario's default node count and new seeds every
- * time.
+ * time. scenarios.nightly.spec.ts has further fixed seeds, and plays the large variants that have none here.
  */
 const PLAYS: Readonly<Record<string, { readonly nodes: number; readonly seeds: readonly number[] }>> = {
   mining: { nodes: 7, seeds: [1] },
   'few-slots': { nodes: 14, seeds: [23] },
   'partition-two': { nodes: 6, seeds: [2] },
-  'partition-three': { nodes: 6, seeds: [4] },
+  'partition-three': { nodes: 6, seeds: [] },
   'equal-length': { nodes: 6, seeds: [5] },
   'equal-work': { nodes: 4, seeds: [7] },
-  'deep-reorg': { nodes: 3, seeds: [8] },
+  'deep-reorg': { nodes: 3, seeds: [] },
   'late-joiners': { nodes: 9, seeds: [9] },
   'rolling-restarts': { nodes: 5, seeds: [10] },
-  churn: { nodes: 9, seeds: [11] },
+  churn: { nodes: 9, seeds: [] },
   loss: { nodes: 6, seeds: [12] },
   disorder: { nodes: 6, seeds: [14] },
   'big-blocks': { nodes: 6, seeds: [26] },
-  nat: { nodes: 6, seeds: [15] },
+  nat: { nodes: 6, seeds: [] },
   eclipse: { nodes: 4, seeds: [16] },
   drip: { nodes: 3, seeds: [22] },
   'silent-heavy-branch': { nodes: 3, seeds: [24] },
   squatting: { nodes: 6, seeds: [25] },
   random: { nodes: 6, seeds: [18] },
   members: { nodes: 5, seeds: [27] },
-  membership: { nodes: 7, seeds: [1, 8, 13, 35, 504] },
+  membership: { nodes: 7, seeds: [35, 504] },
   proposer: { nodes: 4, seeds: [1] },
   // backlog.spec.ts plays each case.
   backlog: { nodes: 5, seeds: [] },
@@ -75,11 +74,6 @@ describe('a simulation run', () => {
     expect(second.log).toHaveLength(first.log.length);
     expect(other.log.join('')).not.toBe(first.log.join(''));
   });
-});
-
-it('a member that recovers its votes switches to a final block before reporting it as final', async () => {
-  const scenario = votingWith(['none', 'twin', 'twin', 'junk', 'lost votes', 'fast clock']);
-  await expect(playScenario(scenario, { seed: 471 })).resolves.toBeDefined();
 });
 
 it('after a recovery, nodes return to the final block even if only a barred branch extends it', async () => {

@@ -42,25 +42,30 @@ describe.skipIf(git.isMissing).each(RELEASES)(`a network of minichain $version u
     await restartUnderLoad(network, writer, 'acme', CURRENT);
   });
 
-  it.each([
+  const forgetful: [string, string, () => string][] = [
     ['an upgraded', 'acme', () => CURRENT],
     ['a released', 'bolt', () => released],
-  ])('gets the votes of %s member that has lost its vote record', async (_, name, launcher) => {
-    await network.stop(name);
-    network.loseRecord(name);
-    await network.start(launcher(), name);
-    await network.awaitStatus(name, 'votes again', ({ problem }) => problem === null);
-    await restartUnderLoad(network, writer, 'corp', released);
-  });
+  ];
+  it.each(scaled(forgetful.slice(0, 1), forgetful))(
+    'gets the votes of %s member that has lost its vote record',
+    async (_, name, launcher) => {
+      await network.stop(name);
+      network.loseRecord(name);
+      await network.start(launcher(), name);
+      await network.awaitStatus(name, 'votes again', ({ problem }) => problem === null);
+      await restartUnderLoad(network, writer, 'corp', released);
+    },
+  );
 
   it.each(['bolt', 'corp'])('keeps making entries final while %s is upgraded', async (name) => {
     await restartUnderLoad(network, writer, name, CURRENT);
   });
 
-  it.each([
+  const switches: [string, () => string][] = [
     ['goes back to the release', () => released],
     ['is upgraded again', () => CURRENT],
-  ])('gets the votes of a member that %s', async (_, launcher) => {
+  ];
+  it.each(scaled(switches.slice(0, 1), switches))('gets the votes of a member that %s', async (_, launcher) => {
     await restartUnderLoad(network, writer, 'acme', launcher());
     // Without bolt, the quorum needs acme.
     await restartUnderLoad(network, writer, 'bolt', CURRENT);
