@@ -1,10 +1,11 @@
 import { join } from 'node:path';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser } from 'playwright-core';
 import type { ClassView } from '../../src/playground/class/in-node/class-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { freePort } from '../support/free-port.js';
 import { Phone } from '../support/phone.js';
 import { visit } from './browser.js';
+import { save, waitUntilStill } from './picture.js';
 
 const NAMES = 'Ben Chloé Dmitri Elif Farid Grace Hugo Ines Jun Kofi Leila Mateo Noor Oskar Priya Rosa Sam Tariq'.split(
   ' ',
@@ -15,11 +16,7 @@ const BLOCKS = 9;
 const TRIES = 20_000;
 
 /** Takes screenshots of a class that is mining: one of the projector and one of a phone. */
-export async function takeClass(
-  browser: Browser,
-  directory: string,
-  save: (page: Page, name: string) => Promise<void>,
-): Promise<void> {
+export async function takeClass(browser: Browser, directory: string): Promise<void> {
   const port = String(await freePort());
   const options = ['--class-host', '127.0.0.1', '--class-port', port, '--data-dir', join(directory, 'class')];
   const cluster = await ClusterProcess.start(join(directory, 'class-config'), { options });
@@ -42,6 +39,9 @@ export async function takeClass(
     }
     await phone.getByText(/^You found block/).waitFor();
     await save(phone, 'class-phone');
+    // The score is updated later than the tree.
+    await phone.getByRole('button', { name: 'Stop mining' }).click();
+    await waitUntilStill(wall);
     await save(wall, 'class-mines');
   } finally {
     await cluster.stop();

@@ -1,27 +1,33 @@
-import { mkdirSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { openBrowser, visit } from './browser.js';
 import { takeClass } from './class-pictures.js';
+import { save, saveRegion, waitUntilStill } from './picture.js';
 import { startShipmentLog } from './shipment-log.js';
 
-const SLOW_MS = 120_000;
-const IMAGES = 'docs/images';
-/** The region of the page that contains the headline and the tree below it. */
-const TREE = { x: 0, y: 46, width: 1280, height: 385 };
+const SLOW_MS = 30_000;
 
-mkdirSync(IMAGES, { recursive: true });
+/** Each set of pictures has its own network. `npm run screenshots -- log class` takes only those sets. */
+const SETS: Readonly<Record<string, () => Promise<void>>> = {
+  blocks: takeBlocks,
+  log: takeLog,
+  class: () => takeClass(browser, directory.path),
+};
+
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(SETS);
+const chosen = names.map((name) => {
+  const take = SETS[name];
+  if (take === undefined) throw new Error(`"${name}" is not one of the sets: ${Object.keys(SETS).join(', ')}`);
+  return take;
+});
+
 const directory = removableDirectory();
 const browser = await openBrowser();
-const cluster = await ClusterProcess.start(directory.path);
 try {
-  await takeLog();
-  await takeScreenshots();
-  await takeClass(browser, directory.path, save);
+  for (const take of chosen) await take();
 } finally {
   await browser.close();
-  await cluster.stop();
   directory.remove();
 }
 
@@ -42,42 +48,55 @@ async function takeLog(): Promise<void> {
   }
 }
 
-async function takeScreenshots(): Promise<void> {
-  const { page } = await visit(browser, { url: cluster.url(1) });
+async function takeBlocks(): Promise<void> {
+  const cluster = await ClusterProcess.start(`${directory.path}/blocks`);
+  try {
+    const { page } = await visit(browser, { url: cluster.url(1) });
+    await saveFork(page, cluster);
+    await saveBlock(page, cluster);
+    await saveProof(page, cluster);
+    await page.context().close();
+  } finally {
+    await cluster.stop();
+  }
+}
+
+async function saveFork(page: Page, cluster: ClusterProcess): Promise<void> {
   await page.getByRole('heading', { name: 'Network lab' }).waitFor();
-  for (const [index, data] of ['hello', 'second entry', 'third entry'].entries()) {
+  for (const [index, data] of ['hello', 'Anna owes Ben 5'].entries()) {
     await cluster.post(1, '/blocks', { data });
     await page.getByText(`All 3 nodes agree on block ${index + 1}.`).waitFor({ timeout: SLOW_MS });
   }
   await cluster.post(1, '/lab/partition', { groups: [['node-1'], ['node-2', 'node-3']] });
-  await cluster.post(1, '/blocks', { data: 'only node-1 knows this' });
-  await cluster.post(2, '/blocks', { data: 'the others know this' });
+  await cluster.post(1, '/blocks', { data: 'Ben paid the rent' });
+  await cluster.post(2, '/blocks', { data: 'Carla lends a bike' });
   await page.getByRole('heading', { name: 'The network is split.' }).waitFor({ timeout: SLOW_MS });
-  await cluster.mine(2, 2);
-  await page.getByText('3 blocks: more work').waitFor({ timeout: SLOW_MS });
+  await page.getByText('Carla lends').first().waitFor({ timeout: SLOW_MS });
+  await cluster.post(3, '/blocks', { data: 'The bike is back' });
+  await page.getByText('2 blocks: more work').waitFor({ timeout: SLOW_MS });
   await waitUntilStill(page);
-  await save(page, 'page-fork');
-  await save(page, 'fork', TREE);
+  await save(page, 'stage');
 
   await cluster.post(1, '/lab/heal');
-  // The entry from the losing branch is mined again, in block 7.
-  await page.getByText('All 3 nodes agree on block 7').waitFor({ timeout: SLOW_MS });
+  // The entry from the losing branch is mined again, in block 5.
+  await page.getByText('All 3 nodes agree on block 5').waitFor({ timeout: SLOW_MS });
   await page.getByText('Reorganisation:').waitFor();
   await waitUntilStill(page);
-  await save(page, 'healed', TREE);
+  await saveRegion(page, 'healed', 'h1', '.tree');
+}
+
+async function saveBlock(page: Page, cluster: ClusterProcess): Promise<void> {
   await page.goto(`${cluster.url(1)}/#/block/1`);
   await page.getByText('That is the proof of work.').waitFor();
   await waitUntilStill(page);
   await save(page, 'page-block');
-  await saveProof(page);
-  await page.context().close();
 }
 
 /** Takes a screenshot of a proof with one changed byte. */
-async function saveProof(page: Page): Promise<void> {
+async function saveProof(page: Page, cluster: ClusterProcess): Promise<void> {
   const texts = ['measured 4.2 bar', 'measured 4.3 bar', 'measured 4.1 bar'];
   const { ids } = (await (await cluster.post(1, '/blocks', { data: texts })).json()) as { ids: string[] };
-  await page.getByText('All 3 nodes agree on block 8').waitFor({ timeout: SLOW_MS });
+  await page.getByText('All 3 nodes agree on block 6').waitFor({ timeout: SLOW_MS });
   await page.goto(`${cluster.url(1)}/#/entry/${ids[1]}`);
   await page.getByRole('button', { name: 'Check it here' }).click();
   await page.getByText('✓ The proof is valid.').waitFor();
@@ -85,23 +104,7 @@ async function saveProof(page: Page): Promise<void> {
   await page.getByText('(check merkle)').waitFor();
   await waitUntilStill(page);
   await page.locator('.outcome').evaluate((outcome) => outcome.scrollIntoView());
+  // The digit under the pointer would be highlighted.
+  await page.mouse.move(0, 0);
   await save(page, 'page-proof');
-}
-
-/** Waits until all finite animations have ended and the text of the page has stopped changing. */
-async function waitUntilStill(page: Page): Promise<void> {
-  let before = '';
-  for (;;) {
-    await page.waitForTimeout(1_500);
-    const now = await page.locator('main').innerText();
-    const isStill = await page.evaluate(() =>
-      document.getAnimations().every((animation) => animation.effect?.getTiming().iterations === Infinity),
-    );
-    if (now.replace(/\d+ ms|[\d.]+ k?H\/s/g, '') === before && isStill) return;
-    before = now.replace(/\d+ ms|[\d.]+ k?H\/s/g, '');
-  }
-}
-
-async function save(page: Page, name: string, clip?: typeof TREE): Promise<void> {
-  await page.screenshot({ path: `${IMAGES}/${name}.png`, ...(clip !== undefined && { clip }) });
 }
