@@ -2,6 +2,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StoredBlock, TransactionStatus } from '../../src/client/answers.js';
 import { Http } from '../../src/client/http.js';
+import { ABSENT_MS } from '../../src/client/lab-absence.js';
 import { fingerprintOf } from '../../src/consensus/ssh-signature.js';
 import { memberFolder, writeMembers } from '../support/members.js';
 import { converged, type NodeProcess } from '../support/node-process.js';
@@ -20,10 +21,12 @@ const SIGNED = 'I owe you 5';
 /** Sends the edited block, and returns what the page shows for each receiver. */
 async function send(page: Page, name = /^Send block \d+ from node-3$/): Promise<string[]> {
   const receivers = page.locator('.verdicts li');
+  const errors = page.locator('.cheat .error');
   // The verdicts on an earlier version of the block must be gone.
   expect(await receivers.count()).toBe(0);
   await page.getByRole('button', { name }).click();
-  await receivers.first().waitFor();
+  await receivers.or(errors).first().waitFor();
+  expect(await errors.allInnerTexts()).toEqual([]);
   return receivers.allInnerTexts();
 }
 
@@ -229,6 +232,21 @@ describe('editing the past', () => {
     await repair(page);
     await page.getByText('This block is more than 20 blocks deep.').waitFor();
     expect(await page.getByRole('button', { name: /ahead|publish/i }).count()).toBe(0);
+    await page.context().close();
+  });
+
+  it('shows the verdicts although the sender responds to nothing for some seconds', async () => {
+    const { path } = await bury(network, 'on a busy machine', 0);
+    const { page } = await visit(browser, network.nodes[0], { path, prepare: (fresh) => fresh.clock.install() });
+    await edit(page, 'without work');
+    await page.route('**/health/live', () => undefined);
+    const checked = page.waitForRequest('**/health/live');
+    await page.route('**/lab/cheat', async (route) => {
+      await checked;
+      await page.clock.fastForward(2 * ABSENT_MS);
+      await route.continue();
+    });
+    expect(await send(page)).toEqual(fromBoth(/high-hash.*node-3 is banned/s));
     await page.context().close();
   });
 });

@@ -1,6 +1,12 @@
 import type { Cheat, CheatRequest } from '../../../client/answers.js';
 import { labNodes, labs, sendToLab, type LabNode } from '../../lab/page/lab.js';
 
+/**
+ * Long enough for a stall of the browser or the sender on a busy machine. If the page gave up then, the receivers would
+ * still ban the sender, and the reader would never see their verdicts.
+ */
+const SENDER_ABSENT_MS = 15_000;
+
 /** The last running node whose lab has cheats is the sender, so that the first, whose page is usually open, is one of the receivers. */
 export function cheater(): LabNode | undefined {
   const running = labNodes.value.filter(({ state }) => state === 'running');
@@ -9,5 +15,5 @@ export function cheater(): LabNode | undefined {
 
 /** @throws MinichainError */
 export function sendCheat({ url }: LabNode, request: CheatRequest): Promise<Cheat> {
-  return sendToLab<Cheat>('POST', `${url}/lab/cheat`, request);
+  return sendToLab<Cheat>('POST', `${url}/lab/cheat`, request, SENDER_ABSENT_MS);
 }

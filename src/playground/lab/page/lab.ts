@@ -1,7 +1,7 @@
 import { computed, effect, signal, untracked } from '@preact/signals';
 import type { LabView, LinkInput, MiningRequest } from '../../../client/answers.js';
 import { Http } from '../../../client/http.js';
-import { whileResponding, whyAbsent } from '../../../client/lab-absence.js';
+import { ABSENT_MS, whileResponding, whyAbsent } from '../../../client/lab-absence.js';
 import { labCalls, relayUrl } from '../../../client/lab-calls.js';
 import { pause } from '../../../client/retry.js';
 import { requestOf } from '../../../client/routes.js';
@@ -300,13 +300,13 @@ async function sendAll(calls: readonly LabCall[]): Promise<Outcome> {
 }
 
 /**
- * Like `send`, but gives up once the node stops responding.
+ * Like `send`, but gives up once the node has not responded for `absentMs`.
  * @throws MinichainError
  */
-export function sendToLab<T>(method: string, url: string, body: unknown): Promise<T> {
+export function sendToLab<T>(method: string, url: string, body: unknown, absentMs = ABSENT_MS): Promise<T> {
   const http = new Http(nodeAt(url).url);
   return whileResponding(
-    (options) => http.json('GET', '/health/live', undefined, options),
+    (options) => http.json('GET', '/health/live', undefined, { ...options, timeoutMs: absentMs }),
     (cancelled) => send<T>(method, url, body, true, cancelled),
   );
 }
