@@ -52,8 +52,14 @@ export interface Guest {
 /** @param settings are named like their environment variables, without `MINICHAIN_`. */
 export async function joinAsGuest(page: Page, settings: Readonly<Record<string, string>>): Promise<Guest> {
   let sent = Promise.resolve();
+  let isClosed = false;
   const endpoint = new Endpoint((frame) => {
-    sent = sent.then(() => page.evaluate((one) => (globalThis as unknown as Bridge).toCluster(one), frame));
+    sent = sent
+      .then(() => page.evaluate((one) => (globalThis as unknown as Bridge).toCluster(one), frame))
+      .catch((error: unknown) => {
+        // The endpoint outlives the node, and may still answer a frame while the page is being closed.
+        if (!isClosed) throw error;
+      });
   });
   await page.exposeFunction('toGuest', (frame: Frame) => endpoint.receive(frame));
 
@@ -87,6 +93,7 @@ export async function joinAsGuest(page: Page, settings: Readonly<Record<string, 
     async close() {
       await node.close();
       await sent;
+      isClosed = true;
     },
   };
 }

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -7,15 +7,16 @@ import type { Browser } from 'playwright-core';
 import { transformSync } from 'rolldown/utils';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { BROWSERS } from '../../src/common/browsers.js';
+import { readLanguage } from '../../src/page/language/language-folder.js';
 import { run } from '../support/cli-rig.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
-import { openBrowser } from './browser.js';
+import { openBrowser, type Visit } from './browser.js';
 import { play } from './chapters.js';
 import { button } from './lab-controls.js';
 import { ageingScript } from './old-browser.js';
 import { BROKEN_GERMAN, BROKEN_TEXT, FIRST_LESSON, MONEY_LESSON } from './summaries.js';
-import { copyWith, partOf, Tab, TAB_FILE } from './tab.js';
+import { copyWith, partOf, Tab, TAB_FILE, visitFile } from './tab.js';
 
 let browser: Browser;
 const files = removableDirectory();
@@ -125,5 +126,30 @@ describe('the lessons in minichain.html', () => {
     }
     await tab.page.locator('.learn').getByRole('link', { name: 'Close', exact: true }).click();
     await expect.poll(() => tab.nodes[0].status()).toMatchObject({ network, key });
+  });
+});
+
+describe("minichain.html explains in the reader's language", () => {
+  async function open(options: Parameters<typeof visitFile>[1]): Promise<Visit> {
+    const visited = await visitFile(browser, options);
+    onTestFinished(() => visited.page.context().close());
+    return visited;
+  }
+
+  it('that its nodes cannot start', async () => {
+    const { page, faults } = await open({ locale: 'fr', file: copyWith(files.path, 'sqlite', 'not WebAssembly') });
+    const message = await page.getByRole('alert').innerText();
+    expect(message).toContain(readLanguage('fr')['tab.failed']);
+    expect(message).toMatch(/node-\d .*WebAssembly/);
+    expect(faults.filter((fault) => !/wasm|WebAssembly/i.test(fault))).toEqual([]);
+  });
+
+  it('that the download is incomplete', async () => {
+    const file = join(files.path, 'cut.html');
+    const html = readFileSync(TAB_FILE, 'utf8');
+    writeFileSync(file, html.slice(0, html.indexOf('id="sqlite"') - 1_000));
+    const { page, faults } = await open({ locale: 'es', file });
+    expect(await page.getByRole('alert').innerText()).toContain(readLanguage('es')['tab.failed']);
+    expect(faults).toEqual([]);
   });
 });

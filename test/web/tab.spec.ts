@@ -8,18 +8,17 @@ import { gzipSync } from 'node:zlib';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { MinichainClient } from '../../src/client/minichain-client.js';
-import { readLanguage } from '../../src/page/language/language-folder.js';
 import { walletOf } from '../support/coins.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { armourOf } from '../support/signing.js';
 import { waitFor } from '../support/wait.js';
-import { openBrowser, type Visit } from './browser.js';
+import { openBrowser } from './browser.js';
 import { play } from './chapters.js';
 import { setHidden } from './hide.js';
 import { button, FORK, selectNode, wire } from './lab-controls.js';
 import { BROKEN_GERMAN, BROKEN_TEXT, FIRST_LESSON, MONEY_LESSON } from './summaries.js';
 import { joinAsGuest, prepareForGuest, type Guest } from './tab-guest.js';
-import { copyWith, Tab, TAB_FILE, visitFile } from './tab.js';
+import { Tab, TAB_FILE, visitFile } from './tab.js';
 
 const TEXT = 'Grüße aus 東京 🧱, e\u0301 und \u00a0ß';
 
@@ -331,6 +330,22 @@ describe('minichain.html, opened from the disk', () => {
       for (const path of paths) expect.soft(await responseOf(to, path), path).toEqual(await responseOf(from, path));
       expect(guest.faults).toEqual([]);
     });
+
+    // At this chain's difficulty, a search succeeds before it needs a timer, which the pause would hold back.
+    it('mines nothing at a paused node when it is shown again', async () => {
+      const [one, , three] = tab.nodes;
+      const { tip } = await one.status();
+      await setHidden(page, true);
+      await three.ask('POST /lab/mining', { body: { mode: 'entries' } });
+      const { id } = await three.submit('posted while hidden');
+      await one.ask('POST /lab/nodes/:id/:verb', { params: { id: 'node-3', verb: 'pause' } });
+      await setHidden(page, false);
+      await expect(three.status({ timeoutMs: 1_000 })).rejects.toThrow('127.0.0.1:8093');
+      expect(await one.status()).toMatchObject({ tip });
+
+      await one.ask('POST /lab/nodes/:id/:verb', { params: { id: 'node-3', verb: 'resume' } });
+      await waitFor('the entry is mined', async () => (await one.transaction(id)).block?.index);
+    });
   });
 
   it('plays the first chapter of the lesson about money', async () => {
@@ -342,33 +357,12 @@ describe('minichain.html, opened from the disk', () => {
   });
 });
 
-describe("minichain.html explains in the reader's language", () => {
-  async function open(options: Parameters<typeof visitFile>[1]): Promise<Visit> {
-    const visited = await visitFile(browser, options);
-    onTestFinished(() => visited.page.context().close());
-    return visited;
-  }
-
-  it('that its nodes cannot start', async () => {
-    const { page, faults } = await open({ locale: 'fr', file: copyWith(files.path, 'sqlite', 'not WebAssembly') });
-    const message = await page.getByRole('alert').innerText();
-    expect(message).toContain(readLanguage('fr')['tab.failed']);
-    expect(message).toMatch(/node-\d .*WebAssembly/);
-    expect(faults.filter((fault) => !/wasm|WebAssembly/i.test(fault))).toEqual([]);
+it("minichain.html says in the reader's language that the browser is too old", async () => {
+  const { page, faults } = await visitFile(browser, {
+    locale: 'de',
+    prepare: (fresh) => fresh.addInitScript('delete URL.parse'),
   });
-
-  it('that the download is incomplete', async () => {
-    const file = join(files.path, 'cut.html');
-    const html = readFileSync(TAB_FILE, 'utf8');
-    writeFileSync(file, html.slice(0, html.indexOf('id="sqlite"') - 1_000));
-    const { page, faults } = await open({ locale: 'es', file });
-    expect(await page.getByRole('alert').innerText()).toContain(readLanguage('es')['tab.failed']);
-    expect(faults).toEqual([]);
-  });
-
-  it('that the browser is too old', async () => {
-    const { page, faults } = await open({ locale: 'de', prepare: (fresh) => fresh.addInitScript('delete URL.parse') });
-    await page.getByText(/Dieser Browser ist zu alt\..* Chrome \d+/).waitFor();
-    expect([page.workers(), faults]).toEqual([[], []]);
-  });
+  onTestFinished(() => page.context().close());
+  await page.getByText(/Dieser Browser ist zu alt\..* Chrome \d+/).waitFor();
+  expect([page.workers(), faults]).toEqual([[], []]);
 });
