@@ -22,3 +22,11 @@ export async function chooseFromMenu(page: Page, name: string): Promise<void> {
   await button(page, 'More').click();
   await page.locator('.top-bar').getByText(name, { exact: true }).click();
 }
+
+/** Returns the curl commands that the lab shows for the hovered button. */
+export const curlCommands = (page: Page): Promise<string> => page.locator('.calls code').innerText();
+
+export async function waitForLastNode(page: Page): Promise<void> {
+  await selectNode(page, 3);
+  await button(page, 'Pause mining: node-3').waitFor();
+}

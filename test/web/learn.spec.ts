@@ -1,87 +1,11 @@
-import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ClusterProcess } from '../support/cluster-process.js';
-import { seriousFaults } from './axe.js';
+import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
 import { play } from './chapters.js';
-import { BROKEN_GERMAN, FIRST_LESSON } from './summaries.js';
-
-const SCREEN = { width: 1024, height: 768 };
-const PHONE = { width: 390, height: 844 };
-
-/** What a chapter's questions are about, unless that is the newest blocks of the tree. */
-const SUBJECTS: Readonly<Record<number, string>> = {
-  2: '.subject .hashing',
-  4: '.subject .network-picture',
-  9: '.subject .path-picture',
-  10: '.subject .pace',
-};
-
-/** What the page has to show at the end of a chapter. */
-const ENDINGS: Readonly<Record<number, (page: Page) => Promise<unknown>>> = {
-  2: async (page) => {
-    const shown = await page.locator('.subject code').allInnerTexts();
-    const header = Buffer.from(shown.slice(0, -2).join(''), 'hex');
-    expect(header).toHaveLength(80);
-    const hash = Buffer.from(sha256(sha256(header)).toReversed()).toString('hex');
-    expect(shown.slice(-2)).toEqual([hash, '0000ffff'.padEnd(64, '0')]);
-    await page.locator('.subject').getByText('Diese Nonce passt.').waitFor();
-  },
-  4: (page) =>
-    page
-      .locator('.subject')
-      .getByText(/neuer Block \d+/)
-      .last()
-      .waitFor(),
-  7: (page) => page.locator('.tree.as-cards').waitFor(),
-  9: (page) => page.locator('.subject .same-mark.bad').waitFor(),
-  10: async (page) => {
-    const caption = (await page.locator('.subject .pace p').boundingBox())!;
-    expect(caption.y + caption.height).toBeLessThanOrEqual(SCREEN.height);
-    const paths = await page.locator('.further code', { hasText: '/' }).allInnerTexts();
-    expect(paths.map((path) => existsSync(path))).toEqual([true, true]);
-  },
-};
-
-function sha256(bytes: Uint8Array): Uint8Array {
-  return createHash('sha256').update(bytes).digest();
-}
-
-/**
- * Scrolls to the question, and reports for it and for each part of its subject whether it is wholly in view. Without a
- * selector, the subject is the blocks at the greatest height.
- */
-function inView(page: Page, selector: string | undefined): Promise<{ question: boolean; subject: boolean[] }> {
-  return page.locator('.learn fieldset:has([name=guess])').evaluate((question, chosen) => {
-    scrollTo(0, 0);
-    question.scrollIntoView({ block: 'nearest' });
-    const sheetTop = document.querySelector('.learn')!.getBoundingClientRect().top;
-    const isBetween = (element: Element, from: number, to: number): boolean => {
-      const { top, right, bottom, left, height } = element.getBoundingClientRect();
-      return height > 0 && top >= from - 1 && bottom <= to + 1 && left >= 0 && right <= innerWidth;
-    };
-    const blocks = [...document.querySelectorAll('[role=treeitem][aria-label^="Block "]')];
-    const heights = blocks.map((block) => Number.parseInt(block.ariaLabel!.slice('Block '.length), 10));
-    const newest = blocks.filter((_, i) => heights[i] === Math.max(...heights));
-    const parts = chosen === undefined ? newest : [...document.querySelectorAll(chosen)];
-    return {
-      question: isBetween(question, sheetTop, innerHeight),
-      subject: parts.map((part) => isBetween(part, 0, sheetTop)),
-    };
-  }, selector);
-}
-
-async function checkOnPhone(page: Page, number: number): Promise<void> {
-  await page.setViewportSize(PHONE);
-  const subject = number === 6 ? [true, true] : (expect.toSatisfy(areAllTrue) as unknown);
-  const selector = page.url().includes('#/past/') ? '.judged > li:first-child' : SUBJECTS[number];
-  await expect.poll(() => inView(page, selector), { timeout: 20_000 }).toEqual({ question: true, subject });
-  await page.setViewportSize(SCREEN);
-}
-
-const areAllTrue = (values: boolean[]): boolean => values.length > 0 && values.every(Boolean);
+import { checkChapter, SAMPLE_CHAPTERS } from './first-lesson.js';
+import { FIRST_LESSON } from './summaries.js';
 
 let browser: Browser;
 beforeAll(async () => {
@@ -96,47 +20,22 @@ describe('the chapters of the guided mode', () => {
   });
   afterAll(() => cluster.stop());
 
-  it('chapter 8 shows on the cards who pays whom', async () => {
-    const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=8' });
-    await page.locator('.learn input[name=guess]').first().check();
-    // Keep the chapter from starting the miners, so that the branches stay short enough for cards.
-    await page.route('**/lab/{mining,shares}', (route) => route.fulfill({ json: {} }));
-    await page.getByRole('button', { name: 'Pay, and cheat' }).click();
-    await page.getByText('The shop waits until').waitFor();
-    for (const n of [1, 3]) await cluster.post(n, '/mine');
-    for (const text of ['Eve pays the shop', 'Eve pays Eve'])
-      await page.locator('.tree').getByText(text).first().waitFor();
-    await page.unrouteAll();
-    await page.getByRole('button', { name: 'Give up' }).click();
-    await page.locator('.learn .over').waitFor();
-    const bitcoin = page.getByText('the one on the losing branch is dropped');
-    expect(await bitcoin.getByRole('link').getAttribute('href')).toBe('./?learn=11');
+  it('repair the network before they begin, and report what they repaired', async () => {
+    await cluster.post(1, '/lab/partition', { groups: [['node-1'], ['node-2', 'node-3']] });
+    await cluster.post(1, '/lab/nodes/node-3/kill');
+    const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=1' });
+    await page
+      .getByText('The network was cut; it is connected again. Started node-3, which had not been running.')
+      .waitFor();
+    expect(await play(page, 1)).toMatch(/You guessed right: every node\./);
+    await page.getByRole('link', { name: 'Close' }).click();
+    await page.getByRole('heading', { name: 'Lab' }).waitFor();
+    await waitFor('the nodes mine as configured', async () => (await cluster.lab(2)).mining.hashRate === 0);
     await page.context().close();
   });
 
-  it.each(FIRST_LESSON)(
+  it.each(FIRST_LESSON.filter(([number]) => SAMPLE_CHAPTERS.includes(number)))(
     'chapter %d (%s) plays to its end in German on real nodes, shows a phone each question with its subject, and summarises what happened',
-    async (number, title, summary) => {
-      const { page, faults } = await visit(
-        browser,
-        { url: cluster.url(1) },
-        { bypassCSP: true, locale: 'de-AT', path: `?learn=${number}`, viewport: SCREEN },
-      );
-      await page.getByRole('heading', { name: `${number} ${title}` }).waitFor();
-      const text = await play(page, 0, () => checkOnPhone(page, number));
-      expect(text).toMatch(summary);
-      expect(text).not.toMatch(BROKEN_GERMAN);
-      expect(text).toMatch(/geraten/);
-      await page.evaluate(() => scrollTo(0, 0));
-      await ENDINGS[number]?.(page);
-      const next = (await page.locator('.learn .onward button').first().boundingBox())!;
-      expect(next.y + next.height).toBeLessThanOrEqual(SCREEN.height);
-      expect(await seriousFaults(page)).toEqual([]);
-      // Chapter 10 restarts the nodes with a new chain, so some requests fail.
-      expect(
-        faults.filter((fault) => number !== 10 || !/503|ERR_CONNECTION|ERR_SOCKET_NOT_CONNECTED/.test(fault)),
-      ).toEqual([]);
-      await page.context().close();
-    },
+    (...chapter) => checkChapter(browser, cluster, chapter),
   );
 });

@@ -23,22 +23,9 @@ describe('the chapters that use the lab', () => {
   let cluster: ClusterProcess;
   beforeAll(async () => {
     cluster = await ClusterProcess.startTemporary();
+    await cluster.agree(await cluster.mine(1, 2), 1, 2, 3);
   });
   afterAll(() => cluster.stop());
-
-  it('repair the network before they begin, and report what they repaired', async () => {
-    await cluster.post(1, '/lab/partition', { groups: [['node-1'], ['node-2', 'node-3']] });
-    await cluster.post(1, '/lab/nodes/node-3/kill');
-    const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=1' });
-    await page
-      .getByText('The network was cut; it is connected again. Started node-3, which had not been running.')
-      .waitFor();
-    expect(await play(page, 1)).toMatch(/You guessed right: every node\./);
-    await page.getByRole('link', { name: 'Close' }).click();
-    await page.getByRole('heading', { name: 'Lab' }).waitFor();
-    await waitFor('the nodes mine as configured', async () => (await cluster.lab(2)).mining.hashRate === 0);
-    await page.context().close();
-  });
 
   it.each([
     ['a block is still on its way', [3], 1],

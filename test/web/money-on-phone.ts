@@ -1,0 +1,47 @@
+import type { Browser, Page } from 'playwright-core';
+import { expect } from 'vitest';
+import { seriousFaults } from './axe.js';
+import { visit, type Visit } from './browser.js';
+import { play } from './chapters.js';
+import { BROKEN_TEXT } from './summaries.js';
+
+const PHONE = { width: 390, height: 844 };
+
+export function openOnPhone(browser: Browser, url: string, chapter: number, locale = 'en'): Promise<Visit> {
+  return visit(browser, { url }, { bypassCSP: true, locale, path: `?learn=${chapter}`, viewport: PHONE });
+}
+
+/** Scrolls to the question, and reports whether it and everything on the stage are wholly in view. */
+function isAllInView(page: Page): Promise<boolean> {
+  return page.locator('.learn fieldset:has([name=guess])').evaluate((question) => {
+    scrollTo(0, 0);
+    question.scrollIntoView({ block: 'nearest' });
+    const sheet = document.querySelector('.learn')!.getBoundingClientRect();
+    const asked = question.getBoundingClientRect();
+    const shown = [...document.querySelectorAll('.subject > *')]
+      .map((part) => part.getBoundingClientRect())
+      .filter(({ height }) => height > 0);
+    const isSubjectInView = shown.every(
+      ({ top, right, bottom }) => top >= 0 && right <= innerWidth && bottom <= sheet.top,
+    );
+    return shown.length > 0 && isSubjectInView && asked.top >= sheet.top && asked.bottom <= innerHeight + 1;
+  });
+}
+
+/** Plays the chapter, and returns its summary and what the stage said at each question. */
+export async function playThrough({ page, faults }: Visit): Promise<{ summary: string; stages: string[] }> {
+  const stages: string[] = [];
+  const summary = await play(page, 1, async () => {
+    await expect.poll(() => isAllInView(page), { timeout: 20_000 }).toBe(true);
+    stages.push(oneLine(await page.locator('.subject').innerText()));
+  });
+  expect([summary, ...stages].join(' ')).not.toMatch(BROKEN_TEXT);
+  expect(await seriousFaults(page)).toEqual([]);
+  // The browser logs each payment that a node refuses.
+  expect(faults.filter((fault) => !/status of (409|422)/.test(fault))).toEqual([]);
+  return { summary, stages };
+}
+
+export function oneLine(text: string): string {
+  return text.replaceAll(/\s+/g, ' ');
+}

@@ -1,0 +1,57 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Page, Locator } from 'playwright-core';
+import { expect } from 'vitest';
+import type { Status } from '../../src/node/api/ops/status-schemas.js';
+import { ClusterProcess } from '../support/cluster-process.js';
+import { removableDirectory } from '../support/removable-directory.js';
+import { waitFor } from '../support/wait.js';
+
+const SWITCH_MS = 90_000;
+
+/** Waits until the chapter with this number on the panel offers its first step. */
+export async function begins(page: Page, number: number): Promise<void> {
+  await page.getByRole('heading', { name: new RegExp(`^${number} `), level: 2 }).waitFor();
+  await page.locator('.learn .task').waitFor();
+}
+
+export const link = (page: Page, name: string | RegExp): Locator =>
+  page.locator('.learn').getByRole('link', { name, exact: true });
+
+/** A cluster on a chain that the reader has made, which is not the configured one. */
+export interface OwnChain {
+  readonly cluster: ClusterProcess;
+  /** The status of node-1 on the reader's chain. */
+  readonly own: Status;
+  readonly status: () => Promise<Status>;
+  /** Lists the stored chains, except the configured one. */
+  readonly folders: () => string[];
+  readonly waitUntilBack: () => Promise<void>;
+  readonly stop: () => Promise<void>;
+}
+
+export async function startOnOwnChain(): Promise<OwnChain> {
+  const directory = removableDirectory();
+  const cluster = await ClusterProcess.start(directory.path);
+  await cluster.command(1, 'lab', 'new-chain');
+  await cluster.agree(await cluster.mine(1, 2), 1, 2, 3);
+  const status = (): Promise<Status> => cluster.get<Status>(1, '/status');
+  const folders = (): string[] => readdirSync(join(directory.path, 'chains')).toSorted();
+  const own = await status();
+
+  async function waitUntilBack(): Promise<void> {
+    const isBack = async (): Promise<boolean | undefined> =>
+      (await cluster.lab(1)).chains?.some(
+        (chain) => chain.name === own.network && chain.isCurrent && !chain.isStarting,
+      );
+    await waitFor("the nodes are on the reader's chain", isBack, SWITCH_MS);
+    expect((await status()).tip).toBe(own.tip);
+  }
+
+  async function stop(): Promise<void> {
+    await cluster.stop();
+    directory.remove();
+  }
+
+  return { cluster, own, status, folders, waitUntilBack, stop };
+}
