@@ -51,7 +51,8 @@ function outcomeOf(work: () => unknown): unknown {
   } catch (error) {
     const { name, message, code } = error as Error & { code?: string };
     const isSqliteError = error instanceof Original.SqliteError || error instanceof Replacement.SqliteError;
-    return { name, message, code, isSqliteError };
+    // Each library has its own name for the savepoint of a nested transaction.
+    return { name, message: message.replace(/(?<=^no such savepoint).*/, ''), code, isSqliteError };
   }
 }
 
