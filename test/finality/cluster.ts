@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { quorumOf } from '../../src/consensus/finality.js';
 import type { Members } from '../../src/node/members/members-schemas.js';
+import { NodeProcesses } from '../support/process-network.js';
 import { waitFor } from '../support/wait.js';
 import { Member, TIMEOUT_MS } from './member.js';
 import { Network } from './network.js';
@@ -13,9 +13,12 @@ export class Cluster {
   readonly members: Member[] = [];
   /** The line in members.txt of every machine that was ever created. */
   readonly #lines = new Map<Member, string>();
+  readonly #processes: NodeProcesses;
   #version = 0;
 
-  constructor(private readonly directory: string) {}
+  constructor(directory: string) {
+    this.#processes = new NodeProcesses({}, directory);
+  }
 
   get quorum(): number {
     return quorumOf(this.members.length);
@@ -38,7 +41,7 @@ export class Cluster {
    * Prepares a machine with a key and adds its line to the list. The machine is not running and not yet in `members`.
    */
   async createMember(name: string): Promise<Member> {
-    const member = await Member.create(name, join(this.directory, name), this.network);
+    const member = await Member.create(name, this.#processes, this.network);
     // Registers the machine first, so that close() finds it even if creating the key fails.
     this.#lines.set(member, '');
     this.#lines.set(member, await member.createKey());
@@ -82,6 +85,7 @@ export class Cluster {
 
   async close(): Promise<void> {
     this.network.close();
-    await Promise.all([...this.#lines.keys()].map((member) => member.close()));
+    await this.#processes.stop();
+    for (const { disks } of this.#lines.keys()) disks.close();
   }
 }

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePort } from '../support/free-port.js';
 import { LAUNCHER } from '../support/launcher.js';
-import { NodeProcess } from '../support/node-process.js';
+import type { NodeProcess } from '../support/node-process.js';
+import type { NodeProcesses } from '../support/process-network.js';
 import { waitFor } from '../support/wait.js';
 import { createDisks, type Disks } from './disks.js';
 import type { Network } from './network.js';
@@ -34,10 +35,10 @@ export class Member {
     readonly listPath: string,
   ) {}
 
-  static async create(name: string, directory: string, network: Network): Promise<Member> {
-    const [dataDir, memberFolder] = [join(directory, 'data'), join(directory, 'member')];
-    const listPath = join(directory, 'members.txt');
-    const disks = await createDisks([dataDir, memberFolder]);
+  static async create(name: string, processes: NodeProcesses, network: Network): Promise<Member> {
+    const memberFolder = processes.memberFolderOf(name);
+    const listPath = join(processes.path, `${name}-members.txt`);
+    const disks = await createDisks([processes.dataDirOf(name), memberFolder]);
     const p2pPort = await freePort();
     const p2pAddress = await network.addProxy(name, p2pPort);
     const settings = {
@@ -49,7 +50,7 @@ export class Member {
       MEMBERS_LIST: listPath,
       MEMBERS_FOLDER: memberFolder,
     };
-    const node = await NodeProcess.create(name, dataDir, settings, disks.prefix);
+    const node = await processes.create(name, settings, disks.prefix);
     return new Member(node, p2pAddress, memberFolder, disks, listPath);
   }
 
@@ -133,10 +134,5 @@ export class Member {
   async getJson<T>(path: string): Promise<T | undefined> {
     const text = await this.getText(path);
     return text === undefined ? undefined : (JSON.parse(text) as T);
-  }
-
-  async close(): Promise<void> {
-    if (this.node.pid !== undefined && this.node.exit === null) await this.kill();
-    this.disks.close();
   }
 }

@@ -14,18 +14,11 @@ export async function startLab<Name extends string>(
   members: Readonly<Record<Name, LabMember>>,
 ): Promise<Record<Name, NodeProcess>> {
   const nodes: NodeProcess[] = [];
-  const urls: string[] = [];
-  for (const [name, { launcher }] of Object.entries<LabMember>(members)) {
-    const node = await processes.create(name, {}, [], launcher);
-    nodes.push(node);
-    urls.push(node.url);
+  for (const [name, { hasLab = true, launcher }] of Object.entries<LabMember>(members)) {
+    nodes.push(await processes.create(name, { LAB_ENABLED: String(hasLab) }, [], launcher));
   }
-  for (const [i, node] of nodes.entries()) {
-    const { hasLab = true } = members[node.nodeId as Name];
-    node.spawn(nodes.slice(0, i), { LAB_ENABLED: String(hasLab), LAB_NODES: urls.join() });
-  }
-  await Promise.all(nodes.map((node) => node.ready()));
-  for (const [i, node] of nodes.entries()) await node.connectedTo(...nodes.slice(0, i));
+  for (const node of nodes) node.settings = { ...node.settings, LAB_NODES: nodes.map(({ url }) => url).join() };
+  await processes.start(nodes, (node) => nodes.slice(0, nodes.indexOf(node)));
   return Object.fromEntries(nodes.map((node) => [node.nodeId, node])) as Record<Name, NodeProcess>;
 }
 

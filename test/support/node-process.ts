@@ -5,6 +5,9 @@ import { LAUNCHER } from './launcher.js';
 import { onOutput } from './on-output.js';
 import { waitFor } from './wait.js';
 
+/** MINICHAIN_* variables, without the prefix. */
+export type Settings = Readonly<Record<string, string>>;
+
 /** The fields of a GET /chain response that the tests use. */
 export interface ChainBody {
   readonly length: number;
@@ -33,21 +36,21 @@ export class NodeProcess {
     readonly httpPort: number,
     readonly p2pPort: number,
     readonly dataDir: string,
-    private readonly settings: Readonly<Record<string, string>>,
+    /** The settings of the next spawn(). */
+    public settings: Settings,
     private readonly prefix: readonly string[],
     /** The launcher script that the next spawn() runs. Change it to upgrade or downgrade the node. */
     public launcher: string,
   ) {}
 
   /**
-   * @param settings further MINICHAIN_* variables, without the prefix.
    * @param prefix a command, with its arguments, that runs the node by exec, such as nsenter.
    * @param launcher scripts/minichain.mjs of another built version.
    */
   static async create(
     nodeId: string,
     dataDir: string,
-    settings: Readonly<Record<string, string>> = {},
+    settings: Settings = {},
     prefix: readonly string[] = [],
     launcher = LAUNCHER,
   ): Promise<NodeProcess> {
@@ -75,7 +78,7 @@ export class NodeProcess {
    * Starts the process. Use ready() to wait until the node responds.
    * @param more settings that were not known when the node was created.
    */
-  spawn(bootstrap: readonly Pick<NodeProcess, 'p2pAddress'>[] = [], more: Readonly<Record<string, string>> = {}): this {
+  spawn(bootstrap: readonly Pick<NodeProcess, 'p2pAddress'>[] = [], more: Settings = {}): this {
     const [command, ...args] = [...this.prefix, process.execPath, ...NODE_FLAGS, this.launcher, 'start'];
     const child = spawn(command, args, {
       env: {

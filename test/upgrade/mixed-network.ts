@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import type { Members } from '../../src/node/members/members-schemas.js';
 import { LAUNCHER } from '../support/launcher.js';
-import { memberFolder } from '../support/members.js';
 import type { NodeProcess } from '../support/node-process.js';
 import type { NodeProcesses } from '../support/node-processes.js';
 import { testKey } from '../support/signing.js';
@@ -48,20 +47,17 @@ export class MixedNetwork {
 
   async create(name: string, role: 'member' | 'follower', list: string): Promise<void> {
     this.giveList(list, name);
-    const folder = role === 'member' && { MEMBERS_FOLDER: memberFolder(join(this.processes.path, 'keys'), name) };
-    this.#nodes.set(name, await this.processes.create(name, { MEMBERS_LIST: this.listPathOf(name), ...folder }));
+    const path = this.listPathOf(name);
+    const node =
+      role === 'member' ? this.processes.createMember(name, path) : this.processes.create(name, { MEMBERS_LIST: path });
+    this.#nodes.set(name, await node);
   }
 
   /** Starts the nodes with this program, and waits until they are connected to all running nodes. */
   async start(launcher: string, ...names: readonly string[]): Promise<void> {
     const starting = names.map((name) => this.node(name));
-    const peersOf = (node: NodeProcess): NodeProcess[] => [...this.running, ...starting].filter((one) => one !== node);
-    for (const node of starting) {
-      node.launcher = launcher;
-      node.spawn(peersOf(node));
-    }
-    for (const node of starting) await node.ready(TIMEOUT_MS);
-    for (const node of starting) await node.connectedTo(...peersOf(node));
+    for (const node of starting) node.launcher = launcher;
+    await this.processes.start(starting, (node) => [...this.running, ...starting].filter((other) => other !== node));
     for (const node of starting) this.#running.add(node);
   }
 
@@ -78,7 +74,7 @@ export class MixedNetwork {
 
   /** Deletes the vote record of a stopped member. */
   loseRecord(name: string): void {
-    rmSync(join(this.processes.path, 'keys', name, 'votes.json'));
+    rmSync(join(this.processes.memberFolderOf(name), 'votes.json'));
   }
 
   statusOf(name: string): Promise<Members> {

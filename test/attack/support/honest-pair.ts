@@ -78,11 +78,10 @@ export function useHonestPairs(): (options: PairOptions) => Promise<HonestPair> 
   return (options) => startPair(processes, options);
 }
 
-async function startPair({ create }: NodeProcesses, { own, prefix, others }: PairOptions): Promise<HonestPair> {
-  const victim = await create('victim', own, prefix);
-  const other = await create('other', others);
-  await Promise.all([victim.spawn().ready(), other.spawn([victim]).ready()]);
-  await other.connectedTo(victim);
+async function startPair(processes: NodeProcesses, { own, prefix, others }: PairOptions): Promise<HonestPair> {
+  const victim = await processes.create('victim', own, prefix);
+  const other = await processes.create('other', others);
+  await processes.start([victim, other], (node) => (node === other ? [victim] : []));
   return new HonestPair(victim, other);
 }
 

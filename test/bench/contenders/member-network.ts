@@ -1,10 +1,10 @@
 import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Status } from '../../../src/client/answers.js';
 import { MinichainClient } from '../../../src/client/client.js';
 import { MEMBER_DIFFICULTY } from '../../../src/node/base/config/schema.js';
-import { memberFolder, writeMembers } from '../../support/members.js';
-import { NodeProcess } from '../../support/node-process.js';
+import { writeMembers } from '../../support/members.js';
+import type { NodeProcess, Settings } from '../../support/node-process.js';
+import { NodeProcesses } from '../../support/process-network.js';
 import { SlowLink } from '../../support/slow-link.js';
 import { waitFor } from '../../support/wait.js';
 import { RECORD_KEY, nextText, type ComparedLog } from './writers.js';
@@ -15,8 +15,7 @@ const UNTIL_FINAL = { final: true, timeoutMs: 120_000 } as const;
 
 export interface NetworkOptions {
   readonly size?: number;
-  /** MINICHAIN_* variables, without the prefix. */
-  readonly settings?: Readonly<Record<string, string>>;
+  readonly settings?: Settings;
   readonly roundTripMs?: number;
   /** The bandwidth between each pair of nodes. It needs `roundTripMs`. */
   readonly bytesPerSecond?: number;
@@ -35,8 +34,7 @@ export class MemberNetwork implements ComparedLog {
   private constructor(
     readonly nodes: readonly NodeProcess[],
     private readonly links: readonly SlowLink[],
-    /** The settings that each node reads when it starts. */
-    private readonly settings: readonly Record<string, string>[],
+    private readonly processes: NodeProcesses,
   ) {
     this.clients = nodes.map(({ url }) => new MinichainClient(url));
   }
@@ -50,29 +48,20 @@ export class MemberNetwork implements ComparedLog {
       roundTripMs === undefined
         ? []
         : names.map(() => new SlowLink({ roundTripMs, ...(bytesPerSecond && { bytesPerSecond, isDedicated: true }) }));
-    const started = await Promise.all(
+    const processes = new NodeProcesses({ NETWORK_NAME: 'bench', ...settings }, directory);
+    const nodes = await Promise.all(
       names.map(async (name, n) => {
-        const address = await links[n]?.reserveAddress();
-        const own = {
-          NETWORK_NAME: 'bench',
-          ...(hasMembers && { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(directory, name) }),
-          ...settings,
-          ...address?.settings,
-        };
-        const node = await NodeProcess.create(name, join(directory, `${name}-data`), own, options.prefix);
+        const own = (await links[n]?.reserveAddress())?.settings;
+        const node = hasMembers
+          ? await processes.createMember(name, list, own, options.prefix)
+          : await processes.create(name, own, options.prefix);
         node.launcher = options.launcher ?? node.launcher;
-        return { node, own, p2pAddress: address?.p2pAddress ?? node.p2pAddress };
+        return node;
       }),
     );
-    const nodes = started.map(({ node }) => node.spawn(started.filter((other) => other.node !== node)));
-    const network = new MemberNetwork(
-      nodes,
-      links,
-      started.map(({ own }) => own),
-    );
+    const network = new MemberNetwork(nodes, links, processes);
     try {
-      await Promise.all(nodes.map((node) => node.ready()));
-      for (const node of nodes) await node.connectedTo(...nodes.filter((other) => other !== node));
+      await processes.start(nodes);
       // The founders' approvals add blocks, and would delay the first measurements.
       if (hasMembers) await network.#allReport('the member list is in the log', (one) => one.memberList?.version === 1);
       await network.idle();
@@ -115,12 +104,10 @@ export class MemberNetwork implements ComparedLog {
   }
 
   /** Restarts a node with further settings, and waits until it is connected again. */
-  async restart(node: NodeProcess, settings: Readonly<Record<string, string>>): Promise<void> {
-    const others = this.nodes.filter((other) => other !== node);
+  async restart(node: NodeProcess, settings: Settings): Promise<void> {
     await node.kill();
-    Object.assign(this.settings[this.nodes.indexOf(node)]!, settings);
-    await node.spawn(others).ready();
-    await node.connectedTo(...others);
+    node.settings = { ...node.settings, ...settings };
+    await this.processes.start([node], () => this.nodes.filter((other) => other !== node));
   }
 
   idle(): Promise<void> {
@@ -132,7 +119,7 @@ export class MemberNetwork implements ComparedLog {
 
   async stop(): Promise<void> {
     for (const link of this.links) link.close();
-    await Promise.all(this.nodes.filter(({ exit }) => exit === null).map((node) => node.kill('SIGKILL')));
+    await this.processes.stop();
   }
 
   async #allReport(what: string, isTrue: (status: Status, first: Status) => boolean): Promise<void> {
