@@ -4,7 +4,7 @@ import { signVote, type SignedVote } from '../../src/consensus/vote.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import type { BodyOf } from '../../src/node/core/peers/protocol/messages.js';
 import { encodeVote } from '../../src/node/members/gossip/vote-codec.js';
-import { memberFolder, writeMembers, membershipOf, signedLogOf } from '../support/members.js';
+import { membershipOf, signedLogOf } from '../support/members.js';
 import { ScriptedPeer, serving } from '../support/scripted-peer.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { addressOf } from '../support/sim-node.js';
@@ -28,11 +28,7 @@ const members = (name: string): MembersService => net.node(name).app.get(Members
 
 beforeEach(async () => {
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-  const MEMBERS_LIST = writeMembers(net.directory, MEMBERS);
-  for (const name of MEMBERS) {
-    const settings = { MEMBERS_LIST, MEMBERS_FOLDER: memberFolder(net.directory, `${name}-key`, name) };
-    await net.add(name, { bootstrap: MEMBERS, autoMine: true, settings });
-  }
+  await net.addMembers(MEMBERS, { bootstrap: MEMBERS, isDurable: false });
   await net.inVersion(1);
   await net.post('bob', 'Hello');
   await net.final();

@@ -1,9 +1,8 @@
 // Holds the work of three members to budgets. A little extra work hides in the noise of a benchmark, but not in a count.
-import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { StatusQuery } from '../../src/node/api/ops/status-query.js';
 import { TREE_SIZES } from '../../src/node/core/chain/tree/tree-sizes.js';
-import { memberFolder, writeMembers } from '../support/members.js';
+import { writeMembers } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { CountingMachine, KINDS_OF_WORK, countWork, type Work } from './work-counter.js';
 
@@ -49,12 +48,10 @@ beforeEach(async () => {
   net.setConditions({ latencyMs: [1, 1] });
   machines = new Map(NAMES.map((name) => [name, new CountingMachine(net.clock)]));
   serial = 0;
-  const list = writeMembers(net.directory, NAMES);
+  writeMembers(net.directory, NAMES);
   for (const [name, machine] of machines) {
-    const settings = { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(join(net.directory, 'keys'), name) };
-    const options = { bootstrap: NAMES, autoMine: true, isDurable: true, treeSizes: TREE_SIZES, settings };
     net.net.machines.set(name, machine);
-    await machine.own(() => net.add(name, options));
+    await machine.own(() => net.addMember(name, { bootstrap: NAMES, treeSizes: TREE_SIZES }));
   }
   await net.inVersion(1);
   await net.pass(5_000);

@@ -3,7 +3,7 @@ import type { BlockNode } from '../../src/consensus/block-tree.js';
 import { isEntry, type Entry } from '../../src/consensus/transaction.js';
 import { MempoolFullError } from '../../src/node/core/mempool/mempool.events.js';
 import type { Node } from '../../src/node/node.js';
-import { memberFolder, writeMembers } from '../support/members.js';
+import { writeMembers } from '../support/members.js';
 import { postAll } from '../support/post-all.js';
 import { scaled } from '../support/scale.js';
 import { drawSeed } from '../support/seeded-random.js';
@@ -75,11 +75,11 @@ async function start(seed: number, hasMembers: boolean, maxPending: number): Pro
   posted = new Map(NODES.map((name) => [name, 0]));
   net.startWatchers.push(watchOrder);
   net.setConditions({ latencyMs: [1, 40] });
+  if (hasMembers) writeMembers(net.directory, MEMBERS);
   for (const name of NODES) {
-    const list = hasMembers && { MEMBERS_LIST: writeMembers(net.directory, MEMBERS) };
-    const folder = hasMembers && MEMBERS.includes(name) && { MEMBERS_FOLDER: memberFolder(net.directory, name) };
-    const bootstrap = NODES.filter((other) => other !== name);
-    await net.add(name, { bootstrap, autoMine: name !== 'dave', isDurable: true, settings: { ...list, ...folder } });
+    const options = { bootstrap: NODES.filter((other) => other !== name), autoMine: name !== 'dave', isDurable: true };
+    if (hasMembers) await net.addMember(name, { ...options, key: MEMBERS.includes(name) ? name : null });
+    else await net.add(name, options);
   }
   await net.meshed();
   if (hasMembers) await net.inVersion(1);

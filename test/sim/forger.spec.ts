@@ -1,10 +1,7 @@
-import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { memberFolder, writeMembers } from '../support/members.js';
 import { scaled } from '../support/scale.js';
 import { checkInvariants } from '../support/sim-invariants.js';
 import { SimNetwork } from '../support/sim-network.js';
-import type { SimNodeOptions } from '../support/sim-node.js';
 
 const MEMBERS = ['alice', 'bob', 'carol'];
 /**
@@ -15,21 +12,7 @@ const FORGED = scaled(160, 2_500);
 
 describe('when a forger has a much longer branch than the final chain', () => {
   let net: SimNetwork;
-  let list: string;
 
-  /** Adds a node that has the member list. The node votes if `name` is a member. */
-  const add = (name: string, bootstrap: readonly string[], options: SimNodeOptions = {}): Promise<unknown> =>
-    net.add(name, {
-      bootstrap,
-      autoMine: true,
-      isDurable: true,
-      ...options,
-      settings: {
-        MEMBERS_LIST: list,
-        ...(MEMBERS.includes(name) ? { MEMBERS_FOLDER: memberFolder(join(net.directory, 'keys'), name) } : {}),
-        ...options.settings,
-      },
-    });
   /**
    * Isolates carol, who mines a long branch while the others finalise an entry. Returns the hash of their final block.
    */
@@ -48,8 +31,7 @@ describe('when a forger has a much longer branch than the final chain', () => {
 
   beforeEach(async () => {
     net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-    list = writeMembers(net.directory, MEMBERS);
-    for (const name of MEMBERS) await add(name, MEMBERS);
+    await net.addMembers(MEMBERS, { bootstrap: MEMBERS });
     await net.meshed();
     await net.post('bob', 'before');
     await net.final();
@@ -68,7 +50,7 @@ describe('when a forger has a much longer branch than the final chain', () => {
   it('a new node that first synced from the forger leaves the forged chain', async () => {
     const paid = await forge();
     net.partition(['alice', 'bob'], ['carol', 'dave']);
-    await add('dave', ['carol']);
+    await net.addMember('dave', { key: null, bootstrap: ['carol'] });
     await net.until('dave has the forged chain', () => net.node('dave').chain.tip.height > FORGED);
     net.heal();
     await net.final();
@@ -81,7 +63,7 @@ describe('when a forger has a much longer branch than the final chain', () => {
     const paid = await forge();
     net.partition(['alice', 'bob', 'dave']);
     net.heal();
-    await add('dave', ['carol', 'alice']);
+    await net.addMember('dave', { key: null, bootstrap: ['carol', 'alice'] });
     await net.final();
     expect(isKept('dave', paid)).toBe(true);
     await net.converged();
@@ -89,7 +71,7 @@ describe('when a forger has a much longer branch than the final chain', () => {
   });
 
   it('a node that was cut off returns to the final chain, despite max_reorg_depth', async () => {
-    await add('dave', MEMBERS, { settings: { BLOCKCHAIN_MAX_REORG_DEPTH: '10' } });
+    await net.addMember('dave', { key: null, bootstrap: MEMBERS, settings: { BLOCKCHAIN_MAX_REORG_DEPTH: '10' } });
     await net.final();
     const paid = await forge();
     net.partition(['alice', 'bob'], ['carol', 'dave']);
@@ -104,7 +86,7 @@ describe('when a forger has a much longer branch than the final chain', () => {
   });
 
   it('a follower keeps its final block after a restart, even if it reaches only the forger', async () => {
-    await add('dave', MEMBERS);
+    await net.addMember('dave', { key: null, bootstrap: MEMBERS });
     const paid = await forge();
     net.partition(['alice', 'bob', 'dave'], ['carol']);
     await net.until('dave has the block', () => isKept('dave', paid));

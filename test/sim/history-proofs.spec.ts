@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { verifyHistoryProof } from '../../src/client/verify.js';
 import { readStatement, requestText, statementText } from '../../src/consensus/history/statement.js';
@@ -14,7 +13,7 @@ import {
   REQUEST_RATE,
 } from '../../src/node/members/history-proofs/limits.js';
 import { HistoryQueries } from '../../src/node/history/history-queries.js';
-import { memberFolder, membershipOf } from '../support/members.js';
+import { membershipOf } from '../support/members.js';
 import { postAll } from '../support/post-all.js';
 import { armourOf, signedEntry, testKey } from '../support/signing.js';
 import { SimNetwork } from '../support/sim-network.js';
@@ -33,7 +32,6 @@ let net: SimNetwork;
 type Response = HistoryProof & { readonly status: number; readonly code?: string; readonly detail?: string };
 
 const line = (key: string, options = ''): string => `${key} ${options}${publicKeyLine(testKey(key).publicKey)}\n`;
-const listPath = (): string => join(net.directory, 'members.txt');
 const genesis = (): string => net.nodes[0]!.chain.genesis.hash;
 const indexOf = (node: string): HistoryQueries => net.node(node).app.get(HistoryQueries);
 const signersOf = ({ signatures }: Response): string[] => signatures.map(({ member }) => member);
@@ -86,16 +84,9 @@ function tamperWithIndex(node: string): void {
   });
 }
 
-function add(name: string, hasKey = true): Promise<unknown> {
-  const folder = hasKey && { MEMBERS_FOLDER: memberFolder(net.directory, `${name}-key`, name) };
-  const settings = { MEMBERS_LIST: listPath(), ...folder };
-  return net.add(name, { bootstrap: MEMBERS, autoMine: true, isDurable: true, settings });
-}
-
 beforeEach(async () => {
   net = new SimNetwork({ isRecording: true, settings: { NETWORK_NAME: 'members' } });
-  writeFileSync(listPath(), MEMBERS.map((name) => line(name)).join(''));
-  for (const name of MEMBERS) await add(name);
+  await net.addMembers(MEMBERS, { bootstrap: MEMBERS });
   await net.inVersion(1);
   for (const event of ['loaded', 'delivered']) await net.post('acme', JSON.stringify({ ...QUERY, event }));
   await net.post('bolt', '{"key":"shipment/4712"}');
@@ -191,7 +182,7 @@ it.each([
     await net.final();
     const last = await provePart('bolt', first.next!, query);
     expect(last).toMatchObject({ status: 200, next: null, dissenters: [], missing: [] });
-    const { entries } = verifyHistoryProof([first, last], readFileSync(listPath()));
+    const { entries } = verifyHistoryProof([first, last], readFileSync(net.listPath));
     expect(entries.map(({ data }) => parseInt(data))).toEqual(Array.from({ length }, (_, at) => at));
     expect(await resume('corp', last.id)).toEqual(last);
     // The caller of a request for the whole history must never get a part.
@@ -320,7 +311,7 @@ it('while blocks are dated ahead, members sign for a period only when it has end
 
 it('a follower refuses to request a proof and names the members, but serves their proofs', async () => {
   const proof = await prove('acme');
-  await add('dora', false);
+  await net.addMember('dora', { key: null, bootstrap: MEMBERS });
   await net.inVersion(1);
   expect(await prove('dora')).toMatchObject({ status: 409, code: 'not-a-member', members: MEMBERS });
   expect(await resume('dora', proof.id)).toEqual(proof);
@@ -367,8 +358,8 @@ it('the version at the request decides who answers, and a key that was declared 
   const before = await prove('acme');
   expect(signersOf(before)).toEqual(['acme', 'corp']);
   const stolen = `# stolen ${line('corp', 'valid-before="20260101Z" ')}`;
-  writeFileSync(listPath(), line('acme') + line('bolt') + line('dora') + stolen);
-  await add('dora');
+  writeFileSync(net.listPath, line('acme') + line('bolt') + line('dora') + stolen);
+  await net.addMember('dora', { bootstrap: MEMBERS });
   await net.inVersion(2);
   gate.mockRestore();
   await net.pass(10_000);

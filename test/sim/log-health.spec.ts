@@ -1,24 +1,16 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import type { LogHealth } from '../../src/node/members/members-schemas.js';
 import { accept, mineOn, storedBlock } from '../support/chain-builders.js';
-import { memberFolder, writeMembers } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
-import { temporaryDirectory } from '../support/temp-dir.js';
 import { membersOf } from './proposer/network.js';
 
 let net: SimNetwork;
-let list: string;
 
 const health = (name: string): LogHealth => membersOf(net.node(name)).health!;
 
 async function start(names = ['acme', 'bolt', 'corp'], autoMine = true): Promise<void> {
-  const directory = temporaryDirectory();
-  list = writeMembers(directory, names);
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-  for (const name of names) {
-    const settings = { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(directory, name) };
-    await net.add(name, { bootstrap: names.filter((other) => other !== name), autoMine, isDurable: true, settings });
-  }
+  await net.addMembers(names, { autoMine });
   await net.meshed();
   if (autoMine) await net.inVersion(1);
   await net.pass(30_000);
@@ -28,7 +20,7 @@ afterEach(() => net.close());
 
 it('members and followers see the margin shrink and return while the log is idle', async () => {
   await start();
-  await net.add('reader', { bootstrap: ['acme'], settings: { MEMBERS_LIST: list } });
+  await net.add('reader', { bootstrap: ['acme'], settings: { MEMBERS_LIST: net.listPath } });
   expect(health('acme').text).toBe('Entries become final. All members vote; the log can survive 1 failure.');
   await net.pass(10_000);
   await net.kill('bolt');

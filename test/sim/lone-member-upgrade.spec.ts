@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { asReleasedRecord, memberFolder, writeMembers } from '../support/members.js';
+import { asReleasedRecord } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
 
 let net: SimNetwork;
@@ -30,13 +30,11 @@ beforeEach(async () => {
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
   const genesis = (await net.add('probe')).chain.genesis.hash;
   await net.stop('probe');
-  const folder = memberFolder(join(net.directory, 'keys'), 'acme');
-  recordPath = join(folder, 'votes.json');
+  recordPath = join(net.createMemberFolder('acme'), 'votes.json');
   const start = { round: 0, hash: genesis, votes: [] };
   const record = { genesis, lists: [['acme']], own: [], certified: start, final: start, forgotten: 0 };
   writeFileSync(recordPath, `${JSON.stringify({ ...record, isRecovering: false })}\n`);
-  const settings = { MEMBERS_LIST: writeMembers(net.directory, ['acme']), MEMBERS_FOLDER: folder };
-  await net.add('acme', { autoMine: true, isDurable: true, settings });
+  await net.addMembers(['acme']);
   await finalizeEntry('first');
 });
 

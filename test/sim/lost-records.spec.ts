@@ -3,12 +3,10 @@ import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { Finality } from '../../src/consensus/finality.js';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { memberFolder, writeMembers } from '../support/members.js';
+import { writeMembers } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
-import { temporaryDirectory } from '../support/temp-dir.js';
 
 let net: SimNetwork;
-let directory: string;
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -18,18 +16,9 @@ afterEach(() => {
 const members = (name: string) => net.node(name).app.get(MembersService);
 
 async function found(names: string[], running = names): Promise<void> {
-  directory = temporaryDirectory();
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-  writeMembers(directory, names);
-  for (const name of running) {
-    const settings = { MEMBERS_LIST: join(directory, 'members.txt'), MEMBERS_FOLDER: memberFolder(directory, name) };
-    await net.add(name, {
-      bootstrap: running.filter((other) => other !== name),
-      autoMine: true,
-      isDurable: true,
-      settings,
-    });
-  }
+  writeMembers(net.directory, names);
+  for (const name of running) await net.addMember(name, { bootstrap: running.filter((other) => other !== name) });
   await net.meshed();
   if (running === names) await net.inVersion(1);
 }
@@ -49,7 +38,7 @@ function isFinal(name: string, id: string): boolean {
 async function loseRecords(names: string[], { withData = false } = {}): Promise<void> {
   const dataDirs = names.map((name) => net.node(name).config.node.dataDir);
   for (const name of names) await net.kill(name);
-  for (const name of names) rmSync(join(directory, name, 'votes.json'));
+  for (const name of names) rmSync(join(net.memberFolderOf(name), 'votes.json'));
   if (withData) for (const path of dataDirs) rmSync(path, { recursive: true });
 }
 

@@ -6,7 +6,7 @@ import { versionText } from '../../src/consensus/membership/version.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import { DATABASE } from '../../src/node/base/common/injection-keys.js';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { memberFolder, membershipOf } from '../support/members.js';
+import { membershipOf } from '../support/members.js';
 import { signedEntry, testKey } from '../support/signing.js';
 import { SimNetwork } from '../support/sim-network.js';
 
@@ -26,13 +26,7 @@ const give = (text: string, ...nodes: readonly string[]): void =>
 
 async function add(node: string, file: string, bootstrap: readonly string[], hasKey = true): Promise<void> {
   give(file, node);
-  const folder = hasKey && { MEMBERS_FOLDER: memberFolder(join(net.directory, 'keys'), node) };
-  await net.add(node, {
-    bootstrap,
-    autoMine: true,
-    isDurable: true,
-    settings: { MEMBERS_LIST: fileOf(node), ...folder },
-  });
+  await net.addMember(node, { key: hasKey ? node : null, list: fileOf(node), bootstrap });
 }
 
 async function found(keys: readonly string[]): Promise<void> {
@@ -242,8 +236,8 @@ it('a member keeps the version in force when it loses its database, or its folde
   await found(THREE);
   await postUntilFinal(...THREE);
   for (const node of ['bolt', 'corp']) await net.stop(node);
-  rmSync(join(net.directory, 'keys/corp/versions.json'));
-  rmSync(join(net.directory, 'keys/corp/votes.json'));
+  rmSync(join(net.memberFolderOf('corp'), 'versions.json'));
+  rmSync(join(net.memberFolderOf('corp'), 'votes.json'));
   net.eraseDisk('bolt');
   net.partition();
   for (const node of ['bolt', 'corp']) await net.restart(node);
@@ -310,19 +304,21 @@ it('approvals are remembered across a restart and a long chain', async () => {
 
 it('the record names the version in force, so that minichain 0.2 refuses it', async () => {
   await found(THREE);
-  const record = readFileSync(join(net.directory, 'keys/acme/votes.json'), 'utf8').split('\n').at(-2)!;
+  const record = readFileSync(join(net.memberFolderOf('acme'), 'votes.json'), 'utf8')
+    .split('\n')
+    .at(-2)!;
   expect(JSON.parse(record)).toMatchObject({ genesis: members('acme').view().versions![0]!.id });
 });
 
 it('two nodes with one key and different files do not fill the chain with approvals', async () => {
   await found([...THREE, 'dora']);
   net.equivocators.add('acme');
-  await net.add('twin', {
+  await net.addMember('twin', {
+    key: 'acme',
+    list: fileOf('bolt'),
     bootstrap: THREE,
-    settings: {
-      MEMBERS_LIST: fileOf('bolt'),
-      MEMBERS_FOLDER: memberFolder(join(net.directory, 'keys'), 'twin', 'acme'),
-    },
+    autoMine: false,
+    isDurable: false,
   });
   await net.inVersion(1);
   // Disables voting, because two nodes voting with one key would raise an alarm and intermittently close their signing

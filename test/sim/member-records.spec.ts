@@ -2,35 +2,20 @@ import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { memberFolder, writeMembers } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
-import { temporaryDirectory } from '../support/temp-dir.js';
 
 const MEMBERS = ['alice', 'bob', 'carol'];
 let net: SimNetwork;
 /** The height after the founders' approvals. */
 let start: number;
-let directory: string;
 
 const members = (name: string): MembersService => net.node(name).app.get(MembersService);
-const votesOf = (name: string): string => join(directory, name, 'votes.json');
+const votesOf = (name: string): string => join(net.memberFolderOf(name), 'votes.json');
 const alarms = (): string[] => net.nodes.flatMap(({ app }) => app.get(MembersService).alarms);
 
-async function add(name: string, bootstrap: readonly string[]): Promise<void> {
-  const settings = { MEMBERS_LIST: join(directory, 'members.txt'), MEMBERS_FOLDER: memberFolder(directory, name) };
-  await net.add(name, { bootstrap, autoMine: true, isDurable: true, settings });
-}
-
 beforeEach(async () => {
-  directory = temporaryDirectory();
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-  writeMembers(directory, MEMBERS);
-  for (const name of MEMBERS) {
-    await add(
-      name,
-      MEMBERS.filter((other) => other !== name),
-    );
-  }
+  await net.addMembers(MEMBERS);
   await net.meshed();
   await net.inVersion(1);
   start = net.nodes[0]!.chain.tip.height;
@@ -74,12 +59,12 @@ it('a member restored from an old snapshot does not equivocate, even if it is is
   await final(...MEMBERS);
   const { dataDir } = net.node('carol').config.node;
   await net.stop('carol');
-  for (const path of [dataDir, join(directory, 'carol')]) cpSync(path, `${path}.old`, { recursive: true });
+  for (const path of [dataDir, net.memberFolderOf('carol')]) cpSync(path, `${path}.old`, { recursive: true });
   await net.restart('carol');
   await net.meshed();
   await final(...MEMBERS);
   await net.kill('carol');
-  for (const path of [dataDir, join(directory, 'carol')]) {
+  for (const path of [dataDir, net.memberFolderOf('carol')]) {
     rmSync(path, { recursive: true });
     cpSync(`${path}.old`, path, { recursive: true });
   }

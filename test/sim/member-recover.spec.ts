@@ -18,11 +18,11 @@ import {
 import type { RecoveryRequest } from '../../src/node/maintenance/recover/recover-members.js';
 import { runCli } from '../../src/run-cli.js';
 import { run } from '../support/cli-rig.js';
-import { memberFolder } from '../support/members.js';
 import { testKey } from '../support/signing.js';
 import { SimNetwork } from '../support/sim-network.js';
 
 const THREE = ['acme', 'bolt', 'corp'];
+const NETWORK = { NETWORK_NAME: 'members' };
 let net: SimNetwork;
 
 const line = (key: string, options = ''): string =>
@@ -35,13 +35,17 @@ const pathOf = (...parts: readonly string[]): string => join(net.directory, ...p
 const members = (node: string): MembersService => net.node(node).app.get(MembersService);
 const namesOf = (list: readonly ListedMember[]): string[] => list.map(({ name }) => name);
 
-function settingsOf(node: string): Record<string, string> {
-  const folder = existsSync(pathOf('keys', node)) && { MEMBERS_FOLDER: pathOf('keys', node) };
-  return { NETWORK_NAME: 'members', MEMBERS_LIST: pathOf(`${node}.txt`), ...folder };
-}
-
+/** The environment of the commands that run while the node is stopped. */
 function envOf(node: string): Record<string, string> {
-  const settings = { ...settingsOf(node), NODE_NODE_ID: node, NODE_DATA_DIR: pathOf(node), BLOCKCHAIN_DIFFICULTY: '0' };
+  const folder = net.memberFolderOf(node);
+  const member = { MEMBERS_LIST: pathOf(`${node}.txt`), ...(existsSync(folder) && { MEMBERS_FOLDER: folder }) };
+  const settings = {
+    ...NETWORK,
+    ...member,
+    NODE_NODE_ID: node,
+    NODE_DATA_DIR: pathOf(node),
+    BLOCKCHAIN_DIFFICULTY: '0',
+  };
   return Object.fromEntries(Object.entries(settings).map(([name, value]) => [`MINICHAIN_${name}`, value]));
 }
 
@@ -49,8 +53,7 @@ const configOf = (node: string): NodeConfig => parseConfig({ env: envOf(node) })
 
 async function add(node: string, keys: readonly string[], key: string | null = node): Promise<void> {
   writeFileSync(pathOf(`${node}.txt`), keys.map((one) => line(one)).join(''));
-  if (key !== null) memberFolder(pathOf('keys'), node, key);
-  await net.add(node, { bootstrap: keys, autoMine: true, isDurable: true, settings: settingsOf(node) });
+  await net.addMember(node, { key, list: pathOf(`${node}.txt`), bootstrap: keys, settings: NETWORK });
 }
 
 async function found(keys: readonly string[]): Promise<void> {
@@ -177,7 +180,7 @@ it('a sole member replaces its lost key', async () => {
   await found(['acme']);
   await stop('acme');
   rmSync(pathOf('keys/acme'), { recursive: true });
-  memberFolder(pathOf('keys'), 'acme', 'acme-2');
+  net.createMemberFolder('acme', 'acme-2');
   await expect(signed({ without: ['acme'] }, 'acme')).rejects.toThrow('no member would remain');
   await expect(signed({ add: [listed('acme')] }, 'acme')).rejects.toThrow('was used before');
   await resume(await signed({ add: [listed('acme', 'acme-2')] }, 'acme'), 'acme');

@@ -2,34 +2,21 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { memberFolder, writeMembers, membershipOf } from '../support/members.js';
+import { membershipOf } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
-import { temporaryDirectory } from '../support/temp-dir.js';
 
 const MEMBERS = ['alice', 'bob', 'carol'];
 let net: SimNetwork;
 /** The height after the founders' approvals. */
 let start: number;
-let directory: string;
 
 const members = (name: string): MembersService => net.node(name).app.get(MembersService);
 /** Returns the final height relative to `start`. */
 const finalHeight = (name: string): number => members(name).finalBlock!.height - start;
 
-async function add(name: string, bootstrap: readonly string[], more: Record<string, string> = {}): Promise<void> {
-  const folder = MEMBERS.includes(name) ? { MEMBERS_FOLDER: memberFolder(directory, name) } : {};
-  const settings = { MEMBERS_LIST: writeMembers(directory, MEMBERS), ...folder };
-  await net.add(name, { bootstrap, autoMine: true, isDurable: true, settings: { ...settings, ...more } });
-}
-
 beforeEach(async () => {
-  directory = temporaryDirectory();
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-  for (const name of MEMBERS)
-    await add(
-      name,
-      MEMBERS.filter((other) => other !== name),
-    );
+  await net.addMembers(MEMBERS);
   await net.meshed();
   await net.inVersion(1);
   start = net.nodes[0]!.chain.tip.height;
@@ -66,7 +53,7 @@ it('no node follows a member that rewrites the log with more work, and that memb
 });
 
 it('votes are on disk before they are sent, and a member that lost them first queries two other members', async () => {
-  const path = join(directory, 'alice', 'votes.json');
+  const path = join(net.memberFolderOf('alice'), 'votes.json');
   const late: unknown[] = [];
   const watch = (): unknown =>
     members('alice').events.on('votes', (votes) => {
@@ -100,7 +87,7 @@ it('a tie is resolved without another block', async () => {
 });
 
 it('a node that joins selects its tip once per batch of blocks, not once per block', async () => {
-  await add('dave', MEMBERS);
+  await net.addMember('dave', { key: null, bootstrap: MEMBERS });
   await net.inVersion(1);
   net.partition(MEMBERS, ['dave']);
   await net.mine('alice', 150);
@@ -115,7 +102,7 @@ it('a pinned block that contradicts a final block raises an alarm', async () => 
   await net.post('alice', 'Hello');
   await final(...MEMBERS);
   const wrong = `1=${'ab'.repeat(32)}`;
-  await add('dave', MEMBERS, { BLOCKCHAIN_CHECKPOINTS: wrong });
+  await net.addMember('dave', { key: null, bootstrap: MEMBERS, settings: { BLOCKCHAIN_CHECKPOINTS: wrong } });
   await net.until('dave raises an alarm', () => members('dave').alarms.length > 0);
   expect(members('dave').alarms[0]).toMatch(
     /^a pinned block of this node \(blockchain\.checkpoints\) contradicts the members: /,
@@ -123,7 +110,7 @@ it('a pinned block that contradicts a final block raises an alarm', async () => 
 });
 
 it("two nodes with one key can split three members, who then name the key's owner and raise an alarm", async () => {
-  await add('twin', MEMBERS, { MEMBERS_FOLDER: memberFolder(directory, 'twin', 'alice') });
+  await net.addMember('twin', { key: 'alice', bootstrap: MEMBERS });
   await net.post('bob', 'for all');
   await final(...MEMBERS, 'twin');
   // A node that sees unknown votes by its own key stops voting until the other members have responded.
@@ -179,7 +166,7 @@ it('a member that lost its votes stays on its chain until others respond, even i
   await final(...MEMBERS);
   const { hash } = net.node('alice').chain.tip;
   await net.kill('alice');
-  rmSync(join(directory, 'alice', 'votes.json'));
+  rmSync(join(net.memberFolderOf('alice'), 'votes.json'));
   net.partition(['alice'], ['bob', 'carol']);
   await net.restart('alice');
   await net.pass(5_000);

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { asReleasedRecord, memberFolder, writeMembers } from '../support/members.js';
+import { asReleasedRecord } from '../support/members.js';
 import { ScriptedPeer, serving } from '../support/scripted-peer.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { addressOf } from '../support/sim-node.js';
@@ -14,8 +14,7 @@ let net: SimNetwork;
 const members = (name: string): MembersService => net.node(name).app.get(MembersService);
 const versions = (): number[] => MEMBERS.map((name) => members(name).listSummary!.version);
 const notesOf = (name: string): string => members(name).listSummary!.notes.join('\n');
-const folderOf = (name: string): string => memberFolder(join(net.directory, 'keys'), name);
-const recordPathOf = (name: string): string => join(folderOf(name), 'votes.json');
+const recordPathOf = (name: string): string => join(net.createMemberFolder(name), 'votes.json');
 
 function writeReleasedRecord(name: string, record: object): void {
   writeFileSync(recordPathOf(name), asReleasedRecord(record));
@@ -34,13 +33,11 @@ beforeEach(async () => {
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
   const genesis = (await net.add('probe')).chain.genesis.hash;
   await net.stop('probe');
-  const list = writeMembers(net.directory, MEMBERS);
   const start = { round: 0, hash: genesis, votes: [] };
   for (const name of MEMBERS) {
     writeReleasedRecord(name, { genesis, lists: [MEMBERS], own: [], certified: start, final: start, forgotten: 0 });
-    const settings = { MEMBERS_LIST: list, MEMBERS_FOLDER: folderOf(name) };
-    await net.add(name, { bootstrap: MEMBERS, autoMine: true, isDurable: true, settings });
   }
+  await net.addMembers(MEMBERS, { bootstrap: MEMBERS });
   await net.post('acme', 'an entry in version 0');
   await net.final();
 });

@@ -1,13 +1,11 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { HealthService } from '../../src/node/api/ops/health.service.js';
 import { MemberStatus } from '../../src/node/members/member-status.js';
-import { memberFolder, membershipOf, writeMembers } from '../support/members.js';
+import { membershipOf } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
-import { temporaryDirectory } from '../support/temp-dir.js';
 
 const MEMBERS = ['alice', 'bob', 'carol'];
 let net: SimNetwork;
-let list: string;
 
 const health = (name: string): HealthService => net.node(name).app.get(HealthService);
 
@@ -20,14 +18,8 @@ function watchReadiness(name: string): boolean[] {
 }
 
 beforeEach(async () => {
-  const directory = temporaryDirectory();
-  list = writeMembers(directory, MEMBERS);
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-  for (const name of MEMBERS) {
-    const settings = { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(directory, name) };
-    const bootstrap = MEMBERS.filter((other) => other !== name);
-    await net.add(name, { bootstrap, autoMine: true, isDurable: true, settings });
-  }
+  await net.addMembers(MEMBERS);
   await net.meshed();
   await net.inVersion(1);
   await net.pass(2_000);
@@ -53,7 +45,7 @@ it('a member that lost its disk is unready until it has the final blocks again',
 
 it('a new node is unready while it lacks the first block of the list version', async () => {
   net.setConditions({ latencyMs: [200, 200] });
-  await net.add('dave', { bootstrap: ['alice'], settings: { MEMBERS_LIST: list } });
+  await net.add('dave', { bootstrap: ['alice'], settings: { MEMBERS_LIST: net.listPath } });
   watchReadiness('dave');
   await net.until('dave knows version 1', () => net.node('dave').app.get(MemberStatus).listSummary?.version === 1);
   expect(net.node('dave').chain.tip.height).toBe(0);

@@ -1,5 +1,4 @@
 import { appendFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Registry } from 'prom-client';
 import { afterEach, expect, it } from 'vitest';
 import { MAX_ROUND } from '../../src/consensus/finality.js';
@@ -12,7 +11,7 @@ import { installRecovery, planRecovery, signRecovery } from '../../src/node/main
 import { MembersService } from '../../src/node/members/members.service.js';
 import { VoteFile, type KeptVotes } from '../../src/node/members/record/vote-file.js';
 import { RESERVED_ROUNDS } from '../../src/node/members/voting/round-supply.js';
-import { memberFolder, writeMembers } from '../support/members.js';
+import { writeMembers } from '../support/members.js';
 import { testKey } from '../support/signing.js';
 import { SimNetwork } from '../support/sim-network.js';
 
@@ -34,11 +33,7 @@ const metricOf = (name: string, metric: string): Promise<string> =>
 /** Founds a network, and restarts it with the vote records that it would have after this round. */
 async function foundInRound(round: number): Promise<void> {
   net = new SimNetwork({ isRecording: true, settings: { NETWORK_NAME: 'members' } });
-  const list = writeMembers(net.directory, NAMES);
-  for (const name of NAMES) {
-    const settings = { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(join(net.directory, 'keys'), name) };
-    await net.add(name, { bootstrap: NAMES, autoMine: true, isDurable: true, settings });
-  }
+  await net.addMembers(NAMES, { bootstrap: NAMES });
   await net.inVersion(1);
   await makeFinal();
   await net.pass(1_000);
@@ -82,7 +77,7 @@ async function tryToMakeFinal(): Promise<number> {
 }
 
 function declareUnusedKeyStolen(): void {
-  appendFileSync(join(net.directory, 'members.txt'), `# stolen unused ${publicKeyLine(testKey('unused').publicKey)}\n`);
+  appendFileSync(net.listPath, `# stolen unused ${publicKeyLine(testKey('unused').publicKey)}\n`);
 }
 
 async function expectRestartedRounds(): Promise<void> {

@@ -7,25 +7,20 @@ import type { SignedLog } from '../../src/node/members/log/signed-log.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import { DATABASE } from '../../src/node/base/common/injection-keys.js';
 import type { Database } from '../../src/node/base/storage/database.js';
-import { memberFolder, writeMembers, signedLogOf } from '../support/members.js';
+import { signedLogOf } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { scaled } from '../support/scale.js';
 
 const MEMBERS = ['acme', 'bolt', 'corp'];
 const WEEK_MS = 7 * 86_400_000;
 let net: SimNetwork;
-let list: string;
 
 const logOf = (name: string): SignedLog => signedLogOf(net.node(name));
 const sql = (name: string, text: string): unknown => net.node(name).app.get<Database>(DATABASE).exec(text);
 
 beforeEach(async () => {
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-  list = writeMembers(net.directory, MEMBERS);
-  for (const name of MEMBERS) {
-    const settings = { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(net.directory, `${name}-key`, name) };
-    await net.add(name, { bootstrap: MEMBERS, autoMine: true, isDurable: true, settings });
-  }
+  await net.addMembers(MEMBERS, { bootstrap: MEMBERS });
   await net.inVersion(1);
   await net.signed();
 });
@@ -34,7 +29,7 @@ afterEach(() => net.close());
 async function proven(name: string, id: string): Promise<TlogProven> {
   await net.pass(10_000);
   const { app, chain } = net.node(name);
-  return verifyTlogProof(app.get(LogQueries).proof(chain.entries.find(id)!), readFileSync(list, 'utf8'));
+  return verifyTlogProof(app.get(LogQueries).proof(chain.entries.find(id)!), readFileSync(net.listPath, 'utf8'));
 }
 
 it('checkpoints keep advancing during steady posts, with skewed clocks and blocks that arrive faster than votes', async () => {
@@ -84,7 +79,7 @@ it('there is no proof without a quorum, and afterwards even a new follower serve
   net.heal();
   await net.converged();
   await net.final();
-  await net.add('dora', { bootstrap: MEMBERS, settings: { MEMBERS_LIST: list } });
+  await net.add('dora', { bootstrap: MEMBERS, settings: { MEMBERS_LIST: net.listPath } });
   expect((await proven('dora', id)).id).toBe(id);
 });
 

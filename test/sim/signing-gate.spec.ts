@@ -8,7 +8,7 @@ import { openPastVotes } from '../../src/node/members/record/past-votes.store.js
 import { openSaveCounter } from '../../src/node/members/record/save-counter.store.js';
 import { VoteFile, type KeptVotes } from '../../src/node/members/record/vote-file.js';
 import { HealthService } from '../../src/node/api/ops/health.service.js';
-import { memberFolder, membershipOf, writeMembers } from '../support/members.js';
+import { membershipOf, writeMembers } from '../support/members.js';
 import { DISK_FAULTS, type SimDisk } from '../support/sim-disk.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { watchDisk } from './disk-watch.js';
@@ -26,18 +26,14 @@ const members = (name: string): MembersService => net.node(name).app.get(Members
 const finalHeight = (name: string): number => members(name).finalBlock!.height - start;
 const reasons = (name: string): string[] => membershipOf(net.node(name)).obstacles.all.map(({ reason }) => reason);
 const warnings = (name: string): string => net.node(name).app.get(HealthService).warnings().join('\n');
-const folderOf = (name: string, key = name): string => memberFolder(join(net.directory, 'keys'), name, key);
-
-async function add(name: string, key = name): Promise<void> {
-  const settings = { MEMBERS_LIST: writeMembers(net.directory, MEMBERS), MEMBERS_FOLDER: folderOf(name, key) };
-  const watch = name === 'bolt' && { dialect: watchDisk(net, name, disk) };
-  await net.add(name, { bootstrap: MEMBERS, autoMine: true, isDurable: true, settings, ...watch });
-}
 
 beforeEach(async () => {
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members', BLOCKCHAIN_MAX_REORG_DEPTH: '6' } });
-  disk = net.simulateDisk('bolt', folderOf('bolt'));
-  for (const name of MEMBERS) await add(name);
+  disk = net.simulateDisk('bolt', net.createMemberFolder('bolt'));
+  writeMembers(net.directory, MEMBERS);
+  for (const name of MEMBERS) {
+    await net.addMember(name, { bootstrap: MEMBERS, ...(name === 'bolt' && { dialect: watchDisk(net, name, disk) }) });
+  }
   await net.meshed();
   await net.inVersion(1);
   start = net.nodes[0]!.chain.tip.height;
@@ -100,7 +96,7 @@ it.each([
   ['no save counter', (record: string) => record.replaceAll(/,"saves":\d+/g, '')],
 ])('a member with an old record that has %s keeps the final block of its database', async (_, edit) => {
   await net.stop('corp');
-  const path = join(folderOf('bolt'), 'votes.json');
+  const path = join(net.memberFolderOf('bolt'), 'votes.json');
   const record = readFileSync(path, 'utf8');
   await net.post('acme', 'pay 100 to X');
   await net.final();
@@ -133,7 +129,7 @@ it('the database counts the first save after a pause at once, and the rest of th
   await net.post('acme', 'pay 100 to X');
   await net.final();
   await net.pass(1_000);
-  const record = new VoteFile(join(folderOf('bolt'), 'votes.json')).load(net.node('bolt').chain.genesis.hash);
+  const record = new VoteFile(join(net.memberFolderOf('bolt'), 'votes.json')).load(net.node('bolt').chain.genesis.hash);
   expect(atFinal).toEqual([saves + 1, round]);
   expect(written()).toEqual([(record as KeptVotes).saves, voting.finalRound]);
 });
@@ -179,9 +175,9 @@ it('every node reports final blocks from the future as the reason why the chain 
 it('after a contradiction a member casts no votes and serves no proofs, even after a restart', async () => {
   net.partition(['acme', 'bolt'], ['corp', 'twin']);
   for (const name of ['acme', 'bolt']) await net.stop(name);
-  cpSync(folderOf('acme'), folderOf('twin', 'acme'), { recursive: true });
+  cpSync(net.memberFolderOf('acme'), net.createMemberFolder('twin', 'acme'), { recursive: true });
   for (const name of ['acme', 'bolt']) await net.restart(name);
-  await add('twin', 'acme');
+  await net.addMember('twin', { key: 'acme', bootstrap: MEMBERS });
   const id = await net.post('bolt', 'one');
   await net.post('corp', 'other');
   await net.final(['acme', 'bolt']);

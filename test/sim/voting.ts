@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { memberFolder, writeMembers } from '../support/members.js';
+import { writeMembers } from '../support/members.js';
 import { watchDisk } from './disk-watch.js';
 import { restoreRecord, injectJunkVotes, splitTwins, troubleDisk } from './member-troubles.js';
 import { censor } from './mining-faults.js';
@@ -24,19 +24,17 @@ export const votingWith = (troubles: readonly Trouble[]): Scenario => ({
   settings: { NETWORK_NAME: 'members' },
   async run({ net, dice, names }) {
     const voters = names.slice(0, 3 + dice.below(names.length - 2));
-    const list = writeMembers(net.directory, voters);
+    writeMembers(net.directory, voters);
     const [first] = voters as [string];
     const trouble = dice.pick(troubles);
-    const folder = memberFolder(join(net.directory, 'keys'), first);
+    const folder = net.createMemberFolder(first);
     const recordPath = join(folder, 'votes.json');
     const disk = trouble === 'bad disk' ? net.simulateDisk(first, folder) : undefined;
     const add = (name: string, key = name): Promise<unknown> =>
-      net.add(name, {
+      net.addMember(name, {
+        key,
         bootstrap: voters.filter((other) => other !== name),
-        autoMine: true,
-        isDurable: true,
         clockOffsetMs: dice.below(60_000) - 30_000,
-        settings: { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(join(net.directory, 'keys'), name, key) },
         ...(disk !== undefined && name === first && { dialect: watchDisk(net, first, disk) }),
       });
     if (trouble === 'twin' || trouble === 'junk') net.equivocators.add(first);

@@ -9,7 +9,7 @@ import { MembersService } from '../../src/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';
 import type { Channel } from '../../src/node/core/peers/sessions/channel.js';
 import { DialectChannel } from './dialects.js';
-import { signedLogOf, membershipOf } from './members.js';
+import { memberFolder, membershipOf, signedLogOf, writeMembers } from './members.js';
 import { GOOD_LINK, MemoryNetwork, type LinkConditions } from './memory-network.js';
 import { SeededRandom, drawSeed } from './seeded-random.js';
 import { signedEntry, testKey } from './signing.js';
@@ -32,6 +32,13 @@ export interface SimOptions {
   readonly hasCosts?: boolean;
   /** Settings for all nodes, in the format of SimNodeOptions.settings. */
   readonly settings?: Readonly<Record<string, string>>;
+}
+
+export interface SimMemberOptions extends SimNodeOptions {
+  /** Name of the node's test key, or null for a follower. Defaults to the node's name. */
+  readonly key?: string | null;
+  /** Path of the node's members.txt. Defaults to `listPath`. */
+  readonly list?: string;
 }
 
 interface Member {
@@ -127,6 +134,34 @@ export class SimNetwork {
     return this.#start(name, member);
   }
 
+  /** Writes the list of these members, and adds them in this order. By default each dials the others. */
+  async addMembers(names: readonly string[], options: SimNodeOptions = {}): Promise<void> {
+    writeMembers(this.directory, names);
+    for (const name of names) {
+      await this.addMember(name, { bootstrap: names.filter((other) => other !== name), ...options });
+    }
+  }
+
+  /** Adds a node whose member list exists already. By default it is durable and mines automatically. */
+  addMember(name: string, { key = name, list = this.listPath, ...options }: SimMemberOptions = {}): Promise<Node> {
+    const folder = key !== null && { MEMBERS_FOLDER: this.createMemberFolder(name, key) };
+    const settings = { MEMBERS_LIST: list, ...folder, ...options.settings };
+    return this.add(name, { autoMine: true, isDurable: true, ...options, settings });
+  }
+
+  get listPath(): string {
+    return join(this.directory, 'members.txt');
+  }
+
+  memberFolderOf(name: string): string {
+    return join(this.directory, 'keys', name);
+  }
+
+  /** Writes the key, and an empty vote record if there is none. Use it to prepare a folder before addMember(). */
+  createMemberFolder(name: string, key = name): string {
+    return memberFolder(join(this.directory, 'keys'), name, key);
+  }
+
   /** Kills the node immediately, without notifying its peers. */
   async kill(name: string): Promise<void> {
     this.#trace(`kill ${name}`);
@@ -186,10 +221,10 @@ export class SimNetwork {
   }
 
   /** Gives one member a disk that can fail. Add the member's node after this call, with the option `isDurable`. */
-  simulateDisk(name: string, memberFolder: string): SimDisk {
+  simulateDisk(name: string, folder: string): SimDisk {
     if (this.#stopCharging !== undefined) throw new Error('a network with costs cannot simulate a failing disk');
     this.expectFaults(/simulated disk fault|disk is full/);
-    return (this.#disk = new SimDisk(memberFolder, join(this.directory, name)));
+    return (this.#disk = new SimDisk(folder, join(this.directory, name)));
   }
 
   /**

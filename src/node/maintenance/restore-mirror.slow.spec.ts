@@ -3,7 +3,6 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { run } from '../../../test/support/cli-rig.js';
 import { failCheckpoints } from '../../../test/support/fail-checkpoints.js';
-import { memberFolder, writeMembers } from '../../../test/support/members.js';
 import { SimNetwork } from '../../../test/support/sim-network.js';
 import { ownKey } from '../../../test/support/tlog.js';
 import { verifyTlogProof } from '../../client/client.js';
@@ -13,12 +12,11 @@ import { LogQueries } from '../members/log/log-queries.js';
 const MEMBERS = ['acme', 'bolt'];
 const ENV = { MINICHAIN_NETWORK_NAME: 'members', MINICHAIN_BLOCKCHAIN_DIFFICULTY: '0' };
 let net: SimNetwork;
-let list: string;
 let id: string;
 
 const at = (path: string): string => join(net.directory, path);
 const queries = (): LogQueries => net.node('acme').app.get(LogQueries);
-const restore = (name: string, options = ['--members', list], env = ENV): ReturnType<typeof run> =>
+const restore = (name: string, options = ['--members', net.listPath], env = ENV): ReturnType<typeof run> =>
   run(['restore', at('mirror'), '--data-dir', at(name), ...options], { env });
 
 /** Mines a block with this many entries, and copies the log to the mirror folder. */
@@ -39,11 +37,7 @@ async function mirror(entries: number): Promise<void> {
 
 beforeEach(async () => {
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-  list = writeMembers(net.directory, MEMBERS);
-  for (const name of MEMBERS) {
-    const settings = { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(net.directory, `${name}-key`, name) };
-    await net.add(name, { bootstrap: MEMBERS, isDurable: true, settings });
-  }
+  await net.addMembers(MEMBERS, { bootstrap: MEMBERS, autoMine: false });
   await net.meshed();
   await mirror(3);
 });
@@ -52,7 +46,7 @@ afterEach(() => net.close());
 it('members that lost all databases continue from a mirror, and proofs keep their original time', async () => {
   await mirror(260);
   const proven = (): unknown =>
-    verifyTlogProof(queries().proof(net.node('acme').chain.entries.find(id)!), readFileSync(list, 'utf8'));
+    verifyTlogProof(queries().proof(net.node('acme').chain.entries.find(id)!), readFileSync(net.listPath, 'utf8'));
   const [before, { hash }] = [proven(), net.node('acme').chain.tip];
   for (const name of MEMBERS) {
     await net.kill(name);

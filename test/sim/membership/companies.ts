@@ -6,7 +6,6 @@ import type { NodeConfig } from '../../../src/node/base/config/node-config.js';
 import { MembersService } from '../../../src/node/members/members.service.js';
 import type { Membership } from '../../../src/node/members/membership/membership.js';
 import type { Dialect } from '../../support/dialects.js';
-import { memberFolder } from '../../support/members.js';
 import type { SeededRandom } from '../../support/seeded-random.js';
 import type { SimNetwork } from '../../support/sim-network.js';
 import { keyOf, textOf, withEnded, type ListFile } from './list-files.js';
@@ -87,19 +86,14 @@ export class Companies {
     return this.#files.get(name)!;
   }
 
-  folderOf(name: string, key = name): string {
-    return memberFolder(join(this.net.directory, 'keys'), name, key);
-  }
-
   async add(name: string, file: ListFile, { key = name, dialect }: CompanyOptions = {}): Promise<void> {
     const bootstrap = this.names;
     this.#write(name, file);
-    await this.net.add(name, {
+    await this.net.addMember(name, {
+      key,
+      list: this.#pathOf(name),
       bootstrap,
-      autoMine: true,
-      isDurable: true,
       clockOffsetMs: this.dice.below(10_000) - 5_000,
-      settings: { MEMBERS_LIST: this.#pathOf(name), ...(key !== null && { MEMBERS_FOLDER: this.folderOf(name, key) }) },
       ...(dialect && { dialect }),
     });
   }

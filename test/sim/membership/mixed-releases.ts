@@ -134,4 +134,5 @@ function writeRecord(companies: Companies, name: string, record: KeptVotes): voi
   writeFileSync(recordPathOf(companies, name), `${JSON.stringify(record)}\n`);
 }
 
-const recordPathOf = (companies: Companies, name: string): string => join(companies.folderOf(name), MEMBER_VOTES);
+const recordPathOf = (companies: Companies, name: string): string =>
+  join(companies.net.createMemberFolder(name), MEMBER_VOTES);

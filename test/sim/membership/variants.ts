@@ -102,7 +102,7 @@ const restoredRecord: Variant = {
       async step(step) {
         if (step === from) {
           const name = dice.pick(companies.voters);
-          const path = join(companies.folderOf(name), MEMBER_VOTES);
+          const path = join(net.createMemberFolder(name), MEMBER_VOTES);
           backup = { name, path, record: readFileSync(path, 'utf8') };
         }
         if (step !== to || backup === undefined || !companies.names.includes(backup.name)) return;
@@ -117,7 +117,7 @@ const badDisk: Variant = {
   sizes: [3, 3, 4],
   start({ companies }) {
     const { net, dice } = companies;
-    const disk = net.simulateDisk('n1', companies.folderOf('n1'));
+    const disk = net.simulateDisk('n1', net.createMemberFolder('n1'));
     return {
       dialect: watchDisk(net, 'n1', disk),
       step: () => troubleDisk(net, dice, 'n1', disk),

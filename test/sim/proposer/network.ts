@@ -2,7 +2,7 @@ import { MembersService } from '../../../src/node/members/members.service.js';
 import { PeerMessage } from '../../../src/node/core/peers/generated/minichain/v1/peer.js';
 import type { Body } from '../../../src/node/core/peers/protocol/messages.js';
 import type { Node } from '../../../src/node/node.js';
-import { memberFolder, writeMembers } from '../../support/members.js';
+import { writeMembers } from '../../support/members.js';
 import type { SimNetwork } from '../../support/sim-network.js';
 import type { Stage } from '../scenario.js';
 import { watchVotes } from '../vote-watch.js';
@@ -66,16 +66,13 @@ export class MemberNetwork {
 
   add(name: string, settings: Readonly<Record<string, string>> = {}): Promise<Node> {
     const { net, members } = this;
-    return net.add(name, {
+    return net.addMember(name, {
+      key: members.includes(name) ? name : null,
+      list: writeMembers(net.directory, members),
       bootstrap: members.filter((other) => other !== name),
-      autoMine: true,
       isDurable: this.isDurable,
       dialect: { outgoing: (bytes) => [bytes], incoming: (bytes, from) => this.#deliver(bytes, from, name) },
-      settings: {
-        ...settings,
-        MEMBERS_LIST: writeMembers(net.directory, members),
-        ...(members.includes(name) && { MEMBERS_FOLDER: memberFolder(net.directory, name) }),
-      },
+      settings,
     });
   }
 

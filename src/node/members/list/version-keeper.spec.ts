@@ -1,7 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { memberFolder, writeMembers } from '../../../../test/support/members.js';
 import { SimNetwork } from '../../../../test/support/sim-network.js';
 import { DATABASE } from '../../base/common/injection-keys.js';
 import { openStoredText } from '../../base/storage/stored-text.js';
@@ -10,11 +9,9 @@ import { VERSIONS_FILE } from './version-keeper.js';
 it('a lost or stale copy of the list versions is written again, also after a failed attempt', async () => {
   const net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
   onTestFinished(() => net.close());
-  const folder = memberFolder(join(net.directory, 'keys'), 'acme');
-  const settings = { MEMBERS_LIST: writeMembers(net.directory, ['acme']), MEMBERS_FOLDER: folder };
-  await net.add('acme', { autoMine: true, isDurable: true, settings });
+  await net.addMembers(['acme']);
   await net.inVersion(1);
-  const file = join(folder, VERSIONS_FILE);
+  const file = join(net.memberFolderOf('acme'), VERSIONS_FILE);
   const current = readFileSync(file, 'utf8');
   const stale = JSON.stringify({ versions: [], commits: {} });
   const stored = () => openStoredText(net.node('acme').app.get(DATABASE), 'member_history');

@@ -1,15 +1,11 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { memberFolder, membershipOf, writeMembers } from '../../../../test/support/members.js';
+import { membershipOf } from '../../../../test/support/members.js';
 import { SimNetwork } from '../../../../test/support/sim-network.js';
 
 async function found(names: string[]) {
   const net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
   onTestFinished(() => net.close());
-  const list = writeMembers(net.directory, names);
-  for (const name of names) {
-    const settings = { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(net.directory, name) };
-    await net.add(name, { bootstrap: names, autoMine: true, isDurable: true, settings });
-  }
+  await net.addMembers(names, { bootstrap: names });
   await net.inVersion(1);
   await net.until('the rule is on', () => net.nodes.every((node) => membershipOf(node).ruleSwitch.isOn));
   return net;
