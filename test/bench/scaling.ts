@@ -1,6 +1,6 @@
 import { percentile, type Report, type Row } from './report.js';
 import { floodDelays } from './scaling/flood.js';
-import { RealNetwork } from './scaling/real-network.js';
+import { RealNetwork } from './scaling/worldwide-simulation.js';
 
 /** Size of the largest network of real nodes. Larger networks are modelled. */
 const MAX_REAL_NODES = Number(process.env['BENCH_NODES'] ?? 200);
