@@ -1,6 +1,6 @@
 import { percentile, type Report, type Row } from './report.js';
 import { floodDelays } from './scaling/flood.js';
-import { RealNetwork } from './scaling/worldwide-simulation.js';
+import { WorldwideSimulation } from './scaling/worldwide-simulation.js';
 
 /** Size of the largest network of real nodes. Larger networks are modelled. */
 const MAX_REAL_NODES = Number(process.env['BENCH_NODES'] ?? 200);
@@ -27,7 +27,7 @@ export async function run(): Promise<Report> {
       addDelays(add, modelled(), 'by the model');
       continue;
     }
-    const network = await RealNetwork.start(size, SEED);
+    const network = await WorldwideSimulation.start(size, SEED);
     try {
       sessions = network.sessions;
       const { delaysMs, idleBytesPerSecond, bytesPerBlock } = await network.propagate(BLOCKS);

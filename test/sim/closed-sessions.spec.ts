@@ -4,7 +4,7 @@ import type { Peer } from '../../src/node/core/peers/peer.js';
 import { PeerTable } from '../../src/node/core/peers/peer-table.js';
 import { collectGarbage } from '../support/collect-garbage.js';
 import { SimNetwork } from '../support/sim-network.js';
-import { MemberNetwork } from './proposer/network.js';
+import { SimMemberMesh } from './proposer/network.js';
 
 function newNetwork(settings = {}): SimNetwork {
   const net = new SimNetwork({ seed: 1, settings });
@@ -32,7 +32,7 @@ async function expectPeersFreedAfterDisconnecting(net: SimNetwork): Promise<void
 
 it('frees a disconnected peer whose blocks were declined', async () => {
   const net = newNetwork({ NETWORK_NAME: 'members' });
-  const network = await MemberNetwork.start({ net, names: ['alice', 'bob', 'carol', 'follower'] });
+  const network = await SimMemberMesh.start({ net, names: ['alice', 'bob', 'carol', 'follower'] });
   await net.post('alice', 'an entry');
   await net.final();
   // The follower misses a final block, and then mines a rival of it.

@@ -5,17 +5,17 @@ import { membershipOf } from '../support/members.js';
 import { ScriptedPeer, serving } from '../support/scripted-peer.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { addressOf } from '../support/sim-node.js';
-import { MemberNetwork, membersOf } from './proposer/network.js';
+import { SimMemberMesh, membersOf } from './proposer/network.js';
 
 let net: SimNetwork;
-let network: MemberNetwork;
+let network: SimMemberMesh;
 
 afterEach(() => net.close());
 
 async function start(): Promise<void> {
   net = new SimNetwork({ seed: 1, settings: { NETWORK_NAME: 'members', BLOCKCHAIN_FAST_BLOCKS: 'true' } });
   net.setConditions({ latencyMs: [10, 10] });
-  network = await MemberNetwork.start({ net, names: ['a', 'b', 'c', 'd', 'follower'] });
+  network = await SimMemberMesh.start({ net, names: ['a', 'b', 'c', 'd', 'follower'] });
 }
 
 /** Connects a peer without a key, and returns a function with which it reports overdue entries. */

@@ -4,7 +4,7 @@ import { MAX_LAG_BYTES } from '../../src/node/members/voting/plan.js';
 import { membershipOf } from '../support/members.js';
 import { scaled } from '../support/scale.js';
 import { Load } from './backlog/load.js';
-import { MemberNetwork } from './proposer/network.js';
+import { SimMemberMesh } from './proposer/network.js';
 import { checkNoPenalty } from './proposer/scenario.js';
 import { playScenario } from './scenario.js';
 
@@ -13,7 +13,7 @@ const MAX_BLOCK_BYTES = 256 * 1024;
 const RECORD_BYTES = 2_000;
 
 /** Runs the events in a network whose last node is a follower. All records must then become final, in order. */
-async function play(nodes: number, events: (network: MemberNetwork, load: Load) => Promise<void>): Promise<void> {
+async function play(nodes: number, events: (network: SimMemberMesh, load: Load) => Promise<void>): Promise<void> {
   const settings = {
     NETWORK_NAME: 'members',
     BLOCKCHAIN_FAST_BLOCKS: 'true',
@@ -25,7 +25,7 @@ async function play(nodes: number, events: (network: MemberNetwork, load: Load) 
       nodes,
       settings,
       async run(stage) {
-        const network = await MemberNetwork.start(stage);
+        const network = await SimMemberMesh.start(stage);
         const load = new Load(network, network.proposer);
         await events(network, load);
         stage.net.setConditions();
@@ -39,7 +39,7 @@ async function play(nodes: number, events: (network: MemberNetwork, load: Load) 
 
 /** Leaves the node with 4 MB to download. */
 async function leaveBehind(
-  { net, members, follower, proposer }: MemberNetwork,
+  { net, members, follower, proposer }: SimMemberMesh,
   load: Load,
   slow: string,
 ): Promise<void> {

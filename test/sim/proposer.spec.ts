@@ -7,7 +7,7 @@ import { scaled } from '../support/scale.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { CASES, proposerCase, type CaseName } from './proposer/cases.js';
 import { FAULT_NAMES } from './proposer/faults.js';
-import { MemberNetwork, membersOf, nameOf } from './proposer/network.js';
+import { SimMemberMesh, membersOf, nameOf } from './proposer/network.js';
 import { NIGHTLY_CASES, NIGHTLY_FAULTS } from './proposer/nightly.js';
 import { proposerWith } from './proposer/scenario.js';
 import { playScenario } from './scenario.js';
@@ -25,7 +25,7 @@ it.each(cases)('special case: %s', async (name) => {
 
 describe('the proposer of three members', () => {
   let net: SimNetwork;
-  let network: MemberNetwork;
+  let network: SimMemberMesh;
   /** The miner of each block found after the set-up. */
   let found: string[];
 
@@ -34,7 +34,7 @@ describe('the proposer of three members', () => {
   async function start(latencyMs = 1): Promise<void> {
     net = new SimNetwork({ seed: 1, settings: { NETWORK_NAME: 'members' } });
     net.setConditions({ latencyMs: [latencyMs, latencyMs] });
-    network = await MemberNetwork.start({ net, names: ['alice', 'bob', 'carol', 'follower'] });
+    network = await SimMemberMesh.start({ net, names: ['alice', 'bob', 'carol', 'follower'] });
     found = [];
     for (const node of net.nodes) node.miner.events.on('sealed', () => found.push(nameOf(node)));
   }

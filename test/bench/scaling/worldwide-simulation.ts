@@ -22,7 +22,7 @@ export interface Propagation {
 }
 
 /** Complete nodes with worldwide latencies, running on virtual time. Only their computation time is not simulated. */
-export class RealNetwork {
+export class WorldwideSimulation {
   readonly #net: SimNetwork;
   readonly #random: SeededRandom;
   readonly #names: string[] = [];
@@ -35,8 +35,8 @@ export class RealNetwork {
   }
 
   /** Starts `size` nodes, and resolves when they have discovered each other. */
-  static async start(size: number, seed: number): Promise<RealNetwork> {
-    const network = new RealNetwork(seed);
+  static async start(size: number, seed: number): Promise<WorldwideSimulation> {
+    const network = new WorldwideSimulation(seed);
     for (let index = 0; index < size; index++) await network.#add(index);
     await network.#net.pass(IDLE_MS);
     return network;

@@ -1,6 +1,6 @@
 import { isEntry } from '../../../src/consensus/transaction.js';
 import { MempoolFullError } from '../../../src/node/core/mempool/mempool.events.js';
-import { membersOf, type MemberNetwork } from '../proposer/network.js';
+import { membersOf, type SimMemberMesh } from '../proposer/network.js';
 import { postAll } from '../../support/post-all.js';
 
 export const MEMPOOL_RECORDS = 600;
@@ -22,7 +22,7 @@ export class Load {
   #failedRounds = 0;
 
   constructor(
-    readonly network: MemberNetwork,
+    readonly network: SimMemberMesh,
     observer: string,
   ) {
     const { net } = network;

@@ -6,7 +6,7 @@ import { encodeMessage } from '../../../src/node/core/peers/protocol/messages.js
 import { membershipOf, writeMembers } from '../../support/members.js';
 import type { SimNetwork } from '../../support/sim-network.js';
 import { Culprit } from '../proposer/culprit.js';
-import { MemberNetwork, membersOf } from '../proposer/network.js';
+import { SimMemberMesh, membersOf } from '../proposer/network.js';
 import { checkNoPenalty } from '../proposer/scenario.js';
 import type { Scenario } from '../scenario.js';
 import { Load, MEMPOOL_RECORDS } from './load.js';
@@ -17,7 +17,7 @@ const BUSY = { entryMs: 3 };
 
 interface Cast {
   readonly net: SimNetwork;
-  readonly network: MemberNetwork;
+  readonly network: SimMemberMesh;
   readonly load: Load;
   /** The members, in the order in which they get the role. The last one observes. */
   readonly order: readonly [string, string, string, string];
@@ -227,7 +227,7 @@ export const backlogWith = (cases: typeof BACKLOG_CASES): Scenario => ({
     MEMPOOL_MAX_TRANSACTIONS: String(MEMPOOL_RECORDS),
   },
   async run({ net }) {
-    const network = await MemberNetwork.start({ net, names: ['n1', 'n2', 'n3', 'n4', 'n5'] }, true);
+    const network = await SimMemberMesh.start({ net, names: ['n1', 'n2', 'n3', 'n4', 'n5'] }, true);
     const order = [network.proposer, ...network.successors] as [string, string, string, string];
     const load = new Load(network, order[3]);
     const name = cases[net.seed % cases.length]!;

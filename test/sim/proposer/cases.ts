@@ -8,20 +8,20 @@ import { postAll } from '../../support/post-all.js';
 import type { Scenario } from '../scenario.js';
 import { Culprit } from './culprit.js';
 import { DEPOSAL_MS, isVoteOrBlock } from './faults.js';
-import { MemberNetwork, isFinalAt, membersOf, nameOf } from './network.js';
+import { SimMemberMesh, isFinalAt, membersOf, nameOf } from './network.js';
 import { checkIdle, checkNoPenalty } from './scenario.js';
 
 const MINUTE_MS = 60_000;
 /** Shorter than the wait after which a node asks its peers for what it lacks. */
 const DIRECT_MS = 120;
 
-function stopMining({ net }: MemberNetwork, names: readonly string[]): void {
+function stopMining({ net }: SimMemberMesh, names: readonly string[]): void {
   for (const { miner } of names.map((name) => net.node(name)))
     miner.setSettings({ ...miner.settings, autoMine: false });
 }
 
 /** Lets blocks become final without this node, and makes them older than the rule would accept. */
-async function leaveBehind(network: MemberNetwork, name: string): Promise<BlockNode> {
+async function leaveBehind(network: SimMemberMesh, name: string): Promise<BlockNode> {
   const { net } = network;
   const others = net.nodes.filter((node) => nameOf(node) !== name);
   const writer = others[0]!;
@@ -32,7 +32,7 @@ async function leaveBehind(network: MemberNetwork, name: string): Promise<BlockN
   return writer.chain.tip;
 }
 
-async function catchUpWithoutVotes(network: MemberNetwork, name: string): Promise<void> {
+async function catchUpWithoutVotes(network: SimMemberMesh, name: string): Promise<void> {
   const { net } = network;
   const { hash } = await leaveBehind(network, name);
   let dropped = ['votes', 'presence'];
@@ -364,7 +364,7 @@ export const CASES = {
     net.setConditions();
     await net.pass(3_000);
   },
-} satisfies Record<string, (network: MemberNetwork) => Promise<void>>;
+} satisfies Record<string, (network: SimMemberMesh) => Promise<void>>;
 
 export type CaseName = keyof typeof CASES;
 
@@ -373,7 +373,7 @@ export const proposerCase = (name: CaseName): Scenario => ({
   nodes: 5,
   settings: { NETWORK_NAME: 'members' },
   async run(stage) {
-    const network = await MemberNetwork.start(stage);
+    const network = await SimMemberMesh.start(stage);
     await CASES[name](network);
     for (const node of stage.net.nodes) await checkNoPenalty(node);
     await checkIdle(network, stage.net.nodes);

@@ -10,7 +10,7 @@ import type { Body } from '../../../src/node/core/peers/protocol/messages.js';
 import type { Node } from '../../../src/node/node.js';
 import { membershipOf } from '../../support/members.js';
 import type { SeededRandom } from '../../support/seeded-random.js';
-import type { MemberNetwork } from './network.js';
+import type { SimMemberMesh } from './network.js';
 
 /** Makes a real node misbehave. */
 export class Culprit {
@@ -21,7 +21,7 @@ export class Culprit {
   #blocks = 0n;
 
   constructor(
-    readonly network: MemberNetwork,
+    readonly network: SimMemberMesh,
     readonly name: string,
     readonly dice: SeededRandom,
   ) {

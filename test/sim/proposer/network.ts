@@ -16,7 +16,7 @@ export const membersOf = ({ app }: Node): MembersService => app.get(MembersServi
 export const nameOf = ({ config }: Node): string => config.node.nodeId;
 
 /** A full mesh of members and at least one follower. All times are virtual. */
-export class MemberNetwork {
+export class SimMemberMesh {
   readonly net: SimNetwork;
   readonly members: readonly string[];
   readonly follower: string;
@@ -37,8 +37,8 @@ export class MemberNetwork {
   }
 
   /** Resolves when the proposer rule is on at every node, and the network is idle. */
-  static async start(stage: Pick<Stage, 'net' | 'names'>, isDurable = false): Promise<MemberNetwork> {
-    const network = new MemberNetwork(stage, isDurable);
+  static async start(stage: Pick<Stage, 'net' | 'names'>, isDurable = false): Promise<SimMemberMesh> {
+    const network = new SimMemberMesh(stage, isDurable);
     const { net, members, follower, votes } = network;
     watchVotes(net, true, network.faulty);
     net.startWatchers.push((node) => {

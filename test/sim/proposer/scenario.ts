@@ -6,7 +6,7 @@ import type { SimNetwork } from '../../support/sim-network.js';
 import { LONGEST, type Scenario, type Stage } from '../scenario.js';
 import { Culprit } from './culprit.js';
 import { FAULTS, FAULT_NAMES, SLOW_SERVER, type Fault, type FaultName } from './faults.js';
-import { MemberNetwork, isFinalAt, membersOf, nameOf } from './network.js';
+import { SimMemberMesh, isFinalAt, membersOf, nameOf } from './network.js';
 
 const ENTRIES = 10;
 const DEFAULT_LIMIT_MS = 5_000;
@@ -27,7 +27,7 @@ export const proposerWith = (faults: readonly FaultName[]): Scenario => ({
   async run(stage) {
     const { net, dice } = stage;
     net.setConditions({ latencyMs: [1, 2 + dice.below(15)] });
-    const network = await MemberNetwork.start(stage);
+    const network = await SimMemberMesh.start(stage);
     const drawn = faults[net.seed % faults.length]!;
     // Three members do not tolerate one that equivocates.
     const name = drawn === 'equivocating' && network.members.length === 3 ? 'none' : drawn;
@@ -57,7 +57,7 @@ export const proposerWith = (faults: readonly FaultName[]): Scenario => ({
 export const proposer = proposerWith(FAULT_NAMES);
 
 async function chooseCulprit(
-  network: MemberNetwork,
+  network: SimMemberMesh,
   { net, dice }: Stage,
   fault: Fault,
   hasRole: boolean,
@@ -106,7 +106,7 @@ function watchBlocks(net: SimNetwork, node: Node): void {
  * Returns a list that grows with each new proposer. One known weakness does not count (docs/security.md): an honest
  * proposer loses the role if it lacks a block that the other members wait for.
  */
-function watchRole(network: MemberNetwork, { isBusy }: Fault): string[] {
+function watchRole(network: SimMemberMesh, { isBusy }: Fault): string[] {
   const { net, follower, faulty, members } = network;
   const proposers = [network.proposer];
   const lacksNextBlock = (proposer: string): boolean => {
@@ -152,7 +152,7 @@ export async function checkNoPenalty(node: Node): Promise<void> {
   assert.ok(codes.length === 0, `${nameOf(node)} penalised a peer for ${codes.join(', ')}`);
 }
 
-export async function checkIdle({ net, votes }: MemberNetwork, honest: readonly Node[]): Promise<void> {
+export async function checkIdle({ net, votes }: SimMemberMesh, honest: readonly Node[]): Promise<void> {
   const names = honest.map(nameOf);
   const cast = (): number => names.reduce((sum, name) => sum + (votes.get(name) ?? 0), 0);
   await net.final(names);

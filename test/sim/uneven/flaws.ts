@@ -1,11 +1,11 @@
 import { GOOD_LINK } from '../../support/memory-network.js';
 import type { SimNetwork } from '../../support/sim-network.js';
-import { nameOf, type MemberNetwork } from '../proposer/network.js';
+import { nameOf, type SimMemberMesh } from '../proposer/network.js';
 
 export const MBIT = 125_000;
 
 export interface Place {
-  readonly network: MemberNetwork;
+  readonly network: SimMemberMesh;
   /** The node with the flaw. */
   readonly node: string;
   /** The other end, if the flaw concerns one link. */

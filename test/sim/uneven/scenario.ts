@@ -3,7 +3,7 @@ import type { SeededRandom } from '../../support/seeded-random.js';
 import type { SimNetwork } from '../../support/sim-network.js';
 import { Load } from '../backlog/load.js';
 import { Culprit } from '../proposer/culprit.js';
-import { MemberNetwork, isFinalAt, membersOf } from '../proposer/network.js';
+import { SimMemberMesh, isFinalAt, membersOf } from '../proposer/network.js';
 import { checkNoPenalty } from '../proposer/scenario.js';
 import { LONGEST, type Scenario } from '../scenario.js';
 import { FLAWS, FLAW_NAMES, MBIT, othersThan, type FlawName } from './flaws.js';
@@ -14,14 +14,14 @@ const REQUEST_TIMEOUT_MS = 30_000;
 
 interface Cast {
   readonly net: SimNetwork;
-  readonly network: MemberNetwork;
+  readonly network: SimMemberMesh;
   readonly dice: SeededRandom;
   /** Records a figure of the case. The run fails if it exceeds the limit. */
   readonly report: (what: string, value: number, limit: number) => void;
 }
 
 /** Posts records to `origin`, and returns the time until they are final at `observer`. */
-async function drain(network: MemberNetwork, origin: string, observer: string, records: number): Promise<number> {
+async function drain(network: SimMemberMesh, origin: string, observer: string, records: number): Promise<number> {
   const { clock } = network.net;
   const load = new Load(network, observer);
   load.recordBytes = RECORD_BYTES;
@@ -139,7 +139,7 @@ export const unevenWith = (cases: readonly string[]): Scenario => ({
   settings: { NETWORK_NAME: 'members', BLOCKCHAIN_FAST_BLOCKS: 'true' },
   async run(stage) {
     const { net, dice } = stage;
-    const network = await MemberNetwork.start(stage, true);
+    const network = await SimMemberMesh.start(stage, true);
     const name = cases[net.seed % cases.length]!;
     net.note(`case: ${name}`);
     const report: Cast['report'] = (what, value, limit) => {
