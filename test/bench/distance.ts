@@ -1,5 +1,5 @@
-import { NodeProcess } from '../support/node-process.js';
-import { removableDirectory } from '../support/removable-directory.js';
+import type { NodeProcess, Settings } from '../support/node-process.js';
+import { NodeProcesses } from '../support/process-network.js';
 import { SlowLink } from '../support/slow-link.js';
 import { cpuMsOf } from './contenders/writers.js';
 import { unlessInterrupted } from './interruption.js';
@@ -17,14 +17,9 @@ const ENTRY_BYTES = 16_000;
 
 /** Measures how fast a new node syncs at various round-trip times, compared with a link without delay. */
 export async function run(): Promise<Report> {
-  const directory = removableDirectory();
-  const nodes: NodeProcess[] = [];
-  const create = async (settings: Readonly<Record<string, string>>): Promise<NodeProcess> => {
-    const name = `node-${nodes.length}`;
-    const node = await NodeProcess.create(name, `${directory.path}/${name}`, { ...SETTINGS, ...settings });
-    nodes.push(node);
-    return node;
-  };
+  const processes = new NodeProcesses(SETTINGS);
+  let created = 0;
+  const create = (settings: Settings): Promise<NodeProcess> => processes.create(`node-${created++}`, settings);
   const links = ROUND_TRIPS_MS.map((roundTripMs) => new SlowLink({ roundTripMs }));
   try {
     return await unlessInterrupted(async (signal) => {
@@ -54,10 +49,7 @@ export async function run(): Promise<Report> {
     });
   } finally {
     for (const link of links) link.close();
-    await Promise.all(
-      nodes.filter(({ exit, pid }) => exit === null && pid !== undefined).map((node) => node.kill('SIGKILL')),
-    );
-    directory.remove();
+    await processes.stop();
   }
 }
 

@@ -1,6 +1,5 @@
 import { Agent, get, request } from 'node:http';
-import { NodeProcess } from '../support/node-process.js';
-import { removableDirectory } from '../support/removable-directory.js';
+import { NodeProcesses } from '../support/process-network.js';
 import { median, percentile, type Report } from './report.js';
 
 const BLOCKS = 100;
@@ -10,18 +9,13 @@ const BLOCKS = 100;
  * itself is the baseline.
  */
 export async function run(): Promise<Report> {
-  const directory = removableDirectory();
   const settings = { BLOCKCHAIN_AUTO_MINE: 'false', BLOCKCHAIN_DIFFICULTY: '1', NODE_LOG_LEVEL: 'warn' };
-  const nodes: NodeProcess[] = [];
-  for (const name of ['node-1', 'node-2', 'node-3']) {
-    nodes.push(await NodeProcess.create(name, `${directory.path}/${name}`, settings));
-  }
-  const [one, two, three] = nodes as [NodeProcess, NodeProcess, NodeProcess];
+  const processes = new NodeProcesses(settings);
+  const one = await processes.create('node-1');
+  const nodes = [one, await processes.create('node-2'), await processes.create('node-3')];
   const delays: [number[], number[], number[]] = [[], [], []];
   try {
-    for (const node of nodes) node.spawn(nodes.filter((other) => other !== node));
-    await Promise.all(nodes.map((node) => node.ready()));
-    await one.connectedTo(two, three);
+    await processes.start(nodes);
     const agent = new Agent({ keepAlive: true });
     for (let height = 1; height <= BLOCKS + 10; height++) {
       const seen = nodes.map((node) => seenAt(agent, node.httpPort, height));
@@ -33,8 +27,7 @@ export async function run(): Promise<Report> {
     }
     agent.destroy();
   } finally {
-    await Promise.all(nodes.map((node) => node.kill('SIGKILL')));
-    directory.remove();
+    await processes.stop();
   }
   const [own, second, third] = delays;
   const peers = [...second, ...third];
