@@ -75,7 +75,7 @@ async function saveFork(page: Page, cluster: ClusterProcess): Promise<void> {
   await cluster.post(3, '/blocks', { data: 'The bike is back' });
   await page.getByText('2 blocks: more work').waitFor({ timeout: SLOW_MS });
   await waitUntilStill(page);
-  for (const name of ['stage', 'page-fork']) await save(page, name);
+  await save(page, 'stage');
 
   await cluster.post(1, '/lab/heal');
   // The entry from the losing branch is mined again, in block 5.
