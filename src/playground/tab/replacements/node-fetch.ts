@@ -2,4 +2,4 @@
 import type * as original from '../../../client/node-fetch.js';
 
 export const nodeFetch: typeof original.nodeFetch = (address, init) => fetch(address, init as RequestInit);
-export const defaultFetch: typeof original.defaultFetch = nodeFetch;
+export const defaultFetch: typeof original.defaultFetch = (address, init) => fetch(address, init);
