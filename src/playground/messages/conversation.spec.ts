@@ -49,7 +49,7 @@ it("the receiver's record names a peer that the sender knows only by its address
 it.each(Object.keys(MESSAGES))('%s has a label, a purpose and its name in peer.proto', (name) => {
   const kind = MESSAGE_KINDS.find((known) => known === name)!;
   expect(Object.keys(english)).toEqual(expect.arrayContaining([`wire.${kind}`, `wire.${kind}.for`]));
-  expect(labelOf({ kind, facts: {} })).not.toMatch(/[{}]|undefined/);
+  expect(labelOf({ kind, facts: {} })).not.toMatch(/[{}]|undefined|\?\?/);
   expect(readFileSync('proto/minichain/v1/peer.proto', 'utf8')).toContain(`\nmessage ${protoNameOf(kind)} {`);
 });
 

@@ -24,6 +24,7 @@ export function labelOf({ kind, facts }: Pick<RecordedMessage, 'kind' | 'facts'>
     const start = characters.length > MAX_QUOTED_CHARS ? `${characters.slice(0, MAX_QUOTED_CHARS).join('')}…` : text;
     return t('wire.newTransactions.one', { text: start });
   }
+  if (kind === 'getHeaders' && facts.height === undefined) return t('wire.getHeaders.unknown');
   if (kind === 'votes' && n === 1)
     return t(result === 'commit' ? 'wire.votes.commit' : 'wire.votes.prepare', { height });
   return t(`wire.${kind}`, { height, n, text });
