@@ -107,5 +107,6 @@ function fit(text: string, sizePx: number, width: number): string {
     if (widthOf(`${start}${segment}…`, sizePx) > width) break;
     start += segment;
   }
-  return `${start.trimEnd()}…`;
+  // A shortened key ends with an ellipsis of its own.
+  return `${start.trimEnd().replace(/…$/, '')}…`;
 }
