@@ -17,6 +17,7 @@ export default defineConfig({
     lib: { entry: here('client.ts'), formats: ['es'], fileName: () => 'browser.js' },
     rolldownOptions: {
       output: { minify: true },
+      checks: { bundlerTimings: false },
       transform: { inject: { Buffer: [here('../consensus/browser/corrected-buffer.ts'), 'Buffer'] } },
     },
     license: { fileName: 'LICENSES.md' },

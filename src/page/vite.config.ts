@@ -60,5 +60,7 @@ export default defineConfig({
     assetsInlineLimit: 0,
     license: { fileName: 'LICENSES.md' },
     reportCompressedSize: false,
+    // On a busy machine, the warning about slow plugins would be the first thing that a new user reads.
+    rolldownOptions: { checks: { bundlerTimings: false } },
   },
 });

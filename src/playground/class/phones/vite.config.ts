@@ -15,7 +15,7 @@ export default defineConfig({
   base: './',
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
   plugins: [unstartedNotice('phones', 'unstarted.js'), languageFiles({ first: /^(language|phone|both)\./ })],
-  worker: { format: 'es', rolldownOptions: { output: names } },
+  worker: { format: 'es', rolldownOptions: { output: names, checks: { bundlerTimings: false } } },
   build: {
     outDir: here('../../../../dist/phones'),
     emptyOutDir: true,
@@ -24,6 +24,6 @@ export default defineConfig({
     assetsInlineLimit: 0,
     license: { fileName: 'LICENSES.md' },
     reportCompressedSize: false,
-    rolldownOptions: { input: { app: here('index.html') }, output: names },
+    rolldownOptions: { input: { app: here('index.html') }, output: names, checks: { bundlerTimings: false } },
   },
 });

@@ -64,6 +64,7 @@ export async function buildWorkerScript(): Promise<{ script: string; moduleIds: 
     platform: 'browser',
     tsconfig: inSrc('../tsconfig.json'),
     plugins: [replaceModules],
+    checks: { bundlerTimings: false },
     transform: {
       target: 'es2024',
       define: {
