@@ -41,7 +41,6 @@ export default defineConfig({
   build: {
     write: false,
     rolldownOptions: { checks: { bundlerTimings: false } },
-    rolldownOptions: { checks: { bundlerTimings: false } },
     target: BROWSERS.tab,
     lib: { entry: here('main.tsx'), formats: ['iife'], name: 'tab', cssFileName: 'tab' },
   },
