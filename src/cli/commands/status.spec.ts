@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { HASH, STATUS, begin, run, serve, serveAgain, stopServing } from '../../../test/support/cli-rig.js';
 import type { Status } from '../../client/answers.js';
 
@@ -101,6 +101,46 @@ describe('status --wait while the node starts', () => {
     await vi.waitFor(() => expect(running.err).toContain('still waiting'), { timeout: 120_000 });
     await serveAgain(url);
     expect([await running.code, running.out]).toEqual([0, expect.stringContaining('sync        in sync\n')]);
+  });
+
+  /** @returns a function that moves the command's clock forward. */
+  function skippableTime(): (ms: number) => void {
+    const now = performance.now.bind(performance);
+    let skippedMs = 0;
+    const spy = vi.spyOn(performance, 'now').mockImplementation(() => now() + skippedMs);
+    onTestFinished(() => spy.mockRestore());
+    return (ms) => void (skippedMs += ms);
+  }
+
+  it('gives a node time to find a peer, however long it took to start or to sync', async () => {
+    const skip = skippableTime();
+    const syncing: Status = { ...STATUS, sync: { ...STATUS.sync, state: 'blocks' } };
+    const statuses = [WAITING, syncing, WAITING];
+    const url = await serve({
+      'GET /status': () => {
+        const body = statuses.shift() ?? STATUS;
+        if (body === syncing) skip(60_000);
+        return { body };
+      },
+    });
+    await stopServing();
+    const running = begin(['status', '--wait', '--url', url]);
+    await vi.waitFor(() => expect(running.err).toContain('still waiting'), { timeout: 120_000 });
+    skip(16_000);
+    await serveAgain(url);
+    expect([await running.code, statuses]).toEqual([0, []]);
+  });
+
+  it('gives up on a node that stays without a peer', async () => {
+    const skip = skippableTime();
+    const url = await serve({
+      'GET /status': () => {
+        skip(8_000);
+        return { body: WAITING };
+      },
+    });
+    const { code, err } = await run(['status', '--wait', '--url', url]);
+    expect([code, err]).toEqual([1, expect.stringContaining('cannot reach any of the peers it knows (1)')]);
   });
 
   it('does not wait after a permanent error', async () => {

@@ -126,8 +126,9 @@ function showMining({ auto, active, hashRate: rate, maxHashRate, emptyBlocks, se
  */
 async function followSync(client: NodeClient, terminal: Terminal): Promise<void> {
   const progress = new ProgressLine(terminal);
-  const startedMs = performance.now();
-  let respondedMs = startedMs;
+  let respondedMs = performance.now();
+  // The time that the node needs to start or to sync does not count towards its search for a peer.
+  let aloneSinceMs: number | undefined;
   let isUnreachable = false;
   try {
     for (;;) {
@@ -139,6 +140,7 @@ async function followSync(client: NodeClient, terminal: Terminal): Promise<void>
         isUnreachable = true;
       });
       if (answer === undefined) {
+        aloneSinceMs = undefined;
         await sleep(POLL_MS);
         continue;
       }
@@ -147,7 +149,8 @@ async function followSync(client: NodeClient, terminal: Terminal): Promise<void>
       const { sync, peers } = answer.body;
       const isSyncing = sync.state !== 'idle';
       if (!isSyncing && (peers.connected > 0 || peers.known === 0)) return;
-      if (!isSyncing && performance.now() - startedMs > PEERS_DEADLINE_MS) {
+      aloneSinceMs = isSyncing ? undefined : (aloneSinceMs ?? respondedMs);
+      if (aloneSinceMs !== undefined && respondedMs - aloneSinceMs > PEERS_DEADLINE_MS) {
         const hint = 'start them, or check bootstrap_nodes and `minichain peers`';
         throw new CliError(`the node cannot reach any of the peers it knows (${peers.known}): ${hint}`, EXIT.failed);
       }
