@@ -99,6 +99,8 @@ function consensusInBrowser(): TestProjectInlineConfiguration {
     exclude: [
       // These tests compare the replacements with the originals.
       'src/consensus/browser/**',
+      // It has its own replacement for node:crypto.
+      '**/ed25519.spec.ts',
       // bitcore-lib accepts only the Buffer of Node.js.
       '**/merkle-block.spec.ts',
       // It takes seconds to check its signatures, on the paths that tlog-proof.spec.ts covers.

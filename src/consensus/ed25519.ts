@@ -52,10 +52,11 @@ export function checkSignatureEncoding(signature: Uint8Array): void {
 
 /**
  * Reports whether `signature` is the key's signature of `message` (RFC 8032, without cofactor). Takes about 0.1 ms.
- * Implementations agree on the result only for inputs that pass checkPublicKey and checkSignatureEncoding.
+ * Versions of OpenSSL disagree about points of small order, so the key and R are checked here first.
  */
 export function isSignedBy(message: Uint8Array, key: Uint8Array, signature: Uint8Array): boolean {
-  return verify(null, message, parsedPublicKey(key), signature);
+  const fault = faultOfPoint(key) ?? faultOfPoint(signature.subarray(0, 32));
+  return fault === undefined && verify(null, message, parsedPublicKey(key), signature);
 }
 
 /** @param seed the 32 random bytes from which the private key is derived. */

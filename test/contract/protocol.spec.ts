@@ -4,7 +4,7 @@ import ts from 'typescript';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { decodeBlock } from '../../src/consensus/block.js';
 import { hashToBytes } from '../../src/consensus/codec.js';
-import { checkPublicKey } from '../../src/consensus/ed25519.js';
+import { checkPublicKey, isSignedBy } from '../../src/consensus/ed25519.js';
 import { RULE_SET, createParams } from '../../src/consensus/params.js';
 import { RULE_CODES } from '../../src/consensus/rule-error.js';
 import { DEFAULT_NETWORK, SETTINGS } from '../../src/node/base/config/schema.js';
@@ -15,7 +15,7 @@ import { BAN_SCORE } from '../../src/node/core/peers/defence/scoring.js';
 import { Handshake } from '../../src/node/core/peers/protocol/handshake.js';
 import { readHello } from '../../src/node/core/peers/protocol/hello.js';
 import { MESSAGES, decodeMessage, encodeMessage, type BodyOf } from '../../src/node/core/peers/protocol/messages.js';
-import { NodeKey, isSignedBy } from '../../src/node/core/peers/protocol/node-key.js';
+import { NodeKey } from '../../src/node/core/peers/protocol/node-key.js';
 import { MAX_DETAIL_CHARS } from '../../src/node/core/peers/protocol/peer-text.js';
 import { PENALTIES, type PenaltyCode } from '../../src/node/core/peers/protocol/penalty-points.js';
 import { LIMITS } from '../../src/node/core/peers/protocol/wire.js';
@@ -219,7 +219,7 @@ describe('the worked examples', () => {
     const value = handshake.prove(helloOf(other));
     const proof = encodeMessage({ id: 0, inReplyTo: 0, body: { $case: 'proof', value } });
     expect(bytesOf(`${nodeId}'s Proof`)).toEqual(Buffer.from(proof));
-    expect(isSignedBy(key.publicKey, bytesOf(`${nodeId} signs`), value.signature)).toBe(true);
+    expect(isSignedBy(bytesOf(`${nodeId} signs`), key.publicKey, value.signature)).toBe(true);
   });
 
   it('show a block that a node accepts', () => {

@@ -1,6 +1,4 @@
-import { checkPublicKey, checkSignatureEncoding } from '../../src/consensus/ed25519.js';
 import { readVectorText } from './bitcoin.js';
-import { brokenRule } from './rule-code.js';
 
 export interface SignatureCase {
   readonly key: Buffer;
@@ -30,15 +28,9 @@ export function readSpeccheck(): SignatureCase[] {
   }));
 }
 
-/** Returns the indices of the cases that pass the encoding rules and whose signature `verify` accepts. */
+/** Returns the indices of the cases whose signature `verify` accepts. */
 export function validOf(cases: readonly SignatureCase[], verify: Verify): number[] {
-  return cases.flatMap(({ key, signature, message }, index) => {
-    const broken = brokenRule(() => {
-      checkPublicKey(key);
-      checkSignatureEncoding(signature);
-    });
-    return broken === undefined && verify(message, key, signature) ? [index] : [];
-  });
+  return cases.flatMap(({ key, signature, message }, index) => (verify(message, key, signature) ? [index] : []));
 }
 
 function hex(text: string): Buffer {

@@ -59,7 +59,7 @@ describe('Ed25519 edge cases in the browser', () => {
       const s = ((r.scalar + k * a.scalar) % L) + (flaw === 'S + L' ? L : 0n);
       const signature = Buffer.concat([nonce, numberToBytesLE(s, flaw === 'extra byte' ? 33 : 32)]);
       const isValid = inBrowser(message, key, signature);
-      expect(isValid).toBe(validOf([{ key, signature, message }], isSignedBy).length === 1);
+      expect(isValid).toBe(isSignedBy(message, key, signature));
       results.add(isValid);
     });
     fc.assert(property, { numRuns: 200 });
@@ -68,14 +68,9 @@ describe('Ed25519 edge cases in the browser', () => {
 });
 
 describe.skipIf(vectors.isMissing)(`published Ed25519 edge cases in the browser${vectors.note}`, () => {
-  // Signatures of members and witnesses reach the verifier without the rules `bad-sig-key` and `bad-sig-encoding`. The
-  // node's side applies those rules here, because older versions of OpenSSL accept points of small order.
   it('give the same results as in a node', () => {
     for (const cases of [readCctv(), readSpeccheck()]) {
-      const valid = cases.flatMap(({ key, signature, message }, index) =>
-        inBrowser(message, key, signature) ? [index] : [],
-      );
-      expect(valid).toEqual(validOf(cases, isSignedBy));
+      expect(validOf(cases, inBrowser)).toEqual(validOf(cases, isSignedBy));
     }
   });
 });

@@ -1,11 +1,10 @@
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { hashToBytes } from '../../../../consensus/codec.js';
+import { SIGNATURE_BYTES, isSignedBy } from '../../../../consensus/ed25519.js';
 import { createHello, type SelfIdentity } from './hello.js';
 import { WireError, type BodyOf } from './messages.js';
-import { isSignedBy } from './node-key.js';
 import type { Direction } from '../peer.js';
 
-const SIGNATURE_BYTES = 64;
 const DOMAIN = Buffer.from('minichain handshake');
 
 type Role = 'dialler' | 'acceptor';
@@ -44,7 +43,7 @@ export class Handshake {
   /** @throws WireError `wrong-proof` unless the signature shows that the peer owns the key in its Hello. */
   checkProof(theirs: Party, { signature }: BodyOf<'proof'>): void {
     const statement = this.#statement(this.#ourRole === 'dialler' ? 'acceptor' : 'dialler', theirs);
-    if (signature.length === SIGNATURE_BYTES && isSignedBy(theirs.publicKey, statement, signature)) return;
+    if (signature.length === SIGNATURE_BYTES && isSignedBy(statement, theirs.publicKey, signature)) return;
     const detail =
       signature.length === SIGNATURE_BYTES
         ? `the Proof is not a signature of the expected ${statement.length} bytes by the key in the Hello: ` +

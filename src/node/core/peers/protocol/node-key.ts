@@ -1,10 +1,4 @@
-import {
-  createPrivateKey,
-  createPublicKey,
-  sign as signEd25519,
-  verify as verifyEd25519,
-  type KeyObject,
-} from 'node:crypto';
+import { createPrivateKey, createPublicKey, sign as signEd25519, type KeyObject } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from '../../../base/common/logger.js';
@@ -67,12 +61,6 @@ export function keyIdOf(publicKey: Uint8Array): KeyId {
 /** Reports whether the text has the form of a key id. Such a text is never treated as a node id. */
 export function isKeyId(text: string): boolean {
   return /^[0-9a-f]{64}$/.test(text);
-}
-
-/** @param publicKey any 32 bytes. If they are not a point on the curve, no signature is valid. */
-export function isSignedBy(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
-  const key = createPublicKey({ key: Buffer.concat([SPKI_HEAD, publicKey]), format: 'der', type: 'spki' });
-  return verifyEd25519(null, message, key, signature);
 }
 
 /**
