@@ -99,8 +99,8 @@ export async function createEnvironment(settings: NodeConfig, overrides: NodeOve
     { provide: REGISTRY, useValue: registry },
     { provide: LOADING_REPORT, useValue: overrides.loading ?? loadingLog(logger.child({ module: 'chain' })) },
     { provide: TREE_SIZES_KEY, useValue: overrides.treeSizes ?? TREE_SIZES },
-    { provide: GIVEN_KEY, useValue: overrides.key ?? null },
-    { provide: GIVEN_DATABASE, useValue: overrides.database ?? null },
+    { provide: GIVEN_KEY, useValue: overrides.key },
+    { provide: GIVEN_DATABASE, useValue: overrides.database },
     {
       provide: NEW_HASHER,
       useValue: overrides.newHasher ?? usualHashers(config.blockchain.threads, logger, nodeClock),

@@ -9,7 +9,6 @@ import type { ConsensusParams } from '../../src/consensus/params.js';
 import type { MempoolLimits } from '../../src/node/core/mempool/intake/capacity.js';
 import { NO_EXTENSION, type PeerExtension } from '../../src/node/core/peers/extension/peer-extension.js';
 import { PeersModule } from '../../src/node/core/peers/peers.module.js';
-import { GIVEN_KEY } from '../../src/node/core/peers/protocol/node-key.js';
 import { DIALER } from '../../src/node/core/peers/sessions/channel.js';
 import { PeersService } from '../../src/node/core/peers/peers.service.js';
 import { openChain, silentLog, type TestChain } from './chain-builders.js';
@@ -82,7 +81,6 @@ export function openHost(net: MemoryNetwork, name: string, options: HostOptions 
       [RANDOM, net.random.fork()],
       [LOGGER, log],
       [REGISTRY, test.registry],
-      [GIVEN_KEY, null],
       [DIALER, net.dialerOf(name)],
       [ChainService, test.chain],
       [MempoolService, test.mempool],

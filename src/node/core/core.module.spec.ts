@@ -21,7 +21,6 @@ import { NEW_HASHER } from './miner/hashing/hasher.js';
 import { usualHashers } from './miner/hashing/usual-hashers.js';
 import { MinerService } from './miner/miner.service.js';
 import { TRANSPORT_OPTIONS } from './peers/grpc/transport.js';
-import { GIVEN_KEY } from './peers/protocol/node-key.js';
 import { PeersService } from './peers/peers.service.js';
 
 function configOf(name: string, bootstrap: string[] = []) {
@@ -50,8 +49,6 @@ async function startCore(peer: string) {
     { provide: keys.LOGGER, useValue: silentLog },
     { provide: keys.REGISTRY, useValue: new Registry() },
     { provide: keys.LOADING_REPORT, useValue: () => {} },
-    { provide: keys.GIVEN_DATABASE, useValue: null },
-    { provide: GIVEN_KEY, useValue: null },
     { provide: NEW_HASHER, useValue: usualHashers(config.blockchain.threads, silentLog, systemClock) },
     { provide: TRANSPORT_OPTIONS, useValue: { hasServer: false } },
     { provide: NodeTls, useValue: new NodeTls(config) },

@@ -3,7 +3,6 @@ import type { Logger } from '../common/logger.js';
 import { DATABASE, GIVEN_DATABASE, LOGGER, NODE_CONFIG } from '../common/injection-keys.js';
 import type { NodeConfig } from '../config/node-config.js';
 import { adoptDatabase, openDatabase, type Database } from './database.js';
-
 import { StorageWatch } from './storage-watch.js';
 
 /** Opens the database for all modules, and closes it last, after all writers have stopped. */
@@ -12,11 +11,11 @@ import { StorageWatch } from './storage-watch.js';
   providers: [
     {
       provide: DATABASE,
-      useFactory: (given: Database | null, config: NodeConfig, logger: Logger): Database => {
+      useFactory: (given: Database | undefined, config: NodeConfig, logger: Logger): Database => {
         const log = logger.child({ module: 'storage' });
-        return given === null ? openDatabase(config.node.dataDir, log) : adoptDatabase(given, log);
+        return given === undefined ? openDatabase(config.node.dataDir, log) : adoptDatabase(given, log);
       },
-      inject: [GIVEN_DATABASE, NODE_CONFIG, LOGGER],
+      inject: [{ token: GIVEN_DATABASE, optional: true }, NODE_CONFIG, LOGGER],
     },
     StorageWatch,
   ],

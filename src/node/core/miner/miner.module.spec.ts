@@ -12,7 +12,6 @@ import { systemRandom } from '../../base/common/random.js';
 import {
   CLOCK,
   CONSENSUS_PARAMS,
-  GIVEN_DATABASE,
   LOADING_REPORT,
   LOGGER,
   NODE_CONFIG,
@@ -50,7 +49,6 @@ function startApp(config: NodeConfig): Promise<INestApplicationContext> {
     { provide: LOGGER, useValue: silentLog },
     { provide: REGISTRY, useValue: new Registry() },
     { provide: LOADING_REPORT, useValue: () => {} },
-    { provide: GIVEN_DATABASE, useValue: null },
     { provide: NEW_HASHER, useValue: usualHashers(config.blockchain.threads, silentLog, systemClock) },
     Faults,
   ];

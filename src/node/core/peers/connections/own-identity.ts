@@ -1,4 +1,4 @@
-import { Inject, Injectable } from '@nestjs/common';
+import { Inject, Injectable, Optional } from '@nestjs/common';
 import { VERSION } from '../../../../common/version.js';
 import { NODE_CONFIG, RANDOM } from '../../../base/common/injection-keys.js';
 import type { Logger } from '../../../base/common/logger.js';
@@ -23,7 +23,7 @@ export class OwnIdentity implements SelfIdentity {
   constructor(
     @Inject(NODE_CONFIG) config: NodeConfig,
     @Inject(RANDOM) random: Random,
-    @Inject(GIVEN_KEY) givenKey: NodeKey | null,
+    @Optional() @Inject(GIVEN_KEY) givenKey: NodeKey | undefined,
     @Inject(PEERS_LOG) log: Logger,
     private readonly extension: ExtensionSlot,
     // Makes Nest wait until the data directory is locked and its chain is loaded. Only then may a key be created in it.
