@@ -11,7 +11,6 @@ import type { Host } from '../wire.js';
 import { endpoint, routeFramesTo } from './endpoint.js';
 
 const POLL_MS = 20;
-const STOP_TIMEOUT_MS = 10_000;
 
 const post = (message: FromCluster): void => postMessage(message);
 
@@ -25,7 +24,7 @@ export function runCluster({ sqlite }: StartCluster): (message: ToCluster) => vo
   const nodes = withLab(planCluster({ nodes: 3, configDir: undefined, dataDir: undefined, env: {} }));
   const output = { write: (text: string) => console.info(text) };
   const cluster = new Cluster(
-    { nodes, launcher: '', stopTimeoutMs: STOP_TIMEOUT_MS, startCommand: () => 'Start' },
+    { nodes, launcher: '', startCommand: () => 'Start' },
     { env: {}, stdin: Readable.from([]), stdout: output, stderr: output },
   );
   openLab(cluster);
