@@ -1,10 +1,9 @@
-import { chooseInputs } from '../../../client/choose-inputs.js';
 import { sumOf, type Output } from '../../../consensus/coins/money.js';
 import type { Outpoint } from '../../../consensus/coins/payment.js';
 import { practiceWallet } from '../../../consensus/coins/wallet.js';
 import { send } from '../../../page/model/rest.js';
 import type { LiveNode } from '../world.js';
-import { balanceAt, fund, mineTo, signAs, type Postable } from './purse.js';
+import { fund, mineTo, signAs, type Postable } from './purse.js';
 
 /** An output of a practice wallet. */
 export interface Share {
@@ -27,8 +26,7 @@ function outputOf({ name, amountCents }: Share): Output {
 export async function handOut(node: LiveNode, shares: readonly Share[]): Promise<{ id: string; held: HeldShare[] }> {
   const miner = node.nodeId;
   const outputs = shares.map(outputOf);
-  await fund(node, miner, sumOf(outputs));
-  const inputs = await chooseInputs((cursor) => balanceAt(node, miner, cursor), sumOf(outputs));
+  const inputs = await fund(node, miner, sumOf(outputs));
   const change = outputOf({ name: miner, amountCents: sumOf(inputs) - sumOf(outputs) });
   if (change.amountCents > 0) outputs.push(change);
   const payment = await signAs(node, miner, { payer: change.owner, inputs, outputs });

@@ -1,11 +1,11 @@
 // What the chapters about money do with coins. Payments are signed in the browser, and every answer comes from a node.
-import type { TransactionStatus, WalletView } from '../../../client/answers.js';
+import type { TransactionStatus, WalletOutput, WalletView } from '../../../client/answers.js';
 import { buildPayment, type PreparedPayment } from '../../../client/build-payment.js';
 import { hexOf } from '../../../client/bytes.js';
 import { chooseInputs } from '../../../client/choose-inputs.js';
 import { mineBlocks } from '../../../client/mine.js';
 import { DEFAULT_FEE_CENTS } from '../../../client/payments.js';
-import { rewardAt, sumOf, type CoinRules } from '../../../consensus/coins/money.js';
+import { rewardAt, type CoinRules } from '../../../consensus/coins/money.js';
 import { signPayment, type UnsignedPayment } from '../../../consensus/coins/payment.js';
 import { practiceWallet, type Wallet } from '../../../consensus/coins/wallet.js';
 import { publicKeyOf, signerOf } from '../../../consensus/ed25519.js';
@@ -84,26 +84,12 @@ export async function isInStep(node: LiveNode): Promise<boolean> {
 
 /**
  * Mines until the wallet can spend `cents` from confirmed outputs. Blocks that only let rewards mature pay the node.
- * @param options.outputs splits `cents` into this many equal outputs, at most 99, so that as many payments can be made
- * that do not depend on each other.
+ * @returns outputs that cover the amount.
  * @throws MinichainError, with the code `insufficient-funds` if the rewards end first.
  */
-export async function fund(
-  node: LiveNode,
-  wallet: Owner,
-  cents: number,
-  { outputs = 1 }: { readonly outputs?: number } = {},
-): Promise<void> {
-  const shareCents = Math.ceil(cents / outputs);
-  await earn(node, wallet, shareCents * outputs);
-  const inputs = await chooseInputs((cursor) => balanceAt(node, wallet, cursor), shareCents * outputs);
-  if (outputs === 1) return;
-  const { key } = walletOf(wallet);
-  const amounts = [...Array.from({ length: outputs }, () => shareCents), sumOf(inputs) - shareCents * outputs];
-  const shares = amounts.filter((amount) => amount > 0).map((amountCents) => ({ amountCents, owner: key }));
-  const { body } = await signAs(node, wallet, { payer: key, inputs, outputs: shares });
-  await send('POST', `${node.url}/payments`, body);
-  await mineTo(node, node.nodeId);
+export async function fund(node: LiveNode, wallet: Owner, cents: number): Promise<WalletOutput[]> {
+  await earn(node, wallet, cents);
+  return chooseInputs((cursor) => balanceAt(node, wallet, cursor), cents);
 }
 
 async function earn(node: LiveNode, wallet: Owner, cents: number): Promise<void> {
