@@ -1,5 +1,4 @@
 import { expect, it, onTestFinished } from 'vitest';
-import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { forkCommands } from '../support/manual.js';
 import { waitFor } from '../support/wait.js';
 import { openBrowser, visit, type Visit } from '../web/browser.js';
@@ -14,6 +13,7 @@ import {
   connected,
   get,
   heights,
+  heightWithoutTie,
   post,
   run,
   up,
@@ -33,7 +33,7 @@ describeWithEngine('the lab of docker-compose.yml', () => {
 /** Runs the README's fork beside two nodes of the profile `more`, and starts a third during the partition. */
 async function checkNewcomer(): Promise<void> {
   const [partition, mine, heal] = forkCommands('docker compose exec node1 minichain');
-  const { height } = await get<Status>(`${FIRST}/status`);
+  const height = await heightWithoutTie();
   await run(partition);
   await run('docker compose --profile more up -d --wait --no-recreate --scale node=3 node');
   const newcomer = 'docker compose exec --index 3 node minichain';

@@ -1,6 +1,5 @@
 import { getContainerRuntimeClient } from 'testcontainers';
 import { expect, inject, it, onTestFinished } from 'vitest';
-import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { containerById } from '../support/docker-container.js';
 import { outputOf, type Container } from '../support/docker-engine.js';
 import { EventClient } from '../support/event-client.js';
@@ -16,6 +15,7 @@ import {
   connected,
   get,
   heights,
+  heightWithoutTie,
   post,
   run,
   up,
@@ -90,7 +90,7 @@ describeWithEngine('docker-compose.yml', () => {
 /** Runs the README's fork. */
 async function checkFork(): Promise<void> {
   const [partition, mine, heal] = forkCommands('docker compose exec node1 minichain');
-  const { height } = await get<Status>(`${FIRST}/status`);
+  const height = await heightWithoutTie();
   await run(partition);
   await expect.poll(connected, POLL).toEqual([0, 1, 1]);
   await run(mine);

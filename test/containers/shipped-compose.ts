@@ -3,6 +3,7 @@
 import { DockerComposeEnvironment } from 'testcontainers';
 import { inject, onTestFinished } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
+import type { Forks } from '../../src/node/core/chain/rest/fork-schemas.js';
 import { waitFor } from '../support/wait.js';
 import { imageUnderTest } from './cluster.js';
 import { runShell } from './compose-project.js';
@@ -53,6 +54,19 @@ export async function connected(): Promise<number[]> {
 
 export async function heights(): Promise<number[]> {
   return Promise.all(NODE_URLS.map(async (url) => (await get<Status>(`${url}/status`)).height));
+}
+
+/** Several nodes may find a block for one entry. They end such a tie with an empty block, seconds later. */
+export async function heightWithoutTie(): Promise<number> {
+  const tipWithoutTie = async (): Promise<Forks['tip'] | undefined> => {
+    const trees = await Promise.all(NODE_URLS.map((url) => get<Forks>(`${url}/forks`)));
+    const { tip } = trees[0]!;
+    const hasRival = trees.some(({ blocks }) =>
+      blocks.some((one) => one.height >= tip.height && one.hash !== tip.hash),
+    );
+    return !hasRival && trees.every((tree) => tree.tip.hash === tip.hash) ? tip : undefined;
+  };
+  return (await waitFor('the three nodes have one tip, without a rival', tipWithoutTie, TIMEOUT_MS)).height;
 }
 
 export async function post(data: string, authorization?: string): Promise<string> {
