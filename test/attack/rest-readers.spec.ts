@@ -14,7 +14,7 @@ const ENTRIES_PER_BLOCK = 64;
  */
 const LARGE_BLOCKS = scaled(12, 30);
 const CLIENTS = 50;
-const LIMIT_MS = 60_000;
+const LIMIT_MS = scaled(60_000, 300_000);
 /**
  * Memory that the attack may add: the responses being sent, plus several times as much in abandoned responses that are
  * not yet collected. Buffering a block and its JSON for each of 800 unread responses would exceed this limit.
