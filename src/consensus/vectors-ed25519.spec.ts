@@ -1,13 +1,23 @@
 import { describe, expect, it } from 'vitest';
 import { vectors } from '../../test/support/bitcoin.js';
-import { readCctv, readSpeccheck, validOf } from '../../test/support/ed25519-vectors.js';
-import { isSignedBy } from './ed25519.js';
+import { readCctv, readSpeccheck, validOf, type Verify } from '../../test/support/ed25519-vectors.js';
+import { brokenRule } from '../../test/support/rule-code.js';
+import { checkPublicKey, checkSignatureEncoding, isSignedBy } from './ed25519.js';
+
+const withEncodingRules: Verify = (message, key, signature) => {
+  const broken = brokenRule(() => {
+    checkPublicKey(key);
+    checkSignatureEncoding(signature);
+  });
+  return broken === undefined && isSignedBy(message, key, signature);
+};
 
 describe.skipIf(vectors.isMissing)(`edge cases of Ed25519${vectors.note}`, () => {
   it('accepts exactly 43 of the 914 C2SP cases', () => {
     const cases = readCctv();
     expect(cases).toHaveLength(914);
     expect(validOf(cases, isSignedBy)).toHaveLength(43);
+    expect(validOf(cases, withEncodingRules)).toHaveLength(43);
   });
 
   // Number 7 has a key and an R of mixed order. The table in the speccheck paper lists it as case 3, because that table
@@ -16,5 +26,6 @@ describe.skipIf(vectors.isMissing)(`edge cases of Ed25519${vectors.note}`, () =>
     const cases = readSpeccheck();
     expect(cases).toHaveLength(15);
     expect(validOf(cases, isSignedBy)).toEqual([7]);
+    expect(validOf(cases, withEncodingRules)).toEqual([7]);
   });
 });
