@@ -61,8 +61,11 @@ export function isSignedBy(message: Uint8Array, key: Uint8Array, signature: Uint
 
 /** @param seed the 32 random bytes from which the private key is derived. */
 export function publicKeyOf(seed: Uint8Array): Buffer {
-  const key = createPublicKey(parsedPrivateKey(seed));
-  return key.export({ format: 'der', type: 'spki' }).subarray(-PUBLIC_KEY_BYTES);
+  return publicKeyOfParsed(parsedPrivateKey(seed));
+}
+
+export function publicKeyOfParsed(privateKey: KeyObject): Buffer {
+  return createPublicKey(privateKey).export({ format: 'der', type: 'spki' }).subarray(-PUBLIC_KEY_BYTES);
 }
 
 /** Signs according to RFC 8032. The same seed and message always give the same signature. */
@@ -76,7 +79,7 @@ export function signerOf(seed: Uint8Array): (message: Uint8Array) => Buffer {
   return (message) => sign(null, message, key);
 }
 
-function parsedPrivateKey(seed: Uint8Array): KeyObject {
+export function parsedPrivateKey(seed: Uint8Array): KeyObject {
   return createPrivateKey({ key: Buffer.concat([PKCS8_HEAD, seed]), format: 'der', type: 'pkcs8' });
 }
 

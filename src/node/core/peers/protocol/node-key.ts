@@ -1,16 +1,13 @@
-import { createPrivateKey, createPublicKey, sign as signEd25519, type KeyObject } from 'node:crypto';
+import { createPrivateKey, sign as signEd25519, type KeyObject } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parsedPrivateKey, publicKeyOfParsed } from '../../../../consensus/ed25519.js';
 import type { Logger } from '../../../base/common/logger.js';
 import type { Random } from '../../../base/common/random.js';
 import { replacePrivateFile } from '../../../../common/sync-file.js';
 import { NODE_KEY_FILE } from '../../../base/storage/data-files.js';
 
-export const PUBLIC_KEY_BYTES = 32;
 const SEED_BYTES = 32;
-/** The DER prefixes of a 32-byte Ed25519 key: PKCS #8 for the private key and SPKI for the public key (RFC 8410). */
-const PKCS8_HEAD = Buffer.from('302e020100300506032b657004220420', 'hex');
-const SPKI_HEAD = Buffer.from('302a300506032b6570032100', 'hex');
 
 export const GIVEN_KEY = Symbol('NodeOverrides.key');
 
@@ -33,14 +30,13 @@ export class NodeKey {
   constructor(privateKey: KeyObject) {
     if (privateKey.asymmetricKeyType !== 'ed25519') throw new NodeKeyError('the key is not an Ed25519 key');
     this.#privateKey = privateKey;
-    this.publicKey = createPublicKey(privateKey).export({ format: 'der', type: 'spki' }).subarray(SPKI_HEAD.length);
+    this.publicKey = publicKeyOfParsed(privateKey);
     this.id = keyIdOf(this.publicKey);
   }
 
   /** @param seed 32 bytes. */
   static fromSeed(seed: Uint8Array): NodeKey {
-    const der = Buffer.concat([PKCS8_HEAD, seed]);
-    return new NodeKey(createPrivateKey({ key: der, format: 'der', type: 'pkcs8' }));
+    return new NodeKey(parsedPrivateKey(seed));
   }
 
   /** Returns a 64-byte signature. */
