@@ -88,6 +88,26 @@ describe('the messages, through a forwarded port', () => {
     await expect.poll(() => allLines(page), POLL).toContain('ping, my tip is block');
   });
 
+  it('can be left while they scroll', async () => {
+    await mineEverywhere(cluster);
+    const { page, faults } = await open();
+    await arrows(page).first().waitFor();
+    // The browser reports a scroll in the next frame, even if the element has been removed by then.
+    const wasShown = await page.locator('.diagram').evaluate(async (diagram) => {
+      diagram.style.maxHeight = '3em';
+      await new Promise(requestAnimationFrame);
+      await new Promise(requestAnimationFrame);
+      const reported = new Promise((resolve) => diagram.addEventListener('scroll', () => resolve(diagram.isConnected)));
+      diagram.scrollTop = diagram.scrollTop === 0 ? diagram.scrollHeight : 0;
+      location.hash = '#/block/1';
+      dispatchEvent(new HashChangeEvent('hashchange'));
+      return reported;
+    });
+    expect(wasShown).toBe(false);
+    await page.locator('.block-page').waitFor();
+    expect(faults).toEqual([]);
+  });
+
   it('show a hostile entry as text', async () => {
     const { page, faults } = await open();
     await cluster.post(2, '/blocks', { data: '<img src=x>\u202E<b>bold</b>' });

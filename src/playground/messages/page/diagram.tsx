@@ -52,8 +52,8 @@ export function Diagram(props: Props): JSX.Element {
   const list = useRef<HTMLDivElement>(null);
   const [scrolled, setScrolled] = useState({ line: 0, isAtEnd: follows });
   const isFollowing = scrolled.isAtEnd && selected === undefined;
-  const measure = (): void => {
-    const { scrollTop, scrollHeight, clientHeight } = list.current!;
+  // A scroll event can arrive after the diagram was removed, when `list` is already empty.
+  const measure = ({ scrollTop, scrollHeight, clientHeight }: HTMLElement): void => {
     const line = Math.round((lines * scrollTop) / Math.max(1, scrollHeight));
     const isAtEnd = follows && scrollHeight - scrollTop - clientHeight < NEAR_END_PX;
     if (line !== scrolled.line || isAtEnd !== scrolled.isAtEnd) setScrolled({ line, isAtEnd });
@@ -70,7 +70,7 @@ export function Diagram(props: Props): JSX.Element {
   }, [layout]);
   useLayoutEffect(() => {
     const view = list.current!;
-    if (!isFollowing) return selected === undefined ? measure() : undefined;
+    if (!isFollowing) return selected === undefined ? measure(view) : undefined;
     const toEnd = (): void => void (view.scrollTop = view.scrollHeight);
     toEnd();
     const observer = new ResizeObserver(toEnd);
@@ -167,7 +167,7 @@ export function Diagram(props: Props): JSX.Element {
         aria-describedby={`${prefix}note`}
         aria-activedescendant={drawn.some(({ row }) => row.id === selected?.id) ? prefix + selected?.id : undefined}
         onKeyDown={onKeyDown}
-        onScroll={measure}
+        onScroll={(event) => measure(event.currentTarget)}
         onBlur={() => selected !== undefined && isFold(selected) && onSelect(undefined)}
       >
         <div class="heads" aria-hidden="true">
