@@ -40,6 +40,25 @@ it('opens on the log, hides the nodes’ own entries, and keeps the tree one cli
   expect(faults).toEqual([]);
 });
 
+it('draws the tree in its former size from the first frame after a visit to the log', async () => {
+  const { page } = await open(log);
+  await page.getByRole('link', { name: 'Blocks' }).click();
+  await page.locator('#tree.as-cards .face').first().waitFor();
+  await page.getByRole('link', { name: 'Log', exact: true }).click();
+  await row(page, 'too warm').waitFor();
+  const firstClass = await page.getByRole('link', { name: 'Blocks' }).evaluate(
+    (link: HTMLElement) =>
+      new Promise((resolve) => {
+        new MutationObserver(() => {
+          const tree = document.getElementById('tree');
+          if (tree !== null) resolve(tree.className);
+        }).observe(document.body, { childList: true, subtree: true });
+        link.click();
+      }),
+  );
+  expect(firstClass).toContain('as-cards');
+});
+
 it('leads from a search to a CSV file and to a green verify.html', async () => {
   const { page, faults, requests } = await open(log);
   await search(page, 'Shipment 4711');

@@ -77,7 +77,8 @@ export function TreeWindow(): JSX.Element {
     const element = ref.current!;
     const observer = new ResizeObserver(([entry]) => {
       const { width, height } = entry!.contentRect;
-      viewport.value = { width, height };
+      // A removed element is reported with no size. The tree would start from that size when it returns.
+      if (width > 0) viewport.value = { width, height };
     });
     observer.observe(element);
     const onWheel = (event: WheelEvent): void => {
