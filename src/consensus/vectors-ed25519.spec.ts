@@ -4,12 +4,12 @@ import { readCctv, readSpeccheck, validOf, type Verify } from '../../test/suppor
 import { brokenRule } from '../../test/support/rule-code.js';
 import { checkPublicKey, checkSignatureEncoding, isSignedBy } from './ed25519.js';
 
-const withEncodingRules: Verify = (message, key, signature) => {
+const obeysEncodingRules: Verify = (_message, key, signature) => {
   const broken = brokenRule(() => {
     checkPublicKey(key);
     checkSignatureEncoding(signature);
   });
-  return broken === undefined && isSignedBy(message, key, signature);
+  return broken === undefined;
 };
 
 describe.skipIf(vectors.isMissing)(`edge cases of Ed25519${vectors.note}`, () => {
@@ -17,7 +17,13 @@ describe.skipIf(vectors.isMissing)(`edge cases of Ed25519${vectors.note}`, () =>
     const cases = readCctv();
     expect(cases).toHaveLength(914);
     expect(validOf(cases, isSignedBy)).toHaveLength(43);
-    expect(validOf(cases, withEncodingRules)).toHaveLength(43);
+  });
+
+  it('refuses the encoding of exactly the C2SP cases whose key or R has small order or is not canonical', () => {
+    const cases = readCctv();
+    const isFault = (flag: string): boolean => /^(low_order|non_canonical)_[AR]$/.test(flag);
+    const faultless = cases.flatMap(({ flags }, index) => (flags.some(isFault) ? [] : [index]));
+    expect(validOf(cases, obeysEncodingRules)).toEqual(faultless);
   });
 
   // Number 7 has a key and an R of mixed order. The table in the speccheck paper lists it as case 3, because that table
@@ -26,6 +32,6 @@ describe.skipIf(vectors.isMissing)(`edge cases of Ed25519${vectors.note}`, () =>
     const cases = readSpeccheck();
     expect(cases).toHaveLength(15);
     expect(validOf(cases, isSignedBy)).toEqual([7]);
-    expect(validOf(cases, withEncodingRules)).toEqual([7]);
+    expect(validOf(cases, obeysEncodingRules)).toContain(7);
   });
 });

@@ -9,9 +9,19 @@ export interface SignatureCase {
 export type Verify = (message: Buffer, key: Buffer, signature: Buffer) => boolean;
 
 /** Reads the 914 Ed25519 test vectors of CCTV, the C2SP project's collection of cryptography test vectors. */
-export function readCctv(): SignatureCase[] {
-  const cases = JSON.parse(readVectorText('ed25519/cctv.json')) as { key: string; sig: string; msg: string }[];
-  return cases.map(({ key, sig, msg }) => ({ key: hex(key), signature: hex(sig), message: Buffer.from(msg) }));
+export function readCctv(): (SignatureCase & { readonly flags: readonly string[] })[] {
+  const cases = JSON.parse(readVectorText('ed25519/cctv.json')) as {
+    key: string;
+    sig: string;
+    msg: string;
+    flags: string[] | null;
+  }[];
+  return cases.map(({ key, sig, msg, flags }) => ({
+    key: hex(key),
+    signature: hex(sig),
+    message: Buffer.from(msg),
+    flags: flags ?? [],
+  }));
 }
 
 /** Reads the 15 test vectors of ed25519-speccheck. */
