@@ -1,12 +1,12 @@
 // The sign request of the SSH agent protocol (draft-ietf-sshm-ssh-agent).
 import { connect } from 'node:net';
+import { SIGNATURE_BYTES } from '../../consensus/ed25519.js';
 import { CliError, EXIT } from '../exit.js';
 import { printable } from '../output/format.js';
 
 const SIGN_REQUEST = 13;
 const SIGN_RESPONSE = 14;
 const LENGTH_BYTES = 4;
-const SIGNATURE_BYTES = 64;
 /**
  * Size of a sign response: the message type, followed by a length-prefixed blob. The blob contains "ssh-ed25519" and
  * the signature, each with its own length prefix.

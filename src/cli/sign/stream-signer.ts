@@ -1,10 +1,8 @@
-import { signWith } from '../../consensus/ed25519.js';
+import { PUBLIC_KEY_BYTES, signWith } from '../../consensus/ed25519.js';
 import { bytesToSign, encodeArmour, signatureNamespace } from '../../consensus/ssh-signature.js';
 import type { Terminal } from '../output/terminal.js';
 import { loadKey, refusedKey } from './sign-entry.js';
 import { signWithAgent } from './ssh-agent.js';
-
-const PUBLIC_KEY_BYTES = 32;
 
 /** Returns the SSH signature of an entry. The caller ensures that `whyNotToSign` allows the text. */
 export type StreamSigner = (data: string, genesis: string, signal: AbortSignal) => Promise<string>;

@@ -1,11 +1,11 @@
 import { hashToBytes } from '../../../../consensus/codec.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
+import { PUBLIC_KEY_BYTES } from '../../../../consensus/ed25519.js';
 import type { ConsensusParams } from '../../../../consensus/params.js';
 import { isNodeId } from '../../../base/config/node-id.js';
 import { resolveAdvertised } from './address.js';
 import { readFeatures, type Feature } from './features.js';
 import { WireError, type BodyOf } from './messages.js';
-import { PUBLIC_KEY_BYTES } from '../../../../consensus/ed25519.js';
 import { keyIdOf, type NodeKey } from './node-key.js';
 import { otherNetworkReason } from './other-network.js';
 import type { PeerIdentity } from '../peer.js';
