@@ -10,7 +10,7 @@ export interface Release {
 /** The last version without coins. */
 export const RELEASE_0_6: Release = { version: '0.6.0', commit: '374771a844efcfac38a65d98c296affecb6679a3' };
 /** The version that CI upgrades from. */
-export const LAST_RELEASE: Release = { version: '1.0.0', commit: 'fddfe5631ed1c83b15e61bb5ced47a19d6ec023c' };
+export const LAST_RELEASE: Release = { version: '1.1.0', commit: '9a3992c4475e6c91805325265722f62a7d61df2e' };
 /** The last version without the proposer rule and the block index tables. */
 export const RELEASE_0_3: Release = { version: '0.3.0', commit: '19ab50ecf505c548c6e6c00439c3924bdbaa7b89' };
 
