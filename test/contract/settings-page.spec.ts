@@ -6,7 +6,7 @@ const INTRODUCTION = `# Settings
 
 <!-- Generated from src/node/base/config/schema.ts by \`npm run docs\`. Do not edit. -->
 
-A node reads a TOML file (\`--config\`, or \`-\` for standard input) and environment variables, which take precedence. \`node.http_port\` is \`MINICHAIN_NODE_HTTP_PORT\`, and lists in variables are separated by commas. Unknown names are errors, except in variables that start with \`OPTIONAL_MINICHAIN_\`. These let one deployment file serve several versions, and yield to the file and to ordinary variables.
+A node reads a TOML file (\`--config\`, or \`-\` for standard input) and environment variables, which take precedence. \`node.http_port\` is \`MINICHAIN_NODE_HTTP_PORT\`, and lists in variables are separated by commas. Unknown names are errors, except in variables that start with \`OPTIONAL_MINICHAIN_\`. These let one deployment file serve several versions, and yield to the file and to ordinary variables. The file may have up to 1 MiB, and 16 levels of nesting.
 
 Paths are relative to the working directory, and may start with \`~/\` or \`$HOME/\`. \`minichain init\` writes a commented file, and \`minichain check-config\` checks one without starting a node.
 `;

@@ -7,13 +7,13 @@ import { commandName, endWithNpm } from '../../cli/npm-parent.js';
 import { printable, table } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
 import { warnOfUnused } from '../../cli/unused-input.js';
+import { MAX_TOML_BYTES } from '../../node/base/config/read-settings.js';
 import { suggest } from '../play/kinds.js';
 import { playScenario } from '../play/play-scenario.js';
 import { readScenario } from '../play/read-scenario.js';
 import { jsonStory, plainStory } from '../play/story.js';
 
 const BUILT_IN = join(import.meta.dirname, '../play/scenarios');
-const MAX_FILE_BYTES = 1_048_576;
 
 interface Options {
   readonly show?: boolean;
@@ -47,7 +47,7 @@ export function playCommand(terminal: Terminal): Command {
       else if (show) warnOfUnused(command, ['--step', '--messages', '--logs', '--json'], 'with --show', terminal);
       if (file === undefined) return list(terminal, json === true);
       const path = pathOf(file);
-      const bytes = await readInput({ path, stdin: terminal.stdin, what: 'the scenario', maxBytes: MAX_FILE_BYTES });
+      const bytes = await readInput({ path, stdin: terminal.stdin, what: 'the scenario', maxBytes: MAX_TOML_BYTES });
       if (show) return void terminal.stdout.write(bytes);
       const scenario = readScenario(bytes, file === '-' ? 'standard input' : printable(file));
       endWithNpm(terminal);

@@ -18,6 +18,18 @@ function problemsOf(steps: string, head = 'title = "A"'): readonly string[] {
 }
 
 describe('readScenario', () => {
+  it.each([
+    ['lists', `x = ${'['.repeat(900)}1${']'.repeat(900)}`],
+    ['a header', `[${'a.'.repeat(10_000)}a]`],
+    ['a key', `${'a.'.repeat(16)}a = 1`],
+  ])('refuses deep nesting in %s', (_, toml) => {
+    expect(() => read(toml)).toThrow('x.toml: is nested more than 16 levels deep');
+  });
+
+  it('reads many items under a long key without keeping the key for each', () => {
+    expect(() => read(`\n${'k'.repeat(300_000)} = [${'1,'.repeat(30_000)}]`)).toThrow(/^x.toml:2: kkk/m);
+  });
+
   it('accepts shares that add up to 100 % despite floating-point error', () => {
     expect(problemsOf('{ shares = { node-1 = 20.1, node-2 = 44.2, node-3 = 35.7 } }')).toEqual([]);
   });

@@ -13,18 +13,24 @@ interface Token {
 /** The keys and array indices that lead to a value, such as `steps`, 3, `on`. */
 export type Path = readonly (string | number)[];
 
+/** A value in the document. */
+interface Place {
+  /** The first line that names the value. */
+  readonly line: number;
+  /** The values inside a table or an array, by key or index. */
+  inner?: Map<string | number, Place>;
+}
+
 /** Maps each value in a TOML document to its line number. This is needed because the TOML parser keeps no positions. */
 export class TomlLines {
-  readonly #lines = new Map<string, number>();
+  readonly #root: Place = { line: 1 };
   readonly #tokens: readonly Token[];
-  /** Number of tables seen so far in each [[name]] array. */
-  readonly #lengths = new Map<string, number>();
   #next = 0;
 
   /** @param toml a valid document. */
   constructor(toml: string) {
     this.#tokens = tokensOf(toml);
-    let table: Path = [];
+    let table = this.#root;
     while (this.#skip('\n')) {
       if (this.#peek === '[') table = this.#header();
       else this.#pair(table);
@@ -33,7 +39,13 @@ export class TomlLines {
 
   /** Returns the line of this value, or of the nearest enclosing value whose line is known. */
   lineOf(path: Path): number {
-    return this.#lines.get(nameOf(path)) ?? (path.length === 0 ? 1 : this.lineOf(path.slice(0, -1)));
+    let place = this.#root;
+    for (const part of path) {
+      const inner = place.inner?.get(part);
+      if (inner === undefined) break;
+      place = inner;
+    }
+    return place.line;
   }
 
   get #peek(): string | undefined {
@@ -51,33 +63,21 @@ export class TomlLines {
   }
 
   /** Parses `[name]` or `[[name]]`. */
-  #header(): Path {
+  #header(): Place {
     const { line } = this.#take();
     const isList = this.#peek === '[';
     if (isList) this.#take();
-    const names = this.#key();
+    const named = this.#key().reduce((outer, name) => enter(lastItemOf(outer) ?? outer, name, line), this.#root);
     this.#skip(']');
-    let path: Path = [];
-    for (const name of names) {
-      path = [...path, name];
-      const isLast = path.filter((part) => typeof part === 'string').length === names.length;
-      const length = this.#lengths.get(nameOf(path));
-      if (isList && isLast) {
-        this.#lengths.set(nameOf(path), (length ?? 0) + 1);
-        path = [...path, length ?? 0];
-      } else if (length !== undefined) path = [...path, length - 1];
-    }
-    this.#lines.set(nameOf(path), line);
-    return path;
+    return isList ? append(named, line) : named;
   }
 
   /** Parses `name = value`. */
-  #pair(table: Path): void {
+  #pair(table: Place): void {
     const { line } = this.#tokens[this.#next]!;
-    const path = [...table, ...this.#key()];
-    this.#lines.set(nameOf(path), line);
+    const place = this.#key().reduce((outer, name) => enter(outer, name, line), table);
     this.#take();
-    this.#value(path);
+    this.#value(place);
   }
 
   #key(): string[] {
@@ -89,17 +89,13 @@ export class TomlLines {
     return names;
   }
 
-  #value(path: Path): void {
+  #value(place: Place): void {
     const { text } = this.#take();
     if (text === '[') {
-      for (let index = 0; this.#skip('\n', ',') && this.#peek !== ']'; index++) {
-        const item = [...path, index];
-        this.#lines.set(nameOf(item), this.#tokens[this.#next]!.line);
-        this.#value(item);
-      }
+      while (this.#skip('\n', ',') && this.#peek !== ']') this.#value(append(place, this.#tokens[this.#next]!.line));
       this.#take();
     } else if (text === '{') {
-      while (this.#skip('\n', ',') && this.#peek !== '}') this.#pair(path);
+      while (this.#skip('\n', ',') && this.#peek !== '}') this.#pair(place);
       this.#take();
     } else {
       // A scalar can span several tokens: a date may contain a space, and a number a decimal point.
@@ -125,6 +121,19 @@ function breaksIn(text: string): number {
   return text.split('\n').length - 1;
 }
 
-function nameOf(path: Path): string {
-  return path.join('\0');
+/** Returns the value with this key or index, and creates it on this line if it is new. */
+function enter(outer: Place, part: string | number, line: number): Place {
+  outer.inner ??= new Map();
+  const place = outer.inner.get(part) ?? { line };
+  outer.inner.set(part, place);
+  return place;
+}
+
+function append(array: Place, line: number): Place {
+  return enter(array, array.inner?.size ?? 0, line);
+}
+
+/** Returns undefined if the value is not an array. */
+function lastItemOf({ inner }: Place): Place | undefined {
+  return inner?.get(inner.size - 1);
 }

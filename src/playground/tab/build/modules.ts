@@ -96,6 +96,7 @@ export const REPLACED: Readonly<Record<string, string>> = {
   'cli/files/out-file.ts': './fs.ts',
   'cli/open/check-ports.ts': './child-node.ts',
   'client/node-fetch.ts': './node-fetch.ts',
+  'common/read-first-bytes.ts': './fs.ts',
   'node/api/http/openapi.ts': './served-files.ts',
   'node/api/http/page.ts': './served-files.ts',
   'node/api/ops/process-metrics.ts': './process-state.ts',

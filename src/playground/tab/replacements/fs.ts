@@ -1,5 +1,5 @@
-// Replaces node:fs and cli/files/out-file.ts with files in memory. The cluster keeps the lab's chains here, and the key
-// and the database of each node between two of its runs.
+// Replaces node:fs, cli/files/out-file.ts and common/read-first-bytes.ts with files in memory. The cluster keeps the
+// lab's chains here, and the key and the database of each node between two of its runs.
 import type * as fs from 'node:fs';
 import { basename, resolve } from 'node:path';
 import type * as outFile from '../../../cli/files/out-file.js';
@@ -33,6 +33,10 @@ export function readFileSync(path: string | URL, encoding?: BufferEncoding): Buf
   const bytes = builtIn === undefined ? findFile(String(path)) : Buffer.from(builtIn, 'base64');
   if (bytes === undefined) throw Object.assign(new Error(`no such file: ${String(path)}`), { code: 'ENOENT' });
   return encoding === undefined ? Buffer.from(bytes) : Buffer.from(bytes).toString(encoding);
+}
+
+export function readFirstBytes(path: string, maxBytes: number): Buffer {
+  return Buffer.from(readFileSync(path)).subarray(0, maxBytes);
 }
 
 export const writeOut: typeof outFile.writeOut = (path, content) => {

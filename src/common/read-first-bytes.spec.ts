@@ -1,6 +1,6 @@
 import { readSync } from 'node:fs';
 import { expect, it, vi } from 'vitest';
-import { readStdinSync } from './read-stdin.js';
+import { readFirstBytes } from './read-first-bytes.js';
 
 vi.mock('node:fs', { spy: true });
 
@@ -18,10 +18,15 @@ function pipeGives(...steps: (string | { code: string })[]): void {
 
 it('waits while a non-blocking pipe is empty, and keeps the data already read', () => {
   pipeGives('[node]\n', { code: 'EAGAIN' }, { code: 'EAGAIN' }, 'node_id = "acme"');
-  expect(readStdinSync().toString()).toBe('[node]\nnode_id = "acme"');
+  expect(readFirstBytes('-', 100).toString()).toBe('[node]\nnode_id = "acme"');
+});
+
+it('stops at the limit', () => {
+  pipeGives('abc', 'def', { code: 'EIO' });
+  expect(readFirstBytes('-', 5).toString()).toBe('abcde');
 });
 
 it('reports other errors', () => {
   pipeGives({ code: 'EISDIR' });
-  expect(readStdinSync).toThrow('EISDIR');
+  expect(() => readFirstBytes('-', 100)).toThrow('EISDIR');
 });
