@@ -64,6 +64,8 @@ describe('a shape', () => {
     expect((await lab('add --via node-2')).text).toContain('joins through node-4 or node-1, not node-2');
     expect((await cluster.post(2, '/lab/add')).status).toBe(200);
     await linked('12 15 23 34 45');
+    expect((await cluster.get<Peers>(5, '/peers')).peers.length).toBeLessThanOrEqual(4);
+    expect(cluster.output).toContain("the lab's shape has no such link");
   });
 
   it('delays every link', async () => {

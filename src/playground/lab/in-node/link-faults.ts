@@ -6,6 +6,10 @@ import type { SlowLinks } from './slow-links.js';
 /** Bounds the strangers that are remembered, because a peer can connect under any name. */
 const MAX_STRANGERS = 100;
 
+/** What a node is told when the shape refuses its link. */
+const NO_LINK_IN_SHAPE = "the lab's shape has no such link";
+const OUTSIDE_SHAPE = "the lab's shape keeps outside nodes out, until `minichain lab shape free`";
+
 interface LinkFault {
   readonly cut: boolean;
   readonly delayMs: number;
@@ -40,8 +44,8 @@ interface LinkFaultsDeps {
 export class LinkFaults {
   readonly #deps: LinkFaultsDeps;
   readonly #links = new Map<string, TimedFault<LinkFault>>();
-  /** Ids of the nodes whose connections this node currently refuses because of a fault or the shape. */
-  readonly #refused = new Set<string>();
+  /** The ids of the nodes that this node refuses because of a fault or the shape, and the reason if it is the shape. */
+  readonly #refused = new Map<string, string | undefined>();
   /**
    * Peers for which the partition or the shape has no place, oldest first. They are refused too, because they have no
    * lab and would carry blocks past the refused links.
@@ -156,13 +160,17 @@ export class LinkFaults {
   /** Refuses connections with the peers that should now be cut off, and allows them again with all others. */
   #applyCuts(): void {
     const { peers } = this.#deps;
-    const wanted = new Set([...this.#cutOff(), ...this.#distant()]);
-    for (const nodeId of wanted) {
-      if (this.#refused.has(nodeId)) continue;
-      this.#refused.add(nodeId);
-      peers.controls.refuse(nodeId, 'lab');
+    const wanted = new Map<string, string | undefined>();
+    for (const nodeId of this.#cutOff()) wanted.set(nodeId, undefined);
+    for (const nodeId of this.#distant()) {
+      wanted.set(nodeId, this.#place?.nodeIds.includes(nodeId) ? NO_LINK_IN_SHAPE : OUTSIDE_SHAPE);
     }
-    for (const nodeId of this.#refused) {
+    for (const [nodeId, reason] of wanted) {
+      if (this.#refused.has(nodeId) && this.#refused.get(nodeId) === reason) continue;
+      this.#refused.set(nodeId, reason);
+      peers.controls.refuse(nodeId, 'lab', reason);
+    }
+    for (const nodeId of this.#refused.keys()) {
       if (wanted.has(nodeId)) continue;
       this.#refused.delete(nodeId);
       peers.controls.allow(nodeId, 'lab');

@@ -11,7 +11,7 @@ import type { BodyOf } from '../protocol/messages.js';
 import type { PeerTip } from '../protocol/wire.js';
 import type { Session } from '../sessions/session.js';
 import { Heartbeat } from './heartbeat.js';
-import { LinkRefusals } from './link-refusals.js';
+import { linkRefusal, LinkRefusals } from './link-refusals.js';
 import { OwnIdentity } from './own-identity.js';
 import { SlotPolicy } from './slot-policy.js';
 
@@ -121,7 +121,8 @@ export class Acceptance {
     const { scoring, refusals } = this;
     const ban = scoring.banOf(key, session.remoteHost);
     if (ban !== undefined) return { kind: 'banned', reason: BANNED, ban };
-    return refusals.has(nodeId, key) ? { kind: 'link-refused', reason: linkRefusal(nodeId) } : undefined;
+    const reason = refusals.reasonFor(nodeId, key);
+    return reason === undefined ? undefined : { kind: 'link-refused', reason };
   }
 
   /**
@@ -171,11 +172,6 @@ export class Acceptance {
     });
     return { kind: 'restarted', reason: 'an earlier session with this node is open; try again in a few seconds' };
   }
-}
-
-/** Returns the Goodbye reason for a node whose link is refused. */
-export function linkRefusal(nodeId: string): string {
-  return `this node refuses links with ${nodeId}`;
 }
 
 /**

@@ -11,8 +11,8 @@ export interface RefusedLink {
   readonly keys: ReadonlySet<KeyId>;
   /** The node's last known address, or undefined if it has never been seen. */
   readonly address: string | undefined;
-  /** Who asked for the refusal. Never empty. */
-  readonly by: ReadonlySet<Refuser>;
+  /** Who asked for the refusal, each with the reason that the node is told, if one was given. Never empty. */
+  readonly by: ReadonlyMap<Refuser, string | undefined>;
 }
 
 /**
@@ -29,22 +29,26 @@ export class LinkRefusals {
 
   /** @param key undefined if only the node id is known. */
   has(nodeId: string | undefined, key: KeyId | undefined): boolean {
-    return this.all.some(
-      ({ name, keys }) => (name === nodeId && !isKeyId(name)) || (key !== undefined && (name === key || keys.has(key))),
-    );
+    return this.#find(nodeId, key) !== undefined;
+  }
+
+  /** Returns the Goodbye reason for a node, or undefined if it is not refused. */
+  reasonFor(nodeId: string, key: KeyId): string | undefined {
+    const link = this.#find(nodeId, key);
+    return link && ([...link.by.values()][0] ?? linkRefusal(nodeId));
   }
 
   /**
    * @param keys the node's known keys.
    * @param address the node's current address, if known.
    */
-  refuse(name: string, keys: Iterable<KeyId>, address: string | undefined, by: Refuser): void {
+  refuse(name: string, keys: Iterable<KeyId>, address: string | undefined, by: Refuser, reason?: string): void {
     const before = this.#links.get(name);
     this.#links.set(name, {
       name,
       keys: new Set([...(before?.keys ?? []), ...keys]),
       address: address ?? before?.address,
-      by: new Set([...(before?.by ?? []), by]),
+      by: new Map(before?.by).set(by, reason),
     });
   }
 
@@ -55,9 +59,20 @@ export class LinkRefusals {
   allow(name: string, by: Refuser): void {
     for (const link of this.all) {
       if (link.name !== name && !link.keys.has(name)) continue;
-      const others = [...link.by].filter((other) => other !== by);
+      const others = [...link.by].filter(([other]) => other !== by);
       if (others.length === 0) this.#links.delete(link.name);
-      else this.#links.set(link.name, { ...link, by: new Set(others) });
+      else this.#links.set(link.name, { ...link, by: new Map(others) });
     }
   }
+
+  #find(nodeId: string | undefined, key: KeyId | undefined): RefusedLink | undefined {
+    return this.all.find(
+      ({ name, keys }) => (name === nodeId && !isKeyId(name)) || (key !== undefined && (name === key || keys.has(key))),
+    );
+  }
+}
+
+/** Returns the usual Goodbye reason for a node whose link is refused. */
+export function linkRefusal(nodeId: string): string {
+  return `this node refuses links with ${nodeId}`;
 }

@@ -143,6 +143,18 @@ describe('Links', () => {
     expect(unknownPeer.closedBecause).toContain('refuses links');
   });
 
+  it('are not listed if the lab has refused a node that was never seen', () => {
+    a.peers.controls.refuse('stranger', 'lab');
+    a.peers.controls.refuse('b', 'lab');
+    expect(refusedAt(a)).toEqual(['b']);
+  });
+
+  it('give a refused node the reason, also when it dials again', async () => {
+    a.peers.controls.refuse('b', 'lab', 'the shape');
+    await clock.advance(20_000);
+    expect(b.peers.list().map(({ problem }) => problem)).toEqual(['it refused us: the shape']);
+  });
+
   it('to a learnt address are refused once the node there has identified itself', async () => {
     const c = open('c');
     a.peers.controls.refuse('c');

@@ -4,9 +4,8 @@ import type { Logger } from '../../../base/common/logger.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 import { PeerBook } from '../address-book/peer-book.js';
 import { PeerStore } from '../address-book/peer.store.js';
-import { linkRefusal } from '../connections/acceptance.js';
 import { Dialling } from '../connections/dialling.js';
-import { LinkRefusals, type Refuser } from '../connections/link-refusals.js';
+import { linkRefusal, LinkRefusals, type Refuser } from '../connections/link-refusals.js';
 import { Scoring, type Ban } from '../defence/scoring.js';
 import { PeerTable } from '../peer-table.js';
 import { PEERS_LOG } from '../reports/peers-log.js';
@@ -46,12 +45,13 @@ export class PeerControls {
    * Ends any session with the named node, and neither dials nor accepts it until `allow` is called or the process
    * exits. The node need not be known yet.
    * @param name a key, or a node id, which applies to all nodes that have that id.
+   * @param reason what the node is told instead of the usual reason.
    */
-  refuse(name: string, by: Refuser = 'operator'): void {
+  refuse(name: string, by: Refuser = 'operator', reason?: string): void {
     const peers = this.peers.named(name);
     const keys = [...peers.map(({ key }) => key), ...this.book.keysOf(name)];
-    this.refusals.refuse(name, keys, peers[0]?.displayAddress, by);
-    for (const peer of peers) peer.session.close(linkRefusal(peer.nodeId));
+    this.refusals.refuse(name, keys, peers[0]?.displayAddress, by, reason);
+    for (const peer of peers) peer.session.close(reason ?? linkRefusal(peer.nodeId));
   }
 
   /**

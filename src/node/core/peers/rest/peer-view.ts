@@ -82,7 +82,9 @@ export class PeerViews {
     const { peers, refusals, scoring } = this;
     const entries = this.#notConnected().map((entry) => ({ ...entry, ban: banProblemOf(entry, scoring) }));
     const known = entries.toSorted((one, other) => Number(one.ban === undefined) - Number(other.ban === undefined));
-    const others = refusals.all.filter(
+    // The lab also refuses nodes that this node has never met. Such a node may be behind an address that is listed.
+    const listed = refusals.all.filter(({ address, by }) => address !== undefined || by.has('operator'));
+    const others = listed.filter(
       ({ name, keys }) =>
         !known.some(({ key, nodeId }) => nodeId === name || (key !== undefined && (key === name || keys.has(key)))),
     );
@@ -162,12 +164,13 @@ export class PeerViews {
     return this.list().some(({ id, key }) => (isKeyId(name) ? key === name : id === name));
   }
 
-  /** Returns the known addresses that are not already listed for a connected peer or a refused link. */
+  /** Returns the known addresses that are not already listed for a connected peer or a refused link, one per node. */
   #notConnected(): KnownAddress[] {
     const { book, peers, refusals } = this;
     const refused = refusals.all.flatMap(({ address }) => address ?? []);
     const shown = new Set([...peers.all.map(({ displayAddress }) => displayAddress), ...refused]);
-    return book.known.filter(({ address, key }) => (key === undefined ? !shown.has(address) : !peers.has(key)));
+    const absent = book.known.filter(({ address, key }) => (key === undefined ? !shown.has(address) : !peers.has(key)));
+    return [...new Map(absent.map((entry) => [entry.key ?? entry.address, entry])).values()];
   }
 
   #viewOf(peer: Peer): PeerView {
