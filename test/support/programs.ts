@@ -23,6 +23,7 @@ export const TOOLS = {
   '7z': { package: 'p7zip-full', check: '7z i' },
   bash: program('bash'),
   bsdtar: { package: 'libarchive-tools', check: 'bsdtar --version' },
+  bwrap: { package: 'bubblewrap', check: 'bwrap --unshare-all --ro-bind / / --proc /proc true' },
   cc: { package: 'gcc libc6-dev', check: "echo '#include <stdio.h>' | cc -E -" },
   curl: program('curl'),
   fish: program('fish'),
