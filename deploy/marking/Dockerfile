@@ -1,7 +1,8 @@
-# minichain with Python, for marking assignments (docs/assignments.md). Add packages for other languages as needed.
+# minichain with Python and bubblewrap, for marking assignments (docs/assignments.md).
+# Add packages for other languages as needed.
 ARG IMAGE=minichain
 FROM ${IMAGE}
 USER root
-RUN apt-get update && apt-get install -y --no-install-recommends python3 && rm -rf /var/lib/apt/lists/*
+RUN apt-get update && apt-get install -y --no-install-recommends bubblewrap python3 && rm -rf /var/lib/apt/lists/*
 USER 1000:1000
 HEALTHCHECK NONE

@@ -10,6 +10,7 @@ import { temporaryDirectory } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait.js';
 
 const need = needOf('python3', 'setsid');
+const isolation = needOf('python3', 'bwrap');
 
 const MINE = `head, target = bytes.fromhex(work["header"])[:76], bytes.fromhex(work["shareTarget"])[::-1]
     for nonce in range(2**32):
@@ -53,7 +54,15 @@ it('lists the assignments, hands one out, and never overwrites a solution', asyn
   expect(await assignment(home, 'selfish-miner')).toEqual({ code: 1, text: expect.stringContaining('already exists') });
 });
 
-describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
+it.each([
+  [['--trust-programs'], '--trust-programs needs --mark-all'],
+  [['--mark', 'true', '--out', 'marks.csv'], 'only --mark-all writes marks to --out'],
+])('refuses %j, which it would have to ignore', async (args, message) => {
+  const { code, err } = await run(['assignment', 'selfish-miner', ...args]);
+  expect([code, err]).toEqual([2, expect.stringContaining(message)]);
+});
+
+describe.skipIf(isolation.isMissing)(`marking a class${isolation.note}`, () => {
   it('writes a table for a class with one correct and two incorrect miners', async () => {
     const home = temporaryDirectory();
     await solve('mine-your-name', MINE, join(home, 'class/Müller, Ada'));
@@ -69,7 +78,9 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
       expect.stringMatching(/^"once",5,no,.*accepted 1 block from it, and 3 are needed/),
     ]);
   });
+});
 
+describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
   it("names a miner's wrong work id, even if the program ignores the response", async () => {
     const code = 'post("/found", {"id": guest, "work": work["header"], "nonce": 1}); sys.exit()';
     const { text } = await assignment(

@@ -70,7 +70,8 @@ async function markOn(stage: Stage, attempt: LiveAttempt, record: RunRecord): Pr
   );
   if (attempt.live) attempt.terminal.stdout.write(`Watch it at ${stage.client('node-1').url} (Ctrl-C ends it)\n`);
   const best = async () => (await stage.ask('node-1', 'GET /class', {})).guests.sort((a, b) => b.blocks - a.blocks)[0];
-  const fault = await withSolution(attempt, record, { ROOM: url }, async (solution) => {
+  const room = { variables: { ROOM: url }, port: Number(new URL(url).port) };
+  const fault = await withSolution(attempt, record, room, async (solution) => {
     solution.idleAdvice =
       'if it waits for the response of GET /work to end, read it line by line, because it never ends';
     let answeredMs = performance.now();

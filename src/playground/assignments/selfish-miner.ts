@@ -20,7 +20,7 @@ export function selfishMiner(attempt: Attempt & Odds & { readonly live?: boolean
 
 function markRace(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
   const { alpha, gamma, seed } = attempt;
-  return withSolution(attempt, record, { ALPHA: `${alpha}`, GAMMA: `${gamma}` }, async (solution) => {
+  return withSolution(attempt, record, { variables: { ALPHA: `${alpha}`, GAMMA: `${gamma}` } }, async (solution) => {
     const race = new Race(attempt);
     while (race.found < RACE_BLOCKS) {
       const action = await actionOf(solution, race.next());
@@ -81,7 +81,8 @@ function playLive(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
         return;
       throw new CliError(`${ids.join(', ')} did not converge on one chain`, EXIT.failed);
     };
-    return withSolution(attempt, record, { ALPHA: `${attempt.alpha}`, GAMMA: '0' }, async (solution) => {
+    const variables = { ALPHA: `${attempt.alpha}`, GAMMA: '0' };
+    return withSolution(attempt, record, { variables }, async (solution) => {
       const race = new Race({ ...attempt, gamma: 0 });
       const endMs = performance.now() + attempt.seconds * 1000 - PAUSE_MS;
       while (performance.now() < endMs) {

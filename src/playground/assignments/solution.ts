@@ -9,6 +9,7 @@ import type { Terminal } from '../../cli/output/terminal.js';
 import { ErrorOutput } from './error-output.js';
 import { MAX_BYTES, TOO_LARGE, copyFolder, isTooLarge } from './folder-copy.js';
 import { CpuMeter, IS_WINDOWS, killAll, processesOf, ignoringErrors, type Usage } from './processes.js';
+import type { Sandbox } from './sandbox.js';
 import { startFailure } from './start-failure.js';
 import { CHECK_EVERY_MS, TimeLimits } from './time-limits.js';
 
@@ -31,6 +32,15 @@ export interface Attempt {
   readonly logPath?: string;
   /** Whether the program's standard error is copied to the terminal's standard error. */
   readonly showsStderr: boolean;
+  /** Without a sandbox, the program has the user's permissions and variables. */
+  readonly sandbox?: Sandbox | undefined;
+}
+
+/** What an assignment gives to the program. */
+export interface Provided {
+  readonly variables: Readonly<Record<string, string>>;
+  /** A port of 127.0.0.1 that the program must be able to reach. */
+  readonly port?: number;
 }
 
 /** Thrown if a run gives no evidence about the solution's quality. The message gives the reason and says what to do. */
@@ -78,9 +88,9 @@ export interface Solution {
  * @throws NotMarkedError
  */
 export async function withSolution<T>(
-  { command, folder, seconds, terminal, signal, showsStderr }: Attempt,
+  { command, folder, seconds, terminal, signal, showsStderr, sandbox }: Attempt,
   record: RunRecord,
-  variables: Readonly<Record<string, string>>,
+  { variables, port }: Provided,
   use: (solution: Solution) => Promise<T>,
 ): Promise<T> {
   const cwd = realpathSync(makeTemporaryDirectory());
@@ -142,11 +152,14 @@ export async function withSolution<T>(
     },
   };
 
-  const env = { ...terminal.env, ...variables, TMPDIR: cwd, PYTHONUNBUFFERED: '1' };
+  const env = { ...variables, TMPDIR: cwd, PYTHONUNBUFFERED: '1' };
   // The folder's size is checked separately. `ulimit -f` also limits files that are written outside the folder. Its
   // unit is 512 bytes.
   const limited = IS_WINDOWS ? command : `ulimit -c 0; ulimit -f ${MAX_BYTES / 512}; ${command}`;
-  const child = spawn(limited, { cwd, env, shell: true, detached: !IS_WINDOWS });
+  let isIsolated = false;
+  const child =
+    sandbox?.spawn({ command: limited, cwd, variables: env, port, onReady: () => (isIsolated = true) }) ??
+    spawn(limited, { cwd, env: { ...terminal.env, ...env }, shell: true, detached: !IS_WINDOWS });
   const closed = new Promise<void>((done) => child.on('close', () => done()));
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     output = (output + text).slice(-KEPT_CHARS);
@@ -167,7 +180,9 @@ export async function withSolution<T>(
     if (by === 'SIGKILL' || code === 137)
       return giveUp('it was killed, probably because memory ran out; mark it again with more free memory');
     const advice = startFailure(command, cwd, code, errors.lines.join('\n'));
-    if (advice !== undefined) notStarted = `it did not start: ${lastError() ?? `exit code ${code}`}; ${advice}`;
+    const where =
+      sandbox === undefined ? '' : ' (an isolated program sees only python3, node, java and the tools in /usr)';
+    if (advice !== undefined) notStarted = `it did not start: ${lastError() ?? `exit code ${code}`}; ${advice}${where}`;
     fail([`it ended with ${by ?? `exit code ${code}`}`, describeUnfinished()].filter(Boolean).join('; '));
   });
 
@@ -216,6 +231,8 @@ export async function withSolution<T>(
 
   try {
     const result = await use(solution);
+    if (sandbox !== undefined && !isIsolated)
+      notMarked ??= `it could not be isolated (${lastError() ?? solution.fault}); check the machine, and mark it again`;
     const reason = notMarked ?? (solution.hasStarted ? undefined : notStarted);
     if (reason !== undefined) throw new NotMarkedError(printable(reason));
     return result;

@@ -12,8 +12,10 @@ import { pairs, printable, wrapped } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
 import { mineYourName } from '../assignments/mine-your-name.js';
 import type { Odds } from '../assignments/race.js';
+import type { Sandbox } from '../assignments/sandbox.js';
 import { selfishMiner } from '../assignments/selfish-miner.js';
 import type { Mark } from '../assignments/solution.js';
+import { sandboxFor } from '../marking/isolation.js';
 import { markClass } from '../marking/mark-class.js';
 import { wantedBy } from '../marking/program.js';
 import { isPassed, pointsOf, totalOf } from '../marking/row.js';
@@ -33,6 +35,7 @@ type Options = Omit<Odds, 'seed'> &
     live: boolean;
     json: boolean;
     semicolons: boolean;
+    trustPrograms: boolean;
     seconds: number;
     seed: number;
   }>;
@@ -46,7 +49,11 @@ export function assignmentCommand(terminal: Terminal): Command {
       ),
     )
     .option('--mark <command>', 'run the solution in this folder, with your permissions; exit code 0 means passed')
-    .option('--mark-all <path>', 'mark each submission in a folder or zip file; exit code 0 means all were marked')
+    .option(
+      '--mark-all <path>',
+      'mark each submission in a folder or zip file, isolated; exit code 0 means all were marked',
+    )
+    .option('--trust-programs', 'with --mark-all: run the programs with your permissions, not isolated')
     .option('--semicolons', 'with --mark-all: separate the columns with semicolons')
     .option(
       '--out <path>',
@@ -66,12 +73,25 @@ export function assignmentCommand(terminal: Terminal): Command {
       const list = Object.entries(ASSIGNMENTS).map(([key, { about }]) => [key, about] as const);
       if (options.semicolons && options.markAll === undefined)
         throw new CliError('--semicolons needs --mark-all', EXIT.usage);
+      if (options.trustPrograms && options.markAll === undefined)
+        throw new CliError('--trust-programs needs --mark-all', EXIT.usage);
+      if (options.out !== undefined && isRun && options.markAll === undefined)
+        throw new CliError('only --mark-all writes marks to --out: to save one result, use --json', EXIT.usage);
       if (name === undefined && isRun) throw new CliError(`name ${list.map(([key]) => key).join(' or ')}`, EXIT.usage);
       if (name === undefined)
         terminal.stdout.write(options.json ? `${JSON.stringify(Object.fromEntries(list))}\n` : pairs(list) + HINT);
-      else if (isRun) await untilStopped((signal) => mark(name, options, terminal, signal));
+      else if (isRun) await untilStopped((signal) => mark(name, options, givenOptions(command), terminal, signal));
       else handOut(name, options.out ?? name, terminal);
     });
+}
+
+/** Returns the options that the user gave, except those that name a path. */
+function givenOptions(command: Command): string[] {
+  return command.options.flatMap((option) => {
+    const key = option.attributeName();
+    if (['markAll', 'out'].includes(key) || command.getOptionValueSource(key) !== 'cli') return [];
+    return [`--${option.name()}`, ...(option.required ? [String(command.getOptionValue(key))] : [])];
+  });
 }
 
 const shareUpTo =
@@ -92,7 +112,13 @@ function handoutOf(name: Name, file: string): Buffer {
   return readFileSync(join(import.meta.dirname, '../assignments/handouts', name, file));
 }
 
-async function mark(name: Name, options: Options, terminal: Terminal, signal: AbortSignal): Promise<void> {
+async function mark(
+  name: Name,
+  options: Options,
+  given: readonly string[],
+  terminal: Terminal,
+  signal: AbortSignal,
+): Promise<void> {
   const { file, run } = ASSIGNMENTS[name];
   const { markAll, live, out = 'marks.csv', seconds = live ? 300 : 45, seed = randomInt(1e9) } = options;
   const command = options.mark ?? `${process.platform === 'win32' ? 'py' : 'python3'} ${file}`;
@@ -100,6 +126,7 @@ async function mark(name: Name, options: Options, terminal: Terminal, signal: Ab
   endWithNpm(terminal);
   if (markAll === undefined)
     return markOne(run({ ...attempt, folder: '.', showsStderr: true }), options, terminal, signal);
+  let sandbox: Sandbox | undefined;
   return markClass({
     path: markAll,
     wanted: wantedBy(command, handoutOf(name, file), options.mark === undefined),
@@ -108,7 +135,10 @@ async function mark(name: Name, options: Options, terminal: Terminal, signal: Ab
     isJson: options.json === true,
     terminal,
     signal,
-    run: (folder, logPath) => run({ ...attempt, folder, showsStderr: false, ...(logPath && { logPath }) }),
+    prepare() {
+      if (!options.trustPrograms) sandbox = sandboxFor({ path: markAll, out, words: [name, ...given] }, terminal);
+    },
+    run: (folder, logPath) => run({ ...attempt, sandbox, folder, showsStderr: false, ...(logPath && { logPath }) }),
   });
 }
 

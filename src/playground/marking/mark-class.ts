@@ -23,6 +23,8 @@ export interface Marking {
   readonly isJson: boolean;
   readonly terminal: Terminal;
   readonly signal: AbortSignal;
+  /** Called after the submissions are found and before anything is written. It throws to refuse the marking. */
+  prepare?(): void;
   run(folder: string, logPath: string | undefined): Promise<Mark[]>;
 }
 
@@ -39,6 +41,7 @@ export async function markClass(marking: Marking): Promise<void> {
     isOutput: (name) => table.isOutput(join(path, name)),
     onSkipped: (name) => report(`Skipped ${name}, because its name begins with a dot`),
   });
+  marking.prepare?.();
   const pending = await inspect(submissions, wanted);
   const rows = pending.map(({ row }) => row);
   let logs: string | undefined;
