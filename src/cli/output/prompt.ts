@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline';
-import type { Terminal } from '../../cli/output/terminal.js';
+import type { Terminal } from './terminal.js';
 
 /** Reports whether the terminal is interactive, so that a user can answer questions. */
 export function isInteractive({ stdin, stderr }: Terminal): boolean {
