@@ -43,6 +43,11 @@ interface PostResult {
   readonly isReached: boolean;
 }
 
+interface Stored {
+  readonly ids: Hash[];
+  readonly added: ReadonlySet<Hash>;
+}
+
 /** Saves a request's idempotency key, with the ids for the response to a repeat. */
 type SaveKey = (ids: readonly Hash[]) => void;
 
@@ -63,20 +68,28 @@ export class EntryPoster {
 
   async post(entry: EntryInput, options: PostOptions): Promise<PostResult> {
     const { caller, wait } = options;
-    const store = (): Promise<Hash[]> => this.#once(options, (saveKey) => this.#store(entry, options, saveKey));
+    // The repeat of a request with an idempotency key adds nothing.
+    let added: ReadonlySet<Hash> = new Set();
+    const store = (): Promise<Hash[]> =>
+      this.#once(options, async (saveKey) => {
+        const stored = await this.#store(entry, options, saveKey);
+        added = stored.added;
+        return stored.ids;
+      });
     const isList = typeof entry.data !== 'string';
     if (wait === undefined) {
       const ids = await store();
       const body = isList ? { ids, status: this.queries.statusOf(ids) } : this.queries.acknowledgementOf(ids[0]!);
-      return { body, isReached: false };
+      return { body: { ...body, ...knownFieldsOf(entry, ids, added) }, isReached: false };
     }
     const { ids, isReached, progress, blocks, proofs } = await this.waiting.wait({ ...wait, caller }, store);
+    const state = { ...progress, ...knownFieldsOf(entry, ids, added) };
     if (isList)
       return {
-        body: { ids: [...ids], ...progress, ...(blocks && { blocks }), ...(proofs && { proofs: [...proofs] }) },
+        body: { ids: [...ids], ...state, ...(blocks && { blocks }), ...(proofs && { proofs: [...proofs] }) },
         isReached,
       };
-    return { body: proofs?.[0] ?? { id: ids[0]!, ...progress }, isReached };
+    return { body: proofs?.[0] ?? { id: ids[0]!, ...state }, isReached };
   }
 
   /**
@@ -125,14 +138,14 @@ export class EntryPoster {
     });
   }
 
-  async #store(input: EntryInput, { holder, caller }: StoreOptions, saveKey: SaveKey | undefined): Promise<Hash[]> {
+  async #store(input: EntryInput, { holder, caller }: StoreOptions, saveKey: SaveKey | undefined): Promise<Stored> {
     const entries = await this.#entriesOf(input, caller);
     const ids = entries.map(({ id }) => id);
     // Known entries are free, so that a caller can repeat a request. Under a new key, their ids take space again.
     const leastBytes = saveKey === undefined ? 0 : ids.length * ID_BYTES;
     const bytes = holder === undefined ? 0 : Math.max(this.mempool.space.newBytesOf(entries), leastBytes);
-    await this.quotas.chargeFor(holder, bytes, () => this.mempool.post(entries, () => saveKey?.(ids)));
-    return ids;
+    const added = await this.quotas.chargeFor(holder, bytes, () => this.mempool.post(entries, () => saveKey?.(ids)));
+    return { ids, added };
   }
 
   async #entriesOfTexts(
@@ -168,4 +181,16 @@ export class EntryPoster {
     });
     return maker.fromList(items, caller);
   }
+}
+
+/** A signed entry has no salt, so its author can repeat one without meaning to. */
+function knownFieldsOf(
+  { data, signature }: EntryInput,
+  ids: readonly Hash[],
+  added: ReadonlySet<Hash>,
+): Pick<Acknowledgement, 'wasKnown'> & Pick<ListAcknowledgement, 'knownIds'> {
+  if (typeof data === 'string') return signature === undefined || added.size > 0 ? {} : { wasKnown: true };
+  const isSigned = data.map((item) => typeof item !== 'string' && item.signature !== undefined);
+  const knownIds = ids.filter((id, at) => isSigned[at] && !added.has(id));
+  return knownIds.length === 0 ? {} : { knownIds };
 }

@@ -56,7 +56,9 @@ export const acknowledgementSchema = z
     ...waitedShape,
     wasKnown: z
       .literal(true)
-      .meta({ description: 'Only for a payment that was already pending or mined before this request.' })
+      .meta({
+        description: 'Only for a payment or a signed entry that was already pending or mined before this request.',
+      })
       .optional(),
     wasDropped: z.literal(true).optional().meta({
       description:
@@ -74,6 +76,10 @@ const listAcknowledgementSchema = z
     ids: z.array(hashSchema).meta({ description: 'The ids of the entries, in the order of the list.' }),
     status: statusSchema,
     ...waitedShape,
+    knownIds: z
+      .array(hashSchema)
+      .meta({ description: 'The signed entries that would each get `wasKnown`. Absent if there are none.' })
+      .optional(),
     blocks: z
       .array(blockReferenceSchema)
       .meta({ description: 'Once the goal of `wait` is reached: the block of each entry.' })
