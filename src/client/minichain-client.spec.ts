@@ -65,7 +65,7 @@ describe('entries', () => {
   it('of all lengths fit into one list, although no salt suits them all', async () => {
     const texts = Array.from({ length: 60 }, (_, length) => 'y'.repeat(length + 1));
     const { ids } = await client.submitAll([...texts, 'y'.repeat(37)]);
-    expect([new Set(ids).size, ids[60]]).toEqual([60, ids[36]]);
+    expect(new Set(ids).size).toBe(61);
   });
 
   it('that break a rule are not sent', async () => {
@@ -94,7 +94,7 @@ it('submitAll accepts texts, prepared entries and signed entries', async () => {
   const signed = prepareSigned('listed', armourOf('listed', genesis));
   const prepared = prepareEntry('prepared');
   const { ids } = await client.submitAll(['same', signed, prepared, 'same']);
-  expect(ids).toEqual([ids[3], signed.id, prepared.id, ids[0]]);
+  expect([new Set(ids).size, ids[1], ids[2]]).toEqual([4, signed.id, prepared.id]);
   expect(await client.signature(signed.id)).toBe(armourOf('listed', genesis));
   expect((await new MinichainClient([client.url], { token: 'secret' }).submitAll([signed])).ids).toEqual([signed.id]);
 });

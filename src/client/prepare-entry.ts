@@ -34,9 +34,9 @@ export interface PreparedEntry {
 
 /** Entries that are posted together. The node accepts all of them or none. */
 export interface PreparedEntries {
-  /** The ids, in the order of the texts. A repeated text is one entry and repeats its id. */
+  /** The ids, in the order of the texts. With a chosen salt, equal texts are one entry and have one id. */
   readonly ids: readonly Hash[];
-  readonly body: PostedEntry;
+  readonly body: PostedEntry | PostedList;
 }
 
 /**
@@ -81,6 +81,7 @@ export function prepareSigned(data: string, signature: string): PreparedEntry {
 export function prepareEntries(texts: readonly string[], choices: EntryChoices = {}): PreparedEntries {
   checkArgument('texts', texts, 'an array');
   for (const [at, text] of texts.entries()) checkArgument(`texts[${at}]`, text, 'a string');
+  if (new Set(texts).size < texts.length) return prepareList(texts, choices);
   const { timestampMs = Date.now(), salt = randomBytes(saltBytesFor(texts)) } = checkOptions(choices, 'choices');
   const entries = texts.map((data) => checked(() => encodeDataTransaction(data, timestampMs, salt)));
   return { ids: entries.map(({ id }) => id), body: { data: texts, timestamp: timestampMs, salt: hexOf(salt) } };
@@ -88,17 +89,20 @@ export function prepareEntries(texts: readonly string[], choices: EntryChoices =
 
 /**
  * Like prepareEntries, for a list that may also contain prepared and signed entries. A text that the random salt does
- * not suit gets a longer one.
+ * not suit gets a longer one, and a repeated text gets its own, so that it becomes another entry.
  */
 export function prepareList(
   list: readonly (string | Pick<PreparedEntry, 'id' | 'body'>)[],
   choices: EntryChoices,
-): Pick<PreparedEntries, 'ids'> & { readonly body: PostedEntry | PostedList } {
+): PreparedEntries {
   for (const [at, item] of list.entries()) checkArgument(`list[${at}]`, item, 'a string', 'a result of prepareEntry');
   const { timestampMs = Date.now(), salt: chosenSalt } = checkOptions(choices, 'choices');
   const salt = chosenSalt ?? randomBytes(saltBytesFor(list.filter((item) => typeof item === 'string')));
+  const seen = new Set<string>();
   const items = list.map((item) => {
     if (typeof item !== 'string') return item;
+    if (chosenSalt === undefined && seen.has(item)) return prepareEntry(item, { timestampMs });
+    seen.add(item);
     if (chosenSalt === undefined && salt.length === forbiddenSaltBytes(item)) {
       return prepareEntry(item, { timestampMs, salt: Uint8Array.of(...salt, 0) });
     }
