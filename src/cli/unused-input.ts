@@ -6,19 +6,18 @@ import type { Terminal } from './output/terminal.js';
 /** Services and CI jobs often inherit a pipe that stays open and empty, so a command cannot wait for its end. */
 const PEEK_MS = 200;
 
-/** Reports whether piped or redirected input has data ready, or is still open. It cannot be read afterwards. */
-export async function peekAt(stdin: Readable): Promise<'data' | 'open' | 'none'> {
-  if ('isTTY' in stdin && stdin.isTTY === true) return 'none';
-  const { promise, resolve } = Promise.withResolvers<unknown>();
+/** Reports whether piped or redirected input has data ready. It cannot be read afterwards. */
+export async function hasInput(stdin: Readable): Promise<boolean> {
+  if ('isTTY' in stdin && stdin.isTTY === true) return false;
+  const { promise, resolve } = Promise.withResolvers<void>();
   // After a stall, timers run before pending input is delivered.
-  const timer = setTimeout(() => setImmediate(resolve, 'open'), PEEK_MS);
+  const timer = setTimeout(() => setImmediate(resolve), PEEK_MS);
   stdin.once('readable', resolve).once('end', resolve).once('error', resolve);
-  const isOpen = (await promise) === 'open';
+  await promise;
   clearTimeout(timer);
   const hasData = stdin.readableLength > 0;
   stdin.destroy();
-  if (hasData) return 'data';
-  return isOpen ? 'open' : 'none';
+  return hasData;
 }
 
 /**

@@ -4,17 +4,17 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
 
-/** Handles the post of a payment. If it returns no response, the proxy cuts the connection. */
+/** Handles a post to the proxy's `path`. If it returns no response, the proxy cuts the connection. */
 export type OnPost = (deliver: () => Promise<Response>, earlierPosts: number) => Promise<Response | undefined>;
 
 /** Starts a proxy for the node at `url`, and returns its address. It stops when the running test finishes. */
-export async function startPaymentProxy(url: string, onPost: OnPost): Promise<string> {
+export async function startPaymentProxy(url: string, onPost: OnPost, path = '/payments'): Promise<string> {
   let posts = 0;
   const server = createServer((request, response) => {
     void text(request).then(async (body) => {
       const init = body === '' ? {} : { method: 'POST', body, headers: { 'content-type': 'application/json' } };
       const deliver = (): Promise<Response> => fetch(url + request.url, init);
-      const answer = await (request.url === '/payments' ? onPost(deliver, posts++) : deliver());
+      const answer = await (request.url === path ? onPost(deliver, posts++) : deliver());
       if (answer === undefined) response.destroy();
       else response.writeHead(answer.status).end(await answer.text());
     });

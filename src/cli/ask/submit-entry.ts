@@ -1,4 +1,5 @@
 import type { MinichainError } from '../../client/minichain-error.js';
+import { outcomeAfter, type PaymentOutcome } from '../../client/payment-outcome.js';
 import type { PreparedEntry } from '../../client/prepare-entry.js';
 import type { Acknowledgement } from '../../client/answers.js';
 import type { Deadline } from './deadline.js';
@@ -6,6 +7,11 @@ import { asAnswer, reasonOf, toCliError, type Answer, type NodeClient } from './
 import type { Terminal } from '../output/terminal.js';
 
 const MAX_POST_MS = 30_000;
+
+export interface Submitted extends Answer<Acknowledgement> {
+  /** Whether an earlier attempt got no verdict. `wasKnown` may then be due to that attempt. */
+  readonly wasRepeated: boolean;
+}
 
 /**
  * Posts an entry, and retries while the node is busy or its response is lost. Retries never create a second entry. If
@@ -18,18 +24,20 @@ export async function submitEntry(
   entry: string | PreparedEntry,
   { stderr }: Pick<Terminal, 'stderr'>,
   deadline: Deadline,
-  signature?: string,
-): Promise<Answer<Acknowledgement>> {
+): Promise<Submitted> {
   let isRepeated = false;
+  let outcome: PaymentOutcome = 'not-sent';
   const onRetry = (error: MinichainError): void => {
+    outcome = outcomeAfter(outcome, error);
     if (isRepeated) return;
     isRepeated = true;
     if (error.code === 'unreachable' && neverArrived(error.cause)) throw toCliError(error);
     stderr.write(`minichain: ${reasonOf(error)}; trying again\n`);
   };
-  return client.call(async (api) =>
-    asAnswer(await api.submit(entry, { signature, onRetry, ...deadline.request(MAX_POST_MS) })),
-  );
+  return client.call(async (api) => ({
+    ...asAnswer(await api.submit(entry, { onRetry, ...deadline.request(MAX_POST_MS) })),
+    wasRepeated: outcome === 'uncertain',
+  }));
 }
 
 /**

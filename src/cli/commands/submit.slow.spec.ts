@@ -216,10 +216,11 @@ describe('submit', () => {
     });
     const { code, out } = await run(['submit', 'x', '--wait', 'final', '--url', url]);
     expect([code, polls, out]).toEqual([0, 3, expect.stringMatching(/^[0-9a-f]{64} is final in block 7 \(/)]);
-    for (const word of ['y', 'final']) {
-      const stdin = Object.assign(new PassThrough(), { isTTY: true });
-      expect((await run(['submit', '--url', url, '--wait', word], { stdin })).out).toContain(' is in block 7');
-    }
+    const atTerminal = (...words: string[]): ReturnType<typeof run> =>
+      run(['submit', '--url', url, ...words], { stdin: Object.assign(new PassThrough(), { isTTY: true }) });
+    expect((await atTerminal('--wait', 'y')).out).toContain(' is in block 7');
+    expect(await atTerminal('--wait', 'final')).toMatchObject({ code: 2, err: expect.stringContaining('no entry') });
+    expect((await atTerminal('final', '--wait')).out).toContain(' is in block 7');
     expect(sent).toEqual(['x', 'y', 'final']);
     const wrong = await run(['submit', 'x', '--wait', 'finally', '--url', url]);
     expect([wrong.code, wrong.err]).toEqual([2, 'minichain: the only value that --wait accepts is `final`\n']);
@@ -235,9 +236,8 @@ describe('submit', () => {
     const { code, err } = await run(argv, { stdin: 'invoice 17 paid' });
     expect([code, err]).toEqual([2, expect.stringContaining('minichain submit - --wait')]);
     expect(post).not.toHaveBeenCalled();
-    for (const stdin of [new PassThrough(), ''])
-      expect((await run(argv, { stdin })).code).toBe(word === 'final' ? 2 : 0);
-    expect(post).toHaveBeenCalledTimes(word === 'final' ? 0 : 2);
+    for (const stdin of [new PassThrough(), '']) expect((await run(argv, { stdin })).code).toBe(word === '30' ? 0 : 2);
+    expect(post).toHaveBeenCalledTimes(word === '30' ? 2 : 0);
   });
 
   it('--wait final explains why the block is not final', async () => {
