@@ -35,7 +35,7 @@ export type { NoBlocks } from './no-blocks.js';
 export type { ClientOptions } from './nodes.js';
 export { openOutbox, type Outbox, type OutboxOptions } from './outbox.js';
 export type { KeptEntry, OutboxStore } from './outbox-store.js';
-export type { BalanceOptions, Paid, PaymentOrder, PayOptions, Posted } from './payments.js';
+export type { BalanceOptions, OrderOptions, Paid, PaymentOrder, PayOptions, Posted } from './payments.js';
 export type { PreparedPayment } from './build-payment.js';
 export type { SubmitOptions } from './poster.js';
 export {

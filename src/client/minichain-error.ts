@@ -15,7 +15,9 @@
  * - `outbox-folder`: the outbox's folder cannot be read or written.
  * - `bad-query`, `not-proven`, `other-history`: see `proveHistory`.
  * - `bad-key`, `bad-genesis`: `signEntry` or `pay` cannot sign with this key or genesis hash.
- * - `bad-wallet`, `bad-amount`, `insufficient-funds`, `too-many-inputs`: see `pay`.
+ * - `bad-wallet`, `bad-amount`, `insufficient-funds`, `too-many-inputs`, `payment-known`: see `pay`.
+ * - `payment-prepared`: see `preparePayment`.
+ * - `doubtful-recipient`, `high-fee`: the order is probably a mistake, and needs the option `force`.
  * - `witness-statement`: the text is reserved for witnesses or members, and was not signed.
  * - `bad-position`, `position-gone`: the position given to `follow` is invalid, or its chain no longer exists.
  */
@@ -44,6 +46,10 @@ export type ClientCode =
   | 'bad-amount'
   | 'insufficient-funds'
   | 'too-many-inputs'
+  | 'payment-known'
+  | 'payment-prepared'
+  | 'doubtful-recipient'
+  | 'high-fee'
   | 'witness-statement'
   | 'bad-position'
   | 'position-gone';

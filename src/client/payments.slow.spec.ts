@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { accept } from '../../test/support/chain-builders.js';
 import { earn, minePaying } from '../../test/support/coins.js';
+import { mistype } from '../../test/support/mistype.js';
 import { startRestApp, type RestApp } from '../../test/support/rest-app.js';
 import { publicKeyOf, signerOf } from '../consensus/ed25519.js';
 import { privateKeyFile, publicKeyLine } from '../consensus/ssh-signature.js';
@@ -97,6 +98,46 @@ describe('pay', () => {
     allowed.resolve();
     await Promise.all([first, third]);
     expect(await client.balance('shop')).toMatchObject({ pendingCents: 200 });
+  });
+
+  it('fails if another client has made an equal payment', async () => {
+    const { url, client } = await start();
+    const late: Fetch = async (target, init) => {
+      if (init.method === 'POST') await client.pay(ORDER);
+      return fetch(target, init);
+    };
+    const paying = new MinichainClient(url, { fetch: late }).pay(ORDER);
+    await expect(paying).rejects.toMatchObject({ code: 'payment-known', problem: { outcome: 'refused' } });
+    expect(await client.balance('bob')).toMatchObject({ pendingCents: 500 });
+  });
+
+  it('prepares an equal order again only after the first is posted', async () => {
+    const { client } = await start();
+    const first = await client.preparePayment(ORDER);
+    const problem = { id: first.id, body: first.body };
+    await expect(client.preparePayment(ORDER)).rejects.toMatchObject({ code: 'payment-prepared', problem });
+    await client.postPayment(first);
+    await client.postPayment(await client.preparePayment(ORDER));
+    expect(await client.balance('bob')).toMatchObject({ pendingCents: 1_000 });
+  });
+
+  it('needs `force` for a probable mistake', async () => {
+    const { client } = await start();
+    const key = OWN_KEY.toString('hex');
+    await client.pay({ ...ORDER, to: key });
+    const refusal = { code: 'doubtful-recipient' };
+    for (const to of ['b11d78aa', mistype(key), mistype(walletKeyOf('shop')), mistype(walletKeyOf('rest'))]) {
+      await expect(client.pay({ ...ORDER, to })).rejects.toMatchObject({
+        ...refusal,
+        problem: { outcome: 'not-sent' },
+      });
+      await expect(client.mine(1, { to })).rejects.toMatchObject(refusal);
+    }
+    await expect(client.preparePayment({ ...ORDER, feeCents: 501 })).rejects.toMatchObject({ code: 'high-fee' });
+    expect(await client.status()).toMatchObject({ height: 3, mempool: { transactions: 1 } });
+    await client.pay({ ...ORDER, to: 'b11d78aa', feeCents: 501 }, { force: true });
+    await client.mine(1, { to: 'b11d78aa', force: true });
+    expect(await client.balance('b11d78aa')).toMatchObject({ spendableCents: 500 });
   });
 
   it('retries a lost response with the same bytes', async () => {

@@ -4,14 +4,19 @@ import { once } from 'node:events';
 import { chmodSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { begin, run, type Running } from '../../../test/support/cli-rig.js';
 import { earn } from '../../../test/support/coins.js';
+import { mistype } from '../../../test/support/mistype.js';
 import { startPaymentProxy, type OnPost } from '../../../test/support/payment-proxy.js';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { isolateWalletTurns } from '../../../test/support/wallet-turns.js';
 import { MinichainClient } from '../../client/minichain-client.js';
+import { walletKeyOf } from '../../client/wallets.js';
+import { publicKeyOf } from '../../consensus/ed25519.js';
+import { publicKeyLine } from '../../consensus/ssh-signature.js';
 import { ChainService } from '../../node/core/chain/chain.service.js';
 import { MinerService } from '../../node/core/miner/miner.service.js';
 import { EXIT } from '../exit.js';
@@ -196,13 +201,69 @@ describe('the advice for too little money', () => {
   });
 });
 
-it.each([
-  ['0.10 --fee 1.01', true],
-  ['0.10 --fee 1', false],
-  ['5 --fee 5', false],
-])('pays %s, and warns of the fee: %s', async (amount, isWarned) => {
-  const { code, err } = await (await start()).cli(`pay alice bob ${amount}`);
-  expect([code, err.includes('warning: the fee')]).toEqual([EXIT.ok, isWarned]);
+describe('a probable mistake', () => {
+  const KEY = publicKeyOf(Buffer.alloc(32, 7));
+
+  it.each([
+    ['0.10 --fee 1.01', EXIT.failed],
+    ['all --fee 40', EXIT.failed],
+    ['all --fee 40 --yes', EXIT.ok],
+    ['0.10 --fee 1', EXIT.ok],
+    ['5 --fee 5', EXIT.ok],
+  ])('in the fee of %s gives exit code %i', async (amount, expected) => {
+    const { cli, centsOf } = await start();
+    const { code, err } = await cli(`pay alice bob ${amount}`);
+    expect([code, (await centsOf('bob')) > 0]).toEqual([expected, expected === EXIT.ok]);
+    expect(err.includes('not sent: the fee')).toBe(expected === EXIT.failed);
+  });
+
+  it('in the recipient stops `pay` and `mine --to`, unless --yes is given', async () => {
+    const { api, cli } = await start();
+    const before = process.cwd();
+    process.chdir(temporaryDirectory());
+    onTestFinished(() => process.chdir(before));
+    writeFileSync('mine.pub', publicKeyLine(KEY));
+    const mistakes = {
+      mine: 'not your key file',
+      b11d78aa: 'shortened key',
+      [KEY.toString('hex').slice(0, 4)]: 'shortened key',
+      [mistype(KEY.toString('hex'))]: 'nearly the key of mine.pub',
+      [mistype(walletKeyOf('shop'))]: 'nearly the key of shop',
+    };
+    for (const [wallet, reason] of Object.entries(mistakes)) {
+      for (const line of [`pay alice ${wallet} 1`, `mine --to ${wallet}`]) {
+        expect(await cli(line), line).toEqual({ code: EXIT.failed, out: '', err: expect.stringContaining(reason) });
+      }
+    }
+    expect(await api.status()).toMatchObject({ height: 3, mempool: { transactions: 0 } });
+    for (const line of ['pay alice mine 1 --yes', 'mine --to b11d78aa --yes', 'pay alice mine.pub 1']) {
+      expect(await cli(line), line).toMatchObject({ code: EXIT.ok });
+    }
+  });
+
+  it('is recognised by a key that is pending for the payer, or in a recent block', async () => {
+    const { cli } = await start();
+    const key = KEY.toString('hex');
+    expect(await cli(`pay alice ${key} 1`)).toMatchObject({ code: EXIT.ok });
+    expect((await cli(`pay alice ${mistype(key)} 1`)).err).toContain(`That key is ${key}`);
+    await cli('mine');
+    expect((await cli(`mine --to ${mistype(key)}`)).err).toContain(`That key is ${key}`);
+  });
+
+  it.each([
+    ['y\n', 100],
+    ['\n', 0],
+    ['', 0],
+  ])('is put to the user at a terminal, whose answer %j pays %i', async (answer, cents) => {
+    const { url, centsOf } = await start();
+    const stdin = Object.assign(Readable.from([answer]), { isTTY: true });
+    const { code, err } = await run(['pay', 'alice', 'b11d78aa', '1', '--fee', '2', '--url', url], {
+      stdin,
+      columns: 200,
+    });
+    expect(err).toMatch(/shortened key.*\n.*the fee of 2 .*\nPay anyway\?/);
+    expect([code, await centsOf('b11d78aa')]).toEqual([cents > 0 ? EXIT.ok : EXIT.failed, cents]);
+  });
 });
 
 describe('--mine', () => {

@@ -1,7 +1,9 @@
 import '../../common/english.js';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { mistype } from '../../../test/support/mistype.js';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { MinichainClient } from '../../client/minichain-client.js';
+import { walletKeyOf } from '../../client/wallets.js';
 import { addTexts, t } from '../../common/texts.js';
 import { ChainService } from '../../node/core/chain/chain.service.js';
 import { readLanguage } from '../language/language-folder.js';
@@ -47,6 +49,16 @@ describe('mining', () => {
   it('gives the reward to the payer', async () => {
     expect(await mine(node, ORDER)).toEqual({ kind: 'mined', text: 'rest mined block 1 for alice.' });
     expect(await client.balance('alice')).toMatchObject({ spendableCents: 0, immatureCents: 5_000 });
+  });
+
+  it('asks before it mines for a shortened key, and an answer about paying does not count', async () => {
+    edit('from', 'b11d78aa');
+    await run('pay', node);
+    await run('mine', node);
+    expect((await client.status()).height).toBe(0);
+    await run('mine', node);
+    expect((await client.status()).height).toBe(1);
+    edit('from', ORDER.from);
   });
 
   it('marks a payer that is no name, and mines nothing', async () => {
@@ -123,12 +135,17 @@ describe('paying', () => {
 
   it.each([
     ['an unknown recipient', { to: 'bobb' }, /^bobb has never owned anything[^]*wallet\.$/],
+    ['a mistyped key', { to: mistype(walletKeyOf('shop')) }, /^This is nearly the key of shop/],
     ['a fee above the amount', { fee: '6' }, /^The fee of 6 is more than the amount of 5/],
     ['a fee just above one coin', { amount: '0,1', fee: '1,01' }, /^The fee of 1.01 is more than the amount of 0.10/],
     ['both at once', { to: 'bobbb', fee: '6' }, /^bobbb has never owned anything.* The fee of 6/],
   ])('warns of %s, and pays when the reader insists', async (_, changes, warning) => {
     const order = { ...ORDER, ...changes };
-    expect(await pay(node, order, false)).toEqual({ kind: 'warning', text: expect.stringMatching(warning) });
+    expect(await pay(node, order, false)).toEqual({
+      kind: 'warning',
+      action: 'pay',
+      text: expect.stringMatching(warning),
+    });
     expect(await pendingPayments()).toBe(0);
     expect((await pay(node, order, true)).kind).toBe('paid');
     expect(await pendingPayments()).toBe(1);

@@ -1,16 +1,18 @@
 // What the buttons of the payment form do. Payments are signed here, and a node receives only the result.
 import type { PreparedPayment } from '../../client/build-payment.js';
 import { mineBlocks } from '../../client/mine.js';
-import { DEFAULT_FEE_CENTS, isHighFee } from '../../client/payments.js';
+import { findSimilarWallet, isHighFee, isShortenedKey } from '../../client/mistakes.js';
+import { DEFAULT_FEE_CENTS } from '../../client/payments.js';
 import { parseWallet, shortKey, type WalletReading } from '../../client/wallets.js';
 import { amountText } from '../model/amount.js';
 import { t } from '../model/format.js';
 import type { NodeState } from '../model/network.js';
 import { MinichainError, reasonOf, request, send } from '../model/rest.js';
-import { hasName, nameOf, nodeIds, rememberName } from './names.js';
+import { hasName, namedWallets, nameOf, nodeIds, rememberName } from './names.js';
 import { isUncertain, paymentsAt, postOwn, stopIfSilent, whyNotPaid } from './post-payment.js';
 import { readAmount } from './read-amount.js';
 
+export type Action = 'pay' | 'mine';
 export type Field = 'from' | 'to' | 'amount' | 'fee';
 export type Draft = Readonly<Record<Field, string>>;
 
@@ -18,7 +20,9 @@ export type Outcome =
   | { readonly kind: 'paid'; readonly text: string; readonly id: string; readonly url: string; readonly line: string }
   /** The payment was accepted, but has since been dropped or lost. */
   | { readonly kind: 'gone'; readonly text: string; readonly id: string }
-  | { readonly kind: 'mined' | 'warning'; readonly text: string }
+  | { readonly kind: 'mined'; readonly text: string }
+  /** Nothing was done. The reader can insist on the same action. */
+  | { readonly kind: 'warning'; readonly text: string; readonly action: Action }
   /** The same order has since gone to another node, whose outcome counts. */
   | { readonly kind: 'replaced'; readonly text: '' }
   | { readonly kind: 'error'; readonly text: string; readonly field?: Field };
@@ -68,11 +72,11 @@ export async function pay(node: NodeState, draft: Draft, isWarned: boolean): Pro
     lastNode.set(orderText, node.url);
     const earlier = unanswered.get(orderText);
     if (earlier !== undefined) return await post(node, order, orderText, earlier);
-    const doubt = shortKeyWarning(from) ?? shortKeyWarning(to);
-    if (!isWarned && doubt !== undefined) return warning(order, doubt);
+    const doubts = [from, to].flatMap((wallet) => doubtAbout(wallet) ?? []);
+    if (!isWarned && doubts.length > 0) return warning(order, doubts.join(' '));
     const payment = await paymentsAt(node.url).prepare(
       { from: from.text, to: to.key, amountCents, feeCents },
-      { onRetry: stopIfSilent },
+      { onRetry: stopIfSilent, force: true },
     );
     const isUnknown = !isWarned && (await isStranger(node.url, to.key));
     if (isReplaced(node, orderText)) return REPLACED;
@@ -97,7 +101,7 @@ function isReplaced({ url }: NodeState, orderText: string): boolean {
 function warning({ amountCents, feeCents }: Order, aboutWallet = ''): Outcome {
   const amounts = { amount: amountText(amountCents), fee: amountText(feeCents) };
   const aboutFee = isHighFee(amountCents, feeCents) ? t('money.pay.highFee', amounts) : '';
-  return { kind: 'warning', text: `${aboutWallet} ${aboutFee}`.trim() };
+  return { kind: 'warning', action: 'pay', text: `${aboutWallet} ${aboutFee}`.trim() };
 }
 
 async function post(node: NodeState, order: Order, orderText: string, payment: PreparedPayment): Promise<Outcome> {
@@ -128,15 +132,16 @@ async function post(node: NodeState, order: Order, orderText: string, payment: P
 }
 
 /** Mines one block whose reward goes to the payer. */
-export async function mine({ url, nodeId }: NodeState, draft: Draft): Promise<Outcome> {
+export async function mine({ url, nodeId }: NodeState, draft: Draft, isWarned = false): Promise<Outcome> {
   try {
     const payer = readPayer(draft);
+    const doubt = doubtAbout(payer);
+    if (!isWarned && doubt !== undefined) return { kind: 'warning', action: 'mine', text: doubt };
     const { blocks } = await mineBlocks((body) => send(url, 'POST /mine', { body: { ...body, to: payer.key } }), 1);
     const [block] = blocks;
     if (block === undefined) return { kind: 'error', text: t('money.pay.notMined', { node: nodeId }) };
     rememberName(payer.text);
-    const mined = t('money.pay.mined', { node: nodeId, height: block.index, name: payer.text });
-    return { kind: 'mined', text: [mined, shortKeyWarning(payer)].join(' ').trim() };
+    return { kind: 'mined', text: t('money.pay.mined', { node: nodeId, height: block.index, name: payer.text }) };
   } catch (error) {
     return failureOf(error, draft);
   }
@@ -148,9 +153,13 @@ async function isStranger(url: string, key: string): Promise<boolean> {
   return !isKnown && pendingCents === 0;
 }
 
-function shortKeyWarning(wallet: Wallet): string | undefined {
-  const isDoubtful = wallet.kind === 'practice' && wallet.looksLikeShortKey;
-  return isDoubtful ? t('money.pay.shortKey', { name: wallet.text }) : undefined;
+function doubtAbout(wallet: Wallet): string | undefined {
+  if (wallet.kind === 'practice') {
+    const isShortened = isShortenedKey({ ...wallet, name: wallet.text, isPractice: true }, namedWallets.value);
+    return isShortened ? t('money.pay.shortKey', { name: wallet.text }) : undefined;
+  }
+  const meant = findSimilarWallet(wallet.key, namedWallets.value);
+  return meant && t('money.pay.similarKey', { name: meant.name });
 }
 
 function readPayer(draft: Draft): Wallet {

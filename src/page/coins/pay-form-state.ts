@@ -4,9 +4,7 @@ import { DEFAULT_FEE_CENTS } from '../../client/payments.js';
 import { amountText } from '../model/amount.js';
 import { chainChanges, type NodeState } from '../model/network.js';
 import { aboutNode } from '../ui/composer.jsx';
-import { mine, pay, type Draft, type Field, type Outcome } from './pay-form-actions.js';
-
-export type Action = 'pay' | 'mine';
+import { mine, pay, type Action, type Draft, type Field, type Outcome } from './pay-form-actions.js';
 
 const edits = signal<Partial<Draft>>({});
 /** By the node's URL, so that a silent node does not block the others. */
@@ -28,14 +26,18 @@ export function runningAt(url: string): Action | undefined {
   return actions.value[url];
 }
 
+export function isWarnedOf(action: Action): boolean {
+  return result.value?.kind === 'warning' && result.value.action === action;
+}
+
 /** Resolves to the field that the reader must correct, if there is one. */
 export async function run(action: Action, node: NodeState): Promise<Field | undefined> {
   if (runningAt(node.url) !== undefined) return undefined;
-  const isWarned = result.peek()?.kind === 'warning';
+  const isWarned = isWarnedOf(action);
   actions.value = { ...actions.peek(), [node.url]: action };
   result.value = undefined;
   const [sent, sentEdits] = [draft(), edits.peek()];
-  const done = await (action === 'pay' ? pay(node, sent, isWarned) : mine(node, sent));
+  const done = await (action === 'pay' ? pay(node, sent, isWarned) : mine(node, sent, isWarned));
   actions.value = { ...actions.peek(), [node.url]: undefined };
   // A warning about an earlier draft must not count as a warning about this one.
   if (done.kind === 'replaced' || (done.kind === 'warning' && edits.peek() !== sentEdits)) return undefined;

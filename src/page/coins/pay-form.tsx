@@ -11,9 +11,9 @@ import { chosenNode, NodeChoice } from '../ui/composer.jsx';
 import { leadNewsWith } from '../ui/news-line.jsx';
 import { DropsNews } from './drops-news.jsx';
 import { practiceNames } from './names.js';
-import type { Field } from './pay-form-actions.js';
+import type { Action, Field } from './pay-form-actions.js';
 import { currentOutcome } from './follow-sent-payment.js';
-import { draft, edit, outcome, run, runningAt, type Action } from './pay-form-state.js';
+import { draft, edit, isWarnedOf, outcome, run, runningAt } from './pay-form-state.js';
 
 const FIELDS: readonly Field[] = ['from', 'to', 'amount', 'fee'];
 const MAX_NAME_CHARS = 12;
@@ -45,7 +45,6 @@ function Form(): JSX.Element {
   const form = useRef<HTMLFormElement>(null);
   const node = chosenNode.value;
   const isLive = node?.link === 'live';
-  const isWarned = outcome.value?.kind === 'warning';
   const [aloneNote, setAcceptedBy] = useAloneNote();
   const isAccepted = outcome.value?.kind === 'paid' || outcome.value?.kind === 'mined';
 
@@ -58,6 +57,9 @@ function Form(): JSX.Element {
   const onSubmit = (event: Event): void => {
     event.preventDefault();
     void act('pay');
+  };
+  const onMine = (event: MouseEvent): void => {
+    if (event.detail <= 1 || !isWarnedOf('mine')) void act('mine');
   };
   // The buttons are never `disabled`, which would take the focus from them.
   const isBlocked = !isLive || running() !== undefined;
@@ -76,14 +78,12 @@ function Form(): JSX.Element {
       <div class="row">
         <span class="post">
           <button type="submit" class="primary" aria-disabled={isBlocked} onClick={ignoreRepeatedClick}>
-            {isWarned ? t('money.pay.anyway') : t('money.pay.via', { node: node?.nodeId ?? '' })}
+            {isWarnedOf('pay') ? t('money.pay.anyway') : t('money.pay.via', { node: node?.nodeId ?? '' })}
           </button>
           <NodeChoice />
         </span>
-        <button type="button" aria-disabled={isBlocked} onClick={() => void act('mine')}>
-          {running() === 'mine'
-            ? t('money.pay.mining')
-            : t('money.pay.mine', { name: excerpt(draft().from.trim(), MAX_NAME_CHARS) || '…' })}
+        <button type="button" aria-disabled={isBlocked} onClick={onMine}>
+          {mineLabel()}
         </button>
       </div>
       <Result />
@@ -91,6 +91,12 @@ function Form(): JSX.Element {
       <p class="faint">{t('money.pay.practice')}</p>
     </form>
   );
+}
+
+function mineLabel(): string {
+  if (running() === 'mine') return t('money.pay.mining');
+  if (isWarnedOf('mine')) return t('money.pay.mineAnyway');
+  return t('money.pay.mine', { name: excerpt(draft().from.trim(), MAX_NAME_CHARS) || '…' });
 }
 
 /** A node can respond between the two clicks of a double click, and the second one must not dismiss a warning. */

@@ -1,0 +1,72 @@
+// Keeps `pay` and `mine --to` from making a mistake that they can recognise.
+import { readdir } from 'node:fs/promises';
+import { doubtAboutRecipient, practiceWallets, type NamedWallet } from '../../client/mistakes.js';
+import type { NodeClient } from '../ask/node-client.js';
+import { CliError, EXIT } from '../exit.js';
+import { isFile } from '../files/files.js';
+import { printable, wrapped } from '../output/format.js';
+import { ask, isInteractive } from '../output/prompt.js';
+import { widthOf, type Terminal } from '../output/terminal.js';
+import type { CoinNetwork } from './coin-network.js';
+import { findWallet, type TypedWallet } from './wallet-argument.js';
+
+const RECENT_BLOCKS = 50;
+
+/** Says why the recipient is probably not the wallet that the user means, if there is a reason. */
+export async function findDoubt(
+  client: NodeClient,
+  network: CoinNetwork,
+  recipient: TypedWallet,
+  payer?: TypedWallet,
+): Promise<string | undefined> {
+  const { text, name, isPractice } = recipient;
+  if (isPractice && isFile(`${text}.pub`)) {
+    return `${name} is a name, and not your key file: write ${name}.pub for that key's wallet`;
+  }
+  const named = [...practiceWallets(network.nodeIds), ...(await walletsInFolder(network)), ...(payer ? [payer] : [])];
+  const doubt = doubtAboutRecipient(recipient, named);
+  if (doubt !== undefined || isPractice) return doubt;
+  // The chain comes last, because it also knows a mistyped key that somebody has paid.
+  return doubtAboutRecipient(recipient, [...named, ...(await walletsOnChain(client, payer))]);
+}
+
+/**
+ * Asks at a terminal whether to go on in spite of the doubts.
+ * @param verb what the command would do.
+ * @throws CliError unless there are no doubts, or the user agrees.
+ */
+export async function confirmDoubts(
+  doubts: readonly string[],
+  verb: 'Pay' | 'Mine',
+  terminal: Terminal,
+): Promise<void> {
+  if (doubts.length === 0) return;
+  if (!isInteractive(terminal)) {
+    throw new CliError([...doubts, 'If you mean it, run this command again with --yes.'].join('\n'), EXIT.failed);
+  }
+  for (const doubt of doubts) terminal.stderr.write(wrapped(`minichain: ${doubt}`, widthOf(terminal.stderr)));
+  const answer = await ask(terminal, `${verb} anyway? [y/N] `);
+  if (!/^y(es)?$/i.test(answer)) throw new CliError('you did not confirm', EXIT.failed);
+}
+
+async function walletsInFolder(network: CoinNetwork): Promise<NamedWallet[]> {
+  const names = await readdir('.').catch((): string[] => []);
+  const wallets: NamedWallet[] = [];
+  for (const name of names.filter((one) => one.endsWith('.pub') && isFile(one))) {
+    const wallet = await findWallet(name, network);
+    if (wallet !== undefined) wallets.push(wallet);
+  }
+  return wallets;
+}
+
+/** Returns the wallets of the newest blocks and of the payer's latest activity. A node has no list of all wallets. */
+async function walletsOnChain(client: NodeClient, payer: TypedWallet | undefined): Promise<NamedWallet[]> {
+  const { blocks } = await client.call((api) => api.chain({ limit: RECENT_BLOCKS }));
+  const items = payer === undefined ? [] : (await client.call((api) => api.activity(payer.key))).items;
+  const outputs = [
+    ...blocks.flatMap(({ transactions }) => transactions).flatMap((transaction) => transaction.outputs ?? []),
+    ...items.flatMap(({ recipients }) => recipients),
+  ];
+  const keys = new Set([...outputs.map(({ owner }) => owner), ...items.flatMap((item) => item.payer ?? [])]);
+  return Array.from(keys, (key) => ({ name: 'a wallet on this chain', key: printable(key) }));
+}
