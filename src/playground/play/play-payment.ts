@@ -32,7 +32,9 @@ export function playPayment(step: PayStep, stage: PayStage): Promise<string> {
 async function pay(step: PayStep, api: MinichainClient, stage: PayStage): Promise<string> {
   const { from, to, amountCents, feeCents, on } = step;
   const options = { signal: stage.signal };
-  const payment = await api.preparePayment({ from: from.text, to: to.key, amountCents, feeCents }, options);
+  // A scenario may act out any mistake, because its chain is temporary.
+  const order = { from: from.text, to: to.key, amountCents, feeCents };
+  const payment = await api.preparePayment(order, { ...options, force: true });
   // A node that has not heard of the earlier payment would accept the same bytes as new.
   const earlier = stage.postedOn.get(payment.id);
   if (earlier !== undefined) {

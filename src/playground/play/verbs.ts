@@ -126,7 +126,7 @@ export const VERBS: Readonly<Record<string, ReadAction>> = {
       within,
     }),
     async ({ mine, on, to, within }, stage) => {
-      const options = { signal: stage.signal, timeoutMs: within * 1_000, to: to?.key };
+      const options = { signal: stage.signal, timeoutMs: within * 1_000, to: to?.key, force: true };
       const { blocks } = await stage
         .client(on)
         .call((api) => api.mine(mine, options))
