@@ -132,7 +132,7 @@ describe('POST /blocks with a list', () => {
     expect((await rest.get(`/transactions/${plain}`)).json).toMatchObject({ data: 'plain', salt: '01' });
     expect((await rest.get(`/transactions/${second}`)).json).toMatchObject({ data: 'own', salt: '05' });
     expect((await rest.get(`/transactions/${third}`)).json).toMatchObject({ data: 'signed 0', kind: 'signed' });
-    expect((await rest.post('/blocks', body)).json).toEqual(json);
+    expect((await rest.post('/blocks', body)).json).toEqual({ ...json, knownIds: json.ids.slice(2) });
     expect(rest.node.mempool.size).toBe(252);
   });
 

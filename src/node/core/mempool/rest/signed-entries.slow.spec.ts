@@ -163,7 +163,7 @@ describe('signed entries over REST', () => {
     expect((await rest.get(`/transactions/${id}`)).json).toMatchObject({ ...view, status: 'pending' });
     await rest.post('/mine');
     expect((await rest.get('/blocks/1')).json.transactions[1]).toEqual(view);
-    expect((await rest.post('/blocks', body)).json).toEqual({ id, status: 'confirmed' });
+    expect((await rest.post('/blocks', body)).json).toEqual({ id, status: 'confirmed', wasKnown: true });
   });
 
   it('return their SSH signature byte for byte, both pending and mined', async () => {
