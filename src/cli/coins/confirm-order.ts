@@ -21,7 +21,7 @@ export async function findDoubt(
 ): Promise<string | undefined> {
   const { text, name, isPractice } = recipient;
   if (isPractice && isFile(`${text}.pub`)) {
-    return `${name} is a name, and not your key file: write ${name}.pub for that key's wallet`;
+    return `${name} is a name, and not your key file: write ${name}.pub`;
   }
   const named = [...practiceWallets(network.nodeIds), ...(await walletsInFolder(network)), ...(payer ? [payer] : [])];
   const doubt = doubtAboutRecipient(recipient, named);
