@@ -33,7 +33,7 @@ describe('Entries with a peer that sends receipts', () => {
     open('a', { ...options, extension: { features: ['receipts'], ...options.extension } });
   const connect = (host: PeersHost, name: string, handlers: HandlerTable = {}): Promise<ScriptedPeer> =>
     greet(net, host, name, { newTransactions: () => RECEIPT, ...handlers }, { features: ['receipts'] });
-  const post = (host: PeersHost, entries: readonly Entry[]): Promise<void> =>
+  const post = (host: PeersHost, entries: readonly Entry[]): Promise<unknown> =>
     clock.during('the entries are stored', host.mempool.post(entries));
   const expectPushed = async (peer: ScriptedPeer, entries: readonly Entry[]): Promise<void> => {
     await clock.until('the entries arrive', () => pushedTo(peer).length >= entries.length);
