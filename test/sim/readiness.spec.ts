@@ -73,6 +73,21 @@ it.each([
   expect(states).toEqual(expected);
 });
 
+it("a node reports that it is behind from the members' votes for a block that it lacks, until that arrives", async () => {
+  const sync = (): unknown => net.node('carol').peers.syncStatus();
+  net.partition(['alice', 'bob'], ['carol']);
+  await net.post('alice', 'only here');
+  await net.final(['alice', 'bob']);
+  expect(sync()).toMatchObject({ isBehind: false, mayBeBehind: false });
+  membershipOf(net.node('carol')).voting.accept(membershipOf(net.node('alice')).voting.view);
+  expect(sync()).toMatchObject({ isBehind: false, mayBeBehind: true });
+  await net.pass(10_000);
+  expect(sync()).toMatchObject({ isBehind: true, mayBeBehind: true });
+  net.heal();
+  await net.final();
+  expect(sync()).toMatchObject({ isBehind: false, mayBeBehind: false });
+});
+
 it('a node stays ready without peers and without a quorum', async () => {
   const states = watchReadiness('carol');
   await net.stop('alice');

@@ -46,7 +46,8 @@ export class WalletState {
       await this.#untilReconciled(leftMs);
       caller.throwIfAborted();
     }
-    return read({ ledger, payments, tip: chain.tip, isCatchingUp: this.peers.syncStatus().state !== 'idle' });
+    const { state, mayBeBehind } = this.peers.syncStatus();
+    return read({ ledger, payments, tip: chain.tip, isCatchingUp: mayBeBehind || state !== 'idle' });
   }
 
   async #untilReconciled(timeoutMs: number): Promise<void> {

@@ -22,7 +22,17 @@ let ended: number;
 beforeEach(() => {
   clock = new VirtualClock();
   [emitted, ended] = [[], 0];
-  status = { state: 'idle', progress: 1, height: 0, targetHeight: 0, blocksPerSecond: 0, etaSeconds: null, peer: null };
+  status = {
+    state: 'idle',
+    progress: 1,
+    height: 0,
+    targetHeight: 0,
+    blocksPerSecond: 0,
+    etaSeconds: null,
+    peer: null,
+    isBehind: false,
+    mayBeBehind: false,
+  };
   peers = new EventHub((error) => {
     throw error;
   });

@@ -22,6 +22,8 @@ const alone: StatusDeps['peers'] = {
     blocksPerSecond: 0,
     etaSeconds: null,
     peer: null,
+    isBehind: false,
+    mayBeBehind: false,
   }),
 };
 

@@ -45,6 +45,8 @@ describe('GET /status', () => {
         blocksPerSecond: 0,
         etaSeconds: null,
         peer: null,
+        isBehind: false,
+        mayBeBehind: false,
       },
       class: false,
       version: expect.stringMatching(/^\d+\.\d+\.\d+/),

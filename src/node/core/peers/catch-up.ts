@@ -70,7 +70,7 @@ export class CatchUp {
       clock,
       limits: run.headerLimits,
       tooNew: (error) => penalties.blame(peer, error),
-      progress: (last) => run.sawHeader(last),
+      progress: (first, last) => run.sawHeaders(first, last),
     });
   }
 

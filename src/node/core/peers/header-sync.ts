@@ -34,8 +34,8 @@ export interface HeaderFetch {
   readonly clock: Clock;
   readonly limits: HeaderLimits;
   readonly tooNew?: TooNew;
-  /** Called after each response with the last new header that has been validated. */
-  readonly progress?: (last: BlockNode) => void;
+  /** Called after each response with the first and the last new header that have been validated. */
+  readonly progress?: (first: BlockNode, last: BlockNode) => void;
 }
 
 /**
@@ -56,7 +56,7 @@ export async function fetchHeaders(fetch: HeaderFetch): Promise<HeaderBranch> {
     const isTimely = appendHeaders(nodes, headers, chain, nowSeconds(clock), tooNew);
     if (last !== undefined) peer.known.add(last.hash);
     const shown = nodes.at(-1);
-    if (shown !== undefined) progress?.(shown);
+    if (shown !== undefined) progress?.(nodes[0]!, shown);
     shownWork = (shown ?? (last && chain.node(last.hash)))?.chainWork ?? shownWork;
     if (!isTimely) return { nodes, shownWork, end: 'too-new' };
     const end = hasMore ? limits.endAfter(headers) : 'whole';

@@ -52,6 +52,7 @@ import { PeerViews } from './rest/peer-view.js';
 import { PeersController } from './rest/peers.controller.js';
 import { BlockRepair } from './sync/block-repair.js';
 import { CatchingUp } from './sync/catching-up.js';
+import { Lag } from './sync/lag.js';
 import { Sync } from './sync/sync.js';
 
 @Module({
@@ -67,7 +68,7 @@ import { Sync } from './sync/sync.js';
     ...[OwnIdentity, Dialling, Openings, Acceptance, SlotPolicy, LinkRefusals, Connections, Heartbeat],
     // Scale and defence
     ...[BodyVerifier, BlockOrder, AnnouncementPacing, CompactBlocks, BlockRebuilder, EntrySender, CoveredBlocks],
-    ...[Sync, CatchingUp, BlockRepair, Penalties, Scoring, ExtensionSlot, turnsProvider],
+    ...[Sync, CatchingUp, Lag, BlockRepair, Penalties, Scoring, ExtensionSlot, turnsProvider],
     // Operators
     ...[HealthChecks, ClockWatch, Majority, AloneReport, PeerViews, PeerControls, BlockReports, PeersMetrics],
     ...[TurnedAway, { provide: LIMIT_REPORTS, useExisting: TurnedAway }],

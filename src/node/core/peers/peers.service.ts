@@ -28,6 +28,7 @@ import type { Channel } from './sessions/channel.js';
 import type { Session } from './sessions/session.js';
 import { BlockRepair } from './sync/block-repair.js';
 import { CatchingUp } from './sync/catching-up.js';
+import { Lag, type LagStatus } from './sync/lag.js';
 import { Sync, type SyncStatus } from './sync/sync.js';
 
 @Injectable()
@@ -48,6 +49,7 @@ export class PeersService implements Service {
     private readonly entries: EntryRelay,
     private readonly sync: Sync,
     private readonly catchingUp: CatchingUp,
+    private readonly lag: Lag,
     private readonly repair: BlockRepair,
     private readonly health: HealthChecks,
     private readonly clockWatch: ClockWatch,
@@ -145,6 +147,11 @@ export class PeersService implements Service {
   /** Describes the problem with this node's clock, or undefined if there is none. */
   get clockProblem(): string | undefined {
     return this.clockWatch.problem;
+  }
+
+  /** Lets the members' votes decide whether this node reports that it is behind. */
+  judgeLagBy(votes: () => LagStatus): void {
+    this.lag.byVotes = votes;
   }
 
   /** The members attach their messages and policies here, before the service starts. */

@@ -84,7 +84,7 @@ export class HealthChecks {
 
   #updateMajority(): void {
     const { majority, sync } = this;
-    const isInMajority = majority.isReached && !sync.isBehind;
+    const isInMajority = majority.isReached && !sync.hasBetterPeer;
     if (isInMajority === this.#isInMajority) return;
     this.#isInMajority = isInMajority;
     this.events.emit('majority', isInMajority);

@@ -131,6 +131,8 @@ describe('/sync', () => {
       targetHeight: 0,
       etaSeconds: null,
       peer: null,
+      isBehind: false,
+      mayBeBehind: false,
     });
   });
 });

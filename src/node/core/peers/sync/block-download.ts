@@ -45,8 +45,8 @@ export interface BlockDownloadDeps {
    * are used too.
    */
   readonly sources: () => Iterable<Peer>;
-  /** Called with the number of blocks that have just been connected. */
-  readonly progress: (count: number) => void;
+  /** Called with the number of blocks that have just been connected, and their size. */
+  readonly progress: (count: number, bytes: number) => void;
 }
 
 /**

@@ -12,6 +12,7 @@ import type { Peer } from '../peer.js';
 import { BlockDownload, type DownloadResult, type StopReason } from './block-download.js';
 import type { CatchingUp } from './catching-up.js';
 import type { HeaderLimits } from './header-limits.js';
+import type { Lag } from './lag.js';
 import type { RequestTuner } from './request-tuner.js';
 
 const LOG_EVERY_MS = 5_000;
@@ -61,6 +62,7 @@ export interface SyncRunDeps {
   readonly lines: LogLimiter;
   readonly tuner: RequestTuner;
   readonly catchingUp: CatchingUp;
+  readonly lag: Lag;
   readonly penalties: Penalties;
   readonly extension: ExtensionSlot;
   readonly headerLimits: HeaderLimits;
@@ -124,10 +126,12 @@ export class SyncRun {
   }
 
   /** A valid header with less work backs nothing, because it may come from an old fork and be sent again and again. */
-  sawHeader({ chainWork }: BlockNode): void {
-    if (chainWork <= this.#deps.chain.tip.chainWork) return;
+  sawHeaders(first: BlockNode, last: BlockNode): void {
+    const { chain, lag, turns } = this.#deps;
+    if (last.chainWork <= chain.tip.chainWork) return;
     this.#isBacked = true;
-    this.#deps.turns.claimBacked();
+    lag.shown(this.peer, first.parent!.hash, last);
+    turns.claimBacked();
   }
 
   /** Returns the start of the branch that the block policy wants, and notes whether it conflicts with the final block. */
@@ -155,6 +159,7 @@ export class SyncRun {
       lines.write(line, facts, `Syncing ${branch.length} blocks to height ${end.height} from ${peer.nodeId}`);
     }
     const result = await this.#fetchBlocks(branch, sources);
+    if (result === 'invalid') this.#deps.lag.refuted(peer);
     if (result !== 'complete') {
       const facts = { peer: peer.nodeId, result, blocks: this.#done };
       lines.write(line, facts, `Sync with ${peer.nodeId} stopped after ${plural(this.#done, 'block')}: ${result}`);
@@ -194,7 +199,8 @@ export class SyncRun {
    */
   async #fetchBlocks(branch: readonly BlockNode[], sources: () => Iterable<Peer>): Promise<DownloadResult> {
     const { clock, turns } = this.#deps;
-    const download = new BlockDownload({ ...this.#deps, branch, sources, progress: (count) => this.#advanced(count) });
+    const progress = (blocks: number, bytes: number): void => this.#advanced(branch, blocks, bytes);
+    const download = new BlockDownload({ ...this.#deps, branch, sources, progress });
     this.#download = download;
     let doneBefore = 0;
     const check = every(clock, GIVE_WAY_MS, () => {
@@ -213,9 +219,12 @@ export class SyncRun {
     }
   }
 
-  #advanced(blocks: number): void {
-    const { chain, clock, log } = this.#deps;
+  #advanced(branch: readonly BlockNode[], blocks: number, bytes: number): void {
+    if (blocks === 0) return;
+    const { chain, clock, lag, log } = this.#deps;
     this.#done += blocks;
+    lag.delivered(blocks, bytes);
+    lag.shown(this.peer, branch[this.#done - 1]!.hash, branch.at(-1)!);
     const nowMs = clock.monotonicMs();
     if (nowMs - this.#loggedAtMs < LOG_EVERY_MS) return;
     this.#loggedAtMs = nowMs;

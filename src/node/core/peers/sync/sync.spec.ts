@@ -273,7 +273,7 @@ describe('Sync', () => {
       join({});
       expect(states).toEqual(['headers', 'idle']);
       expect(sync.status).toMatchObject({ state: 'idle', progress: 1, peer: null });
-      expect(sync.isBehind).toBe(false);
+      expect(sync.hasBetterPeer).toBe(false);
     });
 
     it('are not backed by a header from the future', async () => {
@@ -302,7 +302,7 @@ describe('Sync', () => {
       states.length = 0;
       const honest = join(serving(theirs.chain), tipOf(theirs));
       await clock.until('the blocks are requested', () => sync.status.state === 'blocks', 500);
-      expect(sync.isBehind).toBe(true);
+      expect(sync.hasBetterPeer).toBe(true);
       await caughtUp();
       await idle();
       expect(states).toEqual(['headers', 'blocks', 'idle']);

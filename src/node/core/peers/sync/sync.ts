@@ -18,6 +18,7 @@ import { PEERS_LOG } from '../reports/peers-log.js';
 import { failureOf } from '../sessions/failure.js';
 import { CatchingUp } from './catching-up.js';
 import { HeaderLimits } from './header-limits.js';
+import { Lag, type LagStatus } from './lag.js';
 import { RequestTuner } from './request-tuner.js';
 import { MAX_FAILURES, SyncQueue } from './sync-queue.js';
 import { SyncRun, type SyncResult } from './sync-run.js';
@@ -33,7 +34,7 @@ const EXTRA_RUN_DELAY_MS = 2_000;
 const STALLING_MS = 8_000;
 
 /** Progress of the current sync, or of the last one while idle. */
-export interface SyncStatus {
+export interface SyncStatus extends LagStatus {
   /** Stays 'idle' while the node only asks for the headers behind claims that it doubts (see UnbackedClaims). */
   readonly state: SyncState;
   /** Fraction of this sync's blocks that have been connected, from 0 to 1. Always 1 while idle. */
@@ -77,6 +78,7 @@ export class Sync {
     private readonly peers: PeerTable,
     private readonly catchUp: CatchUp,
     private readonly catchingUp: CatchingUp,
+    private readonly lag: Lag,
     private readonly penalties: Penalties,
     private readonly extension: ExtensionSlot,
     private readonly events: PeersEvents,
@@ -93,7 +95,7 @@ export class Sync {
    * Whether a peer advertises a better chain than ours. A peer does not count if syncing with it has failed repeatedly,
    * its host has repeatedly left claims unbacked, or its chain was declined.
    */
-  get isBehind(): boolean {
+  get hasBetterPeer(): boolean {
     for (const peer of this.peers.all) {
       const isBetter = peer.tip.chainWork > this.chain.tip.chainWork;
       const isCredible = this.#queue.isPromising(peer) && this.#unbacked.countAgainst(peer) < MAX_FAILURES;
@@ -108,16 +110,18 @@ export class Sync {
   }
 
   get status(): SyncStatus {
-    const run = this.#main ?? this.#background ?? this.#believedRun();
+    const download = this.#main ?? this.#background;
+    const run = download ?? this.#believedRun();
     const height = this.chain.tip.height;
     return {
       state: this.#state,
       progress: run?.progress ?? 1,
       height,
-      targetHeight: run?.targetHeight ?? height,
+      targetHeight: download?.targetHeight ?? this.lag.targetHeight,
       blocksPerSecond: run?.blocksPerSecond ?? this.#lastRate,
       etaSeconds: run?.etaSeconds ?? null,
       peer: run?.peer.nodeId ?? null,
+      ...this.lag.status,
     };
   }
 
@@ -192,12 +196,12 @@ export class Sync {
   }
 
   #start(peer: Peer): void {
-    const { catchingUp, chain, clock, extension, lines, log, penalties } = this;
+    const { catchingUp, chain, clock, extension, lag, lines, log, penalties } = this;
     // Only a run that starts alone may get an extended timeout. Additional runs get the base timeout.
     const timeoutMs = this.#queue.timeoutMs(peer, this.#runs.size > 0);
     const othersWait = (): boolean => this.#runs.size >= MAX_HEADER_RUNS && this.#othersWait(() => false);
     const run: SyncRun = new SyncRun({
-      ...{ peer, catchingUp, chain, clock, extension, lines, log, penalties },
+      ...{ peer, catchingUp, chain, clock, extension, lag, lines, log, penalties },
       tuner: this.#tuner,
       headerLimits: new HeaderLimits(clock, timeoutMs, othersWait),
       turns: {
@@ -249,6 +253,7 @@ export class Sync {
 
   #failed(peer: Peer, error: unknown, timeoutMs: number): void {
     const failure = failureOf(error);
+    if (error instanceof RuleError) this.lag.refuted(peer);
     if (error instanceof RuleError && error.code === 'checkpoint-mismatch')
       this.chain.reports.conflictWithPinnedBlock(error);
     else if (failure.of === 'peer') this.penalties.blame(peer, failure.error);
@@ -287,6 +292,8 @@ export class Sync {
   }
 
   #stateChanged(): void {
+    const unproven = [...this.#runs].filter((run) => !run.isBacked && this.#unbacked.countAgainst(run.peer) === 0);
+    this.lag.setClaimants(unproven.map(({ peer }) => peer));
     const running: SyncState = this.#believedRun() === undefined ? 'idle' : 'headers';
     const state = (this.#main ?? this.#background) === undefined ? running : 'blocks';
     if (state === this.#state) return;
