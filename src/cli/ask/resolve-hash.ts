@@ -46,8 +46,14 @@ export async function resolveHash(client: NodeClient, given: string, kind: keyof
   return only;
 }
 
+/** Reports whether an entry is in the node's active chain. The states "pending" and "dropped" may be out of date. */
+export async function isInBlock(client: NodeClient, given: string): Promise<boolean> {
+  const id = await resolveHash(client, given, 'entry');
+  return (await client.ask('GET /transactions/:id', { params: { id } })).body.block !== null;
+}
+
 /** Warns if digits that were read as a height look like the start of a mined block's hash. */
-export function warnOfLeadingZeros(digits: string, { stderr }: Terminal): void {
+export function warnOfLeadingZeros(digits: string, { stderr }: Pick<Terminal, 'stderr'>): void {
   if (!/^0\d{3}/.test(digits)) return;
   stderr.write(
     `minichain: warning: ${digits} is read as height ${count(Number(digits))}. Block hashes begin with zeros, so ` +

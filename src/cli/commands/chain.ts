@@ -5,6 +5,7 @@ import { showFlow } from '../coins/show-coins.js';
 import { contentsOf, describeContents } from '../../common/contents.js';
 import { readPastedHash, readPastedHeight } from '../../common/pasted.js';
 import { cutEnd, padEnd, padStart } from '../output/cells.js';
+import { checkCurrent, staleOption, warnIfBehind, type StaleOptions } from '../ask/check-current.js';
 import { clientCommand, clientOf, print, wholeNumberArgument, type ClientOptions } from '../ask/client-command.js';
 import { CliError, EXIT } from '../exit.js';
 import { bytes, count, depth, moment, pairs, plural, printable, shortHash, table } from '../output/format.js';
@@ -43,6 +44,7 @@ export function chainCommand(terminal: Terminal): Command {
       const client = clientOf(options, terminal);
       const { from, limit } = options;
       const answer = await client.ask('GET /chain', { query: { from, limit } });
+      await warnIfBehind(client, terminal);
       if (options.follow) return followChain(client, options, terminal, answer.body);
       const nameOf = await namesIn(
         client,
@@ -58,12 +60,15 @@ export function blockCommand(terminal: Terminal): Command {
       '<height|hash>',
       'height on the active chain, or the hash of any stored block; its zeros and the next few digits are enough',
     )
+    .addOption(staleOption())
     .addHelpText(
       'after',
       '\nExamples:\n  minichain block 0\n  minichain block 00008e01…0548\n  minichain block 12 --json',
     )
-    .action(async (given: string, options: ClientOptions) => {
+    .action(async (given: string, options: ClientOptions & StaleOptions) => {
       const client = clientOf(options, terminal);
+      const silent = { stderr: { write: (): void => {} } };
+      await checkCurrent(client, options, terminal, () => findBlock(client, given, silent).then(() => true));
       const answer = await findBlock(client, given, terminal);
       const nameOf = await namesIn(client, options.json ? [] : answer.body.transactions);
       print(terminal, options, answer, (block) => showBlock(block, nameOf, widthOf(terminal.stdout)));
@@ -75,7 +80,11 @@ export function blockCommand(terminal: Terminal): Command {
  * height, returns that block.
  * @throws CliError as `resolveHash` does.
  */
-async function findBlock(client: NodeClient, given: string, terminal: Terminal): Promise<Answer<StoredBlock>> {
+async function findBlock(
+  client: NodeClient,
+  given: string,
+  terminal: Pick<Terminal, 'stderr'>,
+): Promise<Answer<StoredBlock>> {
   const byId = (id: number | string): Promise<Answer<StoredBlock>> => client.ask('GET /blocks/:id', { params: { id } });
   const height = readPastedHeight(given);
   if (height === undefined) return byId(await resolveHash(client, given, 'block'));

@@ -10,15 +10,16 @@ import {
   type KeyAndSignature,
 } from '../../consensus/ssh-signature.js';
 import type { TransactionStatus } from '../../client/answers.js';
+import { checkCurrent, staleOption, type StaleOptions } from '../ask/check-current.js';
 import { clientOf, directoryArgument, nodeCommand, type ClientOptions } from '../ask/client-command.js';
 import { CliError, EXIT } from '../exit.js';
 import { makeOutDirectory, writeOut } from '../files/out-file.js';
 import { replaceProof } from '../files/replace-proof.js';
 import { checkSigned } from '../sign/sign-entry.js';
-import { resolveHash } from '../ask/resolve-hash.js';
+import { isInBlock, resolveHash } from '../ask/resolve-hash.js';
 import type { Terminal } from '../output/terminal.js';
 
-interface ExportOptions extends ClientOptions {
+interface ExportOptions extends ClientOptions, StaleOptions {
   readonly out: string;
   readonly as?: string;
 }
@@ -29,6 +30,7 @@ export function exportCommand(terminal: Terminal): Command {
     .option('--out <directory>', 'output directory', directoryArgument, '.')
     .option('--as <name>', "the author's name in the allowed signers file (default: the key's fingerprint)")
     .option('--json', 'print the names of the files and the command as JSON')
+    .addOption(staleOption())
     .addHelpText(
       'after',
       '\nChecks the signature as a node does, writes <id>.txt, <id>.sig and <id>.allowed_signers,\n' +
@@ -39,6 +41,7 @@ export function exportCommand(terminal: Terminal): Command {
         throw new CliError('--as takes a name of letters, digits and . _ @ + - only', EXIT.usage);
       }
       const client = clientOf(options, terminal);
+      await checkCurrent(client, options, terminal, () => isInBlock(client, given));
       const id = await resolveHash(client, given, 'entry');
       const { body: entry } = await client.ask('GET /transactions/:id', { params: { id } });
       const { genesis } = (await client.ask('GET /network', {})).body;

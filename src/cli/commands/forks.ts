@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { Forks, TreeBlock } from '../../client/answers.js';
 import { describeContents, type Contents } from '../../common/contents.js';
+import { warnIfBehind } from '../ask/check-current.js';
 import { clientCommand, clientOf, print, wholeNumberArgument, type ClientOptions } from '../ask/client-command.js';
 import { cellsOf, cutEnd, padEnd } from '../output/cells.js';
 import { fitColumns, joinCells } from '../output/fit-columns.js';
@@ -27,7 +28,9 @@ export function forksCommand(terminal: Terminal): Command {
         'Examples:\n  minichain forks\n  minichain forks --from 0 --to 5000\n  minichain forks --json | jq \'.blocks[] | select(.status == "side")\'',
     )
     .action(async ({ from, to, ...options }: ForksOptions) => {
-      const answer = await clientOf(options, terminal).ask('GET /forks', { query: { from, to } });
+      const client = clientOf(options, terminal);
+      const answer = await client.ask('GET /forks', { query: { from, to } });
+      await warnIfBehind(client, terminal);
       print(terminal, options, answer, (forks) => showForks(forks, widthOf(terminal.stdout)));
     });
 }

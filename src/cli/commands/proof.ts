@@ -1,5 +1,6 @@
 import { Option, type Command } from 'commander';
 import { PROOF_FORMS, type ProofForm } from '../../consensus/proofs/formats.js';
+import { checkCurrent, staleOption, type StaleOptions } from '../ask/check-current.js';
 import { clientCommand, clientOf, type ClientOptions } from '../ask/client-command.js';
 import { CliError, EXIT } from '../exit.js';
 import type { SignerLine } from '../../consensus/proofs/allowed-signers.js';
@@ -9,12 +10,12 @@ import { bytes, printable } from '../output/format.js';
 import { ProgressLine, QUIET_MS } from '../output/progress-line.js';
 import type { MinichainClient } from '../../client/minichain-client.js';
 import { ResponseCutError } from '../../client/minichain-error.js';
-import { resolveHash } from '../ask/resolve-hash.js';
+import { isInBlock, resolveHash } from '../ask/resolve-hash.js';
 import { flushStandardOutput } from '../output/standard-output.js';
 import type { Terminal } from '../output/terminal.js';
 import { saveTlogProof, tlogPathBeside } from '../ask/tlog-proof.js';
 
-interface ProofOptions extends ClientOptions {
+interface ProofOptions extends ClientOptions, StaleOptions {
   readonly format: ProofForm;
   readonly from: 'all' | 'checkpoint' | 'block' | 'signed';
   readonly signers?: string | undefined;
@@ -65,6 +66,7 @@ export function proofCommand(terminal: Terminal): Command {
     )
     .option('--anchor', 'with ots: extend the proof to Bitcoin, for `ots verify`')
     .option('--out <file>', 'write the proof to this file atomically (default, or with -: standard output)')
+    .addOption(staleOption())
     .addHelpText(
       'after',
       '\nExamples:\n  minichain proof 4a5e1e4b --out entry.proof.json\nIn a network with members:\n  minichain proof 4a5e1e4b --format tlog --out entry.tlog-proof',
@@ -86,6 +88,7 @@ export function proofCommand(terminal: Terminal): Command {
         if (list !== undefined && from !== 'signed') throw new CliError('--signers requires --from signed', EXIT.usage);
         const signers = list === undefined ? undefined : keysOf(list, await readSignersFile(list, terminal));
         const client = clientOf(options, terminal);
+        await checkCurrent(client, options, terminal, () => isInBlock(client, given));
         const id = await resolveHash(client, given, 'entry');
         const line = new ProgressLine(terminal, QUIET_MS);
         let length = 0;

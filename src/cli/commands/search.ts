@@ -10,6 +10,7 @@ import '../../common/english.js';
 import { describeState } from '../../common/payment-state.js';
 import { readPastedHash, readPastedHeight } from '../../common/pasted.js';
 import { matcherOf, newestActivity, newestFirst, recordTextOf } from '../../common/search.js';
+import { checkCurrent, staleOption, type StaleOptions } from '../ask/check-current.js';
 import { clientCommand, clientOf, wholeNumberArgument, type ClientOptions } from '../ask/client-command.js';
 import { CliError, EXIT } from '../exit.js';
 import { count, nodeName, plural, printable, table } from '../output/format.js';
@@ -24,7 +25,7 @@ const DEFAULT_HITS = 50;
 const MAX_NUMBER = 1_000_000;
 const MAX_ABOUT = 200;
 
-interface SearchOptions extends ClientOptions {
+interface SearchOptions extends ClientOptions, StaleOptions {
   readonly blocks: number;
   readonly limit: number;
 }
@@ -69,6 +70,7 @@ export function searchCommand(terminal: Terminal): Command {
       DEFAULT_BLOCKS,
     )
     .option('--limit <n>', 'maximum number of hits', wholeNumberArgument(1, MAX_NUMBER), DEFAULT_HITS)
+    .addOption(staleOption())
     .addHelpText(
       'after',
       '\nTexts and stamped files are searched in the mempool and the newest blocks.\nFor a wallet, rewards and payments of any age are added.\nExit code 1: nothing was found.\n\n' +
@@ -79,7 +81,9 @@ export function searchCommand(terminal: Terminal): Command {
       if (what.trim() === '') throw new CliError('the search text is empty: give something to search for', EXIT.usage);
       const client = clientOf(options, terminal);
       const wallet = await findWalletOn(client, what.trim());
-      const found = await search(client, what, wallet?.key, options);
+      const find = (): Promise<Found> => search(client, what, wallet?.key, options);
+      await checkCurrent(client, options, terminal, async () => (await find()).hits.length > 0);
+      const found = await find();
       const nameOf = await namesIn(client, options.json ? [] : found.hits, wallet?.isPractice ? [wallet.text] : []);
       const { stdout } = terminal;
       stdout.write(options.json ? `${JSON.stringify(found)}\n` : show(found, nameOf, widthOf(stdout)));

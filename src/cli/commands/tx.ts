@@ -4,17 +4,18 @@ import { privateEntryOf } from '../../client/private-rows.js';
 import '../../common/english.js';
 import { describeState } from '../../common/payment-state.js';
 import { shellWord } from '../../common/shell-quote.js';
+import { checkCurrent, staleOption, type StaleOptions } from '../ask/check-current.js';
 import { clientCommand, clientOf, commandOf, print, type ClientOptions } from '../ask/client-command.js';
 import type { NodeClient } from '../ask/node-client.js';
 import { namesIn } from '../coins/coin-network.js';
 import { showFlow } from '../coins/show-coins.js';
 import { CliError, EXIT } from '../exit.js';
 import { bytes, count, depth, moment, pairs, printable, wrapped } from '../output/format.js';
-import { resolveHash } from '../ask/resolve-hash.js';
+import { isInBlock, resolveHash } from '../ask/resolve-hash.js';
 import { shownText } from '../output/shown-text.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
-interface TxOptions extends ClientOptions {
+interface TxOptions extends ClientOptions, StaleOptions {
   readonly postAgain?: boolean;
 }
 
@@ -22,6 +23,7 @@ export function txCommand(terminal: Terminal): Command {
   return clientCommand('tx', 'show an entry or a payment: its content, block and how safe it is')
     .argument('<id>', 'its id; the first digits are enough within the newest 2,000 blocks')
     .option('--post-again', 'first post the same bytes again, for a dropped payment that is valid now')
+    .addOption(staleOption())
     .addHelpText(
       'after',
       '\nExamples:\n  minichain tx 4a5e1e4b\n' +
@@ -29,6 +31,7 @@ export function txCommand(terminal: Terminal): Command {
     )
     .action(async (given: string, options: TxOptions) => {
       const client = clientOf(options, terminal);
+      await checkCurrent(client, options, terminal, () => isInBlock(client, given));
       const id = await resolveHash(client, given, 'entry');
       if (options.postAgain) await postAgain(client, id);
       const answer = await client.ask('GET /transactions/:id', { params: { id } });

@@ -122,7 +122,7 @@ class NodeChain implements WitnessedChain {
   async height(): Promise<number> {
     const { height, sync } = (await this.client.ask('GET /status', {})).body;
     // Do not sign during a sync, which may undo blocks that this node considers settled.
-    if (sync.state === 'idle') return height;
+    if (sync.state === 'idle' && !sync.mayBeBehind) return height;
     throw new NodeBusyError('the node is still fetching blocks', ': try again when it is in sync', EXIT.failed);
   }
 

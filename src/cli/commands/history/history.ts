@@ -1,6 +1,7 @@
 import { Option, type Command } from 'commander';
 import { canonicalQuery, problemOfQuery, type HistoryQuery } from '../../../consensus/history/query.js';
 import { AuthorNames } from '../../../consensus/proofs/author-names.js';
+import { checkCurrent, staleOption, warnIfBehind, type StaleOptions } from '../../ask/check-current.js';
 import {
   clientCommand,
   clientOf,
@@ -26,7 +27,7 @@ import { timeArgument } from './time-argument.js';
 
 const MAX_LIMIT = 1_000_000_000;
 
-interface Options extends ClientOptions, ListOptions {
+interface Options extends ClientOptions, ListOptions, StaleOptions {
   readonly author?: readonly string[];
   readonly since?: number;
   readonly until?: number;
@@ -79,6 +80,7 @@ export function historyCommand(terminal: Terminal): Command {
       'how long --prove waits for the members in total (default: 60 for each part of the proof)',
       wholeNumberArgument(1, 86_400),
     )
+    .addOption(staleOption().conflicts('prove'))
     .addHelpText(
       'after',
       '\nTimes are block times, in UTC unless they name a zone: 2026-03-01 (at 00:00),\n' +
@@ -108,6 +110,10 @@ async function runHistory(key: string | undefined, options: Options, terminal: T
     const timeoutMs = timeout === undefined ? undefined : deadline.leftMs;
     return proveHistory(client, query, options.prove, terminal, { json, timeoutMs });
   }
+  // With --follow or --cursor, the entries that the node lacks are printed later.
+  await (options.follow || cursor !== undefined
+    ? warnIfBehind(client, terminal)
+    : checkCurrent(client, options, terminal));
   const cursorFile = cursor === undefined ? undefined : await openCursorFile(cursor, await genesis(), query, join);
   // Joining hides the envelope's keys. A table of one key does not need them.
   const hasKeys = options.csv ? (cursorFile?.hasKeysColumn ?? join) : join && key === undefined;
