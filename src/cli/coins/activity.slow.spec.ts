@@ -1,10 +1,9 @@
 // What `balance` says about a wallet's past and about its pending payments, against real nodes in this process.
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { run, serve } from '../../../test/support/cli-rig.js';
 import { copyBlocks, startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { isolateWalletTurns } from '../../../test/support/wallet-turns.js';
 import { walletKeyOf } from '../../client/wallets.js';
-import { PeersService } from '../../node/core/peers/peers.service.js';
 import { EXIT } from '../exit.js';
 
 isolateWalletTurns();
@@ -84,15 +83,6 @@ describe('balance', () => {
     const { out } = await node.cli('balance alice');
     expect(out).toMatch(/^alice +0 +44.99 +0 +50 +-5.01$/m);
     expect(out).toContain('alice has 44.99 left after the pending payments, and can spend it now.');
-  });
-
-  it('and pay warn while the node is catching up', async () => {
-    const { app, cli } = await startNode();
-    for (const line of ['balance bob', 'pay bob eve 1']) expect((await cli(line)).err).not.toContain('catching up');
-    const peers = app.node.app.get(PeersService);
-    const idle = peers.syncStatus();
-    vi.spyOn(peers, 'syncStatus').mockReturnValue({ ...idle, state: 'blocks', targetHeight: 900 });
-    for (const line of ['balance bob', 'pay bob eve 1']) expect((await cli(line)).err).toContain('catching up');
   });
 
   it('derives the totals for a node of version 0.7.0, and says that it has no activity', async () => {

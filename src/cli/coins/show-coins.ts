@@ -7,8 +7,6 @@ import type { NameOf } from './coin-network.js';
 /** A number is an amount in cents, and null is an unknown amount. */
 type Cell = string | number | null;
 
-export const CATCHING_UP = 'the node is still catching up, so recent payments may be missing';
-
 export interface NamedWallet extends WalletView {
   readonly name: string;
 }
