@@ -152,5 +152,8 @@ describe('sentence', () => {
   it('reports the progress of a node that is catching up', () => {
     const nodes = [on('node-1', 'a1200'), on('node-2', 'a9000')];
     expect(summarise(nodes, { height: 1200, targetHeight: 9000 })).toBe('node-1 is catching up: block 1,200 of 9,000.');
+    const behind = { height: 12, isBehind: true };
+    expect(summarise(nodes, { ...behind, targetHeight: 90 })).toBe('node-1 is behind: block 12 of 90.');
+    expect(summarise(nodes, { ...behind, targetHeight: 12 })).toMatch(/^node-1 is behind: it lacks blocks/);
   });
 });

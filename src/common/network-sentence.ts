@@ -20,7 +20,9 @@ export interface Network {
   parentOf(hash: string): string | undefined;
   /** Returns the chain work up to a block in hex, or undefined if it is not known. */
   workOf(hash: string): string | undefined;
-  readonly sync: { readonly height: number; readonly targetHeight: number } | undefined;
+  readonly sync:
+    | { readonly height: number; readonly targetHeight: number; readonly isBehind?: boolean | undefined }
+    | undefined;
   /** Whether the network was partitioned on purpose. */
   readonly isCut?: boolean;
 }
@@ -59,9 +61,10 @@ export function sentence(network: Network): Sentence {
   const aboutDown = remark('down', down, network);
   const { sync } = network;
   if (sync !== undefined && sync.targetHeight > sync.height) {
-    const text = t('state.catchingUp', { node: home.nodeId, height: sync.height, target: sync.targetHeight });
-    return append({ text, mood: 'wait' }, aboutDown);
+    const facts = { node: home.nodeId, height: sync.height, target: sync.targetHeight };
+    return append({ text: t(sync.isBehind ? 'state.behindAt' : 'state.catchingUp', facts), mood: 'wait' }, aboutDown);
   }
+  if (sync?.isBehind) return append({ text: t('state.lacksBlocks', { node: home.nodeId }), mood: 'wait' }, aboutDown);
   const highest = up.reduce((best, node) => (node.tip!.height > best.tip!.height ? node : best));
   const hasRefusal = up.some(({ tip, refused = [] }) =>
     up.some((other) => refuses({ ...tip!, refused }, other.tip!, network)),

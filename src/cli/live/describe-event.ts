@@ -32,7 +32,8 @@ export function describeEvent(event: FeedEvent, hashText: (hash: string) => stri
     case 'mining':
       return describeMining(event, hashText);
     case 'sync':
-      return event.state === 'idle' ? 'sync ended' : `sync: ${describeSyncState(event)}`;
+      if (event.state !== 'idle') return `sync: ${describeSyncState(event)}`;
+      return event.isBehind ? 'sync interrupted: the node is behind' : 'sync ended';
     case 'lab':
       return printable(event.text, MAX_TEXT);
     case 'messages':

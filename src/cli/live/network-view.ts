@@ -129,7 +129,7 @@ export class NetworkView {
       nodes: [...own, ...this.#tipsOfPeers()],
       parentOf,
       workOf: (hash) => this.blocks.get(hash)?.chainWork ?? undefined,
-      sync: sync?.state === 'blocks' ? sync : undefined,
+      sync: sync?.state === 'blocks' || sync?.isBehind ? sync : undefined,
     });
   }
 

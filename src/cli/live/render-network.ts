@@ -153,6 +153,7 @@ function stateOf({ link, reason, status, isMining }: NodeState): string {
   if (link === 'down') return `down: ${reason}`;
   if (link === 'connecting' || status === undefined) return 'connecting';
   if (status.sync.state !== 'idle') return `syncing ${percent(status.sync.progress)}`;
+  if (status.sync.isBehind) return 'behind';
   if (status.refusedBranch !== undefined) return `refuses block ${count(status.refusedBranch.height)}`;
   if (isMining) return `mining ${hashRate(status.mining.hashRate)}`;
   return status.mining.auto ? 'idle' : 'mines on demand';

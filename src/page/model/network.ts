@@ -115,7 +115,7 @@ export const fullSummary = computed((): Sentence => {
     nodes: nodeTips.value,
     parentOf: (hash) => blocks.parentOf(hash),
     workOf: (hash) => blocks.get(hash)?.chainWork,
-    sync: sync?.state === 'blocks' ? sync : undefined,
+    sync: sync?.state === 'blocks' || sync?.isBehind ? sync : undefined,
     isCut: isCut.value,
   });
 });
