@@ -37,7 +37,7 @@ const EXIT_CODES = `Exit codes:
   0    success, including a long-running command that you stop (q, Ctrl-C, SIGTERM)
   1    the node refused, a proof is invalid, nothing was found, or something failed
   2    an error in the command line or in the configuration
-  3    no node could be reached
+  3    no node could be reached, or the node is behind
   4    the chain no longer has a block that the witness signed
   5    submit --lines skipped some lines, or erase skipped a copy
   6    verify --private: the proof is valid, but the disclosure is partial
