@@ -4,7 +4,7 @@ import { shown } from '../../node/base/config/shown.js';
 import { closest } from '../../node/base/config/wording.js';
 import { prepareEntry } from '../../client/prepare-entry.js';
 import { MinichainError } from '../../client/minichain-error.js';
-import { parseWallet, shortKeyWarning, walletNamer } from '../../client/wallets.js';
+import { parseWallet, walletNamer } from '../../client/wallets.js';
 import { parseAmount } from '../../consensus/coins/amount.js';
 import { sumOf } from '../lab/in-node/share-of.js';
 
@@ -24,8 +24,6 @@ export interface Cast {
   readonly hasCoins?: boolean;
   /** The payments of the earlier steps, as `paymentName` writes them. */
   readonly payments?: ReadonlySet<string>;
-  /** Receives what is valid, but was probably meant otherwise. */
-  readonly warn?: (warning: string) => void;
 }
 
 export interface StepWallet {
@@ -131,7 +129,7 @@ export function paymentName(from: string, to: string): string {
  * Returns the schemas for the values in a step. Which node names are valid depends on which nodes are running at that
  * step.
  */
-export function kindsOf({ all, up, cheater, hasCoins = false, warn }: Cast) {
+export function kindsOf({ all, up, cheater, hasCoins = false }: Cast) {
   const known = z.string({ error: 'must be the name of a node' }).refine((name) => all.includes(name), {
     error: ({ input }) => `there is no node ${shown(input)}${suggest(String(input), all)}`,
   });
@@ -148,7 +146,13 @@ export function kindsOf({ all, up, cheater, hasCoins = false, warn }: Cast) {
       return z.NEVER;
     }
     const isPractice = read.kind === 'practice';
-    if (isPractice && read.looksLikeShortKey) warn?.(shortKeyWarning(written));
+    if (isPractice && read.looksLikeShortKey) {
+      context.addIssue({
+        code: 'custom',
+        message: 'looks like a shortened key: write all 64 hex digits, or another name',
+      });
+      return z.NEVER;
+    }
     return { text: written, key: read.key, name: isPractice ? written : walletNamer(all)(read.key), isPractice };
   });
   const names = 'must be the name of a node, or a list of names';

@@ -43,7 +43,6 @@ interface PlayOptions {
  */
 export async function playScenario(scenario: Scenario, options: PlayOptions): Promise<void> {
   const { terminal, hasLogs } = options;
-  for (const warning of scenario.warnings) terminal.stderr.write(`minichain: warning: ${warning}\n`);
   await untilStopped((signal) =>
     onStage(scenario, { terminal, hasLogs, signal }, (stage) => perform(scenario, stage, options)),
   );

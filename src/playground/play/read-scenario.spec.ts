@@ -192,11 +192,9 @@ describe('readScenario', () => {
       expect(read(`${HEAD}\nsteps = [${steps}]`).settings).toMatchObject({ MINICHAIN_COINS_ENABLED: 'true' });
     });
 
-    it('accepts public keys, and warns of a name that looks like a shortened one', () => {
+    it('accepts public keys, and refuses a name that looks like a shortened one', () => {
       const steps = `{ pay = ".5", from = "alice", to = "${walletKeyOf('bob')}" },\n{ mine = 1, to = "b11d78aa" }`;
-      expect(read(`${HEAD}\nsteps = [${steps}]`).warnings).toEqual([
-        expect.stringContaining('x.toml:4: b11d78aa looks like a shortened key'),
-      ]);
+      expect(problemsOf(steps, HEAD)).toEqual([expect.stringMatching(/^x.toml:5: to: looks like a shortened key/)]);
     });
 
     it('says how to write .5 in TOML', () => {

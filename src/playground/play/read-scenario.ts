@@ -31,8 +31,6 @@ export interface Scenario {
   /** The network parameters, as environment variables. */
   readonly settings: Terminal['env'];
   readonly steps: readonly Step[];
-  /** Each names its line. */
-  readonly warnings: readonly string[];
 }
 
 const { difficulty, retargetInterval, targetSpacingSeconds } = SECTIONS.blockchain;
@@ -91,13 +89,11 @@ export function readScenario(file: Uint8Array, source: string): Scenario {
   const up = new Set(first);
   const read: Step[] = [];
   const payments = new Set<string>();
-  const warnings = new Set<string>();
   let cheater: string | undefined;
   for (const [i, raw] of steps.entries()) {
     const path = ['steps', i];
     const running = nodeIds.filter((nodeId) => up.has(nodeId));
-    const warn = (text: string): void => void warnings.add(say(path, { key: undefined, text }));
-    const step = readStep(raw, { all: nodeIds, up: running, cheater, hasCoins: network.coins, payments, warn });
+    const step = readStep(raw, { all: nodeIds, up: running, cheater, hasCoins: network.coins, payments });
     if ('problems' in step) problems.push(...step.problems.map((problem) => say(path, problem)));
     else read.push({ ...step, line: lines.lineOf(path) });
     for (const nodeId of namedBy(raw, 'kill')) up.delete(nodeId);
@@ -112,7 +108,7 @@ export function readScenario(file: Uint8Array, source: string): Scenario {
     MINICHAIN_BLOCKCHAIN_TARGET_SPACING_SECONDS: String(network.target_spacing_seconds),
     ...(network.coins && { MINICHAIN_COINS_ENABLED: 'true' }),
   };
-  return { source, title, nodeIds, first, settings, steps: read, warnings: [...warnings] };
+  return { source, title, nodeIds, first, settings, steps: read };
 }
 
 function decode(file: Uint8Array, source: string): string {
