@@ -20,20 +20,20 @@ describe('a second input is never dropped', () => {
   });
 });
 
-describe('an option without effect gets a warning', () => {
+describe('an option without effect', () => {
   it.each([
-    ['submit x --timeout 5 --url URL', '--timeout', 0],
-    ['init - --json', '--json', 0],
-    ['play --step', '--step', 0],
-    ['play fork --show --json', '--json', 0],
-    ['peers --watch connect node-2 --url URL', '--watch', 1],
-    ['watch --url URL --node URL/nowhere', '--url', 1],
-    ['cluster --class-port 1234 --difficulty 1', '--class-port', 2],
-  ])('warns about %s', async (line, flag, code) => {
+    ['submit x --timeout 5 --url URL', '--timeout'],
+    ['init - --json', '--json'],
+    ['play --step', '--step'],
+    ['play fork --show --json', '--json'],
+    ['peers --watch connect node-2 --url URL', '--watch'],
+    ['watch --url URL --node URL/nowhere', '--url'],
+    ['cluster --class-port 1234 --difficulty 1', '--class-port'],
+  ])('is refused in %s', async (line, flag) => {
     const url = await serve({ 'POST /blocks': accept, 'GET /status': () => ({ body: STATUS }) });
     expect(await run(line.replaceAll('URL', url).split(' '))).toMatchObject({
-      code,
-      err: expect.stringContaining(`minichain: warning: ${flag} has no effect`),
+      code: 2,
+      err: expect.stringContaining(`minichain: ${flag} has no effect`),
     });
   });
 });

@@ -1,7 +1,7 @@
 // Keeps commands from dropping a part of their command line silently.
 import type { Readable } from 'node:stream';
 import { InvalidArgumentError, type Command } from 'commander';
-import type { Terminal } from './output/terminal.js';
+import { CliError, EXIT } from './exit.js';
 
 /** Services and CI jobs often inherit a pipe that stays open and empty, so a command cannot wait for its end. */
 const PEEK_MS = 200;
@@ -29,28 +29,27 @@ export function singleInput(value: string, previous: string | undefined): string
 }
 
 /**
- * Warns that an option has no effect, for each option in `flags` that the user gave. This is not an error, because
- * earlier releases accepted such command lines.
- * @param flags long option names, such as `--timeout`.
+ * @param flags long names of options that would have no effect, such as `--timeout`.
  * @param when completes the sentence "... has no effect", such as "without --wait".
+ * @throws CliError (usage) if the user gave one of them.
  */
-export function warnOfUnused(command: Command, flags: readonly string[], when: string, { stderr }: Terminal): void {
+export function checkUnused(command: Command, flags: readonly string[], when: string): void {
   for (const option of command.options) {
     const isGiven = command.getOptionValueSource(option.attributeName()) === 'cli';
     if (isGiven && flags.includes(option.long ?? '')) {
-      stderr.write(`minichain: warning: ${option.long} has no effect ${when}\n`);
+      throw new CliError(`${option.long} has no effect ${when}, so nothing was done`, EXIT.usage);
     }
   }
 }
 
 /**
- * Warns about options of the parent command that the subcommand ignores. Commander accepts them, but a subcommand reads
- * only the options that it also declares.
+ * Refuses options of the parent command that the subcommand would ignore. Commander accepts them, but a subcommand
+ * reads only the options that it also declares.
  */
-export function warnOfParentOptions(command: Command, terminal: Terminal): void {
+export function checkParentOptions(command: Command): void {
   const { parent } = command;
   if (parent === null) return;
   const own = new Set(command.options.map(({ long }) => long));
   const flags = parent.options.flatMap(({ long }) => (long === undefined || own.has(long) ? [] : long));
-  warnOfUnused(parent, flags, `with \`${parent.name()} ${command.name()}\``, terminal);
+  checkUnused(parent, flags, `with \`${parent.name()} ${command.name()}\``);
 }

@@ -8,7 +8,7 @@ import { printable, wrapped } from '../output/format.js';
 import { ask, isInteractive } from '../output/prompt.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 import type { CoinNetwork } from './coin-network.js';
-import { findWallet, type TypedWallet } from './wallet-argument.js';
+import { doubtAboutKeyFile, findWallet, type TypedWallet } from './wallet-argument.js';
 
 const RECENT_BLOCKS = 50;
 
@@ -19,13 +19,11 @@ export async function findDoubt(
   recipient: TypedWallet,
   payer?: TypedWallet,
 ): Promise<string | undefined> {
-  const { text, name, isPractice } = recipient;
-  if (isPractice && isFile(`${text}.pub`)) {
-    return `${name} is a name, and not your key file: write ${name}.pub`;
-  }
+  const aboutFile = doubtAboutKeyFile(recipient);
+  if (aboutFile !== undefined) return aboutFile;
   const named = [...practiceWallets(network.nodeIds), ...(await walletsInFolder(network)), ...(payer ? [payer] : [])];
   const doubt = doubtAboutRecipient(recipient, named);
-  if (doubt !== undefined || isPractice) return doubt;
+  if (doubt !== undefined || recipient.isPractice) return doubt;
   // The chain comes last, because it also knows a mistyped key that somebody has paid.
   return doubtAboutRecipient(recipient, [...named, ...(await walletsOnChain(client, payer))]);
 }

@@ -236,9 +236,16 @@ describe('a probable mistake', () => {
       }
     }
     expect(await api.status()).toMatchObject({ height: 3, mempool: { transactions: 0 } });
-    for (const line of ['pay alice mine 1 --yes', 'mine --to b11d78aa --yes', 'pay alice mine.pub 1']) {
-      expect(await cli(line), line).toMatchObject({ code: EXIT.ok });
+    for (const name of ['mine', 'b11d78aa']) {
+      expect(await cli(`balance ${name}`)).toMatchObject({ code: EXIT.usage, out: '' });
     }
+    const meant = ['pay alice mine 1 --yes', 'mine --to b11d78aa --yes', 'balance b11d78aa', 'pay alice mine.pub 1'];
+    for (const line of meant) expect(await cli(line), line).toMatchObject({ code: EXIT.ok });
+    writeFileSync('alice.pub', publicKeyLine(KEY));
+    expect(await cli('pay alice bob 1')).toMatchObject({
+      code: EXIT.failed,
+      err: expect.stringContaining('write ./alice'),
+    });
   });
 
   it('is recognised by a key that is pending for the payer, or in a recent block', async () => {

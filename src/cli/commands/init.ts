@@ -11,7 +11,7 @@ import { commandName } from '../npm-parent.js';
 import { wrapped } from '../output/format.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 import { settingArgument } from '../setting-argument.js';
-import { warnOfUnused } from '../unused-input.js';
+import { checkUnused } from '../unused-input.js';
 
 /** At this difficulty one core mines a block in 0.2 s. See docs/shared-log.md. */
 const DIFFICULTY = 5;
@@ -78,7 +78,7 @@ export function initCommand(terminal: Terminal): Command {
       const text = networkFile(config, members);
       const { stdout } = terminal;
       if (path === '-') {
-        warnOfUnused(command, ['--json'], 'when the file goes to standard output', terminal);
+        checkUnused(command, ['--json'], 'when the file goes to standard output');
         stdout.write(text);
         return;
       }

@@ -16,7 +16,7 @@ import { renderNetwork } from '../live/render-network.js';
 import { untilStopped } from '../live/until-stopped.js';
 import { isBareName, watchedNodes, type WatchedNode } from '../live/watched-nodes.js';
 import { hasColours, type Terminal } from '../output/terminal.js';
-import { warnOfUnused } from '../unused-input.js';
+import { checkUnused } from '../unused-input.js';
 
 const NAME_CELLS = 10;
 
@@ -41,7 +41,7 @@ export function watchCommand(terminal: Terminal): Command {
         '  minichain watch --plain | tee events.log\n  minichain watch --json | jq -c \'select(.type == "tip")\'',
     )
     .action(async ({ node: named = [], ...options }: WatchOptions, command: Command) => {
-      if (named.length > 0 && !named.some(isBareName)) warnOfUnused(command, ['--url'], 'with --node', terminal);
+      if (named.length > 0 && !named.some(isBareName)) checkUnused(command, ['--url'], 'with --node');
       const nodes = await watchedNodes(named, options, terminal);
       const isLive =
         terminal.stdout.isTTY === true && !options.plain && !options.json && terminal.env['TERM'] !== 'dumb';

@@ -6,7 +6,7 @@ import { pathExists, readInput } from '../../cli/files/files.js';
 import { commandName, endWithNpm } from '../../cli/npm-parent.js';
 import { printable, table } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
-import { warnOfUnused } from '../../cli/unused-input.js';
+import { checkUnused } from '../../cli/unused-input.js';
 import { MAX_TOML_BYTES } from '../../node/base/config/read-settings.js';
 import { suggest } from '../play/kinds.js';
 import { playScenario } from '../play/play-scenario.js';
@@ -42,9 +42,8 @@ export function playCommand(terminal: Terminal): Command {
         '  minichain play double-spend\n  minichain play double-spend --show > mine.toml\n  minichain play mine.toml',
     )
     .action(async (file: string | undefined, { show, step, messages, logs, json }: Options, command: Command) => {
-      if (file === undefined)
-        warnOfUnused(command, ['--show', '--step', '--messages', '--logs'], 'without a scenario', terminal);
-      else if (show) warnOfUnused(command, ['--step', '--messages', '--logs', '--json'], 'with --show', terminal);
+      if (file === undefined) checkUnused(command, ['--show', '--step', '--messages', '--logs'], 'without a scenario');
+      else if (show) checkUnused(command, ['--step', '--messages', '--logs', '--json'], 'with --show');
       if (file === undefined) return list(terminal, json === true);
       const path = pathOf(file);
       const bytes = await readInput({ path, stdin: terminal.stdin, what: 'the scenario', maxBytes: MAX_TOML_BYTES });
