@@ -36,7 +36,9 @@ RUN apt-get update \
  && apt-get install -y --no-install-recommends tini \
  && rm -rf /var/lib/apt/lists/* \
  && ln -s /app/scripts/minichain.mjs /usr/local/bin/minichain \
- && install -d -o 1000 -g 1000 /data
+ && install -d -o 1000 -g 1000 -m 711 /data
+# Other users may enter /data, because it is also the working directory under `docker run --user`. They can neither
+# list it nor read the database.
 # A new volume inherits the owner of its mount point. deploy/compose.members.yml mounts a volume at /founding,
 # and /private is for node.private_dir.
 RUN install -d -o 1000 -g 1000 /founding && install -d -o 1000 -g 1000 -m 700 /private

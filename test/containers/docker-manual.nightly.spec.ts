@@ -29,7 +29,7 @@ describeWithEngine('docs/docker.md', () => {
     await project.run('docker compose exec node1 minichain submit "in the backup" --wait');
     // Without peers, the entry can only come from the backup.
     await project.run('docker compose kill node2 node3');
-    await project.run(manual('restore /backup.db') + manual('node1 reindex'));
+    await project.run(manual('restore /data/backup.db') + manual('node1 reindex'));
     await expect
       .poll(() => project.run('docker compose exec node1 minichain search "the backup"'), POLL)
       .toContain('in the backup');

@@ -384,8 +384,7 @@ describe('backup and restore', () => {
       chmodSync(file, 0o440);
       const image = readFileSync(file);
       expect(await attempt()).toBeUndefined();
-      // The owner gains write access for the node. Nobody else gains any permission.
-      expect(statSync(join(target, DATABASE_FILE)).mode & 0o777).toBe(0o640);
+      expect(statSync(join(target, DATABASE_FILE)).mode & 0o777).toBe(0o600);
       expect(readFileSync(file).equals(image)).toBe(true);
       expect(restored().waiting).toEqual(acknowledged);
     });

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Logger } from '../common/logger.js';
 import { renameDurably } from '../../../common/sync-file.js';
-import { Connection, hasContent, hasDatabase, removeDatabaseFile } from './database-file.js';
+import { Connection, createDatabaseFile, hasContent, hasDatabase, removeDatabaseFile } from './database-file.js';
 import { DatabaseDamagedError, ONLY_COPY } from './storage-errors.js';
 
 /**
@@ -48,6 +48,7 @@ export function beginDatabase(file: string, key: string, log: Logger): void {
 function create(file: string): void {
   const spare = `${file}.new`;
   removeDatabaseFile(spare);
+  createDatabaseFile(spare);
   const database = new Connection(spare);
   try {
     database.pragma('journal_mode = wal');

@@ -1,4 +1,4 @@
-import { rmSync, statSync } from 'node:fs';
+import { closeSync, openSync, rmSync, statSync } from 'node:fs';
 import Sqlite from 'better-sqlite3';
 
 /**
@@ -13,6 +13,14 @@ export class Connection extends Sqlite {
     super(file, options);
     this.exec(FULL_SYNC);
   }
+}
+
+/**
+ * Creates an empty database file, by default for its owner only. SQLite would make it readable by all users. The WAL
+ * and the other companion files inherit the mode.
+ */
+export function createDatabaseFile(file: string, mode = 0o600): void {
+  closeSync(openSync(file, 'wx', mode));
 }
 
 export function limitCache(database: Sqlite.Database, kibibytes: number): void {

@@ -1,4 +1,4 @@
-import { accessSync, chmodSync, constants, createReadStream, createWriteStream, existsSync, statSync } from 'node:fs';
+import { accessSync, constants, createReadStream, createWriteStream, existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { renameDurably } from '../../../common/sync-file.js';
@@ -6,7 +6,7 @@ import { VERSION } from '../../../common/version.js';
 import { RULE_SET, ruleSetOf, type ConsensusParams, differsOnlyInFastBlocks } from '../../../consensus/params.js';
 import { BackupError, checkBackupFile, plainError, type BackupSummary } from './backup-file.js';
 import { describeCoinDifference } from './coin-schema.js';
-import { hasContent, hasDatabase, removeDatabaseFile } from './database-file.js';
+import { createDatabaseFile, hasContent, hasDatabase, removeDatabaseFile } from './database-file.js';
 import { DATABASE_FILE } from './data-files.js';
 import { lockDirectory, prepareFiles } from './database.js';
 import { keepOwner } from './keep-owner.js';
@@ -48,6 +48,7 @@ export async function restore(options: RestoreOptions): Promise<BackupSummary> {
     checkEmpty(database);
     removeDatabaseFile(spare);
     try {
+      createDatabaseFile(spare);
       await (build?.(spare) ?? copy(file, spare, onProgress));
     } catch (error) {
       throw plainError(error, spare);
@@ -69,8 +70,7 @@ async function copy(file: string, spare: string, onProgress: RestoreOptions['onP
   const total = statSync(file).size;
   let done = 0;
   const source = createReadStream(file, { highWaterMark: CHUNK_BYTES });
-  // Keep the copy private until it gets the original's permissions.
-  const target = createWriteStream(spare, { flags: 'wx', mode: 0o600 });
+  const target = createWriteStream(spare, { flags: 'r+' });
   await pipeline(
     source,
     async function* (chunks: AsyncIterable<Buffer>) {
@@ -81,8 +81,6 @@ async function copy(file: string, spare: string, onProgress: RestoreOptions['onP
     },
     target,
   );
-  // Add write permission for the owner, because the original may be read-only.
-  chmodSync(spare, statSync(file).mode | 0o600);
 }
 
 function checkSource(file: string): void {
