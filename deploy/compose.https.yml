@@ -3,7 +3,7 @@
 #   export MINICHAIN_HTTP_WRITE_TOKEN=$(openssl rand -hex 32)
 #   docker compose up -d --build
 # The first start creates an authority, one certificate for all nodes, and a read token for Prometheus. Without
-# compose.tls.yml, anyone who reaches a peer port can still read the chain.
+# compose.tls.yml, the nodes refuse to start, because anyone who reaches a peer port could read the chain.
 x-node: &node
   depends_on:
     https-files: { condition: service_completed_successfully }

@@ -16,7 +16,7 @@ describe('a hostile web page or client', () => {
   const request = ({ method = 'POST', path = '/blocks', host, body = '' }: Write): string =>
     `${method} ${path} HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
 
-  it('cannot write to any route under its own host name (DNS rebinding)', async () => {
+  it('cannot read or write under its own host name (DNS rebinding)', async () => {
     const honest = pair();
     const { httpPort: port } = honest.victim;
     const send = async (write: Write): Promise<string> => {
@@ -36,7 +36,7 @@ describe('a hostile web page or client', () => {
         expect(response).toContain('http.allowed_hosts');
       }
     }
-    expect(await send({ method: 'GET', path: '/status', host: 'evil.example' })).toMatch(/^HTTP\/1\.1 200 /);
+    expect(await send({ method: 'GET', path: '/status', host: 'evil.example' })).toMatch(/^HTTP\/1\.1 421 /);
     expect((await honest.victim.get<{ length: number }>('/chain?limit=1')).length).toBe(1);
     for (const host of [`127.0.0.1:${port}`, 'localhost', `[::1]:${port}`, '[::ffff:127.0.0.1]', 'peer1:8091', '']) {
       expect([host, (await send({ host, body: '{"data":"own"}' })).slice(9, 12)]).toEqual([host, '202']);

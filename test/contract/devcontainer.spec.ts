@@ -62,7 +62,7 @@ it('outside Codespaces, attaching starts the cluster with its default settings',
   expect(attach({}, CURL_EXIT.refused)).toEqual(['npm start']);
 });
 
-it("in Codespaces, the cluster has the lab, and accepts writes to this codespace's host name only", () => {
+it("in Codespaces, the cluster has the lab, and accepts this codespace's host name only", () => {
   const [command, ...settings] = attach(CODESPACE, CURL_EXIT.refused);
   const { lab, http, node } = firstNodeOf(settings);
   expect([command, lab.enabled]).toEqual(['npm start', true]);

@@ -95,23 +95,21 @@ describe('the page through a forwarded port', () => {
 });
 
 describe.skipIf(nginx.isMissing)(`the page behind nginx, with HTTPS and a public host name${nginx.note}`, () => {
-  it('names http.allowed_hosts before anything is pressed, until the name is allowed', async () => {
+  it('names http.allowed_hosts in place of the page, until the name is allowed', async () => {
     const settings: Record<string, string> = { LAB_ENABLED: 'true', BLOCKCHAIN_DIFFICULTY: '1' };
     const node = await NodeProcess.create('node-1', temporaryDirectory(), settings);
     await node.spawn().ready();
     onTestFinished(async () => void (await node.kill('SIGKILL')));
     const url = await startNginx(node.url);
-    const advice = `Add that name to the setting http.allowed_hosts, or start the nodes with MINICHAIN_HTTP_ALLOWED_HOSTS=${HOST}`;
-    const { page } = await visitForTest(browser, url, { path: '?learn=1' });
-    await page.locator('.learn').getByText(advice).waitFor();
-    await page.goto(url);
-    const alert = page.getByRole('alert').filter({ hasText: advice });
-    await alert.waitFor();
+    const refusal = await browser.newPage();
+    onTestFinished(() => refusal.close());
+    expect((await refusal.goto(url))?.status()).toBe(421);
+    await refusal.getByText('add it to http.allowed_hosts').waitFor();
 
     await node.kill('SIGKILL');
     settings['HTTP_ALLOWED_HOSTS'] = HOST;
     await node.spawn().ready();
-    await alert.waitFor({ state: 'detached' });
+    const { page } = await visitForTest(browser, url);
     await selectNode(page, 1);
     await button(page, 'Mine here: node-1').click();
     await page.getByText('node-1 is on block 1, without peers.').waitFor();

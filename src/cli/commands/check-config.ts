@@ -5,7 +5,7 @@ import { formatAmount } from '../../consensus/coins/amount.js';
 import type { CoinRules } from '../../consensus/coins/money.js';
 import { fileKeysOf, votersIn } from '../../consensus/membership/member-file.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
-import { tokenWarnings, openPeerPortWarning } from '../../node/base/config/access-warnings.js';
+import { tokenWarnings } from '../../node/base/config/access-warnings.js';
 import { lowOutboundWarning } from '../../node/base/config/outbound-limit.js';
 import { formatAddress, isLoopback, isWildcardHost } from '../../node/base/config/address.js';
 import { paramsOf } from '../../node/base/config/consensus-params.js';
@@ -105,7 +105,6 @@ function signingKeyWarnings({ http: { writeTokensFile: path }, node }: NodeConfi
 
 async function warningLines(config: NodeConfig): Promise<string> {
   const warnings = [
-    openPeerPortWarning(config),
     lowOutboundWarning(config),
     ...tokenWarnings(config),
     ...signerFileWarnings(config),

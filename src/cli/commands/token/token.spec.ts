@@ -92,13 +92,18 @@ it('says how to configure a token file', async () => {
   expect(await token('list')).toMatchObject({ code: 2, err: expect.stringContaining('set http.write_tokens_file') });
 });
 
-it('check-config points out tokens without a scope, and an open peer port', async () => {
+it('check-config points out tokens without a scope, and refuses read tokens with an open peer port', async () => {
   writeFileSync(file, OLD_LINES, { mode: 0o600 });
   await token('add', 'shop', '--scope', 'admin');
   Object.assign(env, { MINICHAIN_HTTP_REQUIRE_READ_TOKEN: 'true', MINICHAIN_NODE_P2P_HOST: '0.0.0.0' });
+  const refusal = { code: 2, err: expect.stringContaining('network.port_is_protected') };
+  expect(await run(['check-config'], { env })).toMatchObject(refusal);
+  expect(await run(['start'], { env })).toMatchObject(refusal);
+  expect((await token('list')).code).toBe(0);
+  env['MINICHAIN_NETWORK_PORT_IS_PROTECTED'] = 'true';
   const { code, err } = await run(['check-config'], { env });
   expect(code).toBe(0);
-  expect(err).toMatch(/^Warning: .*can read every entry.*\nWarning: the token "old" has no scope.*\n$/);
+  expect(err).toMatch(/^Warning: the token "old" has no scope.*\n$/);
 });
 
 it('names a signing key relative to the token file, and lists it', async () => {

@@ -201,10 +201,20 @@ it('ends the streams and waiting requests of a token that loses its scope, and n
   expect(events).toContain(rest.node.chain.tip.hash);
 });
 
-it.each([
-  ['0.0.0.0', true],
-  ['127.0.0.1', false],
-])('warns that peers at %s can read without mTLS: %s', async (host, isWarned) => {
-  await start({ MINICHAIN_NODE_P2P_HOST: host });
-  expect(JSON.stringify(rest.logged).includes('can read every entry')).toBe(isWarned);
+it('serves a foreign host name only to callers with a token, and to health checks and metrics', async () => {
+  await start({ MINICHAIN_HTTP_REQUIRE_READ_TOKEN: 'false', MINICHAIN_HTTP_ALLOWED_HOSTS: 'log.example.org' });
+  const status = async (path: string, host: string, token?: string): Promise<string> => {
+    const authorization = token === undefined ? '' : `Authorization: Bearer ${token}\r\n`;
+    const head = `GET ${path} HTTP/1.1\r\nHost: ${host}\r\n${authorization}Connection: close\r\n\r\n`;
+    return (await rest.raw(head)).slice(9, 12);
+  };
+  for (const path of ['/', '/chain', '/events', '/nowhere']) {
+    expect([path, await status(path, 'other.example')]).toEqual([path, '421']);
+  }
+  expect(await status('/chain', 'other.example', 'wrong')).toBe('421');
+  expect(await status('/chain', 'other.example', TOKENS.read)).toBe('200');
+  expect(await status('/chain', 'log.example.org:8091')).toBe('200');
+  for (const path of ['/health/live', '/health/ready', '/metrics']) {
+    expect([path, await status(path, 'other.example')]).toEqual([path, '200']);
+  }
 });

@@ -73,9 +73,9 @@ export class AccessGuard {
 
   /** @returns the refusal, if any. */
   #admit(request: FastifyRequest, reply: FastifyReply): HttpProblem | undefined {
+    request.refusalFor = (wanted): HttpProblem | undefined => this.#refusalFor(request, wanted);
     const operation = operationOf(request);
     if (operation === undefined) return undefined;
-    request.refusalFor = (wanted): HttpProblem | undefined => this.#refusalFor(request, wanted);
     const scope = neededScope(operation, this.settings);
     if (scope === undefined) {
       request.isOutsider = this.settings.requireReadToken && this.#identify(request, 'read') instanceof HttpProblem;

@@ -24,7 +24,7 @@ describe('REST over HTTPS', () => {
   let ca: string;
 
   beforeEach(async () => {
-    const files = await (await TestAuthority.create()).hostFiles(temporaryDirectory());
+    const files = await (await TestAuthority.create()).hostFiles(temporaryDirectory(), ['log.example.org']);
     ca = readFileSync(files.ca, 'utf8');
     app = await startRestApp({
       MINICHAIN_HTTP_TLS_CERT: files.cert,
@@ -51,6 +51,11 @@ describe('REST over HTTPS', () => {
     expect(await text(send('nonsense\r\n\r\n'))).toContain('bad-http');
     await expect(app.get('/status')).rejects.toThrow('fetch failed');
     await waitFor('no connection is open', () => open.size === 0);
+  });
+
+  it('accepts the host names in its certificate', async () => {
+    expect(await text(send(LAST.replace('localhost', 'log.example.org:8091')))).toContain('200 OK');
+    expect(await text(send(LAST.replace('localhost', 'other.example.org')))).toContain('foreign-host');
   });
 
   it('counts unfinished handshakes, and evicts them before a request in progress', async () => {

@@ -6,7 +6,6 @@ import { LogLimiter } from '../../base/common/log-limiter.js';
 import type { Logger } from '../../base/common/logger.js';
 import { operationOf } from '../../base/common/operation.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../../base/common/injection-keys.js';
-import { openPeerPortWarning } from '../../base/config/access-warnings.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { needsToken } from '../../base/config/token-file.js';
 import { EventFeed } from '../events/event-feed.js';
@@ -72,8 +71,6 @@ export class RestServer {
   async listen(app: NestFastifyApplication): Promise<void> {
     const { httpPort: port, httpHost: host } = this.config.node;
     await app.listen({ port, host, backlog: MAX_WAITING_CONNECTIONS });
-    const warning = openPeerPortWarning(this.config);
-    if (warning !== undefined) this.#log.warn(warning);
     const { total } = this.connections.open.limits;
     const { maxConnections } = this.config.http;
     if (total >= maxConnections) return;
@@ -93,9 +90,8 @@ export class RestServer {
     const labPageOrigins = labOrigins(config);
     if (!corsOrigins.includes('*')) refuseOtherOrigins(instance, [...corsOrigins, ...labPageOrigins]);
     guardAgainstPages(instance, labPageOrigins);
-    // With tokens, every write needs one, and a page under a foreign host name has none.
     if (needsToken(config.http)) new AccessGuard(tokens, config.http, clock).protect(instance);
-    else refuseForeignHosts(instance, config);
+    refuseForeignHosts(instance, config);
     useJsonBodies(adapter, bodyLimitBytes, queue);
     refuseUnknownParameters(instance);
     boundWork(instance, queue, isBoundedRead);

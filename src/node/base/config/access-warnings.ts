@@ -1,4 +1,3 @@
-import { isLoopback } from './address.js';
 import type { NodeConfig } from './node-config.js';
 import { readTokenFile, strayPunctuationWarnings } from './token-file.js';
 
@@ -14,13 +13,4 @@ export function tokenWarnings({ http }: NodeConfig): string[] {
     warnings.push(`http.write_token ${risk}: give programs their own tokens with \`minichain token add\``);
   }
   return [...strayPunctuationWarnings(tokens), ...warnings];
-}
-
-/** Returns a warning if the peer port gives away what `http.require_read_token` protects. */
-export function openPeerPortWarning({ http, network, node }: NodeConfig): string | undefined {
-  if (!http.requireReadToken || network.tls !== undefined || isLoopback(node.p2pHost)) return undefined;
-  return (
-    `reads need a token, but anyone who reaches the peer port ${node.p2pPort} can read every entry: ` +
-    'turn on mTLS with [network.tls] (see `minichain certs`)'
-  );
 }
