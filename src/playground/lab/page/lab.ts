@@ -150,8 +150,7 @@ async function checkAddress(): Promise<void> {
     (why: unknown) => why,
   );
   const code = isRefusal(error) ? error.code : undefined;
-  if (code === 'foreign-host') hostProblem.value = t('lab.foreignHost', { host });
-  else hostProblem.value = code === 'cross-origin' ? t('lab.hiddenHost') : '';
+  hostProblem.value = code === 'cross-origin' ? t('lab.hiddenHost') : '';
 }
 
 /** Reports whether the error is a response from the node rather than a network failure. */
