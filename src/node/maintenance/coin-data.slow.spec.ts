@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { accept, easyParams, openChain } from '../../../test/support/chain-builders.js';
@@ -14,14 +14,18 @@ import {
 import { changedHeader } from '../../../test/support/damage.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
+import { decodeBlock } from '../../consensus/block.js';
 import type { Unspent } from '../../consensus/coins/check-coins.js';
 import { createParams, type ConsensusParams } from '../../consensus/params.js';
+import { RuleError } from '../../consensus/rule-error.js';
 import { backUp } from '../base/storage/backup.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';
 import { Connection } from '../base/storage/database-file.js';
 import { COIN_SCHEMA, SCHEMA } from '../base/storage/migrations.js';
 import { restore } from '../base/storage/restore.js';
+import { DatabaseDamagedError } from '../base/storage/storage-errors.js';
 import type { ChainService } from '../core/chain/chain.service.js';
+import { MAX_STALL_MS } from '../core/mempool/payments/lost-blocks.js';
 import { MempoolStore } from '../core/mempool/store/mempool.store.js';
 import { checkData, type DataCheck } from './check-data.js';
 import { reindex } from './reindex.js';
@@ -176,5 +180,104 @@ describe('checkData with coins', () => {
   it('blames the block and not the ledger for a corrupt header', async () => {
     const { damaged } = await check(stoppedNode(changedHeader('height = 3')));
     expect(damaged.map(({ message }) => message)).toEqual([expect.stringMatching(/parent's header is not stored/)]);
+  });
+});
+
+describe('a corrupt row of the ledger', () => {
+  /** Alice's reward is in block 1, and the payment to bob in block 5. */
+  function prepare(sql: string) {
+    const clock = new VirtualClock();
+    const node = openChain({ params: coinParams, clock });
+    onTestFinished(() => node.close());
+    const rewards = earn(node.chain, 'alice', 4);
+    const toBob = paymentOf(['alice', 'bob', 5_000], rewards.slice(1));
+    accept(node.chain, minePaying(node.chain.tip, 'miner', [toBob]));
+    const payments = [
+      paymentOf(['alice', 'eve', 5_000], rewards),
+      paymentOf(['bob', 'eve', 5_000], outputsFor('bob', toBob)),
+    ];
+    node.database.exec(sql);
+    const faults: Error[] = [];
+    node.faults.on((fault) => faults.push(fault));
+    return { ...node, clock, faults, payments, block: minePaying(node.chain.tip, 'miner', payments) };
+  }
+
+  it.each([
+    ['amount', 'UPDATE coin_outputs SET amount_cents = 1 WHERE height = 1'],
+    ['owner', 'UPDATE coin_outputs SET owner = zeroblob(32) WHERE height = 5'],
+    ['height', 'UPDATE coin_outputs SET height = 4 WHERE height = 1'],
+    ['kind', 'UPDATE coin_outputs SET is_reward = 1 WHERE height = 5'],
+    ['block', 'UPDATE coin_outputs SET block_id = 1 << 40 WHERE height = 1'],
+    ['id', 'UPDATE coin_outputs SET id = zeroblob(32) WHERE height = 5 AND NOT is_reward'],
+    ['lost reward', 'DELETE FROM coin_outputs WHERE height = 1'],
+    ['surplus spend', 'INSERT INTO coin_spends SELECT id, position, 3, 2, id FROM coin_outputs WHERE height = 1'],
+  ])('is a fault of this node, and does not make a valid block invalid: %s', (_, sql) => {
+    const { chain, block, faults } = prepare(sql);
+    expect(() => accept(chain, block)).toThrow(DatabaseDamagedError);
+    expect(chain.validator.invalidCode(block.hash)).toBeUndefined();
+    expect(faults.map(({ message }) => message)).toEqual([expect.stringContaining('minichain reindex')]);
+  });
+
+  it('is not blamed on the peer that relays a payment', async () => {
+    const { mempool, clock, payments, faults } = prepare('UPDATE coin_outputs SET amount_cents = 1 WHERE height = 1');
+    const results = await clock.during('gossip', mempool.acceptFromPeer(payments, 'peer'));
+    expect(results.map(({ result }) => result)).toEqual(['refused', 'accepted']);
+    expect(faults).toEqual([expect.any(DatabaseDamagedError)]);
+  });
+
+  it('does not excuse an invalid block that does not depend on it', () => {
+    const { chain, payments } = prepare('UPDATE coin_outputs SET amount_cents = 1 WHERE height = 3');
+    accept(chain, minePaying(chain.tip, 'miner', payments));
+    const again = paymentOf(['alice', 'shop', 5_000], [{ ...payments[0]!.inputs[0]!, amountCents: 5_000 }]);
+    expect(() => accept(chain, minePaying(chain.tip, 'miner', [again]))).toThrow(RuleError);
+  });
+});
+
+describe('a pending payment whose input a reindex has lost', () => {
+  async function prepare() {
+    const dataDir = temporaryDirectory();
+    const old = openChain({ dataDir, params: coinParams });
+    const rewards = earn(old.chain, 'alice', 6);
+    const lost = [3, 4, 5, 6].map((height) => decodeBlock(old.chain.blocks.bytesOf(old.chain.nodeAt(height)!.hash)!));
+    const payment = paymentOf(['alice', 'bob', 1], rewards.slice(3));
+    const store = new MempoolStore(old.database);
+    store.transact(() => store.save(store.place(payment, true)));
+    old.database.exec('UPDATE blocks SET body = zeroblob(length(body)) WHERE height = 3');
+    old.close();
+    // The second reindex loses nothing, but must remember the loss of the first.
+    await reindex({ dataDir, params: coinParams });
+    for (const name of readdirSync(dataDir)) if (name.includes('before-reindex')) rmSync(join(dataDir, name));
+    await reindex({ dataDir, params: coinParams });
+
+    const clock = new VirtualClock();
+    const node = openChain({ dataDir, params: coinParams, clock });
+    onTestFinished(() => node.close());
+    const settle = (): Promise<void> => clock.until('the mempool is reconciled', () => !node.mempool.isReconciling);
+    await settle();
+    return { ...node, clock, lost, payment, settle };
+  }
+
+  it('waits for the lost blocks as long as they keep coming, and starts no mining meanwhile', async () => {
+    const { chain, mempool, clock, lost, payment, settle } = await prepare();
+    for (const block of lost) {
+      await clock.advance(MAX_STALL_MS - 1_000);
+      expect([mempool.ids(), mempool.allowedByOwnRule.hasAny]).toEqual([[payment.id], false]);
+      accept(chain, block);
+      await settle();
+    }
+    expect([mempool.payments?.select().length, mempool.allowedByOwnRule.hasAcknowledged]).toEqual([1, true]);
+  });
+
+  it('is dropped if no block comes', async () => {
+    const { mempool, clock } = await prepare();
+    await clock.advance(MAX_STALL_MS + 1_000);
+    expect(mempool.size).toBe(0);
+  });
+
+  it('is dropped once another branch has outgrown the lost one', async () => {
+    const { chain, mempool, settle } = await prepare();
+    earn(chain, 'miner', 5);
+    await settle();
+    expect(mempool.size).toBe(0);
   });
 });

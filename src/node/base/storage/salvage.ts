@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { ZERO_HASH, hashFromBytes, type Hash } from '../../../consensus/codec.js';
+import { HASH_BYTES, ZERO_HASH, hashFromBytes, type Hash } from '../../../consensus/codec.js';
 import type { CoinRules } from '../../../consensus/coins/money.js';
 import { hash256 } from '../../../consensus/hash.js';
 import { HEADER_BYTES } from '../../../consensus/header.js';
@@ -7,6 +7,7 @@ import { loadCoinRules } from './coin-schema.js';
 import { copyTables, type CopyProgress, type CopyReport } from './copy-tables.js';
 import { Connection, limitCache } from './database-file.js';
 import type { IdRange, IdRanges } from './id-ranges.js';
+import { loadLostTip, type LostTip } from './lost-tip.js';
 import { isCorruption, tryRead } from './read-corrupt.js';
 import { checkSchema } from './storage-errors.js';
 import type { Database } from './database.js';
@@ -87,6 +88,16 @@ export class Salvage {
 
   get coinRules(): CoinRules | undefined {
     return tryRead(() => loadCoinRules(this.#database));
+  }
+
+  /** The tip, or the higher one that an earlier reindex has lost and the node has not fetched yet. */
+  get highestTip(): LostTip {
+    const sql = 'SELECT height, hash FROM chain_tip LEFT JOIN blocks ON blocks.id = block_id';
+    const row = tryRead(() => this.#database.prepare<[], { height: unknown; hash: unknown }>(sql).get());
+    const height = typeof row?.height === 'number' ? row.height : this.blockCount - 1;
+    const hash = Buffer.isBuffer(row?.hash) && row.hash.length === HASH_BYTES ? hashFromBytes(row.hash) : undefined;
+    const earlier = tryRead(() => loadLostTip(this.#database));
+    return earlier !== undefined && earlier.height >= height ? earlier : { height, hash };
   }
 
   /** Approximate number of blocks, for a progress display. */

@@ -32,6 +32,11 @@ export class Draft {
     return this.#stored.get(hash)?.outcome.node ?? this.state.node(hash);
   }
 
+  /** Returns the block if this draft has stored it. */
+  block(hash: Hash): Block | undefined {
+    return this.#stored.get(hash)?.block;
+  }
+
   nodeById(id: number): BlockNode | undefined {
     return this.#byId.get(id) ?? this.state.nodeById(id);
   }

@@ -70,6 +70,10 @@ export class CoinStore {
     this.#statements = prepareStatements(database);
   }
 
+  get file(): string {
+    return this.database.name;
+  }
+
   save({ id: blockId, height }: Place, { created, spent, balances }: LedgerRows): void {
     const { insertOutput, insertSpend, insertBalance } = this.#statements;
     for (const { id, index, amountCents, owner, isReward } of created) {

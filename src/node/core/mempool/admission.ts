@@ -105,7 +105,11 @@ export class Admission {
     // Reversed, so that the first outcome counts for an entry that was sent twice.
     const outcomeOf = new Map(valid.map(({ id }, index) => [id, outcomes[index]] as const).reverse());
     for (const id of withoutRoom) outcomeOf.set(id, 'no-room');
-    return transactions.map(({ id }) => ({ id, result: broken.get(id) ?? peerResultOf(outcomeOf.get(id) ?? 'full') }));
+    const results = transactions.map(({ id }) => ({
+      id,
+      result: broken.get(id) ?? peerResultOf(outcomeOf.get(id) ?? 'full'),
+    }));
+    return this.payments.confirmBlame(transactions, results);
   }
 
   /** A user's entries start here, because EntryMaker has checked the same rules while making them. */

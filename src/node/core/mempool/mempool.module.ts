@@ -12,6 +12,7 @@ import { MempoolService } from './mempool.service.js';
 import { MiningOrder } from './order/mining-order.js';
 import { DropStore } from './payments/drop.store.js';
 import { Drops } from './payments/drops.js';
+import { LostBlocks } from './payments/lost-blocks.js';
 import { pendingPaymentsProvider, PoolPayments } from './payments/pool-payments.js';
 import { Pool } from './pool.js';
 import { EntrySelection } from './reorg/entry-selection.js';
@@ -44,6 +45,7 @@ import { PoolStorage } from './store/pool-storage.js';
     PoolPayments,
     Drops,
     DropStore,
+    LostBlocks,
     TransactionQueries,
     turnsProvider,
   ],

@@ -13,6 +13,7 @@ import { Faults } from '../../../base/common/faults.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
 import { SteppedJob } from '../../../base/common/stepped-job.js';
 import { ChainService } from '../../chain/chain.service.js';
+import { BlockDamagedError } from '../../chain/store/block-damaged-error.js';
 import { MAX_PENDING_WEIGHT, PendingPayments } from '../../coins/pending-payments.js';
 import { MempoolSpace, PEER_SHARE, RETRY_AFTER_SECONDS } from '../intake/capacity.js';
 import { MempoolEvents, MempoolFullError, type Outcome, type PeerTransactionResult } from '../mempool.events.js';
@@ -22,6 +23,7 @@ import { MempoolMetrics } from '../reports/mempool.metrics.js';
 import { MempoolStore } from '../store/mempool.store.js';
 import { PoolStorage } from '../store/pool-storage.js';
 import { Drops } from './drops.js';
+import { LostBlocks } from './lost-blocks.js';
 
 const SWEEP_RETRY_MS = 5_000;
 const RETURNING_RETRY_SECONDS = 1;
@@ -59,8 +61,10 @@ export class PoolPayments {
     private readonly drops: Drops,
     private readonly events: MempoolEvents,
     private readonly metrics: MempoolMetrics,
+    private readonly chain: ChainService,
+    private readonly lostBlocks: LostBlocks,
     @Inject(CLOCK) clock: Clock,
-    faults: Faults,
+    private readonly faults: Faults,
   ) {
     this.#sweeping = new SteppedJob({
       clock,
@@ -73,6 +77,7 @@ export class PoolPayments {
       },
       retryMs: SWEEP_RETRY_MS,
     });
+    lostBlocks.onGivenUp = (): void => this.dropInvalidSoon();
     // The process may have ended between a block and its sweep.
     this.dropInvalidSoon();
   }
@@ -99,6 +104,22 @@ export class PoolPayments {
     const payments = transactions.filter(({ id, kind }) => kind === 'payment' && !this.pool.has(id));
     this.metrics.refused.inc({ reason: 'full-for-gossip' }, payments.length);
     return new Set(payments.map(({ id }) => id));
+  }
+
+  /** Withdraws the blame for a peer's payments unless the ledger's rows behind it match their blocks. */
+  confirmBlame(transactions: readonly Transaction[], results: PeerTransactionResult[]): PeerTransactionResult[] {
+    // One payment is enough for a ban, so the others need not be confirmed.
+    const blamed = results.find(({ result }) => isPayersFault(result));
+    const payment = blamed && transactions.find(({ id }) => id === blamed.id);
+    if (payment?.kind !== 'payment') return results;
+    try {
+      this.chain.ledgerAudit?.checkRowsOf(payment.inputs);
+      return results;
+    } catch (fault) {
+      // The chain has reported a corrupt block already.
+      if (!(fault instanceof BlockDamagedError)) this.faults.report(fault as Error);
+      return results.map(({ id, result }) => ({ id, result: isPayersFault(result) ? 'refused' : result }));
+    }
   }
 
   /** Runs a commit. If it fails, the inputs that its payments have reserved are free again. */
@@ -140,7 +161,8 @@ export class PoolPayments {
   }
 
   #sweep(): void {
-    const dropped = this.pending?.sweep((payments) => this.#remove(payments)) ?? [];
+    const isChainIncomplete = this.lostBlocks.update() === 'awaited';
+    const dropped = this.pending?.sweep((payments) => this.#remove(payments), isChainIncomplete) ?? [];
     const isReopened = this.#hasTurnedAway;
     this.#hasTurnedAway = dropped.length > 0;
     this.#isSweepDue = false;
@@ -167,6 +189,7 @@ export class PoolPayments {
 
   stop(): void {
     this.#sweeping.cancel();
+    this.lostBlocks.stop();
   }
 }
 
@@ -177,5 +200,9 @@ export class PoolPayments {
 export function peerResultOf(outcome: Outcome): PeerTransactionResult['result'] {
   if (typeof outcome === 'string') return outcome;
   const { code } = outcome;
-  return code === 'bad-txns-inputs-owner' || code === 'bad-txns-in-belowout' ? code : 'refused';
+  return isPayersFault(code) ? code : 'refused';
+}
+
+function isPayersFault(code: string): code is 'bad-txns-inputs-owner' | 'bad-txns-in-belowout' {
+  return code === 'bad-txns-inputs-owner' || code === 'bad-txns-in-belowout';
 }

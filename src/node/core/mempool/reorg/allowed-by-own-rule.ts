@@ -4,6 +4,8 @@ import type { ChainService } from '../../chain/chain.service.js';
 import type { PendingPayments } from '../../coins/pending-payments.js';
 import type { Pool } from '../pool.js';
 
+const NONE: ReadonlySet<Hash> = new Set();
+
 /**
  * The pending transactions that this node may mine: all of them, unless it has a rule of its own. Those that the rule
  * refuses stay pending, because other nodes may mine them and the rule may end.
@@ -48,7 +50,10 @@ export class AllowedByOwnRule {
   /** Reports whether the rule allows one of the transactions that match. There must be one that matches. */
   #hasMatch(matches: (transaction: Poolable) => boolean): boolean {
     const mayMine = this.filter();
-    if (mayMine === undefined) return true;
-    return this.pool.select(Infinity, 1, (transaction) => matches(transaction) && mayMine(transaction)).length > 0;
+    const held = this.payments?.held ?? NONE;
+    if (mayMine === undefined && held.size === 0) return true;
+    // A miner that counted held payments would mine empty blocks without end.
+    const isMinable = (item: Poolable): boolean => !held.has(item.id) && mayMine?.(item) !== false;
+    return this.pool.select(Infinity, 1, (transaction) => matches(transaction) && isMinable(transaction)).length > 0;
   }
 }

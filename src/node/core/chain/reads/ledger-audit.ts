@@ -1,0 +1,103 @@
+// The ledger's rows have no checksum, so a corrupt row can make a valid block or payment look invalid. The node would
+// then ban an honest peer, and never accept that block. Before it does, it compares the rows behind its verdict with the
+// blocks that they name. Valid blocks and payments never get here, and the work does not depend on the chain's length.
+import { isDeepStrictEqual } from 'node:util';
+import { decodeBlock, type Block } from '../../../../consensus/block.js';
+import type { BlockNode } from '../../../../consensus/block-tree.js';
+import { outputsOf } from '../../../../consensus/coins/check-coins.js';
+import { sumOf } from '../../../../consensus/coins/money.js';
+import { nameOf, type Outpoint, type Payment } from '../../../../consensus/coins/payment.js';
+import type { RuleError } from '../../../../consensus/rule-error.js';
+import type { Transaction } from '../../../../consensus/transaction.js';
+import { DatabaseDamagedError } from '../../../base/storage/storage-errors.js';
+import type { Place } from '../../coins/coin.store.js';
+import type { Ledger } from '../../coins/ledger.js';
+import { Draft } from '../draft.js';
+import type { ChainState } from '../tree/chain-state.js';
+import type { BlockReader } from './block-reader.js';
+import type { EntryFinder } from './entry-finder.js';
+
+/** What a row says about one of the transactions of a block. */
+interface Claim {
+  readonly place: Place;
+  readonly isTrueOf: (transaction: Transaction) => boolean;
+}
+
+export class LedgerAudit {
+  constructor(
+    private readonly ledger: Ledger,
+    private readonly state: ChainState,
+    private readonly blocks: BlockReader,
+    private readonly entries: EntryFinder,
+  ) {}
+
+  /**
+   * Call this when Ledger.check() has thrown `error` for a child of `parent`.
+   * @throws DatabaseDamagedError or BlockDamagedError if this node's data is at fault.
+   */
+  checkVerdict(block: Block, parent: BlockNode, error: RuleError, draft: Draft): void {
+    const payments = block.transactions.filter((item) => item.kind === 'payment');
+    // A rule about a sum names no input, because it depends on all of them.
+    const { input: named } = error.data;
+    const isSuspect = (input: Outpoint): boolean => named === undefined || nameOf(input) === named;
+    const inputs = payments.flatMap((payment) => payment.inputs.filter(isSuspect));
+    this.checkRowsOf(inputs, draft);
+    if (error.code !== 'bad-txns-inputs-missingorspent') return;
+    const payment = payments.find((item) => item.inputs.some(isSuspect))!;
+    this.#checkNotLost(inputs[0]!, payment, parent);
+  }
+
+  /**
+   * Compares the rows that create or spend these outputs with their blocks, and reads each block once. It includes the
+   * rows of all branches, because the corrupt part of a row may be the one that names its block.
+   * @throws DatabaseDamagedError, BlockDamagedError
+   */
+  checkRowsOf(outpoints: readonly Outpoint[], draft = new Draft(this.state)): void {
+    const distinct = new Map(outpoints.map((outpoint) => [nameOf(outpoint), outpoint]));
+    const claims = distinct.values().flatMap((outpoint) => this.#claimsAbout(outpoint));
+    for (const [blockId, ofBlock] of Map.groupBy(claims, ({ place }) => place.id)) {
+      const node = blockId > 0 && blockId <= this.blocks.lastId ? draft.nodeById(blockId) : undefined;
+      if (node === undefined) throw this.#damage('the ledger has rows that no block explains');
+      const { transactions } = draft.block(node.hash) ?? decodeBlock(this.blocks.bytesOf(node.hash)!);
+      if (ofBlock.every(({ place, isTrueOf }) => place.height === node.height && transactions.some(isTrueOf))) continue;
+      throw this.#damage(`the ledger does not match block ${node.height} (${node.hash})`);
+    }
+  }
+
+  #claimsAbout(outpoint: Outpoint): Claim[] {
+    const { store } = this.ledger;
+    const creations = store.outputs(outpoint).map(({ place, value }): Claim => ({
+      place,
+      isTrueOf: (item) => item.id === value.id && isDeepStrictEqual(outputsOf(item, place.height)[value.index], value),
+    }));
+    const spends = store.spends(outpoint).map(({ place, value: spender }): Claim => ({
+      place,
+      isTrueOf: (item) =>
+        item.id === spender && item.kind === 'payment' && item.inputs.map(nameOf).includes(nameOf(outpoint)),
+    }));
+    return [...creations, ...spends];
+  }
+
+  /**
+   * A lost row names no block. The entry index still finds the payment that created the output. Rewards are not in that
+   * index, but a lost one leaves the payer's outputs short of the payer's balance.
+   */
+  #checkNotLost(input: Outpoint, { payer }: Payment, parent: BlockNode): void {
+    const coins = this.ledger.at(parent);
+    if (coins.spenderOf(input) !== undefined) return;
+    const blockIds = new Set(this.ledger.store.outputs(input).map(({ place }) => place.id));
+    const unlisted = this.entries.find(input.id, ({ id }) => !blockIds.has(id));
+    if (unlisted !== undefined && input.index < outputsOf(unlisted.transaction, unlisted.node.height).length) {
+      throw this.#damage(`the ledger lacks an output of block ${unlisted.node.height} (${unlisted.node.hash})`);
+    }
+    // One page, so that a wallet with a long history cannot keep the node busy.
+    const { outputs, next } = coins.pageOf(payer, Infinity);
+    if (next === undefined && sumOf(outputs) !== coins.balanceOf(payer)) {
+      throw this.#damage(`the ledger's outputs of ${payer.toString('hex')} do not add up to its balance`);
+    }
+  }
+
+  #damage(what: string): DatabaseDamagedError {
+    return new DatabaseDamagedError(this.ledger.store.file, what);
+  }
+}
