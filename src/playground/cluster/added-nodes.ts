@@ -1,11 +1,11 @@
-import { rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { tryListening } from '../../cli/open/check-ports.js';
 import { MAX } from '../../client/lab-limits.js';
 import { neighboursIn } from '../../client/lab-shapes.js';
 import { dialAddressOf, urlOf } from '../../node/base/config/local-url.js';
 import type { NodeConfig } from '../../node/base/config/node-config.js';
 import type { AddedNode } from '../lab/in-node/cluster-port.js';
+import type { AddedData } from './added-data.js';
 import type { ChainChange } from './chain-change.js';
 import type { Cluster } from './cluster.js';
 import { chainChanging, ClusterRefusal, clusterStopping } from './cluster-refusal.js';
@@ -16,26 +16,26 @@ import { planNode, type PlannedNode } from './plan-cluster.js';
 const MAX_PORT_OFFSET = 200;
 const MAX_PORT = 65_535;
 
+type CurrentChain = Pick<ChainChange, 'isChanging' | 'directory'>;
 type Ports = Pick<NodeConfig['node'], 'httpPort' | 'p2pPort'>;
 
 /**
  * Adds nodes to a running cluster. Each is a copy of the first node with its own id, ports and data, and knows the
- * address of one other node. The nodes and their data last until the chain changes or the cluster ends.
+ * address of one other node. The nodes last until the chain changes or the cluster ends.
  */
 export class AddedNodes {
   readonly #cluster: Cluster;
-  readonly #chain: Pick<ChainChange, 'isChanging'>;
+  readonly #chain: CurrentChain;
   readonly #shape: Pick<KeptShape, 'name'>;
-  /** The data directories of the added nodes. */
-  readonly #directories: string[] = [];
+  readonly #data: AddedData;
   /** Additions run one after another, so that two cannot choose the same ports. */
   #previous: Promise<unknown> = Promise.resolve();
 
-  constructor(cluster: Cluster, chain: Pick<ChainChange, 'isChanging'>, shape: Pick<KeptShape, 'name'>) {
+  constructor(cluster: Cluster, chain: CurrentChain, shape: Pick<KeptShape, 'name'>, data: AddedData) {
     this.#cluster = cluster;
     this.#chain = chain;
     this.#shape = shape;
-    void cluster.allEnded.then(() => this.deleteData());
+    this.#data = data;
   }
 
   /** The peer addresses of the added nodes. */
@@ -52,23 +52,12 @@ export class AddedNodes {
    * Starts `count` nodes, or none.
    * @param via the node whose address they get. By default each gets that of the last running node before it, so
    * that no node becomes a hub (see `withOutbound`).
-   * @throws ClusterRefusal, ConfigError
+   * @throws ClusterRefusal, CliError, ConfigError
    */
   add(count: number, via: string | undefined): Promise<AddedNode[]> {
     const added = this.#previous.then(() => this.#add(count, via));
     this.#previous = added.catch(() => undefined);
     return added;
-  }
-
-  /** Deletes the data of all added nodes, which must have ended. A failure only causes a warning. */
-  deleteData(): void {
-    for (const directory of this.#directories.splice(0)) {
-      try {
-        rmSync(directory, { recursive: true, force: true });
-      } catch (error) {
-        this.#cluster.print(`the data of an added node cannot be deleted: ${(error as Error).message}`);
-      }
-    }
   }
 
   async #add(count: number, viaId: string | undefined): Promise<AddedNode[]> {
@@ -88,12 +77,27 @@ export class AddedNodes {
       const neighbour = this.#neighbourOf(plan, others, running, planned.length === 0 ? viaId : undefined);
       newcomers.push({ plan, via: neighbour ?? idOf(via) });
     }
-    const directories = newcomers.map(({ plan }) => plan.config.node.dataDir).filter((path) => path !== ':memory:');
-    // A cluster that was killed has left its added nodes' data behind.
-    for (const directory of directories) rmSync(directory, { recursive: true, force: true });
-    this.#directories.push(...directories);
-    for (const { plan } of newcomers) cluster.add(plan);
+    const plans = await this.#withFolders(newcomers.map(({ plan }) => plan));
+    this.#check(count, viaId);
+    for (const plan of plans) cluster.add(plan);
     return newcomers.map(({ plan, via }) => ({ nodeId: idOf(plan), url: urlOf(plan.config), via }));
+  }
+
+  /**
+   * Gives each node a new data folder beside that of the first node.
+   * @throws CliError
+   */
+  async #withFolders(nodes: readonly PlannedNode[]): Promise<readonly PlannedNode[]> {
+    const { plans, currentPlans } = this.#cluster;
+    const { dataDir } = plans[0]!.config.node;
+    if (dataDir === ':memory:') return nodes;
+    const shared = {
+      parent: dirname(dataDir),
+      lasting: currentPlans.slice(0, plans.length),
+      labChain: this.#chain.directory,
+    };
+    const paths = await this.#data.create(nodes.map((node) => ({ ...shared, node })));
+    return nodes.map(({ configPath, env }, i) => planNode(configPath, { ...env, MINICHAIN_NODE_DATA_DIR: paths[i] }));
   }
 
   /**
@@ -147,18 +151,19 @@ export class AddedNodes {
     );
   }
 
-  /** @throws ConfigError */
+  /**
+   * Plans a node that has no data folder yet.
+   * @throws ConfigError
+   */
   #plan(others: readonly PlannedNode[], ports: Ports, via: PlannedNode): PlannedNode {
     const { configPath, env, config } = others[0]!;
-    const { dataDir } = this.#cluster.plans[0]!.config.node;
     const url = urlOf({ ...config, node: { ...config.node, ...ports } });
     return planNode(configPath, {
       ...env,
       MINICHAIN_NODE_NODE_ID: freeId(others),
       MINICHAIN_NODE_HTTP_PORT: String(ports.httpPort),
       MINICHAIN_NODE_P2P_PORT: String(ports.p2pPort),
-      // Clusters can share the parent directory. The port is free, so no running node uses a directory of this name.
-      MINICHAIN_NODE_DATA_DIR: dataDir === ':memory:' ? dataDir : join(dirname(dataDir), `added-${ports.httpPort}`),
+      MINICHAIN_NODE_DATA_DIR: ':memory:',
       MINICHAIN_NETWORK_BOOTSTRAP_NODES: dialAddressOf(via.config),
       MINICHAIN_LAB_NODES: [...config.lab.nodes, url].join(','),
     });

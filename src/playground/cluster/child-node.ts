@@ -32,6 +32,8 @@ export class ChildNode {
   /** Resolves when the process has exited and all its output has been relayed. Never rejects. */
   readonly ended: Promise<ChildEnd>;
   readonly #process: ChildProcess;
+  /** Exists while the process is paused. */
+  #waker: ChildProcess | undefined;
 
   constructor(plan: PlannedNode, launcher: string, prefix: string, terminal: Terminal) {
     const config = plan.configPath === undefined ? [] : ['--config', plan.configPath];
@@ -60,10 +62,17 @@ export class ChildNode {
   }
 
   kill(signal: NodeJS.Signals): void {
+    if (signal === 'SIGSTOP') this.#waker ??= spawnWaker(this.#process);
     if (!IS_WINDOWS || signal === 'SIGKILL') this.#process.kill(signal);
     // On Windows, every signal kills the process immediately. Close the IPC channel instead, which makes the node stop
     // itself cleanly.
     else if (signal === 'SIGTERM' && this.#process.connected) this.#process.disconnect();
+    if (signal === 'SIGCONT') this.#endWaker();
+  }
+
+  #endWaker(): void {
+    this.#waker?.kill('SIGKILL');
+    this.#waker = undefined;
   }
 
   async #run(prefix: string, terminal: Terminal): Promise<ChildEnd> {
@@ -83,9 +92,22 @@ export class ChildNode {
     };
     const relayed = Promise.all([relayLines(stdout!, prefix, terminal.stdout), relayLines(stderr!, prefix, watched)]);
     const end = await promise;
+    // The system may now give the node's process id to another program.
+    this.#endWaker();
     await relayed;
     return { ...end, errorLine: errors.reason };
   }
+}
+
+/**
+ * A paused node cannot notice that the cluster has been killed, and would hold its ports for ever. This starts a shell
+ * that resumes the node as soon as the pipe from this process closes. The node then stops like the others.
+ */
+function spawnWaker({ pid }: ChildProcess): ChildProcess {
+  const script = 'read -r line; kill -CONT "$0"';
+  const waker = spawn('/bin/sh', ['-c', script, String(pid)], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
+  // A pause works without the shell, too.
+  return waker.on('error', () => undefined);
 }
 
 /** Keeps the last lines that a process wrote to stderr, so that the reason for its exit can be reported. */

@@ -4,26 +4,30 @@ import type {
   ClusterOrder,
   ClusterRequest,
   Outcome,
-  SharedHashRate,
   ToParent,
 } from '../lab/in-node/cluster-port.js';
-import { LabSetting } from '../lab/in-node/lab-setting.js';
+import { AddedData } from './added-data.js';
 import { AddedNodes } from './added-nodes.js';
 import { ChainChange } from './chain-change.js';
 import type { Cluster } from './cluster.js';
 import { chainChanging, refusalOf } from './cluster-refusal.js';
 import { KeptFaults } from './kept-faults.js';
+import { KeptSettings } from './kept-settings.js';
 import { KeptShape } from './kept-shape.js';
+import { startNode } from './until-up.js';
 
 /** How long to wait for a node to acknowledge an order. A node that takes longer is busy, or was paused from outside. */
 const ORDER_TIMEOUT_MS = 1_500;
 
 /**
  * Starts the cluster's side of the lab. It receives lab requests from individual nodes and applies them to all nodes.
+ * @returns the data of the added nodes, which the caller must retire once all nodes have ended.
  */
-export function openLab(cluster: Cluster): void {
-  const lab = new ClusterLab(cluster);
+export function openLab(cluster: Cluster): AddedData {
+  const data = new AddedData((text) => cluster.print(text));
+  const lab = new ClusterLab(cluster, data);
   cluster.events.on('message', (nodeId, message) => lab.received(nodeId, message)).on('changed', () => lab.changed());
+  return data;
 }
 
 interface Awaited {
@@ -32,8 +36,8 @@ interface Awaited {
 }
 
 /**
- * The cluster's side of the lab. It remembers the faults, the shape and the hash rate shares, so that they also apply to a
- * node that starts later.
+ * The cluster's side of the lab. It remembers the faults, the shape, the mining and the limits, so that they also apply
+ * to a node that starts later.
  */
 class ClusterLab {
   readonly #cluster: Cluster;
@@ -43,22 +47,22 @@ class ClusterLab {
   readonly #added: AddedNodes;
   readonly #faults = new KeptFaults();
   readonly #shape: KeptShape;
-  readonly #shares = new LabSetting<SharedHashRate>();
+  readonly #settings = new KeptSettings();
   /** Id of the node that hosts a class. It is set only while the guests of that class are mining. */
   #host: string | undefined;
   #lastId = 0;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, data: AddedData) {
     this.#cluster = cluster;
     const announce = (text: string): Promise<void> => this.#order({ kind: 'news', text });
     this.#chain = new ChainChange(cluster, {
       onBegin: () => this.#endFaults(),
-      onArrival: () => this.#added.deleteData(),
+      onArrival: () => data.retire(),
       changed: () => this.changed(),
       announce,
     });
     this.#shape = new KeptShape(cluster);
-    this.#added = new AddedNodes(cluster, this.#chain, this.#shape);
+    this.#added = new AddedNodes(cluster, this.#chain, this.#shape, data);
   }
 
   /**
@@ -104,9 +108,12 @@ class ClusterLab {
     for (const order of this.#faults.ordersFor(nodeId)) this.#sendOrder(nodeId, order);
     this.#sendOrder(nodeId, { kind: 'temporary', addresses: this.#added.addresses });
     if (this.#shape.isSet) this.#sendOrder(nodeId, this.#shape.order);
-    this.#sendNodes(nodeId, true);
-    if (this.#shares.value !== undefined) this.#sendOrder(nodeId, { kind: 'shares', ...this.#shares.value });
+    // A node's share depends on which nodes run.
+    this.#sendNodes(nodeId);
     if (this.#host !== undefined) this.#sendOrder(nodeId, { kind: 'guests', areMining: true });
+    const changes = this.#settings.changesFor(nodeId);
+    if (changes.length > 0) this.#sendOrder(nodeId, { kind: 'settings', changes });
+    this.#sendNodes(nodeId, true);
   }
 
   async #respond(nodeId: string, id: number, request: ClusterRequest): Promise<void> {
@@ -147,14 +154,14 @@ class ClusterLab {
         this.#shape.set(request);
         return this.#sendShape();
       case 'shares':
-        this.#shares.set(request, request.lease);
+        this.#settings.setForAll(request);
         return this.#order(request);
-      case 'end-shares':
-        return this.#shares.set(undefined, request.lease);
+      case 'keep':
+        return this.#keep(nodeId, request);
       case 'renew':
         return this.#order({ ...request, kind: 'renew' });
       case 'end-lease':
-        this.#shares.end(request.lease);
+        this.#settings.end(request.lease);
         this.#faults.end(request.lease);
         return this.#endShape(request.lease);
       case 'guests':
@@ -164,7 +171,7 @@ class ClusterLab {
       case 'heal':
         return this.#heal('heal');
       case 'reset':
-        this.#shares.end();
+        this.#settings.end();
         await this.#endShape();
         await this.#heal('reset');
         return this.#startAll();
@@ -178,11 +185,19 @@ class ClusterLab {
     }
   }
 
+  async #keep(nodeId: string, { change, isForAll }: Extract<ClusterRequest, { kind: 'keep' }>): Promise<void> {
+    const allIds = this.#nodes().map((node) => node.nodeId);
+    if (isForAll) this.#settings.setForAll(change);
+    else this.#settings.setFor(nodeId, change, allIds);
+    this.#settings.endDesertedRace(this.#cluster.running.map(({ config }) => config.node.nodeId));
+    if (isForAll) await this.#order({ kind: 'settings', changes: [change] });
+  }
+
   /** Forgets all injected faults. Called when all nodes are stopped, because faults do not carry over to another chain. */
   #endFaults(): void {
     this.#faults.end();
     this.#shape.end();
-    this.#shares.end();
+    this.#settings.end();
     for (const timer of this.#resumes.values()) clearTimeout(timer);
     this.#resumes.clear();
   }
@@ -208,14 +223,16 @@ class ClusterLab {
   }
 
   async #startAll(): Promise<void> {
-    for (const { nodeId, state } of this.#cluster.list()) {
+    const starts = this.#cluster.list().map(async ({ nodeId, state }) => {
       if (state === 'paused') await this.#cluster.act('resume', nodeId);
-      if (state === 'ended') await this.#cluster.act('start', nodeId);
-    }
+      if (state === 'ended') await startNode(this.#cluster, nodeId);
+    });
+    await Promise.all(starts);
   }
 
   async #process({ verb, nodeId, seconds, check }: Extract<ClusterRequest, { kind: 'process' }>): Promise<void> {
     if (check) return void this.#cluster.check(verb, nodeId);
+    if (verb === 'start') return startNode(this.#cluster, nodeId);
     await this.#cluster.act(verb, nodeId);
     clearTimeout(this.#resumes.get(nodeId));
     this.#resumes.delete(nodeId);

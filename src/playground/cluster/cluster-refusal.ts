@@ -7,6 +7,7 @@ export class ClusterRefusal extends Error {
       | 'unknown-node'
       | 'running-already'
       | 'not-running'
+      | 'start-failed'
       | 'too-few-slots'
       | 'not-paused'
       | 'not-on-windows'

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { chmodSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, lstatSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { basename, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { CliError, EXIT } from '../../cli/exit.js';
 import type { Cluster, ClusterNodeView } from './cluster.js';
 import { refusalOf } from './cluster-refusal.js';
+import { startNode } from './until-up.js';
 
 const IS_WINDOWS = process.platform === 'win32';
 /**
@@ -41,8 +42,7 @@ export async function openControl(path: string, cluster: Cluster): Promise<() =>
   try {
     await listen(server, path);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE' || (await isListening(path))) throw error;
-    // Remove the stale socket of a cluster that was killed.
+    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE' || !(await isAbandoned(path))) throw error;
     rmSync(path, { force: true });
     await listen(server, path);
   }
@@ -54,6 +54,11 @@ export async function openControl(path: string, cluster: Cluster): Promise<() =>
     server.close();
     rmSync(path, { force: true });
   };
+}
+
+/** Reports whether a killed cluster has left its socket at this path. A pipe of Windows ends with its process. */
+export async function isAbandoned(path: string): Promise<boolean> {
+  return existsSync(path) && lstatSync(path).isSocket() && !(await isListening(path));
 }
 
 /**
@@ -95,7 +100,9 @@ async function serve(socket: Socket, cluster: Cluster): Promise<void> {
 async function execute(cluster: Cluster, request: ControlRequest): Promise<ControlResponse> {
   try {
     if (request.command === 'list') return { nodes: cluster.list() };
-    return { nodes: [await cluster.act(request.command, request.nodeId)] };
+    const { command, nodeId } = request;
+    await (command === 'start' ? startNode(cluster, nodeId) : cluster.act(command, nodeId));
+    return { nodes: cluster.list().filter((node) => node.nodeId === nodeId) };
   } catch (error) {
     return refusalOf(error);
   }

@@ -1,4 +1,5 @@
 import type { NodeConfig } from '../../node/base/config/node-config.js';
+import { SETTINGS } from '../../node/base/config/schema.js';
 import type { PlannedNode } from './plan-cluster.js';
 
 /**
@@ -17,6 +18,15 @@ export const RULES: Readonly<Record<string, (config: NodeConfig) => string | num
   'coins.halving_interval': ({ coins }) => (coins.enabled ? coins.halvingInterval : undefined),
   'coins.maturity': ({ coins }) => (coins.enabled ? coins.maturity : undefined),
 };
+
+/** Returns the variables that give a node these rules, whatever its file says. */
+export function ruleVariables(config: NodeConfig): Record<string, string> {
+  const pairs = SETTINGS.flatMap(({ section, key, variable }) => {
+    const value = RULES[`${section}.${key}`]?.(config);
+    return value === undefined ? [] : [[variable, String(value)] as const];
+  });
+  return Object.fromEntries(pairs);
+}
 
 const ADVICE = `Set the same value in every file. A stored chain keeps its rules, so then start
 a new one: add --fresh for a temporary chain, or --data-dir with a new folder.

@@ -177,6 +177,11 @@ export class KeptChains {
   }
 }
 
+/** Reports whether this directory has a chain of the lab that is not a lesson's. */
+export function isKeptChain(directory: string): boolean {
+  return existsSync(join(directory, FILE)) && !existsSync(join(directory, LESSON_FILE));
+}
+
 /** @throws ConfigError */
 function readSettings(path: string): NodeConfig {
   return loadConfig({ path, env: { MINICHAIN_NODE_NODE_ID: 'node' } });

@@ -29,7 +29,7 @@ export class LabRules {
     @Inject(ClusterPort) private readonly cluster: ClusterPort | undefined,
     @Inject(LOGGER) logger: Logger,
     private readonly chain: ChainService,
-    startingTip: StartingTip,
+    private readonly startingTip: StartingTip,
     feed: EventFeed,
   ) {
     if (!this.#hasMembers) this.#myRule = loadMyRule(config.node.nodeId, logger.child({ module: 'lab' }));
@@ -51,12 +51,17 @@ export class LabRules {
     };
   }
 
-  /** @throws HttpProblem */
-  setLimit({ max, fromHeight = this.chain.tip.height + 1, breakAway, lease }: LimitRequest): void {
+  /** @throws HttpProblem if this node cannot take the limit. */
+  checkLimit(request: LimitRequest): void {
     this.#checkNetwork();
-    const limit = max === null ? undefined : limitOf({ max, fromHeight, breakAway }, this.#limit.value);
+    const limit = this.#limitFor(request);
     if (limit !== undefined) this.#checkDepth(limit);
-    this.#limit.set(limit, lease);
+  }
+
+  setLimit(request: LimitRequest): void {
+    // A scenario can restart a node that had a limit as a member.
+    if (this.#hasMembers) return;
+    this.#limit.set(this.#limitFor(request), request.lease);
     this.#apply();
   }
 
@@ -67,9 +72,16 @@ export class LabRules {
     if (this.#limit.value !== before) this.#apply();
   }
 
+  #limitFor({ max, fromHeight = this.chain.tip.height + 1, breakAway }: LimitRequest): Limit | undefined {
+    return max === null ? undefined : limitOf({ max, fromHeight, breakAway }, this.#limit.value);
+  }
+
   #apply(): void {
     const limits = this.#limit.value?.rules ?? [];
-    this.chain.branches.useOwnRules(this.#myRule === undefined ? limits : [...limits, this.#myRule]);
+    const rules = this.#myRule === undefined ? limits : [...limits, this.#myRule];
+    // A node that is starting gets its limit before it chooses its first tip.
+    this.startingTip.ownRules = rules;
+    this.chain.branches.useOwnRules(rules);
   }
 
   get #hasMembers(): boolean {

@@ -134,7 +134,7 @@ describe('the lab of a node', () => {
       share: 0,
     });
     expect((await rest.post('/lab/mining', { mode: 'off' })).json.mining.share).toBeNull();
-    expect(parent.asked.at(-1)).toEqual({ kind: 'end-shares' });
+    expect(parent.asked.at(-1)).toEqual({ kind: 'keep', change: { kind: 'mining', mode: 'off' }, isForAll: false });
   });
 
   it('asks the cluster to renew a lease on all nodes', async () => {

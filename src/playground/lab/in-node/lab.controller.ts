@@ -113,7 +113,8 @@ export class LabController {
   @Administers({ isGuarded: true })
   @ApiOperation({
     summary: 'Set when and how fast this node mines',
-    description: 'Applies until POST /lab/reset or until the process exits. POST /mine works in every mode.',
+    description:
+      'Applies until POST /lab/reset or a change of chain. Without a cluster, it also ends with the process. POST /mine works in every mode.',
   })
   @ApiOkResponse(LAB)
   async mining(@Body({ schema: miningRequestSchema }) request: MiningRequest): Promise<LabView> {
@@ -127,11 +128,11 @@ export class LabController {
   @ApiOperation({
     summary: 'Make this node refuse blocks with too many entries and payments',
     description:
-      'Applies until POST /lab/reset or until the process exits. The node chooses its tip again at once. 409 `has-members` or `has-class` on such a network, and 409 `reorg-too-deep` if the node would have to undo more blocks than `max_reorg_depth` allows.',
+      'Applies until POST /lab/reset or a change of chain. Without a cluster, it also ends with the process. The node chooses its tip again at once. 409 `has-members` or `has-class` on such a network, and 409 `reorg-too-deep` if the node would have to undo more blocks than `max_reorg_depth` allows.',
   })
   @ApiOkResponse(LAB)
-  limit(@Body({ schema: limitRequestSchema }) request: LimitRequest): LabView {
-    this.lab.setLimit(request);
+  async limit(@Body({ schema: limitRequestSchema }) request: LimitRequest): Promise<LabView> {
+    await this.lab.setLimit(request);
     return this.lab.view();
   }
 
@@ -166,7 +167,7 @@ export class LabController {
   @ApiOperation({
     summary: 'Kill, stop, start, pause or resume the process of a node',
     description:
-      'A node that was killed or stopped stays down until it is started. 409 `last-node` for the last running node, 409 `no-cluster` if `minichain cluster` does not run this node.',
+      'A node that was killed or stopped stays down until it is started. A start responds when the node does, or with 409 `start-failed` and the cause. 409 `last-node` for the last running node, 409 `no-cluster` if `minichain cluster` does not run this node.',
   })
   @ApiBody({ required: false })
   @ApiOkResponse(LAB)
@@ -192,7 +193,7 @@ export class LabController {
   @ApiOperation({
     summary: 'Start new nodes, each of which knows one address',
     description:
-      'Responds when their processes have been started. The nodes and their data end with the cluster or the chain. 409 `cannot-add` names what prevents it, 409 `not-running` if `via` is down, and 409 `no-cluster` if `minichain cluster` does not run this node.',
+      'Responds when their processes have been started. The nodes end with the cluster or the chain, and another node then takes over their entries and payments. 409 `cannot-add` names what prevents it, 409 `not-running` if `via` is down, and 409 `no-cluster` if `minichain cluster` does not run this node.',
   })
   @ApiBody({ required: false })
   @ApiOkResponse(LAB)

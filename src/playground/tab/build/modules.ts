@@ -102,4 +102,5 @@ export const REPLACED: Readonly<Record<string, string>> = {
   'node/api/ops/process-metrics.ts': './process-state.ts',
   'node/base/common/long-answer-turns.ts': './process-state.ts',
   'playground/cluster/child-node.ts': './child-node.ts',
+  'playground/cluster/data-folders.ts': './data-folders.ts',
 };

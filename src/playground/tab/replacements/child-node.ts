@@ -22,7 +22,7 @@ export function setHidden(value: boolean): void {
 }
 
 /** A database in memory, which is read from a file and written back when it closes. */
-class KeptDatabase extends Connection {
+export class KeptDatabase extends Connection {
   readonly #file: string;
 
   constructor(file: string) {

@@ -1,0 +1,50 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Cluster } from './cluster.js';
+import { ClusterRefusal, clusterStopping } from './cluster-refusal.js';
+import { ownClient } from './own-client.js';
+
+/** How long to wait for a node to start. A node that takes longer is assumed to be loading a long chain. */
+const START_MS = 60_000;
+const POLL_MS = 50;
+const PROBE_MS = 1_000;
+
+/**
+ * Starts a node, and resolves when it responds.
+ * @throws ClusterRefusal, or CliError if a port is taken.
+ */
+export async function startNode(cluster: Cluster, nodeId: string): Promise<void> {
+  await cluster.act('start', nodeId);
+  const problem = await whyNotUp(cluster, [nodeId]);
+  if (cluster.isStopping) throw clusterStopping();
+  if (problem !== undefined) throw new ClusterRefusal('start-failed', problem);
+  if (await isUp(cluster, nodeId)) return;
+  const advice = 'the log of `minichain cluster` shows what it is doing';
+  throw new ClusterRefusal('start-failed', `${nodeId} has been started, but does not respond yet: ${advice}`);
+}
+
+/** Waits until all the nodes respond or are paused. If a node exits instead, resolves with the reason. */
+export async function whyNotUp(cluster: Cluster, nodeIds: readonly string[]): Promise<string | undefined> {
+  const endMs = performance.now() + START_MS;
+  let problem: string | undefined;
+  const watch = async (nodeId: string): Promise<void> => {
+    while (problem === undefined && !cluster.isStopping && performance.now() < endMs) {
+      const state = cluster.stateOf(nodeId);
+      if (state === 'ended') problem = `${nodeId} has ended ${cluster.whyEnded(nodeId)}`;
+      else if (state === 'paused' || (await isUp(cluster, nodeId, PROBE_MS))) return;
+      await sleep(POLL_MS);
+    }
+  };
+  await Promise.all(nodeIds.map(watch));
+  return problem;
+}
+
+async function isUp(cluster: Cluster, nodeId: string, timeoutMs = 5 * PROBE_MS): Promise<boolean> {
+  const node = cluster.running.find(({ config }) => config.node.nodeId === nodeId);
+  if (node === undefined) return false;
+  return ownClient(node.config)
+    .ask('GET /health/live', {}, { timeoutMs })
+    .then(
+      () => true,
+      () => false,
+    );
+}
