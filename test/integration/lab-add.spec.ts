@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -145,6 +145,29 @@ it('a cut and a delay outlast the restart of the node that applies them, until t
   await linked(2, 1, 3, 4);
 });
 
+it('a node that starts gets the mining and the limit that were set before and while it was down', async () => {
+  await lab(1, 'mining entries --hash-rate 5000');
+  await cluster.post(1, '/lab/nodes/node-2/kill');
+  expect(await lab(1, 'mining off')).toEqual({ code: 0, text: expect.not.stringContaining('missed') });
+  await lab(1, 'limit 2');
+  await lab(1, 'limit 3 --on node-1,node-3,node-4');
+  expect((await lab(1, 'start node-2')).code).toBe(0);
+  expect(await cluster.lab(2)).toMatchObject({ mining: { mode: 'off', hashRate: 5000 }, limit: { max: 2 } });
+  await cluster.post(1, '/lab/reset');
+});
+
+it('`lab start` names the mistake in a file, and ignores an edit of the rules', async () => {
+  const file = join(directory.path, 'node2.toml');
+  const text = readFileSync(file, 'utf8');
+  onTestFinished(() => writeFileSync(file, text));
+  await cluster.post(1, '/lab/nodes/node-2/kill');
+  writeFileSync(file, text.replace('threads = 1', 'threads = -1'));
+  expect(await lab(1, 'start node-2')).toEqual({ code: 1, text: expect.stringContaining('blockchain.threads') });
+  writeFileSync(file, text.replace('difficulty = 2', 'difficulty = 3'));
+  expect((await lab(1, 'start node-2')).code).toBe(0);
+  await linked(2, 1, 3, 4);
+});
+
 describe('a request to add nodes', () => {
   it('is refused as a whole if it cannot be met', async () => {
     await cluster.post(2, '/lab/nodes/node-1/kill');
@@ -195,19 +218,18 @@ describe('added nodes', () => {
     expect(await knownBy(1)).toEqual(['node-2', 'node-3']);
   });
 
-  it('start afresh after their cluster was killed, whose successor deletes nothing until then', async () => {
+  it('leave nothing behind a killed cluster, and the next start saves their entries', async () => {
     await add(1);
     await linked(4, 1, 2, 3);
     const { key } = await cluster.get<Status>(4, '/status');
-    const leftover = `added-${portOf(4)}`;
+    await cluster.post(1, '/lab/partition', { groups: [['node-4']] });
+    const { id } = (await (await cluster.post(4, '/blocks', { data: 'only here' })).json()) as { id: string };
+    // Windows refuses the pause.
+    await cluster.post(1, '/lab/nodes/node-4/pause');
     await cluster.kill();
-    const hasStopped = (): boolean =>
-      ['data1', 'data2', 'data3', leftover].every(
-        (name) => !readdirSync(join(directory.path, name)).includes('node.db-wal'),
-      );
-    await waitFor('the nodes have stopped', hasStopped, START_MS);
     cluster = await cluster.startAgain();
-    expect(addedDirectories()).toEqual([leftover]);
+    expect(addedDirectories()).toEqual([]);
+    expect(await cluster.get(1, `/transactions/${id}`)).toMatchObject({ id });
     expect(await knownBy(2)).toEqual(['node-1', 'node-3']);
     await add(1);
     await linked(4, 1, 2, 3);

@@ -1,5 +1,6 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { RELAYED_ABSENT_MS } from '../../client/lab-absence.js';
+import type { LimitInput } from '../../client/answers.js';
 import { MAX } from '../../client/lab-limits.js';
 import { readPastedNumber } from '../../common/pasted.js';
 import { shellWord } from '../../common/shell-quote.js';
@@ -17,6 +18,7 @@ import {
   hasLimit,
   isPresent,
   namesOf,
+  needsCluster,
   nodeNamed,
   reread,
   survey,
@@ -34,7 +36,7 @@ interface LimitOptions extends ClientOptions {
 const HELP = `
 A node with a limit mines only small blocks, and follows no branch with a larger
 one. It bans nobody. The limit starts above the tips of all nodes, and lasts
-until \`lab limit off\`, \`lab reset\` or the node's restart.
+until \`lab limit off\` or \`lab reset\`.
 
 A limit on some nodes is a soft fork. For a hard fork, give it to all nodes, and
 then let one break away.
@@ -81,13 +83,12 @@ async function changeLimit(max: number | 'off', given: LimitOptions, terminal: T
   }
   const found = await survey(options, terminal);
   const present = found.filter(isPresent);
+  const all = (named.size === 0 && needsCluster(found)) || undefined;
   const byDefault = max === 'off' ? present.filter(hasLimit) : present;
   const chosen = named.size === 0 ? byDefault : [...named].map((name) => presentNode(found, name));
   warnOfUnread(found, terminal);
-  await send(
-    max === 'off' ? { max: null } : await plan({ max, breakAway }, chosen, present, options, terminal),
-    chosen,
-  );
+  const limit = max === 'off' ? { max: null } : await plan({ max, breakAway }, chosen, present, options, terminal);
+  await send({ ...limit, all }, all ? [found[0]] : chosen);
 
   const nodes = await Promise.all(found.map(reread));
   const shown = nodes.filter(isPresent).find(({ name }) => name === (node ?? found[0].name));
@@ -136,7 +137,7 @@ async function plan(
 }
 
 /** @throws CliError that names the changed nodes, if any node fails. */
-async function send(body: Limit | { readonly max: null }, chosen: readonly PresentNode[]): Promise<void> {
+async function send(body: LimitInput, chosen: readonly PresentNode[]): Promise<void> {
   const outcomes = await Promise.all(
     chosen.map((node) =>
       node.client.ask('POST /lab/limit', { body }, { timeoutMs: RELAYED_ABSENT_MS }).then(
