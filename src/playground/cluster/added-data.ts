@@ -84,10 +84,11 @@ export class AddedData {
     return kept;
   }
 
-  /** Deletes all folders without a handover, because their chains are about to be deleted too. */
-  async discard(): Promise<void> {
+  /** Deletes the folders in `parent` without a handover, because their chains are about to be deleted too. */
+  async discard(parent: string): Promise<void> {
     await this.#retiring;
-    for (const folder of [...this.#folders.splice(0), ...this.#kept.splice(0)]) await this.#delete(folder);
+    const folders = [...this.#folders.splice(0), ...this.#kept];
+    for (const folder of folders) if (dirname(folder.path) === parent) await this.#delete(folder);
   }
 
   async #retire(): Promise<string[]> {

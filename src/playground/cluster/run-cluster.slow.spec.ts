@@ -158,8 +158,12 @@ describe('runCluster', () => {
     ] as const) {
       await expect(askCluster(controlPath, { command, nodeId })).rejects.toThrow(`(${code})`);
     }
-    const [started] = await askCluster(controlPath, { command: 'start', nodeId: 'n2' });
-    expect(started).toMatchObject({ nodeId: 'n2', state: 'running', end: null });
+    await expect(askCluster(controlPath, { command: 'start', nodeId: 'n2' })).rejects.toThrow(
+      'n2 has ended (exit code 7): Error: no luck (start-failed)',
+    );
+    await askCluster(controlPath, { command: 'kill', nodeId: 'n3' });
+    const [started] = await askCluster(controlPath, { command: 'start', nodeId: 'n3' });
+    expect(started).toMatchObject({ nodeId: 'n3', state: 'running', end: null });
     await vi.waitFor(() => expect(err.match(/^n2 \| channel true$/gm)).toHaveLength(2), { timeout: 120_000 });
     signals.emit('SIGTERM');
     await cluster;
