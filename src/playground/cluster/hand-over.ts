@@ -3,7 +3,6 @@
 // node, the heir, which passes them on when it next runs. As in a reorganisation, they may exceed the mempool's limits.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pino } from 'pino';
-import { plural } from '../../common/words.js';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import { decodeBlock } from '../../consensus/block.js';
 import type { Hash } from '../../consensus/codec.js';
@@ -52,7 +51,7 @@ export async function handOver(
   const heirs: StoppedNode[] = [];
   try {
     let missing: Poolable[] | undefined;
-    let problem = 'no other node has data of its chain';
+    let problem = 'no lasting node has the data of its chain';
     for (const data of lasting) {
       const node = await StoppedNode.open(data, params, endMs).catch((error: unknown) => {
         problem = (error as Error).message;
@@ -63,9 +62,8 @@ export async function handOver(
       if (missing.length === 0) return undefined;
     }
     if (missing !== undefined) return bequeath(source, heirs.reduce(furtherOf), missing);
-    const { length } = source.transactionsBeyond(undefined);
-    if (length === 0) return undefined;
-    throw new Error(`${plural(length, 'entry or payment', 'entries or payments')} found no node: ${problem}`);
+    if (source.transactionsBeyond(undefined).length === 0) return undefined;
+    throw new Error(problem);
   } finally {
     for (const node of [source, ...heirs]) node.close();
   }
