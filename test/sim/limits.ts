@@ -44,7 +44,8 @@ class Referee {
     this.#demands.set(name, demandsOf(limit, this.#demands.get(name)));
     if (limit !== undefined) this.net.forgetWork(name);
     const { tip } = node.chain;
-    node.app.get(LabService).setLimit(limit ?? { max: null, breakAway: false });
+    // Without a cluster, the limit applies before the call returns.
+    void node.app.get(LabService).setLimit(limit ?? { max: null, breakAway: false });
     if (node.chain.tip !== tip) this.net.count(`tips moved by ${limit === undefined ? 'lifting' : 'setting'} a limit`);
     this.checkChoice(node);
   }
