@@ -5,13 +5,14 @@ import { removableDirectory } from '../../../test/support/removable-directory.js
 import { createFreshFolder, deleteAbandonedFreshFolders, deleteFreshFolder } from './fresh-folder.js';
 
 it("deletes a killed cluster's temporary chains, but no running cluster's and no other folder", () => {
-  const { path, remove } = removableDirectory();
+  const directory = removableDirectory();
+  const { path } = directory;
   for (const name of ['TMPDIR', 'TEMP']) vi.stubEnv(name, path);
   const running = createFreshFolder();
   onTestFinished(() => {
     vi.unstubAllEnvs();
     deleteFreshFolder(running);
-    remove();
+    directory.remove();
   });
   mkdirSync(join(path, 'minichain-other'));
   cpSync(running.path, join(path, 'minichain-killed'), {
