@@ -116,7 +116,7 @@ export class AddedData {
     const heirs = lasting.map((node) => ({ ...node, dataDir: resolve(parent, node.dataDir) }));
     const params = paramsOf(parseConfig({ env: { ...rules, MINICHAIN_NODE_NODE_ID: nodeId } }));
     // Loaded lazily, because it needs much of a node's code.
-    const { handOver } = await import('./hand-over.js');
+    const { handOver } = await import('../../node/maintenance/hand-over.js');
     const result = await handOver({ nodeId, dataDir: path }, heirs, params);
     if (result === undefined) return;
     const { heirId, handed, stranded, lost } = result;

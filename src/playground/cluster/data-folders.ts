@@ -4,10 +4,7 @@ import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync,
 import { dirname, join } from 'node:path';
 import { unwritable } from '../../cli/files/out-file.js';
 import { makeDirectory } from '../../common/make-directory.js';
-import type { Logger } from '../../node/base/common/logger.js';
-import { DATA_FILES, DATABASE_FILE } from '../../node/base/storage/data-files.js';
-import { hasDatabase } from '../../node/base/storage/database-file.js';
-import { openDatabase, type Database } from '../../node/base/storage/database.js';
+import { DATA_FILES } from '../../node/base/storage/data-files.js';
 import { tryLock, type FileLock } from '../../node/base/storage/file-lock.js';
 
 const RECORD_FILE = 'cluster.json';
@@ -69,14 +66,6 @@ export function deleteNodeFolder(folder: OwnFolder): boolean {
   if (readdirSync(folder.path).length > 0) return false;
   rmdirSync(folder.path);
   return true;
-}
-
-/**
- * Opens the database of a node that has ended. Returns undefined if it has none.
- * @throws see openDatabase.
- */
-export function openStoppedNode(dataDir: string, log: Logger): Database | undefined {
-  return hasDatabase(join(dataDir, DATABASE_FILE)) ? openDatabase(dataDir, log) : undefined;
 }
 
 function adopt(path: string): OwnFolder | undefined {

@@ -1,7 +1,9 @@
-// Replaces cluster/data-folders.ts. The tab has one cluster, and none of its files outlasts it.
+// Replaces cluster/data-folders.ts and node/maintenance/open-existing.ts. The tab has one cluster, and none of its files
+// outlasts it.
 import { join } from 'node:path';
 import { DATABASE_FILE } from '../../../node/base/storage/data-files.js';
 import { adoptDatabase } from '../../../node/base/storage/database.js';
+import type * as existing from '../../../node/maintenance/open-existing.js';
 import type * as original from '../../cluster/data-folders.js';
 import { KeptDatabase } from './child-node.js';
 import { existsSync, rmSync } from './fs.js';
@@ -19,7 +21,7 @@ export const deleteNodeFolder: typeof original.deleteNodeFolder = ({ path }) => 
   return true;
 };
 
-export const openStoppedNode: typeof original.openStoppedNode = (dataDir, log) => {
+export const openExistingDatabase: typeof existing.openExistingDatabase = (dataDir, log) => {
   const file = join(dataDir, DATABASE_FILE);
   return existsSync(file) ? adoptDatabase(new KeptDatabase(file), log) : undefined;
 };

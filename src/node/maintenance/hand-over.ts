@@ -1,4 +1,4 @@
-// Saves what only an added node has, before its data is deleted. This works on the databases of nodes that have ended,
+// Saves what only a temporary node has, before its data is deleted. This works on the databases of nodes that have ended,
 // so it does not matter whether a node was killed, paused or cut off. The transactions join the mempool of one lasting
 // node, the heir, which passes them on when it next runs. As in a reorganisation, they may exceed the mempool's limits.
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,13 +8,13 @@ import { decodeBlock } from '../../consensus/block.js';
 import type { Hash } from '../../consensus/codec.js';
 import type { ConsensusParams } from '../../consensus/params.js';
 import { isPoolable, type Poolable } from '../../consensus/transaction.js';
-import type { Database } from '../../node/base/storage/database.js';
-import { DataDirInUseError } from '../../node/base/storage/storage-errors.js';
-import type { ChainService } from '../../node/core/chain/chain.service.js';
-import { PendingPayments } from '../../node/core/coins/pending-payments.js';
-import { MempoolStore } from '../../node/core/mempool/store/mempool.store.js';
-import { offlineChain } from '../../node/maintenance/offline-chain.js';
-import { openStoppedNode } from './data-folders.js';
+import type { Database } from '../base/storage/database.js';
+import { DataDirInUseError } from '../base/storage/storage-errors.js';
+import type { ChainService } from '../core/chain/chain.service.js';
+import { PendingPayments } from '../core/coins/pending-payments.js';
+import { MempoolStore } from '../core/mempool/store/mempool.store.js';
+import { offlineChain } from './offline-chain.js';
+import { openExistingDatabase } from './open-existing.js';
 
 /** The nodes of a cluster that was just killed may still be stopping. */
 const LOCK_TIMEOUT_MS = 10_000;
@@ -113,7 +113,7 @@ class StoppedNode {
     for (;;) {
       let database: Database | undefined;
       try {
-        database = openStoppedNode(data.dataDir, log);
+        database = openExistingDatabase(data.dataDir, log);
         return database && new StoppedNode(data.nodeId, await offlineChain(database, params, log), database);
       } catch (error) {
         database?.close();
