@@ -2,6 +2,7 @@ import pino from 'pino';
 import { Registry } from 'prom-client';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { DatabaseDamagedError } from '../../base/storage/storage-errors.js';
 import { BlockDamagedError } from '../../core/chain/store/block-damaged-error.js';
 import { ChainEvents } from '../../core/chain/chain.events.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
@@ -121,6 +122,12 @@ describe('HealthService', () => {
     expect(health.reasons()).toEqual(['storage: the last write failed: database or disk is full']);
     storeBlock();
     expect(health.reasons()).toEqual([]);
+  });
+
+  it('does not call a corrupt database a failed write', () => {
+    health.setReady('listening', true);
+    faults.report(new DatabaseDamagedError('node.db', 'a row is wrong'));
+    expect(health.reasons()).toEqual([expect.stringMatching(/^storage: database node.db is corrupt: .*reindex/)]);
   });
 
   it('becomes ready again half a minute after the last fault, even without traffic', async () => {

@@ -3,6 +3,7 @@ import type { Clock } from '../../base/common/clock.js';
 import type { Service } from '../../base/common/lifecycle.js';
 import { Faults, TransientFault } from '../../base/common/faults.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
+import { DatabaseDamagedError } from '../../base/storage/storage-errors.js';
 import { BlockDamagedError } from '../../core/chain/store/block-damaged-error.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import { Warnings } from '../../base/common/warnings.js';
@@ -87,7 +88,8 @@ export class HealthService implements Service {
     // for being unready.
     if (error instanceof BlockDamagedError || error instanceof TransientFault) return;
     this.#faultMs = this.clock.monotonicMs();
-    this.setReady('storage', false, `the last write failed: ${error.message}`);
+    const detail = error instanceof DatabaseDamagedError ? error.message : `the last write failed: ${error.message}`;
+    this.setReady('storage', false, detail);
   }
 
   /** Returns the reasons why the node is not ready, each as "reason: detail". Probes the database at most every 5 s. */
