@@ -210,6 +210,7 @@ describe('a corrupt row of the ledger', () => {
     ['block', 'UPDATE coin_outputs SET block_id = 1 << 40 WHERE height = 1'],
     ['id', 'UPDATE coin_outputs SET id = zeroblob(32) WHERE height = 5 AND NOT is_reward'],
     ['lost reward', 'DELETE FROM coin_outputs WHERE height = 1'],
+    ['id of a reward', "UPDATE coin_outputs SET id = unhex('0000' || substr(hex(id), 5)) WHERE height = 1"],
     ['surplus spend', 'INSERT INTO coin_spends SELECT id, position, 3, 2, id FROM coin_outputs WHERE height = 1'],
   ])('is a fault of this node, and does not make a valid block invalid: %s', (_, sql) => {
     const { chain, block, faults } = prepare(sql);
@@ -218,12 +219,39 @@ describe('a corrupt row of the ledger', () => {
     expect(faults.map(({ message }) => message)).toEqual([expect.stringContaining('minichain reindex')]);
   });
 
+  it('is a fault of this node if the table has lost a reward that the index still lists', () => {
+    const { chain, database, block } = prepare('');
+    // SQLite does not update an index that is missing from the schema.
+    database.unsafeMode().exec(`
+      CREATE TEMP TABLE hidden AS SELECT * FROM main.sqlite_schema WHERE name = 'coin_outputs_by_owner';
+      PRAGMA writable_schema = ON;
+      DELETE FROM main.sqlite_schema WHERE name = 'coin_outputs_by_owner';
+      PRAGMA writable_schema = RESET;
+      DELETE FROM coin_outputs WHERE height = 1;
+      PRAGMA writable_schema = ON;
+      INSERT INTO main.sqlite_schema SELECT * FROM hidden;
+      PRAGMA writable_schema = RESET`);
+    expect(() => accept(chain, block)).toThrow(/index by owner/);
+  });
+
   it('is not blamed on the peer that relays a payment', async () => {
     const { mempool, clock, payments, faults } = prepare('UPDATE coin_outputs SET amount_cents = 1 WHERE height = 1');
     const results = await clock.during('gossip', mempool.acceptFromPeer(payments, 'peer'));
     expect(results.map(({ result }) => result)).toEqual(['refused', 'accepted']);
     expect(faults).toEqual([expect.any(DatabaseDamagedError)]);
   });
+
+  it.each(['UPDATE coin_outputs SET amount_cents = 1 WHERE height = 1', 'DELETE FROM coin_outputs WHERE height = 1'])(
+    'does not get a pending payment dropped: %s',
+    async (sql) => {
+      const { chain, mempool, database, clock, payments, faults } = prepare('');
+      await clock.during('gossip', mempool.acceptFromPeer(payments, 'peer'));
+      database.exec(sql);
+      earn(chain, 'miner', 1);
+      await clock.until('the mempool is reconciled', () => !mempool.isReconciling);
+      expect([mempool.size, faults]).toEqual([2, [expect.any(DatabaseDamagedError)]]);
+    },
+  );
 
   it('does not excuse an invalid block that does not depend on it', () => {
     const { chain, payments } = prepare('UPDATE coin_outputs SET amount_cents = 1 WHERE height = 3');

@@ -4,6 +4,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { decodeBlock, type Block } from '../../../../consensus/block.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
+import type { Hash } from '../../../../consensus/codec.js';
 import { outputsOf } from '../../../../consensus/coins/check-coins.js';
 import { sumOf } from '../../../../consensus/coins/money.js';
 import { nameOf, type Outpoint, type Payment } from '../../../../consensus/coins/payment.js';
@@ -44,7 +45,19 @@ export class LedgerAudit {
     this.checkRowsOf(inputs, draft);
     if (error.code !== 'bad-txns-inputs-missingorspent') return;
     const payment = payments.find((item) => item.inputs.some(isSuspect))!;
-    this.#checkNotLost(inputs[0]!, payment, parent);
+    this.#checkNotLost(inputs[0]!, payment, parent, draft);
+  }
+
+  /**
+   * Call this before dropping pending payments that seem invalid on the tip.
+   * @throws DatabaseDamagedError or BlockDamagedError if this node's data is at fault.
+   */
+  checkDrop(payments: readonly Payment[], tip: BlockNode, isPending: (id: Hash) => boolean): void {
+    this.checkRowsOf(payments.flatMap(({ inputs }) => inputs));
+    for (const payment of payments) {
+      const missing = payment.inputs.find((input) => !isPending(input.id) && this.ledger.output(input) === undefined);
+      if (missing !== undefined) this.#checkNotLost(missing, payment, tip);
+    }
   }
 
   /**
@@ -80,9 +93,9 @@ export class LedgerAudit {
 
   /**
    * A lost row names no block. The entry index still finds the payment that created the output. Rewards are not in that
-   * index, but a lost one leaves the payer's outputs short of the payer's balance.
+   * index, but a lost one is among the payer's outputs under a damaged id, or leaves them short of the payer's balance.
    */
-  #checkNotLost(input: Outpoint, { payer }: Payment, parent: BlockNode): void {
+  #checkNotLost(input: Outpoint, { payer }: Payment, parent: BlockNode, draft?: Draft): void {
     const coins = this.ledger.at(parent);
     if (coins.spenderOf(input) !== undefined) return;
     const blockIds = new Set(this.ledger.store.outputs(input).map(({ place }) => place.id));
@@ -92,6 +105,11 @@ export class LedgerAudit {
     }
     // One page, so that a wallet with a long history cannot keep the node busy.
     const { outputs, next } = coins.pageOf(payer, Infinity);
+    const similar = outputs.filter(({ id }) => isSimilar(id, input.id));
+    this.checkRowsOf(similar, draft);
+    if (similar.some((output) => this.ledger.output(output) === undefined)) {
+      throw this.#damage("the ledger's index by owner lists an output that the ledger lacks");
+    }
     if (next === undefined && sumOf(outputs) !== coins.balanceOf(payer)) {
       throw this.#damage(`the ledger's outputs of ${payer.toString('hex')} do not add up to its balance`);
     }
@@ -100,4 +118,10 @@ export class LedgerAudit {
   #damage(what: string): DatabaseDamagedError {
     return new DatabaseDamagedError(this.ledger.store.file, what);
   }
+}
+
+/** Different hashes never share a half, unless one is a damaged copy of the other. */
+function isSimilar(a: Hash, b: Hash): boolean {
+  const half = a.length / 2;
+  return a.startsWith(b.slice(0, half)) || a.endsWith(b.slice(half));
 }

@@ -13,8 +13,9 @@ import { Faults } from '../../../base/common/faults.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
 import { SteppedJob } from '../../../base/common/stepped-job.js';
 import { ChainService } from '../../chain/chain.service.js';
+import type { LedgerAudit } from '../../chain/reads/ledger-audit.js';
 import { BlockDamagedError } from '../../chain/store/block-damaged-error.js';
-import { MAX_PENDING_WEIGHT, PendingPayments } from '../../coins/pending-payments.js';
+import { MAX_PENDING_WEIGHT, PendingPayments, type Refusal } from '../../coins/pending-payments.js';
 import { MempoolSpace, PEER_SHARE, RETRY_AFTER_SECONDS } from '../intake/capacity.js';
 import { MempoolEvents, MempoolFullError, type Outcome, type PeerTransactionResult } from '../mempool.events.js';
 import { Pool } from '../pool.js';
@@ -112,13 +113,18 @@ export class PoolPayments {
     const blamed = results.find(({ result }) => isPayersFault(result));
     const payment = blamed && transactions.find(({ id }) => id === blamed.id);
     if (payment?.kind !== 'payment') return results;
+    if (this.#passesAudit((audit) => audit.checkRowsOf(payment.inputs))) return results;
+    return results.map(({ id, result }) => ({ id, result: isPayersFault(result) ? 'refused' : result }));
+  }
+
+  #passesAudit(check: (audit: LedgerAudit) => void): boolean {
     try {
-      this.chain.ledgerAudit?.checkRowsOf(payment.inputs);
-      return results;
+      if (this.chain.ledgerAudit !== undefined) check(this.chain.ledgerAudit);
+      return true;
     } catch (fault) {
       // The chain has reported a corrupt block already.
       if (!(fault instanceof BlockDamagedError)) this.faults.report(fault as Error);
-      return results.map(({ id, result }) => ({ id, result: isPayersFault(result) ? 'refused' : result }));
+      return false;
     }
   }
 
@@ -161,8 +167,11 @@ export class PoolPayments {
   }
 
   #sweep(): void {
-    const isChainIncomplete = this.lostBlocks.update() === 'awaited';
-    const dropped = this.pending?.sweep((payments) => this.#remove(payments), isChainIncomplete) ?? [];
+    const dropped =
+      this.pending?.sweep(
+        (payments) => this.#remove(payments),
+        (invalid) => this.#chooseDrops(invalid),
+      ) ?? [];
     const isReopened = this.#hasTurnedAway;
     this.#hasTurnedAway = dropped.length > 0;
     this.#isSweepDue = false;
@@ -174,6 +183,16 @@ export class PoolPayments {
     if (ids.length > 0) this.events.emit('dropped', ids);
     if (isReopened) this.events.emit('reopened', undefined);
     this.events.emit('reconciled', undefined);
+  }
+
+  /** Leaves out the payments that may look invalid only because this node has lost blocks or has a corrupt ledger. */
+  #chooseDrops(invalid: ReadonlyMap<Payment, Refusal>): Payment[] {
+    const isChainIncomplete = this.lostBlocks.update() === 'awaited';
+    const payments = [...invalid].flatMap(([payment, { conflictsWith }]) =>
+      isChainIncomplete && conflictsWith === undefined ? [] : payment,
+    );
+    const isPending = (id: Hash): boolean => this.pool.has(id);
+    return this.#passesAudit((audit) => audit.checkDrop(payments, this.chain.tip, isPending)) ? payments : [];
   }
 
   /** The write need not be synced, because the sweep after a restart would drop the same payments. */
