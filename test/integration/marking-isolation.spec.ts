@@ -87,6 +87,20 @@ sys.exit("<%s: %s>" % (os.path.basename(sys.prefix), " ".join(name for name in a
     );
   });
 
+  it('imports the packages of `pip install --user`, and sees nothing beside them', async () => {
+    const home = temporaryDirectory();
+    const env = { HOME: home };
+    const options = { env: { ...process.env, ...env }, encoding: 'utf8' } as const;
+    const site = execFileSync('python3', ['-m', 'site', '--user-site'], options).trim();
+    put(join(site, 'course_tools.py'), 'NAME = "tools"');
+    const notes = JSON.stringify(put(join(home, '.local/share/notes.txt'), 'secret'));
+    put(
+      join(home, 'class/ada/selfish.py'),
+      `import course_tools, os, sys\nsys.exit("<%s %s>" % (course_tools.NAME, os.path.exists(${notes})))`,
+    );
+    expect((await markAll(home, env)).text).toContain('<tools False>');
+  });
+
   it('is not marked if its isolation fails', async () => {
     const home = temporaryDirectory();
     put(join(home, 'class/ada/selfish.py'), 'pass');

@@ -1,6 +1,6 @@
 // Finds the installed software that an isolated program may read.
 import { spawnSync } from 'node:child_process';
-import { globSync, realpathSync } from 'node:fs';
+import { existsSync, globSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ignoringErrors } from './processes.js';
 
@@ -37,6 +37,9 @@ const INTERPRETERS = [
   },
 ] as const;
 
+/** Prints the base folder of `pip install --user`, and the folder of its packages, if this Python uses them. */
+const USER_PACKAGES = 'import site; site.ENABLE_USER_SITE and print(site.USER_BASE, site.USER_SITE, sep="\\n")';
+
 export interface Software {
   readonly paths: readonly string[];
   /** The variables that the software needs. */
@@ -62,11 +65,19 @@ export function findSoftware(env: Environment): Software {
     '/usr/bin',
     '/bin',
   ];
+  const packages = userPackages(env);
   return {
-    paths: [...globSync(SYSTEM), ...executables.flatMap((file) => installationOf(file, home))],
-    env: { PATH: [...new Set(folders)].join(':'), LANG: 'C.UTF-8' },
+    paths: [...globSync(SYSTEM), ...executables.flatMap((file) => installationOf(file, home)), ...packages.paths],
+    env: { PATH: [...new Set(folders)].join(':'), LANG: 'C.UTF-8', ...packages.env },
     checks: found.map(({ command }) => command),
   };
+}
+
+function userPackages(env: Environment): Pick<Software, 'paths' | 'env'> {
+  const { status, stdout } = spawnSync('python3', ['-c', USER_PACKAGES], { env, cwd: '/', encoding: 'utf8' });
+  const [base, site] = status === 0 ? (stdout.match(/^\/.*/gm) ?? []) : [];
+  if (base === undefined || site === undefined || !existsSync(site)) return { paths: [], env: {} };
+  return { paths: [realpathSync(site)], env: { PYTHONUSERBASE: realpathSync(base) } };
 }
 
 function installationOf(executable: string, home: string): string[] {
