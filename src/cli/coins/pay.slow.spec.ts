@@ -242,10 +242,13 @@ describe('a probable mistake', () => {
     const meant = ['pay alice mine 1 --yes', 'mine --to b11d78aa --yes', 'balance b11d78aa', 'pay alice mine.pub 1'];
     for (const line of meant) expect(await cli(line), line).toMatchObject({ code: EXIT.ok });
     writeFileSync('alice.pub', publicKeyLine(KEY));
-    expect(await cli('pay alice bob 1')).toMatchObject({
-      code: EXIT.failed,
-      err: expect.stringContaining('write ./alice'),
-    });
+    // The second payment is more than the practice wallet has.
+    for (const amount of [1, 1_000]) {
+      expect(await cli(`pay alice bob ${amount}`)).toMatchObject({
+        code: EXIT.failed,
+        err: expect.stringContaining('write ./alice'),
+      });
+    }
   });
 
   it('is recognised by a key that is pending for the payer, or in a recent block', async () => {
