@@ -16,7 +16,7 @@
  * - `bad-query`, `not-proven`, `other-history`: see `proveHistory`.
  * - `bad-key`, `bad-genesis`: `signEntry` or `pay` cannot sign with this key or genesis hash.
  * - `bad-wallet`, `bad-amount`, `insufficient-funds`, `too-many-inputs`, `payment-known`: see `pay`.
- * - `payment-prepared`: see `preparePayment`.
+ * - `payment-prepared`, `node-behind`: see `preparePayment`.
  * - `doubtful-recipient`, `high-fee`: the order is probably a mistake, and needs the option `force`.
  * - `witness-statement`: the text is reserved for witnesses or members, and was not signed.
  * - `bad-position`, `position-gone`: the position given to `follow` is invalid, or its chain no longer exists.
@@ -48,6 +48,7 @@ export type ClientCode =
   | 'too-many-inputs'
   | 'payment-known'
   | 'payment-prepared'
+  | 'node-behind'
   | 'doubtful-recipient'
   | 'high-fee'
   | 'witness-statement'

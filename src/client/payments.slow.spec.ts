@@ -55,6 +55,12 @@ describe('pay', () => {
     expect(await client.balance('carol')).toMatchObject({ immatureCents: 5_001 });
   });
 
+  it('pays a key through a proxy that does not publish /peers', async () => {
+    const proxied: Fetch = (url, init) => fetch(url.replace('/peers', '/hidden'), init);
+    const client = new MinichainClient((await start()).url, { fetch: proxied });
+    expect(await client.pay({ ...ORDER, to: OWN_KEY.toString('hex') })).toMatchObject({ status: 'pending' });
+  });
+
   it('warns once of a misspelt fee, and pays the default', async () => {
     const warnings: string[] = [];
     const client = new MinichainClient((await start()).url, { onWarning: (warning) => void warnings.push(warning) });

@@ -39,9 +39,11 @@ it('commands whose answer would be false wait, and then fail without output', as
     ...[`tx ${UNKNOWN}`, `tx ${pending}`, 'tx abababab', `proof ${UNKNOWN}`, `export ${UNKNOWN}`],
     ...['block 7', 'search nowhere'],
   ];
+  const paying = client.pay({ from: 'bob', to: 'eve', amountCents: 1 }).catch((error: unknown) => error);
   const results = await Promise.all(lines.map(async (line) => ({ line, ...(await run(argvOf(line))) })));
   const failure = { code: EXIT.unreachable, out: '', err: expect.stringMatching(`${BEHIND}.*--stale`) };
   expect(results).toEqual(lines.map((line) => ({ line, ...failure })));
+  expect(await paying).toMatchObject({ code: 'node-behind', problem: { outcome: 'not-sent' } });
 }, 30_000);
 
 it('the other commands, and those with --stale, answer with a warning', async () => {
@@ -61,6 +63,12 @@ it('programs learn the state, and the node stays ready', async () => {
   expect((await client.status()).sync).toMatchObject({ state: 'idle', isBehind: true, targetHeight: 8 });
   expect((await client.balance('alice')).isCatchingUp).toBe(true);
   expect((await fetch(`${url}/health/ready`)).status).toBe(200);
+});
+
+it('the client pays from old data only with `stale`', async () => {
+  const order = { from: 'alice', to: 'bob', amountCents: 1 };
+  await expect(client.preparePayment(order, { timeoutMs: 1_000 })).rejects.toMatchObject({ code: 'node-behind' });
+  expect(await client.pay(order, { stale: true })).toMatchObject({ status: 'pending' });
 });
 
 it('a waiting command gives the current answer once the node has as much work', async () => {

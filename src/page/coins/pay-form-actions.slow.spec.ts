@@ -1,12 +1,17 @@
 import '../../common/english.js';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { mineChain } from '../../../test/support/chain-builders.js';
 import { mistype } from '../../../test/support/mistype.js';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { MinichainClient } from '../../client/minichain-client.js';
 import { walletKeyOf } from '../../client/wallets.js';
 import { addTexts, t } from '../../common/texts.js';
 import { ChainService } from '../../node/core/chain/chain.service.js';
+import type { Peer } from '../../node/core/peers/peer.js';
+import { Lag } from '../../node/core/peers/sync/lag.js';
 import { readLanguage } from '../language/language-folder.js';
+import { csvOf } from '../log/history-files.js';
+import * as network from '../model/network.js';
 import type { NodeState } from '../model/network.js';
 import { mine, pay, type Draft } from './pay-form-actions.js';
 import { draft, edit, run } from './pay-form-state.js';
@@ -44,6 +49,15 @@ afterEach(async () => {
 async function pendingPayments(): Promise<number> {
   return (await app.get('/mempool')).json.transactions;
 }
+
+it('a node that is behind is named as the reason for neither paying nor saving a history', async () => {
+  const { tip } = app.node.app.get(ChainService);
+  app.node.app.get(Lag).shown({ key: 'withholder' } as Peer, tip.hash, mineChain(tip, 3).nodes.at(-1)!);
+  const reason = 'rest is behind: it lacks blocks that other nodes have.';
+  expect(await pay(node, ORDER, false)).toEqual({ kind: 'error', text: `The payment was not sent. ${reason}` });
+  vi.spyOn(network, 'homeUrl').mockReturnValueOnce(node.url);
+  await expect(csvOf({ key: 'door' }, new AbortController().signal)).rejects.toThrow(reason);
+}, 30_000);
 
 describe('mining', () => {
   it('gives the reward to the payer', async () => {

@@ -88,7 +88,8 @@ export async function pay(node: NodeState, draft: Draft, isWarned: boolean): Pro
     return await post(node, order, orderText, payment);
   } catch (error) {
     if (orderText !== undefined && isReplaced(node, orderText)) return REPLACED;
-    const failure = failureOf(error, draft);
+    const isBehind = error instanceof MinichainError && error.code === 'node-behind';
+    const failure = failureOf(isBehind ? new Error(t('state.lacksBlocks', { node: node.nodeId })) : error, draft);
     return { ...failure, text: t('money.pay.notSent', { reason: failure.text }) };
   }
 }

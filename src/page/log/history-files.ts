@@ -17,6 +17,9 @@ import { read, request, send } from '../model/rest.js';
 const MAX_CSV_CHARS = 100_000_000;
 
 export async function csvOf(selection: Selection, signal: AbortSignal): Promise<string[]> {
+  const { nodeId, sync } = await request(homeUrl(), 'GET /status', {});
+  // The file would end early, and nothing in it would say so.
+  if (sync.isBehind) throw new Error(t('state.lacksBlocks', { node: nodeId }));
   await loadNames();
   const hasNames = names.peek().size > 0;
   return read(homeUrl(), async (http) => {

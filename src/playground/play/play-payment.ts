@@ -34,7 +34,7 @@ async function pay(step: PayStep, api: MinichainClient, stage: PayStage): Promis
   const options = { signal: stage.signal };
   // A scenario may act out any mistake, because its chain is temporary.
   const order = { from: from.text, to: to.key, amountCents, feeCents };
-  const payment = await api.preparePayment(order, { ...options, force: true });
+  const payment = await api.preparePayment(order, { ...options, force: true, stale: true });
   // A node that has not heard of the earlier payment would accept the same bytes as new.
   const earlier = stage.postedOn.get(payment.id);
   if (earlier !== undefined) {

@@ -17,7 +17,7 @@ const walletOutputSchema = z
   .meta({ id: 'WalletOutput' });
 
 const isCatchingUpSchema = z.boolean().meta({
-  description: 'Whether the node is downloading blocks or may be behind, so that recent payments may be missing.',
+  description: 'Whether the node may be behind (`sync.mayBeBehind`), so that recent payments may be missing.',
 });
 
 const nextSchema = z.string().nullable().meta({

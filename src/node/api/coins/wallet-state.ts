@@ -46,8 +46,7 @@ export class WalletState {
       await this.#untilReconciled(leftMs);
       caller.throwIfAborted();
     }
-    const { state, mayBeBehind } = this.peers.syncStatus();
-    return read({ ledger, payments, tip: chain.tip, isCatchingUp: mayBeBehind || state !== 'idle' });
+    return read({ ledger, payments, tip: chain.tip, isCatchingUp: this.peers.syncStatus().mayBeBehind });
   }
 
   async #untilReconciled(timeoutMs: number): Promise<void> {
