@@ -74,6 +74,20 @@ describe('lab', () => {
     expect(Math.max(...out.split('\n').map((line) => line.length))).toBeLessThanOrEqual(width);
   });
 
+  it('waits for an added node that is idle between two attempts to catch up', async () => {
+    const added = [{ nodeId: 'node-1', url: 'http://127.0.0.1:8091', via: 'node-2' }];
+    let height = 0;
+    const url = await serve({
+      'GET /lab': () => ({ body: LAB }),
+      'POST /lab/add': () => ({ body: { ...LAB, added } }),
+      'GET /lab/via/node-1/peers': () => ({ body: { connected: 1, peers: [] } }),
+      'GET /lab/via/node-1/status': () => ({
+        body: { height: ++height, sync: { state: 'idle', mayBeBehind: height < 3 } },
+      }),
+    });
+    expect((await run(['lab', 'add', '--url', url])).out).toMatch(/^node-1 .* 3$/m);
+  });
+
   it('sends each change to its route', async () => {
     const asked: string[] = [];
     const answer =
