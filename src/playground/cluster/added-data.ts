@@ -49,23 +49,14 @@ export class AddedData {
   constructor(private readonly print: (text: string) => void) {}
 
   /**
-   * Creates a folder for each node, or none.
-   * @returns their paths.
+   * Creates a node's folder, and returns its path.
    * @throws CliError
    */
-  async create(wanted: readonly NewFolder[]): Promise<string[]> {
+  async create(wanted: NewFolder): Promise<string> {
     const { createFolder } = await loadFolders();
-    const created: OwnFolder[] = [];
-    try {
-      for (const folder of wanted) {
-        created.push(createFolder(join(folder.parent, PREFIX + folder.node.config.node.httpPort), recordOf(folder)));
-      }
-    } catch (error) {
-      for (const folder of created) await this.#delete(folder);
-      throw error;
-    }
-    this.#folders.push(...created);
-    return created.map(({ path }) => path);
+    const folder = createFolder(join(wanted.parent, PREFIX + wanted.node.config.node.httpPort), recordOf(wanted));
+    this.#folders.push(folder);
+    return folder.path;
   }
 
   /** Takes over the folders that earlier clusters have left in `parent`. */

@@ -77,27 +77,27 @@ export class AddedNodes {
       const neighbour = this.#neighbourOf(plan, others, running, planned.length === 0 ? viaId : undefined);
       newcomers.push({ plan, via: neighbour ?? idOf(via) });
     }
-    const plans = await this.#withFolders(newcomers.map(({ plan }) => plan));
+    const plans = await Promise.all(newcomers.map(({ plan }) => this.#withFolder(plan)));
     this.#check(count, viaId);
     for (const plan of plans) cluster.add(plan);
     return newcomers.map(({ plan, via }) => ({ nodeId: idOf(plan), url: urlOf(plan.config), via }));
   }
 
   /**
-   * Gives each node a new data folder beside that of the first node.
+   * Gives the node a new data folder beside that of the first node.
    * @throws CliError
    */
-  async #withFolders(nodes: readonly PlannedNode[]): Promise<readonly PlannedNode[]> {
+  async #withFolder(node: PlannedNode): Promise<PlannedNode> {
     const { plans, currentPlans } = this.#cluster;
     const { dataDir } = plans[0]!.config.node;
-    if (dataDir === ':memory:') return nodes;
-    const shared = {
+    if (dataDir === ':memory:') return node;
+    const path = await this.#data.create({
+      node,
       parent: dirname(dataDir),
       lasting: currentPlans.slice(0, plans.length),
       labChain: this.#chain.directory,
-    };
-    const paths = await this.#data.create(nodes.map((node) => ({ ...shared, node })));
-    return nodes.map(({ configPath, env }, i) => planNode(configPath, { ...env, MINICHAIN_NODE_DATA_DIR: paths[i] }));
+    });
+    return planNode(node.configPath, { ...node.env, MINICHAIN_NODE_DATA_DIR: path });
   }
 
   /**
