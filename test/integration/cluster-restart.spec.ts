@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import Database from 'better-sqlite3';
@@ -47,6 +47,25 @@ it('a cluster whose data has other rules says so once, with the way forward and 
     '',
   ]);
 });
+
+it.each(['--members', '--tls'])(
+  'a cluster whose files have different rules creates nothing, even with %s',
+  async (option) => {
+    const { path } = restartable();
+    for (const n of [1, 2]) {
+      writeFileSync(
+        join(path, `node${n}.toml`),
+        `[node]\nnode_id = "node-${n}"\nhttp_port = 809${n}\np2p_port = 909${n}\n[blockchain]\nmax_block_bytes = ${n * 65_536}\n`,
+      );
+    }
+    const args = [LAUNCHER, 'cluster', '--config-dir', path, '--data-dir', join(path, 'data'), option];
+    await expect(promisify(execFile)(process.execPath, args)).rejects.toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('blockchain.max_block_bytes differs'),
+    });
+    expect(readdirSync(path)).toEqual(['node1.toml', 'node2.toml']);
+  },
+);
 
 // A node stores such a ban when it syncs a block that breaks an edited rule.
 it.each([

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { SETTINGS } from '../../node/base/config/schema.js';
-import { describeDifferingRules } from './differing-rules.js';
+import { checkSameRules } from './differing-rules.js';
 import { planCluster, planNode, type PlannedNode } from './plan-cluster.js';
 
 /** A value other than the default for each setting that must be the same on all nodes. */
@@ -24,21 +24,21 @@ function withSecondNode(env: Record<string, string>): PlannedNode[] {
 }
 
 it.each(SETTINGS.filter(({ field }) => field.doc.includes('same on all nodes')))(
-  'names $section $key if it differs, within 80 columns',
+  'names $section $key if it differs, unless the cluster replaces it',
   ({ section, key, variable }) => {
     const name = `${section}.${key}`;
-    const text = describeDifferingRules(withSecondNode({ [variable]: OTHER_VALUES[name]! }));
-    expect(text?.match(/\S+(?= differs)/g)).toEqual([name]);
-    expect(text).not.toMatch(/.{81}/);
+    const nodes = withSecondNode({ [variable]: OTHER_VALUES[name]! });
+    expect(() => checkSameRules(nodes)).toThrow(`\n${name} differs:\n`);
+    expect(() => checkSameRules(nodes, [name])).not.toThrow();
   },
 );
 
-it("lists each file's value once, and says how to get a new chain", () => {
-  expect(describeDifferingRules(withSecondNode({ MINICHAIN_BLOCKCHAIN_DIFFICULTY: '2' }))).toMatch(
-    /differs:\n {2}4 in config.node1.toml\n {2}2 in config.node2.toml\n {2}4 in config.node3.toml\nSet .*--fresh/s,
+it("lists each file's value once", () => {
+  expect(() => checkSameRules(withSecondNode({ MINICHAIN_BLOCKCHAIN_DIFFICULTY: '2' }))).toThrow(
+    /differs:\n {2}4 in config.node1.toml\n {2}2 in config.node2.toml\n {2}4 in config.node3.toml\nSet the same/,
   );
 });
 
-it('says nothing about a setting that may differ', () => {
-  expect(describeDifferingRules(withSecondNode({ MINICHAIN_BLOCKCHAIN_AUTO_MINE: 'false' }))).toBeUndefined();
+it('accepts a setting that may differ', () => {
+  expect(() => checkSameRules(withSecondNode({ MINICHAIN_BLOCKCHAIN_AUTO_MINE: 'false' }))).not.toThrow();
 });

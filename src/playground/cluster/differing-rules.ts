@@ -1,3 +1,4 @@
+import { CliError, EXIT } from '../../cli/exit.js';
 import type { NodeConfig } from '../../node/base/config/node-config.js';
 import { SETTINGS } from '../../node/base/config/schema.js';
 import type { PlannedNode } from './plan-cluster.js';
@@ -28,13 +29,13 @@ export function ruleVariables(config: NodeConfig): Record<string, string> {
   return Object.fromEntries(pairs);
 }
 
-const ADVICE = `Set the same value in every file. A stored chain keeps its rules, so then start
-a new one: add --fresh for a temporary chain, or --data-dir with a new folder.
-`;
-
-/** Returns a text that names the rules about which the nodes disagree, or undefined if they agree. */
-export function describeDifferingRules(nodes: readonly PlannedNode[]): string | undefined {
+/**
+ * @param replaced the rules that the cluster will set itself, whatever the files say.
+ * @throws CliError (usage) that names the rules about which the nodes disagree.
+ */
+export function checkSameRules(nodes: readonly PlannedNode[], replaced: readonly string[] = []): void {
   const differences = Object.entries(RULES).flatMap(([name, valueOf]) => {
+    if (replaced.includes(name)) return [];
     const affected = nodes.filter(({ config }) => valueOf(config) !== undefined);
     if (new Set(affected.map(({ config }) => valueOf(config))).size <= 1) return [];
     // Nodes without their own file share the first node's.
@@ -43,7 +44,9 @@ export function describeDifferingRules(nodes: readonly PlannedNode[]): string | 
         ({ config, configPath }) => `  ${JSON.stringify(valueOf(config))} in ${configPath ?? config.node.nodeId}\n`,
       ),
     );
-    return `Nodes cannot connect, because ${name} differs:\n${[...places].join('')}`;
+    return `${name} differs:\n${[...places].join('')}`;
   });
-  return differences.length === 0 ? undefined : `\n${differences.join('')}${ADVICE}\n`;
+  if (differences.length === 0) return;
+  const advice = 'Set the same value in every file.';
+  throw new CliError(`nodes with different rules cannot connect.\n${differences.join('')}${advice}`, EXIT.usage);
 }

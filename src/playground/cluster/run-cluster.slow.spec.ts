@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { execFile } from 'node:child_process';
-import { appendFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -112,17 +112,6 @@ describe('runCluster', () => {
     expect(err.match(/^n[123] \| channel true$/gm)).toHaveLength(3);
     expect(err).toMatch(/stopping 3 nodes \.\.\.\nall stopped\n$/);
     expect(signals.listenerCount('SIGINT')).toBe(0);
-  });
-
-  it("names the rule about which the nodes' files disagree, and still starts them", async () => {
-    await plan();
-    appendFileSync(join(directory, 'node1.toml'), '[blockchain]\ndifficulty = 2\n');
-    const nodes = planCluster({ nodes: 3, configDir: directory, dataDir: undefined, env: {} });
-    const cluster = runCluster({ nodes, ...common() }, terminal());
-    await waitForOutput('three nodes connected');
-    signals.emit('SIGTERM');
-    await cluster;
-    expect(err).toContain(`blockchain.difficulty differs:\n  2 in ${join(directory, 'node1.toml')}\n`);
   });
 
   it('colours the prefixes if colours are enabled, and passes the setting to the nodes', async () => {

@@ -10,7 +10,7 @@ import { paramsOf } from '../../node/base/config/consensus-params.js';
 import { ConfigError } from '../../node/base/config/node-config.js';
 import { SETTINGS, type Setting } from '../../node/base/config/schema.js';
 import { readStoredChain, type StoredChain } from '../../node/maintenance/stored-chain.store.js';
-import { describeDifferingRules, RULES } from './differing-rules.js';
+import { RULES } from './differing-rules.js';
 import { coinVariables, KeptChains } from './kept-chains.js';
 import { planNode, type PlannedNode } from './plan-cluster.js';
 import type { RestartCommand } from './restart-command.js';
@@ -30,18 +30,12 @@ export function checkStoredRules(nodes: readonly PlannedNode[], restart: Restart
     const params = paramsOf(node.config);
     // No setting changes the rule set, so leave the chain of another one to the node.
     if (stored === undefined || ruleSetOf(stored.genesis, params) !== undefined) continue;
-    const doFilesAgree = describeDifferingRules(nodes) === undefined;
-    throw new CliError(explain(node, findOriginal(node, stored), restart, doFilesAgree), EXIT.failed);
+    throw new CliError(explain(node, findOriginal(node, stored), restart), EXIT.failed);
   }
 }
 
 /** @param original the node with the rules of its stored chain, if they are known. */
-function explain(
-  node: PlannedNode,
-  original: PlannedNode | undefined,
-  restart: RestartCommand,
-  doFilesAgree: boolean,
-): string {
+function explain(node: PlannedNode, original: PlannedNode | undefined, restart: RestartCommand): string {
   const { dataDir } = node.config.node;
   const given = RULE_SETTINGS.filter(({ variable }) => restart.env[variable] !== undefined);
   let differences = wrapped(`One of these has changed: ${RULE_SETTINGS.map(nameOf).join(', ')}.`, WIDTH);
@@ -55,11 +49,10 @@ function explain(
       .join('');
     oldVariables = variablesOf([...new Set([...given, ...changed])], original);
   }
-  const agree = doFilesAgree ? '' : "set the same rules in every node's file, and ";
   return [
     wrapped(`the chain in ${dataDir} has other rules than the settings:`, WIDTH - PREFIX_WIDTH),
     differences,
-    wrapped(`To start a new chain and keep the old one, ${agree}run:`, WIDTH),
+    'To start a new chain and keep the old one, run:\n',
     `  ${variablesOf(given, node)}${restart.with({ dataDir: unusedDirectory(dirname(dataDir)) })}\n`,
     `To return to the old chain, undo the change, ${oldVariables === '' ? 'and' : 'or'} run:\n`,
     `  ${oldVariables}${restart.with({})}`,

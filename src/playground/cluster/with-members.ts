@@ -8,6 +8,9 @@ import { planNode, type PlannedNode } from './plan-cluster.js';
 
 const LIST = 'members.txt';
 
+/** The rules that a network of members does not take from the nodes' files. */
+export const MEMBERS_OWN_RULES = ['network.name', 'blockchain.difficulty', 'blockchain.fast_blocks'];
+
 /**
  * Returns the nodes configured as members of a separate network. The network's data, rules, member list and keys are
  * stored in the directory `members` next to the nodes' data, and are created if missing.
