@@ -86,3 +86,16 @@ it('the folder stays if a payment needs a heavier branch that only the added nod
   );
   expect(addedDirectories()).toHaveLength(2);
 });
+
+it('a chain change fails if it has to keep a folder', async () => {
+  cluster = await cluster.startAgain();
+  await run(1, 'lab new-chain');
+  await addIsolatedNode();
+  await run(1, 'mine');
+  await run(4, 'mine 2 --to dave');
+  await run(4, 'pay dave shop 5');
+  const { code, text } = await cluster.command(1, 'lab', 'chain', 'minichain');
+  expect(code).toBe(1);
+  expect(existsSync(/They are kept in:\n +(.+)/.exec(text)![1]!)).toBe(true);
+  await run(1, 'lab chain minichain');
+});
