@@ -109,6 +109,15 @@ describe('minichain play', () => {
     expect(play.out).toContain('the network is now a star around node-1');
   });
 
+  it('starts a node with the mining that was set while it was down', async () => {
+    const steps = [
+      '{ mining = "off" }, { post = "Hello" }, { kill = "node-2" }, { mining = "entries", on = "node-2" }',
+      '{ start = "node-2" }, { wait_until = "confirmed", entry = "Hello" }',
+    ];
+    const play = new Play(fileWith(steps.join(',\n'), 2));
+    expect(await play.ended, play.err).toBe(0);
+  });
+
   it('reports the line, the expected state and the actual state when an expectation fails', async () => {
     const path = fileWith(
       '{ post = "a", on = "node-1" },\n{ wait_until = "block", number = 9, within = 0.5 },\n{ heal = true }',

@@ -4,6 +4,7 @@ import type {
   ClusterOrder,
   ClusterRequest,
   Outcome,
+  SettingChange,
   ToParent,
 } from '../lab/in-node/cluster-port.js';
 import { AddedData } from './added-data.js';
@@ -21,13 +22,11 @@ const ORDER_TIMEOUT_MS = 1_500;
 
 /**
  * Starts the cluster's side of the lab. It receives lab requests from individual nodes and applies them to all nodes.
- * @returns the data of the added nodes, which the caller must retire once all nodes have ended.
  */
-export function openLab(cluster: Cluster): AddedData {
-  const data = new AddedData((text) => cluster.print(text));
-  const lab = new ClusterLab(cluster, data);
+export function openLab(cluster: Cluster): ClusterLab {
+  const lab = new ClusterLab(cluster);
   cluster.events.on('message', (nodeId, message) => lab.received(nodeId, message)).on('changed', () => lab.changed());
-  return data;
+  return lab;
 }
 
 interface Awaited {
@@ -39,7 +38,9 @@ interface Awaited {
  * The cluster's side of the lab. It remembers the faults, the shape, the mining and the limits, so that they also apply
  * to a node that starts later.
  */
-class ClusterLab {
+export class ClusterLab {
+  /** The cluster's owner must retire this data once all nodes have ended. */
+  readonly addedData = new AddedData((text) => this.#cluster.print(text));
   readonly #cluster: Cluster;
   readonly #awaited = new Map<number, Awaited>();
   readonly #resumes = new Map<string, NodeJS.Timeout>();
@@ -52,17 +53,17 @@ class ClusterLab {
   #host: string | undefined;
   #lastId = 0;
 
-  constructor(cluster: Cluster, data: AddedData) {
+  constructor(cluster: Cluster) {
     this.#cluster = cluster;
     const announce = (text: string): Promise<void> => this.#order({ kind: 'news', text });
     this.#chain = new ChainChange(cluster, {
       onBegin: () => this.#endFaults(),
-      onArrival: () => data.retire(),
+      onArrival: () => this.addedData.retire(),
       changed: () => this.changed(),
       announce,
     });
     this.#shape = new KeptShape(cluster);
-    this.#added = new AddedNodes(cluster, this.#chain, this.#shape, data);
+    this.#added = new AddedNodes(cluster, this.#chain, this.#shape, this.addedData);
   }
 
   /**
@@ -87,6 +88,12 @@ class ClusterLab {
     for (const { nodeId } of nodes) this.#sendNodes(nodeId);
     // Guests cannot mine while their host node is down.
     if (this.#host !== undefined && down.has(this.#host)) void this.#setGuests(this.#host, false);
+  }
+
+  /** Keeps a change for the next start of one node. */
+  keepFor(nodeId: string, change: SettingChange): void {
+    const allIds = this.#nodes().map((node) => node.nodeId);
+    this.#settings.setFor(nodeId, change, allIds);
   }
 
   #sendNodes(nodeId: string, isWelcome = false): void {
@@ -186,9 +193,8 @@ class ClusterLab {
   }
 
   async #keep(nodeId: string, { change, isForAll }: Extract<ClusterRequest, { kind: 'keep' }>): Promise<void> {
-    const allIds = this.#nodes().map((node) => node.nodeId);
     if (isForAll) this.#settings.setForAll(change);
-    else this.#settings.setFor(nodeId, change, allIds);
+    else this.keepFor(nodeId, change);
     this.#settings.endDesertedRace(this.#cluster.running.map(({ config }) => config.node.nodeId));
     if (isForAll) await this.#order({ kind: 'settings', changes: [change] });
   }
