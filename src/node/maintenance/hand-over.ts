@@ -136,7 +136,12 @@ class StoppedNode {
     const undone = this.#store.loadUnreconciled().map((id) => chain.state.nodeById(id)!);
     const waiting = this.#unconfirmed([...this.#transactionsOf(undone), ...this.#pending]);
     const unique = [...new Map(waiting.map((transaction) => [transaction.id, transaction])).values()];
-    const dropped = new Set<Poolable>(this.#paymentsOf(unique)?.sweep(() => undefined, false));
+    const dropped = new Set<Poolable>(
+      this.#paymentsOf(unique)?.sweep(
+        () => undefined,
+        (invalid) => [...invalid.keys()],
+      ),
+    );
     return [...this.#transactionsOf(blocks), ...unique.filter((transaction) => !dropped.has(transaction))];
   }
 
