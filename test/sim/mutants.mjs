@@ -513,7 +513,7 @@ const MUTANTS = [
     fault: 'invalid payments stay pending',
     file: `${COINS}/pending-payments.js`,
     story: 'the spends of an undone reward are dropped, and the miner rests',
-    changes: [['view.invalid.push(payment)', 'void 0']],
+    changes: [['view.invalid.set(payment, judged)', 'void 0']],
   },
   {
     fault: 'payments are dropped before their parents have returned',
