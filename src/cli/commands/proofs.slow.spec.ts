@@ -266,7 +266,7 @@ describe('stamp', () => {
     const { code, out } = await run(['verify', ots, '--headers', url]);
     expect(code).toBe(0);
     expect(out).toContain(`The proof is valid: an OpenTimestamps proof of ${path}.`);
-    expect(out).toContain('The text "The salt is the SHA-256 of contract.pdf" is in block 1');
+    expect(out).toContain('The text "The salt is the SHA-256 of a file" is in block 1');
     writeFileSync(path, 'the contract, changed');
     const changed = await run(['verify', ots, '--headers', url]);
     expect(changed).toMatchObject({ code: 1, err: expect.stringContaining('check "data" failed') });

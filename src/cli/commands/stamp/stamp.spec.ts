@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { run, serve, type Route } from '../../../../test/support/cli-rig.js';
@@ -50,6 +50,43 @@ it('reports each bad file, posts nothing for it, and stamps the rest', async () 
   const { code, err } = await run(['stamp', ...Object.keys(reasons), good, '--mine', '--url', url]);
   expect(err).toMatch(new RegExp([...Object.values(reasons), '7 of 8 files failed'].join('.*'), 's'));
   expect([code, existsSync(`${good}.tlog-proof`), submit.mock.calls.length]).toEqual([2, true, 1]);
+});
+
+async function stamp(url: string, ...args: string[]): Promise<{ id: string; text: unknown; err: string }> {
+  const { code, out, err } = await run(['stamp', ...args, '--mine', '--json', '--url', url]);
+  expect(code, err).toBe(0);
+  const { id } = JSON.parse(out) as { id: string };
+  const found = await (await fetch(`${url}/transactions/${id}`)).text();
+  return { id, text: /The salt is the SHA-256 of ([^"]*)/.exec(found)?.[1], err };
+}
+
+it('publishes no name unless asked to, and keeps a stamp without one', async () => {
+  const url = await startMember();
+  const [path = ''] = documents('dismissal.pdf');
+  const first = await stamp(url, path);
+  expect(first.text).toBe('a file');
+  expect(await stamp(url, path, '--publish-name')).toEqual({ ...first, err: expect.stringContaining('lacks this') });
+});
+
+it('keeps an earlier stamp with a name, whichever of its proofs is there', async () => {
+  const url = await startMember();
+  const [path = ''] = documents('contract.pdf');
+  const first = await stamp(url, path, '--publish-name');
+  expect(first.text).toBe('contract.pdf');
+  for (const proof of ['log.ots', 'tlog-proof']) {
+    rmSync(`${path}.${proof}`);
+    expect((await stamp(url, path)).id).toBe(first.id);
+  }
+  rmSync(`${path}.tlog-proof`);
+  expect((await stamp(url, path, '--out', `${path}-elsewhere.ots`)).id).toBe(first.id);
+});
+
+it("does not carry the name in another chain's proof into this chain", async () => {
+  const [path = ''] = documents('dismissal.pdf');
+  await stamp(await startMember(), path, '--publish-name');
+  rmSync(`${path}.tlog-proof`);
+  expect((await stamp(await startMember(), path)).text).toBe('a file');
+  expect(existsSync(`${path}.log.ots.old1`)).toBe(true);
 });
 
 it('shares --timeout among all files', async () => {
