@@ -144,8 +144,7 @@ export class QuotasService implements Service {
   get fileWarning(): string | undefined {
     const { problem, keyProblems, typos } = this.tokens;
     const warnings = keyProblems.map((text) => `${text}; the token's records are refused until this is corrected`);
-    if (problem !== undefined)
-      warnings.unshift(`${problem}; the earlier tokens stay valid until the file is corrected`);
+    if (problem !== undefined) warnings.unshift(`${problem.text}; ${problem.effect} until the file is corrected`);
     return [...warnings, ...typos].join('; ') || undefined;
   }
 

@@ -76,16 +76,14 @@ it('counts other writes, and keeps the usage across a restart', async () => {
   expect([(await post(BILLING, {}, '/mine')).status, await statusOf(BILLING)]).toEqual([429, 429]);
 });
 
-it('reloads the file without a restart, and keeps the previous tokens while the file has an error', async () => {
+it('reloads the file without a restart, and revokes a token even while another line has an error', async () => {
   await rest.close();
   await start({}, quickPolls);
-  writeFileSync(file(), `billing ${BILLING} 1MB\n`);
+  writeFileSync(file(), `${BILLING.toUpperCase()}\nbilling ${BILLING} 1MB\n`);
   await waitFor('the removed token is refused', async () => (await statusOf(SHOP)) === 401);
   expect(await statusOf(BILLING, 5_000)).toBe(202);
-  writeFileSync(file(), `${BILLING}\n`);
-  await waitFor('the error is reported', () => rest.health.warnings().join().includes('line 1'));
-  expect(await statusOf(BILLING)).toBe(202);
-  expect(JSON.stringify(rest.logged)).not.toContain(BILLING);
+  expect(rest.health.warnings().join()).toContain('line 1');
+  expect(JSON.stringify(rest.logged).toLowerCase()).not.toContain(BILLING);
   writeFileSync(file(), '');
   await waitFor('an empty file permits nothing', async () => (await statusOf(BILLING)) === 401);
   expect((await rest.post('/blocks', { data: 'x' })).status).toBe(401);

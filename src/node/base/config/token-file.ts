@@ -43,6 +43,15 @@ export interface TokenLine {
   readonly token?: NamedToken | undefined;
 }
 
+export interface ParsedTokenFile {
+  /** The valid lines. */
+  readonly lines: TokenLine[];
+  /** The first error, if there is one. */
+  readonly problem: string | undefined;
+  /** The words of the lines with errors, with and without their quotes. */
+  readonly wrongWords: ReadonlySet<string>;
+}
+
 export type TokenSettings = Pick<NodeConfig['http'], 'writeToken' | 'writeTokensFile'>;
 
 /** Reports whether writes need a token. A configured token file makes a token necessary even if the file is empty. */
@@ -61,6 +70,12 @@ export function readTokenFile(path: string): NamedToken[] | string {
 
 /** Like readTokenFile(), but keeps the text of every line, for commands that edit the file. */
 export function readTokenLines(path: string): TokenLine[] | string {
+  const file = parseTokenFile(path);
+  return typeof file === 'string' ? file : (file.problem ?? file.lines);
+}
+
+/** Reads past errors. Returns a string only if the file cannot be read. */
+export function parseTokenFile(path: string): ParsedTokenFile | string {
   let whole: string;
   try {
     whole = plainText(readFileSync(path)).toString('utf8').trimEnd();
@@ -69,12 +84,16 @@ export function readTokenLines(path: string): TokenLine[] | string {
     return `${whyUnreadable(error)}${isMissing ? '; `minichain token add` creates it' : ''}`;
   }
   const lines: TokenLine[] = [];
+  const wrongWords = new Set<string>();
+  let problem: string | undefined;
   for (const text of whole === '' ? [] : whole.split(/\r\n?|\n/)) {
     const token = readLine(text, dirname(path), lines);
-    if (typeof token === 'string') return `has an error in line ${lines.length + 1}: ${token}`;
-    lines.push({ text, token });
+    if (typeof token === 'string') {
+      problem ??= `has an error in line ${lines.length + 1}: ${token}`;
+      for (const word of text.split(/\s+/)) wrongWords.add(word).add(unquoted(word));
+    } else lines.push({ text, token });
   }
-  return lines;
+  return { lines, problem, wrongWords };
 }
 
 /** Commas and semicolons are valid in a token, so a program may be sending them, and the file stays usable. */
