@@ -35,6 +35,19 @@ describeWithEngine('docs/docker.md', () => {
       .toContain('in the backup');
   });
 
+  it('backs up a node with its private records', async () => {
+    const project = await ComposeProject.create('private');
+    const node1 = { environment: { MINICHAIN_NODE_PRIVATE_DIR: '/private' }, volumes: ['private:/private'] };
+    const overlay = { services: { node1 }, volumes: { private: {} } };
+    writeFileSync(join(project.directory, 'private.yml'), JSON.stringify(overlay));
+    project.variables['COMPOSE_FILE'] += ':private.yml';
+    await project.run('docker compose up -d --wait node1');
+    await project.run(manual('--private-copy'));
+    const saved = await project.run('ls node1-backup node1-backup/private');
+    expect(saved).toContain('node.db');
+    expect(saved).toContain(await project.run('docker compose exec -T node1 ls /private'));
+  });
+
   it("runs a company's node with the files and commands of the members guide", async () => {
     const directory = removableDirectory();
     const container = `${inject('run')}-acme`;
