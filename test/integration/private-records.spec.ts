@@ -56,7 +56,8 @@ it('keeps private records on one of three members through a kill, discloses them
   const full = await audit();
   expect(full).toMatchObject({ code: 0, records: { length: 5 } });
   expect(full.records.slice(0, 3).map(({ text }) => text)).toEqual(texts);
-  expect(await run(['backup', join(directory, 'backup'), '--data-dir', owner.dataDir])).toMatchObject({ code: 0 });
+  const backup = ['backup', join(directory, 'backup'), '--data-dir', owner.dataDir, '--without-private'];
+  expect(await run(backup)).toMatchObject({ code: 0 });
 
   const erased = await run(['erase', '--private', folder, '--containing', ADA, '--yes']);
   expect(erased).toMatchObject({ code: 0, err: 'Erased 4 of 5 records.\n' });

@@ -140,9 +140,3 @@ it('the OpenTelemetry recipe works privately too, and files by subject', async (
   await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', program], options);
   expect(records()).toMatchObject([{ keys: ['app/otel', 'order/7'], text: expect.stringContaining('approved') }]);
 }, 30_000);
-
-it('backup says that it leaves out the texts', async () => {
-  const { directory, env } = await start({ MINICHAIN_NODE_DATA_DIR: temporaryDirectory() });
-  const { code, err } = await run(['backup', join(directory, 'backup')], { env });
-  expect([code, err]).toEqual([0, expect.stringContaining(`leaves out the private records in ${directory}`)]);
-});
