@@ -150,7 +150,7 @@ it('starts a member that lost its volume as a follower, and replaces its key', a
 it('stops only one node for maintenance, while the others make entries final', async () => {
   const others = ['minichain-0', 'minichain-1'];
   const before = await incarnations(others);
-  await cluster.follow('minichain backup');
+  await cluster.follow('minichain backup /data/backup.db');
   await cluster.follow('overlays/members-maintenance');
   // The quorum now needs the new key of minichain-1.
   await expectFinalPost('minichain', 'during maintenance');

@@ -354,7 +354,7 @@ describe('stamp', () => {
     ] as const) {
       const path = file(name, Buffer.alloc(100_000, name));
       utimesSync(path, time, time);
-      const { err } = await run(['stamp', path, '--url', url, '--timeout', '1']);
+      const { err } = await run(['stamp', path, '--publish-name', '--url', url, '--timeout', '1']);
       expect(err).toContain('is still pending after');
     }
   });
