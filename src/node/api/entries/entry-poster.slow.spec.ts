@@ -39,7 +39,7 @@ function storeTexts(
   key?: string,
   token = SIGNER,
   caller = new AbortController().signal,
-): Promise<void> {
+): Promise<string[]> {
   const { app } = rest.node;
   const retry = key === undefined ? undefined : { key, digest: Buffer.alloc(32) };
   return app.get(EntryPoster).storeTexts(texts, { holder: app.get(Tokens).find(digestOf(token)), caller, retry });

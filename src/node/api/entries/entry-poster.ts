@@ -95,23 +95,25 @@ export class EntryPoster {
   /**
    * Stores all texts or none, signed if the token has a key. The calls of one token are stored in order.
    * @param texts must be unique, because equal signed texts are one entry.
+   * @returns the entries' ids. For a repeat, there are none if a release before 2.0 stored the request.
    */
-  async storeTexts(texts: readonly string[], options: StoreOptions, attachment?: Attachment): Promise<void> {
-    if (texts.length === 0) return;
+  async storeTexts(texts: readonly string[], options: StoreOptions, attachment?: Attachment): Promise<Hash[]> {
+    if (texts.length === 0) return [];
     const { holder, caller } = options;
-    await this.#tokenLocks.hold(holder?.name ?? '', (release) =>
+    return this.#tokenLocks.hold(holder?.name ?? '', (release) =>
       this.#once(options, async (saveKey) => {
         caller.throwIfAborted();
         const entries = await this.#entriesOfTexts(texts, attachment?.bytes ?? 0, options);
+        const ids = entries.map(({ id }) => id);
         const bytes = usageOf(entries).bytes + (attachment?.bytes ?? 0);
         const stored = this.quotas.chargeFor(holder, bytes, async () => {
           if (attachment !== undefined) await attachment.store();
-          await this.mempool.post(entries, () => saveKey?.([]));
+          await this.mempool.post(entries, () => saveKey?.(ids));
         });
         // The entries are queued, so the token's next call can share their commit.
         release();
         await stored;
-        return [];
+        return ids;
       }),
     );
   }
