@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { wrapRecord } from '../../src/common/records/envelope.js';
+import { keysOfCopies, wrapRecord } from '../../src/common/records/envelope.js';
 import { checkData } from '../../src/consensus/data-field.js';
 import { keysOf } from '../../src/consensus/history/keys.js';
 import { textOf } from '../../src/node/api/ingest/charset.js';
@@ -70,11 +70,13 @@ function withoutFraming(bytes: string): string {
 }
 
 function checkStorable(record: SentRecord): void {
-  const keys = new RecordKeys('source', { 'key-field': ['o.id', 'key'], 'key-prefix': ['', 'p/'] }).of(record);
-  check(keys[0] === 'source', 'a record lost its source');
-  for (const entry of wrapRecord({ keys, run: 'r', seq: 1 }, fromByteText(record.content))) {
-    checkData(entry);
-    check(keysOf(entry).length === keys.length, 'an entry lost a key');
+  const all = new RecordKeys('source', { 'key-field': ['o.id', 'key'], 'key-prefix': ['', 'p/'] }).of(record);
+  check(all[0] === 'source', 'a record lost its source');
+  for (const keys of keysOfCopies(all)) {
+    for (const entry of wrapRecord({ keys, run: 'r', seq: 1 }, fromByteText(record.content))) {
+      checkData(entry);
+      check(keysOf(entry).length === keys.length, 'an entry lost a key');
+    }
   }
 }
 

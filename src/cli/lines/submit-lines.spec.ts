@@ -7,6 +7,7 @@ import { begin, run, serve, type Reply } from '../../../test/support/cli-rig.js'
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { waitFor } from '../../../test/support/wait.js';
 import { prepareEntry } from '../../client/prepare-entry.js';
+import { keysOf } from '../../consensus/history/keys.js';
 import { MempoolSpace } from '../../node/core/mempool/intake/capacity.js';
 import { MempoolFullError } from '../../node/core/mempool/mempool.events.js';
 import { Confirmations } from './confirmations.js';
@@ -23,13 +24,16 @@ async function pending(app: RestApp): Promise<string[]> {
   return entries.map(({ data }) => data);
 }
 
-it('posts valid lines, reports invalid ones, and warns once about keys', async () => {
+it('wraps only the lines that no entry can hold, and warns once about keys', async () => {
   const { app, argv } = await start();
   const stdin = Buffer.from(`a\r\na\n\n${'x'.repeat(16_385)}\n\xff\n{"key":1}\n{"key":1}\nb\0`, 'latin1');
   const { code, out, err } = await run(argv, { stdin });
-  expect([code, out]).toEqual([5, '5 lines posted\n']);
-  expect(err.match(/line \d+( skipped)?/g)).toEqual(['line 4 skipped', 'line 5 skipped', 'line 6']);
-  expect(await pending(app)).toEqual(['a', 'a', '{"key":1}', '{"key":1}', 'b\0']);
+  expect([code, out]).toEqual([0, '7 lines posted\n']);
+  expect(err.match(/line \d+( skipped)?/g)).toEqual(['line 6']);
+  const wrapped = ['"part":1,', '"part":2,', '"encoding":"base64","line":"/w=="'].map((text) =>
+    expect.stringContaining(text),
+  );
+  expect(await pending(app)).toEqual(['a', 'a', ...wrapped, '{"key":1}', '{"key":1}', 'b\0']);
 });
 
 async function envelopes(app: RestApp): Promise<{ key: unknown; line: string }[]> {
@@ -57,11 +61,17 @@ it('wraps long lines in parts and other bytes encoded, up to a limit', async () 
   expect(stored[0]!.line + stored[1]!.line).toBe(long);
 });
 
-it('wraps a line for its subjects alone, and warns if it has too many', async () => {
+it.each([
+  ['id', 128, /^$/],
+  ['key', 10, /^$/],
+  ['id', 129, /line 1: a record has more than 128 keys/],
+])('files a line once under each value of "%s", of which it has %i', async (field, length, warning) => {
   const { app, argv } = await start();
-  const { err } = await run([...argv, '--key-field', 'id'], { stdin: '{"id":[1,2,3,4,5,6,7,8,9]}' });
-  expect(err).toContain('line 1: it is not filed under all of its subjects');
-  expect(await envelopes(app)).toMatchObject([{ key: '12345678'.split('') }]);
+  const keys = Array.from({ length }, (_, at) => `user/${at}`);
+  const stdin = JSON.stringify({ [field]: keys });
+  const { out, err } = await run(field === 'key' ? argv : [...argv, '--key-field', field], { stdin });
+  expect([out, err]).toEqual(['1 line posted\n', expect.stringMatching(warning)]);
+  expect((await pending(app)).flatMap(keysOf)).toEqual(keys.slice(0, 128));
 });
 
 it.each([
@@ -85,7 +95,6 @@ it.each([
   ['{"key":"a","name":"\xe9"}', ['k', 'a'], /^$/],
   ['{"key":"\xe9"}', 'k', /own keys are ignored/],
   ['{"key":"minichain/x"}', 'k', /own keys are ignored/],
-  [JSON.stringify({ key: 'abcdefgh'.split('') }), 'kabcdefg'.split(''), /own keys are ignored/],
   ['{"key":1}', 'k', /only some of its keys/],
   ['{"key":"a","bar":NaN}', 'k', /not valid JSON/],
 ])('keeps the keys of %s beside --under, or warns', async (line, key, warning) => {

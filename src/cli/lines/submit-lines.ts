@@ -11,7 +11,7 @@ import { openStreamSigner, type StreamSigner } from '../sign/stream-signer.js';
 import { BatchPoster, MAX_BATCH_CHARS, MAX_BATCH_ENTRIES } from './batch-poster.js';
 import { Confirmations } from './confirmations.js';
 import { keepTrying } from './keep-trying.js';
-import { LineEntries, type Filing, type LineEntry } from './line-entries.js';
+import { LineEntries, MAX_WRAPPED_BYTES, type Filing, type LineEntry } from './line-entries.js';
 import { LineReport } from './line-report.js';
 import { PrivateLines, privatePathOf } from './private-lines.js';
 import { PublicLog, type Goal } from './public-log.js';
@@ -24,7 +24,6 @@ import { readLines } from './read-lines.js';
 const GRACE_MS = 8_000;
 
 interface LineSender {
-  readonly maxLineBytes: number;
   post(lines: Iterable<Line>): Promise<void>;
 }
 
@@ -52,13 +51,12 @@ export async function submitLines(client: NodeClient, options: LinesOptions, ter
     }
     const entries = new LineEntries(options, signer && (await forNetwork(signer, api, report, giveUp)), report);
     const poster = new BatchPoster(new PublicLog(api, goal, report, giveUp), report, giveUp);
-    return { maxLineBytes: entries.maxLineBytes, post: (lines) => postLines(lines, entries, poster) };
+    return { post: (lines) => postLines(lines, entries, poster) };
   };
   const run = async (api: MinichainClient, stop: AbortSignal, giveUp: AbortSignal): Promise<void> => {
     if (confirm !== undefined) return postConfirming(confirm, isPrivate, () => prepare(api, giveUp), terminal, giveUp);
     const sender = await prepare(api, giveUp);
-    for await (const lines of readLines(terminal.stdin, sender.maxLineBytes, stop))
-      await sender.post(checkFormat(lines));
+    for await (const lines of readLines(terminal.stdin, MAX_WRAPPED_BYTES, stop)) await sender.post(checkFormat(lines));
   };
   try {
     await withGracePeriod((stop, giveUp) => client.call((api) => run(api, stop, giveUp)));
@@ -90,14 +88,14 @@ async function postConfirming(
     const sender = await confirmations.confirmAfter(async () => {
       const prepared = await prepare();
       // Number 0 keeps the saved line apart from this run's input in reports.
-      const lines = Array.from(splitLines(unsent, prepared.maxLineBytes), (line) => ({
+      const lines = Array.from(splitLines(unsent, MAX_WRAPPED_BYTES), (line) => ({
         ...asMessage(line),
         number: 0,
       }));
       await prepared.post(lines);
       return prepared;
     });
-    for await (const lines of readLines(stdin, sender.maxLineBytes, giveUp)) {
+    for await (const lines of readLines(stdin, MAX_WRAPPED_BYTES, giveUp)) {
       for (const line of Array.from(lines, asMessage)) {
         confirmations.save(line);
         await confirmations.confirmAfter(() => sender.post([line]));

@@ -5,6 +5,10 @@ import { MAX_KEYS, RESERVED_KEY_PREFIX, isKey } from '../../consensus/history/ke
 /** The size of the random `run`, which makes the envelopes of equal records differ. */
 export const RUN_ID_BYTES = 12;
 
+/** Bounds the copies of one record. It leaves room for 100 subjects beside a record's other keys. */
+export const MAX_RECORD_KEYS = 128;
+export const TOO_MANY_KEYS = `a record has more than ${MAX_RECORD_KEYS} keys including its source's, so it is not filed under the last ones`;
+
 /** Stands for the part numbers while the space for the content is calculated. */
 const LARGEST_PART = 999_999;
 /** JSON writes a control character in six bytes, and no character in more. */
@@ -35,9 +39,20 @@ export function wrapRecord({ keys, run, seq }: RecordLabel, content: string | Bu
   return pieces.map((piece, index) => wrap(piece, index + 1, pieces.length));
 }
 
+/**
+ * An entry has at most MAX_KEYS keys, so a record with more is stored in copies that share its `run` and `seq`. Returns
+ * the keys of each copy. No two copies share a key, so every history has the record once.
+ */
+export function keysOfCopies(keys: readonly string[]): [first: string[], ...further: string[][]] {
+  const further: string[][] = [];
+  for (let at = MAX_KEYS; at < Math.min(keys.length, MAX_RECORD_KEYS); at += MAX_KEYS)
+    further.push(keys.slice(at, at + MAX_KEYS));
+  return [keys.slice(0, MAX_KEYS), ...further];
+}
+
 /** Returns the keys in a `key` field that a sender may use, which are those that are valid and not reserved. */
 export function usableKeys(field: unknown): string[] {
-  const keys = (Array.isArray(field) ? field.slice(0, MAX_KEYS) : [field]).filter(isKey);
+  const keys = (Array.isArray(field) ? field : [field]).filter(isKey);
   return [...new Set(keys)].filter((key) => !key.startsWith(RESERVED_KEY_PREFIX));
 }
 

@@ -11,6 +11,7 @@ export const FIELD_PATH = /^[^.]+(\.[^.]+){0,7}$/;
 const MAX_IDS = 10_000;
 const MAX_QUOTED_CHARS = 100;
 const THROUGH_LIST = /^(.+?)\[\](?:\.(.+))?$/s;
+const TOO_MANY_IDS = `only the first ${MAX_IDS} values of a record's key-field are read`;
 const UNUSABLE = `a record is not filed under its key-field, which must be a string or a whole number of at most ${MAX_KEY_BYTES} bytes with its prefix, and must not begin with ${RESERVED_KEY_PREFIX}`;
 
 interface Field {
@@ -67,8 +68,10 @@ export class Subjects {
     const value = fieldAt(path);
     if (value !== undefined) {
       this.#found.add(field);
-      if (value.length > MAX_DATA_BYTES) ids.push(value);
-      else eachItem(value, (id) => ids.push(id));
+      eachItem(value, (id) => {
+        if (ids.length < MAX_IDS) ids.push(id);
+        else this.#faults.add(TOO_MANY_IDS);
+      });
       return;
     }
     const [, listPath, rest] = THROUGH_LIST.exec(path) ?? [];
@@ -84,7 +87,7 @@ export class Subjects {
       if (/^(\[\s*\]|null)$/.test(list)) this.#found.add(field);
       eachItem(list, (item) => {
         if (ids.length < MAX_IDS) this.#collect(field, (name) => valueAt(item, name), rest, ids);
-        else this.#faults.add(`only the first ${MAX_IDS} values of a record's key-field are read`);
+        else this.#faults.add(TOO_MANY_IDS);
       });
     }
   }

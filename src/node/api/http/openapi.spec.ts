@@ -145,7 +145,9 @@ describe('the OpenAPI document', () => {
       const named = parameters.filter((parameter) => parameter.in === 'query').map(({ name }) => name);
       const { queryParameters, body } = rest.operations.get(route)!;
       const ofShippers =
-        body === undefined ? [] : ['key-field', 'key-prefix', ...(body === 'records' ? ['records'] : [])];
+        body === undefined
+          ? []
+          : ['key-field', 'key-prefix', 'wait', 'timeoutMs', ...(body === 'records' ? ['records'] : [])];
       expect([route, named]).toEqual([route, queryParameters === 'any' ? ofShippers : queryParameters]);
     }
   });

@@ -3,6 +3,7 @@ import { usableKeys } from '../../../common/records/envelope.js';
 import { FIELD_PATH, isKeyPrefix } from '../../../common/records/subjects.js';
 import { MAX_KEYS, MAX_KEY_BYTES, RESERVED_KEY_PREFIX } from '../../../consensus/history/keys.js';
 import { expected } from '../../base/common/http-input.js';
+import { waitQuerySchema } from '../entries/wait-schemas.js';
 
 const pathError = expected('one path of up to 8 field names with dots between them, such as order.id');
 const path = z.string({ error: pathError }).regex(FIELD_PATH, { error: pathError });
@@ -26,6 +27,10 @@ export const subjectQuerySchema = z
     'key-prefix': repeated(prefix).optional().meta({
       description: 'Put before the value of `key-field`, such as `order/`. Give one for each field, or none.',
     }),
+    wait: waitQuerySchema.shape.wait.meta({
+      description: 'Delays the response as in POST /blocks. The response has no proofs.',
+    }),
+    timeoutMs: waitQuerySchema.shape.timeoutMs,
   })
   .refine(
     ({ 'key-field': fields, 'key-prefix': prefixes }) =>

@@ -1,6 +1,14 @@
-import { Controller, HttpCode, Param, Post, Query, Req, Res, applyDecorators } from '@nestjs/common';
-import { ApiBody, ApiConsumes, ApiHeader, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import { Controller, HttpCode, Param, Post, Query, Res, applyDecorators } from '@nestjs/common';
+import {
+  ApiAcceptedResponse,
+  ApiBody,
+  ApiConsumes,
+  ApiHeader,
+  ApiOkResponse,
+  ApiOperation,
+  ApiTags,
+} from '@nestjs/swagger';
+import type { FastifyReply } from 'fastify';
 import { Caller } from '../../base/common/caller-signal.js';
 import { Writes, WritesPrivately } from '../../base/common/operation.js';
 import { IDEMPOTENCY_HEADER } from '../entries/idempotency.js';
@@ -19,6 +27,9 @@ import { OTLP_CONTENT, OTLP_MEDIA_TYPES, otlpSuccess } from './otlp-response.js'
 
 const LIMITS = `All records are stored in order, or none is. A request may have ${MAX_RECORDS} records and, after gzip is undone, ${MAX_BODY_BYTES} bytes.`;
 
+const STORED = 'The records are on disk, and have reached the goal of `wait` if there is one';
+const NOT_REACHED = 'The records are on disk, but the wait ended before its goal';
+
 const PLAIN_EXAMPLE = '{"key":"shipment/4711","event":"packed"}';
 const OTLP_EXAMPLE = { resourceLogs: [{ scopeLogs: [{ logRecords: [{ body: { stringValue: 'Hello, chain' } }] }] }] };
 
@@ -32,7 +43,8 @@ function PlainRecords(summary: string, declare: typeof WritesPrivately = Writes)
       description: 'Text lines, JSON lines, a JSON object or a JSON array.',
       schema: { example: PLAIN_EXAMPLE },
     }),
-    ApiOkResponse({ description: 'The records are on disk', standardSchema: ingestedSchema }),
+    ApiOkResponse({ description: STORED, standardSchema: ingestedSchema }),
+    ApiAcceptedResponse({ description: NOT_REACHED, standardSchema: ingestedSchema }),
   );
 }
 
@@ -47,9 +59,10 @@ function OtlpRecords(summary: string, declare: typeof WritesPrivately = Writes):
     ApiConsumes(...Object.values(OTLP_MEDIA_TYPES)),
     ApiBody({ description: 'An ExportLogsServiceRequest.', schema: { example: OTLP_EXAMPLE } }),
     ApiOkResponse({
-      description: 'The records are on disk. The body is an ExportLogsServiceResponse',
+      description: `${STORED}. The body is an ExportLogsServiceResponse`,
       content: OTLP_CONTENT,
     }),
+    ApiAcceptedResponse({ description: NOT_REACHED, content: OTLP_CONTENT }),
   );
 }
 
@@ -63,10 +76,10 @@ export class IngestController {
   @PlainRecords('Store log records')
   ingest(
     @Query({ schema: ingestQuerySchema }) query: IngestQuery,
-    @Req() request: FastifyRequest,
+    @Res({ passthrough: true }) reply: FastifyReply,
     @Caller() caller: AbortSignal,
   ): Promise<Ingested> {
-    return this.service.storePlain(request, caller, query);
+    return this.service.storePlain(reply, caller, query);
   }
 
   @Post('ingest/*')
@@ -74,10 +87,10 @@ export class IngestController {
   ingestUnderKey(
     @Param('*', { schema: sourceKeySchema }) key: string,
     @Query({ schema: ingestQuerySchema }) query: IngestQuery,
-    @Req() request: FastifyRequest,
+    @Res({ passthrough: true }) reply: FastifyReply,
     @Caller() caller: AbortSignal,
   ): Promise<Ingested> {
-    return this.service.storePlain(request, caller, query, key);
+    return this.service.storePlain(reply, caller, query, key);
   }
 
   @Post('v1/logs')
@@ -94,10 +107,10 @@ export class IngestController {
   @PlainRecords('Keep log records on this node, and store their hashes', WritesPrivately)
   ingestPrivately(
     @Query({ schema: ingestQuerySchema }) query: IngestQuery,
-    @Req() request: FastifyRequest,
+    @Res({ passthrough: true }) reply: FastifyReply,
     @Caller() caller: AbortSignal,
   ): Promise<Ingested> {
-    return this.service.storePlain(request, caller, query);
+    return this.service.storePlain(reply, caller, query);
   }
 
   @Post('private/ingest/*')
@@ -105,10 +118,10 @@ export class IngestController {
   ingestPrivatelyUnderKey(
     @Param('*', { schema: sourceKeySchema }) key: string,
     @Query({ schema: ingestQuerySchema }) query: IngestQuery,
-    @Req() request: FastifyRequest,
+    @Res({ passthrough: true }) reply: FastifyReply,
     @Caller() caller: AbortSignal,
   ): Promise<Ingested> {
-    return this.service.storePlain(request, caller, query, key);
+    return this.service.storePlain(reply, caller, query, key);
   }
 
   @Post('private/v1/logs')
@@ -133,7 +146,7 @@ export class IngestController {
   }
 
   async #export(reply: FastifyReply, caller: AbortSignal, query: SubjectQuery, key?: string): Promise<Buffer> {
-    const { encoding, warning } = await this.service.storeOtlp(reply.request, caller, query, key);
+    const { encoding, warning } = await this.service.storeOtlp(reply, caller, query, key);
     void reply.type(OTLP_MEDIA_TYPES[encoding]);
     return otlpSuccess(encoding, warning);
   }

@@ -1,8 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { FastifyRequest } from 'fastify';
-import { RUN_ID_BYTES } from '../../../common/records/envelope.js';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { RUN_ID_BYTES, keysOfCopies, type RecordLabel } from '../../../common/records/envelope.js';
+import type { Hash } from '../../../consensus/codec.js';
 import { SIGNED_OVERHEAD_BYTES } from '../../../consensus/signed-entry.js';
 import type { Clock } from '../../base/common/clock.js';
+import { DEFAULT_WAIT_MS } from '../../base/common/http-input.js';
 import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
 import { CLOCK, LOGGER, NODE_CONFIG, RANDOM } from '../../base/common/injection-keys.js';
 import { LogLimiter } from '../../base/common/log-limiter.js';
@@ -10,6 +12,7 @@ import type { Logger } from '../../base/common/logger.js';
 import { charsetOf, mediaTypeOf } from '../../base/common/media-type.js';
 import { operationOf } from '../../base/common/operation.js';
 import type { Random } from '../../base/common/random.js';
+import { timeoutLeft } from '../../base/common/request-time.js';
 import { Slice, Turns } from '../../base/common/turns.js';
 import { clientOf } from '../../base/config/client-address.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
@@ -17,6 +20,7 @@ import { isStorageFull } from '../../base/storage/storage-errors.js';
 import { EntryPoster, type StoreOptions } from '../entries/entry-poster.js';
 import { retryOf } from '../entries/idempotency.js';
 import { NamedLocks } from '../entries/named-locks.js';
+import { WaitingService } from '../entries/waiting.service.js';
 import { Tokens } from '../tokens/tokens.js';
 import { textOf } from './charset.js';
 import type { Ingested, IngestQuery, SubjectQuery } from './ingest-schemas.js';
@@ -38,6 +42,25 @@ const MAX_HELD_BYTES = 1.5 * MAX_BODY_BYTES;
 const FULL_DISK_PAUSE_MS = 60_000;
 /** Formats that would be stored as meaningless lines. */
 const UNREADABLE_TYPE = /^multipart\/|protobuf$|msgpack$/;
+const COPIES_LEFT_OUT =
+  'some records are filed only under their first keys, because the copies for the other keys would make the request too large; send smaller batches';
+
+interface Stored extends Ingested {
+  readonly ids: readonly Hash[];
+}
+
+interface Copy {
+  readonly label: RecordLabel;
+  readonly content: string | Buffer;
+  /** The wrapped copies of its record. They are stored together, which `erase` relies on. */
+  readonly copies: WrappedRecord[];
+}
+
+interface WrappedBatch {
+  /** The copies of each record. */
+  readonly records: readonly (readonly WrappedRecord[])[];
+  readonly hasAllCopies: boolean;
+}
 
 interface Format {
   readonly keys: RecordKeys;
@@ -63,6 +86,7 @@ export class IngestService {
     @Inject(RANDOM) private readonly random: Random,
     @Inject(LOGGER) log: Logger,
     private readonly poster: EntryPoster,
+    private readonly waiting: WaitingService,
     private readonly tokens: Tokens,
     private readonly privateFiles: PrivateFiles,
   ) {
@@ -70,8 +94,8 @@ export class IngestService {
     this.#turns = new Turns((task) => void clock.after(0, task));
   }
 
-  /** Resolves once the records are on disk. */
-  storePlain(request: FastifyRequest, caller: AbortSignal, query: IngestQuery, key = ''): Promise<Ingested> {
+  storePlain(reply: FastifyReply, caller: AbortSignal, query: IngestQuery, key = ''): Promise<Ingested> {
+    const { request } = reply;
     const type = mediaTypeOf(request);
     if (UNREADABLE_TYPE.test(type)) {
       const detail = `${type} is not supported; send text or JSON as the body, or send OTLP to ${isPrivate(request) ? '/private' : ''}/v1/logs`;
@@ -81,16 +105,21 @@ export class IngestService {
     const parse = (body: Buffer): Iterable<SentRecord> => plainRecords(textOf(body, charsetOf(request)), layout);
     const { records, 'key-field': fields } = query;
     const target = [key || DEFAULT_KEY, { records, 'key-field': fields?.length === 1 ? fields[0] : fields }] as const;
-    return this.#store(request, caller, { keys: new RecordKeys(key, query, isPrivate(request)), target, parse });
+    return this.#storeAndWait(reply, caller, query, {
+      keys: new RecordKeys(key, query, isPrivate(request)),
+      target,
+      parse,
+    });
   }
 
-  /** Resolves with the encoding for the response once the records are on disk. */
+  /** Also returns the encoding for the response. */
   async storeOtlp(
-    request: FastifyRequest,
+    reply: FastifyReply,
     caller: AbortSignal,
     query: SubjectQuery,
     key = '',
   ): Promise<Ingested & { readonly encoding: OtlpEncoding }> {
+    const { request } = reply;
     let encoding: OtlpEncoding = 'json';
     const keys = new RecordKeys(key, query, isPrivate(request));
     const warnings: string[] = [];
@@ -103,15 +132,43 @@ export class IngestService {
       );
       return isPrivate(request) && key === '' ? records.map(checkSource) : records;
     };
-    const stored = await this.#store(request, caller, { keys, target: [key || DEFAULT_KEY, {}], parse, warnings });
+    const stored = await this.#storeAndWait(reply, caller, query, {
+      keys,
+      target: [key || DEFAULT_KEY, {}],
+      parse,
+      warnings,
+    });
     return { ...stored, encoding };
+  }
+
+  /** Sets the status to 202 if the records are on disk, but have not reached the goal of `wait`. */
+  async #storeAndWait(
+    reply: FastifyReply,
+    caller: AbortSignal,
+    query: SubjectQuery,
+    format: Format,
+  ): Promise<Ingested> {
+    const { wait: goal, timeoutMs = DEFAULT_WAIT_MS } = query;
+    let answer: Ingested = { records: 0 };
+    const store = async (): Promise<readonly Hash[]> => {
+      const { ids, ...ingested } = await this.#store(reply.request, caller, format);
+      answer = ingested;
+      return ids;
+    };
+    if (goal === undefined) await store();
+    else {
+      const wait = { goal, timeoutMs: timeoutLeft(reply.request, timeoutMs), caller };
+      const { isReached } = await this.waiting.wait(wait, store);
+      if (!isReached && answer.records > 0) void reply.status(202);
+    }
+    return answer;
   }
 
   async #store(
     request: FastifyRequest,
     caller: AbortSignal,
     { keys, target, parse, warnings = [] }: Format,
-  ): Promise<Ingested> {
+  ): Promise<Stored> {
     const wrapper = isPrivate(request) ? this.#privateWrapper(request) : PUBLIC_WRAPPER;
     let ownBytes = 0;
     const hold = (bytes: number): void => {
@@ -129,15 +186,16 @@ export class IngestService {
         const body = decompress(sent, request.headers['content-encoding']);
         if (body !== sent) hold(body.length);
         const retry = retryOf(request, () => [JSON.stringify(target), body]);
-        const records = await this.#wrap(parse(body), keys, wrapper, hold, caller);
-        const stored = this.#post(records, {
+        const { records, hasAllCopies } = await this.#wrap(parse(body), keys, wrapper, hold, caller);
+        const stored = this.#post(records.flat(), {
           holder: request.holder,
           caller,
           retry: retry && wrapper.wrapRetry(retry),
         });
         release();
-        await stored;
-        return { records: records.length, warning: this.#warn(request, [...keys.warnings, ...warnings]) };
+        const ids = await stored;
+        const all = [...keys.warnings, ...warnings, ...(hasAllCopies ? [] : [COPIES_LEFT_OUT])];
+        return { ids, records: records.length, warning: this.#warn(request, all) };
       });
     } catch (error) {
       if (isStorageFull(error)) this.#diskFullAtMs = this.clock.monotonicMs();
@@ -162,7 +220,7 @@ export class IngestService {
     return privateWrapper(key, this.random);
   }
 
-  #post(records: readonly WrappedRecord[], options: StoreOptions): Promise<void> {
+  #post(records: readonly WrappedRecord[], options: StoreOptions): Promise<Hash[]> {
     const lines = records.flatMap(({ line }) => line ?? []);
     const bytes = lines.reduce((sum, line) => sum + Buffer.byteLength(line), 0);
     const attachment = lines.length === 0 ? undefined : { bytes, store: () => this.privateFiles.append(lines) };
@@ -182,45 +240,62 @@ export class IngestService {
     return warning;
   }
 
-  /** Stops at the limits, because OTLP repeats a resource in all its records. */
+  /**
+   * Stops at the limits, because OTLP repeats a resource in all its records. Further copies get the room that the records
+   * leave, because senders drop a batch that is refused as too large.
+   */
   async #wrap(
     records: Iterable<SentRecord>,
     keys: RecordKeys,
     wrapper: RecordWrapper,
     hold: (bytes: number) => void,
     caller: AbortSignal,
-  ): Promise<WrappedRecord[]> {
+  ): Promise<WrappedBatch> {
     const { maxTransactions, maxBytes } = this.config.mempool;
     const run = Buffer.from(this.random.bytes(RUN_ID_BYTES)).toString('hex');
-    const wrapped: WrappedRecord[] = [];
     const total = { entries: 0, bytes: 0, privateBytes: 0 };
     const maxPrivateBytes = Math.max(MAX_PRIVATE_BYTES, maxBytes);
-    const slice = new Slice();
-    for (const record of records) {
-      if (slice.isOver) {
-        await this.#turns.next(caller);
-        slice.restart();
-      }
-      const seq = wrapped.length + 1;
-      checkRecordCount(seq);
-      const one = wrapper.wrap({ keys: keys.of(record), run, seq }, fromByteText(record.content));
+    /** Adds a copy, or returns the limit that it would exceed. */
+    const add = ({ label, content, copies }: Copy): string | undefined => {
+      const one = wrapper.wrap(label, content);
       const { texts, line = '' } = one;
       const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text) + SIGNED_OVERHEAD_BYTES, 0);
       const privateBytes = Buffer.byteLength(line);
       total.entries += texts.length;
       total.bytes += bytes;
       total.privateBytes += privateBytes;
-      if (total.entries > maxTransactions || total.bytes > maxBytes) {
-        throw tooLarge(
-          `the records exceed mempool.max_transactions (${maxTransactions}) or mempool.max_bytes (${maxBytes})`,
-        );
-      }
-      if (total.privateBytes > maxPrivateBytes)
-        throw tooLarge(`the private records take more than ${maxPrivateBytes} bytes`);
+      if (total.entries > maxTransactions || total.bytes > maxBytes)
+        return `the records exceed mempool.max_transactions (${maxTransactions}) or mempool.max_bytes (${maxBytes})`;
+      if (total.privateBytes > maxPrivateBytes) return `the private records take more than ${maxPrivateBytes} bytes`;
       hold(bytes + privateBytes);
-      wrapped.push(one);
+      copies.push(one);
+      return undefined;
+    };
+    const slice = new Slice();
+    const pause = async (): Promise<void> => {
+      await this.#turns.next(caller);
+      slice.restart();
+    };
+    const wrapped: WrappedRecord[][] = [];
+    const furtherCopies: Copy[] = [];
+    for (const record of records) {
+      if (slice.isOver) await pause();
+      const copies: WrappedRecord[] = [];
+      const seq = wrapped.push(copies);
+      checkRecordCount(seq);
+      const content = fromByteText(record.content);
+      const [first, ...further] = keysOfCopies(keys.of(record));
+      const excess = add({ label: { keys: first, run, seq }, content, copies });
+      if (excess !== undefined) throw tooLarge(excess);
+      // No more copies than this can fit, so the rest need no memory.
+      if (furtherCopies.length < maxTransactions)
+        furtherCopies.push(...further.map((some) => ({ label: { keys: some, run, seq }, content, copies })));
     }
-    return wrapped;
+    for (const copy of furtherCopies) {
+      if (slice.isOver) await pause();
+      if (add(copy) !== undefined) return { records: wrapped, hasAllCopies: false };
+    }
+    return { records: wrapped, hasAllCopies: true };
   }
 }
 

@@ -214,12 +214,28 @@ describe('POST /ingest', () => {
     expect((await send('/ingest?key-field=id', body)).json).not.toHaveProperty('warning');
   });
 
+  it.each(['id', 'key'])('files a record once under each of 100 long values of "%s"', async (name) => {
+    const ids = Array.from({ length: 100 }, (_, at) => String(at).padStart(name === 'id' ? 200 : 100, '0'));
+    const { stored, json } = await send('/ingest/k?key-field=id', JSON.stringify({ id: null, [name]: ids }));
+    expect(json).toEqual({ records: 1 });
+    expect(stored.filter(({ part = 1 }) => part === 1).flatMap(({ key }) => key)).toEqual(['k', ...ids]);
+  });
+
+  it('stores every record, and warns, if their copies can never fit', async () => {
+    const rest = await start({ MINICHAIN_MEMPOOL_MAX_TRANSACTIONS: '3' });
+    const { stored, json } = await send('/ingest/k?key-field=id', '{"id":[1,2,3,4,5,6,7,8]}\n'.repeat(2), {}, rest);
+    expect([stored.map(({ seq }) => seq), json.warning]).toEqual([
+      [1, 1, 2],
+      expect.stringContaining('smaller batches'),
+    ]);
+  });
+
   it.each([
-    ['more than 8 keys', { key: 'abcdefgh'.split('') }, 'kabcdefg'.split('')],
-    ['not filed under its key-field', { id: 1.5 }, 'k'],
-  ])('warns the sender and the operator: %s', async (warning, record, key) => {
+    ['more than 128 keys', { id: [...Array(128).keys()] }, 128],
+    ['not filed under its key-field', { id: 1.5 }, 1],
+  ])('warns the sender and the operator: %s', async (warning, record, length) => {
     const { keys, json } = await send('/ingest/k?key-field=id', JSON.stringify(record));
-    expect([keys, json.warning]).toEqual([[key], expect.stringContaining(warning)]);
+    expect([keys.flat().length, json.warning]).toEqual([length, expect.stringContaining(warning)]);
     expect(shared.logged.map(({ msg }) => msg).join()).toContain(warning);
   });
 
@@ -249,6 +265,8 @@ describe('POST /ingest', () => {
     ['a reserved key', '/ingest/minichain/x', 'a', {}, 400],
     ['a reserved prefix', '/ingest?key-field=a&key-prefix=minichain/', 'a', {}, 400],
     ['too few prefixes', '/ingest?key-field=a&key-field=b&key-prefix=x', 'a', {}, 400],
+    ['an unknown goal', '/ingest?wait=finale', 'a', {}, 400],
+    ['a wait for finality without members', '/ingest?wait=final', 'a', {}, 409],
     ['broken gzip', '/ingest', gzipSync('a\nb').subarray(0, -5), GZIP, 400],
     ['another origin', '/ingest', 'a', { origin: 'https://example.org' }, 403],
     ['a long body', '/ingest', Buffer.alloc(MAX_BODY_BYTES + 1), {}, 413],
@@ -296,6 +314,23 @@ describe('POST /ingest', () => {
     for (const entry of entries) checkSignature(entry, rest.node.chain.params.genesis.hash);
     expect(await send('/ingest', 'a\na\na', headers, rest)).toMatchObject({ status: 429, stored: [] });
   });
+});
+
+it.each([
+  ['/ingest', 'a\nb', ''],
+  ['/v1/logs', otlpJson([{}, {}]), '{}'],
+])('answers 200 to a wait on %s only at its goal, also in a repeat', async (path, body, empty) => {
+  const rest = await start();
+  const once = { 'idempotency-key': 'a' };
+  expect((await send(`${path}?wait=1&timeoutMs=0`, body, {}, rest)).status).toBe(202);
+  expect((await send(path, body, once, rest)).status).toBe(200);
+  expect(await send(`${path}?wait=1&timeoutMs=0`, body, once, rest)).toMatchObject({ status: 202, stored: [] });
+  const waiting = send(`${path}?wait=1`, body, {}, rest);
+  await vi.waitFor(() => expect(rest.node.mempool.size).toBe(6), 20_000);
+  await rest.post('/mine', { blocks: 1 });
+  expect((await waiting).status).toBe(200);
+  expect((await send(`${path}?wait=1`, body, once, rest)).status).toBe(200);
+  expect((await send(`${path}?wait=1`, empty, {}, rest)).status).toBe(200);
 });
 
 describe('POST /v1/logs', () => {

@@ -63,6 +63,16 @@ it('keeps texts in a file of the owner, and posts their signed hashes in the sam
   expect(files().map((file) => statSync(file).mode & 0o777)).toEqual([0o600]);
 });
 
+it('keeps a text for each copy of a record, charges for each, and can wait', async () => {
+  const { entries, lines, post } = await start();
+  const url = '/private/ingest/app?key-field=id&wait=1&timeoutMs=0';
+  const record = (length: number) => JSON.stringify({ id: [...Array(length).keys()], text: 'x'.repeat(15_000) });
+  expect(await post(url, record(30))).toBe(429);
+  expect(await post(url, record(10))).toBe(202);
+  expect(entries().map(({ keys }) => keys.length)).toEqual([8, 3]);
+  expect(lines().map((line) => identityOf(readPrivateLine(line)!))).toEqual(entries().map(identityOf));
+});
+
 it('lets only configured keys reach the database or the log', async () => {
   const { entries, post, rest } = await start();
   const record = { attributes: [attribute('minichain.key', 'MARKER'), attribute('account.id', '7')] };

@@ -1,10 +1,8 @@
-import { usableKeys } from '../../../common/records/envelope.js';
+import { MAX_RECORD_KEYS, TOO_MANY_KEYS, usableKeys } from '../../../common/records/envelope.js';
 import { DEFAULT_KEY, type SentRecord } from '../../../common/records/sent-record.js';
 import { Subjects } from '../../../common/records/subjects.js';
-import { MAX_KEYS } from '../../../consensus/history/keys.js';
 import type { SubjectQuery } from './ingest-schemas.js';
 
-const TOO_MANY = `a record has more than ${MAX_KEYS} keys including its source's, so it is not filed under the last ones`;
 const APPENDED_PATH =
   "the URL's key, key-field or key-prefix ends with v1/logs, which changes the records' keys. If an OpenTelemetry exporter appended it, set OTEL_EXPORTER_OTLP_LOGS_ENDPOINT instead of OTEL_EXPORTER_OTLP_ENDPOINT, or the Collector's logs_endpoint instead of endpoint";
 
@@ -41,7 +39,7 @@ export class RecordKeys {
   of({ sourceKeys, ownKeys, fieldAt }: SentRecord): string[] {
     const subjects = this.#subjects.keysOf(fieldAt);
     const keys = [...new Set([...this.#pathKeys, ...sourceKeys, ...(this.isPrivate ? [] : ownKeys), ...subjects])];
-    if (keys.length > MAX_KEYS) this.#warnings.add(TOO_MANY);
-    return keys.length > 0 ? keys.slice(0, MAX_KEYS) : [DEFAULT_KEY];
+    if (keys.length > MAX_RECORD_KEYS) this.#warnings.add(TOO_MANY_KEYS);
+    return keys.length > 0 ? keys : [DEFAULT_KEY];
   }
 }
