@@ -63,7 +63,7 @@ function checkLine(bytes: Buffer): boolean {
   const record = recordOf({ bytes });
   const hash = createHash('sha256').update(bytes).update('\n').digest('hex');
   check(record === undefined || record.hash === hash, 'sha256sum would give another hash');
-  const isFound = select(legiblePart(bytes), { containing: MARK }).kind === 'match';
+  const isFound = select([legiblePart(bytes)], { containing: MARK, insideWords: true }).kind === 'match';
   check(isFound || !record?.text.normalize().includes(MARK), 'erase misses a text');
   const text = bytes.toString();
   const entry = readPrivateEntry(text, 'author');

@@ -4,7 +4,8 @@ import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { run } from '../../../test/support/cli-rig.js';
 import { blanked, storedLine, storedName } from '../../../test/support/stored-lines.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
-import { hashOfLine, privateEntryText } from '../../common/records/private-record.js';
+import { keysOfCopies } from '../../common/records/envelope.js';
+import { hashOfLine, privateEntryText, privateLine, readPrivateLine } from '../../common/records/private-record.js';
 import { historyLine } from '../../consensus/history/line.js';
 import { ProgressLine } from '../output/progress-line.js';
 import { eraseLines } from '../private/erase-lines.js';
@@ -22,15 +23,15 @@ function write(lines: readonly string[], name = storedName(), parent = folder): 
 }
 
 it('shows what it would erase, and erases only with --yes', async () => {
-  const lines = [storedLine('ü'.repeat(99_000)), storedLine(`ada\x1b[2J${'ü'.repeat(99_000)}`), storedLine('Ada'), ''];
+  const lines = [storedLine('ü'.repeat(99_000)), storedLine(`ada\x1b[2J ${'ü'.repeat(99_000)}`), storedLine('Ada'), ''];
   const file = write(lines);
   const out = `${hashOfLine(lines[1]!)}\n`;
   const shown = await erase('--containing', 'ada');
-  expect(shown).toEqual({ code: 0, out, err: expect.stringMatching(/^Would erase 1 of 3.*app +ada.*--yes/s) });
+  expect(shown).toEqual({ code: 5, out, err: expect.stringMatching(/^Would erase 1 of 3.*app +ada.*--yes/s) });
   expect(shown.err).not.toContain('\x1b');
   expect(linesOf(file)).toEqual(lines);
   expect(await erase('--containing', 'ada', '--yes')).toEqual({
-    code: 0,
+    code: 5,
     out,
     err: expect.stringMatching(/^Erased 1 of 3 records.\n.*another letter case in 1 record.*line 3 of/s),
   });
@@ -72,13 +73,13 @@ it('groups the matches by word and by key, in a table of limited length', async 
     storedLine('joann@x.org', 'a/2'),
     ...many,
   ]);
-  expect((await erase('--containing', 'ann@x.org')).err).toMatch(
+  expect((await erase('--containing', 'ann@x.org', '--inside-words')).err).toMatch(
     /WORD\n +8 +ann@x.org\n +1 +joann@x.org\n\n.*KEY\n +8 +a\/1\n +1 +a\/2\n\n.*longer word in 1 record/,
   );
-  expect((await erase('--containing', 'bob')).err.match(/1,080 +\(others/g)).toHaveLength(2);
+  expect((await erase('--containing', 'bob', '--inside-words')).err.match(/1,080 +\(others/g)).toHaveLength(2);
 });
 
-it('matches only whole words and addresses with --whole-word', async () => {
+it('matches only whole words and addresses', async () => {
   const whole = [
     '<ann@x.org>',
     "ann@x.org's",
@@ -87,6 +88,8 @@ it('matches only whole words and addresses with --whole-word', async () => {
     '%20ann%40x.org',
     '\x1b[1mann@x.org',
     'joann@x.org ann@x.org',
+    '请联系ann@x.org谢谢',
+    'ann@x.org에게',
   ].map((text) => storedLine(text));
   const longer = [
     'joann@x.org',
@@ -96,10 +99,69 @@ it('matches only whole words and addresses with --whole-word', async () => {
     'ann@x.org.uk',
     'ann@x.org%2Euk',
     'zo&#235;ann@x.org',
+    'jo--ann@x.org',
+    'ann@x.org.中国',
   ].map((text) => storedLine(text));
   write([...whole, ...longer]);
-  const { out, err } = await erase('--containing', 'ann@x.org', '--whole-word', '--yes');
-  expect([out, err]).toEqual([listOf(whole), expect.stringMatching(/longer word in 7 records.*line 8 of/s)]);
+  expect((await erase('--containing', 'ann@x.org')).err).toMatch(/NEAR MATCH.* joann@x.org/s);
+  const { out, err } = await erase('--containing', 'ann@x.org', '--yes');
+  expect([out, err]).toEqual([listOf(whole), expect.stringMatching(/longer word in 9 records.*line 10 of/s)]);
+  expect(err).not.toContain('joann');
+});
+
+it.each([
+  ['Zoe', String.raw`Zoe\u0308`],
+  ['Ann', String.raw`Ann\u00e9e`],
+  ['Ann', 'Ann\u00ADika'],
+  ['Ja', "Ja'Marr"],
+  ['王伟', '用户王伟明登录'],
+  ['王伟', '王伟2'],
+])('does not take %s for a word of %s', async (text, content) => {
+  write([storedLine(content)]);
+  expect((await erase('--containing', text, '--yes')).out).toBe('');
+});
+
+it.each<[string, number, string[]]>([
+  ['', 5, ['ann']],
+  ['--whole-word', 5, ['ann']],
+  ['--match-case', 5, ['ann']],
+  ['--whole-word --match-case', 0, ['ann']],
+  ['--ignore-case', 5, ['ann', 'Ann']],
+  ['--ignore-case --whole-word', 0, ['ann', 'Ann']],
+  ['--inside-words', 5, ['ann', 'joann']],
+  ['--inside-words --match-case', 0, ['ann', 'joann']],
+  ['--inside-words --ignore-case', 0, ['ann', 'Ann', 'joann', 'JoAnn']],
+])('succeeds only if the options "%s" decide every near match', async (options, code, erased) => {
+  const lines = new Map(['ann', 'Ann', 'joann', 'JoAnn'].map((text) => [text, storedLine(text)]));
+  write([...lines.values()]);
+  expect(await erase('--containing', 'ann', '--yes', ...options.split(' ').filter(Boolean))).toMatchObject({
+    code,
+    out: listOf(erased.map((text) => lines.get(text)!)),
+  });
+});
+
+function copiesOf(seq: number, prefix: string): string[] {
+  const keys = Array.from({ length: 20 }, (_, at) => `${prefix}/${at}`);
+  const label = { ...readPrivateLine(storedLine(''))!, seq };
+  return keysOfCopies(keys).map((some) => privateLine({ ...label, keys: some }, { text: 'made admin' }));
+}
+
+it('erases all copies of a record, whichever of them a selector names', async () => {
+  const [kept, copies] = [copiesOf(1, 'team'), copiesOf(2, 'user')];
+  const stdin = listOf(copies.slice(1, 2));
+  for (const selectors of ['--key user/0', '--key user/19', '--hashes -', '--hashes - --key user/0']) {
+    const file = write([...kept, ...copies, '']);
+    const result = await run(['erase', '--private', folder, '--yes', ...selectors.split(' ')], { stdin });
+    expect(result).toEqual({ code: 0, out: listOf(copies), err: 'Erased 1 of 2 records.\n' });
+    expect(linesOf(file)).toEqual([...kept, ...copies.map(blanked), '']);
+  }
+});
+
+it('finishes an erasure that was interrupted between two copies', async () => {
+  const copies = copiesOf(1, 'user');
+  const file = write(copies.with(0, ` ${copies[0]!.slice(1)}`));
+  await erase('--key', 'user/0', '--yes');
+  expect(linesOf(file)).toEqual(copies.map(blanked));
 });
 
 it.each<[string | Buffer, RegExp]>([
@@ -264,6 +326,8 @@ it('refuses empty, repeated and malformed selectors, and a wrong path', async ()
     `--hashes=${file}`,
     '--key=app|--ignore-case',
     '--key=app|--whole-word',
+    '--containing=a|--whole-word|--inside-words',
+    '--containing=a|--match-case|--ignore-case',
     '--before=90',
     '--before=-90d',
     '--before=9999-01-01',

@@ -4,6 +4,9 @@
  * A half overwritten line might no longer match its selector. So each line's first byte is overwritten and synced first,
  * and every run blanks all lines that begin with a space. That includes lines that look blank: after a failed sync, they
  * may be blank only in the system's cache.
+ *
+ * The copies of a record with many keys follow each other in one file. They are judged together, and all their first
+ * bytes are overwritten before anything else, so the next run can tell which copies an interrupted one has left.
  */
 import {
   closeSync,
@@ -18,13 +21,15 @@ import {
 } from 'node:fs';
 import { basename } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { MAX_RECORD_KEYS } from '../../common/records/envelope.js';
 import { PRIVATE_FILE_NAME } from '../../common/records/private-record.js';
 import { syncEntry, syncOpenFile } from '../../common/sync-file.js';
+import { MAX_KEYS } from '../../consensus/history/keys.js';
 import { CliError, EXIT } from '../exit.js';
 import type { ProgressLine } from '../output/progress-line.js';
 import { Tally } from './erase-report.js';
 import { SPACE, isErased, scanLines, type StoredLine } from './scan-files.js';
-import { legiblePart, select, type Selectors } from './select-lines.js';
+import { legiblePart, select, type Legible, type Selectors } from './select-lines.js';
 
 const LINES_PER_SYNC = 10_000;
 const SPACES = Buffer.alloc(64 * 1024, SPACE);
@@ -33,6 +38,7 @@ const MIDNIGHT_MARGIN_MS = 3_600_000;
 /** A node writes a large batch in pieces, with pauses that are usually shorter than this. */
 const WRITE_PAUSE_MS = 500;
 const RECORD_START = /^\uFEFF?[{ ]"salt":"[0-9a-f]{32}"/;
+const RECORD_ID = /,"run":"\w+","seq":\d+,/;
 
 export interface Erasure extends Selectors {
   /** A day in UTC, as YYYY-MM-DD. */
@@ -58,6 +64,12 @@ interface Span {
   readonly hash?: string | undefined;
 }
 
+/** A line that has, or had, a copy of a record. */
+interface Copy {
+  readonly line: StoredLine;
+  readonly legible: Legible;
+}
+
 export function dayOfFile(path: string): string | undefined {
   return PRIVATE_FILE_NAME.exec(basename(path))?.[1];
 }
@@ -66,7 +78,11 @@ export async function eraseLines(files: readonly string[], erasure: Erasure, pro
   const targets = new Map(files.map((path) => [path, targetOf(path, erasure)]));
   const tally = new Tally();
   const spans: Span[] = [];
+  const copies: Copy[] = [];
   let target: Target | undefined;
+  const endRecord = (): void => {
+    if (target !== undefined && copies.length > 0) spans.push(...judge(copies.splice(0), target, erasure, tally));
+  };
   const flush = async (): Promise<void> => {
     if (target === undefined || spans.length === 0) return;
     await erasure.announce(spans.flatMap(({ hash }) => hash ?? []));
@@ -75,13 +91,26 @@ export async function eraseLines(files: readonly string[], erasure: Erasure, pro
   };
   for await (const lines of scanLines(files, progress)) {
     for (const line of lines) {
-      if (target?.path !== line.file || spans.length === LINES_PER_SYNC) await flush();
+      if (target?.path !== line.file) {
+        endRecord();
+        await flush();
+      }
+      if (spans.length >= LINES_PER_SYNC) await flush();
       target = targets.get(line.file)!;
-      if (!line.isEnded && (await isBeingWritten(line, target))) continue;
-      const span = judge(line, target, erasure, tally);
-      if (span !== undefined) spans.push(span);
+      const { bytes, offset } = line;
+      const isOurs = target.isNodeFile || RECORD_START.test(bytes.toString('utf8', 0, 64));
+      if (bytes.every((byte) => byte === SPACE)) {
+        if (isOurs && bytes.length > 0) spans.push({ offset, length: bytes.length });
+        continue;
+      }
+      if (!isFurtherCopy(line, copies)) endRecord();
+      // Without the copies that are still being written, the record could only be erased in part.
+      if (!line.isEnded && (await isBeingWritten(line, target))) copies.length = 0;
+      else if (isOurs) copies.push({ line, legible: legiblePart(bytes) });
+      else tally.addUnreadable(placeOf(line));
     }
   }
+  endRecord();
   await flush();
   for (const { path } of targets.values().filter((one) => isExpired(one, erasure))) {
     tally.deletedFiles++;
@@ -109,30 +138,37 @@ function isBefore(path: string, day: string): boolean {
   return (dayOfFile(path) ?? day) < day;
 }
 
-/** Counts the line, and returns its place if it is to be overwritten. */
-function judge(line: StoredLine, target: Target, selectors: Selectors, tally: Tally): Span | undefined {
-  const { bytes, offset } = line;
-  const { length } = bytes;
-  const isOurs = target.isNodeFile || RECORD_START.test(bytes.toString('utf8', 0, 64));
-  if (bytes.every((byte) => byte === SPACE)) return isOurs && length > 0 ? { offset, length } : undefined;
-  if (isOurs && isErased(line)) {
+/** Every copy but the last has all the keys that an entry can have. */
+function isFurtherCopy(line: StoredLine, copies: readonly Copy[]): boolean {
+  const [first] = copies;
+  if (first?.legible.keys.length !== MAX_KEYS || copies.length === MAX_RECORD_KEYS / MAX_KEYS) return false;
+  const [id, firstId] = [line, first.line].map(({ bytes }) => RECORD_ID.exec(bytes.toString('latin1'))?.[0]);
+  return id !== undefined && id === firstId;
+}
+
+/** Counts a record, and returns the places of its copies if they are to be overwritten. */
+function judge(copies: readonly Copy[], target: Target, selectors: Selectors, tally: Tally): Span[] {
+  const spans = copies.map(({ line, legible }) => ({
+    offset: line.offset,
+    length: line.bytes.length,
+    hash: isErased(line) ? undefined : legible.hash,
+  }));
+  if (copies.some(({ line }) => isErased(line))) {
     tally.interrupted++;
-    return { offset, length };
+    return spans;
   }
-  const legible = legiblePart(bytes);
-  const hash = isOurs ? legible.hash : undefined;
-  if (hash !== undefined) tally.records++;
-  const finding = isOurs && target.isInPeriod ? select(legible, selectors) : undefined;
+  const legibles = copies.map(({ legible }) => legible);
+  const intact = legibles.find(({ hash }) => hash !== undefined);
+  if (intact !== undefined) tally.records++;
+  const finding = target.isInPeriod ? select(legibles, selectors) : undefined;
   if (finding?.kind === 'match') {
-    tally.addMatch(legible, finding);
-    return { offset, length, hash };
+    tally.addMatch({ ...(intact ?? legibles[0]!), keys: legibles.flatMap(({ keys }) => keys) }, finding);
+    return spans;
   }
-  if (finding !== undefined && finding.kind !== 'none') tally.addDoubt(finding.kind, placeOf(line));
-  if (hash === undefined) {
-    tally.unreadable++;
-    tally.firstUnreadable ??= placeOf(line);
-  }
-  return undefined;
+  if (finding !== undefined && finding.kind !== 'none')
+    tally.addDoubt(finding.kind, placeOf(copies[0]!.line), finding.words);
+  for (const { line, legible } of copies) if (legible.hash === undefined) tally.addUnreadable(placeOf(line));
+  return [];
 }
 
 function placeOf({ number, file }: StoredLine): string {

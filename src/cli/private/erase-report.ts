@@ -10,7 +10,8 @@ const MAX_ROWS = 20;
 
 const DOUBTS: Readonly<Record<Doubt, (records: string) => string>> = {
   'other-case': (records) => `The text is in another letter case in ${records}, which --ignore-case would select.`,
-  'longer-word': (records) => `The text is only part of a longer word in ${records}, which --whole-word keeps.`,
+  'longer-word': (records) =>
+    `The text is only part of a longer word in ${records}, which --inside-words would select.`,
   chance: (records) => `Numbers spell the text, perhaps by chance, in ${records}, which the command keeps.`,
   encoded: (records) => `Could not fully search ${records} with what looks like base64, compressed or binary data.`,
 };
@@ -54,6 +55,7 @@ export class Tally {
   readonly examples: string[] = [];
   readonly words = new Groups();
   readonly keys = new Groups();
+  readonly nearWords = new Groups();
   readonly doubts = new Map<Doubt, { records: number; readonly first: string }>();
 
   addMatch({ hash, keys, text }: Legible, { words, isPartial }: Match): void {
@@ -64,7 +66,13 @@ export class Tally {
     this.keys.add(keys);
   }
 
-  addDoubt(kind: Doubt, place: string): void {
+  addUnreadable(place: string): void {
+    this.unreadable++;
+    this.firstUnreadable ??= place;
+  }
+
+  addDoubt(kind: Doubt, place: string, words: readonly string[] = []): void {
+    this.nearWords.add(kind === 'other-case' ? words.map((word) => `${word} (in another letter case)`) : words);
     const doubt = this.doubts.get(kind) ?? { records: 0, first: place };
     doubt.records++;
     this.doubts.set(kind, doubt);
@@ -88,13 +96,16 @@ export function formatReport(tally: Tally, { yes, before }: { yes?: boolean; bef
     for (const example of tally.examples) report += `  ${printable(example, columns - 2)}\n`;
     report += `${tally.words.format('WORD', columns)}${tally.keys.format('KEY', columns)}\n`;
     if (partial > 0)
-      say(`The text is only part of a longer word in ${plural(partial, 'record')}, which --whole-word would keep.`);
+      say(`The text is only part of a longer word in ${plural(partial, 'record')}, which --inside-words selects.`);
   }
   if (interrupted > 0)
     say(`${yes ? 'Finished' : 'Would finish'} an interrupted erasure of ${plural(interrupted, 'record')}.`);
   if (deletedFiles > 0) say(`${yes ? 'Deleted' : 'Would delete'} ${plural(deletedFiles, 'file')}.`);
   for (const [kind, doubt] of tally.doubts)
     say(`${DOUBTS[kind](plural(doubt.records, 'record'))} Check the first: ${printable(doubt.first)}`);
+  // With --yes, the report may go to a log, which must not get any text.
+  const nearWords = yes ? '' : tally.nearWords.format('NEAR MATCH, KEPT', Math.min(width, MAX_WIDTH));
+  if (nearWords !== '') report += `${nearWords}\n`;
   if (firstUnreadable !== undefined)
     say(`Kept ${plural(unreadable, 'unreadable line')}. Check the first: ${printable(firstUnreadable)}`);
   if (!yes && (hasMatches || interrupted + deletedFiles > 0)) say('Nothing was changed. Add --yes to erase.');

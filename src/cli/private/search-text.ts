@@ -22,13 +22,21 @@ const BASE64 = /(?<![a-z\d+/])[a-z\d+/]{20}[a-z\d+/]*=?/gi;
 /** The first bytes of gzip, zip and Zstandard. */
 const COMPRESSED = /^(1f8b08|504b0304|28b52ffd)/;
 /** Punctuation between letters belongs to the word, so that an address is one word. A possessive 's does not. */
-const WORD_START = /(?<=((?:[\p{L}\p{M}\p{N}_][.@+'’-]?){0,40}))/uy;
-const WORD_END = /(?:[.@+-]?[\p{L}\p{M}\p{N}_]){0,40}/uy;
+const LETTER = String.raw`[\p{L}\p{M}\p{N}_]`;
+const JOINER = String.raw`(?:[.@+·\u00AD\u200C\u200D\u2010\u2011-]{1,2}|['’](?![sS](?!${LETTER})))`;
+const WORD_START = new RegExp(`(?<=((?:${LETTER}${JOINER}?){0,40}))`, 'uy');
+const WORD_END = new RegExp(`(?:${JOINER}?${LETTER}){0,40}`, 'uy');
+/** These scripts put no space around an address or a foreign name. Between their own letters, no word ends for certain. */
+const UNSPACED = String.raw`[ー\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Mymr}]`;
+const SPACED = String.raw`[\p{sc=Latin}\p{sc=Greek}\p{sc=Cyrillic}\d]`;
+const SPACED_START = new RegExp(`(?<=${UNSPACED})${SPACED}`, 'uy');
+const SPACED_END = new RegExp(`(?<=${SPACED})${UNSPACED}`, 'uy');
 
 export interface Search {
   readonly containing: string;
   readonly ignoreCase?: boolean | undefined;
-  readonly wholeWord?: boolean | undefined;
+  readonly matchCase?: boolean | undefined;
+  readonly insideWords?: boolean | undefined;
 }
 
 export interface Content {
@@ -46,9 +54,10 @@ export interface Match {
 
 /** Why a record that is not selected may still have the text. */
 export type Doubt = 'other-case' | 'longer-word' | 'chance' | 'encoded';
-export type Finding = Match | { readonly kind: Doubt | 'none' };
+export type Finding = Match | { readonly kind: Doubt | 'none'; readonly words?: readonly string[] };
 
-export function searchText({ text, base64 }: Content, { containing, ignoreCase, wholeWord }: Search): Finding {
+export function searchText({ text, base64 }: Content, search: Search): Finding {
+  const { containing, ignoreCase, matchCase, insideWords } = search;
   const encoded = [base64 ?? [], Array.from(text.matchAll(OTLP_BYTES), ([, value = '']) => value)].flat();
   const binaries = encoded.map((value) => Buffer.from(value, 'base64'));
   const plain = [text, ...binaries.flatMap(textsOf)].map(readingsOf);
@@ -61,12 +70,13 @@ export function searchText({ text, base64 }: Content, { containing, ignoreCase, 
       .flatMap(textsOf)
       .map(readingsOf);
   const sources = [...plain, ...spelled(true)];
-  const isEnough = (found: Match | undefined): found is Match => found !== undefined && !(wholeWord && found.isPartial);
+  const isEnough = (found: Match | undefined): boolean =>
+    found !== undefined && (insideWords === true || !found.isPartial);
 
   const match = matchIn(sources, containing, ignoreCase);
-  if (isEnough(match)) return match;
-  if (!ignoreCase && isEnough(matchIn(sources, containing, true))) return { kind: 'other-case' };
-  if (match !== undefined) return { kind: 'longer-word' };
+  if (match !== undefined && isEnough(match)) return match;
+  const near = ignoreCase || matchCase ? match : (matchIn(sources, containing, true) ?? match);
+  if (near !== undefined) return { kind: isEnough(near) ? 'other-case' : 'longer-word', words: near.words };
   if (isEnough(matchIn(spelled(false), containing, ignoreCase))) return { kind: 'chance' };
   const isEncoded =
     binaries.some((bytes) => CONTROL.test(bytes.toString('latin1'))) ||
@@ -82,17 +92,26 @@ function matchIn(sources: readonly string[][], containing: string, ignoreCase = 
   const words = new Set<string>();
   for (const readings of sources) {
     const forms = wanted.includes(' ') ? readings.filter((one) => one.includes('+')).map(decodeForm) : [];
-    // Only the most decoded reading shows where words end: Ann\u00e9e does not have the word Ann.
-    const reading = [...forms, ...readings].map(fold).findLast((one) => one.includes(wanted)) ?? '';
-    for (let at = reading.indexOf(wanted); at >= 0; at = reading.indexOf(wanted, at + wanted.length)) {
-      WORD_START.lastIndex = at;
-      WORD_END.lastIndex = at + wanted.length;
-      words.add(WORD_START.exec(reading)![1]! + wanted + WORD_END.exec(reading)![0]);
-    }
+    const folded = [...forms, ...readings].map(fold);
+    if (!folded.some((one) => one.includes(wanted))) continue;
+    // Only the most decoded reading shows where words end: Ann\u00e9e does not have the word Ann, nor Zoe\u0308 Zoe.
+    const reading = folded.findLast((one) => one.includes(wanted) || one.normalize('NFD').includes(wanted)) ?? '';
+    for (let at = reading.indexOf(wanted); at >= 0; at = reading.indexOf(wanted, at + wanted.length))
+      words.add(wordAround(reading, at, at + wanted.length));
   }
   if (words.size === 0) return undefined;
   const shown = Array.from(words, (word) => (ignoreCase ? word.toLowerCase() : word));
   return { kind: 'match', words: shown, isPartial: !words.has(wanted) };
+}
+
+function wordAround(text: string, start: number, end: number): string {
+  const execAt = (pattern: RegExp, at: number): RegExpExecArray | null => {
+    pattern.lastIndex = at;
+    return pattern.exec(text);
+  };
+  const before = execAt(SPACED_START, start) ? '' : execAt(WORD_START, start)![1]!;
+  const after = execAt(SPACED_END, end) ? '' : execAt(WORD_END, end)![0];
+  return before + text.slice(start, end) + after;
 }
 
 /** Returns the text at each level of unescaping. */

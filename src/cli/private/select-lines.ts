@@ -30,10 +30,13 @@ export function legiblePart(bytes: Buffer): Legible {
   };
 }
 
-export function select(legible: Legible, { containing, ignoreCase, wholeWord, key, hashes }: Selectors): Finding {
-  const { keys, hash } = legible;
-  if (key !== undefined && !keys.includes(key)) return { kind: 'none' };
-  if (hashes !== undefined && (hash === undefined || !hashes.has(hash))) return { kind: 'none' };
+/** @param copies the lines of one record. Each has other keys and another hash, and the same text unless it is damaged. */
+export function select(copies: readonly Legible[], selectors: Selectors): Finding {
+  const { containing, key, hashes } = selectors;
+  if (key !== undefined && !copies.some(({ keys }) => keys.includes(key))) return { kind: 'none' };
+  if (hashes !== undefined && !copies.some(({ hash }) => hash !== undefined && hashes.has(hash)))
+    return { kind: 'none' };
   if (containing === undefined) return { kind: 'match', words: [], isPartial: false };
-  return searchText(legible, { containing, ignoreCase, wholeWord });
+  const findings = copies.map((copy) => searchText(copy, { ...selectors, containing }));
+  return findings.find(({ kind }) => kind === 'match') ?? findings[0]!;
 }
