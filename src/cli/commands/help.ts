@@ -39,7 +39,7 @@ const EXIT_CODES = `Exit codes:
   2    an error in the command line or in the configuration
   3    no node could be reached, or the node is behind
   4    the chain no longer has a block that the witness signed
-  5    submit --lines skipped lines, erase a copy, or backup private records
+  5    submit --lines, erase or backup has left something out, and says what
   6    verify --private: the proof is valid, but the disclosure is partial
   141  the reader of the output closed the pipe early
 
