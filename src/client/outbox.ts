@@ -5,13 +5,13 @@ import { MinichainError } from './minichain-error.js';
 import { hash256 } from '../consensus/hash.js';
 import { SETTLED } from '../consensus/params.js';
 import { readTlogProof } from '../consensus/proofs/log/tlog-proof.js';
+import { verifyJsonProof } from '../consensus/proofs/work/verify-proof.js';
 import { bytesOfHex } from './bytes.js';
 import { NoBlocksWatch } from './no-blocks.js';
 import { outboxFolder, type KeptEntry, type OutboxStore } from './outbox-store.js';
 import { prepareEntry } from './prepare-entry.js';
 import { receiptOf } from './receipt.js';
 import { pause, retryDelay } from './retry.js';
-import { verifyProof } from './verify.js';
 import { keptEntries } from './wait-for.js';
 
 const CONCURRENCY = 8;
@@ -274,7 +274,8 @@ export class Outbox {
       // difference.
       if (pending.block > this.#safeHeight - Math.max(0, height - proof.tip.height)) return;
       const receipt = receiptOf(proof);
-      if (verifyProof(receipt).id !== id) throw new MinichainError({ code: 'other-id', detail: `no proof of ${id}` });
+      if (verifyJsonProof(JSON.stringify(receipt)).id !== id)
+        throw new MinichainError({ code: 'other-id', detail: `no proof of ${id}` });
       await this.store.done(receipt, this.#needsFinal ? await this.#tlogProofOf(id) : undefined);
       this.#pending.delete(id);
       this.#receipted.set(id, { entry: pending.entry, ...receipt.tip });

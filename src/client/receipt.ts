@@ -1,8 +1,8 @@
 import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
 import type { TrustedHeaders } from '../consensus/proofs/work/trusted-headers.js';
-import type { Proven } from '../consensus/proofs/work/verify-proof.js';
+import { verifyJsonProof, type Proven } from '../consensus/proofs/work/verify-proof.js';
 import { checkArgument } from './arguments.js';
-import { trustHeaders, verifyProof } from './verify.js';
+import { trustHeaders } from './verify.js';
 
 /**
  * Removes all headers from a proof except that of the entry's own block. The result is about 1 kB, however long the
@@ -26,5 +26,8 @@ export function receiptOf(proof: JsonProof): JsonProof {
  */
 export function verifyReceipt(receipt: JsonProof | string, headers: Uint8Array | TrustedHeaders): Proven {
   checkArgument('headers', headers, 'a Uint8Array', 'an object');
-  return verifyProof(receipt, { headers: ArrayBuffer.isView(headers) ? trustHeaders([headers]) : headers });
+  if (receipt === undefined) checkArgument('receipt', receipt, 'a string', 'an object');
+  // A receipt is about an entry, so it needs no file even if the entry's salt could be a file's hash.
+  const text = typeof receipt === 'string' ? receipt : JSON.stringify(receipt);
+  return verifyJsonProof(text, { headers: ArrayBuffer.isView(headers) ? trustHeaders([headers]) : headers });
 }

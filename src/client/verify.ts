@@ -18,11 +18,13 @@ import {
   type Proven,
   type VerifyOptions,
 } from '../consensus/proofs/work/verify-proof.js';
-import { checkTlogProof, type TlogProven } from '../consensus/proofs/log/tlog-proof.js';
+import type { TlogProven } from '../consensus/proofs/log/tlog-proof.js';
+import { checkDocument, checkStrength, judgeTlogProof, type Document } from '../consensus/proofs/verdict.js';
 import { describeProof as wordsOf, type ProofWords } from '../consensus/proofs/work/words.js';
 import { checkArgument, checkOptions } from './arguments.js';
 import { bytesOfHex } from './bytes.js';
-import { listsHistory } from './zip/lists-history.js';
+import { zipBytesOf } from './zip/directory.js';
+import { inspectDocument } from './zip/inspect-document.js';
 
 export interface ProofChecks {
   /**
@@ -31,7 +33,7 @@ export interface ProofChecks {
   readonly tip?: string | undefined;
   /** Headers that you trust, from trustHeaders. */
   readonly headers?: TrustedHeaders | undefined;
-  /** The bytes of the stamped file or of the entry. */
+  /** The bytes of the stamped file or of the entry. A stamp's proof fails without its file. */
   readonly file?: Uint8Array | undefined;
   /**
    * The content of a member list, in the format of `ssh-keygen -Y verify -f`. Enough members must have signed the
@@ -67,7 +69,8 @@ export function verifyProof(proof: JsonProof | string, checks: ProofChecks = {})
   // Any JSON value gets a ProofError, because it may come from an untrusted file.
   if (proof === undefined) checkArgument('proof', proof, 'a string', 'an object');
   checkOptions(checks, 'checks');
-  return verifyJsonProof(typeof proof === 'string' ? proof : JSON.stringify(proof), optionsOf(checks));
+  const text = typeof proof === 'string' ? proof : JSON.stringify(proof);
+  return withDocument(checks, (options) => verifyJsonProof(text, options));
 }
 
 /** Describes in sentences what a verified proof does and does not show. */
@@ -84,7 +87,7 @@ export function verifyOtsProof(proof: Uint8Array, headers: TrustedHeaders, check
   checkArgument('proof', proof, 'a Uint8Array');
   checkArgument('headers', headers, 'an object');
   checkOptions(checks, 'checks');
-  return checkOtsProof(proof, headers, optionsOf(checks));
+  return withDocument(checks, (options) => checkOtsProof(proof, headers, options));
 }
 
 /**
@@ -107,12 +110,13 @@ export interface TlogChecks extends Pick<ProofChecks, 'file' | 'need'> {
    * false.
    */
   readonly fingerprint?: string | undefined;
+  /** Accepts a weak proof, which former members could have made. */
+  readonly allowWeak?: boolean | undefined;
 }
 
 /**
  * Verifies offline that a quorum of the members signed a `.tlog-proof`. Unless you pass `file`, compare the result's
- * `id` or `entry.data` with your own. A proof that is valid but weak is not rejected, so also check the result's
- * `grade`.
+ * `id` or `entry.data` with your own.
  * @param members the content of members.txt, or the output of `minichain member export`.
  * @throws ProofError
  */
@@ -124,10 +128,10 @@ export function verifyTlogProof(
   checkArgument('proof', proof, 'a string', 'a Uint8Array');
   checkArgument('members', members, 'a string', 'a Uint8Array');
   checkOptions(checks, 'checks');
-  const { file, need, network, fingerprint } = checks;
+  const { file, need, network, fingerprint, allowWeak } = checks;
   checkNeed(need);
-  const data = file && { sha256: sha256(file), bytes: file, holdsHistory: listsHistory(file) };
-  return checkTlogProof(proof, { members, need, network, fingerprint, data });
+  const options = { members, need, network, fingerprint, allowWeak, nowSeconds: Date.now() / 1000 };
+  return judgeTlogProof(proof, documentOf(file), options).proven;
 }
 
 /**
@@ -147,8 +151,7 @@ export interface HistoryProofParts {
 }
 
 /**
- * Verifies offline that a history is complete. Compare the result's `query` with the query that you expect. A proof
- * that is valid but weak is not rejected, so also check the result's `grade`.
+ * Verifies offline that a history is complete. Compare the result's `query` with the query that you expect.
  * @param proof a whole history, or all results of `proveHistoryInParts` in order.
  * @param members the content of members.txt, or the output of `minichain member export`.
  * @param checks `network` must be a genesis hash here, not a name.
@@ -166,7 +169,9 @@ export function verifyHistoryProof(
   checkNeed(need);
   const parts =
     'statement' in proof ? [historyFilesOf(proof)] : proof.map((part, at) => historyFilesOf(part, `part ${at + 1}`));
-  return checkHistoryProof(parts, { members, need, network, fingerprint });
+  const proven = checkHistoryProof(parts, { members, need, network, fingerprint });
+  checkStrength(proven, checks);
+  return proven;
 }
 
 export function historyFilesOf(proof: HistoryProofParts, label?: string): HistoryFiles {
@@ -194,10 +199,21 @@ function checkNeed(need: number | undefined): void {
   }
 }
 
+function documentOf(file: Uint8Array | undefined): Document | undefined {
+  return file && { sha256: sha256(file), bytes: file, unprovable: inspectDocument(zipBytesOf(file)) };
+}
+
+function withDocument(checks: ProofChecks, verify: (options: VerifyOptions) => Proven): Proven {
+  const options = optionsOf(checks);
+  const proven = verify(options);
+  checkDocument(proven, options.data);
+  return proven;
+}
+
 function optionsOf({ tip, headers, file, signers, need }: ProofChecks): VerifyOptions {
   checkNeed(need);
   const wanted = signers === undefined ? undefined : { lines: readSigners(signers), need };
   if (wanted === undefined && need !== undefined)
     throw new RangeError('`need` requires `signers`, the list of members');
-  return { tip, headers, data: file && { sha256: sha256(file), bytes: file }, signers: wanted };
+  return { tip, headers, data: documentOf(file), signers: wanted };
 }

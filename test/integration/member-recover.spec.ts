@@ -132,7 +132,9 @@ describe('the recovery runbooks', () => {
     for (const id of dropped) await untilFinal(id, names);
     await prove('after', ...names);
     for (const proof of [...proofs, 'after']) {
-      await shell(names[0], `minichain verify ../${proof}.tlog-proof --members members.txt`);
+      // Members that the recovery removed may have signed the older proofs.
+      const weak = proof === 'after' ? '' : ' --allow-weak';
+      await shell(names[0], `minichain verify ../${proof}.tlog-proof --members members.txt${weak}`);
     }
     for (const node of nodesOf(names)) expect(await node.get('/members')).toMatchObject({ alarms: [] });
   }

@@ -82,7 +82,7 @@ it('stamp keeps a valid proof, and sets aside one that no longer verifies', asyn
   const file = await stamp('invoice.pdf');
   const path = `${file}.tlog-proof`;
   const proof = readFileSync(path, 'utf8');
-  const { id } = verifyTlogProof(proof, readFileSync(LIST));
+  const { id } = verifyTlogProof(proof, readFileSync(LIST), { file: readFileSync(file) });
   rmSync(`${file}.${(await client.network()).network}.ots`);
   utimesSync(file, 1, 1);
   expect(JSON.parse((await command('stamp', file, '--json')).out)).toMatchObject({ id, tlog: path });
@@ -94,7 +94,10 @@ it('stamp keeps a valid proof, and sets aside one that no longer verifies', asyn
     const { code, err } = await command('stamp', file);
     expect([code, err]).toEqual([0, expect.stringMatching(/did not verify.*kept as/s)]);
     expect(readFileSync(`${path}.old${index + 1}`, 'utf8')).toBe(dead);
-    expect(verifyTlogProof(readFileSync(path), readFileSync(LIST))).toMatchObject({ id, grade: 'full' });
+    expect(verifyTlogProof(readFileSync(path), readFileSync(LIST), { file: readFileSync(file) })).toMatchObject({
+      id,
+      grade: 'full',
+    });
   }
 });
 

@@ -38,7 +38,9 @@ export function historyZip(parts: readonly SignedHistory[], list: string): Buffe
 
 export function unpackHistory(
   zip: Buffer,
-): (Omit<ZippedHistory, 'files'> & { files: Map<string, Uint8Array> }) | undefined {
+): (Pick<ZippedHistory, 'ignored' | 'harmless'> & { files: Map<string, Uint8Array> }) | undefined {
   const history = readHistoryZip(zip);
-  return history && { ...history, files: new Map([...history.files].map(([name, { unpack }]) => [name, unpack()])) };
+  if (history === undefined) return undefined;
+  const { files, ignored, harmless } = history;
+  return { ignored, harmless, files: new Map([...files].map(([name, { unpack }]) => [name, unpack()])) };
 }

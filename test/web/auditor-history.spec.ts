@@ -64,10 +64,10 @@ it('verify.html checks histories and documents together', async () => {
   await addFile(page, 'forged.zip', repacked(zip, { 'history.jsonl': Buffer.from('') }));
   await page.locator('section.bad').getByText('1 of 2 histories and 1 of 1 document proven').waitFor();
   await addFile(page, 'forged.zip.tlog-proof', '');
-  await page.getByText('unpack it to check its history').waitFor();
+  await page.getByRole('row', { name: /failed forged\.zip/ }).waitFor();
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Save the report').click()]);
   expect(readFileSync(await download.path(), 'utf8')).toMatch(
-    /exactly 3 entries[^]*PROVEN: a.txt[^]*Ignored: [^]*Not everything/,
+    /exactly 3 entries[^]*PROVEN: a.txt[^]*FAILED: forged.zip[^]*Not everything/,
   );
 });
 
@@ -79,7 +79,7 @@ it('verify.html tells full, partial and changed disclosures apart', async () => 
   await add(zip);
   await page.locator('section.weak h2').getByText('No private text was checked').waitFor();
   await add(save(Buffer.from(`\uFEFF${LINES[0]}\r\n${LINES[1]}\r\n`, 'utf16le')));
-  await page.locator('section.weak h2').getByText('2 disclosed and unchanged, 1 not disclosed').waitFor();
+  await page.locator('section.bad h2').getByText('2 disclosed and unchanged, 1 not disclosed').waitFor();
   expect(await page.locator('ol').innerText()).toMatch(/Jürgen[^]*<b>東京[^]*Private record, not disclosed/);
   expect(await page.getByText('not part of a history').count()).toBe(0);
   await add(save(LINES[2]!, 'rest.txt'));
@@ -93,14 +93,15 @@ it('verify.html is green only if it checked every file, and the lines are in ord
   const [proof, honest] = [readFileSync(zip), LINES.join('\n')];
   const forged = honest.replace('signed out', 'stayed');
   const cases: [Record<string, string | Buffer>, string, string][] = [
-    [{ 'case.jsonl': LINES.toReversed().join('\n') }, 'weak', 'not in the order of the log'],
-    [{ 'case.jsonl': `${honest}\n${LINES[0]}` }, 'weak', '1 repeated line'],
-    [{ 'case.csv': forged.replaceAll('"', '""') }, 'weak', 'Not checked: case.csv'],
-    [{ 'proof.zip': repacked(proof, { 'a.jsonl': Buffer.from(forged) }) }, 'weak', 'Not checked: proof.zip/a.jsonl'],
+    [{ 'case.jsonl': LINES.toReversed().join('\n') }, 'bad', 'not in the order of the log'],
+    [{ 'case.jsonl': `${honest}\n${LINES[0]}` }, 'bad', '1 repeated line'],
+    [{ 'case.csv': forged.replaceAll('"', '""') }, 'bad', 'Not proven: case.csv'],
+    [{ 'proof.zip': repacked(proof, { 'a.jsonl': Buffer.from(forged) }) }, 'bad', 'not checked: proof.zip/a.jsonl'],
     [{ 'case.jsonl': forged.replaceAll('":', '" : ') }, 'bad', 'line 1 of case.jsonl is not a private record'],
     [{ 'case.sig': forged }, 'bad', 'line 3 of case.sig was changed'],
-    [{ 'case.ots': forged.replaceAll('"', '""') }, 'weak', 'Not checked: case.ots'],
-    [{ 'proof.zip': repacked(proof, { '._a': Buffer.from(forged) }) }, 'weak', 'Not checked: proof.zip/._a'],
+    [{ 'case.ots': forged.replaceAll('"', '""') }, 'bad', 'not checked: case.ots'],
+    [{ 'proof.zip': repacked(proof, { '._a': Buffer.from(forged) }) }, 'bad', 'not checked: proof.zip/._a'],
+    [{ 'proof.zip': repacked(proof, { 'a.txt': Buffer.from('Dear') }) }, 'weak', 'Not checked: proof.zip/a.txt'],
     [{ 'verify.html': readFileSync('dist/auditor/verify.html') }, 'good', 'none left out'],
     [{ '.DS_Store': 'view' }, 'good', 'none left out'],
     [{ 'proof.zip': Buffer.concat([proof, proof]) }, 'bad', 'unpack it yourself, and check the folder'],
@@ -111,7 +112,7 @@ it('verify.html is green only if it checked every file, and the lines are in ord
     for (const [name, content] of Object.entries({ 'proof.zip': proof, 'case.jsonl': honest, ...changes }))
       await addFile(page, name, content);
     await page.locator(`section.${tone}`).getByText(text).waitFor();
-    expect(await page.locator('section.good').count()).toBe(tone === 'good' ? 1 : 0);
+    expect(await page.locator('section').first().getAttribute('class')).toBe(tone);
     await page.getByRole('button', { name: 'Start again' }).click();
   }
 });
@@ -124,15 +125,15 @@ it('verify.html vouches only for what it has checked', async () => {
   await addFile(page, 'members.txt', list);
   await addFile(page, 'case.zip', zip);
   await addFile(page, 'case.zip.tlog-proof', proofSignedAt(times, encodeDataTransaction('a stamp', 0, sha256(zip))));
-  await page.locator('section.weak').getByText('The history in this file was not checked').waitFor();
+  await page.locator('section.bad').getByText('the history in this file is only stamped').waitFor();
   await addFile(page, 'amendment.html', proofSignedAt(times));
-  const row = page.getByRole('row', { name: /the text paid/ });
-  await row.getByText('was only read as a proof').waitFor();
-  const added = { 'notary.sig': Buffer.from('No refund.'), '.DS_Store': Buffer.from('view') };
+  const row = page.getByRole('row', { name: /failed.*amendment/ });
+  await row.getByText('is a proof under the name of a document').waitFor();
+  const added = { 'notary.txt': Buffer.from('No refund.'), '.DS_Store': Buffer.from('view') };
   await addFile(page, 'long.zip', repacked(historyZip(threeParts(), list), added));
   await page
     .locator('section.weak')
-    .getByText(/Not checked: .*long.zip\/notary.sig/)
+    .getByText(/Not checked: .*long.zip\/notary.txt/)
     .waitFor();
   await page.getByRole('listitem').getByText('long.zip/.DS_Store').waitFor();
 });

@@ -74,10 +74,12 @@ it('accepts files that are chosen together, and announces the result to screen r
   expect(await seriousFaults(page)).toEqual([]);
 });
 
-it('shows a weak proof in amber, and recognises an export under any file name', async () => {
+it('shows a weak proof in amber only once it is accepted, and recognises an export under any file name', async () => {
   const page = await open();
   await drop(page, 'paid.tlog-proof', proofSignedAt({ acme: 1_000 }));
   await drop(page, 'auditor.txt', writeExport(versionsOf([['acme'], ['acme', 'bolt', 'corp']])));
+  await page.locator('section.bad').getByText('the proof is weak').waitFor();
+  await page.getByLabel('Accept weak proofs').check();
   await page
     .locator('section.weak')
     .getByRole('heading', { name: /Weak proof: fewer than two/ })

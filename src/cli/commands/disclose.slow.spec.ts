@@ -61,7 +61,7 @@ describe('verify --private', () => {
     Object.entries({
       'no last line feed': FULL.trimEnd(),
       'CR endings': FULL.replaceAll('\n', '\r'),
-      'concatenated Windows files': `${WINDOWS}\r\n${WINDOWS}`,
+      'concatenated Windows files': LINES.map((line) => `\uFEFF${line}\r\n`).join(''),
       'UTF-16': Buffer.from(WINDOWS, 'utf16le'),
       'unmarked big-endian UTF-16': Buffer.from(FULL, 'utf16le').swap16(),
     }),
@@ -76,10 +76,11 @@ describe('verify --private', () => {
     expect(texts.slice(-3)).toEqual(TEXTS);
   });
 
-  it('counts a repeated line once, and exits with 6 for a partial disclosure', async () => {
-    const { code, out } = await verify(`${LINES[0]}\n`.repeat(3), ['--json']);
+  it('exits with 6 for a partial disclosure', async () => {
+    const { code, out } = await verify(`${LINES[0]}\n`, ['--json']);
     expect(code).toBe(6);
     expect(JSON.parse(out)).toMatchObject({
+      holds: false,
       private: { complete: false, records: 3, disclosed: 1, missing: { [AUTHOR]: 2 } },
     });
     expect(await verify('')).toMatchObject({

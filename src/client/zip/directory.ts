@@ -15,6 +15,12 @@ export interface ZipBytes {
   subarray(start: number, end: number): Buffer;
 }
 
+/** Wraps bytes without copying them. */
+export function zipBytesOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
+  // oxlint-disable-next-line no-restricted-globals -- The bundle for browsers supplies Buffer.
+  return Buffer.from(buffer, byteOffset, byteLength);
+}
+
 interface Directory {
   readonly count: number;
   readonly start: number;

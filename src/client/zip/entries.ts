@@ -4,7 +4,7 @@
 // the zip without a gap or an overlap, and no field that we do not know could give a file another name or kind.
 import { SEE_ZIP64, findDirectory, uint64, type ZipBytes } from './directory.js';
 import { readPaths, type Paths } from './names.js';
-import { ambiguous, ensureIntact, unlessDamaged, unlistedBytes, zipError } from './zip-error.js';
+import { AmbiguousName, ambiguous, ensureIntact, unlessDamaged, unlistedBytes, zipError } from './zip-error.js';
 
 const MAX_MIB = 32;
 /** Limits what is read or unpacked at once: a zip's directory, or the files of one part of a history. */
@@ -26,7 +26,7 @@ const CENTRAL = { magic: 0x02014b50, bytes: 46 };
 const MAX_DESCRIPTOR_BYTES = 24;
 
 const ZIP64_FIELD = 1;
-const UNICODE_PATH_FIELD = 0x7075;
+export const UNICODE_PATH_FIELD = 0x7075;
 /** The other extra fields hold padding, times, owners, permissions, comments, the mark of a jar, or a cipher's name. */
 const KNOWN_FIELDS = new Set([
   ...[ZIP64_FIELD, UNICODE_PATH_FIELD],
@@ -111,7 +111,7 @@ function readEntry(zip: ZipBytes, listed: Listed): { entry: ZipEntry; end: numbe
   ensureIntact(fixed.readUInt32LE(0) === LOCAL.magic);
   const packedStart = offset + LOCAL.bytes + fixed.readUInt16LE(26) + fixed.readUInt16LE(28);
   const { header: local } = readHeader(zip.subarray(offset, packedStart), 4, LOCAL.bytes);
-  if (!local.name.equals(listed.name)) throw ambiguous('has a file whose two headers give different names');
+  if (!local.name.equals(listed.name)) throw new AmbiguousName('has a file whose two headers give different names');
   const unicodeFields = [local, listed].flatMap(({ fields }) => fields.get(UNICODE_PATH_FIELD) ?? []);
   const paths = readPaths(listed.name, unicodeFields);
   checkKind(paths.path, listed);

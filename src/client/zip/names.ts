@@ -1,6 +1,6 @@
 // The names in a zip, and what becomes of them on a disk.
 import { textOf } from '../../consensus/proofs/log/sentence.js';
-import { UNPACK_YOURSELF, ambiguous, zipError } from './zip-error.js';
+import { AmbiguousName, UNPACK_YOURSELF, ambiguous, zipError } from './zip-error.js';
 
 /** The Unicode Path field has a version and a checksum before its name. */
 const UNICODE_NAME_START = 5;
@@ -29,13 +29,13 @@ export function readPaths(name: Buffer, unicodeFields: readonly Buffer[]): Paths
   const [unicode = plain, other] = new Set(
     unicodeFields.map((field) => field.toString('utf8', UNICODE_NAME_START) || plain),
   );
-  if (`${plain}${unicode}`.includes('\0')) throw ambiguous('has a name with a NUL character');
+  if (`${plain}${unicode}`.includes('\0')) throw new AmbiguousName('has a name with a NUL character');
   if (other !== undefined || !(unicode === plain || isEncodingOf(bytes, unicode)))
-    throw ambiguous(`has a second name for ${quoted(plain)}`);
+    throw new AmbiguousName(`has a second name for ${quoted(plain)}`);
   // Windows PowerShell separates folders with backslashes.
   const paths = { path: unicode.replaceAll('\\', '/'), plainPath: plain.replaceAll('\\', '/') };
   if (wordsOf(paths).some((word) => SHORT_NAME.test(word)) || /(^|\/)\.[. ]+(\/|$)|^$|(^|\/)\.$/.test(paths.path))
-    throw ambiguous(`has the name ${quoted(unicode)}, which can stand for another file or folder`);
+    throw new AmbiguousName(`has the name ${quoted(unicode)}, which can stand for another file or folder`);
   return paths;
 }
 
@@ -85,7 +85,7 @@ function isEncodingOf(bytes: string, unicode: string): boolean {
 }
 
 /** A name can also hide behind a drive (`C:name`), or before a stream (`name::$DATA`) or a version (`name;1`). */
-function wordsOf({ path, plainPath }: Paths): string[] {
+export function wordsOf({ path, plainPath }: Paths): string[] {
   return `${plainPath}/${path}`.split(/[/:;]/).map(onDisk);
 }
 

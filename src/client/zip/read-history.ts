@@ -1,14 +1,18 @@
-import { MAX_IGNORED_BYTES, mayHideRecords } from '../../common/records/disclosure.js';
+import { MAX_IGNORED_BYTES, hasRecords, mayHideRecords } from '../../common/records/disclosure.js';
 import {
   ENCLOSED_LIST_FILE,
   filesOfPart,
   historyNamesIn,
+  hasNameOfOurs,
   isStatementOrHistory,
   partsIn,
 } from '../../consensus/proofs/history/folder.js';
 import { SYSTEM_FILE } from '../../consensus/proofs/log/pair-files.js';
-import type { ZipBytes } from './directory.js';
-import { checkFileCount, checkZipSize, listZip, type ZipEntry } from './entries.js';
+import { isTlogProof } from '../../consensus/proofs/log/tlog-proof.js';
+import { unlessInvalid } from '../../consensus/proofs/proof-error.js';
+import { zipBytesOf, type ZipBytes } from './directory.js';
+import { MAX_ZIP_BYTES, checkFileCount, checkZipSize, listZip, type ZipEntry } from './entries.js';
+import { inspectDocument } from './inspect-document.js';
 import { checkUnique } from './names.js';
 import { checkEnds, largerSizeOf, unpack } from './unpack.js';
 
@@ -27,6 +31,8 @@ export interface ZippedHistory {
   readonly files: ReadonlyMap<string, ZippedFile>;
   /** Paths of the other files, except for `harmless`. */
   readonly ignored: readonly string[];
+  /** Returns those of `ignored` that are proofs, histories or disclosures. */
+  readonly findOurs: () => string[];
   /** Paths of the ordinary files that an operating system or `jar` adds. */
   readonly harmless: readonly string[];
 }
@@ -67,7 +73,21 @@ export function readHistoryZip(zip: ZipBytes): ZippedHistory | undefined {
     files,
     ignored: others.map(({ path }) => path).filter((path) => !harmless.has(path)),
     harmless: [...harmless],
+    findOurs: () => others.filter((entry) => isOurs(entry.path, contentOf(zip, entry))).map(({ path }) => path),
   };
+}
+
+/** Reports whether a file beside a history is a proof, a history or a disclosure, which an auditor would rely on. */
+export function isOurs(path: string, content: ZipBytes): boolean {
+  if (hasNameOfOurs(path)) return true;
+  const head = content.subarray(0, Math.min(content.length, MAX_IGNORED_BYTES));
+  return hasRecords(head) || isTlogProof(head) || inspectDocument(content) === 'history';
+}
+
+/** A file that cannot be unpacked is judged by its name. */
+function contentOf(zip: ZipBytes, entry: ZipEntry): Buffer {
+  const bytes = largerSizeOf(entry) > MAX_ZIP_BYTES ? undefined : unlessInvalid(() => unpack(zip, entry));
+  return zipBytesOf(bytes ?? new Uint8Array());
 }
 
 /** The files share one limit, so that many small ones cannot cause unbounded work. */

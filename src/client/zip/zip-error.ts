@@ -11,6 +11,13 @@ export function ambiguous(cause: string): ProofError {
   return zipError(`${cause}, so programs may unpack it differently`, UNPACK_YOURSELF);
 }
 
+/** The kind of `ambiguous` that concerns a name. It fails even a zip that is only a stamped document. */
+export class AmbiguousName extends ProofError {
+  constructor(cause: string) {
+    super('format', ambiguous(cause).message);
+  }
+}
+
 export function unlistedBytes(): ProofError {
   return ambiguous('has data that its directory does not account for');
 }

@@ -1,8 +1,11 @@
 // Checks disclosed private records against a proven history, for `minichain verify` and verify.html.
 import type { HistoryEntry } from '../../consensus/history/line.js';
 import { listOf, say, textOf, type Sentence } from '../../consensus/proofs/log/sentence.js';
-import type { HistoryConclusion } from '../../consensus/proofs/history/conclusion.js';
+import type { HistoryState } from '../../consensus/proofs/history/among-documents.js';
+import { historyConclusionOf, type HistoryConclusion } from '../../consensus/proofs/history/conclusion.js';
+import type { HistorySummary } from '../../consensus/proofs/history/history-proof.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
+import { checkStrength, checkWarnings, type VerdictOptions } from '../../consensus/proofs/verdict.js';
 import { identityOf, readPrivateEntry, readPrivateLine, type PrivateRecord } from './private-record.js';
 import { count, plural } from '../words.js';
 
@@ -152,37 +155,64 @@ export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 
  * @param bytes undefined if the file is too large or cannot be read.
  */
 export function mayHideRecords(bytes: Uint8Array | undefined): boolean {
-  if (bytes === undefined) return true;
+  return bytes === undefined || hasRecords(bytes);
+}
+
+/** A letter may mention salts and keys, so the value of a salt is required too. */
+export function hasRecords(bytes: Uint8Array): boolean {
   // Without its zero bytes, UTF-16 is ASCII.
   const text = new TextDecoder().decode(bytes.filter((byte) => byte !== 0));
-  return /\bsalt\b/.test(text) && /SHA256:[\w+/\\]{43}/.test(text);
+  return /\bsalt\b/.test(text) && /\b[\da-f]{32}\b/.test(text) && /SHA256:[\w+/\\]{43}/.test(text);
 }
 
 export function countPrivate(entries: readonly HistoryEntry[]): number {
   return entries.filter(({ data, author }) => readPrivateEntry(data, author)).length;
 }
 
-export function isPartial({ records, disclosed, missing }: Disclosed): boolean {
+function isPartial({ records, disclosed, missing }: Disclosed): boolean {
   return missing !== undefined && disclosed < records;
 }
 
+/** The files that came with a history, and that no check covers. */
+export interface Enclosures {
+  readonly unchecked: readonly string[];
+  /** The proofs, histories and disclosures among them. */
+  readonly ours: readonly string[];
+}
+
+export interface HistoryVerdict extends HistoryConclusion {
+  /** `failed` means a partial disclosure, the only failure for which the findings are still shown. */
+  readonly result: HistoryState;
+}
+
 /**
- * Adds what was and was not checked. Every gap becomes a warning, so that it is read before "The history is complete".
- * @param unchecked the other files that came with the history. No test of their content could recognise a disclosure
- * in every form, such as a spreadsheet, so each of them counts.
+ * Decides whether a valid history proof proves all that came with it. A gap that does not fail it becomes a warning, so
+ * that it is read before "The history is complete". No test of content could recognise a disclosure in every form, such
+ * as a spreadsheet, so each unchecked file is such a gap.
+ * @throws ProofError
  */
-export function withDisclosure(
-  conclusion: HistoryConclusion,
-  result: Disclosed,
-  unchecked: readonly string[],
-): HistoryConclusion {
+export function judgeHistory(
+  proof: HistorySummary,
+  disclosed: Disclosed,
+  { unchecked, ours }: Enclosures,
+  options: Omit<VerdictOptions, 'members'>,
+): HistoryVerdict {
+  checkStrength(proof, options);
+  checkOrder(disclosed);
+  if (ours.length > 0) {
+    const reason = say`the history came with proofs or private records that were not checked: ${listOfFiles(ours)}; take them out, then verify each proof separately, and add a disclosure with --private or on the page`;
+    throw new ProofError('coverage', textOf(reason));
+  }
+  const conclusion = historyConclusionOf(proof, options.nowSeconds);
   const [headline, ...details] = conclusion.findings;
-  const limit = say`It does not show whether an undisclosed record was erased, lost or withheld.`;
-  return {
-    warnings: [...conclusion.warnings, ...gapWarnings(result), ...fileWarnings(unchecked), ...orderWarnings(result)],
-    findings: [headline, ...findingsOf(result), ...details],
-    limits: isPartial(result) ? [...conclusion.limits, limit] : conclusion.limits,
-  };
+  const findings = [headline, ...findingsOf(disclosed), ...details] as const;
+  const warnings = [...conclusion.warnings, ...gapWarnings(disclosed), ...fileWarnings(unchecked)];
+  if (isPartial(disclosed)) {
+    const limit = say`It does not show whether an undisclosed record was erased, lost or withheld.`;
+    return { result: 'failed', warnings, findings, limits: [...conclusion.limits, limit] };
+  }
+  checkWarnings(proof, warnings, options);
+  return { result: warnings.length > 0 ? 'warning' : 'proven', warnings, findings, limits: conclusion.limits };
 }
 
 function countsOf({ records, disclosed }: Disclosed): string {
@@ -219,17 +249,13 @@ export function listOfFiles(paths: readonly string[]): Sentence {
 function fileWarnings(unchecked: readonly string[]): Sentence[] {
   if (unchecked.length === 0) return [];
   return [
-    say`Not checked: ${listOfFiles(unchecked)}. This result says nothing about ${unchecked.length === 1 ? 'its' : 'their'} content.`,
+    say`Not checked: ${listOfFiles(unchecked)}. ${unchecked.length === 1 ? 'Its' : 'Their'} content is not proven.`,
   ];
 }
 
-function orderWarnings({ repeated = 0, reordered = 0 }: Disclosed): Sentence[] {
-  return [
-    ...(reordered > 0
-      ? [say`The disclosure's lines are not in the order of the log. Do not infer the order of events from the file.`]
-      : []),
-    ...(repeated > 0
-      ? [say`The disclosure has ${plural(repeated, 'repeated line')}. A repeat is not a further record.`]
-      : []),
-  ];
+function checkOrder({ repeated = 0, reordered = 0 }: Disclosed): void {
+  if (repeated + reordered === 0) return;
+  const problem = repeated > 0 ? `has ${plural(repeated, 'repeated line')}` : 'is not in the order of the log';
+  const advice = 'ask for the unedited output of `minichain disclose`, in one file for each owner';
+  throw new ProofError('data', `the disclosure ${problem}: ${advice}`);
 }

@@ -9,8 +9,6 @@ export interface ProofData {
   readonly sha256: Buffer;
   /** The file's contents, if it is small enough to be an entry. */
   readonly bytes: Uint8Array | undefined;
-  /** Set for a zip in which the verifier has found a history. */
-  readonly holdsHistory?: boolean;
 }
 
 /** Returns the entry's salt if it has the length of a file's SHA-256, and undefined otherwise. */

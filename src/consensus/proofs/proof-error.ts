@@ -18,6 +18,8 @@
  * - `fingerprint`: the list of members has the fingerprint that the verifier pinned.
  * - `network`: the trusted headers belong to the proof's network.
  * - `undone`: the block is part of the chain that the verifier trusts.
+ * - `coverage`: the proofs cover what was handed over: a stamp has its file, and nothing of ours is left unchecked.
+ * - `strict`: there is no warning, if the verifier demands that.
  */
 export type ProofCheck =
   | 'format'
@@ -37,7 +39,9 @@ export type ProofCheck =
   | 'signers'
   | 'fingerprint'
   | 'network'
-  | 'undone';
+  | 'undone'
+  | 'coverage'
+  | 'strict';
 
 /** A proof is invalid. `check` names the failed check, and the message gives the reason in one sentence. */
 export class ProofError extends Error {

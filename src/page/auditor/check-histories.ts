@@ -1,5 +1,11 @@
 // Checks the histories that an auditor has added.
-import { countPrivate, type Disclosed } from '../../common/records/disclosure.js';
+import {
+  countPrivate,
+  judgeHistory,
+  type Disclosed,
+  type Enclosures,
+  type HistoryVerdict,
+} from '../../common/records/disclosure.js';
 import type { PrivateRecord } from '../../common/records/private-record.js';
 import { partsIn } from '../../consensus/proofs/history/folder.js';
 import {
@@ -11,39 +17,47 @@ import type { CosignatureOptions } from '../../consensus/proofs/log/cosignatures
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { textOf } from '../../consensus/proofs/log/sentence.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
+import type { VerdictOptions } from '../../consensus/proofs/verdict.js';
 import { nameOf } from './read-files.js';
 
-export interface ProvenHistory {
+interface ValidHistory {
   readonly kind: 'proven';
   readonly proven: HistoryProven;
   readonly disclosed: Disclosed;
-  /** The paths of the files that were added, but that no check covers. */
-  readonly unchecked: readonly string[];
   /** The disclosed records, by identityOf(). */
   readonly texts?: ReadonlyMap<string, PrivateRecord>;
 }
 
-export type HistoryOutcome =
-  | ProvenHistory
+type UnprovenHistory =
   | { readonly kind: 'failed'; readonly error: ProofError }
   | { readonly kind: 'incomplete'; readonly missing: string };
 
 /** `folder` is the path of a folder or a zip, or is empty for files that were added without their folder. */
-export type HistoryResult = { readonly folder: string } & HistoryOutcome;
+export type CheckedHistory = { readonly folder: string } & (ValidHistory | UnprovenHistory);
+
+export type HistoryResult = { readonly folder: string } & (
+  | (ValidHistory & { readonly verdict: HistoryVerdict })
+  | UnprovenHistory
+);
 
 export function checkHistories(
   folders: ReadonlyMap<string, readonly GivenFile[]>,
   options: CosignatureOptions,
-  unchecked: readonly string[],
-): HistoryResult[] {
-  return [...folders].map(([folder, files]) => ({ folder, ...outcomeOf(files, options, unchecked) }));
+): CheckedHistory[] {
+  return [...folders].map(([folder, files]) => ({ folder, ...outcomeOf(files, options) }));
 }
 
-function outcomeOf(
-  files: readonly GivenFile[],
-  options: CosignatureOptions,
-  unchecked: readonly string[],
-): HistoryOutcome {
+export function withVerdict(checked: CheckedHistory, enclosures: Enclosures, options: VerdictOptions): HistoryResult {
+  if (checked.kind !== 'proven') return checked;
+  try {
+    return { ...checked, verdict: judgeHistory(checked.proven, checked.disclosed, enclosures, options) };
+  } catch (error) {
+    if (!(error instanceof ProofError)) throw error;
+    return { folder: checked.folder, kind: 'failed', error };
+  }
+}
+
+function outcomeOf(files: readonly GivenFile[], options: CosignatureOptions): ValidHistory | UnprovenHistory {
   const byName = new Map(files.map((file) => [nameOf(file), file]));
   const parts: HistoryFiles[] = [];
   try {
@@ -60,7 +74,7 @@ function outcomeOf(
       parts.push({ label, statement: bytesOf(statement), history: bytesOf(history), signatures });
     }
     const proven = checkHistoryProof(parts, options);
-    return { kind: 'proven', proven, unchecked, disclosed: { records: countPrivate(proven.entries), disclosed: 0 } };
+    return { kind: 'proven', proven, disclosed: { records: countPrivate(proven.entries), disclosed: 0 } };
   } catch (error) {
     if (!(error instanceof ProofError)) throw error;
     return { kind: 'failed', error };

@@ -10,7 +10,7 @@ import { identityOf, type PrivateRecord } from '../../common/records/private-rec
 import { MAX_BROWSER_HISTORY_BYTES, isStatementOrHistory, isZipName } from '../../consensus/proofs/history/folder.js';
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
-import type { HistoryResult } from './check-histories.js';
+import type { CheckedHistory } from './check-histories.js';
 import { CHUNK_BYTES, TOO_LARGE, nameOf, type Source } from './read-files.js';
 
 const PROBE_BYTES = 64 * 1024;
@@ -35,8 +35,14 @@ export async function mayHideRecordsIn(file: GivenFile | (GivenFile & Source)): 
   return bytes === undefined || bytes.length > MAX_IGNORED_BYTES || mayHideRecords(bytes);
 }
 
+/** Returns the start of an unpacked or added file, which is enough to tell what kind of file it is. */
+export async function headOf(file: GivenFile | (GivenFile & Source)): Promise<Buffer> {
+  if (file.bytes !== undefined || !('open' in file)) return Buffer.from(file.bytes ?? []);
+  return Buffer.from(await bytesAt(file, 0, MAX_IGNORED_BYTES).catch(() => []));
+}
+
 /** Each line must belong to one of the proven histories. Otherwise they all fail, since it could be meant for any. */
-export async function withDisclosures(results: HistoryResult[], files: readonly Source[]): Promise<HistoryResult[]> {
+export async function withDisclosures(results: CheckedHistory[], files: readonly Source[]): Promise<CheckedHistory[]> {
   if (files.length === 0) return results;
   const checks = results.map((result) => {
     const check = new Disclosure();

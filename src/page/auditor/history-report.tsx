@@ -1,21 +1,16 @@
 // Shows the result of checking a history on verify.html: the conclusion, the records and the member list.
 import type { JSX } from 'preact';
-import { withDisclosure } from '../../common/records/disclosure.js';
 import type { HistoryState } from '../../consensus/proofs/history/among-documents.js';
 import { HISTORY_FILE } from '../../consensus/proofs/history/folder.js';
 import type { HistoryProven } from '../../consensus/proofs/history/history-proof.js';
-import {
-  historySentencesOf,
-  historyConclusionOf,
-  type HistoryConclusion,
-} from '../../consensus/proofs/history/conclusion.js';
+import { historySentencesOf } from '../../consensus/proofs/history/conclusion.js';
 import { say, textOf, visible, type Sentence } from '../../consensus/proofs/log/sentence.js';
 import { conditionOf } from '../../consensus/proofs/log/conclusion.js';
-import type { HistoryResult, ProvenHistory } from './check-histories.js';
+import type { HistoryResult } from './check-histories.js';
 import { RecordList } from './record-list.js';
-import { Condition, ListedKeys, MARKS, Words } from './report.js';
+import { Condition, ListedKeys, MARKS, Words, toneOf } from './report.js';
 
-export function HistoryReport({ result, nowSeconds }: { result: HistoryResult; nowSeconds: number }): JSX.Element {
+export function HistoryReport({ result }: { result: HistoryResult }): JSX.Element {
   if (result.kind !== 'proven') {
     return (
       <section class={result.kind === 'failed' ? 'bad' : 'open'} role="status">
@@ -28,10 +23,9 @@ export function HistoryReport({ result, nowSeconds }: { result: HistoryResult; n
     );
   }
   const { proven, folder } = result;
-  const { warnings, findings, limits } = conclusionOf(result, nowSeconds);
+  const { warnings, findings, limits } = result.verdict;
   const [heading, ...rest] = [...warnings, ...findings];
-  const plainTone = proven.isPinned ? 'good' : 'open';
-  const tone = warnings.length > 0 ? 'weak' : plainTone;
+  const tone = toneOf(result.verdict.result, proven.isPinned);
   return (
     <>
       <section class={tone} role="status">
@@ -56,15 +50,11 @@ export function HistoryReport({ result, nowSeconds }: { result: HistoryResult; n
   );
 }
 
-export function historyReportLines(result: HistoryResult, nowSeconds: number): string[] {
+export function historyReportLines(result: HistoryResult): string[] {
   if (result.kind !== 'proven') return [textOf(notProven(result)), problemOf(result), ''];
   const file = say`${{ name: pathOf(result.folder, result.proven) }}${result.proven.parts > 1 ? ', joined in order,' : ''} has the SHA-256 ${result.proven.sha256}.`;
   const list = say`The member list has the fingerprint ${result.proven.fingerprint}.`;
-  return [...[...historySentencesOf(result.proven, conclusionOf(result, nowSeconds)), file, list].map(textOf), ''];
-}
-
-function conclusionOf({ proven, disclosed, unchecked }: ProvenHistory, nowSeconds: number): HistoryConclusion {
-  return withDisclosure(historyConclusionOf(proven, nowSeconds), disclosed, unchecked);
+  return [...[...historySentencesOf(result.proven, result.verdict), file, list].map(textOf), ''];
 }
 
 function pathOf(folder: string, { parts }: HistoryProven): string {
@@ -80,7 +70,6 @@ function problemOf(result: Exclude<HistoryResult, { kind: 'proven' }>): string {
   return `The check "${result.error.check}" failed: ${visible(result.error.message, Infinity)}.`;
 }
 
-export function stateOf(result: HistoryResult, nowSeconds: number): HistoryState {
-  if (result.kind !== 'proven') return 'failed';
-  return conclusionOf(result, nowSeconds).warnings.length > 0 ? 'warning' : 'proven';
+export function stateOf(result: HistoryResult): HistoryState {
+  return result.kind === 'proven' ? result.verdict.result : 'failed';
 }

@@ -1,8 +1,7 @@
 // Replaces each zip that holds a history with its files, as if the auditor had added a folder of that name.
-import { TAIL_BYTES, listsHistory } from '../../client/zip/lists-history.js';
 import { readHistoryZip, type ZippedHistory } from '../../client/zip/read-history.js';
 import { sha256 } from '../../consensus/hash.js';
-import { classifyZip, noteOnStampedZip } from '../../consensus/proofs/history/among-documents.js';
+import { classifyZip } from '../../consensus/proofs/history/among-documents.js';
 import { MAX_BROWSER_HISTORY_BYTES, isZipName } from '../../consensus/proofs/history/folder.js';
 import { pairFiles, type GivenFile, type IgnoredFile } from '../../consensus/proofs/log/pair-files.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
@@ -20,6 +19,8 @@ export interface Opened {
   readonly failures: HistoryResult[];
   /** Zipped files that are not checked. They turn a history's result into a warning. */
   readonly ignored: IgnoredFile[];
+  /** The paths of the proofs, histories and disclosures among them. */
+  readonly ours: string[];
   /** The zips' metadata, which is only named. */
   readonly harmless: IgnoredFile[];
 }
@@ -33,10 +34,9 @@ export async function openZips(added: readonly AddedFile[]): Promise<Opened> {
   const { pairs } = pairFiles(added);
   const stamped = new Set(pairs.flatMap(({ document, proof }) => (proof === undefined ? [] : [document])));
   const zips: AddedFile[] = [];
-  const opened: Opened = { files: [], failures: [], ignored: [], harmless: [] };
+  const opened: Opened = { files: [], failures: [], ignored: [], ours: [], harmless: [] };
   for (const file of added) {
-    if (!isZipName(file.path)) opened.files.push(file);
-    else if (stamped.has(file)) await addStamped(opened, file);
+    if (!isZipName(file.path) || stamped.has(file)) opened.files.push(file);
     else {
       const { isHistory, note } =
         stamped.size === 0
@@ -59,16 +59,7 @@ export async function openZips(added: readonly AddedFile[]): Promise<Opened> {
   return opened;
 }
 
-async function addStamped({ files, ignored }: Opened, zip: AddedFile): Promise<void> {
-  const readTail = async (): Promise<Uint8Array> =>
-    new Uint8Array(await (await zip.open()).slice(-TAIL_BYTES).arrayBuffer());
-  // A zip that was moved after it was added keeps its hash, and with it its result.
-  const holdsHistory = listsHistory(zip.bytes ?? (await readTail().catch(() => new Uint8Array())));
-  files.push(holdsHistory ? { ...zip, holdsHistory } : zip);
-  if (holdsHistory) ignored.push(noteOnStampedZip(zip.path));
-}
-
-async function openInto({ files, ignored, harmless }: Opened, zip: AddedFile): Promise<void> {
+async function openInto({ files, ignored, ours, harmless }: Opened, zip: AddedFile): Promise<void> {
   const history = await historyIn(zip);
   if (history === undefined) return void files.push(zip);
   checkFits([...history.files.values()].reduce((sum, { size }) => sum + size, bytesHeldBy(files)));
@@ -76,6 +67,7 @@ async function openInto({ files, ignored, harmless }: Opened, zip: AddedFile): P
   const unpacked = [...history.files].map(([name, { unpack }]) => ({ path: `${zip.path}/${name}`, bytes: unpack() }));
   for (const { path, bytes } of unpacked) files.push({ path, sha256: sha256(bytes), bytes });
   for (const path of history.ignored) ignored.push({ path: `${zip.path}/${path}`, reason: NOT_IN_HISTORY });
+  for (const path of history.findOurs()) ours.push(`${zip.path}/${path}`);
   for (const path of history.harmless) harmless.push({ path: `${zip.path}/${path}`, reason: 'metadata of the zip' });
 }
 

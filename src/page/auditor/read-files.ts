@@ -1,5 +1,6 @@
 // Reads what an auditor drops or chooses: files and whole folders.
 import { sha256 } from '@noble/hashes/sha2.js';
+import { TAIL_BYTES, inspectDocument } from '../../client/zip/inspect-document.js';
 import {
   MAX_BROWSER_HISTORY_BYTES,
   MAX_HISTORY_FILE_BYTES,
@@ -87,12 +88,21 @@ export async function readFile({ path, open }: Source, earlier: Iterable<GivenFi
         return { path, sha256: Buffer.alloc(0), bytes: undefined, problem: TOO_LARGE };
       }
       const bytes = Buffer.from(await file.arrayBuffer());
-      return { path, sha256: Buffer.from(sha256(bytes)), bytes };
+      return { path, sha256: Buffer.from(sha256(bytes)), bytes, unprovable: inspectDocument(bytes) };
     }
     const first = await piece(0);
     const hash = sha256.create().update(first);
     for (let at = CHUNK_BYTES; at < file.size; at += CHUNK_BYTES) hash.update(await piece(at));
-    return { path, sha256: Buffer.from(hash.digest()), bytes: file.size <= MAX_TLOG_BYTES ? first : undefined };
+    // Of a very large file, only the start and the place of a zip's directory are inspected.
+    const inspected =
+      file.size > MAX_BROWSER_HISTORY_BYTES ? new Blob([file.slice(0, CHUNK_BYTES), file.slice(-TAIL_BYTES)]) : file;
+    const unprovable = inspectDocument(file.size <= CHUNK_BYTES ? first : Buffer.from(await inspected.arrayBuffer()));
+    return {
+      path,
+      sha256: Buffer.from(hash.digest()),
+      bytes: file.size <= MAX_TLOG_BYTES ? first : undefined,
+      unprovable,
+    };
   } catch (error) {
     const problem = `it cannot be read (${(error as Error).name}); try the buttons instead of dropping it`;
     return { path, sha256: Buffer.alloc(0), bytes: undefined, problem };

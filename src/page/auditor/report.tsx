@@ -5,7 +5,6 @@ import {
   conditionsOf,
   detailsOf,
   listsOf,
-  proofNoteOf,
   summaryOf,
   titleOf,
 } from '../../consensus/proofs/log/audit-report.js';
@@ -60,10 +59,13 @@ export function Ignored({ files }: { files: Audit['ignored'] }): JSX.Element {
   );
 }
 
+export function toneOf(result: AuditRow['result'], isPinned: boolean): Tone {
+  if (result === 'proven') return isPinned ? 'good' : 'open';
+  return result === 'warning' ? 'weak' : 'bad';
+}
+
 function toneOfRow(row: AuditRow): Tone {
-  if (!('proven' in row)) return 'bad';
-  if (row.result === 'warning') return 'weak';
-  return row.proven.isPinned ? 'good' : 'open';
+  return toneOf(row.result, 'proven' in row && row.proven.isPinned);
 }
 
 export function Report({ audit }: { audit: Audit }): JSX.Element {
@@ -90,7 +92,7 @@ export function Report({ audit }: { audit: Audit }): JSX.Element {
 function Conclusion({ row, mark }: { row: AuditRow; mark: string }): JSX.Element {
   const [heading, ...rest]: Sentence[] =
     'proven' in row
-      ? [...row.warnings, ...findingsOf(row.proven, row.document), ...proofNoteOf(row)]
+      ? [...row.warnings, ...findingsOf(row.proven, row.document)]
       : [['Not proven: ', { name: (row.document ?? row.proof)! }], ...detailsOf(row)];
   return (
     <>

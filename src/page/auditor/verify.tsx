@@ -1,27 +1,33 @@
 // The script of verify.html, where an auditor drags in documents, their proofs and the member list to check them. No
 // node and no network are needed.
 import { render, type JSX } from 'preact';
+import { isOurs } from '../../client/zip/read-history.js';
+import { hasRecords, type Enclosures } from '../../common/records/disclosure.js';
 import { readFingerprint } from '../../consensus/membership/export.js';
 import { readSignerFile } from '../../consensus/proofs/allowed-signers.js';
-import { overallResultOf } from '../../consensus/proofs/history/among-documents.js';
+import { enclosingFolder, overallResultOf } from '../../consensus/proofs/history/among-documents.js';
+import { hasNameOfOurs } from '../../consensus/proofs/history/folder.js';
 import { reportOf } from '../../consensus/proofs/log/audit-report.js';
 import { auditPair, type Audit, type AuditRow } from '../../consensus/proofs/log/audit.js';
-import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
+import type { GivenFile, IgnoredFile } from '../../consensus/proofs/log/pair-files.js';
 import { momentInWords, visible } from '../../consensus/proofs/log/sentence.js';
 import { unlessInvalid } from '../../consensus/proofs/proof-error.js';
-import { checkHistories, type HistoryResult } from './check-histories.js';
-import { looksLikeDisclosure, mayHideRecordsIn, withDisclosures } from './disclosures.js';
+import { WEAK_PROOF } from '../../consensus/proofs/verdict.js';
+import { checkHistories, withVerdict, type HistoryResult } from './check-histories.js';
+import { headOf, looksLikeDisclosure, mayHideRecordsIn, withDisclosures } from './disclosures.js';
 import { HistoryReport, historyReportLines, stateOf } from './history-report.js';
 import { NOT_IN_HISTORY, isZipToOpen, openZips, type AddedFile, type Opened } from './open-zips.js';
 import { chosenFiles, droppedFiles, readFile, type Source } from './read-files.js';
-import { Ignored, MARKS, Name, Report } from './report.js';
+import { Ignored, MARKS, Name, Report, toneOf } from './report.js';
 import { sortFiles, withoutDocumentContent, type Sorted } from './sort-files.js';
 
 const files = new Map<string, AddedFile & { readonly isDisclosure: boolean }>();
-let opened: Opened = { files: [], failures: [], ignored: [], harmless: [] };
+let opened: Opened = { files: [], failures: [], ignored: [], ours: [], harmless: [] };
 let sorted: Sorted = sortFiles([], undefined);
 let chosenList: string | undefined;
 let typedFingerprint = '';
+let allowWeak = false;
+let hasWeakProof = false;
 /** Paths that occurred twice in a single drop or selection. Only the last file with each path is kept. */
 let duplicates: string[] = [];
 let outcome: JSX.Element | undefined;
@@ -67,6 +73,8 @@ function startAgain(): void {
     files.clear();
     duplicates = [];
     chosenList = undefined;
+    allowWeak = false;
+    hasWeakProof = false;
   });
 }
 
@@ -93,28 +101,62 @@ async function check({
   if (list === undefined)
     return candidates.length > 0 ? <ListChoice lists={candidates} /> : ask('Now add the member list.');
   const fingerprint = readFingerprint(typedFingerprint);
-  const options = { members: list.bytes!, fingerprint, nowSeconds: Date.now() / 1000 };
+  const options = { members: list.bytes!, fingerprint, allowWeak, nowSeconds: Date.now() / 1000 };
   if (!hasProofs && histories.size === 0)
     return ask('Now add the proof, which ends in .tlog-proof, or the zip or folder of a history.');
+  const isEnclosed = (path: string): boolean => enclosingFolder(path, [...histories.keys()], pairs) !== undefined;
+  const isUnopened = (path: string): boolean => opened.failures.some(({ folder }) => folder === path);
+  const strays: IgnoredFile[] = [];
   const rows: AuditRow[] = [];
-  for (const pair of hasProofs ? pairs : []) {
+  for (const pair of pairs) {
+    if (pair.proof === undefined && (isEnclosed(pair.document!.path) || isUnopened(pair.document!.path))) {
+      strays.push({ path: pair.document!.path, reason: NOT_IN_HISTORY });
+      continue;
+    }
     rows.push(await auditPair(pair, options, readAgain));
     // Lets the browser draw and scroll during a long check.
     if (rows.length % 20 === 0) await new Promise((resolve) => setTimeout(resolve));
   }
-  const strays = hasProofs ? [] : pairs.map(({ document }) => ({ path: document!.path, reason: NOT_IN_HISTORY }));
-  const others = [...strays, ...opened.ignored];
   const skipped = ignored.filter(({ path }) => !disclosed.some((file) => file.path === path));
-  const audit = { rows, ignored: [...skipped, ...others, ...opened.harmless] };
-  const unchecked = others.map(({ path }) => path);
-  for (const file of histories.size === 0 ? [] : opened.files) {
-    if (skipped.some(({ path }) => path === file.path) && (await mayHideRecordsIn(file))) unchecked.push(file.path);
-  }
-  const checked = await withDisclosures(checkHistories(histories, options, unchecked), disclosed);
-  const results = [...opened.failures, ...checked];
+  const audit = { rows, ignored: [...skipped, ...strays, ...opened.ignored, ...opened.harmless] };
+  const enclosed = [...strays, ...skipped.filter(({ path }) => hasNameOfOurs(path) && isEnclosed(path))];
+  const stamped = pairs.flatMap(({ document, proof }) => (proof && document) ?? []);
+  const suspects = stamped.filter((file) => !disclosed.some((one) => one === file));
+  const enclosures =
+    histories.size === 0 ? { unchecked: [], ours: [] } : await enclosuresOf(enclosed, skipped, suspects);
+  const checked = await withDisclosures(checkHistories(histories, options), disclosed);
+  const results = [...opened.failures, ...checked.map((history) => withVerdict(history, enclosures, options))];
+  hasWeakProof =
+    rows.some((row) => row.result === 'failed' && row.reason.startsWith(WEAK_PROOF)) ||
+    results.some((result) => result.kind === 'failed' && result.error.message.startsWith(WEAK_PROOF));
   if (results.length > 0) return reportWithHistories(results, audit, options.nowSeconds);
   if (rows.length === 1 && rows[0]!.result === 'no-document') return ask('Now add the document.');
   return withActions(<Report audit={audit} />, reportLines(audit), options.nowSeconds);
+}
+
+/**
+ * @param enclosed the other files in the histories' folders.
+ * @param skipped the files that are ignored because of their names.
+ * @param stamped the documents with a proof. A stamp does not show that a disclosure matches its history.
+ */
+async function enclosuresOf(
+  enclosed: readonly IgnoredFile[],
+  skipped: readonly IgnoredFile[],
+  stamped: readonly GivenFile[],
+): Promise<Enclosures> {
+  const unchecked = opened.ignored.map(({ path }) => path);
+  const ours = [...opened.ours];
+  for (const file of opened.files) {
+    if (enclosed.some(({ path }) => path === file.path)) {
+      unchecked.push(file.path);
+      if (file.unprovable === 'history' || isOurs(file.path, await headOf(file))) ours.push(file.path);
+    } else if (skipped.some(({ path }) => path === file.path) && (await mayHideRecordsIn(file))) {
+      unchecked.push(file.path);
+      if (hasRecords(await headOf(file))) ours.push(file.path);
+    }
+  }
+  for (const file of stamped) if (hasRecords(await headOf(file))) ours.push(file.path);
+  return { unchecked, ours };
 }
 
 function reportLines(audit: Audit, summary?: string): string[] {
@@ -129,14 +171,10 @@ async function readAgain(document: GivenFile): Promise<GivenFile> {
 }
 
 function reportWithHistories(results: readonly HistoryResult[], audit: Audit, nowSeconds: number): JSX.Element {
-  const { holds, hasWarnings, summary } = overallResultOf(
-    audit,
-    results.map((result) => stateOf(result, nowSeconds)),
-  );
+  const { holds, hasWarnings, summary } = overallResultOf(audit, results.map(stateOf));
   const isPinned = readFingerprint(typedFingerprint) !== undefined;
-  const plainTone = isPinned ? 'good' : 'open';
-  const validTone = hasWarnings ? 'weak' : plainTone;
-  const tone = holds ? validTone : 'bad';
+  const validResult = hasWarnings ? 'warning' : 'proven';
+  const tone = toneOf(holds ? validResult : 'failed', isPinned);
   const report = (
     <>
       {results.length + audit.rows.length > 1 && (
@@ -153,15 +191,12 @@ function reportWithHistories(results: readonly HistoryResult[], audit: Audit, no
         </>
       )}
       {results.map((result) => (
-        <HistoryReport key={result.folder} result={result} nowSeconds={nowSeconds} />
+        <HistoryReport key={result.folder} result={result} />
       ))}
       <Ignored files={audit.ignored} />
     </>
   );
-  const lines = [
-    ...results.flatMap((result) => historyReportLines(result, nowSeconds)),
-    ...reportLines(audit, summary),
-  ];
+  const lines = [...results.flatMap(historyReportLines), ...reportLines(audit, summary)];
   return withActions(report, lines, nowSeconds);
 }
 
@@ -191,7 +226,7 @@ function UnopenedZips(): JSX.Element {
   return (
     <>
       {opened.failures.map((result) => (
-        <HistoryReport key={result.folder} result={result} nowSeconds={Date.now() / 1000} />
+        <HistoryReport key={result.folder} result={result} />
       ))}
       <p>If a zip is a stamped document, add its .tlog-proof.</p>
     </>
@@ -223,6 +258,11 @@ function typeFingerprint(text: string): void {
   typedFingerprint = text;
   if (hasChanged) update(() => undefined);
   show(outcome);
+}
+
+function toggleWeak(): void {
+  allowWeak = !allowWeak;
+  update(() => undefined);
 }
 
 function Chooser({ label, isFolder }: { label: string; isFolder?: boolean }): JSX.Element {
@@ -291,6 +331,14 @@ function show(next: JSX.Element | undefined): void {
           />
         </label>
         {isIncomplete && <small>Not used yet: a fingerprint has 40 characters, 0 to 9 and a to f.</small>}
+        {(hasWeakProof || allowWeak) && (
+          <p>
+            <label>
+              <input type="checkbox" checked={allowWeak} onChange={toggleWeak} /> Accept weak proofs, which former
+              members could have made
+            </label>
+          </p>
+        )}
       </div>
       <div aria-live="polite">{outcome}</div>
     </>,

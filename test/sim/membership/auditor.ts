@@ -70,7 +70,7 @@ export class Auditor {
       for (const { proof, node, versionId } of this.#served.values()) {
         if (!isLast && !versions.some(({ id }) => id === versionId)) continue;
         try {
-          net.count(`proof checks: ${verifyTlogProof(proof, file).grade}`);
+          net.count(`proof checks: ${verifyTlogProof(proof, file, { allowWeak: true }).grade}`);
         } catch (error) {
           if (!(error instanceof ProofError)) throw error;
           if (needsStolenKey(proof, versions)) net.count('proof checks: void by a stolen key');

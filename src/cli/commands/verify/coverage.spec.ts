@@ -1,21 +1,21 @@
 // A conclusion must name the bytes that were checked, and say what was not checked.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { unzipSync, zipSync } from 'fflate';
+import { gzipSync, unzipSync, zipSync } from 'fflate';
 import { describe, expect, it } from 'vitest';
 import { run } from '../../../../test/support/cli-rig.js';
 import { threeParts } from '../../../../test/support/history-proof.js';
 import { historyZip, repacked, zippedProof } from '../../../../test/support/history-zip.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { proofSignedAt } from '../../../../test/support/tlog.js';
-import { describeTlogProof, verifyTlogProof } from '../../../client/verify.js';
+import { verifyTlogProof } from '../../../client/verify.js';
 import { encodeDataTransaction } from '../../../consensus/data-transaction.js';
 import { sha256 } from '../../../consensus/hash.js';
 
 const { zip, list } = zippedProof();
 const longZip = historyZip(threeParts(), list);
 const TIMES = { acme: 3_000, bolt: 3_000 };
-const NOT_CHECKED = 'The history in this file was not checked';
+const NOT_CHECKED = 'the history in this file is only stamped';
 
 type Files = Record<string, Uint8Array | string>;
 
@@ -31,44 +31,71 @@ async function verify(files: Files, names = ['']): Promise<{ code: number; out: 
   writeFileSync(listPath, list);
   for (const [name, bytes] of Object.entries(files)) writeFileSync(join(folder, name), bytes);
   const words = names.map((name) => (name.startsWith('--') ? name : join(folder, name)));
-  const { code, out } = await run(['verify', ...words, '--members', listPath, '--strict']);
+  const { code, out } = await run(['verify', ...words, '--members', listPath]);
   return { code, out: out.replaceAll(/\s+/g, ' ').replaceAll(`${folder}/`, '') };
 }
 
+function tarOf(name: string, content: Uint8Array): Buffer {
+  const header = Buffer.alloc(512);
+  header.write(name);
+  header.write(content.length.toString(8), 124);
+  header.write('ustar', 257);
+  return Buffer.concat([header, content, Buffer.alloc(1536 - (content.length % 512))]);
+}
+
 describe('a proof that is named like a document', () => {
-  it('is titled by the text that it proves', async () => {
-    const { code, out } = await verify({ 'amendment.html': proofSignedAt(TIMES) });
-    expect([code, out]).toEqual([0, expect.stringContaining('PROVEN: the text "paid" Proof: amendment.html')]);
-    expect(out).toContain('amendment.html was only read as a proof');
+  it.each([
+    [{ 'amendment.html': proofSignedAt(TIMES) }],
+    [{ 'amendment.html': proofSignedAt(TIMES, 'terms'), 'contract.txt': 'terms' }],
+  ])('fails its folder (%#)', async (files) => {
+    const out = expect.stringContaining('amendment.html is a proof under the name of a document');
+    expect(await verify(files)).toEqual({ code: 1, out });
+  });
+});
+
+describe("a stamp's proof", () => {
+  const text = 'The salt is the SHA-256 of a file';
+  const proof = proofSignedAt(TIMES, encodeDataTransaction(text, 0, sha256(Buffer.from('terms'))));
+
+  it('fails without its document', async () => {
+    const { code, out } = await verify({ 'a.tlog-proof': proof }, ['a.tlog-proof', '--json']);
+    expect([code, JSON.parse(out)]).toMatchObject([1, { holds: false, check: 'coverage' }]);
+    expect(() => verifyTlogProof(proof, list)).toThrow('no file was compared');
   });
 
-  it('is not proven together with its document', async () => {
-    const { out } = await verify({ 'amendment.html': proofSignedAt(TIMES, 'terms'), 'contract.txt': 'terms' });
-    expect(out).toMatch(/PROVEN: contract.txt .* amendment.html was only read as a proof/);
+  it("does not prove a file that has the stamp's own text", async () => {
+    expect((await verify({ a: text, 'a.tlog-proof': proof })).code).toBe(1);
+    expect((await verify({ a: 'terms', 'a.tlog-proof': proof })).code).toBe(0);
+  });
+
+  it('fails for a zip with a name that can be read in two ways', async () => {
+    const { code, out } = await verify(stamped({ 'a.zip': zipSync({ 'a.pdf\0.txt': Buffer.from('terms') }) }));
+    expect([code, out]).toEqual([1, expect.stringContaining('can be read in two ways')]);
   });
 });
 
 describe('a stamped history', () => {
+  const history = unzipSync(zip)['history.jsonl']!;
+
   it.each([
     ['history.jsonl', unzipSync(zip)],
     ['part-0002.history.jsonl', unzipSync(longZip)],
+    ['records.txt', { 'records.txt': history }],
     ['case.zip', { 'case.zip': zip }],
+    ['case.bin', { 'case.bin': zip }],
     ['refused.zip', { 'refused.zip': Buffer.concat([zip, Buffer.from('x')]) }],
-  ])('gets a warning for %s, alone and in its folder, and passes --strict', async (name, files) => {
+    ['cut.zip', { 'cut.zip': zip.subarray(0, zip.indexOf('PK\x01\x02')) }],
+    ['version.zip', { 'version.zip': zipSync({ 'history.jsonl;1': Buffer.from('forged') }) }],
+    ['nested.zip', { 'nested.zip': zipSync({ 'case.zip': zip }) }],
+    ['case.tar.gz', { 'case.tar.gz': gzipSync(tarOf('records.txt', history)) }],
+  ])('fails as %s: alone, in its folder and in the client', async (name, files: Record<string, Uint8Array>) => {
     const inFolder = await verify(stamped(files));
-    expect(inFolder.out).toContain(`WARNING: ${name} Proof: ${name}.tlog-proof ${NOT_CHECKED}`);
-    expect(inFolder).toEqual({ code: 0, out: expect.stringContaining('but read the warnings') });
-    expect(await verify(stamped(files), [name])).toEqual({ code: 0, out: expect.stringContaining(NOT_CHECKED) });
-    const { out } = await verify(stamped(files), [name, '--json']);
-    expect(JSON.parse(out)).toMatchObject({ warnings: [expect.stringContaining(NOT_CHECKED)] });
-  });
-
-  it.each([
-    ['sent/history.jsonl', Buffer.from('forged')],
-    ['case.zip', zip],
-  ])('gets that warning from the client for %s', (name, file) => {
-    const proven = verifyTlogProof(stampOf(file), list, { file });
-    expect(describeTlogProof(proven, name).join(' ')).toContain(NOT_CHECKED);
+    expect(inFolder.out).toContain(`FAILED: ${name} Proof: ${name}.tlog-proof The check "coverage" failed`);
+    expect(inFolder).toEqual({ code: 1, out: expect.stringContaining('Not everything is proven') });
+    const { code, out } = await verify(stamped(files), [name, '--json']);
+    expect([code, JSON.parse(out)]).toMatchObject([1, { holds: false, reason: expect.stringContaining(NOT_CHECKED) }]);
+    const file = files[name]!;
+    expect(() => verifyTlogProof(stampOf(file), list, { file })).toThrow(NOT_CHECKED);
   });
 
   it('is not assumed in another zip', async () => {
@@ -80,13 +107,25 @@ describe('a stamped history', () => {
 describe('a file that comes with a history', () => {
   const text = Buffer.from('No refund was paid.');
 
-  it.each(['notary.sig', 'part-0009.acme.sig'])('is named if it is %s, and belongs to no part', async (name) => {
-    const warned = { code: 0, out: expect.stringContaining(`Not checked: ${name}.`) };
-    const folder = { ...unzipSync(longZip), [name]: text };
-    expect(await verify({ 'a.zip': repacked(longZip, { [name]: text }) }, ['a.zip'])).toEqual(warned);
+  it.each(['part-0009.acme.sig', 'contract.pdf.ots'])('fails it if it is %s, which is not checked', async (name) => {
+    const failed = { code: 1, out: expect.stringContaining(`were not checked: ${name};`) };
+    expect(await verify({ 'a.zip': repacked(longZip, { [name]: text }) }, ['a.zip', '--json'])).toEqual(failed);
+    expect(await verify({ ...unzipSync(longZip), [name]: text }, ['', '--json'])).toEqual(failed);
+  });
+
+  it('is named if it is a letter, and fails only with --strict or among stamped documents', async () => {
+    const warned = { code: 0, out: expect.stringContaining('Not checked: letter.txt. Its content is not proven.') };
+    const folder = { ...unzipSync(zip), 'letter.txt': text };
+    expect(await verify({ 'a.zip': repacked(zip, { 'letter.txt': text }) }, ['a.zip'])).toEqual(warned);
     expect(await verify(folder)).toEqual(warned);
+    expect((await verify(folder, ['', '--strict'])).code).toBe(1);
     const amongOthers = await verify({ ...folder, ...stamped({ 'contract.txt': Buffer.from('terms') }) });
-    expect(amongOthers).toEqual({ code: 1, out: expect.stringContaining(`NO PROOF: ${name}`) });
+    expect(amongOthers).toEqual({ code: 1, out: expect.stringContaining('NO PROOF: letter.txt') });
+  });
+
+  it('is checked too if it is another history', async () => {
+    const { code, out } = await verify({ ...unzipSync(zip), 'other.zip': zippedProof(['mallory']).zip });
+    expect([code, out]).toEqual([1, expect.stringContaining('1 of 2 histories proven')]);
   });
 
   it('is named without a warning if it is metadata, or a list that is not used', async () => {

@@ -6,6 +6,7 @@ import { run } from '../../../../test/support/cli-rig.js';
 import { LINES, entryOf, privateCase } from '../../../../test/support/disclosure.js';
 import { repacked, zippedProof } from '../../../../test/support/history-zip.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
+import { proofSignedAt } from '../../../../test/support/tlog.js';
 
 const FULL = LINES.join('\n');
 
@@ -15,18 +16,39 @@ async function warningsOf(...args: string[]): Promise<string[]> {
   return (JSON.parse(out) as { warnings: string[] }).warnings;
 }
 
+async function reasonOf(...args: string[]): Promise<string> {
+  const { code, out } = await run(['verify', ...args, '--fingerprint', zippedProof().fingerprint, '--json']);
+  const { holds, reason } = JSON.parse(out) as { holds: boolean; reason: string };
+  expect([code, holds]).toEqual([1, false]);
+  return reason;
+}
+
 it.each([
-  { files: [[0, 2, 1]], expected: ['not in the order of the log'] },
-  { files: [[0, 1, 2, 0, 1]], expected: ['2 repeated lines'] },
-  { files: [[0, 1, 2], [1]], expected: ['1 repeated line'] },
-  { files: [[1], [0, 2]], expected: [] },
-])('gives the warnings $expected for the lines $files', async ({ files, expected }) => {
+  { files: [[0, 2, 1]], expected: 'not in the order of the log' },
+  { files: [[0, 1, 2, 0, 1]], expected: '2 repeated lines' },
+  { files: [[0, 1, 2], [1]], expected: '1 repeated line' },
+])('fails with $expected for the lines $files', async ({ files, expected }) => {
   const { zip, save } = privateCase();
   const flags = files.flatMap((lines, at) => [
     '--private',
     save(lines.map((line) => LINES[line]).join('\n'), `${at}.jsonl`),
   ]);
-  expect(await warningsOf(zip, ...flags)).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
+  expect(await reasonOf(zip, ...flags)).toContain(expected);
+});
+
+it('accepts a file from each owner, each in its own order', async () => {
+  const { zip, save } = privateCase();
+  const files = [save(LINES[1]!, 'a.jsonl'), save(`${LINES[0]}\n${LINES[2]}`, 'b.jsonl')];
+  expect(await warningsOf(zip, ...files.flatMap((file) => ['--private', file]))).toEqual([]);
+});
+
+it('fails beside a disclosure that is only stamped', async () => {
+  const folder = temporaryDirectory();
+  writeFileSync(join(folder, 'case.zip'), readFileSync(privateCase().zip));
+  writeFileSync(join(folder, 'case.jsonl'), FULL);
+  writeFileSync(join(folder, 'case.jsonl.tlog-proof'), proofSignedAt({ acme: 3_000, bolt: 3_000 }, FULL));
+  const { code, out } = await run(['verify', folder, '--members', privateCase().save(zippedProof().list)]);
+  expect([code, out]).toEqual([1, expect.stringContaining('0 of 1 history and 1 of 1 document')]);
 });
 
 it('accepts a line as often as the history has its entry', async () => {
@@ -60,12 +82,14 @@ it('warns of the files in the folder that no option names', async () => {
   save('.DS_Store', '');
   const args = [folder, '--members', save('mine.txt', zippedProof().list), '--private', save('texts/case.jsonl', FULL)];
   expect(await warningsOf(...args)).toEqual([]);
-  save('texts/other.jsonl', FULL);
+  save('texts/letter.txt', 'Dear auditor');
   expect(await warningsOf(...args)).toEqual([expect.stringContaining('Not checked: texts')]);
+  save('texts/other.jsonl', FULL);
+  expect(await reasonOf(...args)).toContain('not checked: texts');
 });
 
 it.each(['.DS_Store', '._case', 'verify.html', 'case.ots', 'unconfirmed-members.txt'])(
-  'warns of a disclosure named %s, in a zip, in a folder and among several histories',
+  'fails with a disclosure named %s, in a zip, in a folder and among several histories',
   async (name) => {
     const { zip, save } = privateCase([]);
     const hidden = Buffer.from(' '.repeat(100_000) + FULL.replaceAll('"', '""'), 'utf16le');
@@ -75,8 +99,10 @@ it.each(['.DS_Store', '._case', 'verify.html', 'case.ots', 'unconfirmed-members.
     for (const [file, bytes] of Object.entries(unzipSync(readFileSync(packed))))
       writeFileSync(join(folder, file), bytes);
     for (const path of [packed, folder]) {
-      expect(await warningsOf(path, ...members)).toEqual([expect.stringContaining(`Not checked: ${name}`)]);
-      expect((await run(['verify', zip, path, ...members])).out).toMatch(/Not checked:[^]*but read the warnings/);
+      expect(await reasonOf(path, ...members)).toContain(`not checked: ${name}`);
+      expect((await run(['verify', zip, path, ...members])).out).toMatch(
+        /"coverage" failed[^]*Not everything is proven/,
+      );
     }
   },
 );

@@ -110,7 +110,7 @@ it('checks the documents and histories of a folder together', async () => {
   });
 
   writeFileSync(join(folder, 'b.zip.tlog-proof'), '');
-  expect((await run(['verify', folder, ...members])).out).toContain('unpack it to check its history');
+  expect((await run(['verify', folder, ...members])).out).toContain('FAILED');
 });
 
 it.each(['proof.zip', '.'])('does not trust the list in "%s" by itself', async (name) => {

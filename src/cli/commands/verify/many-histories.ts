@@ -1,5 +1,5 @@
 // Finds and checks the histories among several files.
-import { classifyZip, historyFoldersIn, noteOnStampedZip } from '../../../consensus/proofs/history/among-documents.js';
+import { classifyZip, historyFoldersIn } from '../../../consensus/proofs/history/among-documents.js';
 import { ENCLOSED_LIST_FILE, isZipName } from '../../../consensus/proofs/history/folder.js';
 import { pairFiles, type GivenFile, type IgnoredFile } from '../../../consensus/proofs/log/pair-files.js';
 import { textOf } from '../../../consensus/proofs/log/sentence.js';
@@ -7,18 +7,20 @@ import { ProofError, type ProofCheck } from '../../../consensus/proofs/proof-err
 import { CliError } from '../../exit.js';
 import { isFolder } from '../../files/files.js';
 import { printable, wrapped } from '../../output/format.js';
-import { holdsHistory, looksLikeHistoryZip } from './history-files.js';
-import { checkHistory, historyView, showHistory, conclusionOf, type CheckedHistory } from './history.js';
+import { hasRecordsAt, holdsHistory, isOursAt } from './history-files.js';
+import { checkHistory, historyView, showHistory, withVerdict, type JudgedHistory } from './history.js';
 import type { VerifyOptions } from './options.js';
 
 export type HistoryResult = { readonly path: string } & (
-  | { readonly result: 'proven' | 'warning'; readonly checked: CheckedHistory }
+  | { readonly result: 'proven' | 'warning'; readonly checked: JudgedHistory }
   | { readonly result: 'failed'; readonly check: ProofCheck; readonly reason: string }
 );
 
 interface Found {
   /** The zips and folders of the histories. */
   readonly paths: readonly string[];
+  /** The folders among them, as the paths of their files begin. */
+  readonly folders: readonly string[];
   readonly otherFiles: readonly GivenFile[];
   readonly notes: readonly IgnoredFile[];
 }
@@ -26,45 +28,42 @@ interface Found {
 export async function findHistories(files: readonly GivenFile[]): Promise<Found> {
   const { pairs } = pairFiles(files);
   const histories = historyFoldersIn(pairs);
+  const folders = [...histories.keys()];
   const stamped = new Set(pairs.map(({ document, proof }) => proof && document));
   const notes: IgnoredFile[] = [];
-  const stampedHistories = new Set<GivenFile>();
-  for (const zip of files.filter(({ path, problem }) => isZipName(path) && problem === undefined)) {
-    if (!stamped.has(zip)) {
-      const { isHistory, note } = await classifyZip(zip.path, () => holdsHistory(zip.path));
-      if (isHistory) histories.set(zip.path, [zip]);
-      if (note !== undefined) notes.push(note);
-    } else if (looksLikeHistoryZip(zip.path)) {
-      stampedHistories.add(zip);
-      notes.push(noteOnStampedZip(zip.path));
-    }
+  for (const zip of files.filter((file) => isZipName(file.path) && file.problem === undefined && !stamped.has(file))) {
+    const { isHistory, note } = await classifyZip(zip.path, () => holdsHistory(zip.path));
+    if (isHistory) histories.set(zip.path, [zip]);
+    if (note !== undefined) notes.push(note);
   }
   const taken = new Set([...histories.values()].flat());
   const paths = [...histories.keys()].map((path) => path || '.').sort();
-  const otherFiles = files
-    .filter((file) => !taken.has(file))
-    .map((file) => ({ ...file, holdsHistory: stampedHistories.has(file) }));
-  return { paths, otherFiles, notes };
+  return { paths, folders, otherFiles: files.filter((file) => !taken.has(file)), notes };
 }
 
-/** @param suspects the ignored files that may hide a disclosure. */
+/**
+ * @param enclosed the other files in the history's folder that have no result of their own.
+ * @param suspects the ignored or stamped files that may hide a disclosure.
+ */
 export async function auditHistory(
   path: string,
   options: VerifyOptions,
+  enclosed: readonly string[],
   suspects: readonly string[],
 ): Promise<HistoryResult> {
   try {
     const alone = await checkHistory(path, options);
-    // The other files of a folder have their own results.
-    const checked = isFolder(path)
-      ? {
-          ...alone,
-          ignored: [],
-          skipped: alone.skipped.filter((name) => name === ENCLOSED_LIST_FILE),
-          unchecked: [...alone.unchecked.filter((name) => name === ENCLOSED_LIST_FILE), ...suspects],
-        }
-      : { ...alone, unchecked: [...alone.unchecked, ...suspects] };
-    return { path, result: conclusionOf(checked).warnings.length === 0 ? 'proven' : 'warning', checked };
+    // Of a folder's other files, only `enclosed` concern its history.
+    const own = (names: readonly string[]): readonly string[] =>
+      isFolder(path) ? names.filter((name) => name === ENCLOSED_LIST_FILE) : names;
+    const files = {
+      ignored: own(alone.ignored),
+      skipped: own(alone.skipped),
+      unchecked: [...new Set([...own(alone.unchecked), ...enclosed, ...suspects])],
+      ours: [...new Set([...own(alone.ours), ...enclosed.filter(isOursAt), ...suspects.filter(hasRecordsAt)])],
+    };
+    const checked = withVerdict({ ...alone, ...files }, options);
+    return { path, result: checked.verdict.result === 'proven' ? 'proven' : 'warning', checked };
   } catch (error) {
     if (!(error instanceof ProofError || error instanceof CliError)) throw error;
     return {

@@ -19,21 +19,37 @@ function verify(times: Readonly<Record<string, number>>, ...options: string[]): 
   return run(['verify', proof, '--members', list, ...options]);
 }
 
-it('accepts a weak proof, and prints the condition and the reason first', async () => {
-  const { code, out } = await verify({ acme: 1_000 });
+it('accepts a weak proof if told to, and prints the condition and the reason first', async () => {
+  const { code, out } = await verify({ acme: 1_000 }, '--allow-weak');
   expect(code).toBe(0);
   expect(out).toMatch(/^This is valid only if the members confirm[^]*\nWeak proof: [^]*existed by/);
   expect(out).toContain(fingerprintOfVersions(VERSIONS));
 });
 
-it('rejects only weak proofs with --strict', async () => {
-  const weak = await verify({ acme: 1_000 }, '--strict', '--json');
+it.each([[[]], [['--allow-weak', '--strict']]])('rejects only weak proofs with %j', async (flags) => {
+  const weak = await verify({ acme: 1_000 }, ...flags, '--json');
   expect([weak.code, JSON.parse(weak.out)]).toMatchObject([1, { holds: false, check: 'signers' }]);
-  const full = await verify({ acme: 3_000, bolt: 3_000 }, '--strict', '--json');
+  const full = await verify({ acme: 3_000, bolt: 3_000 }, ...flags, '--json');
   expect([full.code, JSON.parse(full.out)]).toMatchObject([
     0,
     { grade: 'full', fingerprint: fingerprintOfVersions(VERSIONS) },
   ]);
+});
+
+it('does not let --need accept a former member', async () => {
+  const [folder] = folderOf({ 'paid.tlog-proof': proofSignedAt({ acme: 1_000 }) });
+  const list = join(folder, 'auditor.txt');
+  writeFileSync(
+    list,
+    writeExport(
+      versionsOf([
+        ['acme', 'bolt', 'corp'],
+        ['bolt', 'corp'],
+      ]),
+    ),
+  );
+  const { code, err } = await run(['verify', join(folder, 'paid.tlog-proof'), '--members', list, '--need', '1']);
+  expect([code, err]).toEqual([1, expect.stringContaining('--allow-weak')]);
 });
 
 type Row = { document: string | null; proof: string; result: string };
@@ -79,7 +95,7 @@ it('gives each document of a folder its own result', async () => {
     ...stamped('changed.pdf'),
     'changed.pdf': 'another amount',
     'renamed.pdf': 'b',
-    'from-mail.txt': proofSignedAt(SIGNED, 'b'),
+    'from-mail.tlog-proof': proofSignedAt(SIGNED, 'b'),
     'unstamped.pdf': 'c',
     'lost.pdf.tlog-proof': proofSignedAt(SIGNED, 'lost'),
     'weak.pdf': 'weak',
@@ -102,7 +118,7 @@ it('gives each document of a folder its own result', async () => {
     'lost.pdf.tlog-proof no-document',
     'renamed.pdf proven',
     'unstamped.pdf no-proof',
-    'weak.pdf warning',
+    'weak.pdf failed',
   ]);
   expect(ignored.map(({ path }) => basename(path))).toEqual([
     'a.pdf.our-log.ots',

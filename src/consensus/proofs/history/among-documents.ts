@@ -44,8 +44,15 @@ export async function classifyZip(
   }
 }
 
-export function noteOnStampedZip(path: string): IgnoredFile {
-  return { path: `${path}/*`, reason: 'the zip is a stamped document; unpack it to check its history' };
+/**
+ * Returns the history's folder that a file without a proof is in, if any. Such a file is only named as not proven. A
+ * folder that also has proofs is one of documents, where a missing proof must fail.
+ */
+export function enclosingFolder(path: string, folders: readonly string[], pairs: readonly Pair[]): string | undefined {
+  const isIn = (folder: string, file: string): boolean =>
+    file.startsWith(folder) && !/^(\.\.|\w:|)[/\\]/.test(file.slice(folder.length));
+  const [folder] = folders.filter((one) => isIn(one, path)).sort((one, other) => other.length - one.length);
+  return folder === undefined || pairs.some(({ proof }) => proof && isIn(folder, proof.path)) ? undefined : folder;
 }
 
 export type HistoryState = 'proven' | 'warning' | 'failed';

@@ -106,6 +106,12 @@ export function isPartOfHistory(name: string): boolean {
   return isStatementOrHistory(name) || isSignatureName(name);
 }
 
+/** Reports whether the name is that of a proof in any format, or of a file of a history. */
+export function hasNameOfOurs(path: string): boolean {
+  const name = path.split(/[/\\]/).at(-1)!.toLowerCase();
+  return isPartOfHistory(name) || (!name.startsWith('._') && /\.(tlog-proof|ots|proof\.json|merkleblock)$/.test(name));
+}
+
 /**
  * Returns a file name that is safe on all systems.
  * @param taken names that the result must differ from, ignoring case.

@@ -1,6 +1,5 @@
 // Describes an audit in sentences, for the terminal, the page and the saved report.
 import { isAllProven, type Audit, type AuditRow } from './audit.js';
-import { hasProofName } from './pair-files.js';
 import { momentInWords, say, textOf, visible, type Sentence } from './sentence.js';
 import type { TlogProven } from './tlog-proof.js';
 import { ASK_MEMBERS, conditionOf, signersOf } from './conclusion.js';
@@ -51,22 +50,17 @@ export function titleOf(row: AuditRow): Sentence {
   return [{ name: (row.document ?? row.proof)! }];
 }
 
-/** A proof can carry lines that nobody has signed, so its file can also be made to look like a document. */
-export function proofNoteOf({ proof }: AuditRow): Sentence[] {
-  if (proof === undefined || hasProofName({ path: proof })) return [];
-  return [say`${{ name: proof }} was only read as a proof, and is not proven itself.`];
-}
-
 export function detailsOf(row: AuditRow): Sentence[] {
-  if (row.result === 'no-proof') return [say`No proof was given for this document.`];
-  if (row.result === 'no-document') return [say`The document of this proof was not given.`];
+  if (row.result === 'no-proof')
+    return [say`No proof was given for this document. Ask the sender for its .tlog-proof.`];
+  if (row.result === 'no-document') return [say`The document of this proof was not given. Ask the sender for it.`];
   if (row.result === 'failed') {
     const meaning = row.check === 'data' && !row.isUnread ? 'Another document, or it was changed. ' : '';
     return [say`${meaning}The check "${row.check}" failed: ${visible(row.reason, Infinity)}.`];
   }
   const { proven, warnings } = row;
   const finding = say`Existed by ${momentInWords(proven.timeSeconds)}; signed by ${signersOf(proven)}.`;
-  return [...warnings, finding, ...proofNoteOf(row)];
+  return [...warnings, finding];
 }
 
 /** A paragraph of the report. Details are indented under their row. */

@@ -1,16 +1,9 @@
 // Checks many documents against their .tlog-proof files, with one result for each.
-import { stampedDigest } from '../proof-data.js';
 import { ProofError, type ProofCheck } from '../proof-error.js';
-import type { CosignatureOptions } from './cosignatures.js';
-import type { GivenFile, IgnoredFile, Pair } from './pair-files.js';
-import type { Sentence } from './sentence.js';
-import { checkTlogProof, type TlogProven } from './tlog-proof.js';
-import { WEAKNESSES, warningsOf } from './conclusion.js';
-
-export interface AuditOptions extends CosignatureOptions {
-  readonly strict?: boolean | undefined;
-  readonly nowSeconds: number;
-}
+import { MissingDocument, judgeTlogProof, type VerdictOptions } from '../verdict.js';
+import { hasProofName, type GivenFile, type IgnoredFile, type Pair } from './pair-files.js';
+import { say, textOf, type Sentence } from './sentence.js';
+import type { TlogProven } from './tlog-proof.js';
 
 export type Outcome =
   | { readonly result: 'proven' | 'warning'; readonly proven: TlogProven; readonly warnings: readonly Sentence[] }
@@ -32,7 +25,7 @@ export interface Audit {
  */
 export async function auditPair(
   { document, proof }: Pair,
-  options: AuditOptions,
+  options: VerdictOptions,
   readAgain: (document: GivenFile) => Promise<GivenFile>,
 ): Promise<AuditRow> {
   const row = checkPair({ document, proof }, options);
@@ -40,7 +33,7 @@ export async function auditPair(
   return checkPair({ document: await readAgain(document), proof }, options);
 }
 
-function checkPair({ document, proof }: Pair, options: AuditOptions): AuditRow {
+function checkPair({ document, proof }: Pair, options: VerdictOptions): AuditRow {
   return { document: document?.path, proof: proof?.path, ...outcomeOf(document, proof, options) };
 }
 
@@ -48,25 +41,25 @@ export function isAllProven({ rows }: Audit): boolean {
   return rows.length > 0 && rows.every((row) => 'proven' in row);
 }
 
-/** @throws ProofError `signers` if the proof is weak. */
-export function rejectWeak({ weakness }: Pick<TlogProven, 'weakness'>): void {
-  if (weakness === undefined) return;
-  throw new ProofError('signers', `the proof is weak, which --strict rejects: ${WEAKNESSES[weakness]}`);
-}
-
-function outcomeOf(document: GivenFile | undefined, proof: GivenFile | undefined, options: AuditOptions): Outcome {
+function outcomeOf(document: GivenFile | undefined, proof: GivenFile | undefined, options: VerdictOptions): Outcome {
   if (document?.problem !== undefined)
     return { result: 'failed', check: 'data', reason: document.problem, isUnread: true };
   if (proof === undefined) return { result: 'no-proof' };
   if (proof.problem !== undefined) return { result: 'failed', check: 'format', reason: proof.problem };
   try {
-    const proven = checkTlogProof(proof.bytes ?? '', { ...options, data: document });
-    if (options.strict) rejectWeak(proven);
-    if (document === undefined && stampedDigest(proven.entry) !== undefined) return { result: 'no-document' };
-    const warnings = warningsOf(proven, document?.path, options.nowSeconds);
+    const { proven, warnings } = judgeTlogProof(proof.bytes ?? '', document, options);
+    checkProofName(proof);
     return { result: warnings.length === 0 ? 'proven' : 'warning', proven, warnings };
   } catch (error) {
+    if (error instanceof MissingDocument) return { result: 'no-document' };
     if (!(error instanceof ProofError)) throw error;
     return { result: 'failed', check: error.check, reason: error.message };
   }
+}
+
+/** A proof can carry lines that nobody has signed, so its file can be made to look like a document. */
+function checkProofName(proof: GivenFile): void {
+  if (hasProofName(proof)) return;
+  const reason = say`${{ name: proof.path }} is a proof under the name of a document, and is not proven itself: ask for that document, or rename the file so that it ends in .tlog-proof`;
+  throw new ProofError('coverage', textOf(reason));
 }

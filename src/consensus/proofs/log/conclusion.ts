@@ -1,6 +1,5 @@
 // Describes in sentences what a .tlog-proof shows.
 import type { Weakness } from '../../membership/roster.js';
-import { isHistoryPath } from '../history/folder.js';
 import { isDisguised, lookAlikes } from './look-alikes.js';
 import { listOf, momentInWords, say, type Name, type Sentence } from './sentence.js';
 import type { TlogProven } from './tlog-proof.js';
@@ -10,8 +9,6 @@ const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five'];
 export const CLOCK_TOLERANCE_SECONDS = 600;
 
 export const ASK_MEMBERS = 'Ask the members yourself, not through the person who gave you these files.';
-
-const HISTORY_NOT_CHECKED = say`The history in this file was not checked: a stamp shows that a file existed, not that it is true or complete. Check a copy of the history without its .tlog-proof files.`;
 
 /** The reasons why a proof is weak, phrased to complete a sentence. */
 export const WEAKNESSES: Readonly<Record<Weakness, string>> = {
@@ -41,7 +38,6 @@ export function conditionOf(fingerprint: string): Sentence {
 export function warningsOf(proof: TlogProven, fileName: string | undefined, nowSeconds: number): Sentence[] {
   const early = proof.signed.filter(({ timeSeconds }) => timeSeconds > nowSeconds + CLOCK_TOLERANCE_SECONDS);
   return [
-    ...(proof.holdsHistory || isHistoryPath(fileName ?? '') ? [HISTORY_NOT_CHECKED] : []),
     ...weaknessOf(proof),
     ...early.map(
       ({ name, timeSeconds }) =>

@@ -23,8 +23,6 @@ export interface TlogProven extends Cosigned {
   readonly author: string | undefined;
   /** SHA-256 of the document that was checked against the proof, if the entry stamps a document. */
   readonly fileSha256: string | undefined;
-  /** Present if that document is a zip with a history, which this proof does not check. */
-  readonly holdsHistory?: true;
   /** The position of the entry in the log. */
   readonly index: number;
 }
@@ -76,11 +74,5 @@ export function checkTlogProof(file: Uint8Array | string, options: TlogOptions):
   const { checkpoint, ...read } = readTlogProof(file);
   const vouched = checkCosignatures(checkpoint, options);
   const fileSha256 = checkData(options.data, read.entry.bytes, read.entry);
-  return {
-    id: read.entry.id,
-    ...read,
-    fileSha256,
-    ...(options.data?.holdsHistory && { holdsHistory: true }),
-    ...vouched,
-  };
+  return { id: read.entry.id, ...read, fileSha256, ...vouched };
 }
