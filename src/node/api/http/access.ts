@@ -115,6 +115,8 @@ export class AccessGuard {
       return tryAgainLater(429, 'too-many-wrong-tokens', reason, Math.ceil(waitMs / 1000));
     }
     this.#guesses.noteWrong(client, digest);
+    const { outage } = this.tokens;
+    if (outage !== undefined) return outage;
     const detail = 'the token in the Authorization header is not valid on this node';
     return new HttpProblem(401, 'unauthorized', detail, { 'WWW-Authenticate': `${CHALLENGE}, error="invalid_token"` });
   }

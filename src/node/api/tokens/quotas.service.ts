@@ -144,7 +144,10 @@ export class QuotasService implements Service {
   get fileWarning(): string | undefined {
     const { problem, keyProblems, typos } = this.tokens;
     const warnings = keyProblems.map((text) => `${text}; the token's records are refused until this is corrected`);
-    if (problem !== undefined) warnings.unshift(`${problem.text}; ${problem.effect} until the file is corrected`);
+    if (problem !== undefined) {
+      const refused = problem.isUnreadable ? 'its tokens' : 'new tokens and those in lines with errors';
+      warnings.unshift(`${problem.text}; ${refused} are refused until the file is corrected`);
+    }
     return [...warnings, ...typos].join('; ') || undefined;
   }
 

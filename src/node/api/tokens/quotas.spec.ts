@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { quickPolls } from '../../../../test/support/quick-polls.js';
@@ -74,6 +74,16 @@ it('counts other writes, and keeps the usage across a restart', async () => {
   await rest.close();
   await start();
   expect([(await post(BILLING, {}, '/mine')).status, await statusOf(BILLING)]).toEqual([429, 429]);
+});
+
+it('asks senders to try again while the file cannot be read', async () => {
+  await rest.close();
+  await start({}, quickPolls);
+  renameSync(file(), `${file()}.old`);
+  await waitFor('the token is refused', async () => (await statusOf(SHOP)) === 503);
+  expect(rest.health.warnings().join()).toContain('its tokens are refused');
+  renameSync(`${file()}.old`, file());
+  await waitFor('the token works again', async () => (await statusOf(SHOP)) === 202);
 });
 
 it('reloads the file without a restart, and revokes a token even while another line has an error', async () => {

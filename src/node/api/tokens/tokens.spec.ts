@@ -20,7 +20,7 @@ function start(text: string, writeToken?: string): (next: string | undefined) =>
   return (next) => {
     if (next === undefined) rmSync(path);
     else writeFileSync(path, next);
-    expect([tokens.poll(), tokens.poll()]).toEqual([false, true]);
+    expect([tokens.poll(), tokens.poll()]).toEqual([false, next !== undefined]);
     return tokens.find(digestOf(TOKEN));
   };
 }
@@ -52,6 +52,6 @@ it('does not let an error give http.write_token the scope admin back', () => {
   expect(start(LINE, TOKEN)(`app,${TOKEN},scope=write`)?.scope).toBe('write');
 });
 
-it('keeps the tokens while the file is missing', () => {
-  expect(start(LINE)(undefined)?.scope).toBe('write');
+it('keeps only http.write_token, with its scope, while the file is missing', () => {
+  expect([start(LINE)(undefined), start(LINE, TOKEN)(undefined)?.scope]).toEqual([undefined, 'write']);
 });
