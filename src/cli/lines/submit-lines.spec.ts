@@ -74,6 +74,12 @@ it.each([
   expect((await pending(app)).flatMap(keysOf)).toEqual(keys.slice(0, 128));
 });
 
+it('files a line under a key that follows eight repeats of another', async () => {
+  const { app, argv } = await start();
+  const { err } = await run(argv, { stdin: JSON.stringify({ key: 'aaaaaaaab'.split('') }) });
+  expect([(await pending(app)).map(keysOf), err]).toEqual([[['a', 'b']], '']);
+});
+
 it.each([
   'a --key-field id',
   '--lines --key-field a..b',

@@ -1,6 +1,4 @@
 import { isUtf8 } from 'node:buffer';
-import { usableKeys } from './envelope.js';
-import { MAX_DATA_BYTES } from '../../consensus/data-field.js';
 
 /** A string with one character for each byte. The parsers use these, so that bytes that are not UTF-8 survive. */
 export type ByteText = string;
@@ -41,9 +39,4 @@ export function parseValue(json: ByteText): unknown {
   } catch {
     return undefined;
   }
-}
-
-/** Returns the usable keys in a JSON string or list. */
-export function keysIn(json: ByteText | undefined): string[] {
-  return json === undefined || json.length > MAX_DATA_BYTES ? [] : usableKeys(parseValue(json));
 }

@@ -25,6 +25,16 @@ export function isKeyPrefix(text: string): boolean {
   return usableKeys(`${text}0`).length > 0;
 }
 
+/** Returns the distinct usable keys in a JSON string or list. */
+export function keysIn(json: ByteText | undefined): string[] {
+  if (json === undefined) return [];
+  const items: ByteText[] = [];
+  eachItem(json, (item) => {
+    if (items.length < MAX_IDS && item.length <= MAX_DATA_BYTES) items.push(item);
+  });
+  return usableKeys(items.map(parseValue));
+}
+
 /** Reads the fields of a record that may be JSON. */
 export function fieldsIn(content: ByteText): FieldAt {
   // Log rotation with copytruncate leaves zero bytes before a line.

@@ -215,7 +215,7 @@ describe('POST /ingest', () => {
   });
 
   it.each(['id', 'key'])('files a record once under each of 100 long values of "%s"', async (name) => {
-    const ids = Array.from({ length: 100 }, (_, at) => String(at).padStart(name === 'id' ? 200 : 100, '0'));
+    const ids = Array.from({ length: 100 }, (_, at) => String(at).padStart(200, '0'));
     const { stored, json } = await send('/ingest/k?key-field=id', JSON.stringify({ id: null, [name]: ids }));
     expect(json).toEqual({ records: 1 });
     expect(stored.filter(({ part = 1 }) => part === 1).flatMap(({ key }) => key)).toEqual(['k', ...ids]);

@@ -2,7 +2,8 @@
 // and repeated attributes.
 import { valueAt } from '../../../common/records/json-scan.js';
 import { Verbatim, invalidOtlp, type Message } from './otlp-message.js';
-import { DEFAULT_KEY, keysIn, type ByteText, type SentRecord } from '../../../common/records/sent-record.js';
+import { DEFAULT_KEY, type ByteText, type SentRecord } from '../../../common/records/sent-record.js';
+import { keysIn } from '../../../common/records/subjects.js';
 
 /** A name and its value as JSON. A field without a value is left out. */
 type Field = readonly [name: ByteText, json: ByteText | undefined];

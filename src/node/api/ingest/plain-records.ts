@@ -1,10 +1,9 @@
 // Splits a body of POST /ingest into records. Whatever does not look like JSON is kept as lines.
 import { skipSpace, valueAt, valueEnd } from '../../../common/records/json-scan.js';
-import { fieldsIn } from '../../../common/records/subjects.js';
+import { fieldsIn, keysIn } from '../../../common/records/subjects.js';
 import { MAX_RECORDS, checkRecordCount } from './limits.js';
 import {
   BYTE_ORDER_MARK,
-  keysIn,
   parseValue,
   toByteText,
   type ByteText,
