@@ -6,7 +6,7 @@ export const EXIT = {
   unreachable: 3,
   /** The chain no longer contains a block that the witness signed. */
   alarm: 4,
-  /** `submit --lines` posted all lines except those that it reported as skipped, or `erase` may have left records. */
+  /** `submit --lines`, `erase` or `backup` left something out, and has reported what. */
   skipped: 5,
   /** `verify --private` found nothing wrong, but some private records were not disclosed. */
   partial: 6,
