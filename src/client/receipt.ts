@@ -27,7 +27,7 @@ export function receiptOf(proof: JsonProof): JsonProof {
 export function verifyReceipt(receipt: JsonProof | string, headers: Uint8Array | TrustedHeaders): Proven {
   checkArgument('headers', headers, 'a Uint8Array', 'an object');
   if (receipt === undefined) checkArgument('receipt', receipt, 'a string', 'an object');
-  // A receipt is about an entry, so it needs no file even if the entry's salt could be a file's hash.
+  // A receipt is about an entry, so it needs no file even if the entry is a stamp.
   const text = typeof receipt === 'string' ? receipt : JSON.stringify(receipt);
   return verifyJsonProof(text, { headers: ArrayBuffer.isView(headers) ? trustHeaders([headers]) : headers });
 }

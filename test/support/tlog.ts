@@ -33,7 +33,7 @@ export function proofSignedAt(times: Readonly<Record<string, number>>, document?
   const leaves = ['a', 'b', 'paid', 'd', 'e'].map((text) => entry(text).bytes);
   if (typeof document === 'object') leaves[2] = document.bytes;
   if (typeof document === 'string')
-    leaves[2] = encodeDataTransaction('a stamp', 0, sha256(Buffer.from(document))).bytes;
+    leaves[2] = encodeDataTransaction('The salt is the SHA-256 of a file', 0, sha256(Buffer.from(document))).bytes;
   const tiles = tilesInMemory();
   appendHashes(tiles, 0, leafHashes(leaves));
   const text = checkpointText({ name: 'our-log', genesis: 'ab'.repeat(32) }, 5, treeRoot(tiles, 5));

@@ -1,14 +1,13 @@
 // Looks into a stamped file for what its stamp cannot prove. The content decides, because the sender chooses the name.
-import { Gunzip } from 'fflate';
+import { Gunzip, Inflate } from 'fflate';
 import { isHistoryPath } from '../../consensus/proofs/history/folder.js';
 import { linesOf, readLine } from '../../consensus/proofs/history/history-file.js';
-import { ProofError, unlessInvalid } from '../../consensus/proofs/proof-error.js';
+import { ProofError } from '../../consensus/proofs/proof-error.js';
 import type { Unprovable } from '../../consensus/proofs/verdict.js';
 import { concatBytes } from '../bytes.js';
 import { zipBytesOf, type ZipBytes } from './directory.js';
 import { UNICODE_PATH_FIELD, listZip } from './entries.js';
 import { readPaths, wordsOf } from './names.js';
-import { largerSizeOf, unpack } from './unpack.js';
 import { AmbiguousName } from './zip-error.js';
 
 /** A zip's directory is in this many bytes at its end, or the zip is too large to hold a history. */
@@ -22,7 +21,12 @@ const DIRECTORY_HEADER = { magic: 'PK\x01\x02', bytes: 46 };
 const LOCAL_HEADER = { magic: 'PK\x03\x04', bytes: 30 };
 const MAX_NAME_BYTES = 1024;
 const TAR_BLOCK_BYTES = 512;
-const GZIP_STEP_BYTES = 16 * 1024;
+const INFLATE_STEP_BYTES = 16 * 1024;
+const STORED = 0;
+/** Matches a byte order mark and blank lines before a brace, in UTF-8 or UTF-16 that is read as Latin-1. */
+const JSON_START = /^[\s\0\xbb\xbf\xef\xfe\xff]*\{/;
+/** The oldest tar format has no magic, but it has a checksum in this form. */
+const TAR_CHECKSUM = /^[0-7]{6}\0 $/;
 
 interface Budget {
   bytes: number;
@@ -50,7 +54,8 @@ function inspect(file: ZipBytes, budget: Budget, depth: number): Unprovable | un
 }
 
 function startsWithEntry(head: Buffer): boolean {
-  return head.subarray(0, 4).includes('{') && readLine(linesOf(head)[0] ?? '') !== undefined;
+  if (!JSON_START.test(head.toString('latin1'))) return false;
+  return readLine(linesOf(head).find((line) => line.trim() !== '') ?? '') !== undefined;
 }
 
 interface Packed {
@@ -59,19 +64,15 @@ interface Packed {
 }
 
 function* packedFiles(file: ZipBytes, head: Buffer, budget: Budget): Generator<Packed> {
-  if (head[0] === 0x1f && head[1] === 0x8b) yield { names: [], content: gunzipped(file, budget) };
-  if (head.toString('latin1', 257, 262) === 'ustar') yield* tarFiles(file);
+  if (head[0] === 0x1f && head[1] === 0x8b) yield { names: [], content: inflated(Gunzip, file, budget) };
+  if (head.toString('latin1', 257, 262) === 'ustar' || TAR_CHECKSUM.test(head.toString('latin1', 148, 156)))
+    yield* tarFiles(file);
   if (head.toString('latin1', 0, 2) !== 'PK' && !tailOf(file, EDGE_BYTES).includes('PK\x05\x06')) return;
   const tail = tailOf(file, TAIL_BYTES);
-  yield* zipNames(tail);
+  yield* zipFiles(file, tail, budget);
   yield* localNames(tail);
   const entries = listZip(file);
   if (new Set(entries.map(({ path }) => path)).size < entries.length) throw new AmbiguousName('repeats a name');
-  for (const entry of entries) {
-    if (largerSizeOf(entry) > budget.bytes) continue;
-    budget.bytes -= largerSizeOf(entry);
-    yield { names: [], content: unlessInvalid(() => zipBytesOf(unpack(file, entry))) };
-  }
 }
 
 function tailOf(file: ZipBytes, bytes: number): Buffer {
@@ -79,7 +80,7 @@ function tailOf(file: ZipBytes, bytes: number): Buffer {
 }
 
 /** Searches for the directory's headers, so that a zip cannot escape by being one that `listZip` refuses. */
-function* zipNames(tail: Buffer): Generator<Packed> {
+function* zipFiles(zip: ZipBytes, tail: Buffer, budget: Budget): Generator<Packed> {
   const { magic, bytes } = DIRECTORY_HEADER;
   for (let at = tail.indexOf(magic); at !== -1 && at + bytes <= tail.length; at = tail.indexOf(magic, at + 1)) {
     const nameEnd = at + bytes + tail.readUInt16LE(at + 28);
@@ -89,7 +90,7 @@ function* zipNames(tail: Buffer): Generator<Packed> {
     if (end < tail.length && tail.toString('latin1', end, end + 2) !== 'PK') continue;
     const name = tail.subarray(at + bytes, nameEnd);
     const path = name.toString();
-    yield { names: wordsOf({ path, plainPath: path }) };
+    yield { names: wordsOf({ path, plainPath: path }), content: contentOf(zip, tail.subarray(at), budget) };
     try {
       readPaths(name, unicodeFieldsIn(tail.subarray(nameEnd, extraEnd)));
     } catch (error) {
@@ -97,6 +98,25 @@ function* zipNames(tail: Buffer): Generator<Packed> {
     }
     at = end - 1;
   }
+}
+
+/** @param header starts with the file's header in the directory. */
+function contentOf(zip: ZipBytes, header: Buffer, budget: Budget): ZipBytes | undefined {
+  const [size, offset] = [header.readUInt32LE(20), header.readUInt32LE(42)];
+  if (size > budget.bytes || offset + LOCAL_HEADER.bytes > zip.length) return undefined;
+  const local = zip.subarray(offset, offset + LOCAL_HEADER.bytes);
+  const packed = partOf(zip, offset + LOCAL_HEADER.bytes + local.readUInt16LE(26) + local.readUInt16LE(28), size);
+  // Packed bytes count too, because many headers can point at the same data.
+  budget.bytes -= packed.length;
+  return header.readUInt16LE(10) === STORED ? packed : inflated(Inflate, packed, budget);
+}
+
+function partOf(file: ZipBytes, start: number, size: number): ZipBytes {
+  const length = Math.max(0, Math.min(size, file.length - start));
+  return {
+    length,
+    subarray: (from, to) => file.subarray(start + Math.min(from, length), start + Math.min(to, length)),
+  };
 }
 
 /** A program that reads a zip from the front takes the names from the headers before the data. */
@@ -124,25 +144,21 @@ function* tarFiles(tar: ZipBytes): Generator<Packed> {
     const header = tar.subarray(at, start);
     const size = Number.parseInt(header.toString('latin1', 124, 136), 8);
     if (!(size >= 0)) return;
-    const content: ZipBytes = {
-      length: Math.min(size, tar.length - start),
-      subarray: (from, to) => tar.subarray(start + from, start + Math.min(to, size)),
-    };
-    yield { names: header.toString('utf8', 0, 100).split('\0', 1), content };
+    yield { names: header.toString('utf8', 0, 100).split('\0', 1), content: partOf(tar, start, size) };
     at = start + Math.ceil(size / TAR_BLOCK_BYTES) * TAR_BLOCK_BYTES;
   }
 }
 
 /** Returns as much as the budget allows, or as precedes any damage. */
-function gunzipped(file: ZipBytes, budget: Budget): Buffer {
+function inflated(Stream: typeof Gunzip | typeof Inflate, file: ZipBytes, budget: Budget): Buffer {
   const chunks: Uint8Array[] = [];
-  const stream = new Gunzip((chunk) => {
+  const stream = new Stream((chunk) => {
     chunks.push(chunk);
     budget.bytes -= chunk.length;
   });
   try {
-    for (let at = 0; at < file.length && budget.bytes > 0; at += GZIP_STEP_BYTES)
-      stream.push(file.subarray(at, at + GZIP_STEP_BYTES), at + GZIP_STEP_BYTES >= file.length);
+    for (let at = 0; at < file.length && budget.bytes > 0; at += INFLATE_STEP_BYTES)
+      stream.push(file.subarray(at, at + INFLATE_STEP_BYTES), at + INFLATE_STEP_BYTES >= file.length);
   } catch {
     // Other programs also extract what precedes the damage.
   }

@@ -18,7 +18,7 @@
  * - `fingerprint`: the list of members has the fingerprint that the verifier pinned.
  * - `network`: the trusted headers belong to the proof's network.
  * - `undone`: the block is part of the chain that the verifier trusts.
- * - `coverage`: the proofs cover what was handed over: a stamp has its file, and nothing of ours is left unchecked.
+ * - `coverage`: a stamp has its file, and no proof, history or disclosure is left unchecked.
  * - `strict`: there is no warning, if the verifier demands that.
  */
 export type ProofCheck =

@@ -1,5 +1,5 @@
-// Decides whether a valid proof proves what the auditor was handed. `minichain verify`, verify.html and the client all
-// ask here. Every refusal is a ProofError, so it is reported in the same way as a forged signature.
+// Decides whether a valid proof proves what the auditor was handed. `minichain verify`, verify.html and the client
+// share these checks. Every refusal is a ProofError, so it is reported in the same way as a forged signature.
 import type { Entry } from '../transaction.js';
 import { isHistoryPath } from './history/folder.js';
 import { WEAKNESSES, warningsOf } from './log/conclusion.js';
@@ -25,6 +25,7 @@ export interface Document extends ProofData {
 }
 
 export const WEAK_PROOF = 'the proof is weak';
+/** The text that `stamp` writes. Any other entry can have a chosen salt with the length of a hash. */
 const STAMP_TEXT = /^The salt is the SHA-256 /;
 const UNPROVABLE: Readonly<Record<Unprovable, string>> = {
   history:
@@ -78,14 +79,13 @@ export function checkDocument(
   { entry, fileSha256 }: { readonly entry: Entry | undefined; readonly fileSha256: string | undefined },
   document: Document | undefined,
 ): void {
-  const digest = entry && stampedDigest(entry);
+  const digest = entry && STAMP_TEXT.test(entry.data) ? stampedDigest(entry) : undefined;
   if (document === undefined) {
     if (digest !== undefined) throw new MissingDocument();
     return;
   }
-  // A file also matches if it has the entry's text. That suits an entry whose salt merely has the length of a hash.
-  if (digest !== undefined && fileSha256 === undefined && STAMP_TEXT.test(entry!.data))
-    throw wrongFile(document, digest.toString('hex'));
+  // A file with the stamp's own text matches the entry, but is not the stamped file.
+  if (digest !== undefined && fileSha256 === undefined) throw wrongFile(document, digest.toString('hex'));
   const unprovable = isHistoryPath(document.path ?? '') ? 'history' : document.unprovable;
   if (unprovable !== undefined) throw new ProofError('coverage', UNPROVABLE[unprovable]);
 }

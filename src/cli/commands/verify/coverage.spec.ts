@@ -15,6 +15,7 @@ import { sha256 } from '../../../consensus/hash.js';
 const { zip, list } = zippedProof();
 const longZip = historyZip(threeParts(), list);
 const TIMES = { acme: 3_000, bolt: 3_000 };
+const SYMBOLIC_LINK = { os: 3, attrs: 0o120777 * 0x10000 };
 const NOT_CHECKED = 'the history in this file is only stamped';
 
 type Files = Record<string, Uint8Array | string>;
@@ -53,6 +54,22 @@ describe('a proof that is named like a document', () => {
   });
 });
 
+describe("a text's proof", () => {
+  it('needs no file if its chosen salt has 32 bytes', async () => {
+    const proof = proofSignedAt(TIMES, encodeDataTransaction('4.2 bar', 0, sha256(Buffer.from('reading 7'))));
+    expect((await verify({ 'a.tlog-proof': proof }, ['a.tlog-proof'])).code).toBe(0);
+    expect(verifyTlogProof(proof, list).entry.data).toBe('4.2 bar');
+  });
+
+  it.each([
+    ['auditor.txt', list, 0],
+    ['case.zip', zip, 0],
+    ['letter.txt', 'Dear auditor', 1],
+  ])('is alone in a folder with %s', async (name, content, code) => {
+    expect((await verify({ 'a.tlog-proof': proofSignedAt(TIMES), [name]: content })).code).toBe(code);
+  });
+});
+
 describe("a stamp's proof", () => {
   const text = 'The salt is the SHA-256 of a file';
   const proof = proofSignedAt(TIMES, encodeDataTransaction(text, 0, sha256(Buffer.from('terms'))));
@@ -87,6 +104,9 @@ describe('a stamped history', () => {
     ['cut.zip', { 'cut.zip': zip.subarray(0, zip.indexOf('PK\x01\x02')) }],
     ['version.zip', { 'version.zip': zipSync({ 'history.jsonl;1': Buffer.from('forged') }) }],
     ['nested.zip', { 'nested.zip': zipSync({ 'case.zip': zip }) }],
+    ['blank.txt', { 'blank.txt': Buffer.concat([Buffer.from('\r\n\r\n\r\n'), history]) }],
+    ['old.tar', { 'old.tar': tarOf('records.txt', history).fill(0, 257, 262).fill('012345\0 ', 148, 156) }],
+    ['link.zip', { 'link.zip': zipSync({ link: [Buffer.from('a'), SYMBOLIC_LINK], 'records.txt': history }) }],
     ['case.tar.gz', { 'case.tar.gz': gzipSync(tarOf('records.txt', history)) }],
   ])('fails as %s: alone, in its folder and in the client', async (name, files: Record<string, Uint8Array>) => {
     const inFolder = await verify(stamped(files));
