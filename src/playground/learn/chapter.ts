@@ -24,12 +24,13 @@ export interface Step {
   readonly button?: string;
   /**
    * Runs when the button is pressed.
+   * @param ended aborts when the reader leaves the chapter. A wait must end with it.
    * @throws MinichainError
    */
-  act?(): Promise<void>;
+  act?(ended: AbortSignal): Promise<void>;
   /** Whether the button must be pressed repeatedly until the step is complete. */
   readonly isRepeated?: boolean;
-  /** Reports whether the step is complete. It is polled. */
+  /** Reports whether the step is complete. It is polled, and changes nothing. */
   hasHappened(): boolean | Promise<boolean>;
   /** Returns the text that is shown while waiting for the step to complete. */
   waiting?(): string;

@@ -121,7 +121,7 @@ export async function press(): Promise<void> {
   change({ phase: 'acting', error: '' });
   showPicture();
   try {
-    await step.act?.();
+    await step.act?.(ended);
     if (ended.aborted) return;
     if (step.isRepeated === true && !(await step.hasHappened())) change({ phase: 'ready' });
     else await watch(ended);
