@@ -14,7 +14,7 @@ export interface OwnFolder {
   readonly path: string;
   /** What the creator has recorded about the folder. */
   readonly record: unknown;
-  /** Gives the folder up for good: no cluster will delete it. */
+  /** Removes the record and the lock, so that no cluster will delete the folder. */
   disown(): void;
 }
 

@@ -13,7 +13,7 @@ import type { Peer } from '../peer.js';
 import type { KeyId } from '../protocol/node-key.js';
 
 export const ALLOWANCE_MS = 60_000;
-/** The allowance is restored this long after its first use, so that a peer cannot use it up for good. */
+/** The allowance is restored this long after its first use, so that a peer cannot use it up permanently. */
 export const RESTORE_MS = 60 * 60 * 1000;
 /** A delivered block earns a round trip, and the time that its bytes need at 64 kbit/s. */
 const MS_PER_BLOCK = 1_000;
