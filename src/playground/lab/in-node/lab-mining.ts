@@ -44,6 +44,17 @@ export class LabMining {
     return this.#beforeShares;
   }
 
+  /** Whether the node would mine differently from its configuration even after all leases have ended. */
+  get hasUnleased(): boolean {
+    const { autoMine, mineEmptyBlocks, maxHashRate } = this.configured;
+    const mode = !autoMine ? 'off' : mineEmptyBlocks === 'always' ? 'always' : 'entries';
+    return (
+      (this.#mode.permanent ?? mode) !== mode ||
+      (this.#hashRate.permanent?.perSecond ?? maxHashRate) !== maxHashRate ||
+      (this.#maxPayments.permanent ?? 0) > 0
+    );
+  }
+
   get text(): string {
     return miningText(this.view);
   }

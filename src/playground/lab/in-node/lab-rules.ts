@@ -41,6 +41,10 @@ export class LabRules {
     });
   }
 
+  get hasUnleased(): boolean {
+    return this.#limit.permanent !== undefined;
+  }
+
   get view(): Pick<LabView, 'limit' | 'ownRule' | 'breaches'> {
     const { breaches } = this.chain.branches.own;
     const ownRule = this.#myRule && { name: this.#myRule.name, fromHeight: this.#myRule.fromHeight };

@@ -7,6 +7,11 @@ export class LabSetting<T> {
     return this.#leased === undefined ? this.#permanent : this.#leased.value;
   }
 
+  /** The value that remains when all leases have ended. */
+  get permanent(): T | undefined {
+    return this.#permanent;
+  }
+
   set(value: T | undefined, lease?: string): void {
     if (lease === undefined) this.#permanent = value;
     this.#leased = lease === undefined ? undefined : { value, lease };

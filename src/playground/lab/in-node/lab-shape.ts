@@ -11,6 +11,7 @@ import type { SlowLinks } from './slow-links.js';
  */
 export class LabShape {
   view: ShapeView | undefined;
+  hasUnleased = false;
 
   constructor(
     private readonly nodeId: string,
@@ -19,8 +20,9 @@ export class LabShape {
     private readonly slowLinks: SlowLinks,
   ) {}
 
-  apply({ name, delayMs, nodes }: ShapeOrder): void {
+  apply({ name, delayMs, nodes, lease }: ShapeOrder): void {
     this.view = name === 'free' && delayMs === 0 ? undefined : { name, delayMs };
+    this.hasUnleased = this.view !== undefined && lease === undefined;
     const nodeIds = nodes.map(({ nodeId }) => nodeId);
     const neighbours = neighboursIn(name, nodeIds, this.nodeId);
     // Both ends of a link delay each message, so each adds half.

@@ -48,6 +48,21 @@ describe('a change made with a lease', () => {
     expect(await mining()).toEqual({ mode: 'off', hashRate: 70, share: null });
   });
 
+  it('is not listed as unleased, and does not hide a change that is', async () => {
+    const unleased = async (): Promise<unknown> => (await rest.get('/lab')).json.unleased;
+    const disturb = async (more: object): Promise<void> => {
+      expect((await rest.post('/lab/limit', { max: 2, ...more })).status).toBe(200);
+      await set({ mode: 'off', ...more });
+    };
+    await disturb({ lease: 'a' });
+    expect(await unleased()).toBeUndefined();
+    await disturb({});
+    await set({ mode: 'entries', lease: 'a' });
+    expect(await unleased()).toEqual(['limit', 'mining']);
+    await set({ mode: 'entries', hashRate: CONFIGURED.hashRate });
+    expect(await unleased()).toEqual(['limit']);
+  });
+
   it('reverts to the earlier unleased shares', async () => {
     await rest.post('/lab/shares', { seconds: 60 });
     const before = await mining();

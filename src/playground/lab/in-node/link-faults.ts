@@ -72,6 +72,10 @@ export class LinkFaults {
     return { groups: this.#partition.fault, seconds: this.#secondsTo(this.#partition.endsAtMs) };
   }
 
+  get hasUnleased(): boolean {
+    return [this.#partition, ...this.#links.values()].some((timed) => timed !== undefined && timed.lease === undefined);
+  }
+
   get count(): { readonly cut: number; readonly slow: number } {
     const slow = [...this.#links.values()].filter(({ fault }) => !fault.cut).length;
     return { cut: this.#cutOff().size, slow };
