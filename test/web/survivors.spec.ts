@@ -80,6 +80,9 @@ it.each([
   await selectNode(page, dead);
   await button(page, `Kill node-${dead}`).click();
   await notice(page, `This page uses node-${used} until node-${dead}, which served it, is back.`).waitFor();
+  const link = page.getByRole('link', { name: `Open the page of node-${used}` });
+  expect(await link.getAttribute('href')).toContain(`${cluster.url(used)}/`);
+  expect(await page.locator('select.language').isDisabled()).toBe(true);
 
   await submit(page, { From: 'pat', To: to, Amount: '2' });
   await result(page, `node-${used} accepted pat → ${to} 2.`);
@@ -133,6 +136,7 @@ it('edits the past, saves a proof and starts a lesson without its node', async (
   expect((await saved).suggestedFilename()).toMatch(/\.proof\.json$/);
 
   await page.locator('.lessons a').first().click();
+  await button(page, 'End it and go on').click();
   await page.getByText('Started node-1, which had not been running.').waitFor();
   await page.locator('.learn .task').waitFor();
 });

@@ -37,11 +37,13 @@ function choose(code: string): void {
   } else location.replace(url);
 }
 
-export function LanguageSwitch(): JSX.Element {
+/** @param isDisabled for the time in which the page cannot be reloaded. */
+export function LanguageSwitch({ isDisabled = false }: { readonly isDisabled?: boolean }): JSX.Element {
   return (
     <select
       class="language"
       aria-label={t('language.choose')}
+      disabled={isDisabled}
       value={language().code}
       onChange={(event) => choose(event.currentTarget.value)}
     >

@@ -5,6 +5,7 @@ import { isTokenRefusal, MinichainError } from '../../client/minichain-error.js'
 import { requestOf, type AnswerOf, type InputOf, type Route } from '../../client/routes.js';
 import { shellWord } from '../../common/shell-quote.js';
 import { t } from './format.js';
+import { canReload } from './reload.js';
 import { readTokens, writeTokens } from './tokens.js';
 
 export { MinichainError };
@@ -32,13 +33,14 @@ export function reasonOf(error: unknown): string {
   if (error instanceof MinichainError) {
     // The node's advice is a command.
     if (!ARE_NODES_REACHABLE && error.code === 'no-output') return t('tab.noOutput');
+    if (error.code === 'class-running') return t('lab.classRunning');
     if (error.code === 'own-rule') return t('limit.cannotMine', { n: Number(error.problem['missing']) });
     const { height } = error.problem;
     const isCorrupt = error.code === 'block-damaged' && typeof height === 'number';
     return isCorrupt ? t('ui.corruptBlock', { height }) : error.detail;
   }
   const { message } = error as Error;
-  return MISSING_PART.test(message) ? t('ui.missingPart') : message;
+  return MISSING_PART.test(message) ? t(canReload.value ? 'ui.missingPart' : 'ui.missingPart.down') : message;
 }
 
 export function retryNoticeOf(error: MinichainError): string {

@@ -5,6 +5,7 @@ import { showsDetails, switchDetails } from '../model/details.js';
 import { t } from '../model/format.js';
 import { home, homeUrl } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
+import { canReload } from '../model/reload.js';
 import { chapterNumber, hrefOf, isPresenting, learn, learnHref, present, presentHref, route } from '../model/route.js';
 import { isConnecting, opensOnLog, showsLog } from '../model/view.js';
 import { Menu } from './menu.jsx';
@@ -86,7 +87,7 @@ export function TopBar({ Offers }: { readonly Offers: () => JSX.Element }): JSX.
             {t('top.details')}
           </button>
         </Menu>
-        <LanguageSwitch />
+        <LanguageSwitch isDisabled={!canReload.value} />
       </nav>
     </header>
   );

@@ -4,10 +4,11 @@ import { IS_SERVED_BY_NODE } from '../model/capabilities.js';
 import { Http } from '../../client/http.js';
 import { needsLogin } from '../model/connection.js';
 import { duration, t } from '../model/format.js';
-import { chainAhead, finalBlock, home, homeRestarts } from '../model/network.js';
+import { chainAhead, finalBlock, home, homeRestarts, homeUrl } from '../model/network.js';
 import { areEventsHeld, areStreamsFull } from '../model/node-feed.js';
 import { hasLostWayIn, servingNode, servingUrl } from '../model/node-states.js';
 import { plug } from '../model/plug.js';
+import { canReload } from '../model/reload.js';
 
 /**
  * Reasons why the page may have stopped working:
@@ -80,7 +81,7 @@ function outage(): string | undefined {
 /** Banners above the page. They have their own root, so that they appear even if the rest of the page fails to render. */
 export function Notice(): JSX.Element {
   // An expired login also makes lazy chunks fail, so it is the more useful explanation.
-  const reloadFor = needsLogin.value ? 'login' : trouble.value;
+  const reloadFor = needsLogin.value ? 'login' : canReload.value ? trouble.value : undefined;
   const isHeld = areEventsHeld.value && home.value?.link === 'live';
   const clock = clockTrouble();
   const withoutNode = outage();
@@ -93,11 +94,27 @@ export function Notice(): JSX.Element {
           </button>
         </Banner>
       )}
-      {withoutNode !== undefined && <Banner text={withoutNode} role="status" />}
+      {withoutNode !== undefined && (
+        <Banner text={withoutNode} role="status">
+          <HomeLink />
+        </Banner>
+      )}
       {isHeld && <Banner text={t(areStreamsFull.value ? 'ui.trouble.streams' : 'ui.trouble.events')} />}
       {/* The wait counts down, and a screen reader would read out every change of an alert. */}
       {clock !== undefined && <Banner text={clock} role="note" />}
     </>
+  );
+}
+
+/** Leads to the page of the node that stands in for the serving node, where a reload works. */
+function HomeLink(): JSX.Element | null {
+  if (!IS_SERVED_BY_NODE || home.value?.link !== 'live') return null;
+  const addressThere = (): string => `${homeUrl()}/${location.search}${location.hash}`;
+  return (
+    // This page's address may have changed since the link was drawn.
+    <a href={addressThere()} onClick={({ currentTarget }) => (currentTarget.href = addressThere())}>
+      {t('ui.trouble.openOther', { node: home.value.nodeId })}
+    </a>
   );
 }
 

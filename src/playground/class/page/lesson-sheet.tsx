@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { ARE_NODES_REACHABLE } from '../../../page/model/capabilities.js';
 import { t } from '../../../common/texts.js';
 import { LanguageSwitch } from '../../../page/language/language.jsx';
+import { canReload } from '../../../page/model/reload.js';
 import './lesson-sheet.css';
 
 const CHAPTERS = [
@@ -59,7 +60,7 @@ export function LessonSheet(): JSX.Element {
   return (
     <main class="sheet">
       <nav>
-        <LanguageSwitch /> <button onClick={() => print()}>{t('sheet.print')}</button>
+        <LanguageSwitch isDisabled={!canReload.value} /> <button onClick={() => print()}>{t('sheet.print')}</button>
       </nav>
       <h1>{t('sheet.title')}</h1>
       <p>{t('sheet.intro')}</p>
