@@ -5,9 +5,11 @@ import { chapterNumber, FIRST_MONEY_CHAPTER, FIRST_NETWORK_CHAPTER } from '../..
 import { currentChain } from '../lab/page/lab.js';
 import { ChapterLink } from './chapter-link.jsx';
 import { isPreparingCoins } from './offers.jsx';
-import { isOfLesson, purposeOf } from './own-chains.js';
+import { purposeOf } from './own-chains.js';
 import { leaveChain, returnError, returningTo } from './switch-chain.js';
 import './chain-notice.css';
+
+const FIRST_CHAPTERS = { blocks: 1, money: FIRST_MONEY_CHAPTER, network: FIRST_NETWORK_CHAPTER };
 
 const place = document.createElement('div');
 
@@ -30,18 +32,19 @@ function ChainNotice(): JSX.Element | null {
   }
   const lesson = currentChain.value?.lesson;
   if (lesson === undefined || (chapterNumber.value ?? 0) >= FIRST_MONEY_CHAPTER) return null;
+  const purpose = purposeOf(currentChain.value);
   // The sandbox has its way back in the top bar.
-  if (!isOfLesson(currentChain.value) || isPreparingCoins.value) return null;
-  const isOfNetwork = purposeOf(currentChain.value) === 'network';
-  const firstChapter = isOfNetwork ? FIRST_NETWORK_CHAPTER : FIRST_MONEY_CHAPTER;
+  if (purpose === undefined || purpose === 'sandbox' || isPreparingCoins.value) return null;
+  const isLessonOpen = chapterNumber.value !== undefined;
+  if (purpose === 'blocks' && isLessonOpen) return null;
   return (
     <div class="chain-notice" role="status">
       <p>{t('money.lesson.onChain', { chain: lesson.returnsTo })}</p>
       <button type="button" class="primary" onClick={() => void leaveChain()}>
         {t('money.lesson.back')}
       </button>
-      <ChapterLink to={firstChapter}>{t('money.lesson.open')}</ChapterLink>
-      {isOfNetwork && chapterNumber.value === undefined && <p class="map-ideas">{t('net.freePlay.ideas')}</p>}
+      <ChapterLink to={FIRST_CHAPTERS[purpose]}>{t('money.lesson.open')}</ChapterLink>
+      {purpose === 'network' && !isLessonOpen && <p class="map-ideas">{t('net.freePlay.ideas')}</p>}
       {returnError.value !== '' && <p class="error">{returnError.value}</p>}
     </div>
   );

@@ -3,8 +3,8 @@ import type { FunctionComponent, JSX } from 'preact';
 import { locale } from '../../common/texts.js';
 import { Action } from '../lab/page/action.jsx';
 import { Instead } from '../lab/page/instead.jsx';
-import { newChain, toChain } from '../lab/page/calls.js';
-import { chainBefore, lab } from '../lab/page/lab.js';
+import { newChain } from '../lab/page/calls.js';
+import { lab } from '../lab/page/lab.js';
 import { chainAhead, finalBlock } from '../../page/model/network.js';
 import {
   FIRST_MONEY_CHAPTER,
@@ -22,7 +22,8 @@ import { ChapterLink } from './chapter-link.jsx';
 import type { Course, Guess, Story } from './chapter.js';
 import { FIRST_COURSE } from './course.jsx';
 import { answerOrder, markAt, type Mark } from './guesses.js';
-import { begin, end, guess, lesson, placeOf, press, showPicture, type Lesson } from './lesson.js';
+import { acceptLosses, begin, end, guess, lesson, placeOf, press, showPicture, type Lesson } from './lesson.js';
+import { LossQuestion } from './loss-question.jsx';
 import { troubleOf } from './trouble.js';
 import { WithBadges } from './with-badges.jsx';
 import './learn.css';
@@ -145,8 +146,11 @@ function Played({ now }: { readonly now: Lesson }): JSX.Element {
         </button>
       )}
       {mark !== undefined && <Marked key={mark.guess.question} {...mark} />}
-      {at === 0 && phase !== 'over' && phase !== 'other-network' && <p>{chapter.intro()}</p>}
+      {at === 0 && phase !== 'over' && phase !== 'other-network' && phase !== 'asking' && <p>{chapter.intro()}</p>}
       {phase === 'setting-up' && now.error === '' && <p class="faint">{now.advice ?? t('learn.settingUp')}</p>}
+      {phase === 'asking' && (
+        <LossQuestion losses={now.losses} onAccept={acceptLosses} onDecline={() => learn(undefined)} />
+      )}
       {phase === 'other-network' && now.advice}
       {phase === 'no-lab' && (
         <p>{rich('learn.noLab', { start: <code>npm start</code>, cluster: <code>minichain cluster</code> })}</p>
@@ -299,7 +303,7 @@ function Further({ course }: { readonly course: Course }): JSX.Element {
   );
 }
 
-function Next({ now: { course, chapter, number } }: { readonly now: Lesson }): JSX.Element {
+function Next({ now: { course, number } }: { readonly now: Lesson }): JSX.Element {
   const nextAddress = course.firstNumber + number;
   const nextLesson =
     course.ending === undefined ? course.others.find((other) => other.number === nextAddress) : undefined;
@@ -319,18 +323,7 @@ function Next({ now: { course, chapter, number } }: { readonly now: Lesson }): J
       <button type="button" onClick={() => begin(course, number)}>
         {t('learn.again')}
       </button>
-      {chapter.needsNewChain && <OldChain />}
     </p>
-  );
-}
-
-function OldChain(): JSX.Element | null {
-  const before = chainBefore.value;
-  if (before === undefined) return null;
-  return (
-    <Action calls={() => toChain(before)} done={t('learn.goingBack', { chain: before })}>
-      {t('learn.oldChain')}
-    </Action>
   );
 }
 

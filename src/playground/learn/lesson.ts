@@ -1,8 +1,9 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { addressProblem, lab, readLab } from '../lab/page/lab.js';
+import { addressProblem, currentChain, lab, readLab } from '../lab/page/lab.js';
 import { hasLookedForNodes } from '../lab/page/reach-nodes.js';
 import { announce } from '../../page/model/announce.js';
+import { t } from '../../page/model/format.js';
 import { chainAhead, finalBlock, home, homeUrl, homeRestarts, nodes } from '../../page/model/network.js';
 import { dropOldNews } from '../../page/model/reorgs.js';
 import { closeReplay, replay } from '../../page/model/replay.js';
@@ -10,6 +11,8 @@ import { request, MinichainError, reasonOf } from '../../page/model/rest.js';
 import { goTo, type Route } from '../../page/model/route.js';
 import { followTip, isFollowing } from '../../page/tree/camera.js';
 import type { Chapter, Course, Play } from './chapter.js';
+import { addedNodes, changedSettings, haltedNodes, sandboxChain } from './losses.js';
+import { isOfLesson, purposeOf } from './own-chains.js';
 import { hasLimits, setUp, tidyUp } from './set-up.js';
 import { until, type Condition } from './until.js';
 
@@ -29,9 +32,12 @@ export interface Lesson {
   readonly setUp: readonly string[];
   /** Why the set-up takes a while, or what the reader must do about the network. */
   readonly advice: string | JSX.Element | undefined;
+  /** What the reader would lose if the chapter began. The phase `asking` shows it. */
+  readonly losses: readonly string[];
   readonly at: number;
   readonly phase:
     | 'setting-up'
+    | 'asking'
     | 'no-lab'
     | 'no-cluster'
     | 'other-network'
@@ -56,6 +62,12 @@ const ownLesson = signal<Lesson | undefined>(undefined);
 export const lesson: ReadonlySignal<Lesson | undefined> = ownLesson;
 let running = new AbortController();
 
+/**
+ * Whether the open lesson may change the network. It is `granted` once the reader has agreed, or had nothing to lose,
+ * and then holds for all chapters. While it is `withheld`, not even closing the lesson changes anything.
+ */
+let permission: 'unasked' | 'withheld' | 'granted' = 'unasked';
+
 /** Resolves when the latest change of the chain, or the tidying up after a lesson, is over. */
 let lastTurn: Promise<unknown> = Promise.resolve();
 
@@ -77,6 +89,7 @@ export function begin(course: Course, number: number): void {
     play: NOTHING,
     setUp: [],
     advice: undefined,
+    losses: [],
     at: 0,
     phase: 'setting-up',
     isLate: false,
@@ -89,14 +102,26 @@ export function begin(course: Course, number: number): void {
   void prepare(ownLesson.value, running.signal);
 }
 
-/** Ends the lesson and restores the network's configured state. */
+/** Ends the lesson and, if it has changed the network, restores the configured state. */
 export function end({ chain }: Course): void {
   running.abort();
+  const mayLeave = permission === 'granted' || (permission === 'unasked' && changedSettings().length === 0);
+  permission = 'unasked';
   void inTurn(async () => {
     await tidyUp();
-    await chain?.leave();
+    if (mayLeave) await (chain?.leave() ?? leaveChapterChain());
   });
   ownLesson.value = undefined;
+}
+
+/** Leaves the chain that a chapter of the first lesson has started. Few readers need the code for that. */
+async function leaveChapterChain(): Promise<void> {
+  if (purposeOf(currentChain.peek()) === 'blocks') await (await import('./switch-chain.js')).leaveAfterLesson();
+}
+
+/** Lets the chapter begin, although the reader loses what it has asked about. */
+export function acceptLosses(): void {
+  change({ phase: 'setting-up' });
 }
 
 export function placeOf(play: Play): Route {
@@ -141,6 +166,8 @@ async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal):
     if (finalBlock.peek() !== undefined) return;
     const hasLab = mining !== undefined && (await findLab(ended));
     if (ended.aborted) return;
+    if (hasLab) await askFirst(course, chapter, ended);
+    if (ended.aborted) return;
     const advice = await enterChain(course, chapter, hasLab, ended);
     if (ended.aborted) return;
     if (advice !== undefined) {
@@ -166,6 +193,31 @@ async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal):
   } catch (error) {
     if (!ended.aborted) change({ isLate: true, error: reasonOf(error) });
   }
+}
+
+/**
+ * Waits for the reader's consent if the chapter would end something of theirs.
+ * @throws Error if the chapter needs another chain during a class.
+ */
+async function askFirst({ chain }: Course, { needsNewChain }: Chapter, ended: AbortSignal): Promise<void> {
+  await readLab();
+  if (ended.aborted) return;
+  const hasCluster = lab.peek()?.cluster != null;
+  const changesChain = hasCluster && (needsNewChain === true || chain !== undefined);
+  // Another tab may have taken the nodes back to the reader's chain, and begun an experiment there.
+  const isOffChain = hasCluster && chain !== undefined && !isOfLesson(currentChain.peek());
+  if (permission === 'unasked' || isOffChain) permission = 'withheld';
+  // The cluster would refuse too, but only after the set-up has changed how the class mines.
+  if (changesChain && nodes.peek().some(({ status }) => status?.class === true)) throw new Error(t('lab.classRunning'));
+  const losses = [
+    ...(permission === 'withheld' ? [...changedSettings(), ...haltedNodes()] : []),
+    ...(changesChain ? [...addedNodes(), ...sandboxChain()] : []),
+  ];
+  if (losses.length > 0) {
+    change({ phase: 'asking', losses, isLate: false });
+    await until(() => lesson.peek()?.phase !== 'asking', ended, Infinity);
+  }
+  if (!ended.aborted) permission = 'granted';
 }
 
 function needsLab({ mining, isLabOptional }: Chapter): boolean {

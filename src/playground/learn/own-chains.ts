@@ -8,10 +8,11 @@ export const SANDBOX_HALVING_INTERVAL = 210_000;
 export type Chain = NonNullable<LabView['chains']>[number];
 
 /** Says what a chain was started for, or returns undefined for one of the reader's. "Rules" uses the chain of "Money". */
-export function purposeOf(chain: Chain | undefined): 'money' | 'network' | 'sandbox' | undefined {
+export function purposeOf(chain: Chain | undefined): 'blocks' | 'money' | 'network' | 'sandbox' | undefined {
   if (chain?.lesson === undefined) return undefined;
   if (chain.outbound !== undefined) return 'network';
-  return chain.coins?.halvingInterval === SANDBOX_HALVING_INTERVAL ? 'sandbox' : 'money';
+  if (chain.coins === undefined) return 'blocks';
+  return chain.coins.halvingInterval === SANDBOX_HALVING_INTERVAL ? 'sandbox' : 'money';
 }
 
 export function isSandbox(chain: Chain | undefined): boolean {

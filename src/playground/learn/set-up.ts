@@ -7,6 +7,7 @@ import { stopLease, startLease } from '../lab/page/lease.js';
 import { perform } from '../lab/page/send-calls.js';
 import { arrange, forgetArrangement } from './arrange.js';
 import type { Mining } from './chapter.js';
+import { changedSettings } from './losses.js';
 import { branchOf, isTie, liveNodes, mineAt, shownTips } from './world.js';
 import { until } from './until.js';
 
@@ -24,8 +25,8 @@ export async function setUp(mining: Mining, signal: AbortSignal): Promise<readon
   const notes = describeFaults();
   // Heal even if no fault is known, because the page may not have read every node's lab yet.
   await perform(notes.length > 0 ? reset() : heal());
-  // Limits and shapes outlast healing.
-  if (hasLimits() || lab.peek()?.shape !== undefined) await perform(reset());
+  // Limits, shapes and the reader's mining settings outlast healing.
+  if (hasLimits() || lab.peek()?.shape !== undefined || changedSettings().length > 0) await perform(reset());
   // Wait for all nodes, because a node that is still starting accepts no requests.
   await until(() => liveNodes().length === labNodes.peek().length, signal, GIVE_UP_MS);
   if (signal.aborted) return notes;

@@ -110,7 +110,7 @@ function chainSwitch(): Partial<Step> {
   return {
     button: t('learn.pace.newChain'),
     async act() {
-      await arrange(newChain(rules));
+      await arrange(newChain({ ...rules, coins: false, forLesson: true }));
       forgetArrangement();
     },
     waiting: () => t('learn.pace.starting'),
