@@ -11,6 +11,8 @@ import { reasonOf } from '../../../page/model/rest.js';
 import { goTo, route } from '../../../page/model/route.js';
 import { newChain, toChain } from '../../lab/page/calls.js';
 import { addressProblem, currentChain, hasLab, lab, labNodes, readLab } from '../../lab/page/lab.js';
+import { LossQuestion } from '../loss-question.jsx';
+import { addedNodes, changedSettings } from '../losses.js';
 import { isSandbox, SANDBOX_HALVING_INTERVAL } from '../own-chains.js';
 import { leaveChain, oneAtATime, returnError, startedChain, switchChain } from '../switch-chain.js';
 import { liveNodes } from '../world.js';
@@ -30,6 +32,7 @@ const ABANDONED_MS = 4_000;
 
 type State =
   | { readonly kind: 'idle' | 'switching' | 'mining' }
+  | { readonly kind: 'asking'; readonly losses: readonly string[] }
   | { readonly kind: 'funded'; readonly genesis: string | undefined }
   | { readonly kind: 'advice'; readonly advice: JSX.Element; readonly genesis: string | undefined }
   | { readonly kind: 'failed'; readonly reason: string };
@@ -38,11 +41,18 @@ const state = signal<State>({ kind: 'idle' });
 const isPreparing = computed(() => state.value.kind === 'switching' || state.value.kind === 'mining');
 const genesis = computed(() => home.value?.status?.genesis);
 
-function enterSandbox(): Promise<void> {
+async function enterSandbox(): Promise<void> {
   goTo({ name: 'overview' });
   scrollTo(0, 0);
+  await readLab();
+  const changesChain = lab.peek()?.cluster != null && !isSandbox(currentChain.peek());
+  const losses = changesChain ? [...changedSettings(), ...addedNodes()] : [];
+  if (losses.length === 0) await openSandbox();
+  else state.value = { kind: 'asking', losses };
+}
+
+function openSandbox(): Promise<void> {
   return prepare(async () => {
-    await readLab();
     if (addressProblem.peek() !== '') throw new Error(addressProblem.peek());
     if (lab.peek()?.cluster != null) await openChain();
     return fundPlayers();
@@ -53,6 +63,10 @@ function leaveSandbox(): Promise<void> {
   state.value = { kind: 'idle' };
   goTo({ name: 'overview' });
   return leaveChain(isSandbox);
+}
+
+function close(): void {
+  state.value = { kind: 'idle' };
 }
 
 async function prepare(work: () => Promise<State>): Promise<void> {
@@ -109,8 +123,14 @@ function Note(): JSX.Element | null {
   const isAdviceTaken = now.kind === 'advice' && now.genesis !== genesis.value;
   useEffect(() => void (isAdviceTaken && prepare(fundPlayers)), [isAdviceTaken]);
 
+  // A lesson hides this note, and may end the experiment that the question is about.
+  useEffect(() => () => void (state.peek().kind === 'asking' && close()), []);
+
   const isFunded = isInside || (now.kind === 'funded' && now.genesis === genesis.value);
   const content = (): JSX.Element | null => {
+    if (now.kind === 'asking') {
+      return <LossQuestion losses={now.losses} onAccept={() => void openSandbox()} onDecline={close} />;
+    }
     if (now.kind === 'advice') return now.advice;
     if (now.kind === 'failed') return <p class="error">{now.reason}</p>;
     if (isPreparing.value || isUnfunded) {
@@ -123,11 +143,11 @@ function Note(): JSX.Element | null {
   };
   const shown = content();
   if (shown === null) return null;
-  const canClose = !isPreparing.value && (!isInside || now.kind === 'failed');
+  const canClose = !isPreparing.value && now.kind !== 'asking' && (!isInside || now.kind === 'failed');
   return (
     <section class="sandbox" aria-label={t('top.play')} aria-live="polite">
       {canClose && (
-        <button type="button" onClick={() => (state.value = { kind: 'idle' })}>
+        <button type="button" onClick={close}>
           {t('money.play.close')}
         </button>
       )}
