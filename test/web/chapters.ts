@@ -25,6 +25,18 @@ const OUTSIDE: Readonly<Record<string, (page: Page) => Promise<void>>> = {
   },
 };
 
+/** Waits until the chapter offers its first step, and agrees on the way to end what an earlier test has left. */
+export async function firstStep(page: Page): Promise<void> {
+  await page.locator('.learn :is(.task, .loss-question)').waitFor();
+  await acceptLosses(page);
+  await page.locator('.learn .task').waitFor();
+}
+
+async function acceptLosses(page: Page): Promise<void> {
+  const accept = page.locator('.learn .loss-question .primary');
+  if ((await accept.count()) > 0) await accept.click();
+}
+
 /** The panel has one of these unless the chapter is waiting for the nodes. */
 const READERS_TURN = '.over, .error, fieldset:enabled input[name=guess], .task button.primary:enabled';
 
@@ -45,6 +57,7 @@ export async function play(page: Page, answer = 0, onQuestion?: () => Promise<vo
   await waitFor(
     'the chapter is over',
     async () => {
+      await acceptLosses(page);
       if ((await learn.locator(READERS_TURN).count()) === 0) return false;
       if (await isOver(page)) return true;
       expect(await learn.locator('.error').allInnerTexts()).toEqual([]);

@@ -7,7 +7,7 @@ import { NodeProcess } from '../support/node-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
-import { play } from './chapters.js';
+import { firstStep, play } from './chapters.js';
 import { startThreeNodes } from './three-nodes.js';
 
 /** Time within which the lab settings of a closed page expire. */
@@ -42,6 +42,7 @@ describe('the chapters that use the lab', () => {
     const isFarLab = ({ href }: URL): boolean => href.endsWith('/lab') && href !== `${cluster.url(1)}/lab`;
     const prepare = (page: Page): Promise<unknown> => page.route(isFarLab, (route) => route.abort());
     const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=6', prepare });
+    await firstStep(page);
     await page.locator('.learn .task button.primary:enabled').waitFor();
     expect((await tips()).size).toBe(1);
     expect((await status(1)).height).toBe(height + newBlocks);
@@ -53,6 +54,7 @@ describe('the chapters that use the lab', () => {
 
   it('report a node that dies in mid-chapter, and can be restarted', async () => {
     const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=7' });
+    await firstStep(page);
     await page.getByRole('button', { name: 'Cut the cable' }).click();
     await cluster.post(1, '/lab/nodes/node-3/kill');
     await page.getByText('node-3 is not running.').waitFor();
@@ -64,6 +66,7 @@ describe('the chapters that use the lab', () => {
 
   it('do not blame the network for a long wait, but report a real change', async () => {
     const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=3' });
+    await firstStep(page);
     await page.getByRole('button', { name: 'Write it into the chain' }).click();
     await page.locator('.learn input[name=guess]').last().check();
     await page.getByRole('button', { name: 'Open the old block' }).click();
@@ -86,6 +89,7 @@ describe('the chapters that use the lab', () => {
 
   it('keep their lab settings while the tab is open, and undo them when it is closed', async () => {
     const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=7' });
+    await firstStep(page);
     await page.getByRole('button', { name: 'Cut the cable' }).click();
     await waitFor('the network is cut', async () => (await cluster.lab(1)).groups !== null);
     await cluster.post(2, '/lab/mining', { hashRate: 77 });

@@ -4,6 +4,7 @@ import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
+import { firstStep } from './chapters.js';
 
 let browser: Browser;
 let cluster: ClusterProcess;
@@ -58,7 +59,7 @@ it.each([
 async function open(chapter: number): Promise<Page> {
   const { page } = await visit(browser, { url: cluster.url(1) }, { path: `?learn=${chapter}` });
   onTestFinished(() => page.context().close());
-  await page.locator('.learn .task button.primary').waitFor();
+  await firstStep(page);
   return page;
 }
 

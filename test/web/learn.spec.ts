@@ -1,11 +1,13 @@
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { freePort } from '../support/free-port.js';
 import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
 import { play } from './chapters.js';
 import { checkChapter, SAMPLE_CHAPTERS } from './first-lesson.js';
 import { FIRST_LESSON } from './summaries.js';
+import { visitForTest } from './visit-for-test.js';
 
 let browser: Browser;
 beforeAll(async () => {
@@ -20,14 +22,34 @@ describe('the chapters of the guided mode', () => {
   });
   afterAll(() => cluster.stop());
 
-  it('repair the network before they begin, and report what they repaired', async () => {
+  it('ask before they end an experiment, repair the network, and report what they repaired', async () => {
     await cluster.post(1, '/lab/partition', { groups: [['node-1'], ['node-2', 'node-3']] });
     await cluster.post(1, '/lab/nodes/node-3/kill');
+    await cluster.post(2, '/lab/mining', { mode: 'off' });
     const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=1', reducedMotion: 'reduce' });
+    const writes: string[] = [];
+    page.on('request', (request) => void (request.method() === 'GET' || writes.push(request.url())));
+    const losses = (): Promise<string[]> => page.locator('.loss-question li').allInnerTexts();
+    const settings = ['Cut and slow links will be repaired.', 'Your mining settings will be reset.'];
+    await expect.poll(losses, { timeout: 30_000 }).toEqual([...settings, 'node-3 will run again.']);
+    await page.getByRole('link', { name: 'Close' }).click();
+    await page.getByRole('button', { name: 'Play with coins' }).click();
+    await expect.poll(losses, { timeout: 30_000 }).toEqual(settings);
+    await page.getByRole('button', { name: 'Keep it' }).click();
+    await page.locator('.lessons').getByRole('link', { name: 'Money' }).click();
+    await page.locator('.learn').getByRole('button', { name: 'Keep it' }).click();
+    await page.locator('.lessons').getByRole('link', { name: 'Blocks' }).click();
+    await page.locator('.loss-question').waitFor();
+    expect(writes).toEqual([]);
+
+    await page.getByRole('button', { name: 'End it and go on' }).click();
     await page
       .getByText('The network was cut; it is connected again. Started node-3, which had not been running.')
       .waitFor();
     expect(await play(page, 1)).toMatch(/You guessed right: every node\./);
+    // What the chapter has set up itself is no reason to ask.
+    await page.reload();
+    await page.locator('.learn .task').waitFor();
     await page.getByRole('treeitem', { name: /^Block 1,/ }).click();
     await page.getByRole('button', { name: 'Back to the experiment' }).click();
     await page.locator('.app:not(.detail)').waitFor();
@@ -41,4 +63,21 @@ describe('the chapters of the guided mode', () => {
     'chapter %d (%s) plays to its end in German on real nodes, shows a phone each question with its subject, and summarises what happened',
     (...chapter) => checkChapter(browser, cluster, chapter),
   );
+});
+
+it('a chapter that needs another chain changes nothing during a class', async () => {
+  const cluster = await ClusterProcess.startTemporary([
+    '--class-host',
+    '127.0.0.1',
+    '--class-port',
+    String(await freePort()),
+  ]);
+  onTestFinished(async () => void (await cluster.stop()));
+  const before = await cluster.lab(1);
+  for (const path of ['?learn=money', '?learn=10']) {
+    const { page } = await visitForTest(browser, cluster.url(1), { path, reducedMotion: 'reduce' });
+    await page.getByText('The nodes cannot change chains while a class is running').waitFor();
+    expect(await cluster.lab(1)).toMatchObject({ mining: before.mining, chains: before.chains });
+    await page.close();
+  }
 });

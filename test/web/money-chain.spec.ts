@@ -97,6 +97,29 @@ describe('the lesson about money in a cluster', () => {
     await note.waitFor({ state: 'detached' });
   });
 
+  it("asks before it deletes the sandbox's chain, and so does chapter 10, which returns on Close", async () => {
+    const { cluster, own, status, folders, waitUntilBack } = chain;
+    const withSandbox = folders();
+    const page = await open(cluster.url(1), { path: '?learn=money' });
+    const warning = page.getByText('The chain of “Play with coins” will be deleted');
+    await warning.waitFor();
+    await link(page, 'Blocks').click();
+    await link(page, /^Chapter 10:/).click();
+    await page.getByRole('heading', { name: /^10 / }).waitFor();
+    await warning.waitFor();
+    expect(folders()).toEqual(withSandbox);
+
+    await begins(page, 10);
+    await page.locator('.learn').getByRole('button', { name: 'New chain' }).click();
+    await page.locator('.learn .task').getByText('Each dot').waitFor({ timeout: 90_000 });
+    expect((await status()).network).not.toBe(own.network);
+    const other = await open(cluster.url(2), {});
+    await other.getByText(`Your chain “${own.network}” is kept.`).waitFor();
+    await other.close();
+    await link(page, 'Close').click();
+    await waitUntilBack();
+  });
+
   it('has its part in the lesson sheet, with a question for each chapter', async () => {
     const page = await open(chain.cluster.url(1), { path: '?sheet' });
     await page.getByText('25 minutes, after chapter 8.').waitFor();

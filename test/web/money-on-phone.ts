@@ -2,7 +2,7 @@ import type { Browser, Page } from 'playwright-core';
 import { expect } from 'vitest';
 import { seriousFaults } from './axe.js';
 import { visit, type Visit } from './browser.js';
-import { play } from './chapters.js';
+import { firstStep, play } from './chapters.js';
 import { BROKEN_TEXT } from './summaries.js';
 
 const PHONE = { width: 390, height: 844 };
@@ -11,7 +11,7 @@ export async function openOnPhone(browser: Browser, url: string, chapter: number
   const path = `?learn=${chapter}`;
   const options = { bypassCSP: true, locale, path, viewport: PHONE, reducedMotion: 'reduce' } as const;
   const opened = await visit(browser, { url }, options);
-  await opened.page.locator('.learn .task').waitFor();
+  await firstStep(opened.page);
   // The browser logs each request that fails while the nodes restart on the lesson's chain.
   const others = opened.faults.filter((fault) => !/net::ERR_|status of 503/.test(fault));
   opened.faults.splice(0, Infinity, ...others);

@@ -6,13 +6,14 @@ import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
+import { firstStep } from './chapters.js';
 
 const SWITCH_MS = 90_000;
 
 /** Waits until the chapter with this number on the panel offers its first step. */
 export async function begins(page: Page, number: number): Promise<void> {
   await page.getByRole('heading', { name: new RegExp(`^${number} `), level: 2 }).waitFor();
-  await page.locator('.learn .task').waitFor();
+  await firstStep(page);
 }
 
 export const link = (page: Page, name: string | RegExp): Locator =>
