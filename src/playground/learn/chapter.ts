@@ -23,7 +23,7 @@ export interface Step {
   /** The button's label. In a step without a button, the reader acts elsewhere on the page or just watches. */
   readonly button?: string;
   /**
-   * Runs when the button is pressed.
+   * Runs when the button is pressed. In a step without a button, it runs while the step waits.
    * @param ended aborts when the reader leaves the chapter. A wait must end with it.
    * @throws MinichainError
    */

@@ -279,7 +279,7 @@ async function enter(at: number, ended: AbortSignal): Promise<void> {
   }
   change({ at, phase: step.button === undefined ? 'waiting' : 'ready', isLate: false, error: '' });
   announce(step.text());
-  if (step.button === undefined) await watch(ended);
+  if (step.button === undefined) await Promise.all([step.act?.(ended), watch(ended)]);
 }
 
 /** Waits, without a time limit, until the current step is complete. */
