@@ -52,6 +52,26 @@ describe('BlockStore', () => {
   });
 
   it.each([
+    ['before', [0, 1]],
+    ['after', [1, 0]],
+  ])('merges a run with the blocks that another node lists singly %s it', (_, order) => {
+    const store = new BlockStore();
+    const answers = [long, forksOf([...range('a', 0, 5), ...range('a', 50, 51)], { from: 6, to: 49 })];
+    for (const n of order) store.addForks(answers[n]!, `node-${n}`);
+    expect(chainOf(store, 'a51')).toBe('0 1 2 3 4 5 6-49 50 51');
+  });
+
+  it('keeps the blocks of a node that is behind when a run is opened above them', () => {
+    const store = new BlockStore();
+    store.addForks(long, 'node-1');
+    store.addForks(forksOf(range('a', 0, 2)), 'node-2');
+    expect(store.runsAtForks()).toMatchObject([{ hash: 'a49' }]);
+    store.open('a49', range('a', 3, 3), 'node-1');
+    expect(chainOf(store, 'a51')).toBe('0 1 2 3 4-49 50 51');
+    expect(store.runsAtForks()).toEqual([]);
+  });
+
+  it.each([
     [1, 2, '0 1 2 3-49 50 51'],
     [20, 21, '0 1-19 20 21 22-49 50 51'],
     [48, 50, '0 1-47 48 49 50 51'],

@@ -86,7 +86,7 @@ export class BlockStore {
     for (const { from, to } of forks.runs) {
       // A run is stored under the hash of its last block, which is the `previousHash` of the block above the run.
       const hash = active.get(to + 1)?.previousHash;
-      if (hash === undefined || this.#blocks.has(hash)) continue;
+      if (hash === undefined) continue;
       // The node has only one block at each height of a run, so the run continues what it has reported there before.
       const known = reported.find(({ height }) => height >= from && height < to);
       const parent = known?.hash ?? active.get(from - 1)?.hash ?? `below ${from}`;
@@ -130,6 +130,16 @@ export class BlockStore {
     return new Map(arrivals.map(([nodeId, ms]) => [nodeId, ms - arrivals[0]![1]]));
   }
 
+  /**
+   * Returns the runs that seem to begin at a fork, the longest first. Nodes fold different heights, so the branch
+   * beside such a run may consist of the run's own blocks.
+   */
+  runsAtForks(): KnownBlock[] {
+    const siblings = Map.groupBy(this.#blocks.values(), ({ parent }) => parent);
+    const runs = [...siblings.values()].flatMap((same) => (same.length > 1 ? same.filter(({ run }) => run) : []));
+    return runs.sort((a, b) => (b.run ?? 0) - (a.run ?? 0));
+  }
+
   parentOf(hash: string): string | undefined {
     const block = this.#blocks.get(hash);
     // A run summarises consecutive blocks under the hash of the last one. That block's parent is inside the run, and is
@@ -137,7 +147,10 @@ export class BlockStore {
     return block?.run === undefined ? block?.parent : undefined;
   }
 
+  /** If the store has an item with this hash, only a shorter run that continues a known block replaces it. */
   #putRun(hash: string, parent: string, from: number, to: number): KnownBlock {
+    const known = this.#blocks.get(hash);
+    if (known !== undefined && (firstHeight(known) >= from || !this.#blocks.has(parent))) return known;
     const place = { hash, parent, height: to, run: to - from + 1 };
     const run = { ...place, miner: '', entries: 0, chainWork: undefined, receivedMs: new Map<string, number>() };
     this.#blocks.set(hash, run);

@@ -30,6 +30,7 @@ import { moveFocus } from './keyboard.js';
 import { watchForm } from './own-form.js';
 import { BreachNotes, RuleLegend } from './rule-marks.jsx';
 import { branchNotes, finalEnd, scene, selectedHash, tree, watchExtent } from './scene.js';
+import { watchForkPoints } from './fork-points.js';
 import { openCapsule, watchFolded } from './unfold.js';
 import type { BlockBox, Box } from '../model/tree-block.js';
 
@@ -68,6 +69,7 @@ export function TreeWindow(): JSX.Element {
   useEffect(watchExtent, []);
   useEffect(watchForm, []);
   useEffect(watchFolded, []);
+  useEffect(watchForkPoints, []);
   useAnswer(home.value?.status?.genesis ?? '', loadCoinRules);
   // Set the transform directly instead of re-rendering, because panning changes it on every frame.
   useLayoutEffect(
