@@ -13,7 +13,7 @@ import { BacklogNote } from '../ui/backlog-note.jsx';
 import { EntryPage } from '../panels/entry-page.jsx';
 import { MembersPanel, Sentences } from '../panels/members-panel.jsx';
 import { ProofPage } from '../proof/lazy-proof.jsx';
-import { SearchForm } from '../ui/search-form.jsx';
+import { SearchForm, searchRepeats } from '../ui/search-form.jsx';
 import { wholeWords } from '../ui/whole-words.jsx';
 import { ContentAndText } from './entry-content.jsx';
 import { EntrySigner } from './entry-signer.jsx';
@@ -56,7 +56,7 @@ export function LogView(): JSX.Element {
       )}
       {to.name === 'overview' && value !== undefined && <NewestEntries />}
       {to.name === 'search' && value !== undefined && (
-        <LogSearch key={`results ${query}`} query={query} period={to.period ?? ''} />
+        <LogSearch key={`results ${searchRepeats.value} ${query}`} query={query} period={to.period ?? ''} />
       )}
       {to.name === 'entry' && (
         <EntryPage id={to.id} Text={ContentAndText} Signer={EntrySigner} isBrief={!showsDetails.value} />

@@ -5,9 +5,10 @@ import type { Block } from '../../consensus/block.js';
 import { loadConsensus } from '../browser/load-consensus.js';
 import { contentsText } from '../../common/contents-text.js';
 import { contentsOf } from '../../common/contents.js';
+import { lookUpBlock, type BlockOnNode } from '../model/block-lookup.js';
 import { t } from '../model/format.js';
-import { finalBlock, home, homeUrl, nodes } from '../model/network.js';
-import { request, getBytes } from '../model/rest.js';
+import { finalBlock, home, homeUrl } from '../model/network.js';
+import { getBytes } from '../model/rest.js';
 import { recordText } from '../model/record-text.js';
 import { hrefOf } from '../model/route.js';
 import { PaymentLabel } from '../coins/payment-label.jsx';
@@ -21,11 +22,9 @@ import { EntryText, PrivateLabel } from '../ui/entry-text.jsx';
 import { HashAgainstTarget, HeaderBytes } from './header-bytes.jsx';
 import './block-page.css';
 
-interface Found {
-  readonly view: StoredBlock;
+interface Found extends BlockOnNode {
   /** The block, decoded in the browser by the same code that a node uses. */
   readonly block: Block;
-  readonly url: string;
 }
 
 const MAX_ENTRIES = 50;
@@ -38,12 +37,20 @@ export function BlockPage({ id, Journey }: { readonly id: string; readonly Journ
   const { value, error } = useAnswer(`${id} ${homeUrl()} ${tip} ${finalBlock.value?.hash}`, () => findBlock(id));
   if (error !== undefined) return <p class="notice">{error}</p>;
   if (value === undefined) return <p class="notice">{t('block.reading', { id: id.slice(0, 16) })}</p>;
-  const { view, block, url } = value;
+  const { view, block, url: source, nodeId } = value;
+  const url = `${source}/blocks/${encodeURIComponent(id)}`;
+  const isAtHome = source === homeUrl();
+  const aside = (
+    <>
+      <StatusTags view={view} />
+      {!isAtHome && <span class="faint">{t('entry.seenBy', { node: nodeId })}</span>}
+    </>
+  );
   const entries = view.transactions.filter(({ kind }) => kind !== 'coinbase');
   const [coinbase] = view.transactions;
   return (
     <div class="block-page">
-      <Panel title={t('block.title', { height: view.index })} url={url} class="wide" aside={<StatusTags view={view} />}>
+      <Panel title={t('block.title', { height: view.index })} url={url} class="wide" aside={aside}>
         <dl class="facts">
           <Fact name={t('block.miner')}>{view.index === 0 ? t('block.noMiner') : <NodeName id={view.miner} />}</Fact>
           <Fact name={t('block.time')}>
@@ -79,7 +86,7 @@ export function BlockPage({ id, Journey }: { readonly id: string; readonly Journ
                 <a href={hrefOf({ name: 'entry', id: entry.id })}>{entry.id.slice(0, 12)}…</a>
                 <Author entry={entry} />
                 <a href={hrefOf({ name: 'proof', id: `${view.hash}/${entry.id}` })}>{t('block.proof')}</a>
-                {view.confirmations > 0 && entry.kind !== 'payment' && (
+                {isAtHome && view.confirmations > 0 && entry.kind !== 'payment' && (
                   <a href={hrefOf({ name: 'past', id: `${view.index}/${entry.id}` })}>{t('block.past')}</a>
                 )}
               </span>
@@ -90,7 +97,7 @@ export function BlockPage({ id, Journey }: { readonly id: string; readonly Journ
       </Panel>
       <Panel
         title={t('block.header')}
-        url={view.confirmations > 0 ? `${homeUrl()}/headers?from=${view.index}&limit=1` : url}
+        url={view.confirmations > 0 ? `${source}/headers?from=${view.index}&limit=1` : url}
         class="wide"
       >
         <HashAgainstTarget block={block} />
@@ -131,22 +138,9 @@ function Fact({ name, children }: { readonly name: string; readonly children: pr
   );
 }
 
-/** Tries the home node, then the other live nodes, because a side block may be known to only one of them. */
 async function findBlock(id: string): Promise<Found> {
-  const urls = [
-    homeUrl(),
-    ...nodes.peek().flatMap(({ url, link }) => (url !== homeUrl() && link === 'live' ? [url] : [])),
-  ];
-  let refusal: unknown;
-  for (const base of urls) {
-    const url = `${base}/blocks/${encodeURIComponent(id)}`;
-    try {
-      const view = await request(base, 'GET /blocks/:id', { params: { id } });
-      const [rules, bytes] = await Promise.all([loadConsensus(), getBytes(`${base}/blocks/${view.hash}?format=raw`)]);
-      return { view, url, block: rules.decodeBlock(bytes) };
-    } catch (error) {
-      refusal ??= error;
-    }
-  }
-  throw refusal;
+  const found = await lookUpBlock(id);
+  const raw = `${found.url}/blocks/${found.view.hash}?format=raw`;
+  const [rules, bytes] = await Promise.all([loadConsensus(), getBytes(raw)]);
+  return { ...found, block: rules.decodeBlock(bytes) };
 }

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { loadTexts } from '../language/language.jsx';
+import { searchRepeats } from '../ui/search-form.jsx';
 import { useAnswer } from '../ui/use-answer.js';
 import type { SearchProps } from './search-page.jsx';
 
@@ -7,7 +8,9 @@ import type { SearchProps } from './search-page.jsx';
 export function LazySearch({ query, period }: SearchProps): JSX.Element | null {
   const { value: SearchPage, error } = useAnswer('', loadSearch);
   if (error !== undefined) return <p class="notice">{error}</p>;
-  return SearchPage === undefined ? null : <SearchPage key={query} query={query} period={period} />;
+  return SearchPage === undefined ? null : (
+    <SearchPage key={`${searchRepeats.value} ${query}`} query={query} period={period} />
+  );
 }
 
 async function loadSearch(): Promise<typeof import('./search-page.jsx').SearchPage> {

@@ -10,12 +10,13 @@ import { matcherOf, mempoolPages } from '../../common/search.js';
 import { Timeline } from '../history/timeline.jsx';
 import { t } from '../model/format.js';
 import { loadNetwork } from '../model/network-params.js';
-import { homeUrl } from '../model/network.js';
+import { home, homeUrl, isCut, nodes, type NodeState } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import { request, MinichainError } from '../model/rest.js';
 import { recordText } from '../model/record-text.js';
 import { hrefOf, type Route } from '../model/route.js';
 import { findTransaction } from '../model/transaction-lookup.js';
+import { showsLog } from '../model/view.js';
 import { loadPaymentLines, PaymentLabel } from '../coins/payment-label.jsx';
 import { lazy } from '../ui/lazy.jsx';
 import { Panel } from '../ui/panel.jsx';
@@ -25,6 +26,8 @@ const TEXT_BLOCKS = 2_000;
 const PAGE_BLOCKS = 500;
 const MAX_HITS = 50;
 const MAX_TEXT_CHARS = 120;
+/** A paused node never responds. */
+const OTHER_NODE = { timeoutMs: 4_000 };
 
 const WalletPage = lazy('money', async () => (await import('../coins/wallet-page.jsx')).WalletPage);
 
@@ -114,8 +117,8 @@ export async function searchBlocks(query: string, isShown: EntryFilter = () => t
   const { hits, blocks, hasReadAll } = await findText(query, isShown);
   const known = new Set(exact.map(({ to }) => hrefOf(to)));
   const all = [...exact, ...hits.filter(({ to }) => !known.has(hrefOf(to)))];
-  const isCut = all.length > MAX_HITS || (!hasReadAll && hits.length >= MAX_HITS);
-  if (isCut) return { hits: all.slice(0, MAX_HITS), scope: t('search.cut', { n: MAX_HITS }) };
+  const isTruncated = all.length > MAX_HITS || (!hasReadAll && hits.length >= MAX_HITS);
+  if (isTruncated) return { hits: all.slice(0, MAX_HITS), scope: t('search.cut', { n: MAX_HITS }) };
   const scope = t('search.scope', { n: blocks });
   return { hits: all, scope: hasReadAll ? scope : `${scope} ${t('search.older')}` };
 }
@@ -152,30 +155,74 @@ function aboutEntry(entry: TransactionView): ComponentChildren {
 }
 
 export async function findBlock(id: string): Promise<Hit[]> {
-  const block = await known(request(homeUrl(), 'GET /blocks/:id', { params: { id } }));
-  if (block === undefined) return [];
-  return [await hitOf(block)];
+  const own = await known(request(homeUrl(), 'GET /blocks/:id', { params: { id } }));
+  const hits = new Map(own && [[own.hash, await hitOf(own)]]);
+  for (const { url, nodeId } of otherSides()) {
+    const block = await request(url, 'GET /blocks/:id', { params: { id } }, OTHER_NODE).catch(() => undefined);
+    if (block !== undefined && !hits.has(block.hash)) hits.set(block.hash, await hitOf(block, nodeId));
+  }
+  return [...hits.values()];
 }
 
-async function hitOf(block: BlockView): Promise<Hit> {
+/** Returns the nodes that may have blocks or entries that the home node lacks. */
+function otherSides(): NodeState[] {
+  const own = home.peek();
+  if (own === undefined || showsLog.peek()) return [];
+  const others = nodes
+    .peek()
+    .filter(({ url, link, status }) => url !== own.url && link === 'live' && status?.genesis === own.status?.genesis);
+  return others.filter(({ tip }) => isCut.peek() || tip?.hash !== own.tip?.hash);
+}
+
+/** @param witness the node that has the hit, unless that is the home node. */
+function placeOf(height: number | null, witness: string | undefined): string {
+  const place = height === null ? t('search.mempool') : t('block.title', { height });
+  return witness === undefined ? place : `${place}, ${t('entry.seenBy', { node: witness })}`;
+}
+
+async function hitOf(block: BlockView, witness?: string): Promise<Hit> {
   const [coinbase, ...others] = block.transactions;
   const counts = contentsOf(others);
   const reward = coinbase?.outputs && (await loadPaymentLines()).rewardOf(coinbase, counts.payments)?.spoken;
   const contents = reward !== undefined && others.length === 0 ? reward : contentsText(counts);
   const about = t('search.block', { contents, miner: excerpt(block.miner, 24) });
-  return { to: { name: 'block', id: block.hash }, title: t('block.title', { height: block.index }), about };
+  return { to: { name: 'block', id: block.hash }, title: placeOf(block.index, witness), about };
 }
 
-/** Searches the mempool and the newest blocks. */
-async function findText(
+interface TextResult {
+  readonly hits: readonly Hit[];
+  readonly blocks: number;
+  readonly hasReadAll: boolean;
+}
+
+/** Searches the mempool and the newest blocks. During a split, it also searches what only the other sides have. */
+async function findText(query: string, isShown: EntryFilter): Promise<TextResult> {
+  const seen = new Set<string>();
+  const own = await findTextAt(undefined, query, isShown, seen);
+  const hits = [...own.hits];
+  for (const node of otherSides()) {
+    const other = await findTextAt(node, query, isShown, seen).catch(() => undefined);
+    hits.push(...(other?.hits ?? []));
+  }
+  return { ...own, hits };
+}
+
+/**
+ * @param other undefined for the home node.
+ * @param seen the hashes of the blocks that have been searched, and the ids of the hits. The search adds to them, and
+ * ends at such a block.
+ */
+async function findTextAt(
+  other: NodeState | undefined,
   query: string,
   isShown: EntryFilter,
-): Promise<{ hits: Hit[]; blocks: number; hasReadAll: boolean }> {
+  seen: Set<string>,
+): Promise<TextResult> {
   const { matchesHash, matchesEntry } = matcherOf(query);
+  const [url, options] = other === undefined ? [homeUrl(), {}] : [other.url, OTHER_NODE];
   const hits: Hit[] = [];
-  const seen = new Set<string>();
   const collect = (entries: readonly TransactionView[], height: number | null): void => {
-    const title = height === null ? t('search.mempool') : t('block.title', { height });
+    const title = placeOf(height, other?.nodeId);
     for (const entry of entries) {
       const { id } = entry;
       if (seen.has(id) || !matchesEntry(entry) || !isShown(entry)) continue;
@@ -183,7 +230,7 @@ async function findText(
       hits.push({ to: { name: 'entry', id }, title, about: aboutEntry(entry) });
     }
   };
-  for await (const entries of mempoolPages((page) => request(homeUrl(), 'GET /mempool', { query: page }))) {
+  for await (const entries of mempoolPages((page) => request(url, 'GET /mempool', { query: page }, options))) {
     collect(entries, null);
     if (hits.length >= MAX_HITS) break;
   }
@@ -193,13 +240,15 @@ async function findText(
     const end: number | undefined = next;
     const from = end === undefined ? undefined : Math.max(0, end - PAGE_BLOCKS + 1);
     const limit = from === undefined ? PAGE_BLOCKS : end! - from + 1;
-    const page: ChainPage = await request(homeUrl(), 'GET /chain', { query: { from, limit } });
+    const page: ChainPage = await request(url, 'GET /chain', { query: { from, limit } }, options);
     for (const block of page.blocks.toReversed()) {
       const { index, hash, transactions } = block;
-      if (matchesHash(hash)) hits.push(await hitOf(block));
+      if (seen.has(hash)) return { hits, blocks: read, hasReadAll: true };
+      seen.add(hash);
+      if (matchesHash(hash)) hits.push(await hitOf(block, other?.nodeId));
       collect(transactions, index);
+      read += 1;
     }
-    read += page.blocks.length;
     next = page.from - 1;
   }
   return { hits, blocks: read, hasReadAll: next === -1 };

@@ -1,5 +1,7 @@
 import type { JSX } from 'preact';
+import { lookUpBlock } from '../model/block-lookup.js';
 import { t } from '../model/format.js';
+import { home, homeUrl } from '../model/network.js';
 import { hrefOf } from '../model/route.js';
 import { useAnswer } from '../ui/use-answer.js';
 import type { ProofPanelProps } from './proof-panel.jsx';
@@ -31,7 +33,16 @@ export function ProofPage({ place }: { readonly place: string }): JSX.Element {
       <p class="back">
         <a href={hrefOf({ name: 'block', id: block })}>{t('opening.backToBlock')}</a>
       </p>
-      <LazyProof id={id} block={block} />
+      <ProofInBlock key={block} id={id} block={block} />
     </>
   );
+}
+
+function ProofInBlock({ id, block }: { readonly id: string; readonly block: string }): JSX.Element {
+  // If no node has the block, the home node's refusal of the proof says so.
+  const { value: source } = useAnswer(`${homeUrl()} ${home.value?.tip?.hash}`, () =>
+    lookUpBlock(block).then(({ url }) => url, homeUrl),
+  );
+  if (source === undefined) return <p class="notice">{t('opening.proof')}</p>;
+  return <LazyProof id={id} block={block} source={source} />;
 }

@@ -11,6 +11,8 @@ import { DownloadLink } from '../ui/download-link.jsx';
 import type { Wording } from './wording.js';
 
 interface ProofOfferProps {
+  /** The URL of the node that makes the proofs. */
+  readonly source: string;
   readonly id: string;
   readonly block: string | undefined;
   readonly isPending: boolean;
@@ -23,19 +25,19 @@ type Answer = { readonly kind: 'given' } | { readonly kind: 'refused'; readonly 
 const HEADER_JSON_BYTES = 163;
 
 /** Offers an entry's proofs for download. If there is no proof yet, explains how to get one. */
-export function ProofOffer({ id, block, isPending, wording, onCheck }: ProofOfferProps): JSX.Element {
+export function ProofOffer({ source, id, block, isPending, wording, onCheck }: ProofOfferProps): JSX.Element {
   const { tip, status } = home.value ?? {};
   const of = block === undefined ? '' : `&block=${block}`;
-  const url = `${homeUrl()}/transactions/${encodeURIComponent(id)}/proof`;
+  const url = `${source}/transactions/${encodeURIComponent(id)}/proof`;
   // Find out whether a proof exists by requesting it in the merkleblock format, which is small regardless of the
   // chain's length.
   const { value, error } = useAnswer<Answer>(
-    `${id} ${block} ${isPending} ${block === undefined ? '' : tip?.hash}`,
+    `${source} ${id} ${block} ${isPending} ${block === undefined ? '' : tip?.hash}`,
     () => (isPending ? Promise.resolve(PENDING) : probe(`${url}?format=merkleblock${of}`)),
   );
   const anchored = `${url}?format=ots&anchor=bitcoin${of}`;
   const { value: isInBitcoin = false } = useAnswer(`${id} ${block} ${isPending} ${tip?.hash}`, () =>
-    isPending ? Promise.resolve(false) : isAnchored(anchored),
+    isPending ? Promise.resolve(false) : isAnchored(source, anchored),
   );
   if (error !== undefined) return <p class="notice">{error}</p>;
   if (value === undefined) return <p class="notice">{t('proof.asking')}</p>;
@@ -106,8 +108,8 @@ function sizeOf(headers: number): string {
  * Reports whether one of the node's Bitcoin anchors covers the entry. It fetches the list of anchors first, because
  * most nodes have none and the proof request would then fail.
  */
-async function isAnchored(url: string): Promise<boolean> {
-  const { anchors } = await askNode(homeUrl(), 'GET /anchors', {});
+async function isAnchored(source: string, url: string): Promise<boolean> {
+  const { anchors } = await askNode(source, 'GET /anchors', {});
   return anchors.length > 0 && (await probe(url)).kind === 'given';
 }
 

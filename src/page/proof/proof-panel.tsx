@@ -24,6 +24,8 @@ export interface ProofPanelProps {
   readonly id?: string;
   readonly block?: string;
   readonly isPending?: boolean;
+  /** The URL of the node that has the block. The default is the home node. */
+  readonly source?: string;
 }
 
 interface Checked {
@@ -35,16 +37,16 @@ interface Checked {
 }
 
 /** Lets the user download, check and tamper with an entry's proof. It also checks proof files from other sources. */
-export function ProofPanel({ id, block, isPending = false }: ProofPanelProps): JSX.Element {
+export function ProofPanel({ id, block, isPending = false, source = homeUrl() }: ProofPanelProps): JSX.Element {
   const [checked, setChecked] = useState<Checked | undefined>();
   const [state, setState] = useState<'idle' | 'busy' | { readonly error: string }>('idle');
   const made = useRef(0);
   const running = useRef(new AbortController());
   useEffect(() => () => running.current.abort(), []);
-  const { value: wording = t } = useAnswer(id ?? '', () => wordingOf(id));
+  const { value: wording = t } = useAnswer(id ?? '', () => wordingOf(source, id));
   const path = `transactions/${encodeURIComponent(id ?? '')}/proof`;
   const form = finalBlock.value === undefined ? 'json' : 'tlog';
-  const url = `${homeUrl()}/${path}?format=${form}${block === undefined ? '' : `&block=${block}`}`;
+  const url = `${source}/${path}?format=${form}${block === undefined ? '' : `&block=${block}`}`;
 
   const check = async (name: string, isFromNode: boolean, read: () => Promise<Uint8Array>): Promise<void> => {
     setState('busy');
@@ -90,6 +92,7 @@ export function ProofPanel({ id, block, isPending = false }: ProofPanelProps): J
       <DropZone onFile={onFile}>
         {id !== undefined && (
           <ProofOffer
+            source={source}
             id={id}
             block={block}
             isPending={isPending}
@@ -111,9 +114,9 @@ export function ProofPanel({ id, block, isPending = false }: ProofPanelProps): J
 }
 
 /** The address of a proof does not say whether it is that of a payment. */
-async function wordingOf(id: string | undefined): Promise<Wording> {
+async function wordingOf(source: string, id: string | undefined): Promise<Wording> {
   if (id === undefined) return t;
-  const { kind } = await request(homeUrl(), 'GET /transactions/:id', { params: { id } });
+  const { kind } = await request(source, 'GET /transactions/:id', { params: { id } });
   if (kind !== 'payment') return t;
   await loadTexts('money');
   return aboutPayment;

@@ -1,6 +1,11 @@
+import { signal, type ReadonlySignal } from '@preact/signals';
 import type { ComponentChildren, JSX } from 'preact';
 import { t } from '../model/format.js';
-import { goTo } from '../model/route.js';
+import { goTo, hrefOf, route } from '../model/route.js';
+
+const ownRepeats = signal(0);
+/** Incremented when the reader repeats the open search, which does not change the page's address. */
+export const searchRepeats: ReadonlySignal<number> = ownRepeats;
 
 interface SearchFormProps {
   readonly hint: string;
@@ -12,7 +17,9 @@ export function SearchForm({ hint, query = '', children }: SearchFormProps): JSX
   const onSubmit = (event: Event): void => {
     event.preventDefault();
     const id = (event.currentTarget as HTMLFormElement).querySelector('input')!.value.trim();
-    if (id !== '') goTo({ name: 'search', id });
+    if (id === '') return;
+    if (hrefOf(route.peek()) === hrefOf({ name: 'search', id })) ownRepeats.value += 1;
+    goTo({ name: 'search', id });
   };
   return (
     <form class="search" role="search" onSubmit={onSubmit}>
