@@ -5,6 +5,7 @@ import { announce } from '../model/announce.js';
 import { rich, t } from '../model/format.js';
 import { hrefOf } from '../model/route.js';
 import { drops, type Drop } from './drops.js';
+import { latestFirst } from './drops-order.js';
 import { lineOf } from './payment-line.js';
 import './drops-news.css';
 
@@ -12,26 +13,25 @@ const MAX_LINES = 3;
 /** As long as a reorganisation is shown. */
 const NEWS_MS = 300_000;
 
-/** The payments that have been announced. One that is no longer dropped is forgotten, so that its next drop is news. */
-let announced: readonly Drop[] = [];
+/**
+ * The payments that have been announced, the latest news first. One that is no longer dropped is forgotten, so that its
+ * next drop is news.
+ */
+const announced = signal<readonly Drop[]>([]);
 const closedIds = signal<readonly string[]>([]);
 let end: ReturnType<typeof setTimeout> | undefined;
 
-/** A payment that has a rival comes before those that only fell with it. */
-const open = computed(() =>
-  drops.value
-    .filter(({ payment }) => !closedIds.value.includes(payment.id))
-    .toSorted((a, b) => Number(b.rival !== undefined) - Number(a.rival !== undefined)),
-);
+const open = computed(() => announced.value.filter(({ payment }) => !closedIds.value.includes(payment.id)));
 
 function close(closed: readonly Drop[]): void {
   closedIds.value = [...closedIds.peek(), ...closed.map(({ payment }) => payment.id)];
 }
 
 effect(() => {
-  const fresh = drops.value.find(({ payment }) => !announced.some((old) => old.payment.id === payment.id));
-  announced = drops.value;
-  closedIds.value = closedIds.peek().filter((id) => announced.some(({ payment }) => payment.id === id));
+  const before = announced.peek();
+  announced.value = latestFirst(drops.value, before);
+  closedIds.value = closedIds.peek().filter((id) => drops.value.some(({ payment }) => payment.id === id));
+  const fresh = announced.peek().find(({ payment }) => !before.some((old) => old.payment.id === payment.id));
   if (fresh === undefined) return;
   announce(t('money.pay.dropped', { node: fresh.nodeIds[0] ?? '', payment: lineOf(fresh.payment) }));
   clearTimeout(end);

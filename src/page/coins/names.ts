@@ -12,7 +12,9 @@ export interface NamedWallet {
 }
 
 const STORAGE_KEY = 'wallet names';
-const MAX_REMEMBERED = 12;
+const MAX_REMEMBERED = 500;
+/** Each wallet in a list costs a request after every block. */
+const MAX_LISTED = 40;
 
 /** Practice wallets, newest first. */
 const typedNames = signal((recall(STORAGE_KEY) ?? '').split(' ').filter(isWalletName).slice(0, MAX_REMEMBERED));
@@ -37,6 +39,15 @@ const nameByKey = computed(() => {
 
 export const namedWallets = computed((): NamedWallet[] => [...nameByKey.value].map(([key, name]) => ({ name, key })));
 
+/** The named wallets, without the reader's older names if there are too many. */
+export const listedWallets = computed((): NamedWallet[] => {
+  const older = new Set([
+    ...typedNames.value.slice(MAX_LISTED),
+    ...labelled.value.slice(MAX_LISTED).map(({ name }) => name),
+  ]);
+  return namedWallets.value.filter(({ name }) => !older.has(name));
+});
+
 /** Returns the wallet's name, or its shortened key. A component that calls this is redrawn when the names change. */
 export function nameOf(key: string): string {
   return nameByKey.value.get(key) ?? shortKey(key);
@@ -56,8 +67,8 @@ export function rememberName(name: string, key?: string): void {
   if (key !== undefined) {
     const others = labelled.peek().filter((wallet) => wallet.name !== name && wallet.key !== key);
     labelled.value = [{ name, key }, ...others].slice(0, MAX_REMEMBERED);
-  } else if (isWalletName(name) && !hasName(hexOf(practiceWallet(name).key))) {
-    typedNames.value = [name, ...typedNames.peek()].slice(0, MAX_REMEMBERED);
+  } else if (typedNames.peek().includes(name) || (isWalletName(name) && !hasName(hexOf(practiceWallet(name).key)))) {
+    typedNames.value = [...new Set([name, ...typedNames.peek()])].slice(0, MAX_REMEMBERED);
     keep(STORAGE_KEY, typedNames.peek().join(' '));
   }
 }

@@ -6,11 +6,10 @@ import { homeUrl } from '../model/network.js';
 import { hrefOf } from '../model/route.js';
 import { NodeBadge } from '../ui/node-badge.jsx';
 import { Panel } from '../ui/panel.jsx';
-import { hasName, keyOf, namedWallets, nameOf, type NamedWallet } from './names.js';
+import { hasName, keyOf, listedWallets, namedWallets, nameOf, type NamedWallet } from './names.js';
 import { balanceOf, contentsOf, totalAtTip, useSides, type Side } from './wallet-sides.js';
 import './wallets.css';
 
-const MAX_WALLETS = 48;
 const MAX_NOTES = 12;
 
 interface WalletsProps {
@@ -22,8 +21,8 @@ interface WalletsProps {
 
 /** Shows who owns which outputs. The texts of the part `money` must have been loaded. */
 export function Wallets({ names, at }: WalletsProps): JSX.Element {
-  const wallets =
-    names?.map(keyOf).map((key) => ({ key, name: nameOf(key) })) ?? namedWallets.value.slice(0, MAX_WALLETS);
+  const wallets = names?.map(keyOf).map((key) => ({ key, name: nameOf(key) })) ?? listedWallets.value;
+  const unlisted = names === undefined ? namedWallets.value.length - wallets.length : 0;
   const keys = wallets.map(({ key }) => key);
   const { sides = [], error } = useSides(keys, at) ?? {};
   const shown = wallets.filter(({ key }) =>
@@ -44,6 +43,7 @@ export function Wallets({ names, at }: WalletsProps): JSX.Element {
           <p class="faint">{sides.length === 0 ? '…' : t('money.wallet.none')}</p>
         )}
       </div>
+      {unlisted > 0 && <p class="faint">{t('money.wallet.unlisted', { n: unlisted })}</p>}
       {shown.length > 0 && <Legend />}
     </Panel>
   );
