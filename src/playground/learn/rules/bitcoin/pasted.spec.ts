@@ -66,11 +66,28 @@ describe('the JSON of getblockheader', () => {
     ['previousblockhash', undefined],
     ['merkleroot', 'z'.repeat(64)],
     ['time', 1.5],
-    ['bits', 486604799],
+    ['bits', '1d00ff'],
     ['nonce', -1],
   ])('is refused by name if its %s is %s', (field, value) => {
     const text = JSON.stringify({ ...fieldsOf(HEADER_170, 170), [field]: value });
     expect(readPasted(text)).toEqual({ kind: 'badField', field });
+  });
+});
+
+describe('the JSON of an explorer', () => {
+  const { version, previousHash, merkleRoot, time, bits, nonce } = judgeHeader(HEADER_170).header;
+  const esplora = { version, previousblockhash: previousHash, merkle_root: merkleRoot, timestamp: time, bits, nonce };
+
+  it.each([esplora, { ver: version, prev_block: previousHash, mrkl_root: merkleRoot, time, bits, nonce }])(
+    'gives the header (%#)',
+    (fields) => expect(readPasted(JSON.stringify(fields))).toEqual({ kind: 'header', hex: HEADER_170 }),
+  );
+
+  it('needs the parent even if it has no height, unless it is the genesis block', () => {
+    const orphan = JSON.stringify({ ...esplora, previousblockhash: undefined });
+    expect(readPasted(orphan)).toEqual({ kind: 'badField', field: 'previousblockhash' });
+    const genesis = JSON.stringify({ ...fieldsOf(GENESIS_HEADER, 0), height: undefined, previousblockhash: null });
+    expect(readPasted(genesis)).toEqual({ kind: 'header', hex: GENESIS_HEADER });
   });
 });
 

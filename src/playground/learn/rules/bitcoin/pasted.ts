@@ -38,18 +38,33 @@ function readHex(text: string): Pasted {
   return { kind: digits < 2 * HEADER_BYTES ? 'short' : 'long', digits };
 }
 
+/** The names that Bitcoin Core, Esplora (as at mempool.space) and blockchain.info give the fields. */
+const NAMES = {
+  version: ['version', 'ver'],
+  previousHash: ['previousblockhash', 'prev_block'],
+  merkleRoot: ['merkleroot', 'merkle_root', 'mrkl_root'],
+  time: ['time', 'timestamp'],
+  bits: ['bits'],
+  nonce: ['nonce'],
+} as const;
+
 function readFields(fields: Record<string, unknown>): Pasted {
-  const { version, merkleroot, time, bits, nonce, height = 0 } = fields;
-  // Only a genesis block has no parent.
-  const previousHash = fields.previousblockhash ?? (height === 0 ? '00'.repeat(HASH_BYTES) : undefined);
-  if (!isInt32(version)) return { kind: 'badField', field: 'version' };
-  if (!isHex(previousHash, HASH_BYTES)) return { kind: 'badField', field: 'previousblockhash' };
-  if (!isHex(merkleroot, HASH_BYTES)) return { kind: 'badField', field: 'merkleroot' };
-  if (!isUint32(time)) return { kind: 'badField', field: 'time' };
-  if (!isHex(bits, 4)) return { kind: 'badField', field: 'bits' };
-  if (!isUint32(nonce)) return { kind: 'badField', field: 'nonce' };
-  const header = { version, previousHash, merkleRoot: merkleroot, time, bits: Number.parseInt(bits, 16), nonce };
-  return { kind: 'header', hex: encodeHeader(header).toString('hex') };
+  const nameOf = (field: keyof typeof NAMES): string => NAMES[field].find((name) => name in fields) ?? NAMES[field][0];
+  const valueOf = (field: keyof typeof NAMES): unknown => fields[nameOf(field)];
+  const refuse = (field: keyof typeof NAMES): Pasted => ({ kind: 'badField', field: nameOf(field) });
+  const [version, merkleRoot, time, nonce] = (['version', 'merkleRoot', 'time', 'nonce'] as const).map(valueOf);
+  const previousHash = valueOf('previousHash') ?? '00'.repeat(HASH_BYTES);
+  const bits = isHex(fields.bits, 4) ? Number.parseInt(fields.bits, 16) : fields.bits;
+  if (!isInt32(version)) return refuse('version');
+  if (!isHex(previousHash, HASH_BYTES)) return refuse('previousHash');
+  if (!isHex(merkleRoot, HASH_BYTES)) return refuse('merkleRoot');
+  if (!isUint32(time)) return refuse('time');
+  if (!isUint32(bits)) return refuse('bits');
+  if (!isUint32(nonce)) return refuse('nonce');
+  const hex = encodeHeader({ version, previousHash, merkleRoot, time, bits, nonce }).toString('hex');
+  // Only a genesis block has no parent. If the height is missing too, the work shows whether this is one.
+  const isGenesis = 'height' in fields ? fields.height === 0 : judgeHeader(hex).result === 'passes';
+  return valueOf('previousHash') == null && !isGenesis ? refuse('previousHash') : { kind: 'header', hex };
 }
 
 const isInt32 = (value: unknown): value is number => typeof value === 'number' && (value | 0) === value;
