@@ -92,6 +92,9 @@ describe('the lesson about money in a cluster', () => {
 
     await page.reload();
     await note.getByText(/alice → shop 5 was confirmed in block \d+.*alice → bob 5/).waitFor();
+    await note.getByRole('button', { name: 'Start again' }).click();
+    await note.getByText('Challenge: cheat the shop').waitFor();
+    await note.getByText('First cut off a node.').waitFor();
     await page.getByRole('button', { name: 'Back to my chain' }).dblclick();
     await waitUntilBack();
     await note.waitFor({ state: 'detached' });

@@ -16,7 +16,7 @@ import { addedNodes, changedSettings } from '../losses.js';
 import { isSandbox, SANDBOX_HALVING_INTERVAL } from '../own-chains.js';
 import { leaveChain, oneAtATime, returnError, startedChain, switchChain } from '../switch-chain.js';
 import { liveNodes } from '../world.js';
-import { Challenge } from './challenge.jsx';
+import { Challenge, restartChallenge } from './challenge.jsx';
 import { adviceFor, obstacleOfCoins } from './lesson-chain.jsx';
 import { balanceAt, fund, mineTo } from './purse.js';
 import './sandbox.css';
@@ -69,9 +69,12 @@ function close(): void {
   state.value = { kind: 'idle' };
 }
 
-async function prepare(work: () => Promise<State>): Promise<void> {
+async function prepare(
+  work: () => Promise<State>,
+  kind: 'mining' | 'switching' = lab.peek()?.cluster == null ? 'mining' : 'switching',
+): Promise<void> {
   if (isPreparing.peek()) return;
-  state.value = { kind: lab.peek()?.cluster == null ? 'mining' : 'switching' };
+  state.value = { kind };
   state.value = await oneAtATime(work).catch((error: unknown): State => ({ kind: 'failed', reason: reasonOf(error) }));
 }
 
@@ -139,7 +142,8 @@ function Note(): JSX.Element | null {
     if (!isFunded || 'id' in route.value) return null;
     // The cheat needs a second node.
     const canCheat = hasLab.value && labNodes.value.length > 1;
-    return canCheat ? <Challenge key={genesis.value} /> : <p>{t('money.play.funded')}</p>;
+    const restart = (): void => void prepare(() => restartChallenge().then(fundPlayers), 'mining');
+    return canCheat ? <Challenge key={genesis.value} onRestart={restart} /> : <p>{t('money.play.funded')}</p>;
   };
   const shown = content();
   if (shown === null) return null;

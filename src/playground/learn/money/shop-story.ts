@@ -1,4 +1,4 @@
-// Works out whether the shop has been cheated. It asks the nodes and keeps nothing, so a reload gives the same answer.
+// Works out whether the shop has been cheated. It asks the nodes, so a reload gives the same answer.
 import type { ActivityPage, TransactionStatus } from '../../../client/answers.js';
 import { sumOf } from '../../../consensus/coins/money.js';
 import { blocks } from '../../../page/model/network.js';
@@ -22,11 +22,22 @@ type Outcome =
 
 export type ShopStory = Outcome & { readonly payment: TransactionStatus };
 
-/** Returns a payment that cheated the shop, or else the fate of the shop's latest payment. */
-export async function readShopStory(nodes: readonly LiveNode[]): Promise<ShopStory | undefined> {
+/** Returns the ids of the shop's latest payments. */
+export async function readShopPayments(nodes: readonly LiveNode[]): Promise<string[]> {
   const items = (await Promise.all(nodes.map((node) => activityAt(node, keyOf('shop'))))).flat();
   const received = items.filter(({ kind }) => kind === 'received');
-  const ids = [...new Set(received.map(({ id }) => id))].slice(0, LIMIT);
+  return [...new Set(received.map(({ id }) => id))];
+}
+
+/**
+ * Returns a payment that cheated the shop, or else the fate of the shop's latest payment.
+ * @param earlierIds the payments of earlier attempts, which do not count.
+ */
+export async function readShopStory(
+  nodes: readonly LiveNode[],
+  earlierIds: readonly string[],
+): Promise<ShopStory | undefined> {
+  const ids = (await readShopPayments(nodes)).filter((id) => !earlierIds.includes(id)).slice(0, LIMIT);
   const stories = await Promise.all(ids.map((id) => storyOf(id, nodes)));
   return stories.find((story) => story?.kind === 'cheated') ?? stories[0];
 }
