@@ -12,7 +12,8 @@ import { goTo, type Route } from '../../page/model/route.js';
 import { isFollowing, pan } from '../../page/tree/camera.js';
 import type { Chapter, Course, Step } from './chapter.js';
 import { begin, end, guess, lesson, press } from './lesson.js';
-import { branchOf, liveNodes, mineAt } from './world.js';
+import { waitUntil, watchedStep } from './watched-step.js';
+import { branchOf, liveNode, liveNodes, mineAt } from './world.js';
 
 // There is no window to navigate or scroll.
 vi.mock(import('../../page/model/route.js'), async (original) => ({
@@ -99,6 +100,27 @@ describe('a step', () => {
     await reach('waiting');
     await app.post('/mine');
     await reach('over');
+  });
+
+  it('without a button acts while it waits, and stops acting when the reader leaves', async () => {
+    const [waited, finished] = [Promise.withResolvers<void>(), vi.fn<() => void>()];
+    const endless = watchedStep({ text: () => 'Wait.' }, async (ended) => {
+      await waitUntil(() => false, ended).finally(waited.resolve);
+      finished();
+    });
+    const block = watchedStep({ text: () => 'Watch.' }, () => mineAt(liveNode()));
+    begin(courseOf(chapterOf([block, endless])), 1);
+    await reach('waiting', 1);
+    end(courseOf());
+    await waited.promise;
+    await app.get('/status');
+    expect(finished).not.toHaveBeenCalled();
+  });
+
+  it('whose node has gone says so', async () => {
+    await open(step({ act: async () => mineAt(liveNode('node-3')) }));
+    await press();
+    expect(lesson.value).toMatchObject({ phase: 'ready', error: 'node-3 is not running.' });
   });
 
   it('that is repeated offers its button until it is complete', async () => {

@@ -7,7 +7,7 @@ import { reasonOf } from '../../page/model/rest.js';
 import { cutOff, heal, steady } from '../lab/page/calls.js';
 import { arrange } from './arrange.js';
 import { mineLike } from './set-up.js';
-import { branchOf, isTie, liveNodes, type LiveNode } from './world.js';
+import { branchOf, isTie, liveNode, liveNodes, type LiveNode } from './world.js';
 
 const SHARES = [10, 30, 50, 70];
 /** All nodes together find a block in about this time. */
@@ -22,8 +22,8 @@ interface Lengths {
 }
 
 export class Race {
-  readonly shop: LiveNode = liveNodes()[0]!;
-  readonly eve: LiveNode = liveNodes().at(-1)!;
+  readonly shop: LiveNode = liveNode();
+  readonly eve: LiveNode = liveNode(liveNodes().at(-1)?.nodeId);
   /** Eve's percentage of the hash rate. */
   readonly share: Signal<number>;
   readonly isEnding = signal(false);

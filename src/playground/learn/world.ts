@@ -1,5 +1,6 @@
 import type { Acknowledgement } from '../../client/answers.js';
 import type { NodeTip } from '../../common/network-sentence.js';
+import { t } from '../../page/model/format.js';
 import { home, nodes, nodeTips } from '../../page/model/network.js';
 import { watchEntry } from '../../page/model/follow.js';
 import { request, send } from '../../page/model/rest.js';
@@ -14,6 +15,16 @@ export function liveNodes(): readonly LiveNode[] {
   const own = home.peek()?.nodeId;
   const live = nodes.peek().filter(({ link, nodeId }) => link === 'live' && nodeId !== '');
   return live.toSorted((a, b) => Number(b.nodeId === own) - Number(a.nodeId === own) || byName(a, b));
+}
+
+/**
+ * Returns the node with this id, by default the first reachable one.
+ * @throws Error that tells the reader that the node is not running.
+ */
+export function liveNode(nodeId = liveNodes()[0]?.nodeId ?? home.peek()?.nodeId ?? ''): LiveNode {
+  const node = liveNodes().find((live) => live.nodeId === nodeId);
+  if (node === undefined) throw new Error(t('learn.down', { nodes: [nodeId] }));
+  return node;
 }
 
 function byName(a: LiveNode, b: LiveNode): number {
@@ -47,6 +58,16 @@ export async function mineAt({ url }: LiveNode, blocks = 1): Promise<void> {
 export async function blockOf({ url }: LiveNode, id: string): Promise<{ hash: string; height: number } | undefined> {
   const status = await request(url, 'GET /transactions/:id', { params: { id } }).catch(() => undefined);
   return status?.block == null ? undefined : { hash: status.block.hash, height: status.block.index };
+}
+
+/**
+ * Returns the block of an entry that has been mined.
+ * @throws Error if the node has gone since, or has changed its branch.
+ */
+export async function minedBlockOf(node: LiveNode, id: string): Promise<{ hash: string; height: number }> {
+  const block = await blockOf(liveNode(node.nodeId), id);
+  if (block === undefined) throw new Error(t('learn.disagree'));
+  return block;
 }
 
 export interface Branch {

@@ -4,7 +4,7 @@ import { duration, t } from '../../../page/model/format.js';
 import { blocks } from '../../../page/model/network.js';
 import type { Chapter, Play } from '../chapter.js';
 import { EntryField } from '../entry-field.jsx';
-import { isMinedEverywhere, liveNodes, postTo } from '../world.js';
+import { isMinedEverywhere, liveNode, liveNodes, postTo } from '../world.js';
 
 export const block: Chapter = {
   title: () => t('learn.block.title'),
@@ -42,7 +42,7 @@ function play(): Play {
         view: () => <EntryField label={t('learn.block.field')} text={text} isOff={isWaiting()} />,
         button: t('learn.block.post', { name }),
         async act() {
-          id.value = await postTo(liveNodes()[0]!, text.value);
+          id.value = await postTo(liveNode(first?.nodeId), text.value);
           followEntry(id.value, text.value);
         },
         async hasHappened() {

@@ -5,7 +5,8 @@ import type { Chapter, Play } from '../chapter.js';
 import { overtakeChance } from '../overtake-chance.js';
 import { Race, RaceControls, ShareChoice } from '../race.jsx';
 import { mineLike } from '../set-up.js';
-import { blockOf, isMinedEverywhere, postTo } from '../world.js';
+import { waitUntil, watchedStep } from '../watched-step.js';
+import { blockOf, isMinedEverywhere, liveNode, minedBlockOf, postTo, type LiveNode } from '../world.js';
 
 export const cheating: Chapter = {
   title: () => t('learn.cheating.title'),
@@ -53,17 +54,18 @@ function play(): Play {
         hasHappened: async () => race.lengths.honest > 0 && (await blockOf(shop, honestId)) !== undefined,
         waiting: () => t('learn.cheating.shopWaits'),
       },
-      {
-        text: () => t('learn.cheating.paid'),
-        view: () => <RaceControls race={race} />,
-        async hasHappened() {
-          if (!race.isFinished || !(await isMinedEverywhere(honestId, secretId))) return false;
-          payments = await orderPayments(shop, honestId, secretId);
-          await mineLike('off');
-          return true;
+      watchedStep(
+        {
+          text: () => t('learn.cheating.paid'),
+          view: () => <RaceControls race={race} />,
+          waiting: () => race.waitingText,
         },
-        waiting: () => race.waitingText,
-      },
+        async (ended) => {
+          await waitUntil(() => race.isFinished && isMinedEverywhere(honestId, secretId), ended);
+          payments = await orderPayments(liveNode(), honestId, secretId);
+          await mineLike('off');
+        },
+      ),
     ],
     explain: () => {
       const isRobbed = payments[0]!.text === toEve;
@@ -83,14 +85,10 @@ function play(): Play {
 }
 
 /** Returns both payments in chain order. They spend the same coin, so only the first counts. */
-async function orderPayments(
-  node: Parameters<typeof blockOf>[0],
-  honestId: string,
-  secretId: string,
-): Promise<Payment[]> {
+async function orderPayments(node: LiveNode, honestId: string, secretId: string): Promise<Payment[]> {
   const found = [
-    { text: t('learn.cheating.toShop'), ...(await blockOf(node, honestId))! },
-    { text: t('learn.cheating.toEve'), ...(await blockOf(node, secretId))! },
+    { text: t('learn.cheating.toShop'), ...(await minedBlockOf(node, honestId)) },
+    { text: t('learn.cheating.toEve'), ...(await minedBlockOf(node, secretId)) },
   ];
   return found
     .toSorted((a, b) => a.height - b.height)

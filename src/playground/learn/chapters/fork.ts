@@ -4,7 +4,8 @@ import { blocks } from '../../../page/model/network.js';
 import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
 import { slowDown } from '../slow-down.js';
-import { branchOf, heightOf, isTie, liveNodes } from '../world.js';
+import { waitUntil, watchedStep } from '../watched-step.js';
+import { branchOf, heightOf, isTie, liveNode, liveNodes } from '../world.js';
 
 /** The block interval is about as long as the links' delay, so two competing blocks soon appear. */
 const SECONDS = 2;
@@ -37,18 +38,20 @@ function play(): Play {
         button: t('learn.fork.mine'),
         async act() {
           from = Math.max(...liveNodes().map(heightOf));
-          await slowDown(far, 'fork');
+          await slowDown(liveNode(far).nodeId, 'fork');
           await mineLike({ mode: 'always', seconds: SECONDS });
         },
-        async hasHappened() {
+        hasHappened: () => true,
+      },
+      watchedStep(
+        { text: () => t('learn.fork.watch', { node: far }), waiting: () => t('learn.fork.waiting') },
+        async (ended) => {
+          await waitUntil(() => twins(from) !== undefined, ended);
           pair = twins(from);
-          if (pair === undefined) return false;
           await mineLike('off');
           isUndecided = isTie(await Promise.all(liveNodes().map(branchOf)));
-          return true;
         },
-        waiting: () => t('learn.fork.waiting'),
-      },
+      ),
     ],
     explain: () => {
       const [one, other] = pair!;

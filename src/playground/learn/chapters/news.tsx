@@ -6,7 +6,7 @@ import { linkStateOf } from '../../lab/page/link-controls.jsx';
 import { MessagesPanel } from '../../messages/page/messages-panel.jsx';
 import type { Chapter, Play } from '../chapter.js';
 import { slowDown } from '../slow-down.js';
-import { agree, heightOf, liveNodes, mineAt } from '../world.js';
+import { agree, heightOf, liveNode, liveNodes, mineAt } from '../world.js';
 
 export const news: Chapter = {
   title: () => t('learn.news.title'),
@@ -32,7 +32,7 @@ function play(): Play {
       {
         text: () => t('learn.news.makeSlow', { node: far }),
         button: t('learn.news.slowDown', { node: far }),
-        act: () => slowDown(far, 'news'),
+        act: () => slowDown(liveNode(far).nodeId, 'news'),
         hasHappened: () => true,
       },
       {
@@ -44,8 +44,8 @@ function play(): Play {
         },
         button: t('learn.news.find', { node: from }),
         async act() {
-          heightBefore = heightOf(liveNodes()[0]!);
-          await mineAt(liveNodes()[0]!);
+          heightBefore = heightOf(liveNode(from));
+          await mineAt(liveNode(from));
         },
         hasHappened: () => {
           const at = home.peek()?.tip;

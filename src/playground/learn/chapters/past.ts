@@ -7,7 +7,8 @@ import { publish, sendBlock } from '../../cheats/page/send-block.jsx';
 import { outcomeText } from '../../cheats/rules.js';
 import type { Chapter, Play } from '../chapter.js';
 import { showPicture } from '../lesson.js';
-import { agree, blockOf, heightOf, liveNodes, mineAt, postTo } from '../world.js';
+import { waitUntil, watchedStep } from '../watched-step.js';
+import { agree, blockOf, heightOf, liveNode, mineAt, postTo } from '../world.js';
 
 /** Number of blocks to mine, including the block that contains the text. */
 const BLOCKS = 3;
@@ -29,7 +30,7 @@ export const past: Chapter = {
 
 function play(): Play {
   const example = t('learn.past.example');
-  const first = liveNodes()[0]!;
+  const first = liveNode();
   let id = '';
   /** The height of the original entry's block, before and after the reader's branch wins. */
   let height = 0;
@@ -53,12 +54,13 @@ function play(): Play {
     lead += 1;
     lastBlockMs = Date.now();
   };
-  const hasEditReached = async (goal: (branch: Branch) => boolean): Promise<boolean> => {
-    const branch = branchAt(place());
-    if (branch === undefined) return false;
-    await growLead();
-    return goal(branch);
-  };
+  const mineUntil = (goal: (branch: Branch) => boolean, ended: AbortSignal): Promise<void> =>
+    waitUntil(async () => {
+      const branch = branchAt(place());
+      if (branch === undefined) return false;
+      await growLead();
+      return goal(branch);
+    }, ended);
   let summary: readonly string[] = [];
 
   return {
@@ -90,14 +92,18 @@ function play(): Play {
           showPicture();
           return Promise.resolve();
         },
-        hasHappened: () => hasEditReached((branch) => branch.isChanged.value),
-        waiting: () => t('learn.past.waiting'),
+        hasHappened: () => true,
       },
-      {
-        text: () => t(branchAt(place())?.isChanged.value === true ? 'learn.past.mineAgain' : 'learn.past.waiting'),
-        answersGuess: false,
-        hasHappened: () => hasEditReached((branch) => lead > 0 && isRewritten(branch)),
-      },
+      watchedStep({ text: () => t('learn.past.change'), waiting: () => t('learn.past.waiting') }, (ended) =>
+        mineUntil((branch) => branch.isChanged.value, ended),
+      ),
+      watchedStep(
+        {
+          text: () => t(branchAt(place())?.isChanged.value === true ? 'learn.past.mineAgain' : 'learn.past.waiting'),
+          answersGuess: false,
+        },
+        (ended) => mineUntil((branch) => lead > 0 && isRewritten(branch), ended),
+      ),
       {
         text: () => t('learn.past.tell'),
         guess: {

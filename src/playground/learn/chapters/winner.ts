@@ -4,7 +4,8 @@ import { cutOff, heal } from '../../lab/page/calls.js';
 import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
-import { blockOf, isMinedEverywhere, liveNodes, mineAt, postTo } from '../world.js';
+import { waitUntil, watchedStep } from '../watched-step.js';
+import { isMinedEverywhere, liveNode, liveNodes, mineAt, minedBlockOf, postTo, type LiveNode } from '../world.js';
 
 export const winner: Chapter = {
   title: () => t('learn.winner.title'),
@@ -31,12 +32,12 @@ function play(): Play {
   const [one, other] = [first?.nodeId ?? '', last?.nodeId ?? ''];
   let rivals: readonly Rival[] = [];
   let now: readonly { readonly rival: Rival; readonly height: number; readonly hash: string }[] = [];
-  const rivalAt = async (nodeId: string): Promise<Rival> => {
-    const node = liveNodes().find((member) => member.nodeId === nodeId)!;
+  const rivalAt = async (node: LiveNode): Promise<Rival> => {
+    const { nodeId } = node;
     const text = t('learn.winner.example', { node: nodeId });
     const id = await postTo(node, text);
     await mineAt(node);
-    return { nodeId, text, id, ...(await blockOf(node, id))! };
+    return { nodeId, text, id, ...(await minedBlockOf(node, id)) };
   };
   return {
     steps: [
@@ -44,8 +45,9 @@ function play(): Play {
         text: () => t('learn.winner.first', { node: one, rival: other }),
         button: t('learn.winner.twoBlocks'),
         async act() {
+          const [near, far] = [liveNode(one), liveNode(other)];
           await arrange(cutOff(other));
-          rivals = [await rivalAt(one), await rivalAt(other)];
+          rivals = [await rivalAt(near), await rivalAt(far)];
           await arrange(heal());
         },
         hasHappened: () => rivals.every(({ hash }) => (blocks.get(hash)?.receivedMs.size ?? 0) > 0),
@@ -63,15 +65,15 @@ function play(): Play {
         },
         button: t('learn.winner.look'),
         act: () => mineLike({ mode: 'always', seconds: 3 }),
-        async hasHappened() {
-          if (!(await isMinedEverywhere(...rivals.map(({ id }) => id)))) return false;
-          const node = liveNodes()[0]!;
-          now = await Promise.all(rivals.map(async (rival) => ({ rival, ...(await blockOf(node, rival.id))! })));
-          await mineLike('off');
-          return true;
-        },
-        waiting: () => t('learn.winner.waiting'),
+        hasHappened: () => true,
       },
+      watchedStep({ text: () => t('learn.winner.stays'), waiting: () => t('learn.winner.waiting') }, async (ended) => {
+        await waitUntil(() => isMinedEverywhere(...rivals.map(({ id }) => id)), ended);
+        now = await Promise.all(
+          rivals.map(async (rival) => ({ rival, ...(await minedBlockOf(liveNode(), rival.id)) })),
+        );
+        await mineLike('off');
+      }),
     ],
     explain: () => {
       const stayed = now.find(({ rival, hash }) => rival.hash === hash);

@@ -3,6 +3,7 @@ import type { TransactionStatus } from '../../../client/answers.js';
 import { rereader } from '../../../page/model/rereader.js';
 import { Race } from '../race.jsx';
 import { mineLike } from '../set-up.js';
+import { waitUntil } from '../watched-step.js';
 import { isMinedEverywhere } from '../world.js';
 import type { Terms } from './chance-chart.jsx';
 import { handOut, postValid, signSpend } from './hand-out.js';
@@ -86,17 +87,21 @@ export class Purchase {
     return true;
   }
 
-  /** Reports whether all nodes have mined one payment and the other is dropped. If so, it stops the miners. */
-  async isDecided(): Promise<boolean> {
+  /** Waits for the race's outcome, and then stops the miners. */
+  async conclude(ended: AbortSignal): Promise<void> {
+    await waitUntil(() => this.#isDecided(), ended);
+    await mineLike('off');
+    this.shopCents.after = await this.#balanceOfShop();
+  }
+
+  /** Reports whether all nodes have mined one payment and the other is dropped. */
+  async #isDecided(): Promise<boolean> {
     if (!this.race.isFinished) return false;
     await this.refresh();
     const { toShop, toEve } = this.statuses.peek();
     this.hasEveWon = toShop?.status === 'dropped';
     const [winner, loser] = this.hasEveWon ? [toEve, toShop] : [toShop, toEve];
-    if (winner === undefined || loser?.status !== 'dropped' || !(await isMinedEverywhere(winner.id))) return false;
-    await mineLike('off');
-    this.shopCents.after = await this.#balanceOfShop();
-    return true;
+    return winner !== undefined && loser?.status === 'dropped' && isMinedEverywhere(winner.id);
   }
 
   readonly refresh = rereader(async () => {

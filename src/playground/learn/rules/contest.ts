@@ -7,7 +7,7 @@ import { request, send } from '../../../page/model/rest.js';
 import { setLimit } from '../../lab/page/set-limit.js';
 import { arrange, wasChanged } from '../arrange.js';
 import { until } from '../until.js';
-import { branchOf, heightOf, liveNodes, mineAt, namesOf, type LiveNode } from '../world.js';
+import { branchOf, heightOf, liveNode, liveNodes, mineAt, namesOf, type LiveNode } from '../world.js';
 import { ROUND, sideAt, type Side } from './turns.js';
 
 /** The limit on the entries and payments in a block. */
@@ -71,16 +71,20 @@ export class Contest {
   }
 
   /**
-   * Mines a race's next block. It is meant to be polled, so that the race stops when the reader leaves.
-   * @returns whether the race is over: after whole rounds, once the stronger side's chain has the most work.
+   * Mines whole rounds, until the stronger side's chain has the most work.
    * @throws MinichainError
    */
-  async race(minRounds: number): Promise<boolean> {
-    // With other limits or links, the race might never end.
-    if (wasChanged()) throw new Error(t('learn.late'));
-    await this.mine(sideAt(this.#turn, this.share.value));
-    this.#turn++;
-    await pause(PAUSE_MS, undefined);
+  async race(minRounds: number, ended: AbortSignal): Promise<void> {
+    do {
+      // With other limits or links, the race might never end.
+      if (wasChanged()) throw new Error(t('learn.late'));
+      await this.mine(sideAt(this.#turn, this.share.value), ended);
+      this.#turn++;
+      await pause(PAUSE_MS, ended);
+    } while (!(await this.#isRaceOver(minRounds)));
+  }
+
+  async #isRaceOver(minRounds: number): Promise<boolean> {
     if (this.#turn % ROUND !== 0 || this.#turn < minRounds * ROUND) return false;
     const [small, large] = await Promise.all([branchOf(this.minerOf('small')), branchOf(this.minerOf('large'))]);
     return this.stronger === 'large' ? large.work > small.work : small.work > large.work || small.tip === large.tip;
@@ -90,16 +94,18 @@ export class Contest {
    * Mines a block, which for the side `large` exceeds the limit, and waits until every node has judged it.
    * @throws MinichainError
    */
-  async mine(side: Side): Promise<void> {
-    const miner = this.minerOf(side);
+  async mine(side: Side, ended: AbortSignal): Promise<void> {
+    ended.throwIfAborted();
+    const miner = liveNode(this.minerOf(side).nodeId);
     for (const place of side === 'large' ? LARGE_BLOCK : []) {
       const data = t('rules.entry', { n: heightOf(miner) * LARGE_BLOCK.length + place });
       await send(miner.url, 'POST /blocks', { body: { data } });
     }
+    ended.throwIfAborted();
     await mineAt(miner);
     const mined = await branchOf(miner);
     if (side === 'large') this.largeBlocks.push(mined.tip);
-    await until(() => this.#isJudged(side, mined.work), undefined, SPREAD_TIMEOUT_MS);
+    await until(() => this.#isJudged(side, mined.work), ended, SPREAD_TIMEOUT_MS);
   }
 
   /** A node has judged a branch once it has as much work itself or, on the other side, says that it refuses it. */

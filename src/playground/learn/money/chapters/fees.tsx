@@ -10,7 +10,7 @@ import { labNodes } from '../../../lab/page/lab.js';
 import { perform } from '../../../lab/page/send-calls.js';
 import type { Chapter, Play } from '../../chapter.js';
 import { Slider } from '../../slider.jsx';
-import { blockOf, branchOf, liveNodes } from '../../world.js';
+import { blockOf, branchOf, liveNode } from '../../world.js';
 import { FeeQueue, readQueue, type FeeQueueProps, type Priced, type Queue } from '../fee-queue.jsx';
 import { countAhead, lowestFeeCents } from '../fee-rate.js';
 import { handOut, postValid, signSpend, type HeldShare, type Share } from '../hand-out.js';
@@ -53,7 +53,7 @@ export const fees: Chapter = {
 };
 
 function play(): Play {
-  const node = liveNodes()[0]!;
+  const node = liveNode();
   const queue = signal<Queue>({ blocks: [], waiting: [] });
   const feeCents = signal(10);
   /** The output that the reader's payment spends. */

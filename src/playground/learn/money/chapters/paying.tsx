@@ -11,7 +11,7 @@ import { loadNetwork } from '../../../../page/model/network-params.js';
 import { request } from '../../../../page/model/rest.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
 import { lesson } from '../../lesson.js';
-import { blockOf, branchOf, liveNodes, type LiveNode } from '../../world.js';
+import { blockOf, branchOf, liveNode, type LiveNode } from '../../world.js';
 import { draftOf, largestPart, limitsOf, type Draft } from '../draft.js';
 import { hasValidSignature, withEdit, type Edit } from '../edit-payment.js';
 import { canSendBlock, mineOwnBlock, sendOwnBlock } from '../own-block.js';
@@ -37,7 +37,7 @@ export const paying: Chapter = {
 };
 
 function play(): Play {
-  const node = liveNodes()[0]!;
+  const node = liveNode();
   const alice = practiceWallet('alice');
   const topic = signal<'wallets' | 'draft' | 'signed' | 'lookups'>('wallets');
   const draft = signal<Draft>({ amountCents: 0, feeCents: 0, inputs: [], changeCents: 0 });

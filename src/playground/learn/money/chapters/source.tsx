@@ -13,7 +13,7 @@ import { practiceWallet } from '../../../../consensus/coins/wallet.js';
 import { t } from '../../../../page/model/format.js';
 import { request } from '../../../../page/model/rest.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
-import { branchOf, liveNodes, type LiveNode } from '../../world.js';
+import { branchOf, liveNode, type LiveNode } from '../../world.js';
 import { balanceAt, isInStep, mineTo, rulesAt, signAs, type Postable } from '../purse.js';
 import { Purses } from '../purses.jsx';
 import { RewardBars, scheduleFrom, SupplyCurves, type Reward } from '../supply-pictures.jsx';
@@ -37,7 +37,7 @@ export const source: Chapter = {
 };
 
 function play(): Play {
-  const node = liveNodes()[0]!;
+  const node = liveNode();
   const alice = practiceWallet('alice');
   const hasTriedEarly = signal(false);
   const topic = signal<'wallets' | 'rewards' | 'supply'>('wallets');

@@ -4,6 +4,7 @@ import { amountText } from '../../../../page/model/amount.js';
 import { t } from '../../../../page/model/format.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
 import { RaceControls, Standings } from '../../race.jsx';
+import { watchedStep } from '../../watched-step.js';
 import { ChanceChart, type Terms } from '../chance-chart.jsx';
 import { PRICE_CENTS, Purchase } from '../purchase.js';
 import { fund, postPayment } from '../purse.js';
@@ -148,12 +149,14 @@ function raceOf(purchase: Purchase): Step[] {
       hasHappened: () => purchase.isHandedOver(),
       waiting: () => t('money.twice.shopWaits'),
     },
-    {
-      text: () => t('money.twice.handedOver', { n: terms.confirmations.value }),
-      view: () => <RaceControls race={race} suggestsGivingUp={!purchase.isMajority} />,
-      hasHappened: () => purchase.isDecided(),
-      waiting: () => race.waitingText,
-    },
+    watchedStep(
+      {
+        text: () => t('money.twice.handedOver', { n: terms.confirmations.value }),
+        view: () => <RaceControls race={race} suggestsGivingUp={!purchase.isMajority} />,
+        waiting: () => race.waitingText,
+      },
+      (ended) => purchase.conclude(ended),
+    ),
   ];
 }
 

@@ -1,10 +1,11 @@
 import { signal } from '@preact/signals';
 import { amountText } from '../../../../page/model/amount.js';
 import { t } from '../../../../page/model/format.js';
-import type { Chapter, Play, Step } from '../../chapter.js';
+import type { Chapter, Play } from '../../chapter.js';
 import { handOut, postValid, signSpend, type HeldShare } from '../../money/hand-out.js';
 import { isInStep, postPayment, statusOf, type Postable } from '../../money/purse.js';
 import { until } from '../../until.js';
+import { watchedStep } from '../../watched-step.js';
 import { heightOf, liveNodes } from '../../world.js';
 import { Contest, SPREAD_TIMEOUT_MS } from '../contest.js';
 import { Lanes } from '../lanes.jsx';
@@ -34,11 +35,9 @@ function play(): Play {
   let coins: HeldShare[] = [];
   let payment: Postable;
 
-  const race: Step = {
-    text: () => t('rules.hard.watch'),
-    waiting: () => t('rules.mining'),
-    hasHappened: () => contest.race(1),
-  };
+  const race = watchedStep({ text: () => t('rules.hard.watch'), waiting: () => t('rules.mining') }, (ended) =>
+    contest.race(1, ended),
+  );
 
   const standing = (): string => {
     const lead = heightOf(keeper) - heightOf(leaver);
@@ -46,9 +45,9 @@ function play(): Play {
   };
 
   /** Payments that were waiting already may fill a small block. */
-  const confirm = async (side: Side): Promise<boolean> => {
-    await contest.mine(side);
-    return (await statusOf(contest.minerOf(side), payment.id))?.status === 'confirmed';
+  const confirm = async (side: Side, ended: AbortSignal): Promise<void> => {
+    do await contest.mine(side, ended);
+    while ((await statusOf(contest.minerOf(side), payment.id))?.status !== 'confirmed');
   };
 
   return {
@@ -56,9 +55,10 @@ function play(): Play {
       {
         text: () => t('rules.hard.limit', names),
         button: t('rules.hard.limit.button', names),
-        async act() {
+        async act(ended) {
           coins = (await handOut(keeper, [{ name: 'alice', amountCents: COINS_CENTS }])).held;
-          await until(() => isInStep(keeper), undefined, SPREAD_TIMEOUT_MS);
+          await until(() => isInStep(keeper), ended, SPREAD_TIMEOUT_MS);
+          ended.throwIfAborted();
           await contest.limit(liveNodes());
           stage.value = 'limited';
         },
@@ -67,11 +67,11 @@ function play(): Play {
       {
         text: () => t('rules.hard.leave', names),
         button: t('rules.hard.leave.button'),
-        async act() {
+        async act(ended) {
           await contest.limit([leaver], true);
           stage.value = 'apart';
-          await contest.mine('large');
-          await contest.mine('small');
+          await contest.mine('large', ended);
+          await contest.mine('small', ended);
         },
         hasHappened: () => true,
       },
@@ -108,21 +108,23 @@ function play(): Play {
           right: 1,
         },
         button: t('rules.hard.pay.button', names),
-        async act() {
+        async act(ended) {
           payment = await signSpend(keeper, 'alice', coins, { name: 'bob', amountCents: COINS_CENTS });
           if ((await statusOf(keeper, payment.id)) === undefined) await postValid(keeper, payment);
+          await confirm('small', ended);
         },
-        hasHappened: () => confirm('small'),
+        hasHappened: () => true,
       },
       {
         text: () => t('rules.hard.replay', names),
         answersGuess: true,
         button: t('rules.hard.replay.button', names),
-        async act() {
+        async act(ended) {
           const verdict = await postPayment(leaver, payment);
           if (!verdict.isAccepted) throw new Error(verdict.detail);
+          await confirm('large', ended);
         },
-        hasHappened: () => confirm('large'),
+        hasHappened: () => true,
       },
     ],
     explain: () => [t('rules.hard.replayed', names), t('rules.hard.why')],

@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import { t } from '../../../../page/model/format.js';
 import type { Chapter, Guess, Play, Step } from '../../chapter.js';
+import { watchedStep } from '../../watched-step.js';
 import { agree } from '../../world.js';
 import { Contest } from '../contest.js';
 import { Lanes } from '../lanes.jsx';
@@ -39,18 +40,16 @@ function play(): Play {
     hasHappened: () => true,
   };
 
-  const race: Step = {
-    text: () => t('rules.soft.watch', names),
-    waiting: () => t('rules.mining'),
-    async hasHappened() {
-      if (!(await contest.race(ROUNDS))) return false;
+  const race = watchedStep(
+    { text: () => t('rules.soft.watch', names), waiting: () => t('rules.mining') },
+    async (ended) => {
+      await contest.race(ROUNDS, ended);
       const dropped = await contest.countDropped();
       const values = { ...names, percent: share.value, n: dropped - droppedBefore };
       outcomes.push(t(agree() ? 'rules.soft.followed' : 'rules.soft.split', values));
       droppedBefore = dropped;
-      return true;
     },
-  };
+  );
 
   return {
     steps: [
@@ -62,10 +61,10 @@ function play(): Play {
           right: 0,
         },
         button: t('rules.soft.limit.button'),
-        async act() {
+        async act(ended) {
           await contest.limit(contest.nodes.small);
           isLimited.value = true;
-          await contest.mine('small');
+          await contest.mine('small', ended);
         },
         hasHappened: () => true,
       },

@@ -1,0 +1,28 @@
+import type { Step } from './chapter.js';
+import { until, type Condition } from './until.js';
+
+/** Returns a step without a button, which lasts while the lesson does `work`. */
+export function watchedStep(
+  shown: Pick<Step, 'text' | 'view' | 'waiting' | 'answersGuess'>,
+  work: (ended: AbortSignal) => Promise<void>,
+): Step {
+  let isDone = false;
+  return {
+    ...shown,
+    async act(ended) {
+      isDone = false;
+      await work(ended);
+      isDone = true;
+    },
+    hasHappened: () => isDone,
+  };
+}
+
+/**
+ * Waits without a time limit.
+ * @throws the signal's reason once the reader has left, so that the rest of the action does not run.
+ */
+export async function waitUntil(condition: Condition, ended: AbortSignal): Promise<void> {
+  await until(condition, ended, Infinity);
+  ended.throwIfAborted();
+}
