@@ -15,6 +15,7 @@ export class ClusterRefusal extends Error {
       | 'cluster-stopping'
       | 'cannot-add'
       | 'unknown-chain'
+      | 'class-running'
       | 'chain-changing',
     message: string,
   ) {
@@ -24,6 +25,11 @@ export class ClusterRefusal extends Error {
 
 export function chainChanging(): ClusterRefusal {
   return new ClusterRefusal('chain-changing', 'the nodes are switching to another chain: try again in a few seconds');
+}
+
+export function classRunning(): ClusterRefusal {
+  const problem = "a class is running, and a change of chain would erase its students' names and scores";
+  return new ClusterRefusal('class-running', `${problem}: end the class, and start the nodes without --class`);
 }
 
 export function clusterStopping(): ClusterRefusal {

@@ -208,7 +208,7 @@ export class LabController {
   @ApiOperation({
     summary: 'Restart all nodes with an empty chain',
     description:
-      'The new chain is a network with its own name. Omitted rules are copied from the first chain, and the old data is kept. The nodes stop after the response; GET /network shows which chain a node is on. 409 `chain-changing` while a switch is in progress.',
+      'The new chain is a network with its own name. Omitted rules are copied from the first chain, and the old data is kept. The nodes stop after the response; GET /network shows which chain a node is on. 409 `chain-changing` while a switch is in progress, and 409 `class-running` in a cluster with a class.',
   })
   @ApiBody({ required: false })
   @ApiOkResponse(LAB)
@@ -226,7 +226,7 @@ export class LabController {
   @Administers({ isGuarded: true })
   @ApiOperation({
     summary: 'Switch all nodes to another chain, or back',
-    description: 'The nodes stop after the response. 404 `unknown-chain` lists the available chains.',
+    description: 'The nodes stop after the response. 404 `unknown-chain` lists the available chains. 409 `class-running` in a cluster with a class.',
   })
   @ApiOkResponse(LAB)
   async chooseChain(
