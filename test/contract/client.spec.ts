@@ -155,7 +155,7 @@ const BODIES = {
     'outbound',
     'forLesson',
   ],
-  'POST /lab/nodes/:id/:verb': ['seconds'],
+  'POST /lab/nodes/:id/:verb': ['seconds', 'lease'],
   'POST /class/settings': ['mode', 'approvesNames', 'isOpen'],
   'POST /class/guests/:number': ['state'],
   'POST /class/end': ['chain'],

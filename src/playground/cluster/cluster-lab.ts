@@ -1,3 +1,4 @@
+import { systemClock, type Clock } from '../../node/base/common/clock.js';
 import type {
   AddedNode,
   ClusterNode,
@@ -7,6 +8,7 @@ import type {
   SettingChange,
   ToParent,
 } from '../lab/in-node/cluster-port.js';
+import { Leases } from '../lab/in-node/leases.js';
 import { AddedData } from './added-data.js';
 import { AddedNodes } from './added-nodes.js';
 import { ChainChange } from './chain-change.js';
@@ -23,8 +25,8 @@ const ORDER_TIMEOUT_MS = 1_500;
 /**
  * Starts the cluster's side of the lab. It receives lab requests from individual nodes and applies them to all nodes.
  */
-export function openLab(cluster: Cluster): ClusterLab {
-  const lab = new ClusterLab(cluster);
+export function openLab(cluster: Cluster, clock: Clock = systemClock): ClusterLab {
+  const lab = new ClusterLab(cluster, clock);
   cluster.events.on('message', (nodeId, message) => lab.received(nodeId, message)).on('changed', () => lab.changed());
   return lab;
 }
@@ -36,7 +38,7 @@ interface Awaited {
 
 /**
  * The cluster's side of the lab. It remembers the faults, the shape, the mining and the limits, so that they also apply
- * to a node that starts later.
+ * to a node that starts later. It also times the leases, because any node may be down when a lease ends.
  */
 export class ClusterLab {
   /** The cluster's owner must retire this data once all nodes have ended. */
@@ -49,12 +51,17 @@ export class ClusterLab {
   readonly #faults = new KeptFaults();
   readonly #shape: KeptShape;
   readonly #settings = new KeptSettings();
+  readonly #leases: Leases;
+  /** The nodes that were killed, stopped or paused with a lease and have not run since, each with that lease. */
+  readonly #leasedDown = new Map<string, string>();
   /** Id of the node that hosts a class. It is set only while the guests of that class are mining. */
   #host: string | undefined;
   #lastId = 0;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, clock: Clock) {
     this.#cluster = cluster;
+    this.#leases = new Leases(clock, (lease) => void this.#endLease(lease));
+    void cluster.allEnded.then(() => this.#leases.stop());
     const announce = (text: string): Promise<void> => this.#order({ kind: 'news', text });
     this.#chain = new ChainChange(cluster, {
       onBegin: () => this.#endFaults(),
@@ -85,6 +92,7 @@ export class ClusterLab {
       this.#awaited.delete(id);
       resolve();
     }
+    for (const nodeId of this.#leasedDown.keys()) if (!down.has(nodeId)) this.#leasedDown.delete(nodeId);
     for (const { nodeId } of nodes) this.#sendNodes(nodeId);
     // Guests cannot mine while their host node is down.
     if (this.#host !== undefined && down.has(this.#host)) void this.#setGuests(this.#host, false);
@@ -129,6 +137,7 @@ export class ClusterLab {
 
   async #outcomeOf(request: ClusterRequest, nodeId: string): Promise<Outcome> {
     try {
+      this.#leases.renew(leaseOf(request));
       if (request.kind === 'add') return { added: await this.#add(request.count, request.via) };
       await this.#do(request, nodeId);
       return {};
@@ -166,11 +175,7 @@ export class ClusterLab {
       case 'keep':
         return this.#keep(nodeId, request);
       case 'renew':
-        return this.#order({ ...request, kind: 'renew' });
-      case 'end-lease':
-        this.#settings.end(request.lease);
-        this.#faults.end(request.lease);
-        return this.#endShape(request.lease);
+        return;
       case 'guests':
         return this.#setGuests(nodeId, request.areMining);
       case 'end-class':
@@ -178,6 +183,7 @@ export class ClusterLab {
       case 'heal':
         return this.#heal('heal');
       case 'reset':
+        this.#leases.clear();
         this.#settings.end();
         await this.#endShape();
         await this.#heal('reset');
@@ -199,13 +205,35 @@ export class ClusterLab {
     if (isForAll) await this.#order({ kind: 'settings', changes: [change] });
   }
 
-  /** Forgets all injected faults. Called when all nodes are stopped, because faults do not carry over to another chain. */
-  #endFaults(): void {
+  /**
+   * Forgets all injected faults. Called when all nodes are stopped, because faults do not carry over to another chain.
+   * @returns the nodes that a lease has kept down.
+   */
+  #endFaults(): string[] {
+    const leasedDown = [...this.#leasedDown.keys()];
+    this.#leasedDown.clear();
+    this.#leases.clear();
     this.#faults.end();
     this.#shape.end();
     this.#settings.end();
     for (const timer of this.#resumes.values()) clearTimeout(timer);
     this.#resumes.clear();
+    return leasedDown;
+  }
+
+  /** Undoes the changes that were made with this lease. Never rejects. */
+  async #endLease(lease: string): Promise<void> {
+    if (this.#cluster.isStopping) return;
+    this.#settings.end(lease);
+    this.#faults.end(lease);
+    const starts = [...this.#leasedDown]
+      .filter(([, own]) => own === lease)
+      .map(([nodeId]) =>
+        this.#revive(nodeId).catch((error: unknown) => {
+          this.#cluster.print(`${nodeId} stays down: ${(error as Error).message}`);
+        }),
+      );
+    await Promise.all([this.#order({ kind: 'end-lease', lease }), this.#endShape(lease), ...starts]);
   }
 
   async #sendShape(): Promise<void> {
@@ -229,17 +257,21 @@ export class ClusterLab {
   }
 
   async #startAll(): Promise<void> {
-    const starts = this.#cluster.list().map(async ({ nodeId, state }) => {
-      if (state === 'paused') await this.#cluster.act('resume', nodeId);
-      if (state === 'ended') await startNode(this.#cluster, nodeId);
-    });
-    await Promise.all(starts);
+    await Promise.all(this.#nodes().map(({ nodeId }) => this.#revive(nodeId)));
   }
 
-  async #process({ verb, nodeId, seconds, check }: Extract<ClusterRequest, { kind: 'process' }>): Promise<void> {
+  async #revive(nodeId: string): Promise<void> {
+    const state = this.#cluster.stateOf(nodeId);
+    if (state === 'paused') await this.#cluster.act('resume', nodeId);
+    if (state === 'ended') await startNode(this.#cluster, nodeId);
+  }
+
+  async #process({ verb, nodeId, seconds, lease, check }: Extract<ClusterRequest, { kind: 'process' }>): Promise<void> {
     if (check) return void this.#cluster.check(verb, nodeId);
     if (verb === 'start') return startNode(this.#cluster, nodeId);
     await this.#cluster.act(verb, nodeId);
+    if (lease === undefined || verb === 'resume') this.#leasedDown.delete(nodeId);
+    else this.#leasedDown.set(nodeId, lease);
     clearTimeout(this.#resumes.get(nodeId));
     this.#resumes.delete(nodeId);
     if (verb !== 'pause' || seconds === undefined) return;
@@ -282,4 +314,10 @@ export class ClusterLab {
   #nodes(): ClusterNode[] {
     return this.#cluster.list().map(({ end: _end, ...node }) => node);
   }
+}
+
+function leaseOf(request: ClusterRequest): string | undefined {
+  if (request.kind === 'link') return request.fault?.lease;
+  if (request.kind === 'keep') return request.change.lease;
+  return 'lease' in request ? request.lease : undefined;
 }

@@ -12,7 +12,7 @@ import { moreNodesCommand, newChainCommand, processCommand } from '../../../comm
 import { MIN_RETARGET_SECONDS } from '../../../consensus/params.js';
 import { ClusterPort, type AddedNode, type ClusterChain, type ProcessVerb } from './cluster-port.js';
 import type { Caller } from './lab-nodes.js';
-import type { AddRequest, NewChainRequest, ShapeRequest } from './lab-schemas.js';
+import type { AddRequest, NewChainRequest, ProcessRequest, ShapeRequest } from './lab-schemas.js';
 import { newCoinRules } from './new-coin-rules.js';
 import { checkKnown } from './plan-groups.js';
 import { LabNetwork } from './lab-network.js';
@@ -34,10 +34,10 @@ export class ClusterControls {
    * @param check only report whether the request would be rejected.
    * @throws HttpProblem
    */
-  async process(nodeId: string, verb: ProcessVerb, seconds: number, check = false): Promise<void> {
+  async process(nodeId: string, verb: ProcessVerb, request: ProcessRequest, check = false): Promise<void> {
     this.checkCluster(processCommand(this.config.lab.startedBy, verb, nodeId));
     checkKnown(nodeId, this.network.known);
-    await this.network.request({ kind: 'process', nodeId, verb, seconds, ...(check ? { check } : {}) });
+    await this.network.request({ kind: 'process', nodeId, verb, ...request, ...(check ? { check } : {}) });
   }
 
   /** @throws HttpProblem */

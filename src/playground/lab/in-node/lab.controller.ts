@@ -28,6 +28,7 @@ import {
   type LinkRequest,
   type MiningRequest,
   type NewChainRequest,
+  type ProcessRequest,
   type ShapeRequest,
   type SharesRequest,
 } from './lab-schemas.js';
@@ -167,23 +168,23 @@ export class LabController {
   @ApiOperation({
     summary: 'Kill, stop, start, pause or resume the process of a node',
     description:
-      'A node that was killed or stopped stays down until it is started. A start responds when the node does, or with 409 `start-failed` and the cause. 409 `last-node` for the last running node, 409 `no-cluster` if `minichain cluster` does not run this node.',
+      'A node that was killed or stopped stays down until it is started, or until its `lease` ends. A start responds when the node does, or with 409 `start-failed` and the cause. 409 `last-node` for the last running node, 409 `no-cluster` if `minichain cluster` does not run this node.',
   })
   @ApiBody({ required: false })
   @ApiOkResponse(LAB)
   async process(
     @Param('id', { schema: nodeIdSchema }) id: string,
     @Param('verb', { schema: verbSchema }) verb: ProcessVerb,
-    @Body({ schema: processRequestSchema }) { seconds }: z.infer<typeof processRequestSchema>,
+    @Body({ schema: processRequestSchema }) request: ProcessRequest,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<LabView> {
     const isOwn = this.network.isOwn(id);
-    await this.cluster.process(id, verb, seconds, isOwn);
+    await this.cluster.process(id, verb, request, isOwn);
     // If the target is this node, the call above only checked the request, and the action runs after the response has
     // been sent. If the cluster rejects the action at that point, no error is reported. The caller can see in GET /lab
     // that nothing happened.
     if (!isOwn) return this.lab.view();
-    reply.raw.once('close', () => void this.cluster.process(id, verb, seconds).catch(() => undefined));
+    reply.raw.once('close', () => void this.cluster.process(id, verb, request).catch(() => undefined));
     return this.lab.viewAfter(verb);
   }
 
@@ -226,7 +227,8 @@ export class LabController {
   @Administers({ isGuarded: true })
   @ApiOperation({
     summary: 'Switch all nodes to another chain, or back',
-    description: 'The nodes stop after the response. 404 `unknown-chain` lists the available chains. 409 `class-running` in a cluster with a class.',
+    description:
+      'The nodes stop after the response. 404 `unknown-chain` lists the available chains. 409 `class-running` in a cluster with a class.',
   })
   @ApiOkResponse(LAB)
   async chooseChain(

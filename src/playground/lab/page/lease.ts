@@ -10,6 +10,7 @@ const LEASABLE: ReadonlySet<LabCall['route']> = new Set([
   'DELETE /lab/links/:id',
   'POST /lab/limit',
   'POST /lab/mining',
+  'POST /lab/nodes/:id/:verb',
   'POST /lab/shape',
   'POST /lab/shares',
 ]);
