@@ -21,6 +21,12 @@ export function leased(calls: readonly LabCall[]): LabCall[] {
   return calls.map((call) => (LEASABLE.has(call.route) ? { ...call, lease: LEASE } : call));
 }
 
+/** While a lesson is open, a node that the reader kills with the lab's own buttons must return with the others. */
+export function withLeasedKills(calls: readonly LabCall[]): LabCall[] {
+  const isLeased = ({ route }: LabCall): boolean => ticks !== undefined && route === 'POST /lab/nodes/:id/:verb';
+  return calls.map((call) => (isLeased(call) ? { ...call, lease: LEASE } : call));
+}
+
 /**
  * Starts renewing this page's lease. Each renewal goes to every node last seen running. One node would not be enough,
  * because a page in a hidden tab does not learn when a node goes down.

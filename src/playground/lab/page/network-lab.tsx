@@ -18,7 +18,6 @@ import { Panel } from '../../../page/ui/panel.jsx';
 import { Action } from './action.jsx';
 import { cutOff, endRace, heal, newChain, reset, steady, toChain } from './calls.js';
 import { addressProblem, chainBefore, hasBans, isRacing, lab, labNodes, labs, labUrl } from './lab.js';
-import { leased } from './lease.js';
 import { selection, setSelection } from './selection.js';
 import { clearOutcome, commandInstead, labError } from './send-calls.js';
 import { Instead } from './instead.jsx';
@@ -243,7 +242,7 @@ function Fork(): JSX.Element {
   return (
     <Action
       name={t('lab.fork.name', { nodeId })}
-      calls={() => leased([...cutOff(nodeId), ...steady(CUT_SECONDS)])}
+      calls={() => [...cutOff(nodeId), ...steady(CUT_SECONDS)]}
       done={t('lab.fork.done', { nodeId })}
       isDisabled={isCut.value || running.length < 2}
     >

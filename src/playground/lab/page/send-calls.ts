@@ -7,7 +7,7 @@ import { home, homeUrl } from '../../../page/model/network.js';
 import { MinichainError, reasonOf, send } from '../../../page/model/rest.js';
 import { inputOf, type LabCall } from './calls.js';
 import { isRefusal, labNodes, readLab } from './lab.js';
-import { leased, startLease } from './lease.js';
+import { leased, withLeasedKills } from './lease.js';
 
 /** How long a button stays busy for the new state. Reading it takes longer while a node is paused. */
 const REFRESH_MS = 1_000;
@@ -32,9 +32,8 @@ export function showFailure(error: unknown): void {
 /** Sends the requests in sequence, then announces `done`, or shows the lab's error or the nodes that were missed. */
 export async function run(done: string, calls: readonly LabCall[]): Promise<void> {
   clearOutcome();
-  if (calls.some(({ lease }) => lease !== undefined)) startLease();
   try {
-    const { missed } = await sendAll(calls);
+    const { missed } = await sendAll(withLeasedKills(calls));
     // An absent node has already delayed the button, and would delay this read too.
     await Promise.race([readLab(), pause(missed.length === 0 ? REFRESH_MS : 0, undefined)]);
     if (missed.length === 0) announce(done);
