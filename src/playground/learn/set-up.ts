@@ -90,7 +90,8 @@ export async function mineLike(mining: Mining): Promise<void> {
   const running = labNodes.peek().filter(({ state }) => state === 'running');
   // With mining off, leave the hash rate unlimited, so that a block that a chapter requests is found immediately.
   const rate = mining === 'off' ? 0 : Math.max(1, Math.round(triesPerBlock.peek() / mining.seconds / running.length));
-  const settings = { mode: mining === 'off' ? mining : mining.mode, hashRate: rate };
+  // The lease of an earlier page may still limit the payments in a block.
+  const settings = { mode: mining === 'off' ? mining : mining.mode, hashRate: rate, maxPayments: 0 };
   await arrange(running.flatMap((node) => setMining(node, settings)));
 }
 
