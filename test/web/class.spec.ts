@@ -132,7 +132,7 @@ describe('a class with phones', () => {
     // because the phone is offline.
     const id = await phone.evaluate(
       (key) => (JSON.parse(localStorage.getItem(key)!) as { id: string }).id,
-      `minichain guest ${new URL(link).searchParams.get('r')}`,
+      'minichain guest',
     );
     const secondConnection = new AbortController();
     await fetch(`${new URL((await classroom()).url).origin}/work/${id}`, { signal: secondConnection.signal });
@@ -164,5 +164,19 @@ describe('a class with phones', () => {
     const { number } = await guestNamed('Chloé');
     await network.nodes[0].post(`/class/guests/${number}`, { state: 'removed' });
     await phones[2]!.getByText('You are no longer in the room').waitFor();
+  });
+
+  it('recognises at the link a phone that typed the code, and counts it only while it is there', async () => {
+    const { page: projector } = await visit(browsers[0]!, network.nodes[0], { path: '?present' });
+    const phone = await scan(browsers[0]!, new URL(link).origin);
+    await phone.getByLabel('The code on the wall').fill((await classroom()).code.toLowerCase());
+    await join(phone, 'Dora');
+    await projector.getByText('3 phones here').waitFor();
+    await phone.goto(link);
+    await phone.getByRole('button', { name: 'Mine' }).waitFor();
+    await phone.context().close();
+    await projector.getByText('2 phones here').waitFor();
+    expect(await projector.locator('.board .names').innerText()).not.toContain('Dora');
+    await projector.context().close();
   });
 });

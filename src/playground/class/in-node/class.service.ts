@@ -226,7 +226,7 @@ export class ClassService implements Service {
         hashesPerSecond: miner === undefined ? 0 : Math.round(this.desk.speedOf(miner)),
         shares,
         blocks,
-        lastSeenSeconds: stream === undefined ? Math.round((nowMs - seenMs) / 1000) : 0,
+        lastSeenSeconds: stream === undefined ? Math.max(1, Math.round((nowMs - seenMs) / 1000)) : 0,
       })),
       messages: this.#messages.map((message) => ({
         ...message,

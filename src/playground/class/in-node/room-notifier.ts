@@ -80,7 +80,8 @@ export class RoomNotifier {
 
   #room(): object {
     const { guests, board } = this.deps;
-    return { guests: guests.present.length, blocks: board.latest.map((block) => this.#shown(block)) };
+    const connected = guests.present.filter(({ stream }) => stream !== undefined);
+    return { guests: connected.length, blocks: board.latest.map((block) => this.#shown(block)) };
   }
 
   /**

@@ -9,7 +9,7 @@ import { NodeBadge, NodeName } from '../../../page/ui/node-badge.jsx';
 import { AddressGone } from './address-gone.jsx';
 import { HiddenCode } from './hidden-code.jsx';
 import { QrCode } from './qr-code.jsx';
-import type { Guest } from './watch-class.js';
+import { isConnected, type Guest } from './watch-class.js';
 
 /** While guests are joining, the QR code replaces the block tree so that it can be scanned from the back row. */
 const isJoining = signal(true);
@@ -26,7 +26,11 @@ export function ClassBoard({ view }: { readonly view: ClassView }): JSX.Element 
       <figure>
         <QrCode link={view.url} />
       </figure>
-      {isJoining.value ? <Joining view={view} guests={guests} /> : <Results view={view} guests={guests} />}
+      {isJoining.value ? (
+        <Joining view={view} guests={guests.filter(isConnected)} />
+      ) : (
+        <Results view={view} guests={guests} />
+      )}
     </section>
   );
 }
@@ -71,7 +75,7 @@ function Results({ view, guests }: PartProps): JSX.Element {
     <>
       <div class="how">
         <p>{rich('class.join', joinDetails(view))}</p>
-        <p class="faint">{t(`class.here.${view.mode}`, { phones: guests.length })}</p>
+        <p class="faint">{t(`class.here.${view.mode}`, { phones: guests.filter(isConnected).length })}</p>
         <button type="button" onClick={() => (isJoining.value = true)}>
           {t('class.show.code')}
         </button>

@@ -8,7 +8,7 @@ import { excerpt } from '../../../page/model/printable.js';
 import { hrefOf } from '../../../page/model/route.js';
 import { NodeBadge } from '../../../page/ui/node-badge.jsx';
 import { Panel } from '../../../page/ui/panel.jsx';
-import { changeClass, classError, type Guest } from './watch-class.js';
+import { changeClass, classError, isConnected, type Guest } from './watch-class.js';
 import { AddressGone } from './address-gone.jsx';
 import { HiddenCode } from './hidden-code.jsx';
 import { QrCode } from './qr-code.jsx';
@@ -18,7 +18,7 @@ const MAX_TEXT = 200;
 /** The teacher's control panel. Phones cannot reach it. */
 export function ClassPanel({ view }: { readonly view: ClassView }): JSX.Element {
   const guests = view.guests.filter(({ state }) => state !== 'removed');
-  const connected = guests.filter(({ lastSeenSeconds }) => lastSeenSeconds === 0).length;
+  const connected = guests.filter(isConnected).length;
   return (
     <Panel
       title={t('class.title')}

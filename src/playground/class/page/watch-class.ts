@@ -10,6 +10,8 @@ import { writeTokens } from '../../../page/model/tokens.js';
 
 export type Guest = ClassView['guests'][number];
 
+export const isConnected = ({ lastSeenSeconds }: Guest): boolean => lastSeenSeconds === 0;
+
 const ownClassroom = signal<ClassView | undefined>(undefined);
 /** The class of students who mine for this node, or undefined if there is none. */
 export const classroom: ReadonlySignal<ClassView | undefined> = ownClassroom;

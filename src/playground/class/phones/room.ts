@@ -52,8 +52,7 @@ export const textsLoaded = loadTexts('first');
 
 /** The room code from the scanned link. */
 export const roomCode = new URLSearchParams(location.search).get('r') ?? '';
-/** The storage key includes the room code, so that a guest identity does not carry over to the next class. */
-const KEY = `minichain guest ${roomCode}`;
+const KEYS = { guest: 'minichain guest', code: 'minichain room' };
 
 const ownMe = signal<Me | undefined>(recallMe());
 export const me: ReadonlySignal<Me | undefined> = ownMe;
@@ -84,16 +83,17 @@ export const notice: ReadonlySignal<string> = ownNotice;
 
 /**
  * Loads the stored identity, so that the phone is still the same guest after reloading the page or scanning the QR code
- * again.
+ * again, even if it has joined by typing the code. A link with another code belongs to another class.
  */
 function recallMe(): Me | undefined {
-  const kept = recall(KEY);
+  if (roomCode !== '' && roomCode.toUpperCase() !== recall(KEYS.code)) return undefined;
+  const kept = recall(KEYS.guest);
   return kept === undefined ? undefined : (JSON.parse(kept) as Me);
 }
 
 function remember(next: Me | undefined): void {
   ownMe.value = next;
-  keep(KEY, next && JSON.stringify(next));
+  keep(KEYS.guest, next && JSON.stringify(next));
 }
 
 let end: ReturnType<typeof setTimeout> | undefined;
@@ -113,7 +113,10 @@ export async function join(code: string, name: string, triesPerSecond: number): 
   const rate = triesPerSecond > 0 ? { rate: Math.round(triesPerSecond) } : {};
   const guest = await post<Me>('join', { code, name, ...rate });
   ownNotice.value = '';
+  keep(KEYS.code, code.toUpperCase());
   remember(guest);
+  // After a wrong code in the link, a reload must find the right one.
+  history.replaceState(null, '', `?r=${encodeURIComponent(code)}`);
   follow();
 }
 
