@@ -18,7 +18,7 @@ export function labelOf({ kind, facts }: Pick<RecordedMessage, 'kind' | 'facts'>
   }
   if (kind === 'newTransactions' && payments === 1 && text !== '') return t('wire.payment', { text });
   if (payments > 0) return contentsText(splitTotal(n, payments));
-  if (kind === 'newTransactions' && n === 1) {
+  if (kind === 'newTransactions' && n === 1 && facts.text !== undefined) {
     const characters = Array.from(text);
     const start = characters.length > MAX_QUOTED_CHARS ? `${characters.slice(0, MAX_QUOTED_CHARS).join('')}…` : text;
     return t('wire.newTransactions.one', { text: start });

@@ -5,6 +5,7 @@ import { t } from '../../../page/model/format.js';
 import { home, homeUrl } from '../../../page/model/network.js';
 import { printable } from '../../../page/model/printable.js';
 import { MAX_ROOMY_NODES } from '../../../page/panels/network-picture.jsx';
+import { areTextsHidden } from '../../../page/tree/card-texts.js';
 import { Panel } from '../../../page/ui/panel.jsx';
 import { labNodes } from '../../lab/page/lab.js';
 import { selection } from '../../lab/page/selection.js';
@@ -13,6 +14,7 @@ import { fold, isFold, type Fold, type Row } from '../fold.js';
 import { Diagram } from './diagram.jsx';
 import { MessageFeed } from './feed.js';
 import { layoutOf } from '../layout.js';
+import { withoutTexts } from '../without-texts.js';
 import { MessageDetails } from './message-details.jsx';
 import { useIsShown } from './use-is-shown.js';
 import './messages.css';
@@ -63,18 +65,23 @@ function Conversation({ about }: { readonly about: string | undefined }): JSX.El
 
   const ends = isLive ? [shownNode.value, shownPeer.value].filter((nodeId) => nodeId !== undefined) : [];
   const endsKey = ends.join();
-  useEffect(() => setChosen(undefined), [endsKey]);
+  const hidesTexts = areTextsHidden();
+  useEffect(() => setChosen(undefined), [endsKey, hidesTexts]);
 
   const byUrl = feed.logs.value;
   const { logs, arrows, rows, columns } = useMemo(() => {
     const all = [...(byUrl?.values() ?? [])];
     const joined = conversationOf(
-      all.map(({ messages }) => messages.filter(({ from, to }) => ends.every((end) => end === from || end === to))),
+      all.map(({ messages }) =>
+        messages
+          .filter(({ from, to }) => ends.every((end) => end === from || end === to))
+          .map((message) => (hidesTexts ? withoutTexts(message) : message)),
+      ),
     );
     const always = ends.length === 0 ? all.map(({ nodeId }) => nodeId) : ends;
     const folded = isLive && !showsAll ? fold(joined) : joined;
     return { logs: all, arrows: joined, rows: folded, columns: participantsOf(joined, always) };
-  }, [byUrl, endsKey]);
+  }, [byUrl, endsKey, hidesTexts]);
   const isOpen = (one: Fold): boolean => one.arrows.some(({ id }) => unfolded.has(id));
   const layout = useMemo(() => layoutOf(arrows, rows, isOpen), [rows, unfolded]);
   const toggle = (toggled: Fold): void => {
