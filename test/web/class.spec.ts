@@ -107,7 +107,10 @@ describe('a class with phones', () => {
       const { page, requests } = await visit(browsers[0]!, one, { path: `${mode}#/block/${height}` });
       await page.getByRole('button', { name: 'Show blocks as cards', pressed: false }).click();
       await page.locator('.box:has([aria-selected=true]) .line', { hasText: line }).waitFor();
-      await page.locator('.entry-text', { hasText: 'not for the wall' }).waitFor();
+      await page
+        .locator('.entry-text', { hasText: mode === '' ? 'not for the wall' : 'text hidden' })
+        .first()
+        .waitFor();
       expect(requests.some((url) => url.endsWith('?limit=2'))).toBe(mode === '');
       await page.context().close();
     }

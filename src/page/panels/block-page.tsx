@@ -9,10 +9,10 @@ import { lookUpBlock, type BlockOnNode } from '../model/block-lookup.js';
 import { t } from '../model/format.js';
 import { finalBlock, home, homeUrl } from '../model/network.js';
 import { getBytes } from '../model/rest.js';
-import { recordText } from '../model/record-text.js';
 import { hrefOf } from '../model/route.js';
 import { PaymentLabel } from '../coins/payment-label.jsx';
 import { RewardPicture } from '../coins/payment-lazy.js';
+import { listedText } from '../tree/card-texts.js';
 import { NodeName } from '../ui/node-badge.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
@@ -115,7 +115,7 @@ function Content({ entry }: { readonly entry: TransactionView }): JSX.Element {
         <PaymentLabel payment={entry} />
       </span>
     );
-  return privateEntryOf(entry) ? <PrivateLabel /> : <EntryText text={recordText(entry.data ?? '')} />;
+  return privateEntryOf(entry) ? <PrivateLabel /> : <EntryText text={listedText(entry)} />;
 }
 
 function StatusTags({ view: { confirmations, index, final } }: { readonly view: StoredBlock }): JSX.Element {

@@ -4,9 +4,9 @@ import { count, t } from '../model/format.js';
 import { home, homeUrl, summary } from '../model/network.js';
 import { nodeRules } from '../model/own-rules.js';
 import { excerpt } from '../model/printable.js';
-import { recordText } from '../model/record-text.js';
 import { hrefOf } from '../model/route.js';
 import { PaymentLabel } from '../coins/payment-label.jsx';
+import { listedText } from '../tree/card-texts.js';
 import { Panel } from '../ui/panel.jsx';
 import { Author } from '../ui/author.jsx';
 import { BacklogNote } from '../ui/backlog-note.jsx';
@@ -47,7 +47,7 @@ export function MempoolPanel(): JSX.Element {
                   ) : privateEntryOf(entry) ? (
                     <em>{t('entry.private')}</em>
                   ) : (
-                    <bdi>{excerpt(recordText(entry.data ?? ''), MAX_TEXT_CHARS)}</bdi>
+                    <bdi>{excerpt(listedText(entry), MAX_TEXT_CHARS)}</bdi>
                   )}
                 </a>
                 <Author entry={entry} />

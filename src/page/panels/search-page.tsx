@@ -13,11 +13,11 @@ import { loadNetwork } from '../model/network-params.js';
 import { home, homeUrl, isCut, nodes, type NodeState } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import { request, MinichainError } from '../model/rest.js';
-import { recordText } from '../model/record-text.js';
 import { hrefOf, type Route } from '../model/route.js';
 import { findTransaction } from '../model/transaction-lookup.js';
 import { showsLog } from '../model/view.js';
 import { loadPaymentLines, PaymentLabel } from '../coins/payment-label.jsx';
+import { listedText } from '../tree/card-texts.js';
 import { lazy } from '../ui/lazy.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
@@ -151,7 +151,7 @@ function aboutEntry(entry: TransactionView): ComponentChildren {
   if (entry.kind === 'payment') return <PaymentLabel payment={entry} />;
   const author = privateEntryOf(entry)?.author;
   if (author !== undefined) return `${t('entry.private')}, ${t('entry.author', { author })}`;
-  return excerpt(recordText(entry.data ?? t('search.coinbase')), MAX_TEXT_CHARS);
+  return excerpt(typeof entry.data === 'string' ? listedText(entry) : t('search.coinbase'), MAX_TEXT_CHARS);
 }
 
 export async function findBlock(id: string): Promise<Hit[]> {

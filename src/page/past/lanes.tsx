@@ -6,9 +6,8 @@ import { contentsText } from '../../common/contents-text.js';
 import { count, t } from '../model/format.js';
 import { blocks as knownBlocks } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
-import { recordText } from '../model/record-text.js';
 import { PaymentLabel } from '../coins/payment-label.jsx';
-import { hasCoins } from '../tree/card-texts.js';
+import { hasCoins, listedText } from '../tree/card-texts.js';
 import { HashChip } from '../ui/hash-chip.jsx';
 import { NodeBadge } from '../ui/node-badge.jsx';
 import type { Branch } from './branch.js';
@@ -183,8 +182,7 @@ function Fields({ previousHash, hash, children }: FieldsProps): JSX.Element {
 function textOf({ transactions }: Block): ComponentChildren {
   const [first, ...others] = transactions.filter((transaction) => transaction.kind !== 'coinbase');
   if (first === undefined) return t(hasCoins.value ? 'search.coinbase' : 'tree.noEntry');
-  const text =
-    first.kind === 'payment' ? <PaymentLabel payment={first} /> : excerpt(recordText(first.data), TEXT_CHARS);
+  const text = first.kind === 'payment' ? <PaymentLabel payment={first} /> : excerpt(listedText(first), TEXT_CHARS);
   return [text, others.length > 0 && ` +${count(others.length)}`];
 }
 
