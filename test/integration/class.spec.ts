@@ -52,6 +52,15 @@ it('the nodes leave mining to a phone, and all accept its block', async () => {
   phone.disconnect();
 });
 
+it('the cluster refuses a change of chain, and keeps the guests', async () => {
+  const refused = await cluster.post(2, '/lab/new-chain');
+  expect([refused.status, await refused.json()]).toMatchObject([409, { code: 'class-running' }]);
+  const { chains } = await cluster.lab(2);
+  expect(chains).toMatchObject([{ isCurrent: true, isStarting: false }]);
+  expect((await cluster.post(2, `/lab/chains/${chains![0]!.name}`)).status).toBe(200);
+  expect((await cluster.get<ClassView>(1, '/class')).guests).toMatchObject([{ name: 'Ada' }]);
+});
+
 it('the other nodes resume mining when the first is killed, and it returns with the same class link', async () => {
   const { url } = await cluster.get<ClassView>(1, '/class');
   const { blocks } = await cluster.get<{ blocks: { miner: string }[] }>(1, '/chain');
