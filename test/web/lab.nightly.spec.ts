@@ -37,19 +37,19 @@ describe('the lab of a cluster', () => {
   afterEach(() => visited.page.context().close());
   afterAll(() => cluster.stop());
 
-  it('ends the partition and the mining on both sides when the page closes, even for a node that was down', async () => {
+  it('keeps a fork after a reload, for longer than a lease would last', async () => {
     const { page } = visited;
-    await cluster.post(2, '/lab/mining', { mode: 'off' });
     await button(page, FORK).click();
     for (const n of ALL) await waitFor(`node-${n} mines`, async () => (await cluster.lab(n)).mining.mode === 'always');
-    await cluster.post(2, '/lab/nodes/node-1/kill');
-    await page.close();
-    const modeOf = async (n: number) => (await cluster.lab(n)).groups === null && (await cluster.lab(n)).mining.mode;
-    await waitFor('node-3 mines as configured', async () => (await modeOf(3)) === 'entries', 40_000);
-    await waitFor('node-2 returns to the mode that was set before', async () => (await modeOf(2)) === 'off', 40_000);
-    await cluster.post(2, '/lab/nodes/node-1/start');
-    await cluster.connected(2, 2);
-    expect(await modeOf(1)).toBe('entries');
+    await page.reload();
+    const isOld = async (): Promise<boolean> => ((await cluster.lab(3)).groupsEndInSeconds ?? 0) < 600 - 30;
+    await waitFor('the fork is 30 seconds old', isOld, 60_000);
+    for (const n of ALL)
+      expect(await cluster.lab(n)).toMatchObject({
+        groups: [['node-1'], ['node-2', 'node-3']],
+        mining: { mode: 'always' },
+      });
+    await cluster.post(1, '/lab/reset');
   });
 
   it("changes a node's hash rate without changing its mode", async () => {

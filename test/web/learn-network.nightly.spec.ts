@@ -114,6 +114,21 @@ describe('the chapters that use the lab', () => {
   });
 });
 
+it('a node that a lesson has killed returns after the tab is closed', async () => {
+  const directory = removableDirectory();
+  onTestFinished(() => directory.remove());
+  const cluster = await ClusterProcess.start(directory.path, { mayGrow: true });
+  onTestFinished(async () => void (await cluster.stop()));
+  const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=20' });
+  const kill = page.locator('.learn .task').getByRole('button', { name: 'Kill node-1' });
+  await page.locator('.learn .task').getByRole('button', { name: /star/ }).click({ timeout: 60_000 });
+  await page.locator('input[name=guess]').first().check();
+  await kill.click();
+  await waitFor('node-1 has ended', async () => (await cluster.lab(2)).cluster?.nodes[0]?.state === 'ended');
+  await page.context().close();
+  await waitFor('node-1 responds again', () => cluster.lab(1), EXPIRY_MS);
+});
+
 it('under Compose, a chapter says how to start a node that has never responded', async () => {
   const directory = removableDirectory();
   onTestFinished(() => directory.remove());

@@ -22,9 +22,16 @@ afterAll(() => Promise.all([browser.close(), cluster.stop()]));
 
 it('the chapter about fees mines by fee per byte, and lifts its limit when the reader goes on', async () => {
   const { page, faults } = await open(13, { viewport: PHONE });
-  await page.getByLabel('those with the highest fee').check();
-  await page.getByRole('button', { name: 'Let the others pay' }).click();
   const slider = page.getByRole('slider', { name: 'Your fee' });
+  const letOthersPay = async (): Promise<void> => {
+    await page.getByLabel('those with the highest fee').check();
+    await page.getByRole('button', { name: 'Let the others pay' }).click();
+    await slider.waitFor();
+  };
+  await letOthersPay();
+  // The limit of the first visit outlasts the reload, and must not hold back the funds of the second.
+  await page.reload();
+  await letOthersPay();
   const expectPlace = async (fee: string, place: number): Promise<void> => {
     await expect.poll(() => slider.getAttribute('aria-valuetext')).toBe(`${fee} (place ${place})`);
     const rows = await page.locator('.fee-queue tr:has(td)').allInnerTexts();
