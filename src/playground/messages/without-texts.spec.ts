@@ -9,10 +9,13 @@ import { withoutTexts } from './without-texts.js';
 
 it.each(['newTransactions', 'transactions'] as const)("removes an entry's text from %s", (kind) => {
   const value = { transactions: [{ raw: entry('not for the wall').bytes }] } as BodyOf<'transactions'>;
-  const facts = factsOf({ $case: kind, value } as Parameters<typeof factsOf>[0], {
-    heightOf: () => undefined,
-    walletNameOf: String,
-  });
+  const facts = factsOf(
+    { $case: kind, value },
+    {
+      heightOf: () => undefined,
+      walletNameOf: String,
+    },
+  );
   const message = { kind, facts, fields: fieldsOf(value) } as RecordedMessage;
   expect(JSON.stringify(message)).toContain('wall');
   expect(JSON.stringify(withoutTexts(message))).not.toContain('wall');
