@@ -1,4 +1,5 @@
 import type { FastifyAdapter } from '@nestjs/platform-fastify';
+import { GENESIS_HEADER } from '../../../common/genesis-header.js';
 import { isLoopback, withoutBrackets } from '../../base/config/address.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { LAST_EVENT_HEADER } from './last-event.js';
@@ -30,8 +31,15 @@ export function shareWithOrigins(adapter: FastifyAdapter, origins: readonly stri
   adapter.enableCors({
     origin: origins.includes('*') ? '*' : [...origins],
     methods: ['GET', 'HEAD', 'POST', 'DELETE'],
-    allowedHeaders: ['Content-Type', 'Content-Encoding', 'Authorization', 'Idempotency-Key', 'Last-Event-ID'],
-    exposedHeaders: ['Retry-After', LAST_EVENT_HEADER],
+    allowedHeaders: [
+      'Content-Type',
+      'Content-Encoding',
+      'Authorization',
+      'Idempotency-Key',
+      'Last-Event-ID',
+      GENESIS_HEADER,
+    ],
+    exposedHeaders: ['Retry-After', LAST_EVENT_HEADER, GENESIS_HEADER],
     maxAge: 600,
     // Otherwise an OPTIONS that is not a preflight is answered with a 400 in plain text.
     strictPreflight: false,

@@ -1,11 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { FastifyInstance } from 'fastify';
+import type { ConsensusParams } from '../../../consensus/params.js';
 import type { Clock } from '../../base/common/clock.js';
 import { LogLimiter } from '../../base/common/log-limiter.js';
 import type { Logger } from '../../base/common/logger.js';
 import { operationOf } from '../../base/common/operation.js';
-import { CLOCK, LOGGER, NODE_CONFIG } from '../../base/common/injection-keys.js';
+import { CLOCK, CONSENSUS_PARAMS, LOGGER, NODE_CONFIG } from '../../base/common/injection-keys.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { needsToken } from '../../base/config/token-file.js';
 import { EventFeed } from '../events/event-feed.js';
@@ -21,6 +22,7 @@ import { showLastEvent } from './last-event.js';
 import { logBrokenAnswers } from './long-answers.js';
 import { serveOpenApi } from './openapi.js';
 import { labOrigins, shareWithOrigins } from './origins.js';
+import { refuseOtherChains } from './other-chain.js';
 import { servePage } from './page.js';
 import { refuseUnknownParameters } from './validation.js';
 import { boundWork, isBoundedRead } from './work-limiter.js';
@@ -42,6 +44,7 @@ export class RestServer {
     @Inject(HTTP_SERVER) private readonly http: HttpServer,
     @Inject(CLOCK) clock: Clock,
     @Inject(LOGGER) logger: Logger,
+    @Inject(CONSENSUS_PARAMS) params: ConsensusParams,
     tokens: Tokens,
     quotas: QuotasService,
     feed: EventFeed,
@@ -51,6 +54,7 @@ export class RestServer {
     const instance = http.adapter.getInstance();
     // Fastify runs hooks in the order in which they are added.
     this.#addGuards(clock, tokens);
+    refuseOtherChains(instance, params.genesis.hash);
     logBrokenAnswers(instance, new LogLimiter(this.#log, clock));
     shareWithOrigins(http.adapter, [...config.http.corsOrigins, ...labOrigins(config)]);
     if (needsToken(config.http)) chargeOtherWrites(instance, quotas);
