@@ -6,6 +6,7 @@ import { Http, type Fetch } from '../../../client/http.js';
 import { ABSENT_MS, whyAbsent } from '../../../client/lab-absence.js';
 import { MinichainError } from '../../../client/minichain-error.js';
 import { nodeFetch } from '../../../client/node-fetch.js';
+import { GENESIS_HEADER } from '../../../common/genesis-header.js';
 import { isTrusted } from '../../../node/api/http/guards.js';
 import type { Clock } from '../../../node/base/common/clock.js';
 import { HttpProblem } from '../../../node/base/common/http-problem.js';
@@ -43,7 +44,7 @@ export function isForwarded({ headers }: Caller): boolean {
  */
 export function headersFor({ headers }: Caller): Record<string, string> {
   const names = isTrusted(headers, []) ? ['authorization'] : ['authorization', 'origin', 'sec-fetch-site'];
-  return { [FORWARDED]: '1', ...pickHeaders(headers, names) };
+  return { [FORWARDED]: '1', ...pickHeaders(headers, [...names, GENESIS_HEADER]) };
 }
 
 export function pickHeaders(headers: Caller['headers'], names: readonly string[]): Record<string, string> {

@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { startRestApp, type Answer, type RestApp } from '../../../../test/support/rest-app.js';
 import { waitFor } from '../../../../test/support/wait.js';
 import { systemClock } from '../../../node/base/common/clock.js';
@@ -77,6 +77,16 @@ it('the lab is off by default: its routes return 404 and are missing from the AP
   expect((await plain.get('/label')).json).not.toHaveProperty('labOff');
   expect(plain.routes.filter((route) => route.includes('/lab'))).toEqual([]);
   await plain.close();
+});
+
+it('refuses a write for the chain that the cluster is leaving, but not for the one that it is starting', async () => {
+  onTestFinished(() => void (cluster.chains = CHAINS));
+  const { genesis, network } = (await rest.get('/status')).json as { genesis: string; network: string };
+  const post = (): Promise<Answer> => rest.post('/blocks', { data: 'late' }, { 'minichain-genesis': genesis });
+  cluster.chains = [{ ...CHAINS[0]!, name: 'lab-2', isStarting: true }];
+  expect((await post()).json).toMatchObject({ status: 409, code: 'chain-changing' });
+  cluster.chains = [{ ...CHAINS[0]!, name: network, isStarting: true }];
+  expect((await post()).status).toBe(202);
 });
 
 describe('the lab of a node', () => {

@@ -54,6 +54,33 @@ afterAll(async () => {
   directory.remove();
 });
 
+describe('a write that names a chain', () => {
+  const OTHER = { 'Minichain-Genesis': 'f'.repeat(64) };
+
+  it.each([
+    ['/blocks', { data: 'lost' }],
+    ['/mine', {}],
+    ['/lab/heal', {}],
+    ['/lab/via/node-3/mine', {}],
+  ])('is refused at %s if the node runs another one', async (path, body) => {
+    const { genesis, height } = await one.get<{ genesis: string; height: number }>('/status');
+    expect(await post(one.url + path, body, OTHER)).toMatchObject({
+      status: 412,
+      body: { code: 'other-chain', genesis },
+    });
+    expect(await one.get('/status')).toMatchObject({ height });
+  });
+
+  it('is accepted for the chain that GET /status names, also from the page of another node', async () => {
+    const status = await fetch(`${one.url}/lab/via/node-3/status`, { headers: OTHER });
+    const named = { 'Minichain-Genesis': status.headers.get('minichain-genesis')! };
+    expect(await post(`${one.url}/lab/via/node-3/lab/heal`, {}, named)).toMatchObject({ status: 200 });
+    const headers = { origin: two.url, 'access-control-request-method': 'POST' };
+    const preflight = await fetch(`${one.url}/mine`, { method: 'OPTIONS', headers });
+    expect(preflight.headers.get('access-control-allow-headers')).toContain('minichain-genesis');
+  });
+});
+
 describe('a request for another node', () => {
   it('returns the response of that node, also if it is a refusal', async () => {
     expect(await ask(`${one.url}/lab/via/node-3/status`)).toMatchObject({ status: 200, body: { nodeId: 'node-3' } });
