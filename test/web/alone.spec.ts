@@ -29,9 +29,15 @@ it('calls the network split while a node has no link, and warns in both forms', 
   await page.locator('.pay-form').getByText(WARNING).waitFor();
   await page.locator('.box.block.side').waitFor();
   await button(page, 'Post an entry').click();
+  let posts = 0;
+  page.on('request', (request) => (posts += Number(request.method() === 'POST' && request.url().endsWith('/blocks'))));
   await button(page, 'Post to node-1').click();
   await page.locator('.composer').getByText(WARNING).waitFor();
+  // The second click of a double click, after the node has responded to the first.
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
 
   await one.post('/lab/heal', {});
   await page.getByText(WARNING).waitFor({ state: 'detached' });
+  expect(posts).toBe(1);
 });

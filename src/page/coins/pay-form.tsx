@@ -4,10 +4,11 @@ import type { JSX } from 'preact';
 import { DEFAULT_FEE_CENTS } from '../../client/payments.js';
 import { amountText } from '../model/amount.js';
 import { t } from '../model/format.js';
+import { isChainChanging } from '../model/meant-chain.js';
 import { excerpt } from '../model/printable.js';
 import { hrefOf } from '../model/route.js';
 import { useAloneNote } from '../ui/alone-note.jsx';
-import { chosenNode, NodeChoice } from '../ui/composer.jsx';
+import { ChainChangeNote, chosenNode, NodeChoice } from '../ui/composer.jsx';
 import { leadNewsWith } from '../ui/news-line.jsx';
 import { DropsNews } from './drops-news.jsx';
 import { practiceNames } from './names.js';
@@ -44,7 +45,7 @@ export function PayForm(): JSX.Element {
 function Form(): JSX.Element {
   const form = useRef<HTMLFormElement>(null);
   const node = chosenNode.value;
-  const isLive = node?.link === 'live';
+  const isLive = node?.link === 'live' && !isChainChanging.value;
   const [aloneNote, setAcceptedBy] = useAloneNote();
   const isAccepted = outcome.value?.kind === 'paid' || outcome.value?.kind === 'mined';
 
@@ -87,7 +88,7 @@ function Form(): JSX.Element {
         </button>
       </div>
       <Result />
-      {isAccepted && aloneNote}
+      {isChainChanging.value ? <ChainChangeNote /> : isAccepted && aloneNote}
       <p class="faint">{t('money.pay.practice')}</p>
     </form>
   );

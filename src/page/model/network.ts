@@ -261,6 +261,7 @@ function applySnapshot(url: string, { status, peers, mempool, forks }: Snapshot)
     if (isOtherChain) {
       blocks.clear();
       forgetEntry();
+      announce('');
     } else if (isUnlisted) forgetBlocksOf(url);
     if (isOtherChain || (isUnlisted && isHome)) ownChainChanges.value += 1;
     if (isHome || isOnChain(status)) blocks.addForks(forks, status.nodeId);

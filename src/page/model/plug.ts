@@ -18,6 +18,8 @@ interface Plug {
   readonly absentNodes: ReadonlySignal<readonly { readonly nodeId: string; readonly isDown: boolean }[]>;
   /** Whether the page is moving the nodes to another chain. */
   readonly isSwitching: ReadonlySignal<boolean>;
+  /** Whether the cluster says that it is moving the nodes to another chain. */
+  readonly isChainStarting: ReadonlySignal<boolean>;
   /** The blocks that each node says it has refused, by URL and oldest first. */
   readonly verdicts: ReadonlySignal<ReadonlyMap<string, readonly Verdict[]>>;
   /** Called when a node's verdicts may have changed. */

@@ -4,7 +4,10 @@ import { whileResponding } from '../../client/lab-absence.js';
 import { isTokenRefusal, MinichainError } from '../../client/minichain-error.js';
 import { requestOf, type AnswerOf, type InputOf, type Route } from '../../client/routes.js';
 import { shellWord } from '../../common/shell-quote.js';
+import { locale } from '../../common/texts.js';
+import { noteWrite } from './double-click.js';
 import { t } from './format.js';
+import { fetchFor, meantGenesis } from './meant-chain.js';
 import { canReload } from './reload.js';
 import { readTokens, writeTokens } from './tokens.js';
 
@@ -28,19 +31,57 @@ export function isLoginRequest(error: unknown): boolean {
   return error.code === 'not-a-node' || LOGIN_STATUSES.some((status) => error.code === `http-${status}`);
 }
 
+/** The page's own code throws a plain Error with a translated message. These come from the browser, or from a bug. */
+const EXCEPTIONS = [TypeError, RangeError, ReferenceError, SyntaxError, DOMException];
+
+/** The names of the texts for error codes whose English detail tells a reader nothing more. */
+const REASONS: ReadonlyMap<string, string> = new Map([
+  ['unreachable', 'ui.silent'],
+  ['node-unreachable', 'ui.silent'],
+  ['timeout', 'ui.silent'],
+  ['other-chain', 'ui.error.otherChain'],
+  ['chain-changing', 'ui.error.changing'],
+  ['class-running', 'lab.classRunning'],
+  ['bad-txn-data-empty', 'ui.error.empty'],
+  ['block-not-found', 'ui.error.noBlock'],
+  ['transaction-not-found', 'ui.error.noEntry'],
+]);
+
+/** The names of the texts for codes with several causes. */
+const SUMMARIES: ReadonlyMap<string, string> = new Map([
+  ['bad-txn-data-length', 'ui.error.tooLong'],
+  ['cannot-add', 'ui.error.cannotAdd'],
+  ['not-running', 'ui.error.notRunning'],
+]);
+
+class UnansweredWrite extends MinichainError {
+  constructor(cause: MinichainError) {
+    super({ code: 'timeout', detail: cause.detail, cause });
+  }
+}
+
+/** Describes any error in the reader's language. */
 export function reasonOf(error: unknown): string {
   if (isLoginRequest(error)) return t('ui.trouble.login');
-  if (error instanceof MinichainError) {
-    // The node's advice is a command.
-    if (!ARE_NODES_REACHABLE && error.code === 'no-output') return t('tab.noOutput');
-    if (error.code === 'class-running') return t('lab.classRunning');
-    if (error.code === 'own-rule') return t('limit.cannotMine', { n: Number(error.problem['missing']) });
-    const { height } = error.problem;
-    const isCorrupt = error.code === 'block-damaged' && typeof height === 'number';
-    return isCorrupt ? t('ui.corruptBlock', { height }) : error.detail;
-  }
-  const { message } = error as Error;
-  return MISSING_PART.test(message) ? t(canReload.value ? 'ui.missingPart' : 'ui.missingPart.down') : message;
+  if (error instanceof MinichainError) return reasonOfFailure(error);
+  if (!(error instanceof Error)) return t('ui.error.unexpected');
+  if (MISSING_PART.test(error.message)) return t(canReload.value ? 'ui.missingPart' : 'ui.missingPart.down');
+  return EXCEPTIONS.some((kind) => error instanceof kind) ? t('ui.error.unexpected') : error.message;
+}
+
+function reasonOfFailure(error: MinichainError): string {
+  const { code, detail, problem } = error;
+  if (error instanceof UnansweredWrite) return `${t('ui.silent')} ${t('ui.mayHaveArrived')}`;
+  // The node's advice is a command.
+  if (!ARE_NODES_REACHABLE && code === 'no-output') return t('tab.noOutput');
+  if (code === 'own-rule') return t('limit.cannotMine', { n: Number(problem['missing']) });
+  const { height } = problem;
+  if (code === 'block-damaged' && typeof height === 'number') return t('ui.corruptBlock', { height });
+  const reason = REASONS.get(code);
+  if (reason !== undefined) return t(reason);
+  const summary = t(SUMMARIES.get(code) ?? (error.isTransient ? 'ui.error.busy' : 'ui.error.failed'));
+  // Nodes explain themselves only in English. Other readers get the code, which they can look up.
+  return locale().startsWith('en') ? `${summary} ${t('ui.error.reason', { detail })}` : `${summary} (${code})`;
 }
 
 export function retryNoticeOf(error: MinichainError): string {
@@ -55,7 +96,7 @@ export async function read<T>(node: string, attempt: (http: Http) => Promise<T>)
   for (;;) {
     const token = readTokens.of(node);
     try {
-      return await attempt(new Http(node, { token }));
+      return await attempt(new Http(node, { token, fetch: fetchFor(node) }));
     } catch (error) {
       // The status is not enough, because a proxy with its own login responds with 401 too.
       const wantsToken = error instanceof MinichainError && error.code === 'unauthorized';
@@ -90,7 +131,8 @@ interface SendOptions {
 /**
  * Writes to a node, and asks the user for a missing or stronger token. Neither that dialog nor the request has a time
  * limit, because mining can take any time. Instead, the node must keep responding to health checks.
- * @throws MinichainError, with the code `timeout` if the node has stopped responding.
+ * @throws MinichainError, with the code `timeout` if the node has stopped responding, or `other-chain` if it does not
+ * run the chain that the write is meant for.
  */
 export async function send<R extends Route>(
   node: string,
@@ -99,9 +141,12 @@ export async function send<R extends Route>(
   { isBackground = false, absentMs = ARE_NODES_REACHABLE ? SILENCE_MS : STALL_MS }: SendOptions = {},
 ): Promise<AnswerOf<R>> {
   const { method, path, body } = requestOf(route, input);
+  // The chain may change while the token dialog is open.
+  const fetch = fetchFor(node, meantGenesis());
+  if (!isBackground) noteWrite();
   for (;;) {
     const token = writeTokens.of(node) ?? readTokens.of(node);
-    const http = new Http(node, { token });
+    const http = new Http(node, { token, fetch });
     if (isBackground) return (await http.json<AnswerOf<R>>(method, path, body)).body;
     try {
       const answer = await whileResponding(
@@ -111,10 +156,7 @@ export async function send<R extends Route>(
       return answer.body;
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
-      if (error.code === 'timeout') {
-        const detail = `${t('ui.silent')} ${t('ui.mayHaveArrived')}`;
-        throw new MinichainError({ code: 'timeout', detail, cause: error });
-      }
+      if (error.code === 'timeout') throw new UnansweredWrite(error);
       if (!isTokenRefusal(error) || isLoginRequest(error)) throw error;
       const scope = error.status === 403 ? String(error.problem['scope']) : undefined;
       if ((await writeTokens.afterRefusal(node, { token, scope })) === undefined) throw error;

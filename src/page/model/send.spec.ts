@@ -3,9 +3,12 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { Status } from '../../client/answers.js';
 import { addTexts } from '../../common/texts.js';
 import { readLanguage } from '../language/language-folder.js';
-import { reasonOf, send } from './rest.js';
+import { pinChain, unpinChain } from './meant-chain.js';
+import { change, setServingUrl } from './node-states.js';
+import { MinichainError, reasonOf, request, send } from './rest.js';
 import { tokenQuestion } from './tokens.js';
 
 addTexts(readLanguage('en'));
@@ -23,6 +26,53 @@ async function serve(handle: (request: IncomingMessage, response: ServerResponse
 function refuse(response: ServerResponse): void {
   response.writeHead(401).end('{"code":"unauthorized"}');
 }
+
+describe('the chain that a write names', () => {
+  async function serveEcho(headers: Record<string, string>): Promise<{ url: string; show: (genesis: string) => void }> {
+    const url = await serve((incoming, response) =>
+      response.writeHead(200, headers).end(JSON.stringify({ named: incoming.headers['minichain-genesis'] })),
+    );
+    setServingUrl(url);
+    onTestFinished(() => setServingUrl(''));
+    await request(url, 'GET /status', {});
+    return { url, show: (genesis) => change(url, { status: { genesis } as Status }) };
+  }
+
+  it('is the one that the page shows, unless another is pinned', async () => {
+    const { url, show } = await serveEcho({ 'minichain-genesis': 'first' });
+    show('first');
+    pinChain();
+    show('second');
+    expect(await send(url, 'POST /mine', ONE_BLOCK)).toEqual({ named: 'first' });
+    unpinChain();
+    expect(await send(url, 'POST /mine', ONE_BLOCK)).toEqual({ named: 'second' });
+  });
+
+  it('is left out for a node that does not know the header', async () => {
+    const { url, show } = await serveEcho({});
+    show('first');
+    expect(await send(url, 'POST /mine', ONE_BLOCK)).toEqual({});
+  });
+});
+
+it.each([
+  [
+    new TypeError("Cannot destructure property 'url'"),
+    'Auf dieser Seite ist etwas schiefgegangen. Versuche es noch einmal.',
+  ],
+  [
+    new MinichainError({ code: 'bad-txn-data-empty', detail: 'data is empty' }),
+    'Der Eintrag ist leer. Schreibe zuerst einen Text.',
+  ],
+  [
+    new MinichainError({ code: 'no-receivers', detail: 'no peer', status: 409 }),
+    'Das hat nicht geklappt. (no-receivers)',
+  ],
+])('tells a German reader about %s in German', (error, reason) => {
+  addTexts(readLanguage('de'));
+  onTestFinished(() => addTexts(readLanguage('en')));
+  expect(reasonOf(error)).toBe(reason);
+});
 
 describe('a write', () => {
   it("fills in the route, below the node's own path", async () => {

@@ -6,6 +6,7 @@ import { ARE_NODES_REACHABLE } from '../model/capabilities.js';
 import { showsDetails } from '../model/details.js';
 import { followEntry } from '../model/follow.js';
 import { t } from '../model/format.js';
+import { isChainChanging, shownGenesis } from '../model/meant-chain.js';
 import { home, homeUrl, nodes } from '../model/network.js';
 import { curlLine, reasonOf, send } from '../model/rest.js';
 import { useAloneNote } from './alone-note.jsx';
@@ -40,6 +41,10 @@ export function Composer({ hasTitle }: { readonly hasTitle: boolean }): JSX.Elem
     // Focus the button so that a first-time visitor only has to press Enter.
     if (isEmptyChain && document.activeElement === document.body) button.current?.focus({ preventScroll: true });
   }, [isEmptyChain]);
+  useEffect(() => {
+    setError('');
+    setAcceptedBy(undefined);
+  }, [shownGenesis.value]);
 
   const post = async (): Promise<void> => {
     postingTo.add(url);
@@ -71,13 +76,18 @@ export function Composer({ hasTitle }: { readonly hasTitle: boolean }): JSX.Elem
           autoComplete="off"
         />
         <span class="post">
-          <button type="submit" class="primary" ref={button} disabled={link !== 'live' || text === ''}>
+          <button
+            type="submit"
+            class="primary"
+            ref={button}
+            disabled={link !== 'live' || text === '' || isChainChanging.value}
+          >
             {t(nodeId === '' ? 'post.here' : 'post.to', { node: nodeId })}
           </button>
           <NodeChoice />
         </span>
       </div>
-      {aloneNote}
+      {isChainChanging.value ? <ChainChangeNote /> : aloneNote}
       {ARE_NODES_REACHABLE && showsDetails.value && (
         <CurlLine line={curlLine('POST', `${url}/blocks`, { data: text })} />
       )}
@@ -88,6 +98,10 @@ export function Composer({ hasTitle }: { readonly hasTitle: boolean }): JSX.Elem
       )}
     </form>
   );
+}
+
+export function ChainChangeNote(): JSX.Element {
+  return <p class="faint">{t('ui.error.changing')}</p>;
 }
 
 export function NodeChoice(): JSX.Element | null {

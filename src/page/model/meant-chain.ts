@@ -1,0 +1,56 @@
+// Every write of the page names the chain that it is meant for, and a node that runs another chain refuses it.
+import { computed, signal } from '@preact/signals';
+import type { Fetch } from '../../client/http.js';
+import { GENESIS_HEADER } from '../../common/genesis-header.js';
+import { home } from './node-states.js';
+import { plug } from './plug.js';
+
+export const shownGenesis = computed(() => home.value?.status?.genesis);
+
+const pinned = signal<string | undefined>(undefined);
+
+/** Makes all writes name the chain that the page shows now, whatever it shows later. */
+export function pinChain(): void {
+  pinned.value = shownGenesis.peek();
+}
+
+export function unpinChain(): void {
+  pinned.value = undefined;
+}
+
+export const hasLeftPinnedChain = computed(() => pinned.value !== undefined && pinned.value !== shownGenesis.value);
+
+export function meantGenesis(): string | undefined {
+  return pinned.peek() ?? shownGenesis.peek();
+}
+
+const departures = signal(0);
+
+/** Disables the forms during work that leads up to a change of chain. */
+export async function whileLeavingChain(work: Promise<void>): Promise<void> {
+  departures.value += 1;
+  await work.finally(() => (departures.value -= 1));
+}
+
+/** Whether a write would go to a chain that the nodes are leaving, whoever has asked them to. */
+export const isChainChanging = computed(() => {
+  const { isSwitching, isChainStarting } = plug.value;
+  return departures.value > 0 || isSwitching?.value === true || isChainStarting?.value === true;
+});
+
+/** The URLs of nodes that do not know the header. Across origins, a browser would refuse to send them such a write. */
+const olderNodes = new Set<string>();
+
+/** Returns the `fetch` for requests to this node. With `genesis`, its writes name that chain. */
+export function fetchFor(node: string, genesis?: string): Fetch {
+  return async (url, init) => {
+    const isNamed = genesis !== undefined && init.method !== 'GET' && !olderNodes.has(node);
+    const headers = isNamed ? { ...init.headers, [GENESIS_HEADER]: genesis } : init.headers;
+    const response = await fetch(url, { ...init, headers });
+    if (url === `${node}/status` && response.ok) {
+      if (response.headers.has(GENESIS_HEADER)) olderNodes.delete(node);
+      else olderNodes.add(node);
+    }
+    return response;
+  };
+}
