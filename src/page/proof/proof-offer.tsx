@@ -160,11 +160,7 @@ function Refused({
         </>
       );
     default:
-      return (
-        <p class="error" lang="en">
-          {detail}
-        </p>
-      );
+      return <p class="error">{reasonOf(new MinichainError({ code, detail }))}</p>;
   }
 }
 

@@ -1,6 +1,7 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
 import { useState } from 'preact/hooks';
 import type { ComponentChildren, JSX } from 'preact';
+import { isChainChanging } from '../../../page/model/meant-chain.js';
 import type { LabCall } from './calls.js';
 import { run } from './send-calls.js';
 
@@ -36,9 +37,10 @@ export function Action({
   children,
 }: ActionProps): JSX.Element {
   const [isBusy, setBusy] = useState(false);
+  const isBlocked = isBusy || isDisabled || isChainChanging.value;
   const show = (): void => void (shown.value = calls());
   const act = async (): Promise<void> => {
-    if (isBusy || isDisabled) return;
+    if (isBlocked) return;
     setBusy(true);
     await run(done, calls());
     setBusy(false);
@@ -51,7 +53,7 @@ export function Action({
       aria-pressed={isPressed}
       title={name}
       // The attribute `disabled` would take the keyboard focus away.
-      aria-disabled={isBusy || isDisabled}
+      aria-disabled={isBlocked}
       onPointerEnter={show}
       onFocus={show}
       onClick={() => void act()}

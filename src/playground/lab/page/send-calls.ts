@@ -3,6 +3,7 @@ import { ABSENT_MS, whyAbsent } from '../../../client/lab-absence.js';
 import { pause } from '../../../client/retry.js';
 import { announce } from '../../../page/model/announce.js';
 import { t } from '../../../page/model/format.js';
+import { shownGenesis } from '../../../page/model/meant-chain.js';
 import { home, homeUrl } from '../../../page/model/network.js';
 import { MinichainError, reasonOf, send } from '../../../page/model/rest.js';
 import { inputOf, type LabCall } from './calls.js';
@@ -24,6 +25,9 @@ export function clearOutcome(): void {
   failure.value = '';
   instead.value = undefined;
 }
+
+// What went wrong on another chain may concern nodes that have ended with it.
+shownGenesis.subscribe(clearOutcome);
 
 export function showFailure(error: unknown): void {
   failure.value = reasonOf(error);

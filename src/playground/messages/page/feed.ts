@@ -1,6 +1,7 @@
 import { computed, effect, signal, untracked } from '@preact/signals';
 import type { RecordedMessage, RecordedMessages } from '../../../client/answers.js';
 import { MinichainError } from '../../../client/minichain-error.js';
+import { shownGenesis } from '../../../page/model/meant-chain.js';
 import { labChanges, messageChanges, nodes } from '../../../page/model/network.js';
 import { rereader, type Outcome } from '../../../page/model/rereader.js';
 import { request } from '../../../page/model/rest.js';
@@ -40,6 +41,8 @@ export class MessageFeed {
   #isFollowing = false;
   /** The ids of the lab's nodes at the last read. */
   #listed: readonly string[] = [];
+  /** The chain to which `logs` belongs. */
+  #genesis: string | undefined;
 
   constructor(private readonly filter: Filter) {}
 
@@ -61,12 +64,23 @@ export class MessageFeed {
     // A node's snapshot counts as a change just before that node becomes live.
     await Promise.resolve();
     if (!this.#isFollowing) return {};
+    if (this.#genesis !== shownGenesis.peek()) this.#beginChain();
     // A node that is down or has no lab still appears through the records of its peers.
-    const live = nodes.peek().filter(({ nodeId, link }) => link === 'live' && labs.peek().has(nodeId));
+    const live = nodes
+      .peek()
+      .filter(
+        ({ nodeId, link, status }) => link === 'live' && status?.genesis === this.#genesis && labs.peek().has(nodeId),
+      );
     const pages = (await Promise.all(live.map(({ url, nodeId }) => this.#read(url, nodeId)))).flat();
     if (this.#isFollowing) this.#add(pages);
     const messages = pages.reduce((sum, page) => sum + page.messages.length, 0);
     return { pauseMs: Math.min(PAUSE_MS.most, PAUSE_MS.least + messages * PAUSE_MS.perMessage) };
+  }
+
+  #beginChain(): void {
+    this.#genesis = shownGenesis.peek();
+    this.#cursors.clear();
+    this.logs.value = undefined;
   }
 
   async #read(url: string, nodeId: string): Promise<RecordedMessages[]> {
