@@ -146,7 +146,7 @@ function Played({ now }: { readonly now: Lesson }): JSX.Element {
         </button>
       )}
       {mark !== undefined && <Marked key={mark.guess.question} {...mark} />}
-      {at === 0 && phase !== 'over' && phase !== 'other-network' && phase !== 'asking' && <p>{chapter.intro()}</p>}
+      {at === 0 && !['over', 'other-network', 'asking', 'stopped'].includes(phase) && <p>{chapter.intro()}</p>}
       {phase === 'setting-up' && now.error === '' && <p class="faint">{now.advice ?? t('learn.settingUp')}</p>}
       {phase === 'asking' && (
         <LossQuestion losses={now.losses} onAccept={acceptLosses} onDecline={() => learn(undefined)} />
@@ -330,7 +330,7 @@ function Next({ now: { course, number } }: { readonly now: Lesson }): JSX.Elemen
 /** Offers to restart the chapter after an error, or if the network is not in the state that the chapter needs. */
 function Restart({ now: { course, number, chapter, phase, error } }: { readonly now: Lesson }): JSX.Element | null {
   if (phase === 'chain-ahead' && chainAhead.value !== undefined) return null;
-  const trouble = troubleOf(chapter);
+  const trouble = phase === 'stopped' ? undefined : troubleOf(chapter);
   if (trouble === undefined && error === '') return null;
   return (
     <div class="late" role="status">

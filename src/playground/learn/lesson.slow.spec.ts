@@ -6,7 +6,7 @@ import { addTexts } from '../../common/texts.js';
 import { readLanguage } from '../../page/language/language-folder.js';
 import { announcement } from '../../page/model/announce.js';
 import { news, showNews } from '../../page/model/news.js';
-import { change, homeUrl, setServingUrl } from '../../page/model/node-states.js';
+import { change, home, homeUrl, setServingUrl } from '../../page/model/node-states.js';
 import { openReplay, replay } from '../../page/model/replay.js';
 import { goTo, type Route } from '../../page/model/route.js';
 import { isFollowing, pan } from '../../page/tree/camera.js';
@@ -71,6 +71,14 @@ async function open(...steps: Step[]): Promise<void> {
   begin(courseOf(chapterOf(steps)), 1);
   await reach('ready');
 }
+
+it('a chapter stops when the nodes run another chain', async () => {
+  begin(courseOf(chapterOf([step()], { mining: 'off', isLabOptional: true })), 1);
+  await reach('ready');
+  change(homeUrl(), { status: { ...home.value!.status!, genesis: 'f'.repeat(64) } });
+  expect(lesson.value).toMatchObject({ phase: 'stopped', play: { steps: [] } });
+  expect(lesson.value?.error).toContain('another chain');
+});
 
 describe('a step', () => {
   it('leads to the next one, and the last one to the explanation', async () => {

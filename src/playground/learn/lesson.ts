@@ -4,6 +4,7 @@ import { addressProblem, currentChain, lab, readLab } from '../lab/page/lab.js';
 import { hasLookedForNodes } from '../lab/page/reach-nodes.js';
 import { announce } from '../../page/model/announce.js';
 import { t } from '../../page/model/format.js';
+import { hasLeftPinnedChain, pinChain, unpinChain, whileLeavingChain } from '../../page/model/meant-chain.js';
 import { chainAhead, finalBlock, home, homeUrl, homeRestarts, nodes } from '../../page/model/network.js';
 import { dropOldNews } from '../../page/model/reorgs.js';
 import { closeReplay, replay } from '../../page/model/replay.js';
@@ -45,6 +46,7 @@ export interface Lesson {
     | 'ready'
     | 'acting'
     | 'waiting'
+    | 'stopped'
     | 'over';
   readonly isLate: boolean;
   readonly error: string;
@@ -61,6 +63,8 @@ const NOTHING: Play = { steps: [], explain: () => [] };
 const ownLesson = signal<Lesson | undefined>(undefined);
 export const lesson: ReadonlySignal<Lesson | undefined> = ownLesson;
 let running = new AbortController();
+/** The run of a chapter whose chain the page's writes name. */
+let pinnedBy: AbortSignal | undefined;
 
 /**
  * Whether the open lesson may change the network. It is `granted` once the reader has agreed, or had nothing to lose,
@@ -107,10 +111,12 @@ export function end({ chain }: Course): void {
   running.abort();
   const mayLeave = permission === 'granted' || (permission === 'unasked' && changedSettings().length === 0);
   permission = 'unasked';
-  void inTurn(async () => {
+  const left = inTurn(async () => {
     await tidyUp();
+    unpinChain();
     if (mayLeave) await (chain?.leave() ?? leaveChapterChain());
   });
+  if (currentChain.peek()?.lesson !== undefined) void whileLeavingChain(left);
   ownLesson.value = undefined;
 }
 
@@ -123,6 +129,13 @@ async function leaveChapterChain(): Promise<void> {
 export function acceptLosses(): void {
   change({ phase: 'setting-up' });
 }
+
+// Another tab, a command or a restart can move the nodes off the chapter's chain.
+hasLeftPinnedChain.subscribe((hasLeft) => {
+  if (!hasLeft || pinnedBy !== running.signal) return;
+  running.abort();
+  change({ phase: 'stopped', play: NOTHING, at: 0, setUp: [], guesses: new Map(), error: t('learn.otherChain') });
+});
 
 export function placeOf(play: Play): Route {
   return play.place?.() ?? { name: 'overview' };
@@ -168,6 +181,7 @@ async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal):
     if (ended.aborted) return;
     if (hasLab) await askFirst(course, chapter, ended);
     if (ended.aborted) return;
+    unpinChain();
     const advice = await enterChain(course, chapter, hasLab, ended);
     if (ended.aborted) return;
     if (advice !== undefined) {
@@ -182,12 +196,14 @@ async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal):
       if (chapter.needsNewChain && cluster === null && startedBy !== 'compose') return change({ phase: 'no-cluster' });
       if (!chapter.needsNewChain) await waitForClock(ended);
       if (ended.aborted) return;
+      if (!chapter.needsNewChain) pin(ended);
       const notes = await setUp(mining, ended);
       if (!ended.aborted) change({ setUp: notes, isLate: false });
     }
     if (ended.aborted) return;
     // An earlier chapter's events, and those of the set-up, would pass for this chapter's.
     dropOldNews();
+    if (mining !== undefined && !hasLab) pin(ended);
     change({ play: chapter.play() });
     await enter(0, ended);
   } catch (error) {
@@ -218,6 +234,11 @@ async function askFirst({ chain }: Course, { needsNewChain }: Chapter, ended: Ab
     await until(() => lesson.peek()?.phase !== 'asking', ended, Infinity);
   }
   if (!ended.aborted) permission = 'granted';
+}
+
+function pin(ended: AbortSignal): void {
+  pinnedBy = ended;
+  pinChain();
 }
 
 function needsLab({ mining, isLabOptional }: Chapter): boolean {
@@ -269,8 +290,11 @@ async function findLab(ended: AbortSignal): Promise<boolean> {
 }
 
 async function enter(at: number, ended: AbortSignal): Promise<void> {
-  const { play } = lesson.peek()!;
+  const { play, chapter } = lesson.peek()!;
   const step = play.steps[at];
+  // Such a chapter starts its chain in the first step, and offers the way back after the last.
+  if (chapter.needsNewChain && at === 1) pin(ended);
+  if (chapter.needsNewChain && step === undefined) unpinChain();
   showPicture();
   if (step === undefined) {
     change({ phase: 'over' });
