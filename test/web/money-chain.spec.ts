@@ -1,6 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openBrowser, type VisitOptions } from './browser.js';
+import { changeChainUnder } from './chain-change.js';
 import { begins, link, startOnOwnChain, type OwnChain } from './own-chain.js';
 import { visitForTest } from './visit-for-test.js';
 
@@ -121,6 +122,17 @@ describe('the lesson about money in a cluster', () => {
     await other.close();
     await link(page, 'Close').click();
     await waitUntilBack();
+  });
+
+  it('stops when a second tab changes the chain, and begins again on a chain of its own', async () => {
+    const page = await changeChainUnder(browser, chain, 12);
+    await page.getByRole('button', { name: 'Begin this chapter again' }).click();
+    await begins(page, 2);
+    expect((await chain.status()).network).not.toBe(chain.own.network);
+
+    await link(page, 'Close').click();
+    await page.getByText('Wait a moment: the nodes are changing chains.').waitFor();
+    await chain.waitUntilBack();
   });
 
   it('has its part in the lesson sheet, with a question for each chapter', async () => {

@@ -31,9 +31,9 @@ export interface OwnChain {
   readonly stop: () => Promise<void>;
 }
 
-export async function startOnOwnChain(): Promise<OwnChain> {
+export async function startOnOwnChain({ mayGrow = false } = {}): Promise<OwnChain> {
   const directory = removableDirectory();
-  const cluster = await ClusterProcess.start(directory.path);
+  const cluster = await ClusterProcess.start(directory.path, { mayGrow });
   await cluster.command(1, 'lab', 'new-chain');
   await cluster.agree(await cluster.mine(1, 2), 1, 2, 3);
   const status = (): Promise<Status> => cluster.get<Status>(1, '/status');
