@@ -4,7 +4,7 @@ import { whileResponding } from '../../client/lab-absence.js';
 import { isTokenRefusal, MinichainError } from '../../client/minichain-error.js';
 import { requestOf, type AnswerOf, type InputOf, type Route } from '../../client/routes.js';
 import { shellWord } from '../../common/shell-quote.js';
-import { locale } from '../../common/texts.js';
+import { locale, type TextName } from '../../common/texts.js';
 import { noteWrite } from './double-click.js';
 import { t } from './format.js';
 import { fetchFor, meantGenesis } from './meant-chain.js';
@@ -35,7 +35,7 @@ export function isLoginRequest(error: unknown): boolean {
 const EXCEPTIONS = [TypeError, RangeError, ReferenceError, SyntaxError, DOMException];
 
 /** The names of the texts for error codes whose English detail tells a reader nothing more. */
-const REASONS: ReadonlyMap<string, string> = new Map([
+const REASONS = new Map<string, TextName>([
   ['unreachable', 'ui.silent'],
   ['node-unreachable', 'ui.silent'],
   ['timeout', 'ui.silent'],
@@ -48,7 +48,7 @@ const REASONS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The names of the texts for codes with several causes. */
-const SUMMARIES: ReadonlyMap<string, string> = new Map([
+const SUMMARIES = new Map<string, TextName>([
   ['bad-txn-data-length', 'ui.error.tooLong'],
   ['cannot-add', 'ui.error.cannotAdd'],
   ['not-running', 'ui.error.notRunning'],
