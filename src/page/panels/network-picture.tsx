@@ -60,10 +60,12 @@ export function knownStations(): Station[] {
 /** Returns the state of a link according to the peer lists of the nodes that the page follows. */
 export function connectionOf(nodeId: string, other: string): LinkState {
   const ends = nodes.value.filter((node) => node.nodeId === nodeId || node.nodeId === other);
-  const isConnected = ends.some(({ peers }) =>
-    peers.some(({ id, connected }) => connected && (id === nodeId || id === other)),
+  // Both ends must agree, because a node that has just returned still has its old peer list on the page.
+  const isConnected = ends.every(
+    ({ link, peers }) =>
+      link !== 'down' && peers.some(({ id, connected }) => connected && (id === nodeId || id === other)),
   );
-  return isConnected && ends.every(({ link }) => link !== 'down') ? 'connected' : 'apart';
+  return ends.length > 0 && isConnected ? 'connected' : 'apart';
 }
 
 /** The nodes on a ring, with a line for each link. */
