@@ -45,6 +45,7 @@ it('replays a block on the map, and lets the reader cut a link and kill a node',
   await map.getByRole('slider').press('End');
   await map.getByText('6 of 6 nodes have it.').waitFor();
 
+  expect(await map.locator('.name').allTextContents()).toEqual([1, 2, 3, 4, 5, 6].map((n) => `node-${n}`));
   const before = await places();
   await station(page, 3).press('Enter');
   await button(page, 'Select the link to node-4').press('Enter');
@@ -66,4 +67,28 @@ it('replays a block on the map, and lets the reader cut a link and kill a node',
   await expect.poll(captions, POLL).toEqual(['×', '0', '1', '', '', '']);
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
   tab.checkNoFaults();
+});
+
+it('draws the links that a partition has cut, and not every pair that has ever met', async () => {
+  const tab = await Tab.open(browser, { reducedMotion: 'reduce' });
+  const { page, nodes } = tab;
+  await tab.meshed();
+  await tab.add(3);
+  await nodes[0].ask('POST /lab/shape', { body: { name: 'line' } });
+  for (const n of [1, 2, 3, 4, 5]) await wire(page, n, n + 1, 'connected').waitFor({ state: 'attached' });
+  await expect.poll(() => page.locator('.network-map .wire').count(), POLL).toBe(5);
+  // The links from before the line must be older than those that the partition cuts.
+  await page.evaluate(() => {
+    const now = performance.now.bind(performance);
+    performance.now = () => now() + 10_000;
+  });
+  const groups = [
+    ['node-1', 'node-2'],
+    ['node-3', 'node-4', 'node-5', 'node-6'],
+  ];
+  await nodes[0].ask('POST /lab/partition', { body: { groups } });
+  await nodes[0].ask('POST /lab/shape', { body: { name: 'free' } });
+  await expect.poll(() => page.locator('.network-map .wire.connected').count(), POLL).toBeGreaterThan(4);
+  await wire(page, 2, 3, 'cut').waitFor({ state: 'attached' });
+  expect(await page.locator('.network-map .wire.cut').count()).toBe(1);
 });

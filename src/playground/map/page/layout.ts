@@ -40,7 +40,7 @@ export interface Curve {
 const MAX_RADIUS = 16;
 const MIN_WIDE_WIDTH = 440;
 /** The room between the ellipse and the edge, for half a node and its caption. */
-const MARGIN = { number: 36, words: 66 };
+const MARGIN = { number: 36, words: 66, lines: 47 };
 /** The ellipse is measured as a polygon with this many corners. */
 const CORNERS = 720;
 /** How far a link may bend, as shares of the way to the middle. */
@@ -69,7 +69,7 @@ export function layoutOf(seats: Seats, { width, height }: Size): Layout {
   const isWide = width >= MIN_WIDE_WIDTH;
   const middle = { x: width / 2, y: height / 2 };
   const halfWidth = Math.max(1, middle.x - (isWide ? MARGIN.words : MARGIN.number));
-  const halfHeight = Math.max(1, middle.y - MARGIN.number);
+  const halfHeight = Math.max(1, middle.y - (isWide ? MARGIN.lines : MARGIN.number));
   const corners = Array.from({ length: CORNERS + 1 }, (_, i): Place => {
     const [sin, cos] = [Math.sin((2 * Math.PI * i) / CORNERS), Math.cos((2 * Math.PI * i) / CORNERS)];
     const normal = Math.hypot(halfHeight * sin, halfWidth * cos);

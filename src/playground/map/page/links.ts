@@ -1,7 +1,7 @@
-import { computed } from '@preact/signals';
+import { computed, effect, signal } from '@preact/signals';
 import { nodes, nodeTips } from '../../../page/model/network.js';
-import type { LinkState } from '../../../page/panels/network-picture.jsx';
-import { lab, labNodes, labs, shapeLinks } from '../../lab/page/lab.js';
+import { connectionOf, type LinkState } from '../../../page/panels/network-picture.jsx';
+import { hasGroups, lab, labNodes, labs, shapeLinks } from '../../lab/page/lab.js';
 import { linkStateOf } from '../../lab/page/link-controls.jsx';
 
 export interface Ends {
@@ -18,6 +18,32 @@ export const joins = ({ nodeId, other }: Ends, a: string, b: string | undefined)
 
 /** The node that the lab's shape puts in the middle. */
 export const centre = computed(() => (lab.value?.shape?.name === 'star' ? shapeLinks.value?.[0]?.[0] : undefined));
+
+/** The page may learn of a partition this much later than of the links that it has cut. */
+const NOTICE_MS = 3_000;
+
+const keyOf = (nodeId: string, other: string): string => [nodeId, other].toSorted().join('\n');
+
+/** The links that the lab's nodes have had since the partition began. Undefined if the page has not seen it begin. */
+const linksAtPartition = signal<ReadonlySet<string> | undefined>(undefined);
+/** When each recent link ended. A link that still exists has Infinity. */
+let endsMs = new Map<string, number>();
+let hasSeenWhole = false;
+
+effect(() => {
+  const nowMs = performance.now();
+  const ids = labNodes.value.map(({ nodeId }) => nodeId);
+  const linked = ids.flatMap((nodeId, i) =>
+    ids.slice(i + 1).flatMap((other) => (connectionOf(nodeId, other) === 'connected' ? keyOf(nodeId, other) : [])),
+  );
+  const isSplit = hasGroups.value;
+  const isNewlySplit = isSplit && linksAtPartition.peek() === undefined;
+  const earlier = [...endsMs].map(([key, ms]) => [key, Math.min(ms, nowMs)] as const);
+  const kept = isSplit && !isNewlySplit ? earlier : earlier.filter(([, ms]) => ms > nowMs - NOTICE_MS);
+  endsMs = new Map([...kept, ...linked.map((key) => [key, Infinity] as const)]);
+  hasSeenWhole ||= !isSplit && linked.length > 0;
+  linksAtPartition.value = isSplit && hasSeenWhole ? new Set(endsMs.keys()) : undefined;
+});
 
 /** Every pair of nodes, and whether the map draws a link between them. */
 export const pairs = computed((): (Link & { readonly isDrawn: boolean })[] => {
@@ -36,8 +62,9 @@ function isDrawn(link: Link): boolean {
   if (hasCut(nodeId, other) || hasCut(other, nodeId)) return true;
   const shaped = shapeLinks.value;
   if (shaped !== undefined) return shaped.some(([a, b]) => joins(link, a, b));
-  // A partition cuts every pair of nodes from different groups, also those that have never met.
-  return state === 'cut' && (hasMet(nodeId, other) || hasMet(other, nodeId));
+  if (state !== 'cut') return false;
+  // A partition cuts every pair of nodes from different groups, also those that had no link.
+  return linksAtPartition.value?.has(keyOf(nodeId, other)) ?? (hasMet(nodeId, other) || hasMet(other, nodeId));
 }
 
 function hasCut(nodeId: string, other: string): boolean {

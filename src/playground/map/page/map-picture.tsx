@@ -2,6 +2,7 @@ import { useMemo, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { t } from '../../../page/model/format.js';
 import { badgeOf } from '../../../page/model/letters.js';
+import { excerpt } from '../../../page/model/printable.js';
 import { rotation } from '../../../page/model/rotations.js';
 import { buttonFor, statusOf, type Control, type Station } from '../../../page/panels/network-picture.jsx';
 import { nodeColour } from '../../../page/ui/node-badge.jsx';
@@ -20,6 +21,9 @@ interface PictureProps {
   readonly sources: ReadonlyMap<string, Source>;
   readonly moment: Moment | undefined;
 }
+
+const MAX_NAME_CHARS = 9;
+const LINE_HEIGHT = 13;
 
 /** Returns undefined if one of the nodes is not on the map. */
 type Curves = (from: string, to: string) => Curve | undefined;
@@ -190,6 +194,7 @@ function MapNode({ station, layout: { places, radius, isWide }, control, moment 
   const name = `${nodeId}: ${[statusOf(station), ...(hopText === undefined ? [] : [hopText])].join(', ')}`;
   const shortCaption = absence === undefined ? hops : '×';
   const look = absence === undefined ? (moment?.holders.has(nodeId) === false ? 'lacking' : '') : 'down';
+  const at = captionAt(place, radius);
   return (
     <g class={`network-node ${nodeColour(nodeId)} ${look}`} transform={moveTo(place)}>
       <g class="station" {...(control.nodeIds.includes(nodeId) && buttonFor(control, { nodeId }, name))}>
@@ -201,7 +206,12 @@ function MapNode({ station, layout: { places, radius, isWide }, control, moment 
         <text class="letter" style={{ fontSize: radius }}>
           {badgeOf(nodeId).letter}
         </text>
-        <text class="caption" {...captionAt(place, radius)}>
+        {isWide && (
+          <text class="name" {...at}>
+            {excerpt(nodeId, MAX_NAME_CHARS)}
+          </text>
+        )}
+        <text class="caption" {...at} dy={isWide ? (at.y < 0 ? -LINE_HEIGHT : LINE_HEIGHT) : 0}>
           {isWide ? (absence ?? hopText) : shortCaption}
         </text>
       </g>
