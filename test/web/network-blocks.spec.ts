@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { seriousFaults } from './axe.js';
 import { openBrowser } from './browser.js';
 import { play } from './chapters.js';
+import { setHidden } from './hide.js';
 import { begins } from './own-chain.js';
 import { Tab } from './tab.js';
 import { POLL } from './wallets.js';
@@ -50,13 +51,16 @@ it('compares how a block travels in three shapes, in the order that the reader c
   await map.getByRole('slider').waitFor({ state: 'detached' });
 });
 
-it('counts the stale blocks of all nodes with a long and a short delay, and stops the mining', async () => {
+it('counts the stale blocks of all nodes with a long and a short delay, also in a hidden tab, and stops the mining', async () => {
   const { page } = tab;
   await tab.openChapter(21, /Why ten minutes/);
   await page.getByRole('radio', { name: /^Long delay/ }).check();
   const [home] = tab.nodes;
   const start = (await home.status()).height;
-  const summary = await play(page, 1);
+  // The tab is shown during the first race, and hidden from the second on.
+  let questions = 0;
+  const summary = await play(page, 1, () => setHidden(page, ++questions === 2));
+  await setHidden(page, false);
 
   const runs = [];
   for (const section of await page.locator('.stale-picture section').all()) {
@@ -66,6 +70,7 @@ it('counts the stale blocks of all nodes with a long and a short delay, and stop
     expect(await section.locator('.is-stale').count()).toBe(stale);
     expect(summary).toMatch(new RegExp(`\\b${percent}\\s%`));
     expect(text).toMatch(/Stale, estimated\s+\d+\s%/);
+    expect(text).toMatch(/A block every\s+[\d.,]+\sm?s/);
     runs.push({ name: text.split(':')[0], stale: stale!, kept: found! - stale! });
   }
   expect(runs.map(({ name }) => name)).toEqual(['Long delay', 'Short delay']);
@@ -79,8 +84,21 @@ it('counts the stale blocks of all nodes with a long and a short delay, and stop
   );
   expect(runs[0]!.stale + runs[1]!.stale).toBe(sides.size);
   expect(new Set(forks.map(({ tip }) => tip.hash)).size).toBe(1);
-  // The chain also has blocks that neither run counts, among them the two test blocks.
-  expect(forks[0]!.tip.height - start - runs[0]!.kept - runs[1]!.kept).toBeGreaterThanOrEqual(2);
+  // Each run also has a test block, and perhaps one that decided a tie.
+  expect([2, 3, 4]).toContain(forks[0]!.tip.height - start - runs[0]!.kept - runs[1]!.kept);
   for (const node of clients) expect((await node.ask('GET /lab', {})).body.mining.mode).toBe('off');
   expect(await seriousFaults(page)).toEqual([]);
+});
+
+it('stops the race when a node fails', async () => {
+  const { page } = tab;
+  const modeOf = async (): Promise<string> => (await tab.lab()).mining.mode;
+  await page.locator('.learn .onward button').last().click();
+  await page.getByRole('button', { name: 'Send a test block' }).click();
+  await page.locator('input[name=guess]').first().check();
+  await page.locator('.learn .task button.primary').click();
+  await expect.poll(modeOf, POLL).toBe('always');
+  await tab.nodes[0].ask('POST /lab/nodes/:id/:verb', { params: { id: 'node-5', verb: 'kill' } });
+  await page.locator('.learn .late').getByText('is not running').waitFor();
+  expect(await modeOf()).toBe('off');
 });

@@ -6,6 +6,7 @@ import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser } from './browser.js';
 import { play } from './chapters.js';
+import { setHidden } from './hide.js';
 import { Tab } from './tab.js';
 
 const JOIN = 19;
@@ -47,6 +48,15 @@ const clientOf = (nodeId: string): MinichainClient =>
 async function nodesIn(state: string, asked: string): Promise<string[]> {
   const { cluster } = (await clientOf(asked).ask('GET /lab', {})).body;
   return (cluster?.nodes ?? []).flatMap((node) => (node.state === state ? node.nodeId : []));
+}
+
+/** Asks every running node for its peers, and returns each link as "node-1 node-2". */
+async function linksOf(asked: string): Promise<string[]> {
+  const lists = (await nodesIn('running', asked)).map(async (nodeId) => {
+    const { peers } = (await clientOf(nodeId).ask('GET /peers', {})).body;
+    return peers.flatMap(({ id, connected }) => (connected ? [nodeId, id!].toSorted().join(' ') : []));
+  });
+  return [...new Set((await Promise.all(lists)).flat())].toSorted();
 }
 
 it('a newcomer finds peers through one address, outlives its bootstrap node, and introduces the next', async () => {
@@ -96,17 +106,50 @@ it('a star breaks with its centre, a free network outlives all kills, and an ecl
   await learn.locator('.scoreboard li').first().waitFor({ timeout: STEP_MS });
   expect(await seriousFaults(page)).toEqual([]);
 
+  // The former centre returns while the tab is hidden. Its links from the time of the star must not count.
+  const asked = (await page.locator('.subject .network-node:not(.down) .name').first().textContent())!;
+  const newLinks = async (): Promise<number> => Number(await learn.locator('.scoreboard dd').last().innerText());
+  const countBefore = await newLinks();
+  const seen = new Set<string>();
+  await setHidden(page, true);
+  await clientOf(asked).ask('POST /lab/nodes/:id/:verb', { params: { id: 'node-1', verb: 'start' } });
+  const isCounted = async (): Promise<boolean> => {
+    const links = await linksOf(asked).catch(() => []);
+    for (const link of links) seen.add(link);
+    const own = links.filter((link) => link.startsWith('node-1 '));
+    return own.length >= 2 && (await newLinks()) - countBefore >= own.length;
+  };
+  await waitFor('the page has counted the links of node-1', isCounted, STEP_MS);
+  await setHidden(page, false);
+  const isDrawn = async (): Promise<boolean> => {
+    const links = await linksOf(asked);
+    for (const link of links) seen.add(link);
+    return (await page.locator('.subject .wire.connected').count()) === links.length;
+  };
+  await waitFor('the map has the links that the nodes report', isDrawn, STEP_MS);
+  const counted = (await newLinks()) - countBefore;
+  // The links that were counted since must be among those that the nodes have reported.
+  const latest = (await learn.locator('.scoreboard li').allInnerTexts()).slice(0, counted);
+  await isDrawn();
+  for (const text of latest)
+    expect(seen).toContain(
+      text
+        .match(/node-\d+/g)!
+        .toSorted()
+        .join(' '),
+    );
+
   const busiest = buttonOf('Kill the node with the most links');
   const killAnother = async (): Promise<boolean> => {
     // The button ignores a click while it is busy, and never kills the last node.
     await busiest.dispatchEvent('click');
-    return (await kills.innerText()) === String(all.length - 2);
+    return (await kills.innerText()) === String(all.length - 1);
   };
   await waitFor('one node is left', killAnother, STEP_MS);
   await busiest.and(learn.locator('[aria-disabled=true]')).waitFor();
   await step('I am done');
   const result = await taskBefore('Start all nodes again');
-  const [, last = ''] = new RegExp(`^After ${all.length - 2} kills, only (node-\\d+) is left`).exec(result) ?? [];
+  const [, last = ''] = new RegExp(`^After ${all.length - 1} kills, only (node-\\d+) is left`).exec(result) ?? [];
   expect(await nodesIn('running', last)).toEqual([last]);
 
   const summary = await play(page);
@@ -116,4 +159,12 @@ it('a star breaks with its centre, a free network outlives all kills, and an ecl
   expect(status.peers.connected).toBeGreaterThan(0);
   expect([Number(own), Number(rest)]).toEqual([status.height, status.height + 1]);
   expect(await nodesIn('running', last)).toEqual(all);
+
+  const namesOf = (role: string): Promise<string[]> =>
+    page.locator(`.eclipse-picture .is-${role} title`).allTextContents();
+  const [inside] = (await clientOf(last).ask('GET /lab', {})).body.groups!;
+  expect([...(await namesOf('victim')), ...(await namesOf('attacker'))].toSorted()).toEqual(inside!.toSorted());
+  expect(await namesOf('victim')).toEqual([eclipsed]);
+  for (const nodeId of await namesOf('other')) expect((await clientOf(nodeId).status()).height).toBe(Number(rest));
+  expect(await seriousFaults(page)).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import type { Chapter } from '../chapter.js';
-import { join } from './chapters/join.js';
+import { join } from './chapters/join.jsx';
 import { stale } from './chapters/stale.jsx';
 import { stop } from './chapters/stop.jsx';
 import { travel } from './chapters/travel.jsx';

@@ -67,6 +67,6 @@ export function byLinks({ running, links }: View): string[] {
   return running.toSorted((one, other) => peersIn(links, one).length - peersIn(links, other).length);
 }
 
-function countParts(nodeIds: readonly string[], links: readonly Pair[]): number {
+export function countParts(nodeIds: readonly string[], links: readonly Pair[]): number {
   return partsOf(nodeIds, (one, other) => peersIn(links, one).includes(other)).length;
 }

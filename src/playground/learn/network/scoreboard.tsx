@@ -1,30 +1,25 @@
-import { useSignalEffect, type Signal } from '@preact/signals';
+import type { Signal } from '@preact/signals';
+import { useEffect } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { t } from '../../../page/model/format.js';
-import { hasGroups, labNodes, labs, shapeLinks } from '../../lab/page/lab.js';
+import { until } from '../until.js';
 import { WithBadges } from '../with-badges.jsx';
-import { isUpToDate } from './kill.js';
-import { nextScore, outcomeOf, type Pair, type Score, type View } from './score.js';
-import { isLinked } from './shapes.js';
+import { nextScore, outcomeOf, type Score } from './score.js';
+import { readView } from './view.js';
 import './scoreboard.css';
-
-/** Returns the running nodes, and the links that they report. */
-export function currentView(): View {
-  const running = labNodes.value.flatMap(({ nodeId, state }) => (state === 'running' ? nodeId : []));
-  const pairs = running.flatMap((one, i) => running.slice(i + 1).map((other): Pair => [one, other]));
-  const hasCutLink = running.some((nodeId) => labs.value.get(nodeId)?.links.some(({ cut }) => cut));
-  return {
-    running,
-    links: pairs.filter(([one, other]) => isLinked(one, other)),
-    hasCuts: hasCutLink || hasGroups.value || shapeLinks.value !== undefined,
-  };
-}
 
 /** Shows the score, and keeps it up to date, because the reader can kill nodes on the map at any time. */
 export function Scoreboard({ score }: { readonly score: Signal<Score> }): JSX.Element {
-  useSignalEffect(() => {
-    if (isUpToDate()) score.value = nextScore(score.peek(), currentView());
-  });
+  useEffect(() => {
+    const shown = new AbortController();
+    const keepScore = async (): Promise<boolean> => {
+      const view = await readView();
+      if (view !== undefined && !shown.signal.aborted) score.value = nextScore(score.peek(), view);
+      return false;
+    };
+    void until(keepScore, shown.signal, Infinity);
+    return () => shown.abort();
+  }, [score]);
   const { kills, parts, newLinks, latestLinks, split } = score.value;
   const outcome = outcomeOf(score.value);
   return (

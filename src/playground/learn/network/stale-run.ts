@@ -1,10 +1,13 @@
 // One experiment: a ring with one delay, a test block that measures that delay, and then a race of all nodes.
 import { signal } from '@preact/signals';
-import { blocks } from '../../../page/model/network.js';
+import { pause } from '../../../client/retry.js';
+import { t } from '../../../page/model/format.js';
 import { labNodes } from '../../lab/page/lab.js';
 import { hideReplay } from '../../map/page/use-replay.js';
 import { mineLike } from '../set-up.js';
-import { agree, branchOf, isTie, liveNodes, mineAt, type Branch } from '../world.js';
+import { branchOf, isTie, mineAt } from '../world.js';
+import { answerOf } from './answer-of.js';
+import { readTally } from './read-tally.js';
 import { giveShape } from './shapes.js';
 import { estimatedPercent, tallyOf, type Tally } from './stale-share.js';
 
@@ -15,86 +18,71 @@ export const RUN_BLOCKS = 30;
 const SECONDS_PER_BLOCK = 1;
 /** Ends the run on a computer that cannot keep the pace. */
 const MAX_RUN_MS = 60_000;
+const COUNT_EVERY_MS = 1_000;
 
-/** The methods that return a boolean are meant to be polled, so that nothing more happens once the reader leaves. */
+const NO_BLOCKS = tallyOf([], new Set());
+
 export class StaleRun {
   /** The mean time that the test block needed to reach a node. */
   travelMs = 0;
-  #testBlock: Branch | undefined;
-  #beganMs = 0;
-  /** The greatest height when the mining stopped. A block that then decides a tie is not part of the run. */
-  readonly #endHeight = signal<number | undefined>(undefined);
-  /** Keeps the figures of a finished run, whatever becomes of its blocks. */
-  readonly #result = signal<Tally | undefined>(undefined);
+  readonly #tally = signal(NO_BLOCKS);
+  readonly #isMining = signal(false);
 
   constructor(readonly delay: Delay) {}
 
-  /** @throws MinichainError */
-  build(): Promise<void> {
+  /**
+   * Builds the ring, and sends a test block around it.
+   * @throws MinichainError, or an Error if the block does not reach all nodes.
+   */
+  async measure(ended: AbortSignal): Promise<void> {
     hideReplay();
-    return giveShape('ring', LINK_MS[this.delay]);
+    await giveShape('ring', LINK_MS[this.delay], ended);
+    const height = (await agreedHeight(ended)) + 1;
+    await mineAt(labNodes.peek()[0]!);
+    await agreedHeight(ended);
+    const { heights } = await readTally(labNodes.peek(), height, height);
+    const arrivals = [...heights[0]![0]!.receivedMs.values()];
+    this.travelMs = arrivals.reduce((sum, ms) => sum + ms, 0) / arrivals.length - Math.min(...arrivals);
   }
 
   /**
-   * @returns whether the test block has reached all nodes.
-   * @throws MinichainError
+   * Lets all nodes mine until there are enough blocks, and counts those when the nodes agree on one chain.
+   * @throws MinichainError, or an Error if the nodes do not mine or do not agree.
    */
-  async measure(): Promise<boolean> {
-    if (this.#testBlock === undefined) {
-      const miner = liveNodes()[0]!;
-      await mineAt(miner);
-      this.#testBlock = await branchOf(miner);
+  async race(ended: AbortSignal): Promise<void> {
+    this.#tally.value = NO_BLOCKS;
+    this.#isMining.value = true;
+    const from = (await agreedHeight(ended)) + 1;
+    try {
+      await mineLike({ mode: 'always', seconds: SECONDS_PER_BLOCK });
+      await this.#countUntilEnough(from, ended);
+    } finally {
+      this.#isMining.value = false;
+      // Once the reader has left, the next chapter or the end of the lesson decides how the nodes mine.
+      if (!ended.aborted) await mineLike('off');
     }
-    const delays = [...blocks.delays(this.#testBlock.tip).values()];
-    if (delays.length < labNodes.peek().length) return false;
-    this.travelMs = delays.reduce((sum, ms) => sum + ms, 0) / delays.length;
-    return true;
+    // A block that then decides a tie is not part of the run.
+    const branches = await Promise.all(labNodes.peek().map(branchOf));
+    const to = Math.max(...branches.map(({ height }) => height));
+    await agreedHeight(ended);
+    this.#tally.value = await readTally(labNodes.peek(), from, to);
   }
 
-  /** @throws MinichainError */
-  async start(): Promise<void> {
-    this.#beganMs = performance.now();
-    this.#endHeight.value = undefined;
-    await mineLike({ mode: 'always', seconds: SECONDS_PER_BLOCK });
-  }
-
-  /**
-   * Stops the mining when there are enough blocks.
-   * @returns whether all nodes then agree on one chain.
-   * @throws MinichainError
-   */
-  async finish(): Promise<boolean> {
-    if (!this.hasStopped) {
-      const { found } = this.tally;
-      const isOverdue = performance.now() - this.#beganMs > MAX_RUN_MS && found > 1;
-      if (found < RUN_BLOCKS && !isOverdue) return false;
-      await mineLike('off');
+  async #countUntilEnough(from: number, ended: AbortSignal): Promise<void> {
+    const endMs = performance.now() + MAX_RUN_MS;
+    while (this.tally.found < RUN_BLOCKS && performance.now() < endMs) {
+      await pause(COUNT_EVERY_MS, ended);
+      this.#tally.value = await readTally(labNodes.peek(), from);
     }
-    const nodes = liveNodes();
-    const branches = await Promise.all(nodes.map(branchOf));
-    const heights = branches.map(({ height }) => height);
-    const top = Math.max(...heights);
-    this.#endHeight.value ??= top;
-    if (isTie(branches)) await mineAt(nodes[heights.indexOf(top)]!);
-    if (branches.some(({ tip }) => tip !== branches[0]!.tip) || !agree()) return false;
-    this.#result.value = this.tally;
-    return true;
+    if (this.tally.intervalMs === undefined) throw new Error(t('learn.late'));
   }
 
-  get hasStopped(): boolean {
-    return this.#endHeight.value !== undefined;
+  get isMining(): boolean {
+    return this.#isMining.value;
   }
 
   get tally(): Tally {
-    if (this.#result.value !== undefined) return this.#result.value;
-    void blocks.version.value;
-    const startHeight = this.#testBlock?.height ?? Infinity;
-    const newer = blocks.all().filter(({ height, run }) => height > startHeight && run === undefined);
-    const [tip] = newer.toSorted((a, b) => b.height - a.height);
-    const chain = new Set([...blocks.chainFrom(tip?.hash ?? '')].map(({ hash }) => hash));
-    const endHeight = this.#endHeight.value ?? Infinity;
-    const own = newer.filter(({ height }) => height <= endHeight);
-    return tallyOf(own, chain);
+    return this.#tally.value;
   }
 
   /** The percentage of stale blocks that the measured delay and pace suggest. */
@@ -102,4 +90,15 @@ export class StaleRun {
     const { intervalMs } = this.tally;
     return intervalMs === undefined ? undefined : estimatedPercent(this.travelMs, intervalMs);
   }
+}
+
+/** Waits until all nodes have the same tip. With mining off, a tie would last, so it mines a block to end one. */
+function agreedHeight(ended: AbortSignal): Promise<number> {
+  return answerOf(async () => {
+    const nodes = labNodes.peek();
+    const branches = await Promise.all(nodes.map(branchOf));
+    const best = branches.reduce((one, other) => (other.work > one.work ? other : one));
+    if (isTie(branches) && !ended.aborted) await mineAt(nodes[branches.indexOf(best)]!);
+    return branches.every(({ tip }) => tip === best.tip) ? best.height : undefined;
+  }, ended);
 }

@@ -1,6 +1,8 @@
 import { signal } from '@preact/signals';
+import type { JSX } from 'preact';
 import { duration, t } from '../../../../page/model/format.js';
 import type { Chapter, Guess, Play, Step } from '../../chapter.js';
+import { Acting } from '../acting.jsx';
 import { Choice } from '../choice.jsx';
 import { delayLabel, StalePicture } from '../stale-picture.jsx';
 import { RUN_BLOCKS, StaleRun } from '../stale-run.js';
@@ -17,6 +19,11 @@ export const stale: Chapter = {
   play,
 };
 
+function progressOf({ isMining, tally }: StaleRun): string {
+  if (!isMining) return t('net.stale.settling');
+  return t('learn.pace.progress', { n: Math.min(tally.found, RUN_BLOCKS), blocks: RUN_BLOCKS });
+}
+
 function play(): Play {
   const [short, long] = [new StaleRun('short'), new StaleRun('long')];
   const first = signal(short);
@@ -27,11 +34,16 @@ function play(): Play {
     return t(percents.long > percents.short ? 'net.stale.compared' : 'net.stale.surprise', percents);
   };
 
-  const measure = (run: () => StaleRun): Omit<Step, 'text'> => ({
+  const measure = (run: () => StaleRun, view: () => JSX.Element): Omit<Step, 'text'> => ({
+    view: () => (
+      <>
+        {view()}
+        <Acting text={t('net.stale.measuring')} />
+      </>
+    ),
     button: t('net.stale.measure'),
-    act: () => run().build(),
-    hasHappened: () => run().measure(),
-    waiting: () => t('net.stale.measuring'),
+    act: (ended) => run().measure(ended),
+    hasHappened: () => true,
   });
 
   const race = (run: () => StaleRun, guess: () => Guess): Step => ({
@@ -39,32 +51,31 @@ function play(): Play {
     get guess() {
       return guess();
     },
+    view: () => <Acting text={progressOf(run())} />,
     button: t('learn.fork.mine'),
-    act() {
+    act(ended) {
       started.value = [...new Set([first.value, run()])];
-      return run().start();
+      return run().race(ended);
     },
-    hasHappened: () => run().finish(),
-    waiting: () =>
-      run().hasStopped
-        ? t('net.stale.settling')
-        : t('learn.pace.progress', { n: Math.min(run().tally.found, RUN_BLOCKS), blocks: RUN_BLOCKS }),
+    hasHappened: () => true,
   });
 
   return {
     steps: [
       {
         text: () => t('net.stale.choose'),
-        view: () => (
-          <Choice
-            legend={t('map.shape.delay.choose')}
-            options={[short.delay, long.delay]}
-            chosen={first.value.delay}
-            labelOf={delayLabel}
-            onChoose={(delay) => (first.value = delay === 'short' ? short : long)}
-          />
+        ...measure(
+          () => first.value,
+          () => (
+            <Choice
+              legend={t('map.shape.delay.choose')}
+              options={[short.delay, long.delay]}
+              chosen={first.value.delay}
+              labelOf={delayLabel}
+              onChoose={(delay) => (first.value = delay === 'short' ? short : long)}
+            />
+          ),
         ),
-        ...measure(() => first.value),
       },
       race(
         () => first.value,
@@ -76,8 +87,7 @@ function play(): Play {
       ),
       {
         text: () => t('net.stale.result', { stale: first.value.tally.stale, found: first.value.tally.found }),
-        view: () => <p>{t('net.stale.other', { delay: delayLabel(second().delay) })}</p>,
-        ...measure(second),
+        ...measure(second, () => <p>{t('net.stale.other', { delay: delayLabel(second().delay) })}</p>),
       },
       race(second, () => ({
         question: t(`net.stale.${second().delay}.question`),

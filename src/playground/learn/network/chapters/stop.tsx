@@ -1,22 +1,23 @@
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { connectedIds } from '../../../../common/disagreement.js';
 import { t } from '../../../../page/model/format.js';
-import { request } from '../../../../page/model/rest.js';
 import { heal, process, shape } from '../../../lab/page/calls.js';
-import { labNodes, labUrl } from '../../../lab/page/lab.js';
+import { labNodes } from '../../../lab/page/lab.js';
 import { selection, setSelection } from '../../../lab/page/selection.js';
 import { clearOutcome, showFailure } from '../../../lab/page/send-calls.js';
 import { hideReplay } from '../../../map/page/use-replay.js';
 import { arrange, expectDown } from '../../arrange.js';
-import type { Chapter, Play, Step } from '../../chapter.js';
+import type { Chapter, Play } from '../../chapter.js';
 import { WithBadges } from '../../with-badges.jsx';
-import { branchOf, heightOf, liveNodes, mineAt } from '../../world.js';
-import { canKill, isRunning, isUpToDate, kill } from '../kill.js';
-import { byLinks, firstScore, outcomeOf, peersIn, type Score } from '../score.js';
-import { currentView, Scoreboard } from '../scoreboard.jsx';
-import { giveShape, parts } from '../shapes.js';
+import { Acting } from '../acting.jsx';
+import { EclipsePicture } from '../eclipse-picture.jsx';
+import { Eclipse } from '../eclipse.jsx';
+import { canKill, isUpToDate, kill } from '../kill.js';
+import { byLinks, countParts, firstScore, nextScore, outcomeOf, peersIn, type Score, type View } from '../score.js';
+import { Scoreboard } from '../scoreboard.jsx';
+import { giveShape } from '../shapes.js';
+import { drawnView, nextView, readView, viewWhen } from '../view.js';
 
 /** How long the parts get to find each other after the reader's last kill. */
 const HEALING_MS = 15_000;
@@ -32,13 +33,26 @@ export const stop: Chapter = {
   play,
 };
 
-const isWhole = (): boolean => isUpToDate() && parts().length === 1;
+const partsIn = ({ running, links }: View): number => countParts(running, links);
+const isWhole = (view: View): boolean => partsIn(view) === 1;
+const finding = (): string => t('net.stop.finding', { n: partsIn(drawnView()) });
+
+function hasEnoughPeers(view: View): boolean {
+  const { running, links } = view;
+  return isWhole(view) && running.every((nodeId) => peersIn(links, nodeId).length >= Math.min(2, running.length - 1));
+}
+
+/** Reports whether the nodes pass the test, and the map has caught up with the latest kill. */
+async function isNow(isWanted: (view: View) => boolean): Promise<boolean> {
+  const view = await readView();
+  return view !== undefined && isWanted(view) && isUpToDate();
+}
 
 function play(): Play {
   const nodeIds = labNodes.peek().map(({ nodeId }) => nodeId);
   const [centre = ''] = nodeIds;
-  const score = signal(firstScore(currentView()));
-  const eclipse = eclipseOfOne();
+  const score = signal(firstScore(drawnView()));
+  const eclipse = new Eclipse();
   let starParts = 0;
   let doneMs = 0;
   expectDown([centre]);
@@ -49,7 +63,7 @@ function play(): Play {
       {
         text: () => t('net.stop.star', { centre }),
         button: t('net.stop.star.build'),
-        act: () => giveShape('star', 0),
+        act: (ended) => giveShape('star', 0, ended),
         hasHappened: () => true,
       },
       {
@@ -60,25 +74,19 @@ function play(): Play {
           right: 2,
         },
         button: t('lab.kill.name', { nodeId: centre }),
-        act: () => kill([centre]),
-        hasHappened() {
-          starParts = parts().length;
-          return !isRunning(centre) && isUpToDate();
+        async act(ended) {
+          await kill([centre]);
+          starParts = partsIn(await viewWhen(({ running }) => !running.includes(centre), ended));
         },
+        hasHappened: isUpToDate,
       },
       {
         text: () => t('net.stop.broken', { centre, parts: starParts }),
         button: t('net.stop.free'),
         // The centre stays dead, so none of the star's links is left to make it a hub.
         act: () => arrange(shape('free')),
-        hasHappened() {
-          const view = currentView();
-          score.value = firstScore(view);
-          const hasEnough = (nodeId: string): boolean =>
-            peersIn(view.links, nodeId).length >= Math.min(2, view.running.length - 1);
-          return isWhole() && view.running.every(hasEnough);
-        },
-        waiting: () => t('net.stop.finding', { n: parts().length }),
+        hasHappened: () => isNow(hasEnoughPeers),
+        waiting: finding,
       },
       {
         text: () => t('net.stop.whole'),
@@ -88,14 +96,15 @@ function play(): Play {
           right: 0,
         },
         button: t('net.stop.busiest'),
-        act() {
-          score.value = firstScore(currentView());
-          const victims = busiest();
+        async act(ended) {
+          const view = await nextView(ended);
+          score.value = firstScore(view);
+          const victims = busiestIn(view);
           expectDown([centre, ...victims]);
           return kill(victims);
         },
-        hasHappened: isWhole,
-        waiting: () => t('net.stop.finding', { n: parts().length }),
+        hasHappened: () => isNow(isWhole),
+        waiting: finding,
       },
       {
         text: () => t('net.stop.try'),
@@ -106,8 +115,10 @@ function play(): Play {
           </>
         ),
         button: t('net.stop.done'),
-        async act() {
+        async act(ended) {
           expectDown(nodeIds);
+          const view = await nextView(ended);
+          score.value = nextScore(score.peek(), view);
           doneMs = performance.now();
         },
         hasHappened() {
@@ -118,29 +129,28 @@ function play(): Play {
       },
       {
         text: () => `${resultOf(score.peek())} ${t('net.stop.why')}`,
+        view: () => <Acting text={t('net.stop.restarting')} />,
         button: t('net.stop.restart'),
-        async act() {
+        async act(ended) {
           const dead = labNodes.peek().filter(({ state }) => state === 'ended');
           setSelection(undefined);
           await arrange([...heal(), ...shape('free'), ...dead.flatMap(({ nodeId }) => process(nodeId, 'start'))]);
           expectDown([]);
+          eclipse.chooseVictim(await viewWhen(hasEnoughPeers, ended));
         },
-        hasHappened() {
-          if (!isWhole()) return false;
-          eclipse.chooseVictim();
-          return true;
-        },
+        hasHappened: isUpToDate,
         waiting: () => t('net.stop.restarting'),
       },
       eclipse.step,
     ],
     explain: () => [eclipse.explain(), t('net.stop.rule', { parts: starParts }), t('net.stop.bitcoin')],
+    subject: () => eclipse.scene.value && <EclipsePicture scene={eclipse.scene.value} />,
   };
 }
 
 /** Returns the node with the most links that can be killed, or no node. */
-function busiest(): string[] {
-  return byLinks(currentView())
+function busiestIn(view: View): string[] {
+  return byLinks(view)
     .filter((nodeId) => canKill([nodeId]))
     .slice(-1);
 }
@@ -158,11 +168,12 @@ function resultOf(score: Score): string {
 
 function KillButtons(): JSX.Element {
   const { nodeId = '', other } = selection.value ?? {};
-  const { running, links } = currentView();
+  const view = drawnView();
+  const { running, links } = view;
   const isChosen = other === undefined && running.includes(nodeId);
   return (
     <div class="kill-buttons">
-      <KillButton label={t('net.stop.busiest')} victims={busiest()} />
+      <KillButton label={t('net.stop.busiest')} victims={busiestIn(view)} />
       <KillButton
         label={isChosen ? t('net.stop.peersOf', { nodeId }) : t('net.stop.peers')}
         victims={isChosen ? peersIn(links, nodeId) : []}
@@ -187,51 +198,4 @@ function KillButton({ label, victims }: { readonly label: string; readonly victi
       <WithBadges text={label} />
     </button>
   );
-}
-
-/** Cuts stand in for the attacker: the victim keeps its peers, but they hear nothing that they could pass on. */
-function eclipseOfOne(): { readonly step: Step; chooseVictim(): void; explain(): string } {
-  let victim = '';
-  let outside: readonly string[] = [];
-  let height = 0;
-  let seen = { peers: [] as string[], own: 0 };
-  const liveOutside = (): ReturnType<typeof liveNodes> => liveNodes().filter(({ nodeId }) => outside.includes(nodeId));
-  const peersOfVictim = (): string[] => peersIn(currentView().links, victim);
-  const mineOnceApart = async (): Promise<void> => {
-    const [miner] = liveOutside();
-    const isApart = currentView().links.every(([one, other]) => outside.includes(one) === outside.includes(other));
-    if (miner === undefined || !isApart) return;
-    height = heightOf(miner) + 1;
-    await mineAt(miner);
-  };
-  const step: Step = {
-    text: () => t('net.stop.eclipse', { victim, peers: peersOfVictim() }),
-    guess: {
-      question: t('net.stop.sees'),
-      answers: [t('net.stop.sees.quiet'), t('net.stop.sees.block'), t('net.stop.sees.alone')],
-      right: 0,
-    },
-    button: t('net.stop.eclipse.start'),
-    async act() {
-      const inside = [victim, ...peersOfVictim()];
-      outside = labNodes.peek().flatMap(({ nodeId }) => (inside.includes(nodeId) ? [] : nodeId));
-      height = 0;
-      if (liveOutside().length === 0) throw new Error(t('net.stop.tooFew'));
-      await arrange([{ node: labUrl(), route: 'POST /lab/partition', body: { groups: [inside, outside] } }]);
-    },
-    async hasHappened() {
-      // Polling ends with the lesson, whereas a wait in `act` would go on and mine on the reader's own chain.
-      if (height === 0) return mineOnceApart().then(() => false);
-      const node = liveNodes().find(({ nodeId }) => nodeId === victim);
-      if (node === undefined || liveOutside().some((other) => heightOf(other) < height)) return false;
-      const { peers } = await request(node.url, 'GET /peers', {});
-      seen = { peers: connectedIds(peers), own: (await branchOf(node)).height };
-      return true;
-    },
-    waiting: () => t('net.join.spreading'),
-  };
-  const chooseVictim = (): void => {
-    victim = byLinks(currentView())[0] ?? '';
-  };
-  return { step, chooseVictim, explain: () => t('net.stop.eclipsed', { ...seen, victim, height }) };
 }

@@ -3,14 +3,17 @@ import type { JSX } from 'preact';
 import { duration, t } from '../../../../page/model/format.js';
 import { nodes } from '../../../../page/model/network.js';
 import { request } from '../../../../page/model/rest.js';
-import { labNodes, runningNodes } from '../../../lab/page/lab.js';
+import { labNodes } from '../../../lab/page/lab.js';
 import { hideReplay } from '../../../map/page/use-replay.js';
 import { pathOf } from '../../../messages/block-path.js';
 import type { Chapter, Guess, Play, Step } from '../../chapter.js';
 import { branchOf, liveNodes, mineAt, namesOf, type Branch } from '../../world.js';
+import { Acting } from '../acting.jsx';
+import { answerOf } from '../answer-of.js';
 import { Choice } from '../choice.jsx';
 import { journeyOf, type Journey } from '../journey.js';
-import { giveShape, hasShape, isLinked } from '../shapes.js';
+import { giveShape, hasShape } from '../shapes.js';
+import { isLinked, nextView } from '../view.js';
 
 const SHAPES = ['line', 'ring', 'free'] as const;
 type Shape = (typeof SHAPES)[number];
@@ -66,43 +69,34 @@ function play(): Play {
         </>
       ),
       button: t('net.travel.build'),
-      act() {
+      act(ended) {
         hideReplay();
-        return giveShape(order.value[round]!, DELAY_MS);
+        return giveShape(order.value[round]!, DELAY_MS, ended);
       },
       hasHappened: () => order.value[round] !== 'free' || haveChosenPeers(),
       waiting: () => t('learn.settingUp'),
     };
   };
 
-  const send = (round: number): Step => {
-    let mined: Branch;
-    let before: Journey | undefined;
-    return {
-      text: () => t(`net.travel.${order.value[round]!}.task`, names),
-      get guess() {
-        return guessFor(order.value[round]!, nodeIds);
-      },
-      button: t('learn.news.find', { node: names.miner }),
-      async act() {
-        const miner = liveNodes().find(({ nodeId }) => nodeId === names.miner);
-        // The map lets the reader kill nodes and cut links, and the block would then not reach everybody.
-        const isIntact = runningNodes().length === nodeIds.length && hasShape();
-        if (miner === undefined || !isIntact) throw new Error(t('net.travel.changed'));
-        await mineAt(miner);
-        mined = await branchOf(miner);
-      },
-      async hasHappened() {
-        const journey = await readJourney(mined, names.miner);
-        // The nodes are not read at the same instant, so one reading may miss a copy that was just sent.
-        const isFinal = journey !== undefined && journey.copies === before?.copies;
-        before = journey;
-        if (isFinal) trials.value = [...trials.value, { ...journey, shape: order.value[round]! }];
-        return isFinal;
-      },
-      waiting: () => t('net.travel.waiting'),
-    };
-  };
+  const send = (round: number): Step => ({
+    text: () => t(`net.travel.${order.value[round]!}.task`, names),
+    get guess() {
+      return guessFor(order.value[round]!, nodeIds);
+    },
+    view: () => <Acting text={t('net.travel.waiting')} />,
+    button: t('learn.news.find', { node: names.miner }),
+    async act(ended) {
+      const view = await nextView(ended);
+      const miner = liveNodes().find(({ nodeId }) => nodeId === names.miner);
+      // The map lets the reader kill nodes and cut links, and the block would then not reach everybody.
+      const isIntact = view.running.length === nodeIds.length && hasShape(view);
+      if (miner === undefined || !isIntact) throw new Error(t('net.travel.changed'));
+      await mineAt(miner);
+      const journey = await wholeJourney(await branchOf(miner), names.miner, ended);
+      trials.value = [...trials.value, { ...journey, shape: order.value[round]! }];
+    },
+    hasHappened: () => true,
+  });
 
   return {
     steps: [
@@ -130,6 +124,17 @@ function guessFor(shape: Shape, nodeIds: readonly string[]): Guess {
       ? [2, Math.floor(nodeIds.length / 2), nodeIds.length - 1].map((n) => t('net.travel.ring.answer', { n }))
       : ([1, 2, 3] as const).map((n) => t(`net.travel.${shape}.answer${n}`));
   return { question, answers, right: 1 };
+}
+
+function wholeJourney(mined: Branch, miner: string, ended: AbortSignal): Promise<Journey> {
+  let before: Journey | undefined;
+  return answerOf(async () => {
+    const journey = await readJourney(mined, miner);
+    // The nodes are not read at the same instant, so one reading may miss a copy that was just sent.
+    const isFinal = journey?.copies === before?.copies;
+    before = journey;
+    return isFinal ? journey : undefined;
+  }, ended);
 }
 
 async function readJourney({ tip, height }: Branch, miner: string): Promise<Journey | undefined> {

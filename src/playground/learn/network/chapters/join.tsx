@@ -1,3 +1,4 @@
+import { signal } from '@preact/signals';
 import { t } from '../../../../page/model/format.js';
 import { nodes, type NodeState } from '../../../../page/model/network.js';
 import { send } from '../../../../page/model/rest.js';
@@ -8,6 +9,8 @@ import { hideReplay } from '../../../map/page/use-replay.js';
 import { expectDown } from '../../arrange.js';
 import type { Chapter, Play } from '../../chapter.js';
 import { agree, branchOf, heightOf, liveNodes, mineAt } from '../../world.js';
+import { Acting } from '../acting.jsx';
+import { answerOf } from '../answer-of.js';
 import { isRunning, isUpToDate, kill } from '../kill.js';
 
 /** The blocks that are mined before the newcomer arrives. */
@@ -39,7 +42,8 @@ const NOT_YET: Arrival = { addresses: 0, peers: [], height: 0 };
 
 function play(): Play {
   const via = liveNodes().at(-1)?.nodeId ?? '';
-  let newcomer = '';
+  const newcomer = signal('');
+  const names = (): Record<string, string> => ({ newcomer: newcomer.value, via });
   let second = '';
   let arrival = NOT_YET;
   let height = 0;
@@ -65,22 +69,21 @@ function play(): Play {
           right: 0,
         },
         button: t('net.join.add'),
-        async act() {
-          newcomer = await addThrough(via);
+        view: () => newcomer.value !== '' && <Acting text={t('net.join.joining', names())} />,
+        async act(ended) {
+          // After an error, the button waits for the same newcomer again.
+          newcomer.value ||= await addThrough(via);
+          arrival = await answerOf(async () => arrivalOf(newcomer.value, via), ended);
         },
-        hasHappened() {
-          arrival = arrivalOf(newcomer, via) ?? NOT_YET;
-          return arrival !== NOT_YET;
-        },
-        waiting: () => t('net.join.joining', { newcomer, via }),
+        hasHappened: () => true,
       },
       {
-        text: () => t('net.join.arrived', { ...arrival, newcomer, via }),
+        text: () => t('net.join.arrived', { ...arrival, ...names() }),
         button: t('net.join.goOn'),
         hasHappened: () => true,
       },
       {
-        text: () => t('net.join.depends', { newcomer, via }),
+        text: () => t('net.join.depends', names()),
         guess: {
           question: t('net.join.next'),
           answers: [t('net.join.next.yes'), t('net.join.next.later', { via }), t('net.join.next.no')],
@@ -96,18 +99,19 @@ function play(): Play {
         hasHappened: () => !isRunning(via) && isUpToDate(),
       },
       {
-        text: () => t('net.join.dead', { newcomer, via }),
+        text: () => t('net.join.dead', names()),
         answersGuess: true,
         button: t('net.join.mine', { n: 1 }),
         async act() {
           height = await mine(1);
           minedMs = performance.now();
         },
-        hasHappened: () => stateOf(newcomer) !== undefined && hasSpread() && performance.now() - minedMs > REPLAY_MS,
+        hasHappened: () =>
+          stateOf(newcomer.value) !== undefined && hasSpread() && performance.now() - minedMs > REPLAY_MS,
         waiting: () => t('net.join.spreading'),
       },
       {
-        text: () => t('net.join.reached', { newcomer, via, height }),
+        text: () => t('net.join.reached', { ...names(), height }),
         guess: {
           question: t('net.join.needs'),
           answers: [t('net.join.needs.any'), t('net.join.needs.first'), t('net.join.needs.all')],
@@ -115,13 +119,13 @@ function play(): Play {
         },
         button: t('net.join.addSecond'),
         async act() {
-          second = await addThrough(newcomer);
+          second = await addThrough(newcomer.value);
         },
-        hasHappened: () => arrivalOf(second, newcomer) !== undefined,
-        waiting: () => t('net.join.joining', { newcomer: second, via: newcomer }),
+        hasHappened: () => arrivalOf(second, newcomer.value) !== undefined,
+        waiting: () => t('net.join.joining', { newcomer: second, via: newcomer.value }),
       },
     ],
-    explain: () => [t('net.join.both', { newcomer, via, second }), t('net.join.rule'), t('net.join.bitcoin')],
+    explain: () => [t('net.join.both', { ...names(), second }), t('net.join.rule'), t('net.join.bitcoin')],
   };
 }
 

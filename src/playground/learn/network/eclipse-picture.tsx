@@ -1,0 +1,90 @@
+import type { JSX } from 'preact';
+import { count, t } from '../../../page/model/format.js';
+import { badgeOf } from '../../../page/model/letters.js';
+import { nodeColour } from '../../../page/ui/node-badge.jsx';
+import { curveOf, evenSeats, layoutOf, type Point } from '../../map/page/layout.js';
+import type { Pair } from './score.js';
+import './eclipse-picture.css';
+
+export interface Scene {
+  readonly victim: string;
+  readonly attackers: readonly string[];
+  readonly rest: readonly string[];
+  readonly links: readonly Pair[];
+  /** The former links between the attackers and the rest. */
+  readonly cuts: readonly Pair[];
+  /** The height of the victim's chain. */
+  readonly own: number;
+  /** The height of the block that only the rest has. */
+  readonly height: number;
+}
+
+const REST = { width: 240, height: 290 };
+/** The circle that the new block cannot enter. The victim is in its middle. */
+const SHADOW = { x: 425, y: 145, radius: 130 };
+const ATTACKERS_RADIUS = 82;
+const NODE_RADIUS = 15;
+
+/** Draws the rest of the network on the left, and on the right the victim amid its attackers. */
+export function EclipsePicture({ scene }: { readonly scene: Scene }): JSX.Element {
+  const { victim, attackers, rest, links, cuts, own, height } = scene;
+  const layout = layoutOf(evenSeats(rest, undefined), REST);
+  const places = new Map<string, Point>([...layout.places, [victim, SHADOW]]);
+  for (const [i, nodeId] of attackers.entries()) {
+    const angle = (2 * Math.PI * i) / attackers.length;
+    const [x, y] = [SHADOW.x - ATTACKERS_RADIUS * Math.cos(angle), SHADOW.y - ATTACKERS_RADIUS * Math.sin(angle)];
+    places.set(nodeId, { x, y });
+  }
+  const isOutside = (ends: Pair): boolean => ends.every((nodeId) => rest.includes(nodeId));
+  const drawLink = (ends: Pair, state: string): JSX.Element | undefined => {
+    const [from, to] = ends.map((nodeId) => places.get(nodeId));
+    if (from === undefined || to === undefined) return undefined;
+    const bend = isOutside(ends) ? curveOf(layout, from, to).bend : from;
+    const path = `M${from.x} ${from.y}Q${bend.x} ${bend.y} ${to.x} ${to.y}`;
+    return <path key={ends.join()} class={`wire ${state}`} d={path} />;
+  };
+  const drawNode = (nodeId: string, role: 'victim' | 'attacker' | 'other'): JSX.Element => {
+    const { x, y } = places.get(nodeId)!;
+    return (
+      <g key={nodeId} class={`network-node ${nodeColour(nodeId)} is-${role}`} transform={`translate(${x} ${y})`}>
+        <title>{nodeId}</title>
+        {role !== 'other' && <circle class="ring" r={NODE_RADIUS + 5} />}
+        <circle class="disc" r={NODE_RADIUS} />
+        <text class="letter">{badgeOf(nodeId).letter}</text>
+        {role === 'other' ? <rect class="block" x="7" y="-20" width="12" height="12" /> : <text y="31">{nodeId}</text>}
+        {role !== 'other' && (
+          <text class="role" y="-31">
+            {t(`net.stop.${role}`)}
+          </text>
+        )}
+      </g>
+    );
+  };
+  const edge = SHADOW.x - SHADOW.radius;
+  return (
+    // The chapter's explanation says the same in words.
+    <div class="panel eclipse-picture" aria-hidden="true">
+      <svg viewBox="0 0 560 310">
+        {cuts.map((ends) => drawLink(ends, 'cut'))}
+        {links.filter(isOutside).map((ends) => drawLink(ends, 'carries'))}
+        <circle class="shadow" cx={SHADOW.x} cy={SHADOW.y} r={SHADOW.radius} />
+        {links.filter((ends) => ends.includes(victim)).map((ends) => drawLink(ends, 'connected'))}
+        <g class="stopped" transform={`translate(${edge} ${SHADOW.y})`}>
+          <rect class="block" x="-62" y="-15" width="34" height="30" rx="4" />
+          <text x="-45">{count(height)}</text>
+          <path class="arrow" d="M-28 0h20m-8-7 8 7-8 7" />
+          <path class="wall" d="M0-24v48" />
+        </g>
+        {rest.map((nodeId) => drawNode(nodeId, 'other'))}
+        {attackers.map((nodeId) => drawNode(nodeId, 'attacker'))}
+        {drawNode(victim, 'victim')}
+        <text class="verdict has" x={REST.width / 2} y="296">
+          {t('net.stop.has', { height })}
+        </text>
+        <text class="verdict lacks" x={SHADOW.x} y="296">
+          {t('net.stop.lacks', { own })}
+        </text>
+      </svg>
+    </div>
+  );
+}

@@ -1,0 +1,41 @@
+import { request } from '../../../page/model/rest.js';
+import type { ForkBlock } from '../../../page/model/wire.js';
+import type { LiveNode } from '../world.js';
+import { tallyOf, type FoundBlock, type Tally } from './stale-share.js';
+
+/** `GET /forks` lists every block of a range that is this short. */
+const PAGE = 5;
+
+/**
+ * Asks all nodes for their blocks at these heights. The page's own blocks would not do, because it draws them late,
+ * and not at all in a hidden tab.
+ * @param to by default the greatest height.
+ * @throws MinichainError
+ */
+export async function readTally(nodes: readonly LiveNode[], from: number, to?: number): Promise<Tally> {
+  const answers = await Promise.all(
+    nodes.map(async (node) => ({ node, ...(await request(node.url, 'GET /forks', { query: { from, to } })) })),
+  );
+  const best = answers.reduce((one, other) => (other.tip.height > one.tip.height ? other : one));
+  const folded = await Promise.all(best.runs.map((run) => blocksOfRun(best.node, run)));
+  best.blocks.push(...folded.flat());
+
+  const found = new Map<string, FoundBlock>();
+  for (const { node, blocks } of answers) {
+    for (const { hash, height, miner, receivedMs: ms } of blocks) {
+      const receivedMs = new Map(found.get(hash)?.receivedMs).set(node.nodeId, ms);
+      found.set(hash, { hash, height, miner: miner ?? '', receivedMs });
+    }
+  }
+  const chain = best.blocks.flatMap(({ hash, status }) => (status === 'active' ? hash : []));
+  return tallyOf([...found.values()], new Set(chain));
+}
+
+async function blocksOfRun({ url }: LiveNode, run: { from: number; to: number }): Promise<ForkBlock[]> {
+  const blocks: ForkBlock[] = [];
+  for (let from = run.from; from <= run.to; from += PAGE) {
+    const query = { from, to: Math.min(run.to, from + PAGE - 1) };
+    blocks.push(...(await request(url, 'GET /forks', { query })).blocks);
+  }
+  return blocks;
+}
