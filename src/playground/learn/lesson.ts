@@ -292,9 +292,8 @@ async function findLab(ended: AbortSignal): Promise<boolean> {
 async function enter(at: number, ended: AbortSignal): Promise<void> {
   const { play, chapter } = lesson.peek()!;
   const step = play.steps[at];
-  // Such a chapter starts its chain in the first step, and offers the way back after the last.
+  // Such a chapter starts its chain in the first step.
   if (chapter.needsNewChain && at === 1) pin(ended);
-  if (chapter.needsNewChain && step === undefined) unpinChain();
   showPicture();
   if (step === undefined) {
     change({ phase: 'over' });
