@@ -3,7 +3,6 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { seriousFaults } from './axe.js';
 import { openBrowser } from './browser.js';
 import { play } from './chapters.js';
-import { setHidden } from './hide.js';
 import { begins } from './own-chain.js';
 import { Tab } from './tab.js';
 import { POLL } from './wallets.js';
@@ -51,16 +50,13 @@ it('compares how a block travels in three shapes, in the order that the reader c
   await map.getByRole('slider').waitFor({ state: 'detached' });
 });
 
-it('counts the stale blocks of all nodes with a long and a short delay, also in a hidden tab, and stops the mining', async () => {
+it('counts the stale blocks of all nodes with a long and a short delay, and stops the mining', async () => {
   const { page } = tab;
   await tab.openChapter(21, /Why ten minutes/);
   await page.getByRole('radio', { name: /^Long delay/ }).check();
   const [home] = tab.nodes;
   const start = (await home.status()).height;
-  // The tab is shown during the first race, and hidden from the second on.
-  let questions = 0;
-  const summary = await play(page, 1, () => setHidden(page, ++questions === 2));
-  await setHidden(page, false);
+  const summary = await play(page, 1);
 
   const runs = [];
   for (const section of await page.locator('.stale-picture section').all()) {

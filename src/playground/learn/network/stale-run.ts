@@ -69,10 +69,12 @@ export class StaleRun {
   }
 
   async #countUntilEnough(from: number, ended: AbortSignal): Promise<void> {
-    const endMs = performance.now() + MAX_RUN_MS;
+    let endMs = performance.now() + MAX_RUN_MS;
     while (this.tally.found < RUN_BLOCKS && performance.now() < endMs) {
       await pause(COUNT_EVERY_MS, ended);
       this.#tally.value = await readTally(labNodes.peek(), from);
+      // The nodes of minichain.html do not mine in a hidden tab.
+      if (document.hidden) endMs = performance.now() + MAX_RUN_MS;
     }
     if (this.tally.intervalMs === undefined) throw new Error(t('learn.late'));
   }
