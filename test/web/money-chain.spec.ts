@@ -131,7 +131,7 @@ describe('the lesson about money in a cluster', () => {
     expect((await chain.status()).network).not.toBe(chain.own.network);
 
     await link(page, 'Close').click();
-    await page.getByText('Wait a moment: the nodes are changing chains.').waitFor();
+    await page.getByLabel('Post an entry').getByText('Wait a moment: the nodes are changing chains.').waitFor();
     await chain.waitUntilBack();
   });
 
