@@ -230,6 +230,6 @@ it('a button gives up on a paused node and names it, and the other nodes get the
   await alert.getByText('node-3 does not respond.').waitFor();
   await selectNode(page, 2);
   await button(page, 'Cut off node-2').click();
-  await alert.getByText(/^node-3 has missed this change: /).waitFor();
+  await alert.getByText(/^node-3 has missed this change\. Reason: /).waitFor();
   expect(await network.nodes[1].get('/lab')).toMatchObject({ groups: [['node-2'], ['node-1', 'node-3']] });
 });
