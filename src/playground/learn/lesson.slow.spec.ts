@@ -80,6 +80,18 @@ it('a chapter stops when the nodes run another chain', async () => {
   expect(lesson.value?.error).toContain('another chain');
 });
 
+it('closing a stopped lesson leaves the nodes on the chain that somebody else chose', async () => {
+  const chain = { enter: async () => undefined, leave: vi.fn<() => Promise<void>>() };
+  const course = { ...courseOf(chapterOf([step()], { mining: 'off', isLabOptional: true })), chain };
+  begin(course, 1);
+  await reach('ready');
+  change(homeUrl(), { status: { ...home.value!.status!, genesis: 'f'.repeat(64) } });
+  end(course);
+  // A chapter begins only after the previous lesson has been tidied up.
+  await open(step());
+  expect(chain.leave).not.toHaveBeenCalled();
+});
+
 describe('a step', () => {
   it('leads to the next one, and the last one to the explanation', async () => {
     await open(await mining(1), step({ text: () => 'Press it again.' }));
@@ -123,6 +135,13 @@ describe('a step', () => {
     await waited.promise;
     await app.get('/status');
     expect(finished).not.toHaveBeenCalled();
+  });
+
+  it('without a button shows why its action has failed', async () => {
+    const failing = watchedStep({ text: () => 'Watch.' }, () => Promise.reject(new Error('No luck.')));
+    await open(step(), failing);
+    await press();
+    expect(lesson.value).toMatchObject({ phase: 'ready', at: 1, error: 'No luck.' });
   });
 
   it('whose node has gone says so', async () => {

@@ -1,6 +1,7 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { addressProblem, currentChain, lab, readLab } from '../lab/page/lab.js';
+import { stopLease } from '../lab/page/lease.js';
 import { hasLookedForNodes } from '../lab/page/reach-nodes.js';
 import { announce } from '../../page/model/announce.js';
 import { t } from '../../page/model/format.js';
@@ -134,6 +135,9 @@ export function acceptLosses(): void {
 hasLeftPinnedChain.subscribe((hasLeft) => {
   if (!hasLeft || pinnedBy !== running.signal) return;
   running.abort();
+  // The other chain may hold an experiment, or another tab's lesson, which closing this one must not end.
+  permission = 'withheld';
+  stopLease();
   change({ phase: 'stopped', play: NOTHING, at: 0, setUp: [], guesses: new Map(), error: t('learn.otherChain') });
 });
 
