@@ -11,6 +11,7 @@ import { PacePanel, type PaceMark } from '../../../page/panels/pace-panel.jsx';
 import { arrange, forgetArrangement } from '../arrange.js';
 import type { Chapter, Play, Step } from '../chapter.js';
 import { mineLike } from '../set-up.js';
+import { waitUntil, watchedStep } from '../watched-step.js';
 import { agree, heightOf, liveNodes } from '../world.js';
 
 /** Retarget interval in blocks. It is small enough for a class to see two adjustments in a minute. */
@@ -76,15 +77,16 @@ function play(): Play {
           await arrange(running.flatMap((node) => setMining(node, { hashRate: 2 * rateOf(node.nodeId) })));
           doubled.value = { afterHeight: heightOf(first()), label: t('learn.pace.doubled') };
         },
-        async hasHappened() {
-          after = await read(INTERVAL);
-          if (triesOf(after) <= HARDER * triesOf(before!)) return false;
-          // Further blocks would push the mark out of the chart while the reader studies it.
-          await mineLike('off');
-          return true;
-        },
-        waiting: () => t('learn.pace.waiting'),
+        hasHappened: () => true,
       },
+      watchedStep({ text: () => t('learn.pace.join'), waiting: () => t('learn.pace.waiting') }, async (ended) => {
+        await waitUntil(async () => {
+          after = await read(INTERVAL);
+          return triesOf(after) > HARDER * triesOf(before!);
+        }, ended);
+        // Further blocks would push the mark out of the chart while the reader studies it.
+        await mineLike('off');
+      }),
     ],
     explain: () => [
       t('learn.pace.faster', { seconds: SPACING }),
