@@ -52,6 +52,7 @@ const SUMMARIES = new Map<string, TextName>([
   ['bad-txn-data-length', 'ui.error.tooLong'],
   ['cannot-add', 'ui.error.cannotAdd'],
   ['not-running', 'ui.error.notRunning'],
+  ['other-lab', 'ui.error.otherLab'],
 ]);
 
 class UnansweredWrite extends MinichainError {
@@ -80,8 +81,13 @@ function reasonOfFailure(error: MinichainError): string {
   const reason = REASONS.get(code);
   if (reason !== undefined) return t(reason);
   const summary = t(SUMMARIES.get(code) ?? (error.isTransient ? 'ui.error.busy' : 'ui.error.failed'));
-  // Nodes explain themselves only in English. Other readers get the code, which they can look up.
-  return locale().startsWith('en') ? `${summary} ${t('ui.error.reason', { detail })}` : `${summary} (${code})`;
+  return withDetail(summary, detail, code);
+}
+
+/** Nodes explain themselves only in English. Other readers get the code, if there is one, which they can look up. */
+export function withDetail(summary: string, detail: string, code?: string): string {
+  if (locale().startsWith('en')) return `${summary} ${t('ui.error.reason', { detail })}`;
+  return code === undefined ? summary : `${summary} (${code})`;
 }
 
 export function retryNoticeOf(error: MinichainError): string {

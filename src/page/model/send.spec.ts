@@ -68,6 +68,10 @@ it.each([
     new MinichainError({ code: 'no-receivers', detail: 'no peer', status: 409 }),
     'Das hat nicht geklappt. (no-receivers)',
   ],
+  [
+    new MinichainError({ code: 'other-lab', detail: 'another node named node-1 runs there', status: 409 }),
+    'Die Einstellung lab.nodes nennt einen Knoten eines anderen Labors. (other-lab)',
+  ],
 ])('tells a German reader about %s in German', (error, reason) => {
   addTexts(readLanguage('de'));
   onTestFinished(() => addTexts(readLanguage('en')));

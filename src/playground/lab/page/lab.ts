@@ -8,7 +8,7 @@ import { t } from '../../../page/model/format.js';
 import { home, homeUrl, labChanges, nodes } from '../../../page/model/network.js';
 import type { NodeRules } from '../../../page/model/plug.js';
 import { rereader, type Outcome } from '../../../page/model/rereader.js';
-import { request, MinichainError, send } from '../../../page/model/rest.js';
+import { reasonOf, request, MinichainError, send } from '../../../page/model/rest.js';
 import { forgetEndedNodes, forwardThroughHome, nodeUrls, reachNodes, silentIds } from './reach-nodes.js';
 import { isRace } from './shares.js';
 
@@ -137,7 +137,7 @@ const reachOthers = rereader(async () => {
     nodesProblem.value = '';
     return isComplete ? {} : RETRY;
   } catch (error) {
-    if (isRefusal(error) && error.code === 'other-lab') nodesProblem.value = error.detail;
+    if (isRefusal(error) && error.code === 'other-lab') nodesProblem.value = reasonOf(error);
     return RETRY;
   }
 });

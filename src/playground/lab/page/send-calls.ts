@@ -5,7 +5,7 @@ import { announce } from '../../../page/model/announce.js';
 import { t } from '../../../page/model/format.js';
 import { shownGenesis } from '../../../page/model/meant-chain.js';
 import { home, homeUrl } from '../../../page/model/network.js';
-import { MinichainError, reasonOf, send } from '../../../page/model/rest.js';
+import { MinichainError, reasonOf, send, withDetail } from '../../../page/model/rest.js';
 import { inputOf, type LabCall } from './calls.js';
 import { isRefusal, labNodes, readLab } from './lab.js';
 import { leased, withLeasedKills } from './lease.js';
@@ -74,7 +74,7 @@ async function sendAll(calls: readonly LabCall[]): Promise<Outcome> {
       const answer = await send(call.node, call.route, inputOf(call), { absentMs: ABSENT_MS });
       for (const other of ('missed' in answer && answer.missed) || []) {
         const node = other.nodeId ?? other.url;
-        missed.set(node, t('lab.missed', { node, reason: other.reason }));
+        missed.set(node, withDetail(t('lab.missed', { node }), other.reason));
       }
     } catch (error) {
       if (!(error instanceof MinichainError) || !ABSENCES.has(error.code)) throw error;
@@ -86,7 +86,7 @@ async function sendAll(calls: readonly LabCall[]): Promise<Outcome> {
 }
 
 function absenceText(node: string, error: MinichainError): string {
-  if (error.code === 'not-found') return t('lab.missed', { node, reason: whyAbsent(error) });
+  if (error.code === 'not-found') return withDetail(t('lab.missed', { node }), whyAbsent(error));
   const silent = t('lab.silent', { node });
   return error.code === 'timeout' ? `${silent} ${t('ui.mayHaveArrived')}` : silent;
 }

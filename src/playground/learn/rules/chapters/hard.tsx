@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import { amountText } from '../../../../page/model/amount.js';
 import { t } from '../../../../page/model/format.js';
+import { MinichainError } from '../../../../page/model/rest.js';
 import type { Chapter, Play } from '../../chapter.js';
 import { handOut, postValid, signSpend, type HeldShare } from '../../money/hand-out.js';
 import { isInStep, postPayment, statusOf, type Postable } from '../../money/purse.js';
@@ -121,7 +122,7 @@ function play(): Play {
         button: t('rules.hard.replay.button', names),
         async act(ended) {
           const verdict = await postPayment(leaver, payment);
-          if (!verdict.isAccepted) throw new Error(verdict.detail);
+          if (!verdict.isAccepted) throw new MinichainError({ code: verdict.code, detail: verdict.detail });
           await confirm('large', ended);
         },
         hasHappened: () => true,
