@@ -158,8 +158,9 @@ export function guess(answer: number): void {
 
 export async function press(): Promise<void> {
   const { signal: ended } = running;
-  const { play, at } = lesson.peek()!;
+  const { chapter, play, at } = lesson.peek()!;
   const step = play.steps[at]!;
+  if (chapter.needsNewChain && at === 0) unpinChain();
   change({ phase: 'acting', error: '' });
   showPicture();
   try {
@@ -200,7 +201,8 @@ async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal):
       if (chapter.needsNewChain && cluster === null && startedBy !== 'compose') return change({ phase: 'no-cluster' });
       if (!chapter.needsNewChain) await waitForClock(ended);
       if (ended.aborted) return;
-      if (!chapter.needsNewChain) pin(ended);
+      // Under Compose, the reader starts the chapter's new chain, at any time.
+      if (!chapter.needsNewChain || cluster !== null) pin(ended);
       const notes = await setUp(mining, ended);
       if (!ended.aborted) change({ setUp: notes, isLate: false });
     }

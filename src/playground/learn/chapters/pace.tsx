@@ -43,24 +43,21 @@ function play(): Play {
   let after: Pace | undefined;
   const doubled = signal<PaceMark | undefined>(undefined);
   const read = (blocks: number): Promise<Pace> => request(homeUrl(), 'GET /chain/pace', { query: { blocks } });
-  const first = () => liveNodes()[0]!;
+  const height = (): number => Math.max(0, ...liveNodes().map(heightOf));
   return {
     steps: [
       {
         text: () => t('learn.pace.rule', { seconds: SPACING, blocks: INTERVAL }),
         ...chainSwitch(),
         hasHappened: () =>
-          home.peek()?.status?.network !== oldNetwork &&
-          liveNodes().length === nodeCount &&
-          agree() &&
-          heightOf(first()) === 0,
+          home.peek()?.status?.network !== oldNetwork && liveNodes().length === nodeCount && agree() && height() === 0,
       },
       {
         text: () => t('learn.pace.dots'),
         button: t('learn.pace.mine'),
         act: () => arrange(steady(SPACING)),
-        hasHappened: () => heightOf(first()) >= INTERVAL,
-        waiting: () => t('learn.pace.progress', { n: heightOf(first()), blocks: INTERVAL }),
+        hasHappened: () => height() >= INTERVAL,
+        waiting: () => t('learn.pace.progress', { n: height(), blocks: INTERVAL }),
       },
       {
         text: () => t('learn.pace.join'),
@@ -75,7 +72,7 @@ function play(): Play {
           const running = labNodes.peek().filter(({ state }) => state === 'running');
           const rateOf = (nodeId: string): number => labs.peek().get(nodeId)?.mining.hashRate ?? 1;
           await arrange(running.flatMap((node) => setMining(node, { hashRate: 2 * rateOf(node.nodeId) })));
-          doubled.value = { afterHeight: heightOf(first()), label: t('learn.pace.doubled') };
+          doubled.value = { afterHeight: height(), label: t('learn.pace.doubled') };
         },
         hasHappened: () => true,
       },
