@@ -74,7 +74,7 @@ export class StaleRun {
     while (this.tally.found < RUN_BLOCKS && performance.now() < endMs) {
       await pause(COUNT_EVERY_MS, ended);
       this.#tally.value = await readTally(labNodes.peek(), from);
-      if (!(await this.#hasRing())) throw new Error(t('learn.late'));
+      if (!(await this.#hasRing())) throw new Error(t('net.stale.disturbed'));
       // The nodes of minichain.html do not mine in a hidden tab.
       if (document.hidden) endMs = performance.now() + MAX_RUN_MS;
     }
