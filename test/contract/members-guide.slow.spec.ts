@@ -422,7 +422,10 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     for (const [at, company] of REMAINING.entries()) writeFileSync(machine(company, 'etc/members.txt'), lists[at]!);
     expect(run('dora', 'minichain status')).toContain('acme, bolt and dora; a final block needs 2');
     run('acme', line('acme-audit.txt'));
-    expect(run('acme', 'minichain verify contract.pdf --members acme-audit.txt')).toMatch(/contract\.pdf existed by/);
+    // The proof is weak if its two signers included Corp, which has left since.
+    expect(run('acme', 'minichain verify contract.pdf --members acme-audit.txt --allow-weak')).toMatch(
+      /contract\.pdf existed by/,
+    );
     submit('dora', 'in the new rounds');
   });
 

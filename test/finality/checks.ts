@@ -261,7 +261,8 @@ function* invalidProofs(recording: Recording): Iterable<string> {
   const checkPrefix = prefixChecker(recording);
   for (const { node, id, text } of recording.proofs) {
     yield* rejectionOf(`the proof of ${id} from ${node}`, () => {
-      const proven = verifyTlogProof(text, recording.memberList);
+      // The list is the last one, so the members that signed an early proof may have left.
+      const proven = verifyTlogProof(text, recording.memberList, { allowWeak: true });
       if (proven.id !== id) throw new ProofError('transaction', `it proves entry ${proven.id}`);
       checkPrefix(readTlogProof(text).checkpoint);
     });
