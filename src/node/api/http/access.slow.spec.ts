@@ -141,7 +141,7 @@ it('accepts a token as a Basic password, but never asks for one', async () => {
 it('serves the page to anyone, and the details of its health only to readers', async () => {
   await start();
   expect((await rest.get('/')).status).toBe(200);
-  writeFileSync(file, 'broken');
+  writeFileSync(file, ['broken', ...LINES].join('\n'));
   const ready = (token?: string) => rest.get('/health/ready', bearer(token));
   await waitFor('the node warns', async () => (await ready(TOKENS.read)).text.includes('line 1'));
   const { json, headers } = await ready('wrong');
