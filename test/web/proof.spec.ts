@@ -358,6 +358,8 @@ describe('the proof of an entry in the page', () => {
     await page.getByText('This block was undone.').waitFor();
     expect(await page.getByRole('button', { name: 'Check it here' }).count()).toBe(0);
     await page.getByRole('link', { name: 'Where the entry is now' }).click();
+    // The previous view shows the id and takes files too.
+    await page.getByText('This block was undone.').waitFor({ state: 'detached' });
     await page.getByText(undone).first().waitFor();
     // The earlier proof is valid by itself, but its block is no longer on this node's chain.
     const path = join(files.path, 'lost.json');
