@@ -14,13 +14,16 @@ interface ChainRules {
 /** Opens Compose's network with coins, or creates it. It suits PowerShell and cmd too. */
 export const COMPOSE_WITH_COINS = composeUp('coins');
 
+export const START_LAB = 'docker compose up -d lab';
+
+const COMPOSE_VERBS = { kill: 'kill', stop: 'stop', start: 'up -d', pause: 'pause', resume: 'unpause' };
 const SIGNALS = { kill: 'KILL', stop: 'TERM', pause: 'STOP', resume: 'CONT' };
 
 /** Returns undefined for a node that is not one of the three that Compose and the start scripts run. */
 export function processCommand(startedBy: StartedBy, verb: Verb, nodeId: string): string | undefined {
   if (startedBy === undefined || !/^node-[1-3]$/.test(nodeId)) return undefined;
   const name = nodeId.replace('-', '');
-  if (startedBy === 'compose') return `docker compose ${verb === 'resume' ? 'unpause' : verb} ${name}`;
+  if (startedBy === 'compose') return `docker compose ${COMPOSE_VERBS[verb]} ${name}`;
   if (verb === 'start') return `scripts/start-${name}.sh`;
   return `pkill -${SIGNALS[verb]} -f 'start --config config/${name}.toml'`;
 }
@@ -30,21 +33,6 @@ export function newChainCommand(startedBy: StartedBy, rules: ChainRules, coins?:
   if (startedBy !== 'compose') return undefined;
   const variables = chainVariables(`chain-${Math.floor(Date.now() / 1_000).toString(36)}`, rules, coins);
   return `${variables} ${composeUp(coins ? 'coins' : 'chain')} node1 node2 node3`;
-}
-
-/**
- * Returns the command that brings Compose's profile `more` to `total` nodes, and leaves the other nodes as they are.
- * @param name the name of the nodes' chain, or undefined for the first chain.
- */
-export function moreNodesCommand(
-  total: number,
-  name: string | undefined,
-  rules: ChainRules,
-  coins?: CoinRules,
-): string {
-  const variables = name === undefined ? '' : `${chainVariables(name, rules, coins)} `;
-  const files = coins ? composeFiles('coins') : name === undefined ? '' : composeFiles('chain');
-  return `${variables}docker compose${files} --profile more up -d --scale node=${total} node`;
 }
 
 function chainVariables(name: string, rules: ChainRules, coins: CoinRules | undefined): string {

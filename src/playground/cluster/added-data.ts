@@ -48,6 +48,11 @@ export class AddedData {
 
   constructor(private readonly print: (text: string) => void) {}
 
+  /** Whether `retire` will open the databases of lasting nodes. */
+  get needsHandover(): boolean {
+    return this.#folders.some(({ path, record }) => isChainKept(path, recordSchema.parse(record)));
+  }
+
   /**
    * Creates a node's folder, and returns its path.
    * @throws CliError
@@ -101,9 +106,10 @@ export class AddedData {
     return kept.map(({ path }) => path);
   }
 
-  async #handOver(path: string, { nodeId, rules, lasting, labChain }: FolderRecord): Promise<void> {
+  async #handOver(path: string, record: FolderRecord): Promise<void> {
+    if (!isChainKept(path, record)) return;
+    const { nodeId, rules, lasting } = record;
     const parent = dirname(path);
-    if (labChain !== undefined && !isKeptChain(resolve(parent, labChain))) return;
     const heirs = lasting.map((node) => ({ ...node, dataDir: resolve(parent, node.dataDir) }));
     const params = paramsOf(parseConfig({ env: { ...rules, MINICHAIN_NODE_NODE_ID: nodeId } }));
     // Loaded lazily, because it needs much of a node's code.
@@ -129,6 +135,11 @@ export class AddedData {
   #say(text: string): void {
     this.print(wrapped(printable(text), WIDTH).trimEnd());
   }
+}
+
+/** Returns false if the folder belongs to a lesson's chain, or to one that has been deleted. */
+function isChainKept(path: string, { labChain }: FolderRecord): boolean {
+  return labChain === undefined || isKeptChain(resolve(dirname(path), labChain));
 }
 
 function recordOf({ parent, node, lasting, labChain }: NewFolder): FolderRecord {

@@ -1,4 +1,3 @@
-import { dirname } from 'node:path';
 import { tryListening } from '../../cli/open/check-ports.js';
 import { MAX } from '../../client/lab-limits.js';
 import { neighboursIn } from '../../client/lab-shapes.js';
@@ -63,7 +62,7 @@ export class AddedNodes {
   async #add(count: number, viaId: string | undefined): Promise<AddedNode[]> {
     const cluster = this.#cluster;
     this.#check(count, viaId);
-    const allPorts = await freePorts(cluster.currentPlans, count);
+    const allPorts = await freePorts(cluster, count);
     // The cluster may have changed during the search.
     this.#check(count, viaId);
     const newcomers: { plan: PlannedNode; via: string }[] = [];
@@ -93,7 +92,7 @@ export class AddedNodes {
     if (dataDir === ':memory:') return node;
     const path = await this.#data.create({
       node,
-      parent: dirname(dataDir),
+      parent: this.#cluster.directory,
       lasting: currentPlans.slice(0, plans.length),
       labChain: this.#chain.directory,
     });
@@ -157,10 +156,13 @@ export class AddedNodes {
    */
   #plan(others: readonly PlannedNode[], ports: Ports, via: PlannedNode): PlannedNode {
     const { configPath, env, config } = others[0]!;
-    const url = urlOf({ ...config, node: { ...config.node, ...ports } });
+    const hosts = this.#cluster.addedHosts;
+    const url = urlOf({ ...config, node: { ...config.node, ...hosts, ...ports } });
     return planNode(configPath, {
       ...env,
       MINICHAIN_NODE_NODE_ID: freeId(others),
+      MINICHAIN_NODE_HTTP_HOST: hosts.httpHost,
+      MINICHAIN_NODE_P2P_HOST: hosts.p2pHost,
       MINICHAIN_NODE_HTTP_PORT: String(ports.httpPort),
       MINICHAIN_NODE_P2P_PORT: String(ports.p2pPort),
       MINICHAIN_NODE_DATA_DIR: ':memory:',
@@ -198,8 +200,8 @@ function obstacleOf(config: NodeConfig): string | undefined {
  * Returns the next `count` free pairs of ports above those of the first node.
  * @throws ClusterRefusal
  */
-async function freePorts(nodes: readonly PlannedNode[], count: number): Promise<Ports[]> {
-  const first = nodes[0]!.config.node;
+async function freePorts({ currentPlans: nodes, addedHosts }: Cluster, count: number): Promise<Ports[]> {
+  const first = { ...nodes[0]!.config.node, ...addedHosts };
   // A node that is down needs its ports again.
   const claimed = new Set(nodes.flatMap(({ config: { node, rpc } }) => [node.httpPort, node.p2pPort, rpc.port]));
   const isFree = async (host: string, port: number): Promise<boolean> =>

@@ -17,7 +17,7 @@ import { chainChanging, refusalOf } from './cluster-refusal.js';
 import { KeptFaults } from './kept-faults.js';
 import { KeptSettings } from './kept-settings.js';
 import { KeptShape } from './kept-shape.js';
-import { startNode } from './until-up.js';
+import { reviveNode, startNode } from './until-up.js';
 
 /** How long to wait for a node to acknowledge an order. A node that takes longer is busy, or was paused from outside. */
 const ORDER_TIMEOUT_MS = 1_500;
@@ -229,7 +229,7 @@ export class ClusterLab {
     const starts = [...this.#leasedDown]
       .filter(([, own]) => own === lease)
       .map(([nodeId]) =>
-        this.#revive(nodeId).catch((error: unknown) => {
+        reviveNode(this.#cluster, nodeId).catch((error: unknown) => {
           this.#cluster.print(`${nodeId} stays down: ${(error as Error).message}`);
         }),
       );
@@ -257,13 +257,7 @@ export class ClusterLab {
   }
 
   async #startAll(): Promise<void> {
-    await Promise.all(this.#nodes().map(({ nodeId }) => this.#revive(nodeId)));
-  }
-
-  async #revive(nodeId: string): Promise<void> {
-    const state = this.#cluster.stateOf(nodeId);
-    if (state === 'paused') await this.#cluster.act('resume', nodeId);
-    if (state === 'ended') await startNode(this.#cluster, nodeId);
+    await Promise.all(this.#nodes().map(({ nodeId }) => reviveNode(this.#cluster, nodeId)));
   }
 
   async #process({ verb, nodeId, seconds, lease, check }: Extract<ClusterRequest, { kind: 'process' }>): Promise<void> {

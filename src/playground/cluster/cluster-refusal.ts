@@ -7,6 +7,7 @@ export class ClusterRefusal extends Error {
       | 'unknown-node'
       | 'running-already'
       | 'not-running'
+      | 'container-down'
       | 'start-failed'
       | 'too-few-slots'
       | 'not-paused'
@@ -18,6 +19,8 @@ export class ClusterRefusal extends Error {
       | 'class-running'
       | 'chain-changing',
     message: string,
+    /** The command that the user must run, because the cluster cannot. */
+    readonly instead?: string,
   ) {
     super(message);
   }
@@ -38,5 +41,6 @@ export function clusterStopping(): ClusterRefusal {
 
 /** Converts an error from `Cluster.act` or `Cluster.check` to the form that the lab and the command line report. */
 export function refusalOf(error: unknown): Refusal {
-  return { code: error instanceof ClusterRefusal ? error.code : 'failed', message: (error as Error).message };
+  if (error instanceof ClusterRefusal) return { code: error.code, message: error.message, instead: error.instead };
+  return { code: 'failed', message: (error as Error).message };
 }

@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import { chmodSync, existsSync, lstatSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { basename, dirname } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { makeDirectory } from '../../common/make-directory.js';
 import { z } from 'zod';
 import { CliError, EXIT } from '../../cli/exit.js';
 import type { Cluster, ClusterNodeView } from './cluster.js';
 import { refusalOf } from './cluster-refusal.js';
-import { startNode } from './until-up.js';
+import { reviveNode, startNode } from './until-up.js';
 
 const IS_WINDOWS = process.platform === 'win32';
 /**
@@ -22,7 +22,7 @@ const MAX_ADDRESS_BYTES = 100;
 
 /** A request, which is sent as one line of JSON. */
 const requestSchema = z.union([
-  z.strictObject({ command: z.literal('list') }),
+  z.strictObject({ command: z.enum(['list', 'wake']) }),
   z.strictObject({ command: z.enum(['start', 'stop', 'kill']), nodeId: z.string() }),
 ]);
 export type ControlRequest = z.infer<typeof requestSchema>;
@@ -54,6 +54,11 @@ export async function openControl(path: string, cluster: Cluster): Promise<() =>
     server.close();
     rmSync(path, { force: true });
   };
+}
+
+/** Returns the path of the control socket of Compose's lab, given that of its socket for keepers. */
+export function controlPathBeside(labSocket: string): string {
+  return join(dirname(labSocket), 'cluster.sock');
 }
 
 /** Reports whether a killed cluster has left its socket at this path. A pipe of Windows ends with its process. */
@@ -100,12 +105,20 @@ async function serve(socket: Socket, cluster: Cluster): Promise<void> {
 async function execute(cluster: Cluster, request: ControlRequest): Promise<ControlResponse> {
   try {
     if (request.command === 'list') return { nodes: cluster.list() };
+    if (!('nodeId' in request)) return { nodes: await wake(cluster) };
     const { command, nodeId } = request;
     await (command === 'start' ? startNode(cluster, nodeId) : cluster.act(command, nodeId));
     return { nodes: cluster.list().filter((node) => node.nodeId === nodeId) };
   } catch (error) {
     return refusalOf(error);
   }
+}
+
+/** Starts or resumes the configured nodes that are down, and returns those for which that has worked. */
+async function wake(cluster: Cluster): Promise<ClusterNodeView[]> {
+  const down = cluster.list().filter(({ state, isAdded }) => state !== 'running' && !isAdded);
+  const results = await Promise.allSettled(down.map(({ nodeId }) => reviveNode(cluster, nodeId)));
+  return down.filter((_, i) => results[i]!.status === 'fulfilled');
 }
 
 /** Reads the first line from the socket, or returns '' if there is none. */
@@ -129,7 +142,7 @@ function listen(server: Server, path: string): Promise<void> {
   });
 }
 
-function isListening(path: string): Promise<boolean> {
+export function isListening(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = withAddress(path, (address) => connect(address));
     socket.once('connect', () => {

@@ -55,13 +55,15 @@ export class KeptChains {
   /**
    * @param nodes the nodes as planned for the first chain.
    * @param counterpartDir the data directory that the first node would use if --coins were added or removed.
+   * @param parent the directory that contains `chains`, if it is not next to the nodes' data.
    */
-  constructor(nodes: readonly PlannedNode[], warn: (text: string) => void, counterpartDir?: string) {
+  constructor(nodes: readonly PlannedNode[], warn: (text: string) => void, counterpartDir?: string, parent?: string) {
     const { config } = nodes[0]!;
     this.first = { ...chainOf(config), directory: undefined, isForLesson: false };
     this.#nodes = nodes;
-    this.#directory = chainsNextTo(config.node.dataDir);
-    this.#parents = counterpartDir === undefined ? [this.#directory] : [this.#directory, chainsNextTo(counterpartDir)];
+    this.#directory = chainsIn(parent ?? dirname(config.node.dataDir));
+    this.#parents =
+      counterpartDir === undefined ? [this.#directory] : [this.#directory, chainsIn(dirname(counterpartDir))];
     this.#warn = warn;
   }
 
@@ -187,8 +189,8 @@ function readSettings(path: string): NodeConfig {
   return loadConfig({ path, env: { MINICHAIN_NODE_NODE_ID: 'node' } });
 }
 
-function chainsNextTo(dataDir: string): string {
-  return resolve(dirname(dataDir), 'chains');
+function chainsIn(parent: string): string {
+  return resolve(parent, 'chains');
 }
 
 export function coinVariables(coins: CoinRules | undefined): Record<string, string> {

@@ -18,8 +18,18 @@ export async function startNode(cluster: Cluster, nodeId: string): Promise<void>
   if (cluster.isStopping) throw clusterStopping();
   if (problem !== undefined) throw new ClusterRefusal('start-failed', problem);
   if (await isUp(cluster, nodeId)) return;
-  const advice = 'the log of `minichain cluster` shows what it is doing';
+  const advice = "the cluster's log shows what it is doing";
   throw new ClusterRefusal('start-failed', `${nodeId} has been started, but does not respond yet: ${advice}`);
+}
+
+/**
+ * Resumes or starts a node, unless it is running.
+ * @throws ClusterRefusal, or CliError if a port is taken.
+ */
+export async function reviveNode(cluster: Cluster, nodeId: string): Promise<void> {
+  const state = cluster.stateOf(nodeId);
+  if (state === 'paused') await cluster.act('resume', nodeId);
+  if (state === 'ended') await startNode(cluster, nodeId);
 }
 
 /** Waits until all the nodes respond or are paused. If a node exits instead, resolves with the reason. */

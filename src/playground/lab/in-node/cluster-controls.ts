@@ -2,13 +2,10 @@ import { Inject, Injectable } from '@nestjs/common';
 import { isTrusted } from '../../../node/api/http/guards.js';
 import { HttpProblem } from '../../../node/base/common/http-problem.js';
 import { NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
-import { paramsOf } from '../../../node/base/config/consensus-params.js';
 import { formatJoin } from '../../../node/base/config/join-text.js';
 import { dialAddressOf } from '../../../node/base/config/local-url.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
-import { DEFAULT_NETWORK } from '../../../node/base/config/schema.js';
-import { PeersService } from '../../../node/core/peers/peers.service.js';
-import { moreNodesCommand, newChainCommand, processCommand } from '../../../common/without-cluster.js';
+import { processCommand, START_LAB } from '../../../common/without-cluster.js';
 import { MIN_RETARGET_SECONDS } from '../../../consensus/params.js';
 import { ClusterPort, type AddedNode, type ClusterChain, type ProcessVerb } from './cluster-port.js';
 import type { Caller } from './lab-nodes.js';
@@ -17,9 +14,6 @@ import { newCoinRules } from './new-coin-rules.js';
 import { checkKnown } from './plan-groups.js';
 import { LabNetwork } from './lab-network.js';
 
-/** A node of Compose's profile `more` is named after its container. */
-const CONTAINER_ID = /^[0-9a-f]{12}$/;
-
 /** Starts and stops the processes of the nodes, shapes their network, and switches their chain. Only a cluster can do that. */
 @Injectable()
 export class ClusterControls {
@@ -27,7 +21,6 @@ export class ClusterControls {
     @Inject(NODE_CONFIG) private readonly config: NodeConfig,
     @Inject(ClusterPort) private readonly cluster: ClusterPort | undefined,
     private readonly network: LabNetwork,
-    private readonly peers: PeersService,
   ) {}
 
   /**
@@ -42,7 +35,7 @@ export class ClusterControls {
 
   /** @throws HttpProblem */
   async add({ count, via }: AddRequest): Promise<readonly AddedNode[]> {
-    this.checkCluster(this.#addCommand(count));
+    this.checkCluster(this.#joinCommand());
     const { added = [] } = await this.network.request({ kind: 'add', count, via });
     return added;
   }
@@ -78,10 +71,7 @@ export class ClusterControls {
    * @throws HttpProblem
    */
   async makeChain(request: NewChainRequest): Promise<void> {
-    const { startedBy } = this.config.lab;
-    // Compose has no first chain to copy from, so its command keeps this node's coins.
-    const ofCompose = startedBy === 'compose' ? newCoinRules(request, paramsOf(this.config).coins) : undefined;
-    const chains = this.checkCluster(newChainCommand(startedBy, request, ofCompose));
+    const chains = this.checkCluster();
     const first = chains.find(({ isFirst }) => isFirst)!;
     const {
       difficulty = first.difficulty,
@@ -103,8 +93,7 @@ export class ClusterControls {
    * @throws HttpProblem
    */
   async chooseChain(name: string): Promise<void> {
-    const isFirst = this.config.lab.startedBy === 'compose' && name === 'minichain';
-    this.checkCluster(isFirst ? 'docker compose up -d' : undefined);
+    this.checkCluster();
     await this.network.request({ kind: 'chain', name });
   }
 
@@ -126,29 +115,31 @@ export class ClusterControls {
   }
 
   /**
-   * @param instead a command that has the same effect without a cluster.
+   * @param equivalent a command that has the same effect without a cluster.
    * @returns the cluster's chains.
    * @throws HttpProblem if there is no cluster.
    */
-  checkCluster(instead?: string, task = 'start and stop its nodes'): readonly ClusterChain[] {
+  checkCluster(equivalent?: string, task = 'start and stop its nodes'): readonly ClusterChain[] {
     if (!this.network.isAlone) return this.cluster?.chains ?? [];
-    const where = this.config.lab.startedBy === undefined ? '' : "in the project's folder, ";
+    const { startedBy } = this.config.lab;
+    const hasKeeper = startedBy === 'compose' && this.cluster !== undefined;
+    const instead = equivalent ?? (hasKeeper ? START_LAB : undefined);
+    const problem = hasKeeper
+      ? "Compose's service `lab` does not control this node"
+      : `only a cluster can ${task}, and this node is not part of one`;
+    const where = startedBy === undefined ? '' : "in the project's folder, ";
     const advice =
       instead === undefined
         ? 'stop the nodes, and start them with `npm start` or `minichain cluster`'
         : `${where}run \`${instead}\``;
-    const detail = `only a cluster can ${task}, and this node is not part of one; ${advice}`;
-    throw new HttpProblem(409, 'no-cluster', detail, {}, { instead });
+    throw new HttpProblem(409, 'no-cluster', `${problem}; ${advice}`, {}, { instead });
   }
 
-  #addCommand(count: number): string {
-    const { lab, network, blockchain } = this.config;
-    if (lab.startedBy !== 'compose') {
-      const program = lab.startedBy === 'script' ? './minichain' : 'minichain';
-      return `${program} start --join ${formatJoin(dialAddressOf(this.config), this.config)}`;
-    }
-    const present = this.peers.list().filter(({ id, connected }) => connected && CONTAINER_ID.test(id ?? ''));
-    const name = network.name === DEFAULT_NETWORK ? undefined : network.name;
-    return moreNodesCommand(present.length + count, name, blockchain, paramsOf(this.config).coins);
+  /** Returns undefined under Compose, where the node's address is of no use outside its containers. */
+  #joinCommand(): string | undefined {
+    const { startedBy } = this.config.lab;
+    if (startedBy === 'compose') return undefined;
+    const program = startedBy === 'script' ? './minichain' : 'minichain';
+    return `${program} start --join ${formatJoin(dialAddressOf(this.config), this.config)}`;
   }
 }

@@ -40,7 +40,8 @@ export class LabNetwork {
     const outcome = await this.cluster!.ask(request);
     const { refusal } = outcome;
     if (refusal === undefined) return outcome;
-    throw new HttpProblem(refusal.code.startsWith('unknown-') ? 404 : 409, refusal.code, refusal.message);
+    const { code, message, instead } = refusal;
+    throw new HttpProblem(code.startsWith('unknown-') ? 404 : 409, code, message, {}, { instead });
   }
 
   /** Whether this node runs outside a cluster. */

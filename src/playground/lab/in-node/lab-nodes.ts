@@ -90,7 +90,7 @@ export class LabNodes {
 
   /**
    * Lists the nodes that the cluster has added. This node forwards requests to them, but their pages gain no rights
-   * here. The list never shrinks, because the cluster removes nodes only while all are stopped.
+   * here.
    */
   includeAdded(nodes: readonly ClusterNode[]): void {
     this.#added = nodes.filter(({ isAdded }) => isAdded);
@@ -99,6 +99,11 @@ export class LabNodes {
       this.#listed = [...this.#listed, { url, nodeId, key: null, problem: 'not asked yet' }];
       this.events.emit('added', url);
     }
+  }
+
+  forgetAdded(): void {
+    this.#listed = this.#listed.filter(({ url }) => !this.#added.some((node) => node.url === url));
+    this.#added = [];
   }
 
   /**
@@ -118,8 +123,11 @@ export class LabNodes {
   async find(caller: Caller): Promise<readonly ListedNode[]> {
     const found = await Promise.all(this.#listed.map((before) => this.#ask(before, caller)));
     const namesake = found.find((node) => this.#isNamesake(node));
-    // Keep the nodes that were added during the search.
-    if (namesake === undefined) return (this.#listed = [...found, ...this.#listed.slice(found.length)]);
+    if (namesake === undefined) {
+      // Nodes may have been added or forgotten during the search.
+      this.#listed = this.#listed.map((node) => found.find(({ url }) => url === node.url) ?? node);
+      return this.#listed;
+    }
     const detail = `another node named ${this.#nodeId} runs at ${namesake.url}: correct lab.nodes in the configuration`;
     throw new HttpProblem(409, 'other-lab', detail);
   }

@@ -1,0 +1,120 @@
+// Compose's service `lab`: the cluster of `npm start`, whose configured nodes run in other containers (see keeper.ts).
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
+import { renameSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { CliError, EXIT } from '../../../cli/exit.js';
+import type { Terminal } from '../../../cli/output/terminal.js';
+import { makeDirectory } from '../../../common/make-directory.js';
+import type { AddedData } from '../added-data.js';
+import { LAUNCHER } from '../child-node.js';
+import { openLab } from '../cluster-lab.js';
+import { Cluster } from '../cluster.js';
+import { controlPathBeside, openControl } from '../control-socket.js';
+import { planNode, type PlannedNode } from '../plan-cluster.js';
+import { reviveNode } from '../until-up.js';
+import { HEARTBEAT_MS, TARGETS_FILE, type KeptNode } from './keeper-channel.js';
+import { Keepers } from './keepers.js';
+import { containerIdsOf, planContainers } from './plan-containers.js';
+
+/** Time for all running keepers to connect, and to say which chain their nodes are on. */
+const GATHER_MS = 2 * HEARTBEAT_MS;
+/** After its own SIGTERM, the lab waits this long to see whether Compose stops the nodes too. */
+const NODES_STOP_MS = 3_000;
+const POLL_MS = 100;
+
+/**
+ * Controls the nodes until a signal arrives, and then stops only the added ones. When all the nodes' containers have
+ * ended, the cluster ends as it does under `npm start`, and the lab waits for new ones, which may have other rules.
+ * @throws CliError, ConfigError
+ */
+export async function runLab(terminal: Terminal): Promise<never> {
+  const own = planNode(undefined, { ...terminal.env, MINICHAIN_NODE_NODE_ID: 'lab' });
+  const { socket } = own.config.lab;
+  if (socket === undefined) throw new CliError('only docker-compose.yml runs this command', EXIT.usage);
+  const keepers = new Keepers(containerIdsOf(own), (text) => terminal.stderr.write(`${text}\n`));
+  let isSignalled = false;
+  const signal = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]).then(() => {
+    isSignalled = true;
+  });
+  const noContainers = once(keepers.events, 'none');
+  keepers.listen(socket);
+  const first = await Promise.race([keepers.first, signal]);
+  if (first === undefined) process.exit(0);
+  await sleep(GATHER_MS);
+
+  const cluster = await newCluster(own, first, keepers, terminal);
+  const { addedData } = openLab(cluster);
+  publishTargets(cluster, join(dirname(socket), TARGETS_FILE));
+  await takeOver(cluster, keepers, addedData);
+  const closeControl = await openControl(controlPathBeside(socket), cluster);
+  cluster.print(`The lab controls ${keepers.present.join(', ')}`);
+
+  await Promise.race([signal, noContainers]);
+  closeControl();
+  await cluster.stopAdded();
+  // The handover needs the databases of all nodes. If they keep running, it is left to the next lab.
+  if (addedData.needsHandover) await Promise.race([noContainers, sleep(NODES_STOP_MS)]);
+  if (!addedData.needsHandover || keepers.present.length === 0) await addedData.retire();
+  if (isSignalled) process.exit(0);
+  return process.execve!(process.execPath, [process.execPath, ...process.argv.slice(1)], process.env);
+}
+
+async function newCluster(own: PlannedNode, first: KeptNode, keepers: Keepers, terminal: Terminal): Promise<Cluster> {
+  const { node, lab } = own.config;
+  // Prometheus mounts the same volume, and must not read the nodes' keys.
+  const directory = join(dirname(lab.socket!), 'data');
+  makeDirectory(directory, 0o700);
+  // An address book keeps only four addresses with one host name, but all of those with a trusted IP address.
+  const { address: p2pHost } = await lookup(node.p2pHost);
+  return new Cluster(
+    {
+      nodes: planContainers(own, first),
+      launcher: LAUNCHER,
+      startCommand: (nodeId) => `./minichain lab start ${nodeId}`,
+      containers: keepers,
+      chainName: keepers.chainName,
+      directory,
+      addedHosts: { httpHost: node.httpHost, p2pHost },
+    },
+    terminal,
+  );
+}
+
+/** Takes control of the running containers, and follows what Compose does to them from now on. */
+async function takeOver(cluster: Cluster, keepers: Keepers, addedData: AddedData): Promise<void> {
+  const admit = async (nodeId: string): Promise<void> => {
+    while (cluster.isHeld) await sleep(POLL_MS);
+    // The container may have ended again, and the cluster reports that.
+    await reviveNode(cluster, nodeId).catch(() => undefined);
+  };
+  await addedData.adopt(cluster.directory);
+  keepers.events.on('ready', (nodeId) => void admit(nodeId));
+  keepers.events.on('paused', (nodeId) => cluster.noticePause(nodeId));
+  await cluster.hold(async () => {
+    const { present } = keepers;
+    for (const nodeId of present) await cluster.startAs(cluster.currentPlans, [nodeId]).catch(() => undefined);
+    if (addedData.needsHandover) {
+      cluster.print('The nodes restart, to take over the entries and payments of the added nodes that have ended');
+      await cluster.endAll();
+    }
+    await addedData.retire();
+  });
+  for (const nodeId of keepers.present) void admit(nodeId);
+}
+
+/** Keeps a list of the added nodes for Prometheus, in the format of its `file_sd_configs`. */
+function publishTargets(cluster: Cluster, path: string): void {
+  const write = (): void => {
+    const targets = cluster.list().flatMap(({ url, isAdded }) => (isAdded ? new URL(url).host : []));
+    try {
+      writeFileSync(`${path}.new`, JSON.stringify([{ targets }]), { mode: 0o644 });
+      renameSync(`${path}.new`, path);
+    } catch (error) {
+      cluster.print(`Prometheus cannot be told about added nodes: ${(error as Error).message}`);
+    }
+  };
+  cluster.events.on('changed', write);
+  write();
+}

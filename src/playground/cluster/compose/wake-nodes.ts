@@ -1,0 +1,18 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Terminal } from '../../../cli/output/terminal.js';
+import { askCluster, isListening } from '../control-socket.js';
+
+/** The interval of the image's health check, and the time that one check may need. */
+const HEALTH_CHECK_MS = 7_000;
+
+/**
+ * Compose's service `wake`, which runs once at each `docker compose up`. The container of a node that the lab has killed
+ * or paused is still up, so Compose itself would leave that node down.
+ */
+export async function wakeNodes(controlPath: string, { stdout }: Terminal): Promise<void> {
+  if (!(await isListening(controlPath))) return;
+  const woken = await askCluster(controlPath, { command: 'wake' });
+  for (const { nodeId } of woken) stdout.write(`${nodeId} runs again\n`);
+  // `up --wait` fails if Docker still regards a container as unhealthy.
+  if (woken.length > 0) await sleep(HEALTH_CHECK_MS);
+}
