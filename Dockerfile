@@ -39,9 +39,9 @@ RUN apt-get update \
  && install -d -o 1000 -g 1000 -m 711 /data
 # Other users may enter /data, because it is also the working directory under `docker run --user`. They can neither
 # list it nor read the database.
-# A new volume inherits the owner of its mount point. deploy/compose.members.yml mounts a volume at /founding,
-# and /private is for node.private_dir.
-RUN install -d -o 1000 -g 1000 /founding && install -d -o 1000 -g 1000 -m 700 /private
+# A new volume inherits the owner of its mount point. docker-compose.yml mounts a volume at /lab,
+# deploy/compose.members.yml one at /founding, and /private is for node.private_dir.
+RUN install -d -o 1000 -g 1000 /lab /founding && install -d -o 1000 -g 1000 -m 700 /private
 COPY --from=build /tmp/app /app
 
 ENV NODE_ENV=production \

@@ -19,6 +19,9 @@ x-node: &node
   volumes: ['https:/https:ro', 'tokens:/tokens']
 
 services:
+  lab: { deploy: { replicas: 0 } }
+  wake: { deploy: { replicas: 0 } }
+
   https-files:
     # Uses the node image under a separate tag, because two builds of one tag conflict.
     image: ${MINICHAIN_IMAGE:-minichain:https-files}

@@ -33,6 +33,9 @@ x-tool: &tool
   networks: [front]
 
 services:
+  lab: { deploy: { replicas: 0 } }
+  wake: { deploy: { replicas: 0 } }
+
   node1:
     environment: *member
     volumes: ['member1:/data', 'founding:/founding', *wrapper]

@@ -17,6 +17,9 @@ x-environment: &environment
   MINICHAIN_HTTP_WRITE_TOKEN: ${MINICHAIN_HTTP_WRITE_TOKEN:?is missing, set it to the token that writers must send}
 
 services:
+  lab: { deploy: { replicas: 0 } }
+  wake: { deploy: { replicas: 0 } }
+
   certificates:
     # Uses the node image under a separate tag. It is built before node1's image, and two builds of one tag conflict.
     image: ${MINICHAIN_IMAGE:-minichain:certificates}

@@ -13,6 +13,9 @@ scrape_configs:
   - job_name: minichain
     static_configs:
       - targets: [node1:8091, node2:8091, node3:8091]
+    # The lab lists the nodes that it has added.
+    file_sd_configs:
+      - files: [/lab/targets.json]
     # Discovers the containers of the template service `node`. There are none until the service is scaled up.
     dns_sd_configs:
       - names: [node]
