@@ -66,7 +66,8 @@ describe('a class with phones', () => {
     expect(blocks.length).toBeGreaterThan(3);
     const { guests } = await classroom();
     expect(guests.map(({ name }) => name)).toEqual(['Ada', '<b>Ben</b>', 'Chloé']);
-    expect(await phones[0]!.getByText('<b>Ben</b>').count()).toBeGreaterThan(0);
+    // A phone lists only the last eight blocks, which may all be the others'. Ben now mines alone.
+    await phones[0]!.getByText('<b>Ben</b>').first().waitFor();
   });
 
   it('has no serious axe-core violations on the phone', async () => {
