@@ -41,7 +41,7 @@ export class Keepers implements Containers {
   }
 
   get present(): string[] {
-    return [...this.#keepers.keys()];
+    return this.nodeIds.filter((nodeId) => this.#keepers.has(nodeId));
   }
 
   /** The chain of the lab on which most nodes were running when they connected, or undefined for the first chain. */
