@@ -10,8 +10,10 @@ import { createProgram } from './run-cli.js';
 const output = { write: (): void => undefined };
 const program = createProgram({ env: {}, stdin: Readable.from([]), stdout: output, stderr: output });
 
+/** Leaves out the hidden commands, which only docker-compose.yml runs. */
 function below(command: Command): Command[] {
-  return [command, ...command.commands.flatMap(below)];
+  const visible = command.createHelp().visibleCommands(command);
+  return [command, ...command.commands.filter((child) => visible.includes(child)).flatMap(below)];
 }
 
 function pathOf(command: Command): string[] {
