@@ -31,7 +31,9 @@ export interface CommandNode {
 }
 
 export function commandTree(command: Command, path: readonly string[] = []): CommandNode {
-  const commands = command.commands
+  const commands = command
+    .createHelp()
+    .visibleCommands(command)
     .filter((child) => child.name() !== 'help')
     .map((child) => commandTree(child, [...path, child.name()]));
   const names = commands.map((child) => child.path.at(-1)!);
