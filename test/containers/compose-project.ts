@@ -13,8 +13,19 @@ export const NODES = ['node1', 'node2', 'node3'] as const;
 export type NodeName = (typeof NODES)[number];
 /** The uid that owns the files on the host. If the tests run as root, this is neither root nor the image's user. */
 export const HOST_USER = process.getuid?.() || 4321;
-/** Compose file that remaps the ports and leaves out Grafana, whose image is not available everywhere. */
+/** Compose file that leaves out Grafana, whose image is not available everywhere. */
 export const TEST_OVERLAY = 'compose.test.yml';
+
+const PORT_VARIABLES = [
+  ...NODES.flatMap((node) => [`${node.toUpperCase()}_PORT`, `${node.toUpperCase()}_PEER_PORT`]),
+  'PROMETHEUS_PORT',
+  'GRAFANA_PORT',
+];
+
+/** Returns variables that move every port of docker-compose.yml to a free one, away from a cluster that may be running. */
+export async function freePortVariables(): Promise<Record<string, string>> {
+  return Object.fromEntries(await Promise.all(PORT_VARIABLES.map(async (name) => [name, String(await freePort())])));
+}
 
 /** Returns the shell block of `page` that contains `text`, with the image under test in place of the published one. */
 export function manual(text: string, page = 'docs/docker.md'): string {
@@ -37,12 +48,13 @@ export class ComposeProject {
   private constructor(
     readonly name: string,
     readonly directory: string,
-    private readonly ports: ReadonlyMap<string, number>,
+    ports: Record<string, string>,
   ) {
     this.variables = {
       COMPOSE_PROJECT_NAME: name,
       COMPOSE_FILE: `docker-compose.yml:${TEST_OVERLAY}`,
       MINICHAIN_IMAGE: imageUnderTest(),
+      ...ports,
     };
   }
 
@@ -51,18 +63,10 @@ export class ComposeProject {
     for (const file of ['docker-compose.yml', '.env', 'deploy']) {
       cpSync(file, join(directory.path, file), { recursive: true });
     }
-    const ports = new Map<string, number>();
-    const overlay = ['services:', '  grafana: { profiles: [unused] }'];
-    for (const service of [...NODES, 'prometheus']) {
-      const port = await freePort();
-      ports.set(service, port);
-      const target = service === 'prometheus' ? 9090 : 8091;
-      overlay.push(`  ${service}:`, `    ports: !override ['127.0.0.1:${port}:${target}']`);
-    }
-    writeFileSync(join(directory.path, TEST_OVERLAY), `${overlay.join('\n')}\n`);
+    writeFileSync(join(directory.path, TEST_OVERLAY), 'services:\n  grafana: { profiles: [unused] }\n');
     chownSync(directory.path, HOST_USER, -1);
 
-    const project = new ComposeProject(`${inject('run')}-${suffix}`, directory.path, ports);
+    const project = new ComposeProject(`${inject('run')}-${suffix}`, directory.path, await freePortVariables());
     onTestFinished(async () => {
       await project.run('docker compose --profile more down --volumes --remove-orphans --timeout 0');
       await project.run(`docker volume ls -q --filter name=${project.name}_ | xargs -r docker volume rm`);
@@ -87,7 +91,7 @@ export class ComposeProject {
   }
 
   url(service: NodeName | 'prometheus'): string {
-    return `http://127.0.0.1:${this.ports.get(service)}`;
+    return `http://127.0.0.1:${this.variables[`${service.toUpperCase()}_PORT`]}`;
   }
 
   async get<T>(service: NodeName | 'prometheus', path: string): Promise<T> {

@@ -11,6 +11,7 @@ import {
   FIRST,
   NODE_URLS,
   POLL,
+  PROMETHEUS_URL,
   TIMEOUT_MS,
   confirmed,
   connected,
@@ -21,8 +22,6 @@ import {
   run,
   up,
 } from './shipped-compose.js';
-
-const PROMETHEUS_URL = 'http://127.0.0.1:9090';
 
 describeWithEngine('docker-compose.yml', () => {
   it('starts nodes that find each other (extra ones through DNS), serve the page, are scraped by Prometheus, and have the lab', async () => {

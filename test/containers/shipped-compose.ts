@@ -1,16 +1,18 @@
-// Runs the Compose file as shipped, on its own ports, so two test files that use it cannot run at the same time. Only
-// Grafana is left out, because its image is available only from its registry.
+// Runs the Compose file as shipped, on free ports. Only Grafana is left out, because its image is available only from
+// its registry.
 import { DockerComposeEnvironment } from 'testcontainers';
 import { inject, onTestFinished } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import type { Forks } from '../../src/node/core/chain/rest/fork-schemas.js';
 import { waitFor } from '../support/wait.js';
 import { imageUnderTest } from './cluster.js';
-import { runShell } from './compose-project.js';
+import { freePortVariables, runShell } from './compose-project.js';
 
-export const NODE_URLS = [8091, 8092, 8093].map((port) => `http://127.0.0.1:${port}`);
+const PORTS = await freePortVariables();
+export const NODE_URLS = [1, 2, 3].map((n) => `http://127.0.0.1:${PORTS[`NODE${n}_PORT`]}`);
+export const PROMETHEUS_URL = `http://127.0.0.1:${PORTS['PROMETHEUS_PORT']}`;
 export const [FIRST] = NODE_URLS as [string];
-const SERVICES = ['node1', 'node2', 'node3', 'prometheus', 'node'];
+const SERVICES = ['node1', 'node2', 'node3', 'lab', 'prometheus', 'node'];
 export const TIMEOUT_MS = 90_000;
 export const POLL = { timeout: TIMEOUT_MS, interval: 250 };
 
@@ -37,7 +39,7 @@ export function run(commands: string): Promise<string> {
 }
 
 function commonVariables(): Record<string, string> {
-  return { MINICHAIN_IMAGE: imageUnderTest(), MINICHAIN_BLOCKCHAIN_DIFFICULTY: '3' };
+  return { ...PORTS, MINICHAIN_IMAGE: imageUnderTest(), MINICHAIN_BLOCKCHAIN_DIFFICULTY: '3' };
 }
 
 export async function get<T>(url: string): Promise<T> {
