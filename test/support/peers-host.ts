@@ -72,6 +72,7 @@ export function openHost(net: MemoryNetwork, name: string, options: HostOptions 
       heartbeatSeconds,
       banSeconds: 3_600,
       trustedRanges,
+      localHosts: [] as readonly string[],
       ...(options.isCertified === true ? { tls: {} } : {}),
     },
   } as NodeConfig;

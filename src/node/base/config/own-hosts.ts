@@ -27,7 +27,7 @@ const UNUSABLE = /^fe80:/i;
 
 export function readNetwork(): OwnNetwork {
   try {
-    return { interfaces: os.networkInterfaces(), route: defaultInterface() };
+    return { interfaces: os.networkInterfaces(), route: defaultRoute()?.[0] };
   } catch {
     return { interfaces: {}, route: undefined };
   }
@@ -72,14 +72,22 @@ export function isGone(host: string, { interfaces }: OwnNetwork): boolean {
   return addresses.length > 0 && !addresses.includes(wanted);
 }
 
-/** Returns the interface of the default route, or undefined if there is none or the system is not Linux. */
-function defaultInterface(): string | undefined {
+/** Returns the IPv4 address of the default gateway, or undefined if there is none or the system is not Linux. */
+export function defaultGateway(): string | undefined {
+  const hex = defaultRoute()?.[2];
+  if (hex === undefined) return undefined;
+  // The kernel prints the address as a number in the machine's byte order.
+  return new Uint8Array(Uint32Array.of(Number.parseInt(hex, 16)).buffer).join('.');
+}
+
+/** Returns the columns of the default route, or undefined if there is none or the system is not Linux. */
+function defaultRoute(): string[] | undefined {
   try {
     const routes = readFileSync('/proc/net/route', 'utf8')
       .split('\n')
       .map((line) => line.split('\t'));
     const toAll = routes.filter(([, destination, , , , , , mask]) => destination === '00000000' && mask === '00000000');
-    return toAll.toSorted((one, other) => Number(one[6]) - Number(other[6]))[0]?.[0];
+    return toAll.toSorted((one, other) => Number(one[6]) - Number(other[6]))[0];
   } catch {
     return undefined;
   }

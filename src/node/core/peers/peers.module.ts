@@ -24,6 +24,7 @@ import { Openings } from './connections/openings.js';
 import { OwnIdentity } from './connections/own-identity.js';
 import { SlotPolicy } from './connections/slot-policy.js';
 import { TurnedAway } from './connections/turned-away.js';
+import { LocalHosts } from './defence/local-hosts.js';
 import { Penalties } from './defence/penalties.js';
 import { Scoring } from './defence/scoring.js';
 import { Discovery } from './discovery.js';
@@ -68,7 +69,7 @@ import { Sync } from './sync/sync.js';
     ...[OwnIdentity, Dialling, Openings, Acceptance, SlotPolicy, LinkRefusals, Connections, Heartbeat],
     // Scale and defence
     ...[BodyVerifier, BlockOrder, AnnouncementPacing, CompactBlocks, BlockRebuilder, EntrySender, CoveredBlocks],
-    ...[Sync, CatchingUp, Lag, BlockRepair, Penalties, Scoring, ExtensionSlot, turnsProvider],
+    ...[Sync, CatchingUp, Lag, BlockRepair, LocalHosts, Penalties, Scoring, ExtensionSlot, turnsProvider],
     // Operators
     ...[HealthChecks, ClockWatch, Majority, AloneReport, PeerViews, PeerControls, BlockReports, PeersMetrics],
     ...[TurnedAway, { provide: LIMIT_REPORTS, useExisting: TurnedAway }],

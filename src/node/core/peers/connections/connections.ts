@@ -10,7 +10,7 @@ import { PeerBook } from '../address-book/peer-book.js';
 import { AllowanceBook } from '../defence/allowances.js';
 import { PeerBudgets } from '../defence/budget.js';
 import { Penalties } from '../defence/penalties.js';
-import { subjectOf } from '../defence/scoring.js';
+import { Scoring } from '../defence/scoring.js';
 import { ExtensionSlot } from '../extension/peer-extension.js';
 import { PeerTable } from '../peer-table.js';
 import { Peer, type Direction } from '../peer.js';
@@ -57,6 +57,8 @@ export function unreadBytesOf(maxPeers: number): number {
 export class Connections {
   readonly #budgets: PeerBudgets;
   readonly #allowances: AllowanceBook;
+  /** Whose allowances each session uses. Its host may begin or cease to count as this machine while it lasts. */
+  readonly #subjects = new WeakMap<Session, string>();
   /** When a peer's duplicate session ended, by key. The readable log showed no end, so it hides the new session too. */
   readonly #replacedAtMs = new BoundedMap<string, number>(MAX_REPLACED_SESSIONS);
   readonly #sharedIds = new SeenCache(MAX_SHARED_IDS);
@@ -68,6 +70,7 @@ export class Connections {
     private readonly self: OwnIdentity,
     private readonly peers: PeerTable,
     private readonly book: PeerBook,
+    private readonly scoring: Scoring,
     private readonly penalties: Penalties,
     private readonly extension: ExtensionSlot,
     private readonly events: PeersEvents,
@@ -88,7 +91,9 @@ export class Connections {
   add(session: Session, { identity, tip }: ValidHello, dialled: string | undefined): Peer {
     const { book, clock, events } = this;
     const budget = this.#budgets.open(session);
-    const allowances = this.#allowances.enter(subjectOf(identity.key, session.remoteHost)!);
+    const subject = this.scoring.subjectOf(identity.key, session.remoteHost)!;
+    this.#subjects.set(session, subject);
+    const allowances = this.#allowances.enter(subject);
     const direction: Direction = dialled === undefined ? 'inbound' : 'outbound';
     const moment = { connectedAtMs: clock.monotonicMs(), lastSeenMs: clock.nowMs() };
     const peer = new Peer({ identity, session, direction, dialled, tip, ...moment, budget, allowances });
@@ -148,7 +153,7 @@ export class Connections {
     const { book, clock, events, log } = this;
     this.peers.remove(peer);
     this.#budgets.close(peer.budget);
-    this.#allowances.leave(subjectOf(peer.key, peer.session.remoteHost)!, peer.allowances);
+    this.#allowances.leave(this.#subjects.get(peer.session)!, peer.allowances);
     if (!this.#stopped) this.#updateProtectedPeers();
     if (clock.monotonicMs() - peer.connectedAtMs >= STABLE_SESSION_MS) book.lost(peer.key);
     book.forgetProblems(peer.key);

@@ -7,10 +7,15 @@ import { openDatabase, type Database } from '../../../base/storage/database.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 import { PeerStore } from '../address-book/peer.store.js';
 import { PENALTIES } from '../protocol/penalty-points.js';
+import { LocalHosts } from './local-hosts.js';
 import { Scoring } from './scoring.js';
 
 const HOST = '10.0.0.7';
 const MINUTE_MS = 60_000;
+
+function configOf(localHosts: readonly string[]): NodeConfig {
+  return { network: { banSeconds: 3_600, localHosts } } as NodeConfig;
+}
 
 describe('Scoring', () => {
   let clock: VirtualClock;
@@ -23,10 +28,26 @@ describe('Scoring', () => {
   });
   afterEach(() => void database.close());
 
-  const open = (): Scoring =>
-    new Scoring(new PeerStore(database, (error) => void faults.push(error)), clock, {
-      network: { banSeconds: 3_600 },
-    } as NodeConfig);
+  const open = (localHosts = new LocalHosts(configOf([]), {})): Scoring =>
+    new Scoring(new PeerStore(database, (error) => void faults.push(error)), clock, configOf([]), localHosts);
+
+  it('bans by key at the current address of a local host, and by address elsewhere', async () => {
+    const lookups: PromiseWithResolvers<string[]>[] = [];
+    const resolve = (): Promise<string[]> => lookups[lookups.push(Promise.withResolvers()) - 1]!.promise;
+    const localHosts = new LocalHosts(configOf(['neighbour']), { resolve });
+    const scoring = open(localHosts);
+    for (let connection = 0; connection < 3; connection++) localHosts.refresh();
+    expect(lookups).toHaveLength(1);
+    lookups[0]!.resolve([HOST]);
+    await expect.poll(() => lookups).toHaveLength(2);
+    scoring.penalise('n1', HOST, 'high-hash');
+    scoring.penalise('n2', '10.0.0.8', 'high-hash');
+    expect(scoring.bans.map(({ subject }) => subject)).toEqual(['node:n1', 'host:10.0.0.8']);
+    expect(scoring.isBanned('n3', HOST)).toBe(false);
+
+    lookups[1]!.reject(new Error('ENOTFOUND'));
+    await expect.poll(() => scoring.subjectOf('n3', HOST)).toBe(`host:${HOST}`);
+  });
 
   it('bans a peer when its score reaches 100, and not before', () => {
     const scoring = open();

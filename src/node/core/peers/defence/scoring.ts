@@ -2,11 +2,11 @@ import { isIP } from 'node:net';
 import { Inject, Injectable } from '@nestjs/common';
 import type { Clock } from '../../../base/common/clock.js';
 import { CLOCK, NODE_CONFIG } from '../../../base/common/injection-keys.js';
-import { isLoopback } from '../../../base/config/address.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 import { PeerStore, type BanRow } from '../address-book/peer.store.js';
 import { isKeyId, type KeyId } from '../protocol/node-key.js';
 import { PENALTIES, type PenaltyCode } from '../protocol/penalty-points.js';
+import { LocalHosts } from './local-hosts.js';
 
 export const BAN_SCORE = 100;
 /** A score halves in this time, so that only repeated misbehaviour leads to a ban. */
@@ -33,6 +33,7 @@ export class Scoring {
     private readonly store: PeerStore,
     @Inject(CLOCK) private readonly clock: Clock,
     @Inject(NODE_CONFIG) config: NodeConfig,
+    private readonly localHosts: LocalHosts,
   ) {
     this.#banMs = config.network.banSeconds * 1000;
     const [wallMs, nowMs] = [clock.nowMs(), clock.monotonicMs()];
@@ -44,9 +45,20 @@ export class Scoring {
     }
   }
 
+  /**
+   * Returns the subject to which a penalty applies. This is normally the peer's host, because a peer could escape a ban
+   * of its key by generating a new one. For a peer on this machine it is the key, because all nodes of a local cluster
+   * share one host. Bitcoin Core also exempts local addresses from bans by host.
+   * @param key undefined until the peer has proved it.
+   */
+  subjectOf(key: KeyId | undefined, remoteHost: string): string | undefined {
+    if (!this.localHosts.has(remoteHost)) return `host:${remoteHost}`;
+    return key === undefined ? undefined : `node:${key}`;
+  }
+
   /** Adds the penalty for `code`. Returns true if that bans the peer. */
   penalise(key: KeyId | undefined, remoteHost: string, code: PenaltyCode, nodeId?: string): boolean {
-    const subject = subjectOf(key, remoteHost);
+    const subject = this.subjectOf(key, remoteHost);
     if (subject === undefined || PENALTIES[code] === 0) return false;
     const nowMs = this.clock.monotonicMs();
     const score = this.#scoreOf(subject) + PENALTIES[code];
@@ -67,7 +79,7 @@ export class Scoring {
 
   /** Returns the peer's current score, rounded. Scores stay below the ban threshold of 100. */
   score(key: KeyId | undefined, remoteHost: string): number {
-    const subject = subjectOf(key, remoteHost);
+    const subject = this.subjectOf(key, remoteHost);
     return subject === undefined ? 0 : Math.round(this.#scoreOf(subject));
   }
 
@@ -76,7 +88,7 @@ export class Scoring {
   }
 
   banOf(key: KeyId | undefined, remoteHost: string): Ban | undefined {
-    const subject = subjectOf(key, remoteHost);
+    const subject = this.subjectOf(key, remoteHost);
     return subject === undefined ? undefined : this.#activeBan(subject);
   }
 
@@ -125,17 +137,6 @@ export class Scoring {
     this.#bans.delete(subject);
     this.store.deleteBan(subject);
   }
-}
-
-/**
- * Returns the subject to which a penalty applies. This is normally the peer's host, because a peer could escape a ban
- * of its key by generating a new one. For a loopback peer it is the key, because all nodes of a local cluster share one
- * host. Bitcoin Core also exempts local addresses from bans by host.
- * @param key undefined until the peer has proved it.
- */
-export function subjectOf(key: KeyId | undefined, remoteHost: string): string | undefined {
-  if (!isLoopback(remoteHost)) return `host:${remoteHost}`;
-  return key === undefined ? undefined : `node:${key}`;
 }
 
 /**
