@@ -7,7 +7,7 @@ import { PeersService } from '../../../node/core/peers/peers.service.js';
 import { LabNodes } from './lab-nodes.js';
 
 /**
- * The penalties that this node has given the lab's other nodes. Outside loopback a ban applies to an address, and
+ * The penalties that this node has given the lab's other nodes. Between containers a ban applies to an address, and
  * Compose assigns new addresses at each start. A stored ban could then hit any node, so these bans are not stored.
  */
 @Injectable()
@@ -58,6 +58,12 @@ export class LabBans {
       for (const { address } of found.flat()) this.peers.controls.pardon(address);
     }
     this.peers.controls.redial();
+  }
+
+  /** Lifts the bans on all nodes of this machine, such as a learner's own. Only such nodes are banned by their key. */
+  liftLocal(): void {
+    const { controls } = this.peers;
+    for (const { subject } of controls.bans()) if (subject.startsWith('node:')) controls.pardon(subject);
   }
 
   #isInForce({ banned }: Penalty): boolean {

@@ -260,7 +260,7 @@ export class LabController {
   @ApiOperation({
     summary: 'Restore all links of the network',
     description:
-      'All links of all nodes are restored and dialled immediately, and the bans among them are lifted. The shape, processes and mining stay as they are.',
+      'All links of all nodes are restored and dialled immediately, and their bans on each other and on other nodes of this machine are lifted. The shape, processes and mining stay as they are.',
   })
   @ApiOkResponse(LAB)
   heal(@Req() caller: FastifyRequest): Promise<LabView> {
