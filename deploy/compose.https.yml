@@ -9,6 +9,7 @@ x-node: &node
     https-files: { condition: service_completed_successfully }
   environment:
     MINICHAIN_LAB_ENABLED: 'false'
+    OPTIONAL_MINICHAIN_NETWORK_LOCAL_HOSTS: ''
     MINICHAIN_HTTP_TLS_CERT: /https/minichain.crt
     MINICHAIN_HTTP_TLS_KEY: /https/minichain.key
     MINICHAIN_HTTP_REQUIRE_READ_TOKEN: 'true'

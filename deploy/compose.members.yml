@@ -4,6 +4,7 @@
 # The first start generates the keys, the member list and a network name: see deploy/members/minichain.
 x-follower: &follower
   MINICHAIN_LAB_ENABLED: 'false'
+  OPTIONAL_MINICHAIN_NETWORK_LOCAL_HOSTS: ''
   MINICHAIN_BLOCKCHAIN_DIFFICULTY: '1'
   MINICHAIN_BLOCKCHAIN_FAST_BLOCKS: 'true'
   MINICHAIN_MEMBERS_LIST: /data/members.txt

@@ -11,6 +11,7 @@ x-node: &node
 
 x-environment: &environment
   MINICHAIN_LAB_ENABLED: 'false'
+  OPTIONAL_MINICHAIN_NETWORK_LOCAL_HOSTS: ''
   MINICHAIN_NETWORK_TLS_CA: /tls/ca.crt
   MINICHAIN_NETWORK_TLS_CERT: /tls/node.crt
   MINICHAIN_NETWORK_TLS_KEY: /tls/node.key
