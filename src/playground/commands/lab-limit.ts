@@ -27,6 +27,7 @@ import {
   type LabNode,
   type PresentNode,
 } from './lab-network.js';
+import { warnOfOutsiders } from './lab-outsiders.js';
 
 interface LimitOptions extends ClientOptions {
   readonly on?: readonly string[];
@@ -87,6 +88,7 @@ async function changeLimit(max: number | 'off', given: LimitOptions, terminal: T
   const byDefault = max === 'off' ? present.filter(hasLimit) : present;
   const chosen = named.size === 0 ? byDefault : [...named].map((name) => presentNode(found, name));
   warnOfUnread(found, terminal);
+  await warnOfOutsiders(found, terminal);
   const limit = max === 'off' ? { max: null } : await plan({ max, breakAway }, chosen, present, options, terminal);
   await send({ ...limit, all }, all ? [found[0]] : chosen);
 

@@ -33,6 +33,28 @@ describe('lab', () => {
     expect((await run(['lab', 'status', '--url', url])).out).toContain(out);
   });
 
+  it.each(['status', 'mining off', 'limit off', 'shares', 'partition node-1', 'shape line', 'new-chain', 'chain a'])(
+    '%s names the connected nodes that the lab does not control',
+    async (command) => {
+      const chain = { name: 'a', difficulty: 4, retargetInterval: 0, isFirst: true, isCurrent: true };
+      const lab = () => ({ body: { ...LAB, chains: [chain] } });
+      const peers = [
+        { id: 'tiny', key: 'k2', connected: true },
+        { id: 'node-1', key: 'k3', connected: true },
+        { id: 'gone', key: 'k4', connected: false },
+      ];
+      const changes = ['mining', 'shares', 'partition', 'shape', 'chains/a', 'new-chain'];
+      const url = await serve({
+        'GET /lab': lab,
+        'GET /status': () => ({ body: { nodeId: 'node-1', key: 'k1' } }),
+        'GET /peers': () => ({ body: { connected: 2, peers } }),
+        ...Object.fromEntries(changes.map((path) => [`POST /lab/${path}`, lab])),
+      });
+      const { code, err } = await run(['lab', ...command.split(' '), '--url', url]);
+      expect([code, err]).toEqual([0, expect.stringContaining('warning: the lab does not control node-1, tiny. ')]);
+    },
+  );
+
   it('limits the payments per block, and lists that limit only while it is set', async () => {
     let { mining } = LAB;
     const url = await serve({
