@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { parseConfig } from '../../src/node/base/config/load-config.js';
+import type { NodeConfig } from '../../src/node/base/config/node-config.js';
 import { MEMBER_DIFFICULTY } from '../../src/node/base/config/schema.js';
 import { imageEnvironment } from '../support/image-environment.js';
 
@@ -17,7 +18,10 @@ interface Service {
   readonly network_mode?: string;
   readonly ports?: readonly string[];
   readonly volumes?: readonly string[];
-  readonly deploy?: { readonly resources: { readonly limits: { readonly cpus?: string; readonly memory?: string } } };
+  readonly deploy?: {
+    readonly replicas?: number;
+    readonly resources?: { readonly limits: { readonly cpus?: string; readonly memory?: string } };
+  };
 }
 
 function servicesOf(path: string): Record<string, Service> {
@@ -67,12 +71,12 @@ describe('docker-compose.yml and deploy/compose.tls.yml', () => {
   it('limit the CPU and memory of every service', () => {
     for (const [name, { deploy }] of Object.entries(base)) {
       const limits = { cpus: expect.any(String), memory: expect.any(String) };
-      expect([name, deploy?.resources.limits]).toEqual([name, limits]);
+      expect([name, deploy?.resources?.limits]).toEqual([name, limits]);
     }
   });
 
   it('publish ports on loopback only, each once', () => {
-    const ports = all.flatMap(([, service]) => service.ports ?? []);
+    const ports = all.flatMap(([, service]) => service.ports ?? []).map(withDefaults);
     expect(ports.length).toBe(8);
     for (const port of ports) expect(port).toMatch(/^127\.0\.0\.1:\d+:\d+$/);
     expect(new Set(ports.map((port) => port.split(':')[1])).size).toBe(ports.length);
@@ -86,28 +90,45 @@ describe('docker-compose.yml and deploy/compose.tls.yml', () => {
   });
 });
 
-describe('the lab', () => {
-  const hasLab = (env: Record<string, string>): boolean =>
-    parseConfig({ env: { ...imageEnvironment(), ...env }, hostName: 'container', needsTls: false }).lab.enabled;
+function configOf(env: Record<string, string>): NodeConfig {
+  return parseConfig({ env: { ...imageEnvironment(), ...env }, hostName: 'container', needsTls: false });
+}
 
-  /** Returns the services that have the lab if Compose runs with these overlays, and these variables in the shell. */
-  function servicesWithLab(overlays: readonly string[], shell: Record<string, string> = {}): string[] {
-    const files = [base, ...overlays.map((name) => servicesOf(`deploy/compose.${name}.yml`))];
-    const expand = (text: string): string =>
-      text.replaceAll(
-        /\$\{(\w+)(?::-([^}]*)|:\?[^}]*)?\}/g,
-        (_, name: string, fallback = '') => shell[name] ?? fallback,
-      );
-    return [...NODES, 'node'].filter((service) => {
-      const variables = files
-        .flatMap((file) => Object.entries(file[service]?.environment ?? {}))
-        .flatMap(([name, value]): [string, string][] => {
-          const given = value === null ? shell[name] : expand(value);
-          return given === undefined ? [] : [[name, given]];
-        });
-      return hasLab(Object.fromEntries(variables));
+/** Returns the variables of a service if Compose runs with these overlays, and these variables in the shell. */
+function environmentOf(
+  service: string,
+  overlays: readonly string[],
+  shell: Record<string, string> = {},
+): Record<string, string> {
+  const files = [base, ...overlays.map((name) => servicesOf(`deploy/compose.${name}.yml`))];
+  const expand = (text: string): string =>
+    text.replaceAll(/\$\{(\w+)(?::-([^}]*)|:\?[^}]*)?\}/g, (_, name: string, fallback = '') => shell[name] ?? fallback);
+  const variables = files
+    .flatMap((file) => Object.entries(file[service]?.environment ?? {}))
+    .flatMap(([name, value]): [string, string][] => {
+      const given = value === null ? shell[name] : expand(value);
+      return given === undefined ? [] : [[name, given]];
     });
-  }
+  return Object.fromEntries(variables);
+}
+
+describe('the hosts whose peers are banned by key', () => {
+  it("are the learner's computer and the container of the added nodes", () => {
+    for (const service of [...NODES, 'lab']) {
+      expect(configOf(environmentOf(service, [])).network.localHosts).toEqual(['_gateway', 'added-peers']);
+    }
+  });
+
+  it.each(['members', 'tls', 'https'])('are none with compose.%s.yml', (name) => {
+    const shell = { MINICHAIN_HTTP_WRITE_TOKEN: 't'.repeat(32) };
+    for (const service of NODES) expect(configOf(environmentOf(service, [name], shell)).network.localHosts).toEqual([]);
+  });
+});
+
+describe('the lab', () => {
+  const hasLab = (env: Record<string, string>): boolean => configOf(env).lab.enabled;
+  const servicesWithLab = (overlays: readonly string[], shell?: Record<string, string>): string[] =>
+    [...NODES, 'node'].filter((service) => hasLab(environmentOf(service, overlays, shell)));
 
   it('is off in the bare image', () => {
     expect(hasLab({})).toBe(false);
@@ -143,20 +164,28 @@ describe('deploy/compose.members.yml', () => {
 });
 
 describe.each(['deploy/compose.members.yml', 'deploy/compose.coins.yml'])('%s', (path) => {
-  it('replaces every named volume of docker-compose.yml with one that only this service mounts', () => {
-    const mountsOf = (services: Record<string, Service>): { service: string; volume: string; target: string }[] =>
-      Object.entries(services).flatMap(([service, { volumes = [] }]) =>
+  it('replaces each named volume of docker-compose.yml with one of its own, wherever it is mounted', () => {
+    const services = servicesOf(path);
+    const mountsOf = (file: Record<string, Service>): { service: string; volume: string; target: string }[] =>
+      Object.entries(file).flatMap(([service, { volumes = [] }]) =>
         volumes
           .filter((mount) => typeof mount === 'string' && !mount.startsWith('.'))
           .map((mount) => ({ service, volume: mount.split(':')[0]!, target: mount.split(':')[1]! })),
       );
-    const mounts = [...mountsOf(base), ...mountsOf(servicesOf(path))];
-    for (const { service, target } of mountsOf(base)) {
-      const replacement = mountsOf(servicesOf(path)).find(
-        (mount) => mount.service === service && mount.target === target,
-      );
-      expect(mounts.filter(({ volume }) => volume === replacement?.volume)).toMatchObject([{ service, target }]);
-    }
+    const isOff = (service: string): boolean => services[service]?.deploy?.replicas === 0;
+    // Without the service `lab`, nothing writes to its volume.
+    const used = mountsOf(base).filter(({ service, volume }) => !isOff(service) && !(volume === 'lab' && isOff('lab')));
+    const volumes = Map.groupBy(used, ({ volume }) => volume);
+    const replacements = [...volumes.values()].flatMap((mounts) => [
+      ...new Set(
+        mounts.map(
+          ({ service, target }) =>
+            mountsOf(services).find((one) => one.service === service && one.target === target)?.volume,
+        ),
+      ),
+    ]);
+    expect(replacements.filter((volume) => volume === undefined || volumes.has(volume))).toEqual([]);
+    expect([replacements.length, new Set(replacements).size]).toEqual([volumes.size, volumes.size]);
   });
 });
 
@@ -189,8 +218,9 @@ describe("every Compose file, on other people's machines", () => {
 
   it("keeps health checks and Grafana's queries away from a proxy", () => {
     const checks = services.flatMap(({ healthcheck }) => healthcheck?.test?.join(' ') ?? []);
-    expect(checks.length).toBeGreaterThan(0);
-    for (const check of checks) expect(check).toMatch(/^CMD wget -Y off /);
+    const requests = checks.filter((check) => check.includes('http'));
+    expect(requests.length).toBeGreaterThan(0);
+    for (const check of requests) expect(check).toMatch(/^CMD wget -Y off /);
     const provisioned = readFileSync('deploy/grafana/provisioning/datasources/prometheus.yml', 'utf8');
     const { datasources } = parse(provisioned) as { datasources: [{ url: string }] };
     expect(base['grafana']!.environment!['NO_PROXY']).toBe(new URL(datasources[0].url).hostname);
@@ -204,7 +234,10 @@ describe("every Compose file, on other people's machines", () => {
   });
 });
 
-it("Prometheus's configuration for HTTPS includes everything in the plain one", () => {
-  const read = (name: string): object => parse(readFileSync(`deploy/prometheus/${name}.yml`, 'utf8')) as object;
+it("Prometheus's configuration for HTTPS includes everything in the plain one but the lab's added nodes", () => {
+  const read = (name: string): object =>
+    parse(readFileSync(`deploy/prometheus/${name}.yml`, 'utf8'), (key, value) =>
+      key === 'file_sd_configs' ? undefined : value,
+    ) as object;
   expect(read('prometheus.https')).toMatchObject(read('prometheus'));
 });
