@@ -76,7 +76,7 @@ describe('guards use the declared operation, not the HTTP method:', () => {
     [{ origin: 'null', host: '' }, 403],
     [{ origin: '', host: 'node.example' }, 403],
   ])('a write with %j is answered with %i', async (headers, status) => {
-    serve((instance) => refuseOtherOrigins(instance, ['https://app.example']));
+    serve((instance) => refuseOtherOrigins(instance, (origin) => origin === 'https://app.example'));
     expect(await statuses(headers as Record<string, string>)).toEqual({ ...refused(status), 'GET /nowhere': 404 });
   });
 

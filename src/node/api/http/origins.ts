@@ -10,26 +10,31 @@ export const ALLOW_ORIGIN_HEADER = 'access-control-allow-origin';
 /** Browsers treat these names as three origins, although they refer to the same machine. */
 const LOOPBACK_NAMES = ['127.0.0.1', 'localhost', '[::1]'];
 
+export type OriginTest = (origin: string) => boolean;
+
 /** Returns the origins from which the nodes in the lab serve their web pages, or none if the lab is disabled. */
 export function labOrigins({ lab }: NodeConfig): readonly string[] {
-  if (!lab.enabled) return [];
-  return lab.nodes.flatMap((origin) => {
-    const url = new URL(origin);
-    if (!isLoopback(withoutBrackets(url.hostname))) return [origin];
-    return [...new Set([url.hostname, ...LOOPBACK_NAMES])].map((name) => {
-      url.hostname = name;
-      return url.origin;
-    });
+  return lab.enabled ? lab.nodes.flatMap(withLoopbackNames) : [];
+}
+
+export function withLoopbackNames(origin: string): string[] {
+  const url = new URL(origin);
+  if (!isLoopback(withoutBrackets(url.hostname))) return [origin];
+  return [...new Set([url.hostname, ...LOOPBACK_NAMES])].map((name) => {
+    url.hostname = name;
+    return url.origin;
   });
 }
 
 /**
  * Enables CORS, so that web pages from these origins can read responses and send the headers that write requests need.
  */
-export function shareWithOrigins(adapter: FastifyAdapter, origins: readonly string[]): void {
+export function shareWithOrigins(adapter: FastifyAdapter, origins: readonly string[], isLabPage: OriginTest): void {
   if (origins.length === 0) return;
   adapter.enableCors({
-    origin: origins.includes('*') ? '*' : [...origins],
+    origin: origins.includes('*')
+      ? '*'
+      : (origin, allow) => allow(null, origin !== undefined && isLabPage(origin) ? [origin] : [...origins]),
     methods: ['GET', 'HEAD', 'POST', 'DELETE'],
     allowedHeaders: [
       'Content-Type',

@@ -21,9 +21,10 @@ import { HTTP_SERVER, type HttpServer } from './http.js';
 import { showLastEvent } from './last-event.js';
 import { logBrokenAnswers } from './long-answers.js';
 import { serveOpenApi } from './openapi.js';
-import { labOrigins, shareWithOrigins } from './origins.js';
+import { labOrigins, shareWithOrigins, type OriginTest } from './origins.js';
 import { refuseOtherChains } from './other-chain.js';
 import { servePage } from './page.js';
+import { PublicOrigins } from './public-origins.js';
 import { refuseUnknownParameters } from './validation.js';
 import { boundWork, isBoundedRead } from './work-limiter.js';
 
@@ -52,16 +53,23 @@ export class RestServer {
   ) {
     this.#log = logger.child({ module: 'http' });
     const instance = http.adapter.getInstance();
+    const publicOrigins = new PublicOrigins(config);
+    const listedOrigins = labOrigins(config);
+    const isLabPage: OriginTest = (origin) => listedOrigins.includes(origin) || publicOrigins.isConfirmed(origin);
     // Fastify runs hooks in the order in which they are added.
-    this.#addGuards(clock, tokens);
+    instance.addHook('onRequest', ({ headers }, _reply, done) => {
+      publicOrigins.notice(headers);
+      done();
+    });
+    this.#addGuards(clock, tokens, isLabPage);
     refuseOtherChains(instance, params.genesis.hash);
     logBrokenAnswers(instance, new LogLimiter(this.#log, clock));
-    shareWithOrigins(http.adapter, [...config.http.corsOrigins, ...labOrigins(config)]);
+    shareWithOrigins(http.adapter, [...config.http.corsOrigins, ...listedOrigins], isLabPage);
     if (needsToken(config.http)) chargeOtherWrites(instance, quotas);
     showLastEvent(instance, feed);
     measureRequests(instance, metrics);
     metrics.watchLongAnswers(http.answers);
-    servePage(instance, labOrigins(config));
+    servePage(instance, [...listedOrigins, ...publicOrigins.candidates]);
   }
 
   get connections(): HttpConnections {
@@ -83,7 +91,7 @@ export class RestServer {
   }
 
   /** The guards are Fastify hooks and not Nest guards, so that they reject a request before its body is read. */
-  #addGuards(clock: Clock, tokens: Tokens): void {
+  #addGuards(clock: Clock, tokens: Tokens, isLabPage: OriginTest): void {
     const { config } = this;
     const { adapter, queue } = this.http;
     const { bodyLimitBytes, rateLimitPerSecond, corsOrigins } = config.http;
@@ -91,9 +99,9 @@ export class RestServer {
     // The checks that are cheap and reveal little come first, so that only authorised callers learn what else is wrong
     // with their request.
     if (rateLimitPerSecond > 0) limitRate(instance, rateLimitPerSecond, clock);
-    const labPageOrigins = labOrigins(config);
-    if (!corsOrigins.includes('*')) refuseOtherOrigins(instance, [...corsOrigins, ...labPageOrigins]);
-    guardAgainstPages(instance, labPageOrigins);
+    if (!corsOrigins.includes('*'))
+      refuseOtherOrigins(instance, (origin) => corsOrigins.includes(origin) || isLabPage(origin));
+    guardAgainstPages(instance, isLabPage);
     if (needsToken(config.http)) new AccessGuard(tokens, config.http, clock).protect(instance);
     refuseForeignHosts(instance, config);
     useJsonBodies(adapter, bodyLimitBytes, queue);
