@@ -71,11 +71,11 @@ describe('the lesson about money without a cluster', () => {
 
   const command = (page: Page): Promise<string> => page.locator('.learn .instead code').innerText();
 
-  it('shows the command for Compose, and begins when the nodes return with coins', async () => {
-    const node = await startNode({ LAB_STARTED_BY: 'compose' });
+  it('shows the command, and begins when the nodes return with coins', async () => {
+    const node = await startNode({ LAB_STARTED_BY: 'script' });
     const page = await open(node.url, { path: '?learn=money' });
     await page.getByText('This lesson needs a network with coins').waitFor();
-    expect(await command(page)).toBe('docker compose -f docker-compose.yml -f deploy/compose.coins.yml up -d');
+    expect(await command(page)).toBe('npm start -- --coins');
     await node.kill();
     await node.spawn([], { COINS_ENABLED: 'true', NODE_DATA_DIR: join(node.dataDir, 'second') }).ready();
     await begins(page, 1);

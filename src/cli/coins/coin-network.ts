@@ -1,7 +1,7 @@
 import type { LabView, TransactionView } from '../../client/answers.js';
 import { walletNamer } from '../../client/wallets.js';
 import { shellWord } from '../../common/shell-quote.js';
-import { COMPOSE_WITH_COINS } from '../../common/without-cluster.js';
+import { START_LAB } from '../../common/without-cluster.js';
 import type { CoinRules } from '../../consensus/coins/money.js';
 import type { NodeClient } from '../ask/node-client.js';
 import { CliError, EXIT } from '../exit.js';
@@ -29,10 +29,13 @@ export async function coinNetworkOf(client: NodeClient, { env }: Terminal): Prom
   throw new CliError(`this network has no coins. ${wayToCoins(lab, commandName(env))}`, EXIT.failed);
 }
 
-/** Never suggests `lab new-chain`, whose chain is empty even if the user has mined coins before. */
+/** Prefers a chain on which the user may have mined coins before, because that of `lab new-chain` is empty. */
 function wayToCoins(lab: LabView | undefined, minichain: string): string {
-  if (lab?.startedBy === 'compose') return `In the project's folder, run:\n  ${COMPOSE_WITH_COINS}`;
+  if (lab?.isLabDown) return `Only the lab can switch chains. In the project's folder, run:\n  ${START_LAB}`;
   const kept = (lab?.chains ?? []).filter(({ coins, lesson }) => coins !== undefined && lesson === undefined);
+  if (kept.length === 0 && lab?.startedBy === 'compose' && lab.cluster !== null) {
+    return `Start a chain that has them:\n  ${minichain} lab new-chain --coins`;
+  }
   if (kept.length === 0) return `Stop the nodes, and add --coins:\n  ${minichain} cluster --coins`;
   return [
     'Switch to a chain that has them:',

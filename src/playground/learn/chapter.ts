@@ -73,7 +73,7 @@ export interface Chapter {
   readonly mining?: Mining;
   /** Whether the chapter also works without the lab, however the nodes mine. */
   readonly isLabOptional?: true;
-  /** Only a cluster or Compose can start a new chain. */
+  /** Only a cluster can start a new chain. */
   readonly needsNewChain?: true;
   readonly story: Story;
   play(): Play;

@@ -152,6 +152,12 @@ function Played({ now }: { readonly now: Lesson }): JSX.Element {
         <LossQuestion losses={now.losses} onAccept={acceptLosses} onDecline={() => learn(undefined)} />
       )}
       {phase === 'other-network' && now.advice}
+      {phase === 'needs-command' && typeof now.advice === 'string' && (
+        <>
+          <p>{t('learn.needsCommand')}</p>
+          <Instead command={now.advice} />
+        </>
+      )}
       {phase === 'no-lab' && (
         <p>{rich('learn.noLab', { start: <code>npm start</code>, cluster: <code>minichain cluster</code> })}</p>
       )}

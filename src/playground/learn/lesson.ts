@@ -1,8 +1,10 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { addressProblem, currentChain, lab, readLab } from '../lab/page/lab.js';
+import { START_LAB } from '../../common/without-cluster.js';
+import { addressProblem, currentChain, haltedCount, lab, labNodes, readLab } from '../lab/page/lab.js';
 import { stopLease } from '../lab/page/lease.js';
 import { hasLookedForNodes } from '../lab/page/reach-nodes.js';
+import { commandFor } from '../lab/page/send-calls.js';
 import { announce } from '../../page/model/announce.js';
 import { t } from '../../page/model/format.js';
 import { hasLeftPinnedChain, pinChain, unpinChain, whileLeavingChain } from '../../page/model/meant-chain.js';
@@ -32,7 +34,7 @@ export interface Lesson {
   readonly play: Play;
   /** Sentences that describe the faults that had to be removed before the chapter began. */
   readonly setUp: readonly string[];
-  /** Why the set-up takes a while, or what the reader must do about the network. */
+  /** Why the set-up takes a while, or what the reader must do about the network, or in `needs-command` must type. */
   readonly advice: string | JSX.Element | undefined;
   /** What the reader would lose if the chapter began. The phase `asking` shows it. */
   readonly losses: readonly string[];
@@ -42,6 +44,7 @@ export interface Lesson {
     | 'asking'
     | 'no-lab'
     | 'no-cluster'
+    | 'needs-command'
     | 'other-network'
     | 'chain-ahead'
     | 'ready'
@@ -184,6 +187,7 @@ async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal):
     if (finalBlock.peek() !== undefined) return;
     const hasLab = mining !== undefined && (await findLab(ended));
     if (ended.aborted) return;
+    if (hasLab && (await needsLabService(course, chapter))) return await beginAfter(START_LAB, course, number, ended);
     if (hasLab) await askFirst(course, chapter, ended);
     if (ended.aborted) return;
     unpinChain();
@@ -197,12 +201,10 @@ async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal):
     }
     if (!hasLab && needsLab(chapter)) return change({ phase: 'no-lab' });
     if (hasLab && mining !== undefined) {
-      const { cluster, startedBy } = lab.peek()!;
-      if (chapter.needsNewChain && cluster === null && startedBy !== 'compose') return change({ phase: 'no-cluster' });
+      if (chapter.needsNewChain && lab.peek()!.cluster === null) return change({ phase: 'no-cluster' });
       if (!chapter.needsNewChain) await waitForClock(ended);
       if (ended.aborted) return;
-      // Under Compose, the reader starts the chapter's new chain, at any time.
-      if (!chapter.needsNewChain || cluster !== null) pin(ended);
+      pin(ended);
       const notes = await setUp(mining, ended);
       if (!ended.aborted) change({ setUp: notes, isLate: false });
     }
@@ -213,8 +215,27 @@ async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal):
     change({ play: chapter.play() });
     await enter(0, ended);
   } catch (error) {
-    if (!ended.aborted) change({ isLate: true, error: reasonOf(error) });
+    const command = commandFor(error);
+    if (command !== undefined) await beginAfter(command, course, number, ended);
+    else if (!ended.aborted) change({ isLate: true, error: reasonOf(error) });
   }
+}
+
+/** Reports whether Compose's service `lab` is down, and the chapter needs it for its chain or to bring back nodes. */
+async function needsLabService({ chain }: Course, { needsNewChain }: Chapter): Promise<boolean> {
+  await readLab();
+  const { isLabDown, onOtherChain } = lab.peek() ?? {};
+  const lacksNodes = onOtherChain !== undefined || labNodes.peek().some(({ state }) => state !== 'running');
+  return isLabDown === true && (chain !== undefined || needsNewChain === true || lacksNodes);
+}
+
+/** Shows a command that starts the lab or a node's container, and begins the chapter again when it has had its effect. */
+async function beginAfter(command: string, course: Course, number: number, ended: AbortSignal): Promise<void> {
+  if (ended.aborted) return;
+  const before = haltedCount.peek();
+  change({ phase: 'needs-command', advice: command, isLate: false });
+  await until(() => haltedCount.peek() < before || haltedCount.peek() === 0, ended, Infinity);
+  if (!ended.aborted) begin(course, number);
 }
 
 /**

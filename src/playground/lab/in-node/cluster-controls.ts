@@ -122,7 +122,7 @@ export class ClusterControls {
   checkCluster(equivalent?: string, task = 'start and stop its nodes'): readonly ClusterChain[] {
     if (!this.network.isAlone) return this.cluster?.chains ?? [];
     const { startedBy } = this.config.lab;
-    const hasKeeper = startedBy === 'compose' && this.cluster !== undefined;
+    const { hasKeeper } = this.network;
     const instead = equivalent ?? (hasKeeper ? START_LAB : undefined);
     const problem = hasKeeper
       ? "Compose's service `lab` does not control this node"

@@ -57,6 +57,9 @@ export class LabEvents implements Service {
     const sink = takeOver(reply, 200, STREAM_HEADERS);
     if (request.method === 'HEAD') return void sink.end();
     const closed = this.#keepOpen(sink, (url) => {
+      // A lab that has returned uses the addresses of its earlier added nodes again.
+      if (urls.includes(url)) return;
+      urls.push(url);
       try {
         copy(url, fetchWith(this.streams.admit([url], host, reply.raw)));
       } catch {

@@ -49,6 +49,15 @@ export class LabNetwork {
     return this.cluster?.nodes === undefined;
   }
 
+  /** Whether Compose's service `lab` can control this node. */
+  get hasKeeper(): boolean {
+    return this.config.lab.startedBy === 'compose' && this.cluster !== undefined;
+  }
+
+  get isLabDown(): boolean {
+    return this.hasKeeper && this.isAlone;
+  }
+
   get reachesOthers(): boolean {
     return !this.isAlone || this.config.lab.nodes.length > 1;
   }

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { newChainCommand } from '../../../common/without-cluster.js';
 import { DEFAULT_COIN_RULES } from '../../../consensus/coins/money.js';
 import { newCoinRules } from './new-coin-rules.js';
 
@@ -19,10 +18,4 @@ it.each([
 it('refuses parameters without coins, and rules that create none', () => {
   expect(() => newCoinRules({ coins: false, maturity: 1 }, FIRST)).toThrow('a chain without coins');
   expect(() => newCoinRules({ rewardCents: 1, halvingInterval: 1 }, undefined)).toThrow('creates no coins');
-});
-
-it("Compose's command carries the rules", () => {
-  expect(newChainCommand('compose', {}, FIRST)).toContain(
-    ' MINICHAIN_COINS_REWARD=12.50 MINICHAIN_COINS_HALVING_INTERVAL=5 MINICHAIN_COINS_MATURITY=1 docker compose -f docker-compose.yml -f deploy/compose.coins.yml up',
-  );
 });

@@ -199,9 +199,6 @@ it('one stream has the events of all nodes', async () => {
 
 it("what needs a cluster names Compose's command", async () => {
   expect((await runCommand(one.url, 'lab', 'kill', 'node-3')).text).toContain('`docker compose kill node3`');
-  expect((await runCommand(one.url, 'lab', 'new-chain', '--retarget-interval', '8')).text).toMatch(
-    /CHAIN=chain-\w+ RETARGET_INTERVAL=8 docker compose -f docker-compose.yml -f deploy\/compose.chain.yml up/,
-  );
 });
 
 it('a node refuses to control another lab that has a node of its own name', async () => {

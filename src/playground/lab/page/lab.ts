@@ -62,6 +62,11 @@ export const absentNodes = computed(() => {
     .filter(({ nodeId, isDown }) => isDown || addedIds.has(nodeId));
 });
 
+/** The number of the cluster's nodes that are not running. Infinite without a cluster. */
+export const haltedCount = computed(
+  () => lab.value?.cluster?.nodes.filter(({ state }) => state !== 'running').length ?? Infinity,
+);
+
 /** Whether the page would lose the whole cluster with this node, and could not ask another node to start it again. */
 export function isOnlyWayIn({ url }: LabNode): boolean {
   const isRelayed = (other: LabNode): boolean => other.url === relayUrl(homeUrl(), other.nodeId);
@@ -123,8 +128,9 @@ async function readOnce(): Promise<Outcome> {
   return {};
 }
 
-function forgetEndedReadings({ cluster }: LabView): void {
-  const isListed = (id: string): boolean => cluster?.nodes.some(({ nodeId }) => nodeId === id) ?? true;
+function forgetEndedReadings({ cluster, isLabDown }: LabView): void {
+  if (cluster === null && !isLabDown) return;
+  const isListed = (id: string): boolean => labNodes.peek().some(({ nodeId }) => nodeId === id);
   const kept = [...labs.peek()].filter(([id]) => isListed(id));
   if (kept.length < labs.peek().size) readings.value = new Map(kept);
 }

@@ -1,6 +1,6 @@
 // Finds the address at which this browser reaches each node of the lab. A direct connection is better, because that
 // node can replace the home node. The home node forwards the requests to all others: to added nodes, which the page's
-// Content-Security-Policy does not name, and to every node under Compose, or behind a forwarded port or a proxy.
+// Content-Security-Policy does not name, and to every node behind a forwarded port or a proxy.
 import { computed, signal, type ReadonlySignal } from '@preact/signals';
 import type { LabView, ListedNode } from '../../../client/answers.js';
 import { isInsideLab, relayUrl } from '../../../client/lab-calls.js';
@@ -47,15 +47,19 @@ export function hasLookedForNodes(): boolean {
 export async function reachNodes(lab: LabView): Promise<boolean> {
   const isComplete = (): boolean => lab.nodes.every((url) => reached.peek().has(url));
   if (!isComplete()) await followMissing(lab);
+  else if (silentIds.peek().length > 0) ownSilentIds.value = [];
   hasLooked = true;
   return isComplete();
 }
 
-/** Stops following the added nodes that the cluster no longer has. */
-export function forgetEndedNodes({ cluster }: LabView): void {
-  if (cluster === null) return;
-  const ids = new Set(cluster.nodes.map(({ nodeId }) => nodeId));
-  const ended = [...reached.peek().values()].filter(({ nodeId, url }) => !ids.has(nodeId) && mayEnd(url));
+/** Stops following the added nodes that the cluster no longer has, or that have ended with Compose's lab. */
+export function forgetEndedNodes({ cluster, isLabDown, nodes }: LabView): void {
+  if (cluster === null && !isLabDown) return;
+  const isListed = (listedUrl: string, id: string): boolean =>
+    cluster?.nodes.some(({ nodeId }) => nodeId === id) ?? nodes.includes(listedUrl);
+  const ended = [...reached.peek()].flatMap(([listedUrl, node]) =>
+    !isListed(listedUrl, node.nodeId) && mayEnd(node.url) ? node : [],
+  );
   if (ended.length === 0) return;
   reached.value = new Map([...reached.peek()].filter(([, node]) => !ended.includes(node)));
   for (const { url } of ended) unfollow(url);
@@ -83,25 +87,32 @@ async function followMissing(lab: LabView): Promise<void> {
   if (own !== undefined) remember(own.url, { nodeId: lab.nodeId, url: askedUrl });
   // The list may have grown since `lab` was read, which does not say whether the newest nodes are added ones.
   const open = nodes.filter(({ url }) => lab.nodes.includes(url) && !reached.peek().has(url));
-  await Promise.all(open.filter((node) => mayBeDirect(node, askedUrl, lab)).map(followDirectly));
+  await Promise.all(open.map((node) => followDirectly(node, directUrlOf(node, askedUrl, lab))));
   for (const node of open) if (!reached.peek().has(node.url)) followThroughHome(node, own);
   ownSilentIds.value = open.flatMap(({ url, nodeId }) => (reached.peek().has(url) ? [] : (nodeId ?? [])));
 }
 
-function mayBeDirect(node: ListedNode, askedUrl: string, lab: LabView): boolean {
+/** Returns the address at which the browser may reach the node without the home node. */
+function directUrlOf(node: ListedNode, askedUrl: string, lab: LabView): string | undefined {
   // The other nodes do not accept requests from an added node's page either.
   const involvesAdded = lab.cluster?.nodes.some(
     ({ nodeId, url, isAdded }) => isAdded === true && (url === node.url || nodeId === lab.nodeId),
   );
-  return isInsideLab(askedUrl, lab) && !(CAN_NODES_FORWARD && involvesAdded === true);
+  if (CAN_NODES_FORWARD && involvesAdded === true) return undefined;
+  if (isInsideLab(askedUrl, lab)) return node.url;
+  const { publicUrls = [] } = lab;
+  // A public URL may be out of date, so only the node's key shows who answers there.
+  if (node.key === null || !isInsideLab(askedUrl, { ...lab, nodes: publicUrls })) return undefined;
+  return publicUrls[lab.nodes.indexOf(node.url)]?.replace('//localhost:', `//${new URL(askedUrl).hostname}:`);
 }
 
-async function followDirectly({ url, key }: ListedNode): Promise<void> {
+async function followDirectly({ url: listedUrl, key }: ListedNode, url: string | undefined): Promise<void> {
+  if (url === undefined) return;
   const status = await request(url, 'GET /status', {}, { timeoutMs: TIMEOUT_MS }).catch(() => undefined);
   // Behind a forwarded port, the address may belong to a node on the browser's own machine.
   if (status === undefined || (key !== null && status.key !== key)) return;
   const { origin } = new URL(url);
-  remember(url, { nodeId: status.nodeId, url: origin });
+  remember(listedUrl, { nodeId: status.nodeId, url: origin });
   follow(origin);
   void keepParts();
 }

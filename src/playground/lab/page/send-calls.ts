@@ -1,4 +1,4 @@
-import { signal, type ReadonlySignal } from '@preact/signals';
+import { computed, signal, type ReadonlySignal } from '@preact/signals';
 import { ABSENT_MS, whyAbsent } from '../../../client/lab-absence.js';
 import { pause } from '../../../client/retry.js';
 import { announce } from '../../../page/model/announce.js';
@@ -7,7 +7,7 @@ import { shownGenesis } from '../../../page/model/meant-chain.js';
 import { home, homeUrl } from '../../../page/model/network.js';
 import { MinichainError, reasonOf, send, withDetail } from '../../../page/model/rest.js';
 import { inputOf, type LabCall } from './calls.js';
-import { isRefusal, labNodes, readLab } from './lab.js';
+import { haltedCount, isRefusal, labNodes, readLab } from './lab.js';
 import { leased, withLeasedKills } from './lease.js';
 
 /** How long a button stays busy for the new state. Reading it takes longer while a node is paused. */
@@ -17,7 +17,7 @@ const failure = signal('');
 const instead = signal<{ readonly command: string | undefined } | undefined>(undefined);
 
 export const labError: ReadonlySignal<string> = failure;
-/** Set after a button that needs a cluster was pressed without one. `command` is undefined if there is no equivalent. */
+/** Set after a button was pressed for which only a terminal can act. `command` is undefined if there is no equivalent. */
 export const commandInstead: ReadonlySignal<typeof instead.value> = instead;
 
 /** Forgets what went wrong with the last button. */
@@ -28,6 +28,16 @@ export function clearOutcome(): void {
 
 // What went wrong on another chain may concern nodes that have ended with it.
 shownGenesis.subscribe(clearOutcome);
+
+// The command has been typed once the lab is back, or all nodes run.
+computed(() => [haltedCount.value === Infinity, haltedCount.value === 0].join()).subscribe(() => {
+  instead.value = undefined;
+});
+
+/** Returns the command that the user must type, if that is why the lab has refused. */
+export function commandFor(error: unknown): string | undefined {
+  return isRefusal(error) ? (error.problem['instead'] as string | undefined) : undefined;
+}
 
 export function showFailure(error: unknown): void {
   failure.value = reasonOf(error);
@@ -44,7 +54,8 @@ export async function run(done: string, calls: readonly LabCall[]): Promise<void
     else failure.value = missed.join(' ');
   } catch (error) {
     const needsCluster = isRefusal(error) && error.code === 'no-cluster';
-    if (needsCluster) instead.value = { command: error.problem['instead'] as string | undefined };
+    const command = commandFor(error);
+    if (needsCluster || command !== undefined) instead.value = { command };
     else showFailure(error);
     void readLab();
   }

@@ -1,15 +1,13 @@
 import { signal } from '@preact/signals';
 import type { Pace } from '../../../client/answers.js';
-import { newChainCommand } from '../../../common/without-cluster.js';
 import { t } from '../../../page/model/format.js';
 import { home, homeUrl } from '../../../page/model/network.js';
 import { request } from '../../../page/model/rest.js';
-import { Instead } from '../../lab/page/instead.jsx';
 import { newChain, setMining, steady } from '../../lab/page/calls.js';
-import { lab, labNodes, labs } from '../../lab/page/lab.js';
+import { labNodes, labs } from '../../lab/page/lab.js';
 import { PacePanel, type PaceMark } from '../../../page/panels/pace-panel.jsx';
 import { arrange, forgetArrangement } from '../arrange.js';
-import type { Chapter, Play, Step } from '../chapter.js';
+import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
 import { waitUntil, watchedStep } from '../watched-step.js';
 import { agree, heightOf, liveNodes } from '../world.js';
@@ -48,7 +46,14 @@ function play(): Play {
     steps: [
       {
         text: () => t('learn.pace.rule', { seconds: SPACING, blocks: INTERVAL }),
-        ...chainSwitch(),
+        button: t('learn.pace.newChain'),
+        async act() {
+          await arrange(
+            newChain({ retargetInterval: INTERVAL, targetSpacingSeconds: SPACING, coins: false, forLesson: true }),
+          );
+          forgetArrangement();
+        },
+        waiting: () => t('learn.pace.starting'),
         hasHappened: () =>
           home.peek()?.status?.network !== oldNetwork && liveNodes().length === nodeCount && agree() && height() === 0,
       },
@@ -91,28 +96,6 @@ function play(): Play {
       t('learn.pace.nobody'),
     ],
     subject: () => <PacePanel mark={doubled.value} />,
-  };
-}
-
-/** A cluster starts the chain itself. Under Compose, the reader does, and the step waits. */
-function chainSwitch(): Partial<Step> {
-  const rules = { retargetInterval: INTERVAL, targetSpacingSeconds: SPACING };
-  const command = newChainCommand(lab.peek()?.startedBy, rules);
-  if (command !== undefined) {
-    // The nodes restart and lose their lab settings, so stop expecting those settings.
-    forgetArrangement();
-    return {
-      view: () => <Instead command={command} />,
-      waiting: () => t('learn.pace.back', { command: 'docker compose up -d' }),
-    };
-  }
-  return {
-    button: t('learn.pace.newChain'),
-    async act() {
-      await arrange(newChain({ ...rules, coins: false, forLesson: true }));
-      forgetArrangement();
-    },
-    waiting: () => t('learn.pace.starting'),
   };
 }
 

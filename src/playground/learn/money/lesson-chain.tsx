@@ -1,7 +1,6 @@
 // Gives a lesson a chain with coins. A cluster starts one for it. Other networks are used as they are, or the reader is
 // told how to start a suitable one.
 import type { JSX } from 'preact';
-import { COMPOSE_WITH_COINS, newChainCommand } from '../../../common/without-cluster.js';
 import { supplyAt, type CoinRules } from '../../../consensus/coins/money.js';
 import { t } from '../../../page/model/format.js';
 import { loadNetwork } from '../../../page/model/network-params.js';
@@ -28,7 +27,7 @@ export const enterChain: CourseChain['enter'] = async (labState, say) => {
     return undefined;
   }
   const obstacle = (await obstacleOfCoins()) ?? (labState === 'missing' ? 'noLab' : undefined);
-  return obstacle === undefined ? undefined : adviceFor(obstacle, t(`money.lesson.${obstacle}`));
+  return obstacle === undefined ? undefined : adviceFor(t(`money.lesson.${obstacle}`));
 };
 
 async function enterInCluster(say: (text: string) => void): Promise<void> {
@@ -48,18 +47,13 @@ export async function obstacleOfCoins(): Promise<Exclude<Obstacle, 'noLab'> | un
   return leftCents < NEEDED_CENTS ? 'noRewards' : undefined;
 }
 
-export function adviceFor(obstacle: Obstacle, sentence: string): JSX.Element {
-  const startedBy = lab.peek()?.startedBy;
-  // The reader may have coins there already, so only a chain whose rewards have ended is replaced by an empty one.
-  const opensCoins = startedBy === 'compose' && obstacle !== 'noRewards';
-  const ofCompose = opensCoins ? COMPOSE_WITH_COINS : newChainCommand(startedBy, {}, RULES);
+export function adviceFor(sentence: string): JSX.Element {
   return (
     <>
       <p>
-        {sentence} {ofCompose === undefined && t('money.lesson.stopFirst')}
+        {sentence} {t('money.lesson.stopFirst')}
       </p>
-      <Instead command={ofCompose ?? START_WITH_COINS} />
-      {ofCompose !== undefined && <p class="faint">{t('learn.pace.back', { command: 'docker compose up -d' })}</p>}
+      <Instead command={START_WITH_COINS} />
     </>
   );
 }

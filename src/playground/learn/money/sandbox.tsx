@@ -5,16 +5,19 @@ import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { DEFAULT_COIN_RULES } from '../../../consensus/coins/money.js';
 import { announce } from '../../../page/model/announce.js';
+import { START_LAB } from '../../../common/without-cluster.js';
 import { t } from '../../../page/model/format.js';
 import { chainAhead, home } from '../../../page/model/network.js';
 import { reasonOf } from '../../../page/model/rest.js';
 import { goTo, route } from '../../../page/model/route.js';
 import { newChain, toChain } from '../../lab/page/calls.js';
-import { addressProblem, currentChain, hasLab, lab, labNodes, readLab } from '../../lab/page/lab.js';
+import { Instead } from '../../lab/page/instead.jsx';
+import { addressProblem, currentChain, haltedCount, hasLab, lab, labNodes, readLab } from '../../lab/page/lab.js';
 import { LossQuestion } from '../loss-question.jsx';
 import { addedNodes, changedSettings } from '../losses.js';
 import { isSandbox, SANDBOX_HALVING_INTERVAL } from '../own-chains.js';
 import { leaveChain, oneAtATime, returnError, startedChain, switchChain } from '../switch-chain.js';
+import { until } from '../until.js';
 import { liveNodes } from '../world.js';
 import { Challenge, restartChallenge } from './challenge.jsx';
 import { adviceFor, obstacleOfCoins } from './lesson-chain.jsx';
@@ -45,6 +48,12 @@ async function enterSandbox(): Promise<void> {
   goTo({ name: 'overview' });
   scrollTo(0, 0);
   await readLab();
+  if (lab.peek()?.isLabDown) {
+    const waiting: State = { kind: 'advice', advice: <Instead command={START_LAB} />, genesis: genesis.peek() };
+    state.value = waiting;
+    await until(() => state.peek() !== waiting || haltedCount.peek() < Infinity, undefined, Infinity);
+    if (state.peek() !== waiting) return;
+  }
   const changesChain = lab.peek()?.cluster != null && !isSandbox(currentChain.peek());
   const losses = changesChain ? [...changedSettings(), ...addedNodes()] : [];
   if (losses.length === 0) await openSandbox();
@@ -97,7 +106,7 @@ async function fundPlayers(): Promise<State> {
   state.value = { kind: 'mining' };
   const obstacle = await obstacleOfCoins();
   if (obstacle !== undefined) {
-    return { kind: 'advice', advice: adviceFor(obstacle, t(`money.play.${obstacle}`)), genesis: genesis.peek() };
+    return { kind: 'advice', advice: adviceFor(t(`money.play.${obstacle}`)), genesis: genesis.peek() };
   }
   const [node] = liveNodes();
   if (node === undefined) throw new Error(t('money.play.noNode'));
