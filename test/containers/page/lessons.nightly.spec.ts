@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import { play } from '../../web/chapters.js';
+import { describeWithEngine } from '../cluster.js';
+import { browserForTest, openPage, startWithLab } from './page-project.js';
+
+const START_LAB = 'docker compose up -d lab';
+
+describeWithEngine('the page under Compose', () => {
+  it('shows the commands that only Compose can carry out, and follows the lab as it dies and returns', async () => {
+    const project = await startWithLab('commands');
+    const page = await openPage(await browserForTest(), project.url('node1'));
+    const shown = (command: string): Promise<void> => page.locator('.instead code', { hasText: command }).waitFor();
+    await page.getByRole('button', { name: 'Play with coins' }).click();
+    await page.locator('.sandbox').getByText('alice and bob have mined coins').waitFor();
+    await project.run('docker compose exec -T node1 minichain lab add');
+    await page.getByText(/^All 4 nodes agree on block \d+\.$/).waitFor();
+
+    await project.run('docker compose kill lab');
+    await page.getByText(/^All 3 nodes agree on block \d+\.$/).waitFor();
+    await project.run('docker compose restart node3');
+    await page.getByText('node-3 is on another chain').waitFor();
+    await shown(START_LAB);
+    expect(await project.run('docker compose logs node1')).toContain('node-3 is on another chain');
+    expect(await project.run('docker compose exec -T node1 minichain lab 2>&1')).toContain(
+      'node-3 is on another chain',
+    );
+    await project.run(START_LAB);
+    await page.getByText('node-3 is on another chain').waitFor({ state: 'detached' });
+    await page.getByText(/^All 3 nodes agree on block \d+\.$/).waitFor();
+
+    await project.run('docker compose kill lab node2');
+    await page.goto(`${project.url('node1')}/?learn=money`);
+    await page.locator('.learn .instead code', { hasText: START_LAB }).waitFor();
+    await project.run(START_LAB);
+    await page.locator('.learn .loss-question .primary').click();
+    await shown('docker compose up -d node2');
+    await project.run('docker compose up -d node2');
+    await page.locator('.learn .task').waitFor();
+  });
+
+  it.each([
+    ['Blocks', 1, 10],
+    ['Money', 11, 14],
+    ['Rules', 15, 17],
+    ['Network', 18, 21],
+  ])('plays all chapters of "%s"', async (lesson, first, last) => {
+    const project = await startWithLab(lesson.toLowerCase());
+    // The player knows the steps outside the first lesson's panel by their German labels.
+    const page = await openPage(await browserForTest(), project.url('node1'), `?learn=${first}`, 'de');
+    for (let number = first; number <= last; number += 1) {
+      await page.getByRole('heading', { name: new RegExp(`^${number - first + 1} `), level: 2 }).waitFor();
+      expect(await play(page), `chapter ${number}`).not.toMatch(/undefined|NaN|\[object/);
+      if (number < last) await page.locator('.learn .onward .primary').click();
+    }
+  });
+});
