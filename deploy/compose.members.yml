@@ -16,23 +16,6 @@ x-member: &member
 # /usr/local/sbin precedes the real command in PATH, so `docker compose exec` uses the wrapper too.
 x-wrapper: &wrapper ./deploy/members/minichain:/usr/local/sbin/minichain:ro,z
 
-# Tools that work on files in the host's current directory. `docker compose run` starts them; `up` does not.
-x-tool: &tool
-  image: ${MINICHAIN_IMAGE:-minichain:local}
-  pull_policy: ${IMAGE_PULL_POLICY:-never}
-  profiles: [tools]
-  read_only: true
-  tmpfs: [/tmp]
-  cap_drop: [ALL]
-  # SELinux would deny access to the directory, and relabelling is unsafe because it may be the user's home.
-  security_opt: ['no-new-privileges:true', 'label=disable']
-  healthcheck: { disable: true }
-  environment:
-    MINICHAIN_URL: http://node1:8091
-    MINICHAIN_TOKEN: ${MINICHAIN_HTTP_WRITE_TOKEN:-}
-  volumes: [{ type: bind, source: '${PWD:-.}', target: /data }]
-  networks: [front]
-
 services:
   lab: { deploy: { replicas: 0 } }
   wake: { deploy: { replicas: 0 } }
@@ -62,12 +45,22 @@ services:
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /var/lib/minichain/dashboards/members.json
     volumes: ['members-grafana:/var/lib/grafana']
 
-  cli:
-    <<: *tool
-    command: [--help]
-
+  # Writes to the host's current directory. `docker compose run` starts it; `up` does not.
   auditor-files:
-    <<: *tool
+    image: ${MINICHAIN_IMAGE:-minichain:local}
+    pull_policy: ${IMAGE_PULL_POLICY:-never}
+    profiles: [tools]
+    read_only: true
+    tmpfs: [/tmp]
+    cap_drop: [ALL]
+    # SELinux would deny access to the directory, and relabelling is unsafe because it may be the user's home.
+    security_opt: ['no-new-privileges:true', 'label=disable']
+    healthcheck: { disable: true }
+    environment:
+      MINICHAIN_URL: http://node1:8091
+      MINICHAIN_TOKEN: ${MINICHAIN_HTTP_WRITE_TOKEN:-}
+    volumes: [{ type: bind, source: '${PWD:-.}', target: /data }]
+    networks: [front]
     entrypoint: [tini, --, sh, -ec]
     command: ['minichain member export --out auditor.txt && cp /app/dist/auditor/verify.html .']
 

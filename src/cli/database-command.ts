@@ -5,7 +5,7 @@ import { describeContents, splitTotal } from '../common/contents.js';
 import { loadConfig } from '../node/base/config/load-config.js';
 import type { NodeConfig } from '../node/base/config/node-config.js';
 import { CliError, EXIT } from './exit.js';
-import { plural } from './output/format.js';
+import { plural, printable } from './output/format.js';
 import type { Terminal } from './output/terminal.js';
 
 export interface DatabaseOptions {
@@ -27,7 +27,7 @@ export function databaseCommand(name: string, summary: string): Command {
  */
 export function locateDatabase(
   options: DatabaseOptions,
-  { env }: Terminal,
+  { env, stderr }: Terminal,
   { needsMembers = false }: { readonly needsMembers?: boolean } = {},
 ): { readonly config: NodeConfig; readonly dataDir: string } {
   const config = loadConfig({ path: options.config, env, needsTls: false, needsMembers });
@@ -41,6 +41,11 @@ export function locateDatabase(
   const dataDir = resolve(given);
   if (options.dataDir === undefined && env['MINICHAIN_NODE_DATA_DIR'] === undefined) {
     checkRelativeDataDir(given, dataDir, options.config);
+  }
+  // The nodes of a lab may be running on another chain, whose data is elsewhere.
+  if (options.dataDir === undefined && config.lab.nodes.length > 0) {
+    const chain = `${config.node.nodeId}'s first chain, "${printable(config.network.name)}"`;
+    stderr.write(`Using ${chain}, and no chain that the lab has made.\n`);
   }
   return { config, dataDir };
 }

@@ -20,6 +20,8 @@ const LAUNCHER = fileURLToPath(new URL('../../scripts/minichain.mjs', import.met
  * path, that is a file's path and never npx, which in any other folder would fetch an unrelated package.
  */
 export function commandName(env: Terminal['env']): string {
+  // The script has started this container, and says how the user has called it.
+  if (env['CLONE_SCRIPT_ON_HOST']) return shellWord(env['CLONE_SCRIPT_ON_HOST']);
   if (env['npm_execpath'] === undefined && env['STARTED_BY_CLONE_SCRIPT'] === undefined) return 'minichain';
   if (process.platform === 'win32') return `node ${shellWord(LAUNCHER)}`;
   const file = existsSync(CLONE_SCRIPT) ? CLONE_SCRIPT : LAUNCHER;

@@ -3,10 +3,11 @@ import { globSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { shellQuote } from '../../src/common/shell-quote.js';
+import { checkExample } from '../support/check-example.js';
 import { startChild } from '../support/child.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { MINICHAIN } from '../support/launcher.js';
-import { examplesOf, fencesOf, type Example } from '../support/manual.js';
+import { examplesOf, fencesOf } from '../support/manual.js';
 import { needOf } from '../support/programs.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { makeKey } from '../support/ssh.js';
@@ -51,9 +52,6 @@ const WITH_OUTPUT: Readonly<Record<string, readonly string[]>> = {
   'docs/lab.md': [],
   'docs/network.md': [],
 };
-/** A block's last command, if it only reads. A script is faster than a reader, so it may have to look again. */
-const LAST_LOOK = /^\.\/minichain (status|forks|peers|mempool|balance|lab messages|lab status)\b.*(?=\n(?![^]))/m;
-const LOOK_AGAIN_MS = 20_000;
 
 /** What the commands must also print, although the page does not show it. */
 const SHOWN: Readonly<Record<string, readonly (string | RegExp)[]>> = {
@@ -112,7 +110,9 @@ describe.skipIf(need.isMissing)(`the commands in the manual${need.note}`, () => 
     // Other pages run as one script, because their blocks share variables.
     const script = { commands: examples.map(({ commands }) => commands).join('\n'), shown: [] };
     let printed = '';
-    for (const example of options === undefined ? [script] : examples) printed += await check(example, work, target);
+    for (const example of options === undefined ? [script] : examples) {
+      printed += await checkExample(example, (commands) => run(onCluster(commands, target), work, target));
+    }
     for (const text of SHOWN[page] ?? []) expect(printed).toMatch(text);
   });
 
@@ -138,22 +138,6 @@ describe.skipIf(need.isMissing)(`the commands in the manual${need.note}`, () => 
     expect(result, result.text).toMatchObject({ code: 0 });
     expect(result.text).toMatch(/^measured 4\.2 bar true 1$/m);
   });
-
-  /** Runs the commands, expects the lines that the page shows, and returns the output. */
-  async function check({ commands, shown }: Example, cwd: string, target: ClusterProcess): Promise<string> {
-    const result = await run(onCluster(commands, target), cwd, target);
-    expect(result, `${commands}\n${result.text}`).toMatchObject({ code: 0 });
-    let { text } = result;
-    const missing = () => shown.filter((line) => !line.test(text));
-    const look = LAST_LOOK.exec(commands)?.[0];
-    const deadline = Date.now() + LOOK_AGAIN_MS;
-    while (missing().length > 0 && Date.now() < deadline) {
-      if (look === undefined) break;
-      text = result.text + (await run(onCluster(look, target), cwd, target)).text;
-    }
-    expect.soft(missing(), `${commands}\n${text}`).toEqual([]);
-    return text;
-  }
 
   /** Replaces the addresses of `npm start` with those of the test cluster. */
   function onCluster(text: string, target = cluster): string {

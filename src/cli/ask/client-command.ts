@@ -4,6 +4,7 @@ import { isSameHost, parseUrl } from '../../client/node-url.js';
 import { readPastedNumber } from '../../common/pasted.js';
 import { shellWord } from '../../common/shell-quote.js';
 import { CliError, EXIT } from '../exit.js';
+import { publishedUrls } from '../in-container.js';
 import { commandName } from '../npm-parent.js';
 import { printable } from '../output/format.js';
 import { findNode } from './find-node.js';
@@ -13,7 +14,12 @@ import { trustAuthority, trustOwnNode } from './trust.js';
 
 /** The second and third node that `minichain cluster` starts. */
 const OTHER_URLS = [8092, 8093].map((port) => `http://127.0.0.1:${port}`);
-export const CLUSTER_URLS = [DEFAULT_URL, ...OTHER_URLS];
+
+/** Returns the addresses at which a cluster's first three nodes are expected. */
+export function clusterUrlsOf(env: Terminal['env']): string[] {
+  const published = publishedUrls(env).map(({ publicUrl }) => publicUrl);
+  return published.length > 0 ? published : [DEFAULT_URL, ...OTHER_URLS];
+}
 
 export const CA_HELP = 'certificate of the private authority to trust for HTTPS (default: $MINICHAIN_CA)';
 
@@ -73,7 +79,11 @@ export function clientOf(options: ClientOptions, terminal: Terminal): NodeClient
 export function candidatesOf(options: ClientOptions, terminal: Terminal): NodeClient[] {
   const { env } = terminal;
   const isChosen = (options.url ?? env['MINICHAIN_URL'] ?? env['MINICHAIN_NODE_HTTP_PORT']) !== undefined;
-  const others = isChosen ? [] : OTHER_URLS.map((url) => clientAtUrl({ ...options, url }, terminal));
+  const others = isChosen
+    ? []
+    : clusterUrlsOf(env)
+        .slice(1)
+        .map((url) => clientAtUrl({ ...options, url }, terminal));
   return [clientAtUrl(options, terminal), ...others];
 }
 
@@ -98,7 +108,8 @@ export function clientAtUrl(options: ClientOptions, { env, stderr }: Terminal): 
   const ownUrl = `${ownCert === undefined ? 'http' : 'https'}://127.0.0.1:${ownPort}`;
   const trust = ownCert === undefined || options.ca !== undefined ? trustOf(options, env) : trustOwnNode(ownCert);
   const onWarning = (warning: string): void => void stderr.write(`minichain: warning: ${warning}\n`);
-  return new NodeClient(url ?? ownUrl, { token, trust, onWarning });
+  const published = publishedUrls(env);
+  return new NodeClient(url ?? published[0]?.publicUrl ?? ownUrl, { token, trust, onWarning, published });
 }
 
 /**
@@ -109,7 +120,7 @@ export function clientAtUrl(options: ClientOptions, { env, stderr }: Terminal): 
 export function clientOfOther(url: string, options: ClientOptions, { env }: Terminal): NodeClient {
   const token = (options.token ?? ((isOwnHost(url, env) && env['MINICHAIN_TOKEN']) || undefined))?.trim();
   const tokenHint = 'that node gets only a token that is given for it: use --token, or the password of its URL';
-  return new NodeClient(url, { token, trust: trustOf(options, env), tokenHint });
+  return new NodeClient(url, { token, trust: trustOf(options, env), tokenHint, published: publishedUrls(env) });
 }
 
 function isOwnHost(url: string, env: Terminal['env']): boolean {

@@ -9,6 +9,7 @@ import { parseUrl } from '../../client/node-url.js';
 import type { AnswerOf, InputOf, Route } from '../../client/routes.js';
 import { isName } from '../../node/base/config/schema.js';
 import { CliError, EXIT, type ExitCode } from '../exit.js';
+import { sendThrough, type PublishedUrl } from '../in-container.js';
 import { printable } from '../output/format.js';
 
 const MAX_SHOWN_DETAIL = 500;
@@ -36,6 +37,7 @@ export type { Answer };
 interface NodeAccess {
   readonly token?: string | undefined;
   readonly trust?: Trust | undefined;
+  readonly published?: readonly PublishedUrl[];
   readonly onWarning?: (warning: string) => void;
   /** Replaces the usual advice if the node wants a token. */
   readonly tokenHint?: string;
@@ -62,9 +64,9 @@ export class NodeClient {
 
   /** @throws CliError (usage) when `url` is not the address of an HTTP server. */
   constructor(url: string, access: NodeAccess = {}) {
-    const { token, trust, onWarning } = access;
+    const { token, onWarning } = access;
     this.#access = { ...access, url };
-    const fetch: Fetch = (address, init) => nodeFetch(address, init, trust);
+    const fetch: Fetch = (address, init) => this.#fetch(address, init);
     try {
       this.#api = new MinichainClient(url, { token, fetch, onWarning });
     } catch (error) {
@@ -133,9 +135,9 @@ export class NodeClient {
     body: Uint8Array,
     options: RequestOptions,
   ): Promise<unknown> {
-    const { url, token, trust } = this.#access;
+    const { url, token } = this.#access;
     const fetch: Fetch = (address, init) =>
-      nodeFetch(address, { ...init, headers: { ...init.headers, ...headers }, body }, trust);
+      this.#fetch(address, { ...init, headers: { ...init.headers, ...headers }, body });
     return (await new Http(url, { token, fetch }).json('POST', path, undefined, options)).body;
   }
 
@@ -143,6 +145,11 @@ export class NodeClient {
     // The stream reports an absent node in its own way, and may wait for it.
     await this.#locate().catch(() => undefined);
     yield* this.#api.events(options);
+  }
+
+  #fetch(address: string, init: Parameters<typeof nodeFetch>[1]): ReturnType<Fetch> {
+    const { trust, published = [] } = this.#access;
+    return sendThrough(published, address, (reachable) => nodeFetch(reachable, init, trust));
   }
 
   /** @throws CliError */

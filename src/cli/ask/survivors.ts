@@ -7,11 +7,13 @@ import '../../common/english.js';
 import { list } from '../../common/texts.js';
 import { isName } from '../../node/base/config/schema.js';
 import { CliError, EXIT } from '../exit.js';
+import { publishedUrls, type PublishedUrl } from '../in-container.js';
 import { commandName } from '../npm-parent.js';
 import { wrapped } from '../output/format.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
-import { CLUSTER_URLS, clientAtUrl, type ClientOptions } from './client-command.js';
+import { clientAtUrl, clusterUrlsOf, type ClientOptions } from './client-command.js';
 import { CLUSTER_HINT, NodeClient } from './node-client.js';
+import { publicUrlOf } from './public-url.js';
 
 /** Shorter than the lab's usual limit, because the search delays an error. */
 const TIMEOUT_MS = 1_500;
@@ -24,7 +26,7 @@ export async function namingSurvivors(
   thrown: unknown,
   options: ClientOptions,
   terminal: Terminal,
-  clusterUrls: readonly string[] = CLUSTER_URLS,
+  clusterUrls: readonly string[] = clusterUrlsOf(terminal.env),
 ): Promise<unknown> {
   if (!(thrown instanceof CliError) || thrown.exitCode !== EXIT.unreachable) return thrown;
   // Any program may respond at those addresses, and nothing that it sends may replace the error.
@@ -45,8 +47,9 @@ async function adviceOn(
   // Some commands also call other servers, and those of the lab pass over the first node by themselves.
   if (options.node === undefined && !error.message.includes(first.url)) return undefined;
   const direct = options.node === undefined ? undefined : await labAt(first);
-  const labs = direct === undefined ? await labsBeside(first.url, clusterUrls) : [direct];
-  const nodes = labs.find(({ cluster }) => cluster)?.cluster?.nodes;
+  const labs = direct === undefined ? await labsBeside(first.url, clusterUrls, publishedUrls(terminal.env)) : [direct];
+  const lab = labs.find(({ cluster }) => cluster);
+  const nodes = lab?.cluster?.nodes.map((node) => ({ ...node, url: publicUrlOf(node, lab) }));
   const down = options.node ?? nodes?.find(({ url }) => isSameAddress(url, first.url))?.nodeId;
   const running =
     nodes?.filter(({ state }) => state === 'running') ?? (direct ? [direct, ...(await respondingTo(first))] : labs);
@@ -67,12 +70,16 @@ async function adviceOn(
 }
 
 /** Reads the lab at the other usual addresses, if `url` is one of them. */
-export async function labsBeside(url: string, clusterUrls: readonly string[]): Promise<LabView[]> {
+export async function labsBeside(
+  url: string,
+  clusterUrls: readonly string[],
+  published: readonly PublishedUrl[] = [],
+): Promise<LabView[]> {
   const others = clusterUrls.filter((other) => !isSameAddress(other, url));
   // The usual addresses have no TLS, so a failure with https:// does not show that their node is down.
   if (others.length === clusterUrls.length || url.startsWith('https:')) return [];
   const labs = others.map(async (other) => {
-    const lab = await labAt(new NodeClient(other));
+    const lab = await labAt(new NodeClient(other, { published }));
     if (lab === undefined) return [];
     // A lab in containers lists other addresses, and so cannot show whether `url` belongs to it.
     const isInContainers = lab.nodes.length > 1 && !isInsideLab(other, lab);

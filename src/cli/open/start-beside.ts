@@ -10,7 +10,7 @@ import { formatJoin, readJoin } from '../../node/base/config/join-text.js';
 import { loadConfig } from '../../node/base/config/load-config.js';
 import { urlOf } from '../../node/base/config/local-url.js';
 import type { NodeConfig } from '../../node/base/config/node-config.js';
-import { CLUSTER_URLS } from '../ask/client-command.js';
+import { clusterUrlsOf } from '../ask/client-command.js';
 import { NodeClient } from '../ask/node-client.js';
 import { labsBeside } from '../ask/survivors.js';
 import { CliError, EXIT } from '../exit.js';
@@ -58,7 +58,7 @@ export async function checkNoClusterNeedsPorts(
   flags: JoinFlags,
   env: Terminal['env'],
 ): Promise<void> {
-  const [lab] = await labsBeside(urlOf(config), CLUSTER_URLS);
+  const [lab] = await labsBeside(urlOf(config), clusterUrlsOf({}));
   const running = lab?.cluster?.nodes.find(({ nodeId }) => nodeId === lab.nodeId);
   if (running === undefined) return;
   // A cluster's nodes have consecutive ports, for REST and for peers alike.

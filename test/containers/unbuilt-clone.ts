@@ -1,0 +1,45 @@
+import { execFile } from 'node:child_process';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkExample } from '../support/check-example.js';
+import { examplesOf } from '../support/manual.js';
+import { ComposeProject, NODES } from './compose-project.js';
+
+/** These blocks need a second computer, or never exit. */
+const NOT_RUN = /minichain start|chain --follow/;
+
+/** A clone without a build or packages, in which ./minichain has only Docker. */
+export class UnbuiltClone {
+  private constructor(readonly project: ComposeProject) {}
+
+  static async create(suffix: string): Promise<UnbuiltClone> {
+    const project = await ComposeProject.create(suffix);
+    for (const file of ['minichain', 'scripts/in-container.sh']) cpSync(file, join(project.directory, file));
+    for (const node of NODES) project.variables[`${node.toUpperCase()}_PORT`] = new URL(project.url(node)).port;
+    return new UnbuiltClone(project);
+  }
+
+  async up(): Promise<void> {
+    await this.project.run('docker compose up -d --wait node1 node2 node3 lab');
+  }
+
+  /** Runs commands with the project's ports in place of the usual ones. Returns both kinds of output as one text. */
+  run(commands: string): Promise<{ code: number; text: string }> {
+    const { directory, variables } = this.project;
+    const adapted = commands.replaceAll(/localhost:809([1-3])/g, (_, n) => `localhost:${variables[`NODE${n}_PORT`]}`);
+    const options = { cwd: directory, env: { ...process.env, ...variables } };
+    return new Promise((done) => {
+      const child = execFile('bash', ['-c', `set -euo pipefail\nexec 2>&1\n${adapted}`], options, (error, text) =>
+        done({ code: error === null ? 0 : Number(error.code ?? 1), text }),
+      );
+      child.stdin?.end();
+    });
+  }
+
+  /** Runs a page's commands, and expects the output that it shows. */
+  async follow(page: string): Promise<void> {
+    for (const example of examplesOf(page).filter(({ commands }) => !NOT_RUN.test(commands))) {
+      await checkExample(example, (commands) => this.run(commands));
+    }
+  }
+}
