@@ -4,6 +4,8 @@ set -eu
 root=$1 name=$2
 shift 2
 here=$PWD
+container=minichain-command-$$-$(date +%s)
+export COMPOSE_IGNORE_ORPHANS=1 COMPOSE_PROGRESS=quiet
 
 # Arguments: the exit code, and the message.
 fail() {
@@ -13,7 +15,11 @@ fail() {
 
 # Compose finds its files in the clone, and mounts $PWD in the service `cli`.
 compose() {
-  (cd "$root" && exec env PWD="$here" COMPOSE_IGNORE_ORPHANS=1 COMPOSE_PROGRESS=quiet docker compose "$@")
+  (cd "$root" && exec env PWD="$here" docker compose "$@")
+}
+
+has_terminal() {
+  [ -t 0 ] && [ -t 1 ] && [ -t 2 ]
 }
 
 # Prints the user's id inside a container. Without root, Docker and Podman map the user to root.
@@ -25,10 +31,26 @@ run_in_cli() {
   for variable in MINICHAIN_URL MINICHAIN_TOKEN MINICHAIN_CA NO_COLOR FORCE_COLOR TERM COLORTERM TZ; do
     if [ -n "$(printenv "$variable")" ]; then options="$options -e $variable"; fi
   done
+  # Without a terminal, Compose exits at Ctrl-C and drops the command's last output and exit code. So Compose gets a
+  # session of its own where that is possible, and this script passes the signals on.
+  detach=''
+  has_terminal || detach=$(command -v setsid || true)
   cd "$root"
-  # `exec` lets signals reach Compose, which passes them on.
-  exec env PWD="$here" COMPOSE_IGNORE_ORPHANS=1 COMPOSE_PROGRESS=quiet docker compose run --rm --no-deps $options \
-    --user "$(container_user)" -e "CLONE_SCRIPT_ON_HOST=$name" cli "$@"
+  exec 3<&0
+  env PWD="$here" $detach docker compose run --rm --no-deps --name "$container" $options \
+    --user "$(container_user)" -e "CLONE_SCRIPT_ON_HOST=$name" cli "$@" <&3 &
+  job=$!
+  # If the reader of a pipe has gone, Compose exits and leaves the container running.
+  trap 'docker rm -f "$container" >/dev/null 2>&1 || true' EXIT
+  for signal in INT TERM HUP; do
+    trap "docker kill -s $signal $container >/dev/null 2>&1 || kill $job 2>/dev/null || true" $signal
+  done
+  # A signal interrupts `wait`.
+  while :; do
+    code=0
+    wait $job || code=$?
+    kill -0 $job 2>/dev/null || exit $code
+  done
 }
 
 # The cluster's control socket belongs to the user of the service `lab`.
@@ -46,8 +68,7 @@ run_as_node() {
     COMPOSE_FILE=$(docker inspect -f '{{index .Config.Labels "com.docker.compose.project.config_files"}}' "$existing")
     export COMPOSE_FILE COMPOSE_PATH_SEPARATOR=,
   fi
-  container=minichain-$1-$$-$(date +%s)
-  trap 'docker rm -fv "$container" >/dev/null 2>&1; rm -f -- "$file.partial-$$"' EXIT
+  trap 'docker rm -fv "$container" >/dev/null 2>&1 || true; rm -f -- "$file.partial-$$"' EXIT
   trap 'exit 130' INT TERM HUP
   run="compose run --no-deps -T --name $container -v /home/node -w /home/node --entrypoint tini $node --"
   if [ -z "$file" ]; then
@@ -75,7 +96,7 @@ run_offline() {
   node='' file='' is_forced='' previous=''
   for argument; do
     case $previous=$argument in
-      --config=*config/node[123].toml | *=--config=*config/node[123].toml) node=$(basename "$argument" .toml) ;;
+      --config=*config/node[123].toml | *=--config=*config/node[123].toml) node=$(basename -- "$argument" .toml) ;;
       --config=* | *=--config=* | *=--data-dir*) run_in_cli "$@" ;;
     esac
     previous=$argument
@@ -105,7 +126,7 @@ for argument; do
     -h | --help) kind=help ;;
   esac
 done
-if [ -t 0 ] && [ -t 1 ] && [ -t 2 ]; then options=''; fi
+if has_terminal; then options=''; fi
 
 build='install Node.js, and run `npm ci` and `npm run build`'
 case $kind in

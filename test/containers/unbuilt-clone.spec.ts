@@ -34,6 +34,7 @@ it('./minichain says in one line what to do if nothing runs', async () => {
   for (const [command, code, advice] of WITH_NOTHING_RUNNING) {
     const result = await clone.run(command);
     expect(result, command).toEqual({ code, text: expect.stringContaining(advice) });
-    expect(result.text).toMatch(/^minichain: .*\n$/);
+    // Compose adds an empty line after a failure.
+    expect(result.text).toMatch(/^minichain: .*\n+$/);
   }
 });
