@@ -24,7 +24,13 @@ has_terminal() {
 
 # Prints the user's id inside a container. Without root, Docker and Podman map the user to root.
 container_user() {
-  if printf '%s\n' "$engine" | grep -Eq '^ *rootless(: true)?$'; then echo 0:0; else echo "$(id -u):$(id -g)"; fi
+  if printf '%s\n' "$engine" | grep -Eq '^ *rootless(: true)?$'; then
+    echo 0:0
+  elif [ "$(id -u)" = 0 ]; then
+    echo "${SUDO_UID:-0}:${SUDO_GID:-0}"
+  else
+    echo "$(id -u):$(id -g)"
+  fi
 }
 
 run_in_cli() {
@@ -71,12 +77,10 @@ run_as_node() {
   trap 'docker rm -fv "$container" >/dev/null 2>&1 || true; rm -f -- "$file.partial-$$"' EXIT
   trap 'exit 130' INT TERM HUP
   run="compose run --no-deps -T --name $container -v /home/node -w /home/node --entrypoint tini $node --"
-  if [ -z "$file" ]; then
-    $run minichain "$@" </dev/null
-  elif [ "$1" = restore ]; then
+  if [ "$1" = restore ] && [ -n "$file" ]; then
     [ -f "$file" ] || fail 1 "$file is not a file"
     $run sh -c 'cat >"$0" && exec minichain "$@"' "${file##*/}" "$@" <"$file"
-  else
+  elif [ "$1" = backup ] && [ -n "$file" ]; then
     [ ! -d "$file" ] || fail 2 "$file is a folder: name a file"
     [ ! -e "$file" ] || [ -n "$is_forced" ] || fail 1 "$file exists: add --force to replace it"
     (umask 077 && true >"$file.partial-$$") 2>/dev/null || fail 1 "cannot write $file: check its folder"
@@ -88,29 +92,36 @@ run_as_node() {
     [ -s "$file.partial-$$" ] || fail 1 "the backup could not be copied to $file"
     mv -- "$file.partial-$$" "$file"
     exit $code
+  else
+    $run minichain "$@" </dev/null
   fi
 }
 
 # Sets $node from `--config config/nodeN.toml`. Any other configuration or data directory is in the current folder.
 run_offline() {
-  node='' file='' is_forced='' previous=''
+  config='' file='' is_forced='' previous=''
   for argument; do
-    case $previous=$argument in
-      --config=*config/node[123].toml | *=--config=*config/node[123].toml) node=$(basename -- "$argument" .toml) ;;
-      --config=* | *=--config=* | *=--data-dir*) run_in_cli "$@" ;;
+    [ "$previous" != --config ] || config=$argument
+    case $argument in
+      --config=*) config=${argument#*=} ;;
+      --data-dir*) run_in_cli "$@" ;;
     esac
     previous=$argument
   done
-  [ -n "$node" ] || fail 2 'name the node, as in --config config/node1.toml'
+  case $config in
+    '') fail 2 'name the node, as in --config config/node1.toml' ;;
+    config/node[123].toml | */config/node[123].toml) node=$(basename -- "$config" .toml) ;;
+    *) run_in_cli "$@" ;;
+  esac
   command=$1 previous=''
   shift
   for argument; do
     shift
-    case $previous=$argument in
-      --config=* | *=--config | *=--config=*) ;;
-      *=--private-copy* | *=--members* | *=-) fail 2 "$argument needs \`docker compose run\`: see docs/docker.md" ;;
-      *=--force) is_forced=1 && set -- "$@" "$argument" ;;
-      *=-*) set -- "$@" "$argument" ;;
+    [ "$previous" = --config ] || case $argument in
+      --config | --config=*) ;;
+      --private-copy* | --members* | -) fail 2 "$argument works only with \`docker compose run $node $command\`" ;;
+      --force) is_forced=1 && set -- "$@" "$argument" ;;
+      -*) set -- "$@" "$argument" ;;
       *) file=$argument && set -- "$@" "${file##*/}" ;;
     esac
     previous=$argument

@@ -3,7 +3,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkExample } from '../support/check-example.js';
 import { examplesOf } from '../support/manual.js';
-import { ComposeProject, NODES } from './compose-project.js';
+import { ComposeProject, HOST_USER, NODES } from './compose-project.js';
 
 /** These blocks need a second computer, or never exit. */
 const NOT_RUN = /minichain start|chain --follow/;
@@ -16,6 +16,8 @@ export class UnbuiltClone {
     const project = await ComposeProject.create(suffix);
     for (const file of ['minichain', 'scripts/in-container.sh']) cpSync(file, join(project.directory, file));
     for (const node of NODES) project.variables[`${node.toUpperCase()}_PORT`] = new URL(project.url(node)).port;
+    // If the tests run as root, they act like the folder's owner with sudo.
+    project.variables['SUDO_UID'] = String(HOST_USER);
     return new UnbuiltClone(project);
   }
 
