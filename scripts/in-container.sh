@@ -1,3 +1,4 @@
+#!/bin/sh
 # Runs a command of ./minichain with Docker Compose, on a computer that need not have Node.js.
 # Arguments: the clone's directory, the name by which the user has called ./minichain, and the command's arguments.
 set -eu
