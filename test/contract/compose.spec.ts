@@ -58,7 +58,7 @@ describe('docker-compose.yml and deploy/compose.tls.yml', () => {
         name,
         {
           cap_drop: ['ALL'],
-          security_opt: ['no-new-privileges:true'],
+          security_opt: ['no-new-privileges:true', ...(name === 'cli' ? ['label=disable'] : [])],
           ...(name !== WRITABLE_SERVICE && { read_only: true }),
         },
       ]);
@@ -85,7 +85,9 @@ describe('docker-compose.yml and deploy/compose.tls.yml', () => {
   it("give each node only its own key, and no node the authority's key", () => {
     const mounts = NODES.map((name) => overlay[name]!.volumes);
     expect(mounts).toEqual([['tls1:/tls:ro'], ['tls2:/tls:ro'], ['tls3:/tls:ro']]);
-    const holders = all.filter(([, { volumes = [] }]) => volumes.some((volume) => volume.startsWith('authority:')));
+    const holders = all.filter(([, { volumes = [] }]) =>
+      volumes.some((volume) => typeof volume === 'string' && volume.startsWith('authority:')),
+    );
     expect(holders.map(([name]) => name)).toEqual(['certificates']);
   });
 });
