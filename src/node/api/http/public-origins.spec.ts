@@ -1,4 +1,4 @@
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { removableDirectory } from '../../../../test/support/removable-directory.js';
@@ -54,6 +54,17 @@ it('keeps an origin when the nodes restart, and forgets it when its container is
   expect(two.isConfirmed('http://localhost:8091')).toBe(true);
   start('node-1');
   expect(two.isConfirmed('http://localhost:8091')).toBe(false);
+});
+
+it('notes an origin once the volume can be written again', () => {
+  const node = start('node-1');
+  const obstacle = join(volume, 'origins');
+  writeFileSync(obstacle, '');
+  node.notice(BROWSER);
+  expect(node.isConfirmed('http://localhost:8091')).toBe(false);
+  rmSync(obstacle);
+  node.notice(BROWSER);
+  expect(node.isConfirmed('http://localhost:8091')).toBe(true);
 });
 
 it('offers the page no origin if the node needs a token', () => {

@@ -45,13 +45,13 @@ export class PublicOrigins {
   notice(headers: IncomingHttpHeaders): void {
     const url = this.#urls.get(`http://${headers.host}`);
     if (url === undefined || url === this.#noted || headers['sec-fetch-site'] === undefined) return;
-    this.#noted = url;
     try {
       makeDirectory(this.#directory, 0o700);
       writeFileSync(this.#note, url);
       writeFileSync(this.#marker, url);
+      this.#noted = url;
     } catch {
-      // Without the note, the page reaches the other nodes through this one.
+      // Without the note, the page reaches the other nodes through this one. The next request tries again.
     }
   }
 
