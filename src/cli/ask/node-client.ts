@@ -209,10 +209,7 @@ function refusal(error: MinichainError, detail: string, tokenHint: string, prefi
     const hint = ": start the node behind it, or correct the proxy's upstream address";
     return new NodeBusyError(`a proxy responded instead of a node: ${detail} (HTTP ${status})`, hint, EXIT.failed);
   }
-  if (code === 'node-unreachable') {
-    // The relay's address for that node may be valid only among containers.
-    return new NodeBusyError(detail.replace(/ at https?:\/\/\S+/, ''), ': start that node', EXIT.unreachable);
-  }
+  if (code === 'node-unreachable') return new NodeBusyError(detail, ': start that node', EXIT.unreachable);
   const message = `${prefix}${detail} (${facts.join(', ')})`;
   if (isTransient) {
     const hint = retryAfterMs > 0 ? `; try again in ${Math.ceil(retryAfterMs / 1_000)} s` : '';

@@ -8,7 +8,7 @@ import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { processCommand, START_LAB } from '../../../common/without-cluster.js';
 import { MIN_RETARGET_SECONDS } from '../../../consensus/params.js';
 import { ClusterPort, type AddedNode, type ClusterChain, type ProcessVerb } from './cluster-port.js';
-import type { Caller } from './lab-nodes.js';
+import { LabNodes, type Caller } from './lab-nodes.js';
 import type { AddRequest, NewChainRequest, ProcessRequest, ShapeRequest } from './lab-schemas.js';
 import { newCoinRules } from './new-coin-rules.js';
 import { checkKnown } from './plan-groups.js';
@@ -21,6 +21,7 @@ export class ClusterControls {
     @Inject(NODE_CONFIG) private readonly config: NodeConfig,
     @Inject(ClusterPort) private readonly cluster: ClusterPort | undefined,
     private readonly network: LabNetwork,
+    private readonly nodes: LabNodes,
   ) {}
 
   /**
@@ -62,7 +63,7 @@ export class ClusterControls {
     throw new HttpProblem(
       409,
       'added-node',
-      `${own.nodeId} and its page would end with this chain: ${advice} at ${url}`,
+      `${own.nodeId} and its page would end with this chain: ${advice} at ${this.nodes.publicUrlOf(url)}`,
     );
   }
 
@@ -124,9 +125,11 @@ export class ClusterControls {
     const { startedBy } = this.config.lab;
     const { hasKeeper } = this.network;
     const instead = equivalent ?? (hasKeeper ? START_LAB : undefined);
-    const problem = hasKeeper
-      ? "Compose's service `lab` does not control this node"
-      : `only a cluster can ${task}, and this node is not part of one`;
+    const exception = hasKeeper ? '' : ', as with members, TLS or tokens';
+    const problem =
+      startedBy === 'compose'
+        ? `Compose's service \`lab\` does not control this node${exception}`
+        : `only a cluster can ${task}, and this node is not part of one`;
     const where = startedBy === undefined ? '' : "in the project's folder, ";
     const advice =
       instead === undefined

@@ -4,6 +4,7 @@ import type { FastifyRequest } from 'fastify';
 import type { Status } from '../../../client/answers.js';
 import { Http, type Fetch } from '../../../client/http.js';
 import { ABSENT_MS, whyAbsent } from '../../../client/lab-absence.js';
+import { relayUrl } from '../../../client/lab-calls.js';
 import { MinichainError } from '../../../client/minichain-error.js';
 import { nodeFetch } from '../../../client/node-fetch.js';
 import { GENESIS_HEADER } from '../../../common/genesis-header.js';
@@ -68,6 +69,7 @@ export function httpFor(caller: Caller, url: string, fetch: Fetch = nodeFetch): 
 export class LabNodes {
   readonly events = new EventEmitter<{ added: [url: string] }>();
   readonly #nodeId: string;
+  readonly #lab: NodeConfig['lab'];
   #listed: readonly ListedNode[];
   /** When a search last waited in vain, by address. `#listed` bounds it. */
   readonly #silentAtMs = new Map<string, number>();
@@ -80,6 +82,7 @@ export class LabNodes {
     private readonly peers: PeersService,
   ) {
     this.#nodeId = node.nodeId;
+    this.#lab = lab;
     this.#listed = lab.nodes.map((url) => ({ url, nodeId: null, key: null, problem: 'not asked yet' }));
   }
 
@@ -99,6 +102,15 @@ export class LabNodes {
       this.#listed = [...this.#listed, { url, nodeId, key: null, problem: 'not asked yet' }];
       this.events.emit('added', url);
     }
+  }
+
+  /** Returns the address by which the user knows a node. Under Compose, `url` works only among the containers. */
+  publicUrlOf(url: string): string {
+    const { nodes, publicUrls } = this.#lab;
+    const [relay] = publicUrls;
+    const added = this.#added.find((node) => node.url === url);
+    if (added !== undefined && relay !== undefined) return relayUrl(relay, added.nodeId);
+    return publicUrls[nodes.indexOf(url)] ?? url;
   }
 
   forgetAdded(): void {
@@ -128,7 +140,7 @@ export class LabNodes {
       this.#listed = this.#listed.map((node) => found.find(({ url }) => url === node.url) ?? node);
       return this.#listed;
     }
-    const detail = `another node named ${this.#nodeId} runs at ${namesake.url}: correct lab.nodes in the configuration`;
+    const detail = `another node named ${this.#nodeId} runs at ${this.publicUrlOf(namesake.url)}: correct lab.nodes in the configuration`;
     throw new HttpProblem(409, 'other-lab', detail);
   }
 
@@ -171,7 +183,10 @@ export class LabNodes {
         problem ??
         (await httpFor(caller, url, withSilent)
           .json('POST', path, body)
-          .then(() => null, reasonOf));
+          .then(
+            () => null,
+            (error: unknown) => this.#withPublicUrl(reasonOf(error), url),
+          ));
       return reason === null ? [] : [{ url, nodeId, reason }];
     });
     return (await Promise.all(missed)).flat();
@@ -190,15 +205,21 @@ export class LabNodes {
       return found;
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
-      if (error.code !== 'timeout') return { ...before, problem: error.detail };
+      if (error.code !== 'timeout') return { ...before, problem: this.#withPublicUrl(error.detail, url) };
       if (!wasSilent) this.#silentAtMs.set(url, this.clock.monotonicMs());
-      return { ...before, problem: `the node at ${url} does not respond` };
+      return { ...before, problem: `the node at ${this.publicUrlOf(url)} does not respond` };
     }
+  }
+
+  #withPublicUrl(text: string, url: string): string {
+    return text.replaceAll(url, () => this.publicUrlOf(url));
   }
 
   #whyVacated(url: string): string | undefined {
     const node = this.#added.find((added) => added.url === url);
-    return node?.state === 'ended' ? `${node.nodeId} is not reachable at ${url} (it has ended)` : undefined;
+    return node?.state === 'ended'
+      ? `${node.nodeId} is not reachable at ${this.publicUrlOf(url)} (it has ended)`
+      : undefined;
   }
 
   #isNamesake({ nodeId, key }: ListedNode): boolean {

@@ -40,6 +40,7 @@ beforeAll(async () => {
     await create('node-3', settings),
   ];
   settings['LAB_NODES'] = [one, two, three].map(({ url }) => url).join(',');
+  settings['LAB_PUBLIC_URLS'] = 'http://localhost:1,http://localhost:2,http://localhost:3';
   await Promise.all([one.spawn([two, three]), two.spawn([three]), three.spawn()].map((node) => node.ready(60_000)));
 }, 120_000);
 
@@ -198,7 +199,9 @@ it('one stream has the events of all nodes', async () => {
 });
 
 it("what needs a cluster names Compose's command", async () => {
-  expect((await runCommand(one.url, 'lab', 'kill', 'node-3')).text).toContain('`docker compose kill node3`');
+  const { text } = await runCommand(one.url, 'lab', 'kill', 'node-3');
+  expect(text).toContain('`docker compose kill node3`');
+  expect(text).toContain('members, TLS or tokens');
 });
 
 it('a node refuses to control another lab that has a node of its own name', async () => {
@@ -216,5 +219,10 @@ it('a node that is down is named, and the others still get the change', async ()
   const { code, text } = await runCommand(one.url, 'lab', 'partition', 'node-1');
   expect([code, text]).toEqual([0, expect.stringContaining('warning: node-3 has missed this change')]);
   expect((await ask(`${two.url}/lab`)).body['groups']).toHaveLength(2);
-  expect((await runCommand(one.url, 'mine', '--node', 'node-3')).text).toContain('node-3 is not reachable');
+  expect((await runCommand(one.url, 'mine', '--node', 'node-3')).text).toContain(
+    'node-3 is not reachable at http://localhost:3',
+  );
+  expect((await post(`${one.url}/lab/heal`)).body['missed']).toMatchObject([
+    { nodeId: 'node-3', reason: expect.stringContaining('at http://localhost:3 ') },
+  ]);
 });
