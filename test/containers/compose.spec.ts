@@ -4,7 +4,7 @@ import type { LabView } from '../../src/playground/lab/in-node/lab-schemas.js';
 import { containerById } from '../support/docker-container.js';
 import { outputOf, type Container } from '../support/docker-engine.js';
 import { EventClient } from '../support/event-client.js';
-import { forkCommands } from '../support/manual.js';
+import { fencesOf, forkCommands } from '../support/manual.js';
 import { waitFor } from '../support/wait.js';
 import { describeWithEngine } from './cluster.js';
 import {
@@ -41,19 +41,37 @@ describeWithEngine('docker-compose.yml', () => {
         stream.of('entry').some(({ state, ids }) => state === 'confirmed' && ids.includes(id));
       await waitFor('the event stream reports the entry as confirmed', isConfirmed, TIMEOUT_MS);
     }
-    const query = encodeURIComponent('count(up{job="minichain"} == 1)');
-    await waitFor(
-      'all five nodes are scraped',
-      async () => {
-        const response = await get<{ data: { result: { value: [number, string] }[] } }>(
-          `${PROMETHEUS_URL}/api/v1/query?query=${query}`,
-        );
-        return response.data.result[0]?.value[1] === '5';
-      },
-      TIMEOUT_MS,
-    );
+    await expect.poll(scraped, POLL).toBe(5);
     await checkFork();
     await checkLimit();
+  });
+
+  it("runs the README's tour, makes a line, changes the chain and back, and survives the lab and node 1", async () => {
+    await up(['docker-compose.yml'], { scale: 0 });
+    await expect.poll(connected, POLL).toEqual([2, 2, 2]);
+    const tour = fencesOf('README.md').filter(({ text }) => text.startsWith('./minichain'));
+    const commands = tour.map(({ text }) => text).join('');
+    // `chain --follow` never exits.
+    const output = await inClone(commands.replace('./minichain chain --follow', './minichain lab reset'));
+    expect(output).toContain('node-4');
+    await expect.poll(scraped, POLL).toBe(4);
+
+    await inClone('./minichain lab shape line');
+    await expect.poll(connected, POLL).toEqual([1, 2, 2]);
+    await expect
+      .poll(() => inClone('./minichain search "hello from" --node node-4'), POLL)
+      .toContain('hello from node 1');
+
+    await inClone('./minichain lab new-chain');
+    expect(await heights()).toEqual([0, 0, 0]);
+    await inClone('./minichain lab chain minichain');
+
+    await run('docker compose kill lab node1');
+    await inClone('./minichain submit "without a centre" --wait --node node-2');
+    await expect
+      .poll(() => inClone('./minichain search "without a" --node node-3'), POLL)
+      .toContain('without a centre');
+    expect(await inClone('./minichain search "my first" --node node-3')).toContain('my first entry');
   });
 
   it('with deploy/compose.tls.yml, rejects peers without a certificate and writes without the token', async () => {
@@ -88,7 +106,21 @@ describeWithEngine('docker-compose.yml', () => {
   });
 });
 
-/** Runs the README's fork. */
+/** Runs commands as in a clone that is not built. */
+function inClone(commands: string): Promise<string> {
+  return run(commands.replaceAll('./minichain', 'scripts/in-container.sh "$PWD" ./minichain'));
+}
+
+/** Returns the number of nodes that Prometheus scrapes successfully. */
+async function scraped(): Promise<number> {
+  const query = encodeURIComponent('count(up{job="minichain"} == 1)');
+  const response = await get<{ data: { result: { value: [number, string] }[] } }>(
+    `${PROMETHEUS_URL}/api/v1/query?query=${query}`,
+  );
+  return Number(response.data.result[0]?.value[1] ?? 0);
+}
+
+/** Runs the README's fork beside nodes that the lab does not control. */
 async function checkFork(): Promise<void> {
   const [partition, mine, heal] = forkCommands('docker compose exec node1 minichain');
   const height = await heightWithoutTie();
