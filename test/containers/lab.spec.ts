@@ -5,6 +5,10 @@ import { ComposeProject, NODES, type NodeName } from './compose-project.js';
 
 const POLL = { timeout: 90_000, interval: 250 };
 
+async function expectSoon(read: () => Promise<unknown>, expected: unknown): Promise<void> {
+  await expect.poll(read, POLL).toEqual(expected);
+}
+
 class Lab {
   private constructor(readonly project: ComposeProject) {}
 
@@ -29,7 +33,7 @@ class Lab {
   }
 
   async expectStates(...states: string[]): Promise<void> {
-    await expect.poll(() => this.states(), POLL).toEqual(states);
+    await expectSoon(() => this.states(), states);
   }
 
   async expectAllRunning(): Promise<void> {
@@ -38,7 +42,7 @@ class Lab {
   }
 
   async expectPeers(...counts: number[]): Promise<void> {
-    await expect.poll(async () => (await this.statuses()).map(({ peers }) => peers.connected), POLL).toEqual(counts);
+    await expectSoon(async () => (await this.statuses()).map(({ peers }) => peers.connected), counts);
   }
 
   statuses(nodes: readonly NodeName[] = NODES): Promise<Status[]> {
@@ -103,7 +107,9 @@ describeWithEngine("Compose's service lab", () => {
     await lab.minichain('submit "before the kill" --wait');
     await lab.minichain('lab add');
     await expect.poll(() => lab.scraped(), POLL).toEqual([4, 4]);
-    await expect(lab.compose('exec -T prometheus ls /lab/data')).rejects.toThrow();
+    await expect(lab.project.run('docker compose exec -T prometheus ls /lab/data')).rejects.toThrow(
+      'Permission denied',
+    );
     await lab.minichain('lab shape line');
     await lab.minichain('lab kill node-2');
     await lab.minichain('lab pause node-3');
