@@ -40,6 +40,25 @@ tests:
               description: Prometheus has had no metrics from this node for 30 s. The node is down, hung or unreachable.
               runbook: docs/alerts.md#minichainnodedown
 
+  - name: names a node that is down by the id that its target has
+    interval: 5s
+    input_series:
+      - series: up{job="minichain",instance="added:8094",node="node-4"}
+        values: 0x30
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MinichainNodeDown
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: minichain
+              instance: added:8094
+              node: node-4
+            exp_annotations:
+              summary: node-4 is not responding
+              description: Prometheus has had no metrics from this node for 30 s. The node is down, hung or unreachable.
+              runbook: docs/alerts.md#minichainnodedown
+
   - name: reports three restarts as a loop, but not two
     interval: 5s
     input_series:

@@ -16,8 +16,12 @@ scrape_configs:
       ca_file: /scrape/ca.crt
       # Discovered nodes are scraped by IP address, which the certificate does not list.
       server_name: minichain
+    # A node puts its id on its own series. These labels also name it in `up`, and so while it is down.
+    honor_labels: true
     static_configs:
-      - targets: [node1:8091, node2:8091, node3:8091]
+      - { targets: ['node1:8091'], labels: { node: node-1 } }
+      - { targets: ['node2:8091'], labels: { node: node-2 } }
+      - { targets: ['node3:8091'], labels: { node: node-3 } }
     # Discovers the containers of the template service `node`. There are none until the service is scaled up.
     dns_sd_configs:
       - names: [node]

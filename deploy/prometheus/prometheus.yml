@@ -11,8 +11,12 @@ rule_files:
 
 scrape_configs:
   - job_name: minichain
+    # A node puts its id on its own series. These labels also name it in `up`, and so while it is down.
+    honor_labels: true
     static_configs:
-      - targets: [node1:8091, node2:8091, node3:8091]
+      - { targets: ['node1:8091'], labels: { node: node-1 } }
+      - { targets: ['node2:8091'], labels: { node: node-2 } }
+      - { targets: ['node3:8091'], labels: { node: node-3 } }
     # The lab lists the nodes that it has added.
     file_sd_configs:
       - files: [/lab/targets.json]

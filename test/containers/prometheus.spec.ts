@@ -1,6 +1,12 @@
 import { resolve } from 'node:path';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
-import { alertQueries, dashboardQueries, loadDashboards, type Panel } from '../support/dashboard-queries.js';
+import {
+  alertQueries,
+  dashboardQueries,
+  HOME_DASHBOARD,
+  loadDashboards,
+  type Panel,
+} from '../support/dashboard-queries.js';
 import { DockerCluster } from '../support/docker-cluster.js';
 import { HardenedContainer, runToEnd } from '../support/docker-container.js';
 import { checkClusterInvariants } from '../support/docker-invariants.js';
@@ -28,13 +34,14 @@ const MEMBER_METRICS = [
 ];
 /** Prefixes of the metrics that plain nodes lack. Queries for these metrics return no data. */
 const DISABLED_METRICS = [
+  'minichain_coins_',
   'minichain_lab_links',
   'minichain_rpc_calls_total',
   'minichain_desk_',
   'minichain_token_',
   ...MEMBER_METRICS,
 ];
-const HOME_DASHBOARD = 'deploy/grafana/dashboards/network.json';
+const NETWORK_DASHBOARD = 'deploy/grafana/dashboards/network.json';
 const MEMBERS_DASHBOARD = 'deploy/grafana/dashboards/members.json';
 
 describeWithEngine("Prometheus, with the project's configuration", () => {
@@ -52,25 +59,28 @@ describeWithEngine("Prometheus, with the project's configuration", () => {
   });
 
   // This test comes first, because it needs a cluster without blocks.
-  it('has data for every panel of the home dashboard in a new cluster, unless the panel says why it is empty', async () => {
-    const queries = dashboardQueries().filter(({ source }) => source === HOME_DASHBOARD);
-    const isBlank = async ({ type, title, fieldConfig }: Panel): Promise<boolean> => {
-      const own = queries.filter(({ panel }) => panel === title);
-      const series = (await Promise.all(own.map(({ expr }) => prometheus.query(expr)))).flat();
-      const values = series.map(({ value }) => Number(value[1]));
-      // A heatmap draws no zeros, and has no option for a message.
-      if (type === 'heatmap') return !values.some((value) => value > 0) && !title.includes('empty');
-      // A series of NaN draws nothing, but suppresses the message.
-      return values.length === 0 ? fieldConfig?.defaults.noValue === undefined : !values.some(Number.isFinite);
-    };
-    const { panels } = loadDashboards().get(HOME_DASHBOARD)!;
-    const blankTitles = async (): Promise<string[]> => {
-      const titles: string[] = [];
-      for (const panel of panels) if (panel.type !== 'row' && (await isBlank(panel))) titles.push(panel.title);
-      return titles;
-    };
-    await expect.poll(blankTitles, { timeout: TIMEOUT_MS, interval: 250 }).toEqual([]);
-  });
+  it.each([HOME_DASHBOARD, NETWORK_DASHBOARD])(
+    'has data for every panel of %s in a new cluster, unless the panel says why it is empty',
+    async (file) => {
+      const queries = dashboardQueries().filter(({ source }) => source === file);
+      const isBlank = async ({ type, title, fieldConfig }: Panel): Promise<boolean> => {
+        const own = queries.filter(({ panel }) => panel === title);
+        const series = (await Promise.all(own.map(({ expr }) => prometheus.query(expr)))).flat();
+        const values = series.map(({ value }) => Number(value[1]));
+        // A heatmap draws no zeros, and has no option for a message.
+        if (type === 'heatmap') return !values.some((value) => value > 0) && !title.includes('empty');
+        // A series of NaN draws nothing, but suppresses the message.
+        return values.length === 0 ? fieldConfig?.defaults.noValue === undefined : !values.some(Number.isFinite);
+      };
+      const { panels } = loadDashboards().get(file)!;
+      const blankTitles = async (): Promise<string[]> => {
+        const titles: string[] = [];
+        for (const panel of panels) if (panel.type !== 'row' && (await isBlank(panel))) titles.push(panel.title);
+        return titles;
+      };
+      await expect.poll(blankTitles, { timeout: TIMEOUT_MS, interval: 250 }).toEqual([]);
+    },
+  );
 
   it('has data for every dashboard and alert query of an enabled feature, and raises no alert', async () => {
     const stream = new PostStream(cluster);
@@ -86,7 +96,9 @@ describeWithEngine("Prometheus, with the project's configuration", () => {
       ...alertQueries().map(({ alert, measured }) => ({ what: `${alert}: ${measured}`, expr: measured })),
     ];
     expect(queries.length).toBeGreaterThan(20);
-    const isOff = ({ expr }: { expr: string }): boolean => DISABLED_METRICS.some((name) => expr.includes(name));
+    const isOff = ({ expr }: { expr: string }): boolean =>
+      // The panel Agreement only adds the lab's metrics to others.
+      !expr.includes('_block_mark') && DISABLED_METRICS.some((name) => expr.includes(name));
     const expectedEmpty = queries.filter(isOff).map(({ what }) => what);
     for (const name of DISABLED_METRICS) expect(expectedEmpty.join()).toContain(name);
     let empty: string[] = [];
@@ -114,7 +126,7 @@ describeWithEngine("Prometheus, with the project's configuration", () => {
     await node.kill();
     await waitFor(
       'the alert fires',
-      async () => String(await firing(prometheus, 'MinichainNodeDown', 'instance')) === 'node2:8091',
+      async () => String(await firing(prometheus, 'MinichainNodeDown', 'node')) === 'node-2',
     );
     await (await node.start()).ready();
     await waitFor(

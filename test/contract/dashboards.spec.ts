@@ -1,11 +1,16 @@
-import { readFileSync, readdirSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { parse } from 'yaml';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import {
   alertQueries,
   annotationQueries,
   dashboardQueries,
+  HOME_DASHBOARD,
   loadDashboards,
+  panelsOf,
   queryVariablesOf,
   type Panel,
 } from '../support/dashboard-queries.js';
@@ -28,7 +33,7 @@ function provisioned<T>(kind: string): T[] {
 
 const datasources = provisioned<{ datasources: { url: string }[] }>('datasources').flatMap((file) => file.datasources);
 const { services } = parse(readFileSync('docker-compose.yml', 'utf8')) as {
-  services: Record<string, { volumes: string[] }>;
+  services: Record<string, { volumes: string[]; command: string[]; environment: Record<string, string> }>;
 };
 
 describe('provisioning', () => {
@@ -47,9 +52,37 @@ describe('provisioning', () => {
   });
 });
 
-it('the dashboards are Members, Network and Node', () => {
-  expect([...dashboards.values()].map(({ title }) => title).sort()).toEqual(['Members', 'Network', 'Node']);
+it('the dashboards are Home, Members, Network and Node', () => {
+  expect([...dashboards.values()].map(({ title }) => title).sort()).toEqual(['Home', 'Members', 'Network', 'Node']);
   expect(new Set([...dashboards.values()].map(({ uid }) => uid)).size).toBe(dashboards.size);
+});
+
+it("the home dashboard fits a laptop's screen, and Network repeats its first panel", () => {
+  const { panels } = dashboards.get(HOME_DASHBOARD)!;
+  // Grafana gives each unit of height 38 pixels.
+  expect(Math.max(...panels.map(({ gridPos }) => gridPos.y + gridPos.h)) * 38).toBeLessThan(700);
+  const { title, description, targets, fieldConfig } = panels[0]!;
+  const network = [...dashboards.values()].find(({ uid }) => uid === 'minichain-network')!;
+  expect(network.panels[1]).toMatchObject({ title, description, targets, fieldConfig });
+});
+
+it.each([
+  ['no password', '', true, 0, false],
+  ['a password and a new volume', 'secret', false, 0, true],
+  ['a password and an old volume', '-se cret', true, 0, true],
+  ['a password that cannot be stored', 'secret', true, 1, false],
+])('Grafana with %s allows a login only if that password is the stored one', (_, password, isOld, code, isOn) => {
+  const directory = mkdtempSync(join(tmpdir(), 'minichain-test-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  if (isOld) writeFileSync(join(directory, 'grafana.db'), '');
+  const { command, environment } = services['grafana']!;
+  // Grafana's image is not available everywhere, so its two programs are replaced.
+  const script = `grafana() { cat; return ${code}; }\n${command[0]!.replaceAll('$$', '$').replace('/run.sh', 'env')}`;
+  const env = { ...environment, GF_SECURITY_ADMIN_PASSWORD: password, GF_PATHS_DATA: directory };
+  const lines = execFileSync('sh', ['-c', script], { env, encoding: 'utf8' }).split('\n');
+  expect(lines).toContain(`GF_AUTH_DISABLE_LOGIN_FORM=${!isOn}`);
+  expect(lines).toContain(`GF_AUTH_BASIC_ENABLED=${isOn}`);
+  if (isOld && password !== '') expect(lines[0]).toBe(password);
 });
 
 it('no query selects a bucket by a whole number, which Prometheus 2 stores as 1 and Prometheus 3 as 1.0', () => {
@@ -64,7 +97,7 @@ it("no query shows the genesis block's age as the tip's", () => {
 });
 
 it('a ranking leaves out what never happened, and says why it is empty', () => {
-  const panels = [...dashboards.values()].flatMap((dashboard) => dashboard.panels);
+  const panels = [...dashboards.values()].flatMap(panelsOf);
   const rankings = panels.filter(({ targets }) => targets?.some(({ expr }) => expr.includes('topk(')));
   expect(rankings).not.toEqual([]);
   for (const { title, targets = [], fieldConfig } of rankings) {
@@ -74,7 +107,8 @@ it('a ranking leaves out what never happened, and says why it is empty', () => {
 });
 
 describe.each([...dashboards])('%s', (_, dashboard) => {
-  const { panels, templating, annotations, links } = dashboard;
+  const { templating, annotations, links } = dashboard;
+  const panels = panelsOf(dashboard);
   const contents = panels.filter(({ type }) => type !== 'row');
 
   it('has a schema version that Grafana accepts', () => {
@@ -148,7 +182,8 @@ describe.each([...dashboards])('%s', (_, dashboard) => {
     const isInfrequent = ({ targets = [] }: Panel): boolean =>
       targets.some(({ expr }) => /[*] 60$|_quantile/.test(expr));
     const series = contents.filter((panel) => panel.type === 'timeseries' && isInfrequent(panel));
-    expect(series).not.toEqual([]);
+    // The home dashboard shows totals instead of rates.
+    expect(series.length === 0).toBe(dashboard.uid === 'minichain-home');
     expect(series.filter(({ interval }) => interval !== '1m').map(({ title }) => title)).toEqual([]);
   });
 
@@ -173,7 +208,7 @@ describe.each([...dashboards])('%s', (_, dashboard) => {
 
   it('fits its panels into 24 columns without overlap', () => {
     for (const { title, gridPos } of panels) expect(gridPos.x + gridPos.w, title).toBeLessThanOrEqual(24);
-    expect(overlaps(panels)).toEqual([]);
+    expect(overlaps(dashboard.panels)).toEqual([]);
   });
 
   it('uses no fixed ranges, so that queries adapt to the scrape interval', () => {

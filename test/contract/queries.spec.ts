@@ -5,7 +5,7 @@ import { PromQuery, type LabelMatcher, type Selector } from '../support/promql.j
 
 /** The series that Prometheus generates itself, with their labels. */
 const BUILT_IN = new Map([
-  ['up', []],
+  ['up', ['node', 'temporary']],
   ['ALERTS', ['alertname', 'alertstate', 'severity']],
 ]);
 const TARGET_LABELS = ['job', 'instance'];

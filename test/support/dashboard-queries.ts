@@ -5,6 +5,7 @@ import { PromQuery } from './promql.js';
 
 /** Paths are relative to the project's root, where the tests run. */
 const DASHBOARDS = 'deploy/grafana/dashboards';
+export const HOME_DASHBOARD = `${DASHBOARDS}/home.json`;
 const ALERTS = 'deploy/prometheus/alerts.yml';
 
 /** The fields of a Grafana dashboard that the tests inspect. */
@@ -31,6 +32,9 @@ export interface Panel {
   /** The panel's minimum time interval between two data points. */
   readonly interval?: string;
   readonly targets?: readonly Target[];
+  /** Only a row has these two. It contains its panels only while it is collapsed. */
+  readonly collapsed?: boolean;
+  readonly panels?: readonly Panel[];
 }
 
 interface FieldDefaults {
@@ -100,6 +104,11 @@ export function loadDashboards(): Map<string, Dashboard> {
   );
 }
 
+/** Returns all rows and panels, including those in collapsed rows. */
+export function panelsOf({ panels }: Dashboard): Panel[] {
+  return panels.flatMap((panel) => [panel, ...(panel.panels ?? [])]);
+}
+
 export function queryVariablesOf({ templating }: Dashboard): Variable[] {
   const [, ...queried] = templating.list;
   return queried;
@@ -113,7 +122,7 @@ export function loadAlerts(): AlertRule[] {
 /** @param nodeIds the values to substitute for `$node`. Defaults to all nodes. */
 export function dashboardQueries(nodeIds: readonly string[] = ['.+']): DashboardQuery[] {
   return [...loadDashboards()].flatMap(([source, dashboard]) => [
-    ...dashboard.panels.flatMap(({ title, targets = [] }) =>
+    ...panelsOf(dashboard).flatMap(({ title, targets = [] }) =>
       targets.map(({ expr }) => ({ source, panel: title, expr: substituted(expr, nodeIds) })),
     ),
     ...queryVariablesOf(dashboard).map(({ name, query }) => ({

@@ -18,3 +18,7 @@ spec:
       # The interval is short because the alerts compare samples taken from different nodes at about the same time.
       interval: 5s
       scrapeTimeout: 4s
+      # A node's id is its pod's name. This label also names the node in `up`, and so while it is down.
+      honorLabels: true
+      relabelings:
+        - { sourceLabels: [__meta_kubernetes_pod_name], targetLabel: node }

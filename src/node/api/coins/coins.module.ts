@@ -3,6 +3,7 @@ import { CoreModule } from '../../core/core.module.js';
 import { EntriesModule } from '../entries/entries.module.js';
 import { TokensModule } from '../tokens/tokens.module.js';
 import { ActivityQueries } from './activity-queries.js';
+import { CoinMetrics } from './coin.metrics.js';
 import { CoinsController } from './coins.controller.js';
 import { PaymentPoster } from './payment-poster.js';
 import { WalletQueries } from './wallet-queries.js';
@@ -12,6 +13,6 @@ import { WalletState } from './wallet-state.js';
 @Module({
   imports: [CoreModule, EntriesModule, TokensModule],
   controllers: [CoinsController],
-  providers: [PaymentPoster, WalletState, WalletQueries, ActivityQueries],
+  providers: [PaymentPoster, WalletState, WalletQueries, ActivityQueries, CoinMetrics],
 })
 export class CoinRoutesModule {}

@@ -107,9 +107,12 @@ async function takeOver(cluster: Cluster, keepers: Keepers, addedData: AddedData
 /** Keeps a list of the added nodes for Prometheus, in the format of its `file_sd_configs`. */
 function publishTargets(cluster: Cluster, path: string): void {
   const write = (): void => {
-    const targets = cluster.list().flatMap(({ url, isAdded }) => (isAdded ? new URL(url).host : []));
+    const groups = cluster
+      .list()
+      .filter(({ isAdded }) => isAdded)
+      .map(({ url, nodeId }) => ({ targets: [new URL(url).host], labels: { node: nodeId, temporary: 'true' } }));
     try {
-      writeFileSync(`${path}.new`, JSON.stringify([{ targets }]), { mode: 0o644 });
+      writeFileSync(`${path}.new`, JSON.stringify(groups), { mode: 0o644 });
       renameSync(`${path}.new`, path);
     } catch (error) {
       cluster.print(`Prometheus cannot be told about added nodes: ${(error as Error).message}`);

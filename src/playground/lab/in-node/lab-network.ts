@@ -71,6 +71,10 @@ export class LabNetwork {
     ]);
   }
 
+  get clusterIds(): string[] {
+    return this.cluster?.nodes?.map(({ nodeId }) => nodeId) ?? [this.config.node.nodeId];
+  }
+
   get listedIds(): ReadonlySet<string> {
     return new Set(this.labNodes.listed.flatMap(({ nodeId }) => nodeId ?? []));
   }

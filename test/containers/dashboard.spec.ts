@@ -1,0 +1,140 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { annotationQueries, dashboardQueries, HOME_DASHBOARD, loadDashboards } from '../support/dashboard-queries.js';
+import type { Series } from '../support/docker-prometheus.js';
+import { fencesOf } from '../support/manual.js';
+import { describeWithEngine } from './cluster.js';
+import { ComposeProject } from './compose-project.js';
+
+const POLL = { timeout: 90_000, interval: 100 };
+const UP = 'Up (green)';
+const THREE_UP = { 'node-1': UP, 'node-2': UP, 'node-3': UP };
+const AGREE = 'All agree (green)';
+
+interface Tiles {
+  readonly agreement: string;
+  readonly nodes: Record<string, string>;
+}
+
+/** Shows the home dashboard's first two panels as Grafana would, from a real Prometheus. */
+class Home {
+  /** What the first panel has shown since this was last cleared. */
+  readonly seen = new Set<string>();
+
+  constructor(private readonly project: ComposeProject) {}
+
+  async query(expr: string): Promise<Series[]> {
+    const path = `/api/v1/query?query=${encodeURIComponent(expr)}`;
+    return (await this.project.get<{ data: { result: Series[] } }>('prometheus', path)).data.result;
+  }
+
+  async values(title: string): Promise<number[]> {
+    return (await this.#seriesOf(title)).map(({ value }) => Number(value[1]));
+  }
+
+  async tiles(): Promise<Tiles> {
+    const [agreement, nodes] = await Promise.all([this.#shown(0), this.#shown(1)]);
+    const text = agreement.map(([, shown]) => shown).join();
+    this.seen.add(text);
+    return { agreement: text, nodes: Object.fromEntries(nodes) };
+  }
+
+  async expect(agreement: string, nodes: Tiles['nodes'] = THREE_UP): Promise<void> {
+    await expect.poll(() => this.tiles(), POLL).toEqual({ agreement, nodes });
+  }
+
+  async #seriesOf(title: string): Promise<Series[]> {
+    const { expr } = dashboardQueries().find(({ panel }) => panel === title)!;
+    return this.query(expr);
+  }
+
+  async #shown(index: number): Promise<[node: string, shown: string][]> {
+    const { title, fieldConfig } = loadDashboards().get(HOME_DASHBOARD)!.panels[index]!;
+    const { options } = fieldConfig!.defaults.mappings!.find(({ type }) => type === 'value')!;
+    return (await this.#seriesOf(title)).map(({ metric, value }) => {
+      const { text, color } = (options as Record<string, { text: string; color: string }>)[value[1]]!;
+      return [metric['node'] ?? '', `${text} (${color})`];
+    });
+  }
+}
+
+describeWithEngine('the home dashboard', () => {
+  it("shows each step of the README's tour, a lag, and a change of chain", async () => {
+    const project = await ComposeProject.create('dashboard');
+    project.variables['MINICHAIN_BLOCKCHAIN_DIFFICULTY'] = '1';
+    await project.run("sed -i -E 's/(scrape_interval|scrape_timeout): .*/\\1: 1s/' deploy/prometheus/prometheus.yml");
+    await project.run('docker compose up -d');
+    const home = new Home(project);
+    const run = (command: string): Promise<string> => project.run(`docker compose exec -T node1 minichain ${command}`);
+    const tour = fencesOf('README.md').flatMap(({ text }) => text.match(/(?<=^\.\/minichain ).*/gm) ?? []);
+    const runTourThrough = async (start: string): Promise<void> => {
+      const end = tour.findIndex((line) => line.startsWith(start));
+      expect(end, `the tour has "${start}"`).not.toBe(-1);
+      for (const command of tour.splice(0, end + 1)) await run(command);
+    };
+    await home.expect(AGREE);
+
+    await runTourThrough('block 1');
+    await expect.poll(() => home.values('Heights'), POLL).toSatisfy((all: number[]) => Math.min(...all) > 0);
+    await home.expect(AGREE);
+
+    await runTourThrough('lab partition');
+    await home.expect('Split (orange)', { ...THREE_UP, 'node-1': 'No peers (orange)' });
+    expect(await home.query(annotationQueries().find(({ panel }) => panel === 'Cuts')!.expr)).toHaveLength(1);
+    await runTourThrough('mine');
+    await home.expect('Fork (red)', { ...THREE_UP, 'node-1': 'No peers (orange)' });
+    await runTourThrough('lab heal');
+    await home.expect(AGREE);
+    expect(await home.values('Blocks undone or refused')).not.toEqual([]);
+
+    await runTourThrough('lab cheat');
+    await home.expect('Split (orange)', { ...THREE_UP, 'node-3': 'No peers (orange)' });
+    await runTourThrough('lab heal');
+    await home.expect(AGREE);
+
+    await runTourThrough('lab kill');
+    await home.expect(AGREE, { ...THREE_UP, 'node-2': 'Down (red)' });
+    await runTourThrough('lab start');
+    const fourUp = { ...THREE_UP, 'node-4': UP };
+    await home.expect(AGREE, fourUp);
+
+    await run('lab partition node-1,node-2 / node-3,node-4');
+    await home.expect('Split (orange)', fourUp);
+    await run('lab heal');
+    await run('lab cut node-2');
+    await home.expect('Link cut (blue)', fourUp);
+    await run('lab heal');
+
+    // A node with a limit keeps its peers, but does not follow a larger block.
+    await run('lab mining off');
+    await run('lab limit 1 --on node-3');
+    await run('submit one');
+    await run('submit two');
+    await home.expect(AGREE, fourUp);
+    home.seen.clear();
+    await run('mine');
+    await home.expect('Behind (yellow)', { ...fourUp, 'node-3': 'Behind (yellow)' });
+    await run('mine 70');
+    await home.expect('Far apart (yellow)', { ...fourUp, 'node-3': 'Behind (yellow)' });
+    await run('lab kill node-4');
+    await home.expect('Far apart (yellow)', { ...THREE_UP, 'node-3': 'Behind (yellow)', 'node-4': 'Down (red)' });
+
+    let isWatching = true;
+    const watching = expect.poll(async () => (await home.tiles()) && isWatching, POLL).toBe(false);
+    onTestFinished(() => void (isWatching = false));
+    await run('lab new-chain --coins');
+    await expect.poll(() => home.values('Supply'), POLL).toEqual([0, 0, 0]);
+    expect((await home.tiles()).nodes).not.toHaveProperty('node-4');
+    isWatching = false;
+    await watching;
+    expect(home.seen).not.toContain('Fork (red)');
+
+    await run('lab mining off');
+    await run('mine 4 --to alice');
+    await run('pay alice bob 5 --fee 0.25');
+    await run('mine');
+    await expect.poll(() => home.values('Supply'), POLL).toEqual([250, 250, 250]);
+    expect(await home.values('Fees')).toEqual([0.25, 0.25, 0.25]);
+    await home.expect(AGREE);
+    expect(await home.values('Difficulty')).toEqual([1, 1, 1]);
+  });
+});
