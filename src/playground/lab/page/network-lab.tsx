@@ -93,6 +93,11 @@ export function NetworkLab({ NetworkMap }: { readonly NetworkMap: FunctionCompon
   );
   const switches = (
     <>
+      {lab.value?.grafanaUrl !== undefined && (
+        <a href={lab.value.grafanaUrl} target="_blank" rel="noreferrer">
+          Grafana
+        </a>
+      )}
       {isMapOptional && (
         <button type="button" class="map-switch" aria-pressed={showsMap} onClick={() => (wantsMap.value = !showsMap)}>
           {t('lab.map')}
