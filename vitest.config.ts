@@ -16,6 +16,7 @@ const SUITES = [
   ['fast', /\.fast\./],
   ['slow-stress', /\.stress\.|^test\/attack\//],
   ['slow', /\.slow\.|^test\/(fuzz|integration|safety|sim)\//],
+  ['containers-page', /^test\/containers\/page\//],
   ['containers', /^test\/containers\//],
   ['kubernetes', /^test\/kubernetes\//],
   ['package', /^test\/package\//],
@@ -76,6 +77,8 @@ const SELF_CONTAINED = {
 } satisfies ProjectOptions;
 
 const IN_CONTAINERS = { ...GROUPS.twoAtATime, globalSetup: 'test/containers/global-setup.ts' } satisfies ProjectOptions;
+/** Chromium drops its connections whenever another test's container adds or removes a network interface. */
+const WITH_BROWSER = { ...IN_CONTAINERS, ...GROUPS.alone } satisfies ProjectOptions;
 
 /** @param timeoutMinutes should be many times a test's duration on an idle machine, because CI machines are busy. */
 function project(suite: Suite, timeoutMinutes: number, options: ProjectOptions): TestProjectInlineConfiguration {
@@ -139,8 +142,9 @@ export default defineConfig({
       project('web', 8, { ...GROUPS.browsers, globalSetup: BUILD, isolate: false }),
       project('package', 15, GROUPS.twoAtATime),
       project('containers', 10, IN_CONTAINERS),
+      project('containers-page', 10, WITH_BROWSER),
       project('nightly', 15, { ...GROUPS.alone, globalSetup: BUILD }),
-      project('nightly-containers', 10, IN_CONTAINERS),
+      project('nightly-containers', 10, WITH_BROWSER),
       project('kubernetes', 10, GROUPS.alone),
     ],
   },
