@@ -131,6 +131,9 @@ const OUTLOOKS = {
 export const summary = computed((): Sentence & { readonly detail?: string } => {
   const { text, mood, brief, disagreement = 'split' } = fullSummary.value;
   if (brief === undefined && mood !== 'split') return { text, mood };
+  // No branch ever wins between nodes on different chains. The lab's panel explains that case.
+  const chains = new Set(nodes.value.flatMap(({ status }) => status?.genesis ?? []));
+  if (chains.size > 1) return { text: brief ?? text, mood };
   // Nodes that are cut off from each other have not yet seen the blocks that they will refuse.
   if (disagreement === 'rules' || ruleGroups.value.size > 1)
     return { text: brief ?? text, mood, detail: t('limit.outlook') };

@@ -24,6 +24,7 @@ describeWithEngine('the page under Compose', () => {
     expect(await project.run('docker compose exec -T node1 minichain lab 2>&1')).toContain(
       'node-3 is on another chain',
     );
+    expect(await page.getByText('the branch with the most work wins').count()).toBe(0);
     await project.run(START_LAB);
     await page.getByText('node-3 is on another chain').waitFor({ state: 'detached' });
     await page.getByText(/^All 3 nodes agree on block \d+\.$/).waitFor();
