@@ -1,4 +1,4 @@
-# Moves the three nodes to another chain, which is empty if its name is new (docs/lab-reference.md):
+# Moves the three nodes to another chain, which is empty if its name is new:
 #   CHAIN=second docker compose -f docker-compose.yml -f deploy/compose.chain.yml up -d node1 node2 node3
 # The first chain stays in the volumes, and `docker compose up -d` returns to it.
 x-node: &node

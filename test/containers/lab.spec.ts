@@ -81,7 +81,7 @@ describeWithEngine("Compose's service lab", () => {
     await lab.compose('kill node2');
     await lab.compose('stop node3');
     await lab.expectStates('running', 'ended', 'ended');
-    await expect(lab.minichain('lab reset')).rejects.toThrow('run `docker compose up -d node2`');
+    await expect(lab.minichain('lab reset')).rejects.toThrow('run `docker compose start node2`');
     await lab.compose('start node2 node3');
     await lab.expectAllRunning();
 

@@ -141,7 +141,7 @@ it('under Compose, a chapter says how to start a node that has never responded',
   onTestFinished(() => page.context().close());
   await expect
     .poll(() => page.locator('.learn').innerText(), { timeout: 30_000 })
-    .toMatch(/node-2 is not running\..*docker compose up -d node2/s);
+    .toMatch(/node-2 is not running\..*docker compose start node2/s);
 });
 
 it('without a lab, chapters that need one explain that, and the other chapters still play', async () => {

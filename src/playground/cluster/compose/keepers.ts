@@ -30,6 +30,7 @@ export class Keepers implements Containers {
   readonly #keepers = new Map<string, Keeper>();
   /** A refused keeper tries again twice a second, so each reason is printed once. The containers bound this set. */
   readonly #refusals = new Set<string>();
+  readonly #seen = new Set<string>();
   #first: KeptNode | undefined;
 
   constructor(
@@ -60,7 +61,10 @@ export class Keepers implements Containers {
     const keeper = this.#keepers.get(nodeId);
     if (keeper !== undefined && !keeper.channel.isSilent) return;
     const state = keeper === undefined ? 'not running' : 'paused';
-    const command = processCommand('compose', keeper === undefined ? 'start' : 'resume', nodeId);
+    // `start` needs a container. `up` would replace one that has overlays, unless the user repeats their -f options.
+    const command = this.#seen.has(nodeId)
+      ? processCommand('compose', keeper === undefined ? 'start' : 'resume', nodeId)
+      : `docker compose up -d ${nodeId.replace('-', '')}`;
     const message = `the container of ${nodeId} is ${state}: in the project's folder, run \`${command}\``;
     throw new ClusterRefusal('container-down', message, command);
   }
@@ -118,6 +122,7 @@ export class Keepers implements Containers {
       if (this.#keepers.size === 0) this.events.emit('none');
     });
     this.#keepers.set(nodeId, keeper);
+    this.#seen.add(nodeId);
     this.events.emit('ready', nodeId);
   }
 }
