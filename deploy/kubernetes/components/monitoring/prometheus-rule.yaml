@@ -23,7 +23,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: '{{ $labels.instance }} is not responding'
+            summary: '{{ or $labels.node $labels.instance }} is not responding'
             description: Prometheus has had no metrics from this node for 30 s. The node is down, hung or unreachable.
             runbook: docs/alerts.md#minichainnodedown
 
