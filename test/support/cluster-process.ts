@@ -112,9 +112,9 @@ export class ClusterProcess {
   }
 
   /** Starts a cluster in a temporary directory, which stop() removes. */
-  static async startTemporary(options: readonly string[] = []): Promise<ClusterProcess> {
+  static async startTemporary(options: readonly string[] = [], settings = ''): Promise<ClusterProcess> {
     const directory = removableDirectory();
-    const cluster = await ClusterProcess.start(directory.path, { options });
+    const cluster = await ClusterProcess.start(directory.path, { options, settings });
     cluster.#temporary = directory;
     return cluster;
   }

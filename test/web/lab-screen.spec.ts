@@ -7,11 +7,13 @@ import { openBrowser, visit, type VisitOptions } from './browser.js';
 import { button, selectNode, station, wire } from './lab-controls.js';
 
 const PHONE = { width: 390, height: 844 };
+const GRAFANA = 'http://localhost:3000';
 
 let browser: Browser;
 let cluster: ClusterProcess;
 beforeAll(async () => {
-  [browser, cluster] = await Promise.all([openBrowser(), ClusterProcess.startTemporary()]);
+  const settings = `[lab]\ngrafana_url = "${GRAFANA}"`;
+  [browser, cluster] = await Promise.all([openBrowser(), ClusterProcess.startTemporary([], settings)]);
 });
 beforeEach(async () => {
   await cluster.post(1, '/lab/reset');
@@ -78,6 +80,14 @@ describe('the first screen with the lab', () => {
     const boxes = await boxesOf(page.locator('.lab-buttons button, .race-switch button'));
     expect(boxes).toHaveLength(7);
     for (const { bottom } of boxes) expect(bottom).toBeLessThanOrEqual(650);
+  });
+
+  it('links to Grafana, also on a phone', async () => {
+    const page = await open({ path: '?lang=de', viewport: PHONE });
+    expect(await page.getByRole('link', { name: 'Grafana' }).getAttribute('href')).toBe(GRAFANA);
+    await page.locator('.race-switch').waitFor();
+    const boxes = await boxesOf(page.locator('.stage-network > header > *'));
+    for (const { right } of boxes) expect(right).toBeLessThanOrEqual(PHONE.width);
   });
 
   it('lets the keyboard alone cut a link and restore it', async () => {
