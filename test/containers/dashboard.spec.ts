@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { annotationQueries, dashboardQueries, HOME_DASHBOARD, loadDashboards } from '../support/dashboard-queries.js';
 import type { Series } from '../support/docker-prometheus.js';
 import { fencesOf } from '../support/manual.js';
@@ -38,10 +38,6 @@ class Home {
     return { agreement: text, nodes: Object.fromEntries(nodes) };
   }
 
-  async expect(agreement: string, nodes: Tiles['nodes'] = THREE_UP): Promise<void> {
-    await expect.poll(() => this.tiles(), POLL).toEqual({ agreement, nodes });
-  }
-
   async #seriesOf(title: string): Promise<Series[]> {
     const { expr } = dashboardQueries().find(({ panel }) => panel === title)!;
     return this.query(expr);
@@ -55,6 +51,10 @@ class Home {
       return [metric['node'] ?? '', `${text} (${color})`];
     });
   }
+}
+
+async function expectTiles(home: Home, agreement: string, nodes: Tiles['nodes'] = THREE_UP): Promise<void> {
+  await expect.poll(() => home.tiles(), POLL).toEqual({ agreement, nodes });
 }
 
 describeWithEngine('the home dashboard', () => {
@@ -71,37 +71,37 @@ describeWithEngine('the home dashboard', () => {
       expect(end, `the tour has "${start}"`).not.toBe(-1);
       for (const command of tour.splice(0, end + 1)) await run(command);
     };
-    await home.expect(AGREE);
+    await expectTiles(home, AGREE);
 
     await runTourThrough('block 1');
     await expect.poll(() => home.values('Heights'), POLL).toSatisfy((all: number[]) => Math.min(...all) > 0);
-    await home.expect(AGREE);
+    await expectTiles(home, AGREE);
 
     await runTourThrough('lab partition');
-    await home.expect('Split (orange)', { ...THREE_UP, 'node-1': 'No peers (orange)' });
+    await expectTiles(home, 'Split (orange)', { ...THREE_UP, 'node-1': 'No peers (orange)' });
     expect(await home.query(annotationQueries().find(({ panel }) => panel === 'Cuts')!.expr)).toHaveLength(1);
     await runTourThrough('mine');
-    await home.expect('Fork (red)', { ...THREE_UP, 'node-1': 'No peers (orange)' });
+    await expectTiles(home, 'Fork (red)', { ...THREE_UP, 'node-1': 'No peers (orange)' });
     await runTourThrough('lab heal');
-    await home.expect(AGREE);
+    await expectTiles(home, AGREE);
     expect(await home.values('Blocks undone or refused')).not.toEqual([]);
 
     await runTourThrough('lab cheat');
-    await home.expect('Split (orange)', { ...THREE_UP, 'node-3': 'No peers (orange)' });
+    await expectTiles(home, 'Split (orange)', { ...THREE_UP, 'node-3': 'No peers (orange)' });
     await runTourThrough('lab heal');
-    await home.expect(AGREE);
+    await expectTiles(home, AGREE);
 
     await runTourThrough('lab kill');
-    await home.expect(AGREE, { ...THREE_UP, 'node-2': 'Down (red)' });
+    await expectTiles(home, AGREE, { ...THREE_UP, 'node-2': 'Down (red)' });
     await runTourThrough('lab start');
     const fourUp = { ...THREE_UP, 'node-4': UP };
-    await home.expect(AGREE, fourUp);
+    await expectTiles(home, AGREE, fourUp);
 
     await run('lab partition node-1,node-2 / node-3,node-4');
-    await home.expect('Split (orange)', fourUp);
+    await expectTiles(home, 'Split (orange)', fourUp);
     await run('lab heal');
     await run('lab cut node-2');
-    await home.expect('Link cut (blue)', fourUp);
+    await expectTiles(home, 'Link cut (blue)', fourUp);
     await run('lab heal');
 
     // A node with a limit keeps its peers, but does not follow a larger block.
@@ -109,23 +109,24 @@ describeWithEngine('the home dashboard', () => {
     await run('lab limit 1 --on node-3');
     await run('submit one');
     await run('submit two');
-    await home.expect(AGREE, fourUp);
+    await expectTiles(home, AGREE, fourUp);
     home.seen.clear();
     await run('mine');
-    await home.expect('Behind (yellow)', { ...fourUp, 'node-3': 'Behind (yellow)' });
+    await expectTiles(home, 'Behind (yellow)', { ...fourUp, 'node-3': 'Behind (yellow)' });
     await run('mine 70');
-    await home.expect('Far apart (yellow)', { ...fourUp, 'node-3': 'Behind (yellow)' });
+    await expectTiles(home, 'Far apart (yellow)', { ...fourUp, 'node-3': 'Behind (yellow)' });
     await run('lab kill node-4');
-    await home.expect('Far apart (yellow)', { ...THREE_UP, 'node-3': 'Behind (yellow)', 'node-4': 'Down (red)' });
+    await expectTiles(home, 'Far apart (yellow)', { ...THREE_UP, 'node-3': 'Behind (yellow)', 'node-4': 'Down (red)' });
 
-    let isWatching = true;
-    const watching = expect.poll(async () => (await home.tiles()) && isWatching, POLL).toBe(false);
-    onTestFinished(() => void (isWatching = false));
-    await run('lab new-chain --coins');
-    await expect.poll(() => home.values('Supply'), POLL).toEqual([0, 0, 0]);
+    const suppliesWhileWatching = async (): Promise<number[]> => {
+      await home.tiles();
+      return home.values('Supply');
+    };
+    const expectNewChain = async (): Promise<void> => {
+      await expect.poll(suppliesWhileWatching, POLL).toEqual([0, 0, 0]);
+    };
+    await Promise.all([run('lab new-chain --coins'), expectNewChain()]);
     expect((await home.tiles()).nodes).not.toHaveProperty('node-4');
-    isWatching = false;
-    await watching;
     expect(home.seen).not.toContain('Fork (red)');
 
     await run('lab mining off');
@@ -134,7 +135,7 @@ describeWithEngine('the home dashboard', () => {
     await run('mine');
     await expect.poll(() => home.values('Supply'), POLL).toEqual([250, 250, 250]);
     expect(await home.values('Fees')).toEqual([0.25, 0.25, 0.25]);
-    await home.expect(AGREE);
+    await expectTiles(home, AGREE);
     expect(await home.values('Difficulty')).toEqual([1, 1, 1]);
   });
 });

@@ -67,6 +67,17 @@ it("the home dashboard fits a laptop's screen, and Network repeats its first pan
 });
 
 it.each([
+  ['network', /minichain_coins_/],
+  ['node', /minichain_(desk|token)_/],
+])('the dashboard %s shows features that are off by default only in collapsed rows', (name, metrics) => {
+  const { panels } = [...dashboards.values()].find(({ uid }) => uid === `minichain-${name}`)!;
+  const isOff = ({ targets }: Panel): boolean => targets?.every(({ expr }) => metrics.test(expr)) === true;
+  expect(panels.filter(isOff).map(({ title }) => title)).toEqual([]);
+  const rows = panels.filter((row) => row.panels?.some(isOff));
+  expect(new Set(rows.map(({ collapsed }) => collapsed))).toEqual(new Set([true]));
+});
+
+it.each([
   ['no password', '', true, 0, false],
   ['a password and a new volume', 'secret', false, 0, true],
   ['a password and an old volume', '-se cret', true, 0, true],
