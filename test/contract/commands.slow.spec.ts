@@ -16,6 +16,7 @@ import { makeKey } from '../support/ssh.js';
 const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/^npm |^ *npm run|^BENCH_/, 'installs, builds or runs whole suites: .ci/run does it on a clean checkout'],
   [/\bdocker\b/, 'needs a Docker engine: test/containers'],
+  [/--config config\/node2/, "needs the clone's own cluster: test/containers runs this"],
   [/\bkubectl\b|^deploy\/kubernetes\//, 'needs a cluster: test/kubernetes'],
   [/^(useradd|ufw|systemctl) /, 'changes the machine'],
   [
