@@ -18,6 +18,25 @@ describe('requests to a node', () => {
     expect((await run(['status'], { env: { MINICHAIN_URL: url.replace('http://', '') } })).code).toBe(0);
   });
 
+  it('adapts its advice to the container of a clone that is not built', async () => {
+    const url = 'http://127.0.0.1:1';
+    const env = { CLI_PUBLIC_URLS: url, CLI_NODE_URLS: url };
+    expect((await run(['status', '--url', url])).err).toMatch(/; `minichain cluster` starts a local network\n$/);
+    expect((await run(['submit', '/text'], { env })).err).toMatch(/; `docker compose up -d` starts the cluster\n$/);
+    expect((await run(['verify', '/missing.json'], { env })).err).toContain('sees only the current folder');
+    expect((await run(['verify', 'missing.json'], { env })).err).not.toContain('container');
+  });
+
+  it.each([
+    ['read', /token add NAME --scope write`\n$/],
+    ['private', /add --private to `minichain submit --lines`\n$/],
+    [undefined, /HTTP 403\)\n$/],
+  ])('recommends a write token only if the token cannot be private (%s)', async (tokenScope, advice) => {
+    const body = { code: 'missing-scope', detail: 'refused', scope: 'write', tokenScope };
+    const url = await serve({ 'POST /blocks': () => ({ status: 403, body }) });
+    expect((await run(['submit', 'text', '--url', url])).err).toMatch(advice);
+  });
+
   it('reaches a node on a port that fetch blocks', async () => {
     const url = await serve({ 'GET /status': () => ({ body: STATUS }) }, RESERVED_PORTS);
     expect((await run(['status', '--url', url])).code).toBe(0);

@@ -33,10 +33,10 @@ export async function sendThrough<T>(
   });
 }
 
-/** Returns a hint if an error is about a path that the container cannot see. */
-export function folderHint(message: string, argv: readonly string[]): string {
+/** Returns a hint if an argument is a path that the container cannot see. */
+export function folderHint(argv: readonly string[]): string {
   const values = argv.map((argument) => argument.replace(/^--[a-z-]+=/, ''));
-  const isOutside = values.some((value) => (isAbsolute(value) || value.startsWith('../')) && message.includes(value));
+  const isOutside = values.some((value) => isAbsolute(value) || value.startsWith('../'));
   return isOutside
     ? '\nThis command runs in a container, and sees only the current folder: use a relative path in it.'
     : '';

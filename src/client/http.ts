@@ -244,7 +244,7 @@ export class Http {
 
   #unreachable(cause: unknown): MinichainError {
     const detail = `no node reachable at ${this.url} (${connectionReason(cause)})`;
-    return new MinichainError({ code: 'unreachable', detail, cause, advice: connectionAdvice(cause) });
+    return new MinichainError({ code: 'unreachable', detail, url: this.url, cause, advice: connectionAdvice(cause) });
   }
 
   #notANode(): MinichainError {

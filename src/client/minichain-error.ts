@@ -8,7 +8,7 @@
  * - `other-id`: the node created a different entry than the one that was posted.
  * - `not-confirmed`: a wait timed out. `cause` is the last failure, if any.
  * - `no-members`: the caller asked for a final entry, but the network has no members to vote.
- * - `no-history`: the node is too old to have `GET /history`.
+ * - `no-history`: reserved; the client does not report it.
  * - `no-blocks`: entries of an outbox are waiting for confirmations, and no new block arrives. Never thrown.
  * - `not-final`: entries of an outbox are waiting to become final, and the members are not voting. Never thrown.
  * - `other-network`: a node or a header file belongs to a different network.
@@ -65,6 +65,7 @@ export interface ErrorFacts {
   readonly status?: number | undefined;
   readonly retryAfterMs?: number | undefined;
   readonly problem?: Readonly<Record<string, unknown>> | undefined;
+  readonly url?: string | undefined;
   readonly cause?: unknown;
 }
 
@@ -83,8 +84,10 @@ export class MinichainError extends Error {
   readonly retryAfterMs: number | undefined;
   /** The whole body of the refusal (RFC 9457), with problem-specific fields next to the standard ones. */
   readonly problem: Readonly<Record<string, unknown>>;
+  /** The address of the node, if the error is that it did not respond. */
+  readonly url: string | undefined;
 
-  constructor({ code, detail, advice, status, retryAfterMs, problem = {}, cause }: ErrorFacts) {
+  constructor({ code, detail, advice, status, retryAfterMs, problem = {}, url, cause }: ErrorFacts) {
     super(`${detail} (${code})${advice === undefined ? '' : `: ${advice}`}`, { cause });
     this.code = code;
     this.detail = detail;
@@ -92,6 +95,7 @@ export class MinichainError extends Error {
     this.status = status;
     this.retryAfterMs = retryAfterMs;
     this.problem = problem;
+    this.url = url;
   }
 
   /** Whether the same request may succeed later. */
@@ -124,6 +128,6 @@ export class SilentNodeError extends MinichainError {
     url: string,
     readonly symptom: string,
   ) {
-    super({ code, detail: `the node at ${url} ${symptom}` });
+    super({ code, detail: `the node at ${url} ${symptom}`, url });
   }
 }

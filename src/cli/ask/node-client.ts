@@ -18,8 +18,6 @@ export const DEFAULT_URL = 'http://127.0.0.1:8091';
 
 /** HTTP statuses with which a proxy reports that its upstream server does not respond. */
 const PROXY_STATUSES: ReadonlySet<number> = new Set([502, 504]);
-export const CLUSTER_HINT = '; `minichain cluster` starts a local network';
-const START_HINT = `start the node or check --url${CLUSTER_HINT}`;
 const CUT_HINT = "try again; if it happens again, look for a corrupt block in the node's log";
 const TOKEN_HINT = 'give it with --token or in MINICHAIN_TOKEN';
 const HINTS: ReadonlyMap<string, string> = new Map([
@@ -52,6 +50,13 @@ export class NodeBusyError extends CliError {
     exitCode: ExitCode,
   ) {
     super(reason + hint, exitCode);
+  }
+}
+
+/** Nothing listens at the node's address. `runCli` adds how to start a network, unless other nodes are running. */
+export class NoNodeError extends NodeBusyError {
+  constructor(reason: string) {
+    super(reason, ': start the node or check --url', EXIT.unreachable);
   }
 }
 
@@ -182,7 +187,9 @@ function reportOf(error: MinichainError, tokenHint: string, refusalPrefix: strin
   if (error instanceof ResponseCutError) return new NodeBusyError(detail, `: ${CUT_HINT}`, EXIT.failed);
   if (error.code === 'timeout') return new NodeBusyError(detail, '', EXIT.unreachable);
   if (error.code !== 'unreachable') return new CliError(`${detail} (${error.code})`, EXIT.failed);
-  const hint = `: ${HINTS.get(connection.connectionReason(error.cause)) ?? START_HINT}`;
+  const advice = HINTS.get(connection.connectionReason(error.cause));
+  if (advice === undefined) return new NoNodeError(detail);
+  const hint = `: ${advice}`;
   // Waiting rarely helps here, so commands that keep trying show this hint too.
   if (connection.isTlsFailure(error.cause)) return new NodeBusyError(detail + hint, '', EXIT.unreachable);
   return new NodeBusyError(detail, hint, EXIT.unreachable);
@@ -218,10 +225,12 @@ function refusal(error: MinichainError, detail: string, tokenHint: string, prefi
   if (status === 401) return new CliError(`${message}; ${tokenHint}`, EXIT.failed);
   if (code === 'missing-scope') {
     // Advice to get a write token would lead a private sender to publish its texts.
-    if (problem['scope'] === 'write' && detail.includes('has the scope "private"')) {
-      return new CliError(`${message}; to send lines, add --private to \`minichain submit --lines\``, EXIT.failed);
+    const { scope, tokenScope } = problem;
+    if (scope === 'write' && tokenScope !== 'read') {
+      const hint = tokenScope === 'private' ? '; to send lines, add --private to `minichain submit --lines`' : '';
+      return new CliError(message + hint, EXIT.failed);
     }
-    const command = `minichain token add NAME --scope ${printable(String(problem['scope']), 16)}`;
+    const command = `minichain token add NAME --scope ${printable(String(scope), 16)}`;
     return new CliError(`${message}; the node's operator creates such a token with \`${command}\``, EXIT.failed);
   }
   const isRedirect = status! >= 300 && status! <= 399;

@@ -12,7 +12,8 @@ import { commandName } from '../npm-parent.js';
 import { wrapped } from '../output/format.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 import { clientAtUrl, clusterUrlsOf, type ClientOptions } from './client-command.js';
-import { CLUSTER_HINT, NodeClient } from './node-client.js';
+import { causeOf } from './find-node.js';
+import { NodeClient } from './node-client.js';
 import { publicUrlOf } from './public-url.js';
 
 /** Shorter than the lab's usual limit, because the search delays an error. */
@@ -32,7 +33,7 @@ export async function namingSurvivors(
   // Any program may respond at those addresses, and nothing that it sends may replace the error.
   const advice = await adviceOn(thrown, options, terminal, clusterUrls).catch(() => undefined);
   if (advice === undefined) return thrown;
-  return new CliError(`${thrown.message.replace(CLUSTER_HINT, '')}\n${advice}`, thrown.exitCode, {
+  return new CliError(`${thrown.message}\n${advice}`, thrown.exitCode, {
     cause: thrown.cause,
   });
 }
@@ -45,7 +46,7 @@ async function adviceOn(
 ): Promise<string | undefined> {
   const first = clientAtUrl(options, terminal);
   // Some commands also call other servers, and those of the lab pass over the first node by themselves.
-  if (options.node === undefined && !error.message.includes(first.url)) return undefined;
+  if (options.node === undefined && causeOf(error)?.url !== first.url) return undefined;
   const direct = options.node === undefined ? undefined : await labAt(first);
   const labs = direct === undefined ? await labsBeside(first.url, clusterUrls, publishedUrls(terminal.env)) : [direct];
   const lab = labs.find(({ cluster }) => cluster);

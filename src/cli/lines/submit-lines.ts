@@ -62,7 +62,7 @@ export async function submitLines(client: NodeClient, options: LinesOptions, ter
     await withGracePeriod((stop, giveUp) => client.call((api) => run(api, stop, giveUp)));
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    throw new CliError(`${error.message}. ${report.describeRemainder()}`, error.exitCode);
+    throw new CliError(`${error.message}. ${report.describeRemainder()}`, error.exitCode, { cause: error.cause });
   } finally {
     if (json) terminal.stdout.write(`${JSON.stringify({ posted: report.posted, skipped: report.skipped })}\n`);
   }

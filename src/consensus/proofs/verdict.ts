@@ -24,7 +24,9 @@ export interface Document extends ProofData {
   readonly unprovable?: Unprovable | undefined;
 }
 
-export const WEAK_PROOF = 'the proof is weak';
+/** The proof fails only because `allowWeak` is not set. */
+export class WeakProofError extends ProofError {}
+
 /** The text that `stamp` writes. Any other entry can have a chosen salt with the length of a hash. */
 const STAMP_TEXT = /^The salt is the SHA-256 /;
 const UNPROVABLE: Readonly<Record<Unprovable, string>> = {
@@ -68,9 +70,9 @@ export function checkStrength(
   // `need` accepts fewer signers than a quorum, but not former members in their place.
   const current = signed.filter(({ isRetired }) => !isRetired);
   if (weakness === 'below-quorum' && need !== undefined && current.length >= needed) return;
-  throw new ProofError(
+  throw new WeakProofError(
     'signers',
-    `${WEAK_PROOF}, because ${WEAKNESSES[weakness]}; former members could have made it: ask a current member for a new proof`,
+    `the proof is weak, because ${WEAKNESSES[weakness]}; former members could have made it: ask a current member for a new proof`,
   );
 }
 

@@ -12,7 +12,7 @@ import { auditPair, type Audit, type AuditRow } from '../../consensus/proofs/log
 import type { GivenFile, IgnoredFile } from '../../consensus/proofs/log/pair-files.js';
 import { momentInWords, visible } from '../../consensus/proofs/log/sentence.js';
 import { unlessInvalid } from '../../consensus/proofs/proof-error.js';
-import { WEAK_PROOF } from '../../consensus/proofs/verdict.js';
+import { WeakProofError } from '../../consensus/proofs/verdict.js';
 import { checkHistories, withVerdict, type HistoryResult } from './check-histories.js';
 import { headOf, looksLikeDisclosure, mayHideRecordsIn, withDisclosures } from './disclosures.js';
 import { HistoryReport, historyReportLines, stateOf } from './history-report.js';
@@ -127,8 +127,8 @@ async function check({
   const checked = await withDisclosures(checkHistories(histories, options), disclosed);
   const results = [...opened.failures, ...checked.map((history) => withVerdict(history, enclosures, options))];
   hasWeakProof =
-    rows.some((row) => row.result === 'failed' && row.reason.startsWith(WEAK_PROOF)) ||
-    results.some((result) => result.kind === 'failed' && result.error.message.startsWith(WEAK_PROOF));
+    rows.some((row) => row.result === 'failed' && row.isWeak) ||
+    results.some((result) => result.kind === 'failed' && result.error instanceof WeakProofError);
   if (results.length > 0) return reportWithHistories(results, audit, options.nowSeconds);
   if (rows.length === 1 && rows[0]!.result === 'no-document') return ask('Now add the document.');
   return withActions(<Report audit={audit} />, reportLines(audit), options.nowSeconds);

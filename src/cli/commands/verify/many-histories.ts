@@ -4,6 +4,7 @@ import { ENCLOSED_LIST_FILE, isZipName } from '../../../consensus/proofs/history
 import { pairFiles, type GivenFile, type IgnoredFile } from '../../../consensus/proofs/log/pair-files.js';
 import { textOf } from '../../../consensus/proofs/log/sentence.js';
 import { ProofError, type ProofCheck } from '../../../consensus/proofs/proof-error.js';
+import { WeakProofError } from '../../../consensus/proofs/verdict.js';
 import { CliError } from '../../exit.js';
 import { isFolder } from '../../files/files.js';
 import { printable, wrapped } from '../../output/format.js';
@@ -13,7 +14,7 @@ import type { VerifyOptions } from './options.js';
 
 export type HistoryResult = { readonly path: string } & (
   | { readonly result: 'proven' | 'warning'; readonly checked: JudgedHistory }
-  | { readonly result: 'failed'; readonly check: ProofCheck; readonly reason: string }
+  | { readonly result: 'failed'; readonly check: ProofCheck; readonly reason: string; readonly isWeak?: true }
 );
 
 interface Found {
@@ -71,12 +72,16 @@ export async function auditHistory(
       result: 'failed',
       check: error instanceof ProofError ? error.check : 'format',
       reason: error.message,
+      ...(error instanceof WeakProofError && { isWeak: true }),
     };
   }
 }
 
 export function historyResultView(history: HistoryResult): object {
-  if (history.result === 'failed') return { ...history, holds: false };
+  if (history.result === 'failed') {
+    const { path, result, check, reason } = history;
+    return { path, result, check, reason, holds: false };
+  }
   return { path: history.path, result: history.result, ...historyView(history.checked) };
 }
 

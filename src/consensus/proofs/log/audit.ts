@@ -1,13 +1,19 @@
 // Checks many documents against their .tlog-proof files, with one result for each.
 import { ProofError, type ProofCheck } from '../proof-error.js';
-import { MissingDocument, judgeTlogProof, type VerdictOptions } from '../verdict.js';
+import { MissingDocument, judgeTlogProof, type VerdictOptions, WeakProofError } from '../verdict.js';
 import { hasProofName, type GivenFile, type IgnoredFile, type Pair } from './pair-files.js';
 import { say, textOf, type Sentence } from './sentence.js';
 import type { TlogProven } from './tlog-proof.js';
 
 export type Outcome =
   | { readonly result: 'proven' | 'warning'; readonly proven: TlogProven; readonly warnings: readonly Sentence[] }
-  | { readonly result: 'failed'; readonly check: ProofCheck; readonly reason: string; readonly isUnread?: true }
+  | {
+      readonly result: 'failed';
+      readonly check: ProofCheck;
+      readonly reason: string;
+      readonly isUnread?: true;
+      readonly isWeak?: true;
+    }
   | { readonly result: 'no-proof' }
   | { readonly result: 'no-document' };
 
@@ -53,7 +59,12 @@ function outcomeOf(document: GivenFile | undefined, proof: GivenFile | undefined
   } catch (error) {
     if (error instanceof MissingDocument) return { result: 'no-document' };
     if (!(error instanceof ProofError)) throw error;
-    return { result: 'failed', check: error.check, reason: error.message };
+    return {
+      result: 'failed',
+      check: error.check,
+      reason: error.message,
+      ...(error instanceof WeakProofError && { isWeak: true }),
+    };
   }
 }
 

@@ -154,5 +154,11 @@ function missingScope(holder: Holder, scope: Scope): HttpProblem {
   const advice = holder.scope === 'private' ? ', which permits only /private/ingest and /private/v1/logs' : '';
   const detail = `this request needs a token with the scope "${scope}", but the token "${holder.name}" has the scope "${holder.scope}"${advice}`;
   const challenge = `${CHALLENGE}, error="insufficient_scope", scope="${scope}"`;
-  return new HttpProblem(403, 'missing-scope', detail, { 'WWW-Authenticate': challenge }, { scope });
+  return new HttpProblem(
+    403,
+    'missing-scope',
+    detail,
+    { 'WWW-Authenticate': challenge },
+    { scope, tokenScope: holder.scope },
+  );
 }
