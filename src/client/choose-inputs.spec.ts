@@ -32,6 +32,9 @@ async function choose(neededCents: number, ...pages: WalletOutput[][]): Promise<
       spendableCents: total('spendable'),
       pendingCents: total('pending'),
       immatureCents: total('immature'),
+      totalCents: total('spendable') + total('immature'),
+      pendingNetCents: total('pending'),
+      isCatchingUp: false,
       outputs: pages[at] ?? [],
       next: at + 1 < pages.length ? String(at + 1) : null,
     };

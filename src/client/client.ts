@@ -4,8 +4,7 @@ export type { Forks, TreeBlock } from './answers.js';
 export type { FeedEvent } from './answers.js';
 export type { LabView } from './answers.js';
 export type { AuthorPage, MempoolPage, TransactionStatus } from './answers.js';
-// The response to a post is exported as `Receipt` because earlier releases used that name. It is unrelated to the proof
-// that `verifyReceipt` checks.
+// `Receipt` is the response to a post. It is unrelated to the proof that `verifyReceipt` checks.
 export type { Acknowledgement as Receipt, ListAcknowledgement as Receipts } from './answers.js';
 export type { HistoryPage, HistoryRow } from './answers.js';
 export type { MinedBlocks } from './answers.js';

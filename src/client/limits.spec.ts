@@ -81,15 +81,6 @@ describe('combined posts', () => {
     });
     expect(outcome).toEqual({ result: acks, sent: ['0 POST one/blocks', '0 POST two/blocks', '2 POST two/blocks'] });
   });
-
-  it("find each entry's block if the node names only the last", async () => {
-    const answers: Record<string, unknown> = {
-      '/blocks': { ...finalList, blocks: undefined },
-      '/blocks/hash5': { transactions: [{ id: ids[1] }] },
-      [`/transactions/${ids[0]}`]: acks[0],
-    };
-    expect((await submitBoth(ONE, ({ pathname }) => Response.json(answers[pathname]))).result).toEqual(acks);
-  });
 });
 
 it('a node whose quota refused a list is still asked for one entry', async () => {

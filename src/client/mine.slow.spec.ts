@@ -1,6 +1,5 @@
 import { createServer, connect, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { serve } from '../../test/support/cli-rig.js';
 import { startRestApp, type RestApp } from '../../test/support/rest-app.js';
 import { waitFor } from '../../test/support/wait.js';
 import { MinichainClient, type Fetch } from './client.js';
@@ -107,23 +106,6 @@ describe('mine', () => {
     stop.abort(new Error('enough'));
     await expect(mining).rejects.toThrow('enough');
     await waitFor('the node has stopped', () => !slow.node.miner.status.active);
-  });
-
-  it('requests all blocks in one call from an older node', async () => {
-    const bodies: string[] = [];
-    const block = { index: 1, hash: 'ab'.repeat(32) };
-    const url = await serve({
-      'POST /mine': (body) => {
-        bodies.push(body);
-        if (body.includes('waitMs')) {
-          const detail = 'body: unknown key "waitMs", "requestId"; known here: "blocks"';
-          return { status: 400, body: { status: 400, code: 'invalid-request', detail } };
-        }
-        return { body: { blocks: [block] } };
-      },
-    });
-    expect(await new MinichainClient(url).mine(1)).toEqual({ blocks: [block] });
-    expect(bodies[1]).toBe('{"blocks":1}');
   });
 
   it('fails immediately if the node is unreachable, and reports the mined blocks after a later refusal', async () => {

@@ -25,12 +25,6 @@ describe('whyNoBlocks', () => {
     expect(why(1, { emptyBlocks: 'until_settled', settles: true })).toBeUndefined();
     expect(why(9, { emptyBlocks: 'always', settles: true })).toBeUndefined();
   });
-
-  it('handles the status of an older node', () => {
-    const { auto, active, hashRate, maxHashRate } = STATUS.mining;
-    const mining = { auto, active, hashRate, maxHashRate } as typeof STATUS.mining;
-    expect(whyNoBlocks({ ...STATUS, mining }, 1)).toContain('when no entry is pending');
-  });
 });
 
 describe('stallOf, with members', () => {
@@ -41,7 +35,7 @@ describe('stallOf, with members', () => {
     members: 'block 12 is final',
     health: { state, voting: 3, quorum: 3, margin: 0, waitingSeconds: 3, text: '' },
     mining: { ...STATUS.mining, auto },
-    mempool: { transactions, bytes: 0, backlog },
+    mempool: { transactions, bytes: 0, backlog, oldestAgeSeconds: 0 },
   });
 
   it.each([

@@ -100,7 +100,7 @@ export function stallOf(status: Status, confirmations: number, needsVotes: boole
  */
 function isLeftToProposer({ final, mempool, mining }: Status, confirmations: number): boolean {
   if (!final) return false;
-  const { transactions, backlog = 0 } = mempool;
+  const { transactions, backlog } = mempool;
   return backlog > 0 || (mining.auto && (confirmations === 0 || transactions > 0));
 }
 
@@ -115,10 +115,7 @@ function whyNotFinal({ final, height, members }: Status): string | undefined {
   return final?.height === height ? undefined : members;
 }
 
-/**
- * Explains why the node mines no block, or returns undefined if it is mining or about to. An older node omits
- * `emptyBlocks` from its status, and is treated as one that never mines empty blocks.
- */
+/** Explains why the node mines no block, or returns undefined if it is mining or about to. */
 export function whyNoBlocks(
   { mining, sync }: Pick<Status, 'mining' | 'sync'>,
   confirmations: number,

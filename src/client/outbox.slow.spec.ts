@@ -132,21 +132,6 @@ describe('in a network with members', () => {
     await outbox.close();
   });
 
-  it('the outbox stores a receipt even if the node does not support the tlog format', async () => {
-    const member = await startMember('alice');
-    const old = new MinichainClient(member.url, {
-      fetch: (url, init) => fetch(url.replace('format=tlog', 'format=unknown'), init),
-    });
-    const errors: unknown[] = [];
-    const outbox = await openOutbox(old, temporaryDirectory(), { onError: (error) => errors.push(error) });
-    await outbox.add('final');
-    await waitFor('the entry is sent', async () => (await member.mempool()).entries.length === 1);
-    await member.mine(1);
-    await waitFor('the entry has a receipt', () => outbox.waiting === 0);
-    await outbox.close();
-    expect(errors).toEqual([]);
-  });
-
   it('confirmations do not replace missing votes, unless the program asks for confirmations', async () => {
     const member = await startMember('alice', 'bob');
     const receipts: JsonProof[] = [];

@@ -301,8 +301,8 @@ export class Outbox {
   }
 
   /**
-   * Returns the member-signed proof. Returns undefined if the node, or too many of the members, run a release that does
-   * not sign proofs. Otherwise the entry would wait for its receipt forever.
+   * Returns the member-signed proof. Returns undefined if too few members have signed the block, because
+   * otherwise the entry would wait for its receipt forever.
    */
   async #tlogProofOf(id: string): Promise<string | undefined> {
     try {
@@ -315,10 +315,9 @@ export class Outbox {
       this.#isUnsigned = false;
       return proof;
     } catch (error) {
-      const { code, status } = error as Partial<MinichainError>;
-      this.#isUnsigned = code === 'block-unsigned';
-      if (this.#isUnsigned) this.#report(error);
-      else if (status !== 400) throw error;
+      this.#isUnsigned = error instanceof MinichainError && error.code === 'block-unsigned';
+      if (!this.#isUnsigned) throw error;
+      this.#report(error);
       return undefined;
     }
   }

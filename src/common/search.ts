@@ -73,24 +73,21 @@ export async function* mempoolPages<Entry>(
   }
 }
 
-/**
- * Reads the newest `limit` items of a wallet's activity.
- * @param read resolves to undefined if the node has no activity lists, as in 0.7.0.
- */
+/** Reads the newest `limit` items of a wallet's activity. */
 export async function newestActivity<Item extends { readonly id: string }>(
-  read: (query: { cursor?: string }) => Promise<{ items: readonly Item[]; next: string | null } | undefined>,
+  read: (query: { cursor?: string }) => Promise<{ items: readonly Item[]; next: string | null }>,
   limit: number,
 ): Promise<Item[]> {
   const items = new Map<string, Item>();
   let cursor: string | undefined;
   do {
     const page = await read(cursor === undefined ? {} : { cursor });
-    for (const item of page?.items ?? []) {
+    for (const item of page.items) {
       // A payment that is mined between two pages is on both. Its later state and place count.
       items.delete(item.id);
       items.set(item.id, item);
     }
-    cursor = page?.next ?? undefined;
+    cursor = page.next ?? undefined;
   } while (cursor !== undefined && items.size < limit);
   return [...items.values()].slice(0, limit);
 }

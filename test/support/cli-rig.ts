@@ -25,7 +25,8 @@ export const STATUS: Status = {
   chainWork: HASH,
   difficulty: 4,
   peers: { connected: 2, known: 2, problem: null },
-  mempool: { transactions: 1, bytes: 2048 },
+  mempool: { transactions: 1, bytes: 2048, backlog: 0, oldestAgeSeconds: 0 },
+  problems: [],
   mining: { auto: true, active: false, hashRate: 0, maxHashRate: 0, emptyBlocks: 'on_tie', settles: false },
   sync: {
     state: 'idle',
@@ -104,10 +105,11 @@ export const accept: Route = (body) => {
   return { status: 202, body: { id, status: 'pending' } };
 };
 
-/** How a node of an earlier release responds to `?wait=`, a parameter that it does not know. */
+/** The response to `?wait=` of a node that holds too many requests. The client then polls. */
 const CANNOT_WAIT: ReturnType<Route> = {
-  status: 400,
-  body: { detail: 'unknown query parameter "wait"', code: 'invalid-request' },
+  status: 503,
+  headers: { 'retry-after': '60' },
+  body: { detail: 'too many requests are waiting', code: 'too-many-waiting' },
 };
 
 function notFound({ url }: IncomingMessage): ReturnType<Route> {

@@ -81,14 +81,14 @@ it('words a stall with enough members, and a member that cannot vote', async () 
   expect((await cellsOf(page, 'node-2')).slice(0, 2)).toEqual(['yes', 'no']);
 });
 
-it('shows the backlog and the age of the oldest entry, unless the node is too old to report them', async () => {
+it('shows the backlog and the age of the oldest entry, while entries wait', async () => {
   const json = await log.cluster.get<Status>(1, '/status');
   json.mempool = { transactions: 900, bytes: 90_000, backlog: 700, oldestAgeSeconds: 720 };
   const { page, faults } = await open(log, {
     prepare: async (fresh) => void (await fresh.route('**/status', (route) => route.fulfill({ json }))),
   });
   await page.getByText(/not shared 700 entries yet.* has waited 12 min/).waitFor();
-  json.mempool = { transactions: 900, bytes: 90_000 };
+  json.mempool = { transactions: 0, bytes: 0, backlog: 0, oldestAgeSeconds: 0 };
   await page.getByText('The oldest pending entry').waitFor({ state: 'detached' });
   expect(faults).toEqual([]);
 });

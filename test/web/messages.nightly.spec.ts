@@ -105,7 +105,14 @@ describe('the messages, through a forwarded port', () => {
       const content = { kind: 'newBlock', bytes: 80, facts: { height: i }, fields: {} } as const;
       return { id: `m${i}`, atMs: i, role: 'notification', exchange: null, ...ends, ...content };
     });
-    const record: RecordedMessages = { nodeId: 'node-1', cursor: 'c', startedMs: 0, skipped: 0, messages };
+    const record: RecordedMessages = {
+      nodeId: 'node-1',
+      cursor: 'c',
+      startedMs: 0,
+      nowMs: Date.now(),
+      skipped: 0,
+      messages,
+    };
     const prepare = (one: Page): Promise<unknown> =>
       one.route('**/lab/messages?*', (route) => {
         const isHome = route.request().url().startsWith(`${forward.url}/lab/messages`);

@@ -1,10 +1,8 @@
 // What `balance` says about a wallet's past and about its pending payments, against real nodes in this process.
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { run, serve } from '../../../test/support/cli-rig.js';
+import { run } from '../../../test/support/cli-rig.js';
 import { copyBlocks, startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { isolateWalletTurns } from '../../../test/support/wallet-turns.js';
-import { walletKeyOf } from '../../client/wallets.js';
-import { EXIT } from '../exit.js';
 
 isolateWalletTurns();
 
@@ -83,24 +81,5 @@ describe('balance', () => {
     const { out } = await node.cli('balance alice');
     expect(out).toMatch(/^alice +0 +44.99 +0 +50 +-5.01$/m);
     expect(out).toContain('alice has 44.99 left after the pending payments, and can spend it now.');
-  });
-
-  it('derives the totals for a node of version 0.7.0, and says that it has no activity', async () => {
-    const node = await fundedNode();
-    await pay(node, 'alice bob 5');
-    await pay(node, 'alice bob 6');
-    const routes: Record<string, () => { body: unknown }> = {};
-    const wallet = `/wallets/${walletKeyOf('alice')}?limit=1`;
-    for (const path of ['/network', '/status', '/peers', '/mempool?offset=0&limit=1000', wallet]) {
-      const { totalCents: _, pendingNetCents: _net, isCatchingUp: _sync, ...body } = (await node.app.get(path)).json;
-      routes[`GET ${path}`] = () => ({ body });
-    }
-    const url = await serve(routes);
-    const older = await run(['balance', 'alice', '--json', '--url', url]);
-    expect(JSON.parse(older.out)).toEqual(JSON.parse((await node.cli('balance alice --json')).out));
-    expect(await run(['balance', 'alice', '--activity', '--url', url])).toMatchObject({
-      code: EXIT.failed,
-      err: expect.stringContaining('too old to list activity'),
-    });
   });
 });

@@ -226,7 +226,7 @@ it('mine --to says when the rewards have ended, and how to get a new chain', asy
 it.each(['pay alice bob 5', 'balance alice', 'mine --to alice'])(
   '%s says how to get a network with coins',
   async (line) => {
-    // Older nodes lack the routes for coins, and this one has no lab either.
+    // This node has no lab.
     const url = await serve({ 'GET /network': () => ({ body: { genesis: HASH } }) });
     expect(await run([...line.split(' '), '--url', url])).toEqual({
       code: EXIT.failed,

@@ -17,8 +17,8 @@ export function showBalances(wallets: readonly NamedWallet[], width: number): st
     one.spendableCents,
     one.pendingCents,
     one.immatureCents,
-    one.totalCents ?? null,
-    one.pendingNetCents ?? null,
+    one.totalCents,
+    one.pendingNetCents,
   ]);
   const heading = ['wallet', 'spendable', 'pending', 'immature', 'total', 'net pending'];
   return amountTable(heading, rows, { width, cuts: { wallet: 'middle' }, drops: ['net pending', 'total'] });

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { run, serve } from '../../../test/support/cli-rig.js';
+import { run } from '../../../test/support/cli-rig.js';
 import { copyBlocks, startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { isolateWalletTurns } from '../../../test/support/wallet-turns.js';
@@ -112,19 +112,12 @@ describe('search', () => {
     expect((await node.cli('search alice --limit 4')).err).toBe('');
   });
 
-  it('finds the payments of a .pub file, also on a node that has no activity lists', async () => {
+  it('finds the payments of a .pub file', async () => {
     const node = await fundedNode();
     const file = join(temporaryDirectory(), 'bob.pub');
     writeFileSync(file, `${walletKeyOf('bob')}\n`);
-    const id = await pay(node, `alice ${file} 5 --mine`);
+    await pay(node, `alice ${file} 5 --mine`);
     expect(await hitsOf(node, file)).toEqual(['payment confirmed 4']);
-    const routes: Record<string, () => { body: unknown }> = {};
-    for (const path of ['/network', '/mempool?limit=1000', '/chain?limit=500']) {
-      const { json } = await node.app.get(path);
-      routes[`GET ${path}`] = () => ({ body: json });
-    }
-    const older = await serve(routes);
-    expect(await run(['search', file, '--url', older])).toMatchObject({ code: 0, out: expect.stringContaining(id) });
   });
 });
 

@@ -12,6 +12,7 @@ const ENTRY = {
   status: 'confirmed',
   block: { index: 12, hash: HASH },
   confirmations: 3,
+  final: null,
 };
 const OTHER = `cd${'0'.repeat(62)}`;
 const MEMPOOL = {

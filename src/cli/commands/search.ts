@@ -163,7 +163,7 @@ async function search(
 
 function activityOf(client: NodeClient, key: string, limit: number): Promise<ActivityItem[]> {
   return newestActivity(
-    (query) => unlessMissing(client.ask('GET /wallets/:key/activity', { params: { key }, query })),
+    async (query) => (await client.ask('GET /wallets/:key/activity', { params: { key }, query })).body,
     limit,
   );
 }

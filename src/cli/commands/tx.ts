@@ -36,15 +36,11 @@ export function txCommand(terminal: Terminal): Command {
       if (options.postAgain) await postAgain(client, id);
       const answer = await client.ask('GET /transactions/:id', { params: { id } });
       const width = widthOf(terminal.stdout);
-      // Without `ahead`, the node does not know how many pending payments precede this one. Its sentence on safety
-      // could wrongly promise the next block, so it is not requested.
-      const { kind, block, ahead, isForbidden } = answer.body;
-      const isUnplaced = kind === 'payment' && block === null && ahead === undefined && !isForbidden;
-      // Older nodes do not have this route.
-      const safety =
-        options.json || isUnplaced
-          ? undefined
-          : await client.ask('GET /transactions/:id/safety', { params: { id } }).catch(() => undefined);
+      const { block } = answer.body;
+      // The entry is worth showing even if this request fails.
+      const safety = options.json
+        ? undefined
+        : await client.ask('GET /transactions/:id/safety', { params: { id } }).catch(() => undefined);
       const sentence = safety === undefined ? '' : `\n${wrapped(printable(safety.body.sentence), width)}`;
       const isOpen = answer.body.final === false && answer.body.block !== null && !options.json;
       const members = isOpen ? (await client.ask('GET /status', {})).body.members : undefined;

@@ -8,7 +8,7 @@ import type { Output } from '../output/terminal.js';
 const KEEP_ALIVE_MS = 5_000;
 /** Starts a saved line, so that a file named by mistake is neither posted nor emptied. */
 const MARK = Buffer.from('minichain unsent line: ');
-/** Keeps a later run without --private, or an older version, from publishing the line. */
+/** Keeps a later run without --private from publishing the line. */
 const PRIVATE_MARK = Buffer.from('minichain unsent private line: ');
 
 /**

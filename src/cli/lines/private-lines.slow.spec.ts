@@ -109,7 +109,7 @@ it('publishes nothing with the wrong token or without the flag, not even the lin
 });
 
 it.each([
-  [404, 'upgrade it'],
+  [404, 'HTTP 404'],
   [307, 'check --url'],
   [200, 'did not acknowledge'],
 ])('sends no text to a server that responds with a bare %i', async (status, advice) => {

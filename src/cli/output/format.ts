@@ -108,7 +108,6 @@ function isHex(text: string): boolean {
 
 /** Formats a block's depth, such as "3 blocks deep". In a network with members, adds whether the block is final. */
 export function depth(confirmations: number, final: boolean | null): string {
-  // Older nodes do not report finality.
-  const agreed = typeof final === 'boolean' ? `, ${final ? 'final' : 'not final'}` : '';
+  const agreed = final === null ? '' : `, ${final ? 'final' : 'not final'}`;
   return `${plural(confirmations, 'block')} deep${agreed}`;
 }

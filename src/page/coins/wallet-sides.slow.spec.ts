@@ -8,7 +8,7 @@ import { addTexts } from '../../common/texts.js';
 import { readLanguage } from '../language/language-folder.js';
 import { change, setServingUrl } from '../model/node-states.js';
 import type { PeerRow } from '../model/wire.js';
-import { balanceOf, totalAtTip, useSides } from './wallet-sides.js';
+import { balanceOf, useSides } from './wallet-sides.js';
 
 // There is no tab that could be hidden.
 vi.mock('../streams/batches.js', () => ({
@@ -131,7 +131,7 @@ it('keeps a chain of pending payments, and their change, out of the totals at th
   show(['node-1', 'node-3']);
   const figures = (): unknown =>
     reading?.sides.map(({ wallets }) =>
-      [...wallets.values()].map((view) => `${totalAtTip(view)} ${view.pendingNetCents}`),
+      [...wallets.values()].map((view) => `${view.totalCents} ${view.pendingNetCents}`),
     );
   await expect.poll(figures).toEqual([
     ['5000 0', '0 0'],

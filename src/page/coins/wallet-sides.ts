@@ -118,15 +118,10 @@ export function balanceOf({ spendableCents, pendingCents, immatureCents }: Walle
   return spendableCents + pendingCents + immatureCents;
 }
 
-/** Returns the balance at the tip. A node of version 0.7.0 reports only what the pending payments leave. */
-export function totalAtTip(wallet: WalletView): number {
-  return wallet.totalCents ?? balanceOf(wallet);
-}
-
 /** Returns a text that is equal for two views of a wallet if they show the same outputs in the same states. */
 export function contentsOf(wallet: WalletView): string {
   return [
-    totalAtTip(wallet),
+    wallet.totalCents,
     balanceOf(wallet),
     ...wallet.outputs.map(({ id, index, status }) => `${id}:${index}:${status}`).sort(),
   ].join();

@@ -7,7 +7,7 @@ import { hrefOf } from '../model/route.js';
 import { NodeBadge } from '../ui/node-badge.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { hasName, keyOf, listedWallets, namedWallets, nameOf, type NamedWallet } from './names.js';
-import { balanceOf, contentsOf, totalAtTip, useSides, type Side } from './wallet-sides.js';
+import { balanceOf, contentsOf, useSides, type Side } from './wallet-sides.js';
 import './wallets.css';
 
 const MAX_NOTES = 12;
@@ -26,7 +26,7 @@ export function Wallets({ names, at }: WalletsProps): JSX.Element {
   const keys = wallets.map(({ key }) => key);
   const { sides = [], error } = useSides(keys, at) ?? {};
   const shown = wallets.filter(({ key }) =>
-    viewsOf(key, sides).some((view) => names !== undefined || balanceOf(view) > 0 || totalAtTip(view) > 0),
+    viewsOf(key, sides).some((view) => names !== undefined || balanceOf(view) > 0 || view.totalCents > 0),
   );
   return (
     <Panel
@@ -131,14 +131,14 @@ function Row({
 }
 
 function Holdings({ wallet }: { readonly wallet: WalletView }): JSX.Element {
-  const { outputs, pendingNetCents = 0 } = wallet;
+  const { outputs, pendingNetCents } = wallet;
   const balanceCents = balanceOf(wallet);
   const folded = Math.max(0, outputs.length - MAX_NOTES);
   // `next` cannot tell, because the following pages may be empty.
   const hasUnread = outputs.reduce((cents, { amountCents }) => cents + amountCents, 0) < balanceCents;
   return (
     <div class="holdings">
-      <b class="balance">{amountText(totalAtTip(wallet))}</b>
+      <b class="balance">{amountText(wallet.totalCents)}</b>
       <div class="banknotes">
         {pendingNetCents !== 0 && (
           <span class="pending-net">{t('money.wallet.pendingNet', { amount: signedAmount(pendingNetCents) })}</span>

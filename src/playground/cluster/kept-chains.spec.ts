@@ -51,7 +51,7 @@ it('a sparse chain is sparse again after a restart, and other chains are not', (
   expect(plainNodes![0]!.config.network.maxOutbound).toBe(11);
 });
 
-it('a sparse chain has only the settings that 1.0.0 knows in its chain.toml', () => {
+it('a sparse chain is stored as 1.1.0 stored it, with sparse.toml beside chain.toml', () => {
   const [sparse, plain] = [open().create({ ...RULES, outbound: 1 }), open().create(RULES)].map((chain) =>
     readFileSync(join(chain.directory!, 'chain.toml'), 'utf8').replaceAll(chain.name, ''),
   );

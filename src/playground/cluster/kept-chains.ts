@@ -18,7 +18,7 @@ const RULE_SETTINGS = RULES.map((property) =>
   SETTINGS.find((setting) => setting.section === 'blockchain' && setting.property === property)!,
 );
 const FILE = 'chain.toml';
-/** Only a sparse chain has this file. It is separate, because 1.0.0 refuses a chain.toml with `max_outbound`. */
+/** Only a sparse chain has this file. It holds `max_outbound`, which is no rule of the network. */
 const SPARSE_FILE = 'sparse.toml';
 /** The presence of this file marks a chain as the lesson's. */
 const LESSON_FILE = 'lesson.txt';

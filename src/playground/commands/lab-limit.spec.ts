@@ -3,7 +3,7 @@ import { HASH, run, serve, STATUS } from '../../../test/support/cli-rig.js';
 import type { LabView } from '../../client/answers.js';
 import type { Limit } from '../lab/plan-limit.js';
 
-type Kind = 'current' | 'older' | 'member' | 'ended';
+type Kind = 'current' | 'member' | 'ended';
 
 /** Serves a cluster in which node-n has height n. */
 async function labOf(...kinds: readonly Kind[]) {
@@ -30,7 +30,6 @@ async function labOf(...kinds: readonly Kind[]) {
       },
     });
     const change = (body: string) => {
-      if (kind === 'older') return { status: 404, body: { code: 'not-found', detail: 'no such route' } };
       if (kind === 'member') return { status: 409, body: { code: 'has-members', detail: 'votes choose the chain' } };
       const limit = JSON.parse(body) as Limit | { max: null };
       states[i] = limit.max === null ? {} : { limit };
@@ -81,7 +80,7 @@ describe('lab limit', () => {
   });
 
   it.each<[readonly Kind[], string]>([
-    [['current', 'older'], 'node-2 cannot do this: it runs an older version\nThe change was made on node-1\n'],
+    [['current', 'member'], 'node-2 cannot do this: votes choose the chain\nThe change was made on node-1\n'],
     [['member', 'member'], 'node-1, node-2 cannot do this: votes choose the chain\nNo node was changed\n'],
   ])('says which of %j were changed', async (kinds, message) => {
     const { lab } = await labOf(...kinds);

@@ -157,10 +157,7 @@ describe('lab', () => {
     ]);
   });
 
-  it.each([
-    ['could not reach', true],
-    ['is too old to tell', false],
-  ])('sends a change itself to a node that the addressed node %s', async (_, passesOn) => {
+  it('sends a change itself to a node that the addressed node could not reach', async () => {
     const urls: string[] = [];
     const lab = (): LabView => ({ ...LAB, cluster: null, nodes: urls });
     let isHealed = false;
@@ -168,7 +165,10 @@ describe('lab', () => {
     urls.push(
       await serve({
         'GET /lab': () => ({ body: lab() }),
-        'POST /lab/heal': () => ({ body: { ...lab(), missed: passesOn ? missed() : undefined } }),
+        'GET /lab/nodes': () => ({
+          body: { nodes: urls.map((url, i) => ({ url, nodeId: `node-${i + 1}`, key: null, problem: null })) },
+        }),
+        'POST /lab/heal': () => ({ body: { ...lab(), missed: missed() } }),
       }),
       await serve({
         'GET /lab': () => ({ body: { ...lab(), nodeId: 'node-2' } }),

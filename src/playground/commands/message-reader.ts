@@ -53,7 +53,7 @@ interface Source {
   request?: Promise<void> | undefined;
   failure?: unknown;
   startedMs: number;
-  /** The time of the latest reading on this node's clock. An older node does not report it. */
+  /** The time of the latest reading on this node's clock. */
   nowMs?: number | undefined;
   /** Older messages may be missing because they were skipped. */
   completeSinceMs: number;

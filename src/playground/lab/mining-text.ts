@@ -6,6 +6,5 @@ export function miningText({ mode, hashRate, share, maxPayments }: LabView['mini
   const unlimited = mode === 'off' ? [] : ['as fast as it can'];
   const limit = hashRate === 0 ? unlimited : [`at most ${hashRate} hashes/s`];
   const room = maxPayments === undefined ? [] : [`at most ${plural(maxPayments, 'payment')} per block`];
-  // `share` is missing if the node runs an earlier version of minichain.
-  return [mode, ...limit, ...(share == null ? [] : [`${share} % of the hash rate`]), ...room].join(', ');
+  return [mode, ...limit, ...(share === null ? [] : [`${share} % of the hash rate`]), ...room].join(', ');
 }

@@ -42,7 +42,7 @@ describe('the path of a block', () => {
     records.send('b', 'e', 200, { kind: 'blocks', facts: { count: 0 } });
     records.send('b', 'e', 210, { kind: 'blocks', facts: { height: 5, count: 2 } });
     records.send('a', 'e', 220, { kind: 'blocks', facts: { height: 5, count: 3 } });
-    records.send('c', 'e', 230, { kind: 'blocks', facts: { count: 1 } });
+    records.send('c', 'e', 230, { kind: 'blocks', facts: { height: 7, count: 1 } });
     const path = pathOf(BLOCK, records.logsOf('a', 'b', 'c', 'd', 'e'));
     expect(copiesOf(path).slice(3)).toEqual(['de orphan', 'ae first', 'ce needless']);
     expect(path.nodes.at(-1)).toMatchObject({ hops: 1, first: { form: 'fetched' } });

@@ -123,9 +123,9 @@ function transfersOf(block: PathBlock, arrows: readonly Arrow[]): Transfer[] {
   });
 }
 
-/** A response may end before the block that was asked for. Older nodes do not report the height at which it begins. */
+/** A response may end before the block that was asked for. */
 function contains({ facts: { height, count = 0 } }: Arrow, block: PathBlock): boolean {
-  return height === undefined ? count > 0 : block.height < height + count;
+  return height !== undefined && block.height < height + count;
 }
 
 /** Returns the transfer that has delivered the block, by receiver. */

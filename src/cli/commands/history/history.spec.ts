@@ -150,7 +150,6 @@ describe('reading', () => {
 
 it.each([
   ['an empty history', { [FIRST]: () => page([]) }, [], 1, 'no entry in a block matches'],
-  ['an old node', {}, [], 1, 'too old to read histories'],
   ['--final without members', { 'GET /status': () => ({ body: STATUS }) }, ['--final'], 1, 'has no members'],
   ['a key with --all', {}, ['--all'], 2, 'either a key or --all'],
   ['an unknown author', {}, ['--author', 'nobody'], 2, 'is not a fingerprint'],

@@ -122,7 +122,6 @@ describe.each(['proof', 'proof.zip'])('a long history in %s', (name) => {
     ['do not form the whole', [part(first), part(last, null)]],
     ['do not form the whole', [part(first), part(middle, null)]],
     ['bad-cut-off', [part(first), refusal(409, 'bad-cut-off')]],
-    ['this long: upgrade it', [refusal(400, 'invalid-request')]],
   ])('leaves nothing after the failure "%s" (%#)', async (reason, replies) => {
     const directory = temporaryDirectory();
     const { code, err } = await proveFrom(directory, replies);

@@ -33,13 +33,13 @@ export const walletSchema = z
     spendableCents: z.int().meta({ description: 'Sum of the `spendable` outputs of all pages.' }),
     pendingCents: z.int().meta({ description: 'Sum of the `pending` outputs of all pages, change included.' }),
     immatureCents: z.int().meta({ description: 'Sum of the `immature` outputs of all pages.' }),
-    totalCents: z.int().optional().meta({
-      description: 'The balance at the tip, with immature rewards and without the mempool. Absent in 0.7.0.',
+    totalCents: z.int().meta({
+      description: 'The balance at the tip, with immature rewards and without the mempool.',
     }),
-    pendingNetCents: z.int().optional().meta({
-      description: 'What the pending payments will add to `totalCents`; negative if they take away. Absent in 0.7.0.',
+    pendingNetCents: z.int().meta({
+      description: 'What the pending payments will add to `totalCents`; negative if they take away.',
     }),
-    isCatchingUp: isCatchingUpSchema.optional(),
+    isCatchingUp: isCatchingUpSchema,
     outputs: z.array(walletOutputSchema).meta({
       description:
         'Unspent outputs, newest first. Those that a pending payment spends are left out. A page may be short, or even empty, although more follow.',

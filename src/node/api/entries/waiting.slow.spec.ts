@@ -50,15 +50,12 @@ async function untilWaiting(rest: RestApp, requests: number, entries = 1): Promi
   );
 }
 
-/**
- * Returns a `fetch` that records each request. With `isOld` it renames `wait`, so that the node rejects the parameter
- * as earlier releases do.
- */
-function recording(requests: string[], isOld = false): Fetch {
+/** Returns a `fetch` that records each request. */
+function recording(requests: string[]): Fetch {
   return (url, init) => {
     const { pathname, searchParams } = new URL(url);
     requests.push(`${init.method} /${pathname.split('/')[1]} ${searchParams.get('wait') ?? ''}`.trim());
-    return fetch(isOld ? url.replace('wait=', 'unknown=') : url, init);
+    return fetch(url, init);
   };
 }
 
@@ -357,16 +354,6 @@ it('the client waits for an entry that reaches the node just after the first req
     return response;
   };
   expect(await new MinichainClient(url, { fetch: late }).waitFor(entry.id)).toMatchObject({ status: 'confirmed' });
-});
-
-it('the client polls a node that cannot wait, and tries to wait only once', async () => {
-  const requests: string[] = [];
-  const rest = await startNode(['alice'], AUTO_MINE);
-  const client = new MinichainClient(urlOf(rest), { fetch: recording(requests, true) });
-  await client.submit('one', { final: true });
-  const { id } = await client.submit('two', { final: true });
-  expect((await client.transaction(id)).final).toBe(true);
-  expect(requests.filter((request) => request.endsWith('final'))).toHaveLength(1);
 });
 
 it('waitFor, tlogProof and the outbox use held requests', async () => {

@@ -29,16 +29,15 @@ export const statusSchema = z
     mempool: z.object({
       transactions: z.int().meta({ description: 'Number of entries and payments.' }),
       payments: z.int().optional().meta({
-        description: 'How many of `transactions` are payments. Absent without coins, and in 0.7.0 and older.',
+        description: 'How many of `transactions` are payments. Absent without coins.',
       }),
       bytes: z.int(),
-      backlog: z.int().optional().meta({
-        description:
-          'How many of the entries this node has not shared with its peers yet. Always 0 without members. Absent in 0.4.0 and older.',
+      backlog: z.int().meta({
+        description: 'How many of the entries this node has not shared with its peers yet. Always 0 without members.',
       }),
-      oldestAgeSeconds: z.int().optional().meta({
+      oldestAgeSeconds: z.int().meta({
         description:
-          'How long the oldest entry has been in the mempool, at most since the node started; 0 if there is none. Absent in 0.4.0 and older.',
+          'How long the oldest entry has been in the mempool, at most since the node started; 0 if there is none.',
       }),
     }),
     mining: z.object({
@@ -59,7 +58,7 @@ export const statusSchema = z
       description:
         "The first block of a branch that breaks this node's own rule. Present while that branch has at least the tip's work, or a peer follows it.",
     }),
-    problems: z.array(z.string()).optional().meta({
+    problems: z.array(z.string()).meta({
       description: 'What is wrong with the node, as "reason: detail": a full disk, its clock, a refused branch.',
     }),
     concerns: z
@@ -67,7 +66,7 @@ export const statusSchema = z
       .optional()
       .meta({
         description:
-          "Codes for programs, because the wording of `problems` and `members` may change. `clock-differs`: the node's clock disagrees with its peers'. `members-warning`: `problems` has a warning about the members. `tip-held-up`: the tip is not final, and `members` names a cause. More codes may be added. Absent if none applies, and in 0.7.0 and older.",
+          "Codes for programs, because the wording of `problems` and `members` may change. `clock-differs`: the node's clock disagrees with its peers'. `members-warning`: `problems` has a warning about the members. `tip-held-up`: the tip is not final, and `members` names a cause. More codes may be added. Absent if none applies.",
       }),
     chainAhead: z
       .object({
@@ -85,15 +84,15 @@ export const statusSchema = z
       .optional()
       .meta({
         description:
-          "The last block at the tip's height or the next that broke a rule. Anyone can send one, so this is no fault of the node. Absent with members, and in 0.7.0 and older.",
+          "The last block at the tip's height or the next that broke a rule. Anyone can send one, so this is no fault of the node. Absent with members.",
       }),
     bans: z.array(z.string()).optional().meta({
       description:
-        'Up to three bans by this node and three of it, each with the command that lifts it. GET /peers/bans lists all. Absent if there is none, and in 0.7.0 and older.',
+        'Up to three bans by this node and three of it, each with the command that lifts it. GET /peers/bans lists all. Absent if there is none.',
     }),
     peerLimits: z.array(z.string()).optional().meta({
       description:
-        'Up to three limits for which this node has turned others away in the last ten minutes, and three bootstrap nodes or protected peers that have turned it away, each with the remedy. Anyone can cause a refusal, so this is no fault of the node. Absent if there is none, and in 1.0.0 and older.',
+        'Up to three limits for which this node has turned others away in the last ten minutes, and three bootstrap nodes or protected peers that have turned it away, each with the remedy. Anyone can cause a refusal, so this is no fault of the node. Absent if there is none.',
     }),
     members: z.string().optional().meta({
       description: 'In a network with members: what is final, and who is missing. GET /members has the details.',

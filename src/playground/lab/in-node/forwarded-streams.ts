@@ -4,7 +4,7 @@ import { STREAM_HOST_HEADER, StreamSlots } from '../../../node/api/events/stream
 
 /**
  * Applies a node's limits to the event streams that this node opens there for its callers. That node cannot always
- * tell the callers apart: it believes STREAM_HOST_HEADER only from its own machine, and older releases ignore it.
+ * tell the callers apart: it believes STREAM_HOST_HEADER only from its own machine.
  */
 @Injectable()
 export class ForwardedStreams {

@@ -20,9 +20,9 @@ const SMALL_LIMIT_BYTES = 1_024;
 
 let one: RestApp, two: RestApp, gate: RestApp;
 
-/** Stands in for release 0.6.0, which limits no forwarded stream by its caller, and resets an oversized request. */
-const older = createServer((incoming, response) => {
-  if (incoming.url === '/status') response.end(JSON.stringify({ nodeId: 'older', key: 'key' }));
+/** Stands in for a node on another machine, which limits no forwarded stream by its caller. */
+const remote = createServer((incoming, response) => {
+  if (incoming.url === '/status') response.end(JSON.stringify({ nodeId: 'remote', key: 'key' }));
   else if (incoming.method === 'HEAD') response.end();
   else if (incoming.url === '/events') response.writeHead(200, { 'content-type': 'text/event-stream' }).write(':\n\n');
   else incoming.socket.resetAndDestroy();
@@ -46,10 +46,10 @@ function send(node: RestApp, path: string, options: RequestOptions = {}, body?: 
 }
 
 beforeAll(async () => {
-  await once(older.listen(0, '127.0.0.1'), 'listening');
+  await once(remote.listen(0, '127.0.0.1'), 'listening');
   const [first, second] = [await freePort(), await freePort()];
   const urls = [first, second].map((port) => urlOf({ port }));
-  one = await start('node-1', [...urls, urlOf(older.address() as AddressInfo)], {
+  one = await start('node-1', [...urls, urlOf(remote.address() as AddressInfo)], {
     MINICHAIN_NODE_HTTP_PORT: String(first),
     MINICHAIN_HTTP_ALLOWED_HOSTS: PUBLIC_HOST,
     MINICHAIN_HTTP_CORS_ORIGINS: `${ALLOWED_BY_ONE},${ALLOWED_BY_BOTH}`,
@@ -64,7 +64,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await Promise.all([one.close(), two.close(), gate.close()]);
-  older.close().closeAllConnections();
+  remote.close().closeAllConnections();
 });
 
 describe('the nodes of a lab', () => {
@@ -115,11 +115,6 @@ describe('an oversized body', () => {
       expect(await json(await send(one, `/lab/via/node-2${path}`, { headers }, body))).toEqual(direct);
     }
   });
-
-  it('gets 413 if an older node resets the connection, unlike a body within the limit', async () => {
-    expect((await send(one, '/lab/via/older/blocks', {}, 'x'.repeat(2 ** 21))).statusCode).toBe(413);
-    expect((await send(one, '/lab/via/older/blocks', {}, '{}')).statusCode).toBe(502);
-  });
 });
 
 describe('a page', () => {
@@ -133,7 +128,7 @@ describe('a page', () => {
   ])('of the forwarding node may use the other nodes %s', async (_name, headers) => {
     expect((await post('/lab/via/node-2/blocks', headers)).statusCode).toBe(202);
     expect((await post('/lab/via/node-2/lab/check', headers, '{}')).statusCode).toBe(200);
-    expect(await json(await post('/lab/heal', headers, '{}'))).toMatchObject({ missed: [{ nodeId: 'older' }] });
+    expect(await json(await post('/lab/heal', headers, '{}'))).toMatchObject({ missed: [{ nodeId: 'remote' }] });
   });
 
   it.each([{}, { 'sec-fetch-site': 'cross-site' }])(
@@ -169,7 +164,7 @@ describe.runIf(process.platform === 'linux')('event streams', () => {
   it.each([
     ['/lab/events', '127.0.0.9'],
     ['/lab/via/node-2/events', '127.0.0.10'],
-    ['/lab/via/older/events', '127.0.0.11'],
+    ['/lab/via/remote/events', '127.0.0.11'],
   ])('of %s are limited per host, until they close', async (path, localAddress) => {
     const burst = Array.from({ length: MAX_STREAMS_PER_HOST + 3 }, () => send(one, path, { localAddress }));
     const streams = await Promise.all(burst);

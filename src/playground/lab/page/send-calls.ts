@@ -61,7 +61,7 @@ export async function run(done: string, calls: readonly LabCall[]): Promise<void
   }
 }
 
-/** The error codes for a node that is dead, paused, older or without the lab. */
+/** The error codes for a node that is dead, paused or without the lab. */
 const ABSENCES: ReadonlySet<string> = new Set(['unreachable', 'node-unreachable', 'timeout', 'not-found']);
 
 interface Outcome {

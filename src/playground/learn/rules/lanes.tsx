@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { totalAtTip, useSides } from '../../../page/coins/wallet-sides.js';
+import { useSides } from '../../../page/coins/wallet-sides.js';
 import { amountText } from '../../../page/model/amount.js';
 import type { KnownBlock } from '../../../page/model/block-store.js';
 import { t } from '../../../page/model/format.js';
@@ -114,7 +114,7 @@ function Balances({ node, names }: { readonly node: LiveNode; readonly names: re
         const view = views?.get(keyOf(name));
         return (
           <span key={name}>
-            {name} <b class="lane-figure">{view === undefined ? '…' : amountText(totalAtTip(view))}</b>
+            {name} <b class="lane-figure">{view === undefined ? '…' : amountText(view.totalCents)}</b>
           </span>
         );
       })}

@@ -74,7 +74,7 @@ export const messagesSchema = z.object({
   nodeId: z.string(),
   cursor: z.string(),
   startedMs: z.number().meta({ description: 'When this node began to record. A restart begins a new record.' }),
-  nowMs: z.number().optional().meta({ description: "The time on this node's clock. Older nodes omit it." }),
+  nowMs: z.number().meta({ description: "The time on this node's clock." }),
   skipped: z.int().meta({ description: 'Messages that are beyond a limit, or that the node no longer keeps.' }),
   messages: z.array(messageSchema),
 });

@@ -143,8 +143,8 @@ export const paceSchema = z
       .int()
       .nullable()
       .meta({ description: 'Height of the next block whose difficulty is adjusted; null if the difficulty is fixed.' }),
-    retargetInterval: z.int().optional().meta({
-      description: 'Blocks between adjustments; 0 if the difficulty is fixed. Absent before version 1.0.',
+    retargetInterval: z.int().meta({
+      description: 'Blocks between adjustments; 0 if the difficulty is fixed.',
     }),
     staleShare: z.number().meta({
       description: "Share of this node's blocks at these heights that are not on the active chain, from 0 to 1.",

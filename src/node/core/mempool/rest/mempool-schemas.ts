@@ -13,7 +13,7 @@ const statusSchema = z.enum(['pending', 'confirmed']).meta({
 
 const isForbiddenSchema = z.literal(true).optional().meta({
   description:
-    "Present while this node's own rule forbids a pending entry or payment, or a pending payment that it depends on. The node neither mines it nor follows a block that contains it. Absent in 1.0.0 and older.",
+    "Present while this node's own rule forbids a pending entry or payment, or a pending payment that it depends on. The node neither mines it nor follows a block that contains it.",
 });
 
 const progressShape = {
@@ -26,11 +26,11 @@ const progressShape = {
   final: isFinalSchema,
   backlog: z.int().optional().meta({
     description:
-      "Present while the entry waits in this node's backlog, of which other nodes do not know yet: the number of entries in the backlog. Absent in 0.5.0 and older.",
+      "Present while the entry waits in this node's backlog, of which other nodes do not know yet: the number of entries in the backlog.",
   }),
   ahead: z.int().optional().meta({
     description:
-      "Pending payment only: the number of payments that this node's blocks take first. Absent with `isForbidden`, and in 0.7.0 and older.",
+      "Pending payment only: the number of payments that this node's blocks take first. Absent with `isForbidden`.",
   }),
   waitsFor: hashSchema.optional().meta({
     description: 'Pending payment only: a pending payment whose output it spends, and which it cannot overtake.',
@@ -62,7 +62,7 @@ export const acknowledgementSchema = z
       .optional(),
     wasDropped: z.literal(true).optional().meta({
       description:
-        'Only for a payment that this node had dropped. Posting it revives that payment and makes no second one. With `wasKnown`, it had already returned. Absent in 1.0.0 and older.',
+        'Only for a payment that this node had dropped. Posting it revives that payment and makes no second one. With `wasKnown`, it had already returned.',
     }),
   })
   .meta({ id: 'Receipt' });
@@ -105,7 +105,7 @@ export const mempoolPageSchema = z
   .object({
     transactions: z.int().meta({ description: 'Number of entries and payments in the mempool.' }),
     payments: z.int().optional().meta({
-      description: 'With coins: how many of those are payments. Absent in 0.7.0 and older.',
+      description: 'With coins: how many of those are payments.',
     }),
     bytes: z.int().meta({ description: 'Total encoded size of the entries, in bytes.' }),
     offset: z.int().meta({ description: 'Entries skipped before this page.' }),
@@ -150,7 +150,7 @@ export const transactionStatusSchema = transactionViewSchema
       description: 'Dropped payment only: the payment that spends one of the same outputs, if there is one.',
     }),
     sentence: z.string().optional().meta({
-      description: 'Dropped payment only: its state and the reason, in English. Absent in 0.7.0 and older.',
+      description: 'Dropped payment only: its state and the reason, in English.',
     }),
   })
   .meta({ id: 'TransactionStatus' });

@@ -99,14 +99,6 @@ describe('A node that is turned away', () => {
     });
   });
 
-  it('names the setting itself if the Goodbye has no detail, as in 1.0.0', async () => {
-    const older = new ScriptedPeer(net, SERVER, { hello: () => older.session.close(`enough sessions with ${ROUTER}`) });
-    older.listen();
-    const laptop = open(ROUTER, { bootstrap: [older.address] });
-    await clock.advance(MINUTE_MS);
-    expect(laptop.peers.summary().problem).toMatch(/enough sessions .*network\.trusted_ranges.*private ranges/);
-  });
-
   it('learns of the limit on unfinished handshakes', async () => {
     const server = openServer();
     for (let index = 0; index < 8; index++) new ScriptedPeer(net, ROUTER).dial(server.address);

@@ -204,7 +204,7 @@ describe('Entries with a peer that lists its mempool', () => {
     expect(host.mempool.size).toBe(0);
   });
 
-  describe('on a release up to 0.3.0, which names no tip', () => {
+  describe('that is a simple node, and names no tip', () => {
     const raw = (entries: readonly Entry[]) => entries.map(({ bytes }) => ({ raw: bytes }));
 
     it('fetches its pending entries, and accepts announced ones meanwhile', async () => {

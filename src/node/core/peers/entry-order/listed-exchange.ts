@@ -10,7 +10,8 @@ import { EntryOutbox } from './entry-outbox.js';
 import { missingPages, requestEntries } from './list-fetch.js';
 
 /**
- * The generation of networks without members, and of members on 0.4 or earlier. New entries are pushed without
+ * The exchange with a peer that lacks the feature `receipts`, as in every network without members.
+ * New entries are pushed without
  * receipts. The receiver fetches all others by their ids: when the session opens, and after a gap.
  */
 export class ListedExchange implements EntryExchange {
@@ -69,8 +70,8 @@ export class ListedExchange implements EntryExchange {
     return list.ids.length < LIMITS.mempoolIds;
   }
 
-  // The rest is for releases up to 0.3.0. Their Hello does not tell them apart, but their messages name no tip. They keep
-  // no order, so their entries wait for nothing, and those that do not fit into the mempool are dropped.
+  // The rest is for simple nodes, whose messages name no tip (see proto/README.md). They keep no order, so their entries
+  // wait for nothing, and those that do not fit into the mempool are dropped.
 
   async #acceptUnordered(message: BodyOf<'newTransactions'>): Promise<void> {
     this.peer.budget.charge(costOf(0, message.transactions.length));

@@ -10,8 +10,7 @@ const OPEN_THE_PORT = 'check the address, and that every firewall on the way let
 export const NO_ANSWER = `nothing answers: ${OPEN_THE_PORT}`;
 export const NO_NODE_RUNS = 'no node runs there (ECONNREFUSED)';
 export const ENDED_BY_PEER = 'ended by the peer';
-const HUNG_UP =
-  'it hung up without a reason. It is busy, or it runs release 0.6.0 or older and has banned this host: run `minichain bans` there';
+const HUNG_UP = 'it hung up without a reason; it is probably busy';
 const CLOSED_AT_ONCE =
   'the connection was closed immediately; a node does that at its limit of TCP connections, and says so in its log';
 const SPEAKS_TLS =
