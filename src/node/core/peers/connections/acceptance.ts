@@ -12,6 +12,7 @@ import type { PeerTip } from '../protocol/wire.js';
 import type { Session } from '../sessions/session.js';
 import { Heartbeat } from './heartbeat.js';
 import { linkRefusal, LinkRefusals } from './link-refusals.js';
+import type { Opening } from './opening.js';
 import { OwnIdentity } from './own-identity.js';
 import { SlotPolicy } from './slot-policy.js';
 
@@ -90,7 +91,8 @@ export class Acceptance {
     const good: ValidHello = { kind: 'good', identity, tip };
     if (direction === 'outbound') return good;
     const isKnown = peers.has(identity.key) || identity.key === self.key.id;
-    const slotRefusal = isKnown ? undefined : slots.refusal(newcomerOf(identity, session, undefined));
+    const newcomer = { key: identity.key, host: session.remoteHost, dialled: undefined, isRotation: false };
+    const slotRefusal = isKnown ? undefined : slots.refusal(newcomer);
     const rejection =
       this.#banOrRefusal(identity, session) ?? (slotRefusal === undefined ? undefined : noSlot(slotRefusal));
     return rejection === undefined ? good : { kind: 'turned-away', rejection };
@@ -99,10 +101,9 @@ export class Acceptance {
   /**
    * Decides whether to accept a peer that has proved its key. Accepting it may close another session: an older one with
    * the same node, or one that is evicted from its slot.
-   * @param dialled the address that we dialled, or undefined for an inbound session.
    * @returns undefined if the peer is accepted.
    */
-  acceptProven(identity: PeerIdentity, session: Session, dialled: string | undefined): Rejection | undefined {
+  acceptProven(identity: PeerIdentity, { session, dialled, isRotation }: Opening): Rejection | undefined {
     const { self, slots } = this;
     if (identity.key === self.key.id) {
       if (identity.instanceNonce === self.instanceNonce) return { kind: 'self', reason: SAME_NODE };
@@ -113,7 +114,7 @@ export class Acceptance {
     const existing = this.#existingSession(identity);
     if (existing !== undefined)
       return this.#resolveDuplicate(existing, identity, dialled === undefined ? 'inbound' : 'outbound');
-    const refusal = slots.acceptNewcomer(newcomerOf(identity, session, dialled));
+    const refusal = slots.acceptNewcomer({ key: identity.key, host: session.remoteHost, dialled, isRotation });
     return refusal === undefined ? undefined : noSlot(refusal);
   }
 
@@ -184,12 +185,4 @@ export function reasonForLog(reason: string, receiverId: string): string {
 
 function noSlot(reason: string): Rejection {
   return { kind: 'no-slot', reason };
-}
-
-function newcomerOf(
-  { key }: PeerIdentity,
-  { remoteHost }: Session,
-  dialled: string | undefined,
-): Parameters<SlotPolicy['refusal']>[0] {
-  return { key, host: remoteHost, dialled };
 }

@@ -13,6 +13,7 @@ import { PeerTable } from '../peer-table.js';
 import { hostOf } from '../protocol/address.js';
 import { DIALER, type Dialer } from '../sessions/channel.js';
 import { LinkRefusals } from './link-refusals.js';
+import { Openings } from './openings.js';
 import { SlotPolicy } from './slot-policy.js';
 
 const DIAL_CHECK_MS = 250;
@@ -56,6 +57,7 @@ export class Dialling {
   constructor(
     private readonly chain: ChainService,
     private readonly meeting: MeetPeer,
+    private readonly openings: Openings,
     private readonly book: PeerBook,
     private readonly seeds: Seeds,
     private readonly scoring: Scoring,
@@ -131,8 +133,8 @@ export class Dialling {
    * no session. If a node responds, it replaces the newest outbound peer that is not reserved.
    */
   #rotate(): void {
-    const { book, random, ranges, scoring, slots } = this;
-    if (slots.rotating !== undefined || slots.freeSlots('outbound', false) > 0) return;
+    const { book, openings, random, ranges, scoring, slots } = this;
+    if (openings.hasRotation() || slots.freeSlots('outbound', false) > 0) return;
     const present = slots.outboundOwners();
     const candidates = book.due((entry) => {
       const host = hostOf(entry.address);
@@ -142,17 +144,14 @@ export class Dialling {
     });
     const chosen = candidates[Math.floor(random.next() * candidates.length)];
     if (chosen === undefined) return;
-    slots.rotating = chosen.address;
     book.dialling(chosen.address);
     this.#dial(chosen.address);
+    openings.markRotation(chosen.address);
   }
 
   #dial(address: string): void {
     this.#addresses.add(address);
-    this.meeting.meet(this.dialer.dial(address), address, () => {
-      this.#addresses.delete(address);
-      if (this.slots.rotating === address) this.slots.rotating = undefined;
-    });
+    this.meeting.meet(this.dialer.dial(address), address, () => this.#addresses.delete(address));
   }
 
   /**

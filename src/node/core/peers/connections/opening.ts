@@ -28,6 +28,8 @@ export class Opening {
   ban: Ban | undefined;
   /** The chain work that our Hello has claimed. */
   claimedWork = 0n;
+  /** Whether we dialled to replace the newest outbound peer. */
+  isRotation = false;
   #deadline: Timer | undefined;
   #unknown = 0;
   #unknownBytes = 0;

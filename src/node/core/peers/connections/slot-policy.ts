@@ -28,7 +28,18 @@ export interface Newcomer {
   readonly host: string;
   /** The address that we dialled; undefined for an inbound session. */
   readonly dialled: string | undefined;
+  /** Whether we dialled it to replace the newest outbound peer. */
+  readonly isRotation: boolean;
 }
+
+type Plan =
+  | { readonly kind: 'admit' }
+  | { readonly kind: 'evict'; readonly peer: Peer }
+  | { readonly kind: 'refuse'; readonly reason: string };
+
+const ADMIT: Plan = { kind: 'admit' };
+const FULL: Plan = { kind: 'refuse', reason: NO_FREE_SLOT };
+const evict = (peer: Peer | undefined): Plan | undefined => peer && { kind: 'evict', peer };
 
 /**
  * Decides which nodes get one of the limited peer slots. Sessions are limited per direction, per host and per IP range.
@@ -36,8 +47,6 @@ export interface Newcomer {
  */
 @Injectable()
 export class SlotPolicy {
-  /** The address that is being dialled to replace the newest outbound peer. */
-  rotating: string | undefined;
   private readonly maxPeers: number;
   private readonly maxOutbound: number;
 
@@ -75,16 +84,16 @@ export class SlotPolicy {
   /** Returns why the newcomer would get no slot, or undefined if it would get one. Has no side effects. */
   refusal(newcomer: Newcomer): string | undefined {
     const plan = this.#plan(newcomer);
-    return typeof plan === 'string' ? plan : undefined;
+    return plan.kind === 'refuse' ? plan.reason : undefined;
   }
 
   /** Like `refusal`, but also evicts the peer whose slot the newcomer gets, if any. */
   acceptNewcomer(newcomer: Newcomer): string | undefined {
     const plan = this.#plan(newcomer);
-    if (typeof plan === 'string') return plan;
-    if (plan === undefined) return undefined;
-    const isInbound = plan.direction === 'inbound';
-    plan.session.close(isInbound ? EVICTED : ROTATED);
+    if (plan.kind === 'refuse') return plan.reason;
+    if (plan.kind === 'admit') return undefined;
+    const isInbound = plan.peer.direction === 'inbound';
+    plan.peer.session.close(isInbound ? EVICTED : ROTATED);
     if (isInbound) this.metrics.evicted();
     return undefined;
   }
@@ -94,22 +103,18 @@ export class SlotPolicy {
     return new Set(this.#hosts('outbound').map((host) => this.ranges.ownerOf(host) ?? host));
   }
 
-  /**
-   * Returns the reason if the newcomer gets no slot, the peer to evict if one must go, or undefined if a slot is free.
-   */
-  #plan({ key, host, dialled }: Newcomer): string | Peer | undefined {
+  #plan({ key, host, dialled, isRotation }: Newcomer): Plan {
     const { book, clock, peers } = this;
     const direction: Direction = dialled === undefined ? 'inbound' : 'outbound';
     const isReserved = book.isReservedKey(key) || (dialled !== undefined && book.isReserved(dialled));
     if (!isReserved) {
-      const refusal = direction === 'inbound' ? this.#inboundRefusal(host) : undefined;
-      if (refusal !== undefined) return refusal;
-      if (direction === 'outbound' && this.isOutboundFull(host)) return `enough sessions with ${this.#nameOf(host)}`;
+      const reason = direction === 'inbound' ? this.#inboundRefusal(host) : this.#outboundRefusal(host);
+      if (reason !== undefined) return { kind: 'refuse', reason };
     }
-    if (this.freeSlots(direction, isReserved) > 0) return undefined;
-    if (direction === 'inbound') return planEviction(peers.all, clock.monotonicMs()) ?? NO_FREE_SLOT;
-    if (isReserved) return this.#youngestOutbound() ?? NO_FREE_SLOT;
-    return dialled === this.rotating ? (this.#youngestOutbound() ?? this.#planExtraOutbound(host)) : NO_FREE_SLOT;
+    if (this.freeSlots(direction, isReserved) > 0) return ADMIT;
+    if (direction === 'inbound') return evict(planEviction(peers.all, clock.monotonicMs())) ?? FULL;
+    if (isReserved) return evict(this.#youngestOutbound()) ?? FULL;
+    return isRotation ? (evict(this.#youngestOutbound()) ?? this.#planExtraOutbound(host)) : FULL;
   }
 
   /**
@@ -117,17 +122,17 @@ export class SlotPolicy {
    * `max_outbound` would then make an eclipse or a split permanent, so the session may exceed that limit. This adds at
    * most one session to those peers, and later rotations replace it.
    */
-  #planExtraOutbound(host: string): string | Peer | undefined {
+  #planExtraOutbound(host: string): Plan {
     const { clock, maxPeers, peers, ranges } = this;
     const hasSlot = this.#unreservedSlots('outbound') > 0;
     // Trusted hosts are no attackers, so a newcomer needs the last slot more.
     if ([host, ...this.#hosts('outbound')].every((one) => ranges.isTrusted(one))) {
-      return hasSlot && peers.size + 1 < maxPeers ? undefined : NO_FREE_SLOT;
+      return hasSlot && peers.size + 1 < maxPeers ? ADMIT : FULL;
     }
-    if (hasSlot) return undefined;
+    if (hasSlot) return ADMIT;
     // An attacker must not stop the rotation by dialling into the slots that `max_outbound` has left free.
     const isBelowCap = this.#hosts('outbound').length < this.#capOf('outbound');
-    return (isBelowCap ? planEviction(peers.all, clock.monotonicMs()) : undefined) ?? NO_FREE_SLOT;
+    return isBelowCap ? (evict(planEviction(peers.all, clock.monotonicMs())) ?? FULL) : FULL;
   }
 
   /** Counts the free slots of a direction that are not withheld, regardless of `max_outbound`. */
@@ -138,6 +143,10 @@ export class SlotPolicy {
 
   #capOf(direction: Direction): number {
     return directionCap(this.maxPeers) - (direction === 'outbound' ? this.#withheld() : 0);
+  }
+
+  #outboundRefusal(host: string): string | undefined {
+    return this.isOutboundFull(host) ? `enough sessions with ${this.#nameOf(host)}` : undefined;
   }
 
   #inboundRefusal(host: string): string | undefined {
