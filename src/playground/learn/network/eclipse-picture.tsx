@@ -1,18 +1,18 @@
 import type { JSX } from 'preact';
+import type { Link } from '../../../client/links.js';
 import { count, t } from '../../../page/model/format.js';
 import { badgeOf } from '../../../page/model/letters.js';
 import { nodeColour } from '../../../page/ui/node-badge.jsx';
 import { curveOf, evenSeats, layoutOf, type Point } from '../../map/page/layout.js';
-import type { Pair } from './score.js';
 import './eclipse-picture.css';
 
 export interface Scene {
   readonly victim: string;
   readonly attackers: readonly string[];
   readonly rest: readonly string[];
-  readonly links: readonly Pair[];
+  readonly links: readonly Link[];
   /** The former links between the attackers and the rest. */
-  readonly cuts: readonly Pair[];
+  readonly cuts: readonly Link[];
   /** The height of the victim's chain. */
   readonly own: number;
   /** The height of the block that only the rest has. */
@@ -35,8 +35,8 @@ export function EclipsePicture({ scene }: { readonly scene: Scene }): JSX.Elemen
     const [x, y] = [SHADOW.x - ATTACKERS_RADIUS * Math.cos(angle), SHADOW.y - ATTACKERS_RADIUS * Math.sin(angle)];
     places.set(nodeId, { x, y });
   }
-  const isOutside = (ends: Pair): boolean => ends.every((nodeId) => rest.includes(nodeId));
-  const drawLink = (ends: Pair, state: string): JSX.Element | undefined => {
+  const isOutside = (ends: Link): boolean => ends.every((nodeId) => rest.includes(nodeId));
+  const drawLink = (ends: Link, state: string): JSX.Element | undefined => {
     const [from, to] = ends.map((nodeId) => places.get(nodeId));
     if (from === undefined || to === undefined) return undefined;
     const bend = isOutside(ends) ? curveOf(layout, from, to).bend : from;

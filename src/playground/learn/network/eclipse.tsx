@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import { neighboursOf, type Link } from '../../../client/links.js';
 import { t } from '../../../page/model/format.js';
 import { labUrl, runningNodes } from '../../lab/page/lab.js';
 import { setSelection } from '../../lab/page/selection.js';
@@ -8,7 +9,7 @@ import { branchOf, mineAt } from '../world.js';
 import { Acting } from './acting.jsx';
 import { answerOf } from './answer-of.js';
 import type { Scene } from './eclipse-picture.jsx';
-import { byLinks, countParts, peersIn, type Pair, type View } from './score.js';
+import { byLinks, countParts, type View } from './score.js';
 import { drawnView, nextView, viewWhen } from './view.js';
 
 /** Cuts stand in for the attacker: the victim keeps its peers, but they hear nothing that they could pass on. */
@@ -18,7 +19,7 @@ export class Eclipse {
   readonly scene = signal<Scene | undefined>(undefined);
 
   readonly step: Step = {
-    text: () => t('net.stop.eclipse', { victim: this.#victim, peers: peersIn(drawnView().links, this.#victim) }),
+    text: () => t('net.stop.eclipse', { victim: this.#victim, peers: neighboursOf(drawnView().links, this.#victim) }),
     guess: {
       question: t('net.stop.sees'),
       answers: [t('net.stop.sees.quiet'), t('net.stop.sees.block'), t('net.stop.sees.alone')],
@@ -43,12 +44,12 @@ export class Eclipse {
   async #play(ended: AbortSignal): Promise<void> {
     const victim = this.#victim;
     const before = await nextView(ended);
-    const inside = [victim, ...peersIn(before.links, victim)];
+    const inside = [victim, ...neighboursOf(before.links, victim)];
     const rest = before.running.filter((nodeId) => !inside.includes(nodeId));
     const others = runningNodes().filter(({ nodeId }) => rest.includes(nodeId));
     const target = runningNodes().find(({ nodeId }) => nodeId === victim);
     if (target === undefined || others.length === 0) throw new Error(t('net.stop.tooFew'));
-    const crosses = ([one, other]: Pair): boolean => inside.includes(one) !== inside.includes(other);
+    const crosses = ([one, other]: Link): boolean => inside.includes(one) !== inside.includes(other);
 
     await arrange([{ node: labUrl(), route: 'POST /lab/partition', body: { groups: [inside, rest] } }]);
     // The attackers may have been all that held the rest together.

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
-import { byLinks, firstScore, nextScore, outcomeOf, type Pair, type Score, type View } from './score.js';
+import type { Link } from '../../../client/links.js';
+import { byLinks, firstScore, nextScore, outcomeOf, type Score, type View } from './score.js';
 
 /** Each letter is a node, and each pair of letters a link. */
 function view(running: string, links: string, hasCuts = false): View {
   const pairs = links.match(/\w\w/g) ?? [];
-  return { running: running.split(''), links: pairs.map((pair): Pair => [pair[0]!, pair[1]!]), hasCuts };
+  return { running: running.split(''), links: pairs.map((pair): Link => [pair[0]!, pair[1]!]), hasCuts };
 }
 
 const RING = view('abcde', 'ab bc cd de ea');

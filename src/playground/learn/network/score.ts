@@ -1,14 +1,13 @@
 // Keeps the score while the reader tries to break a network, from successive views of its nodes and links.
+import { neighboursOf, type Link } from '../../../client/links.js';
 import { partsOf } from '../../../common/parts.js';
 
 const MAX_NEW_LINKS = 3;
 
-export type Pair = readonly [string, string];
-
 export interface View {
   readonly running: readonly string[];
   /** Each link once. */
-  readonly links: readonly Pair[];
+  readonly links: readonly Link[];
   /** Whether the lab keeps some nodes apart. */
   readonly hasCuts: boolean;
 }
@@ -16,13 +15,13 @@ export interface View {
 export interface Score {
   /** The running nodes, except those that have just been started and have had no link yet. */
   readonly nodeIds: readonly string[];
-  readonly links: readonly Pair[];
+  readonly links: readonly Link[];
   readonly kills: number;
   readonly parts: number;
   readonly hasCuts: boolean;
   readonly newLinks: number;
   /** The latest of the new links, newest first. */
-  readonly latestLinks: readonly Pair[];
+  readonly latestLinks: readonly Link[];
   /** The first moment at which the network had several parts. */
   readonly split: { readonly kills: number; readonly parts: number; readonly hasCuts: boolean } | undefined;
 }
@@ -35,10 +34,10 @@ export function firstScore({ running, links, hasCuts }: View): Score {
 }
 
 export function nextScore(score: Score, { running, links, hasCuts }: View): Score {
-  const nodeIds = running.filter((nodeId) => score.nodeIds.includes(nodeId) || peersIn(links, nodeId).length > 0);
+  const nodeIds = running.filter((nodeId) => score.nodeIds.includes(nodeId) || neighboursOf(links, nodeId).length > 0);
   const kills = score.kills + score.nodeIds.filter((nodeId) => !running.includes(nodeId)).length;
   const parts = countParts(nodeIds, links);
-  const added = links.filter(([one, other]) => !peersIn(score.links, one).includes(other));
+  const added = links.filter(([one, other]) => !neighboursOf(score.links, one).includes(other));
   return {
     nodeIds,
     links,
@@ -58,15 +57,11 @@ export function outcomeOf({ nodeIds, parts, hasCuts, split }: Score): Outcome {
   return parts === 1 ? 'healed' : 'apart';
 }
 
-export function peersIn(links: readonly Pair[], nodeId: string): string[] {
-  return links.flatMap(([one, other]) => (one === nodeId ? other : other === nodeId ? one : []));
-}
-
 /** Returns the running nodes, those with the fewest links first. */
 export function byLinks({ running, links }: View): string[] {
-  return running.toSorted((one, other) => peersIn(links, one).length - peersIn(links, other).length);
+  return running.toSorted((one, other) => neighboursOf(links, one).length - neighboursOf(links, other).length);
 }
 
-export function countParts(nodeIds: readonly string[], links: readonly Pair[]): number {
-  return partsOf(nodeIds, (one, other) => peersIn(links, one).includes(other)).length;
+export function countParts(nodeIds: readonly string[], links: readonly Link[]): number {
+  return partsOf(nodeIds, (one, other) => neighboursOf(links, one).includes(other)).length;
 }

@@ -1,12 +1,13 @@
 // The running nodes and their links. The page's own peer lists lag behind the nodes, and stand still in a hidden tab, so
 // whatever a chapter counts is read from the nodes.
+import { possibleLinks } from '../../../client/links.js';
 import { connectedIds } from '../../../common/disagreement.js';
 import { connectionOf } from '../../../page/panels/network-picture.jsx';
 import { request } from '../../../page/model/rest.js';
 import { askAnyLab, hasGroups, labNodes, labs, readLab, runningNodes, shapeLinks } from '../../lab/page/lab.js';
 import { namesOf } from '../world.js';
 import { answerOf } from './answer-of.js';
-import type { Pair, View } from './score.js';
+import type { View } from './score.js';
 
 /** A paused process accepts requests but never responds. */
 const TIMEOUT_MS = 3_000;
@@ -49,11 +50,10 @@ export function viewWhen(isWanted: (view: View) => boolean, ended: AbortSignal):
 export const nextView = (ended: AbortSignal): Promise<View> => viewWhen(() => true, ended);
 
 function viewOf(running: readonly string[], hasLink: (one: string, other: string) => boolean): View {
-  const pairs = running.flatMap((one, i) => running.slice(i + 1).map((other): Pair => [one, other]));
   const hasCutLink = running.some((nodeId) => labs.value.get(nodeId)?.links.some(({ cut }) => cut));
   return {
     running,
-    links: pairs.filter(([one, other]) => hasLink(one, other)),
+    links: possibleLinks(running).filter(([one, other]) => hasLink(one, other)),
     hasCuts: hasCutLink || hasGroups.value || shapeLinks.value !== undefined,
   };
 }

@@ -1,20 +1,15 @@
 import { computed, effect, signal } from '@preact/signals';
+import { joins, possibleLinks, type Link } from '../../../client/links.js';
 import { nodes, nodeTips } from '../../../page/model/network.js';
 import { connectionOf, type LinkState } from '../../../page/panels/network-picture.jsx';
 import { hasGroups, lab, labNodes, labs, shapeLinks } from '../../lab/page/lab.js';
 import { linkStateOf } from '../../lab/page/link-controls.jsx';
 
-export interface Ends {
-  readonly nodeId: string;
-  readonly other: string;
-}
-
-export interface Link extends Ends {
+/** A link as the map draws it. */
+export interface Wire {
+  readonly link: Link;
   readonly state: LinkState;
 }
-
-export const joins = ({ nodeId, other }: Ends, a: string, b: string | undefined): boolean =>
-  (nodeId === a && other === b) || (nodeId === b && other === a);
 
 /** The node that the lab's shape puts in the middle. */
 export const centre = computed(() => (lab.value?.shape?.name === 'star' ? shapeLinks.value?.[0]?.[0] : undefined));
@@ -22,7 +17,7 @@ export const centre = computed(() => (lab.value?.shape?.name === 'star' ? shapeL
 /** The page may learn of a partition this much later than of the links that it has cut. */
 const NOTICE_MS = 3_000;
 
-const keyOf = (nodeId: string, other: string): string => [nodeId, other].toSorted().join('\n');
+const keyOf = (link: Link): string => link.toSorted().join('\n');
 
 /** The links that the lab's nodes have had since the partition began. Undefined if the page has not seen it begin. */
 const linksAtPartition = signal<ReadonlySet<string> | undefined>(undefined);
@@ -33,9 +28,7 @@ let hasSeenWhole = false;
 effect(() => {
   const nowMs = performance.now();
   const ids = labNodes.value.map(({ nodeId }) => nodeId);
-  const linked = ids.flatMap((nodeId, i) =>
-    ids.slice(i + 1).flatMap((other) => (connectionOf(nodeId, other) === 'connected' ? keyOf(nodeId, other) : [])),
-  );
+  const linked = possibleLinks(ids).flatMap((link) => (connectionOf(...link) === 'connected' ? keyOf(link) : []));
   const isSplit = hasGroups.value;
   const isNewlySplit = isSplit && linksAtPartition.peek() === undefined;
   const earlier = [...endsMs].map(([key, ms]) => [key, Math.min(ms, nowMs)] as const);
@@ -46,25 +39,23 @@ effect(() => {
 });
 
 /** Every pair of nodes, and whether the map draws a link between them. */
-export const pairs = computed((): (Link & { readonly isDrawn: boolean })[] => {
+export const pairs = computed((): (Wire & { readonly isDrawn: boolean })[] => {
   const ids = [...new Set([...labNodes.value, ...nodeTips.value].map(({ nodeId }) => nodeId))];
-  return ids.flatMap((nodeId, i) =>
-    ids.slice(i + 1).map((other) => {
-      const link = { nodeId, other, state: linkStateOf(nodeId, other) };
-      return { ...link, isDrawn: isDrawn(link) };
-    }),
-  );
+  return possibleLinks(ids).map((link) => {
+    const wire = { link, state: linkStateOf(...link) };
+    return { ...wire, isDrawn: isDrawn(wire) };
+  });
 });
 
-function isDrawn(link: Link): boolean {
-  const { nodeId, other, state } = link;
+function isDrawn({ link, state }: Wire): boolean {
+  const [nodeId, other] = link;
   if (state !== 'apart' && state !== 'cut') return true;
   if (hasCut(nodeId, other) || hasCut(other, nodeId)) return true;
   const shaped = shapeLinks.value;
-  if (shaped !== undefined) return shaped.some(([a, b]) => joins(link, a, b));
+  if (shaped !== undefined) return shaped.some((allowed) => joins(allowed, nodeId, other));
   if (state !== 'cut') return false;
   // A partition cuts every pair of nodes from different groups, also those that had no link.
-  return linksAtPartition.value?.has(keyOf(nodeId, other)) ?? (hasMet(nodeId, other) || hasMet(other, nodeId));
+  return linksAtPartition.value?.has(keyOf(link)) ?? (hasMet(nodeId, other) || hasMet(other, nodeId));
 }
 
 function hasCut(nodeId: string, other: string): boolean {

@@ -1,5 +1,6 @@
 import { useMemo, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
+import { joins } from '../../../client/links.js';
 import { t } from '../../../page/model/format.js';
 import { badgeOf } from '../../../page/model/letters.js';
 import { excerpt } from '../../../page/model/printable.js';
@@ -9,13 +10,13 @@ import { nodeColour } from '../../../page/ui/node-badge.jsx';
 import type { Source } from './address-sources.js';
 import { curveOf, evenSeats, keptSeats, layoutOf, pointOn, shareBeforeEnd } from './layout.js';
 import type { Curve, Layout, Place, Point, Seats, Size } from './layout.js';
-import { centre, joins, type Link } from './links.js';
+import { centre, type Wire } from './links.js';
 import type { Moment } from './moment.js';
 
 interface PictureProps {
   readonly size: Size;
   readonly stations: readonly Station[];
-  readonly links: readonly Link[];
+  readonly wires: readonly Wire[];
   readonly control: Control;
   /** How the selected node has found its peers. */
   readonly sources: ReadonlyMap<string, Source>;
@@ -31,7 +32,7 @@ type Curves = (from: string, to: string) => Curve | undefined;
 const pathAlong = ({ from, bend, to }: Curve): string => `M${from.x} ${from.y}Q${bend.x} ${bend.y} ${to.x} ${to.y}`;
 const moveTo = ({ x, y }: Point): string => `translate(${x} ${y})`;
 
-export function MapPicture({ size, stations, links, control, sources, moment }: PictureProps): JSX.Element {
+export function MapPicture({ size, stations, wires, control, sources, moment }: PictureProps): JSX.Element {
   const nodeIds = stations.map(({ nodeId }) => nodeId);
   const [seatsUnderPointer, setSeatsUnderPointer] = useState<Seats>();
   const seats = seatsUnderPointer ? keptSeats(seatsUnderPointer, nodeIds) : evenSeats(nodeIds, centre.value);
@@ -42,8 +43,8 @@ export function MapPicture({ size, stations, links, control, sources, moment }: 
   const isAside = (a: string, b: string): boolean => focused !== undefined && a !== focused && b !== focused;
   const moved = rotation.value && curves(rotation.value.nodeId, rotation.value.other);
 
-  const drawLink = (link: Link): JSX.Element | undefined => {
-    const { nodeId, other, state } = link;
+  const drawWire = ({ link, state }: Wire): JSX.Element | undefined => {
+    const [nodeId, other] = link;
     const curve = curves(nodeId, other);
     if (curve === undefined) return undefined;
     const isOffered = control.nodeIds.includes(nodeId) && control.nodeIds.includes(other);
@@ -66,7 +67,7 @@ export function MapPicture({ size, stations, links, control, sources, moment }: 
 
   return (
     <svg
-      class={links.length > 3 * stations.length ? 'dense' : ''}
+      class={wires.length > 3 * stations.length ? 'dense' : ''}
       width={size.width}
       height={size.height}
       role="group"
@@ -74,9 +75,9 @@ export function MapPicture({ size, stations, links, control, sources, moment }: 
       onPointerEnter={() => setSeatsUnderPointer(seats)}
       onPointerLeave={() => setSeatsUnderPointer(undefined)}
     >
-      <g>{links.map(drawLink)}</g>
+      <g>{wires.map(drawWire)}</g>
       <g class="marks" aria-hidden="true">
-        {moment && <Copies moment={moment} curves={curves} radius={layout.radius} links={links} isAside={isAside} />}
+        {moment && <Copies moment={moment} curves={curves} radius={layout.radius} wires={wires} isAside={isAside} />}
         {moved && <Moved curve={moved} />}
         {[...sources].map(([peer, source]) => {
           const curve = curves(focused ?? '', peer);
@@ -106,11 +107,11 @@ interface CopiesProps {
   readonly moment: Moment;
   readonly curves: Curves;
   readonly radius: number;
-  readonly links: readonly Link[];
+  readonly wires: readonly Wire[];
   readonly isAside: (from: string, to: string) => boolean;
 }
 
-function Copies({ moment: { arrived, travelling }, curves, radius, links, isAside }: CopiesProps): JSX.Element {
+function Copies({ moment: { arrived, travelling }, curves, radius, wires, isAside }: CopiesProps): JSX.Element {
   const firstsLast = arrived.toSorted((a, b) => Number(a.outcome === 'first') - Number(b.outcome === 'first'));
   return (
     <>
@@ -118,7 +119,7 @@ function Copies({ moment: { arrived, travelling }, curves, radius, links, isAsid
         const curve = curves(from, to);
         if (curve === undefined) return undefined;
         const share = shareBeforeEnd(curve, radius + (outcome === 'first' ? 8 : 14));
-        const state = links.find((link) => joins(link, from, to))?.state ?? 'apart';
+        const state = wires.find(({ link }) => joins(link, from, to))?.state ?? 'apart';
         return (
           <g key={id} class={outcome !== 'first' && isAside(from, to) ? 'aside' : ''}>
             {outcome === 'first' && <path class={`route route-${state}`} d={pathAlong(curve)} />}

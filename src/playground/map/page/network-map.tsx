@@ -1,6 +1,7 @@
 // The map of a network: its nodes and links, and how the newest block has spread over them.
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { JSX, RefObject } from 'preact';
+import { joins, neighboursOf, type Link } from '../../../client/links.js';
 import { duration, t } from '../../../page/model/format.js';
 import { minerName } from '../../../page/model/miner-name.js';
 import { nodes } from '../../../page/model/network.js';
@@ -11,7 +12,7 @@ import { NodeBadge } from '../../../page/ui/node-badge.jsx';
 import type { MapProps } from '../../lab/page/network-lab.jsx';
 import { sourcesOf, type Source } from './address-sources.js';
 import type { Size } from './layout.js';
-import { joins, pairs, type Link } from './links.js';
+import { pairs } from './links.js';
 import { CopyMark, MapPicture, type MarkKind } from './map-picture.jsx';
 import { useReplay, type Replay } from './use-replay.js';
 import './map.css';
@@ -26,13 +27,14 @@ export function NetworkMap({ stations, control, children }: MapProps): JSX.Eleme
   const replay = useReplay(size.width > 0);
   const { nodeId = '', other } = control.selected ?? {};
   // A selected link stays while it is restored, when it is neither cut nor connected.
-  const links = pairs.value.filter((pair) => pair.isDrawn || joins(pair, nodeId, other));
+  const wires = pairs.value.filter(({ link, isDrawn }) => isDrawn || joins(link, nodeId, other));
+  const links = wires.map(({ link }) => link);
   const node = nodes.value.find((one) => other === undefined && one.nodeId === nodeId && one.link === 'live');
   const sources = sourcesOf(node?.peers ?? []);
   return (
     <div class="network-map">
       <div class="map-picture" ref={frame}>
-        {size.width > 0 && <MapPicture {...{ size, stations, links, control, sources }} moment={replay?.moment} />}
+        {size.width > 0 && <MapPicture {...{ size, stations, wires, control, sources }} moment={replay?.moment} />}
       </div>
       <div class="map-side" role="group" aria-label={t('lab.map')} tabIndex={0}>
         <div class="map-replay">
@@ -122,9 +124,7 @@ interface LinkListProps {
 
 /** A button for each link of the selected node, grouped by how the node has found that peer. */
 function LinkList({ nodeId, links, sources, control }: LinkListProps): JSX.Element | null {
-  const peers = links.flatMap((link) =>
-    link.nodeId === nodeId ? link.other : link.other === nodeId ? link.nodeId : [],
-  );
+  const peers = neighboursOf(links, nodeId);
   const headingOf = (peer: string): string => {
     const source = sources.get(peer);
     if (source?.kind === 'told') return t('map.source.told', { by: excerpt(source.by, MAX_NAME_CHARS) });

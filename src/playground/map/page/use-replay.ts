@@ -1,11 +1,11 @@
 import { computed, signal } from '@preact/signals';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { joins } from '../../../client/links.js';
 import type { KnownBlock } from '../../../page/model/block-store.js';
 import { blocks, nodeTips } from '../../../page/model/network.js';
 import { labNodes, shapeLinks } from '../../lab/page/lab.js';
 import { pathOf, type BlockPath } from '../../messages/block-path.js';
 import { MessageFeed } from '../../messages/page/feed.js';
-import { joins } from './links.js';
 import { momentOf, type Moment } from './moment.js';
 
 const PLAY_MS = 3_000;
@@ -98,7 +98,7 @@ function fitsShape({ copies }: BlockPath): boolean {
   const shaped = new Set(allowed.flat());
   return copies
     .filter(({ from, to }) => shaped.has(from) && shaped.has(to))
-    .every(({ from, to }) => allowed.some(([a, b]) => joins({ nodeId: from, other: to }, a, b)));
+    .every(({ from, to }) => allowed.some((link) => joins(link, from, to)));
 }
 
 function useBlock(isHeld: boolean): KnownBlock | undefined {

@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
+import { neighboursOf } from '../../../../client/links.js';
 import { t } from '../../../../page/model/format.js';
 import { heal, process, shape } from '../../../lab/page/calls.js';
 import { labNodes } from '../../../lab/page/lab.js';
@@ -14,7 +15,7 @@ import { Acting } from '../acting.jsx';
 import { EclipsePicture } from '../eclipse-picture.jsx';
 import { Eclipse } from '../eclipse.jsx';
 import { canKill, isUpToDate, kill } from '../kill.js';
-import { byLinks, countParts, firstScore, nextScore, outcomeOf, peersIn, type Score, type View } from '../score.js';
+import { byLinks, countParts, firstScore, nextScore, outcomeOf, type Score, type View } from '../score.js';
 import { Scoreboard } from '../scoreboard.jsx';
 import { giveShape } from '../shapes.js';
 import { drawnView, nextView, readView, viewWhen } from '../view.js';
@@ -39,7 +40,9 @@ const finding = (): string => t('net.stop.finding', { n: partsIn(drawnView()) })
 
 function hasEnoughPeers(view: View): boolean {
   const { running, links } = view;
-  return isWhole(view) && running.every((nodeId) => peersIn(links, nodeId).length >= Math.min(2, running.length - 1));
+  return (
+    isWhole(view) && running.every((nodeId) => neighboursOf(links, nodeId).length >= Math.min(2, running.length - 1))
+  );
 }
 
 /** Reports whether the nodes pass the test, and the map has caught up with the latest kill. */
@@ -176,7 +179,7 @@ function KillButtons(): JSX.Element {
       <KillButton label={t('net.stop.busiest')} victims={busiestIn(view)} />
       <KillButton
         label={isChosen ? t('net.stop.peersOf', { nodeId }) : t('net.stop.peers')}
-        victims={isChosen ? peersIn(links, nodeId) : []}
+        victims={isChosen ? neighboursOf(links, nodeId) : []}
       />
     </div>
   );
