@@ -2,8 +2,8 @@ import type { JSX } from 'preact';
 import type { Link } from '../../../client/links.js';
 import { count, t } from '../../../page/model/format.js';
 import { badgeOf } from '../../../page/model/letters.js';
+import { curveOf, evenSeats, layoutOf, type Point } from '../../../page/panels/network-layout.js';
 import { nodeColour } from '../../../page/ui/node-badge.jsx';
-import { curveOf, evenSeats, layoutOf, type Point } from '../../map/page/layout.js';
 import './eclipse-picture.css';
 
 export interface Scene {

@@ -5,11 +5,18 @@ import { t } from '../../../page/model/format.js';
 import { badgeOf } from '../../../page/model/letters.js';
 import { excerpt } from '../../../page/model/printable.js';
 import { rotation } from '../../../page/model/rotations.js';
+import {
+  curveOf,
+  evenSeats,
+  keptSeats,
+  layoutOf,
+  pointOn,
+  shareBeforeEnd,
+} from '../../../page/panels/network-layout.js';
+import type { Curve, Layout, Place, Point, Seats, Size } from '../../../page/panels/network-layout.js';
 import { buttonFor, statusOf, type Control, type Station } from '../../../page/panels/network-picture.jsx';
 import { nodeColour } from '../../../page/ui/node-badge.jsx';
 import type { Source } from './address-sources.js';
-import { curveOf, evenSeats, keptSeats, layoutOf, pointOn, shareBeforeEnd } from './layout.js';
-import type { Curve, Layout, Place, Point, Seats, Size } from './layout.js';
 import { centre, type Wire } from './links.js';
 import type { Moment } from './moment.js';
 

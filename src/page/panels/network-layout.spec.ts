@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { curveOf, distance, evenSeats, keptSeats, layoutOf, pointOn, shareBeforeEnd } from './layout.js';
+import { curveOf, distance, evenSeats, keptSeats, layoutOf, pointOn, shareBeforeEnd } from './network-layout.js';
 
 const DESKTOP = { width: 500, height: 250 };
 const PHONE = { width: 328, height: 340 };
