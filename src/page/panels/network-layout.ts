@@ -1,6 +1,6 @@
-// Where the map draws nodes and links. The nodes are on an ellipse in the lab's order, which is also the order of a
-// line or a ring, and a star's centre is in the middle. Places never depend on the links, so a cut, a kill or a new
-// link moves nothing.
+// Where every picture of the network draws nodes and links. The nodes are on an ellipse in the given order, which in
+// the lab is also the order of a line or a ring, and a star's centre is in the middle. Places never depend on the
+// links, so a cut, a kill or a new link moves nothing.
 
 export interface Point {
   readonly x: number;
@@ -70,6 +70,17 @@ export function layoutOf(seats: Seats, { width, height }: Size): Layout {
   const middle = { x: width / 2, y: height / 2 };
   const halfWidth = Math.max(1, middle.x - (isWide ? MARGIN.words : MARGIN.number));
   const halfHeight = Math.max(1, middle.y - (isWide ? MARGIN.lines : MARGIN.number));
+  const { places, outline } = onEllipse(seats, middle, halfWidth, halfHeight);
+  return { places, middle, isWide, radius: Math.min(MAX_RADIUS, (0.3 * outline) / seats.size) };
+}
+
+/** Returns the place of each seat, and the length of the ellipse's outline. */
+export function onEllipse(
+  seats: Seats,
+  middle: Point,
+  halfWidth: number,
+  halfHeight: number,
+): { readonly places: Layout['places']; readonly outline: number } {
   const corners = Array.from({ length: CORNERS + 1 }, (_, i): Place => {
     const [sin, cos] = [Math.sin((2 * Math.PI * i) / CORNERS), Math.cos((2 * Math.PI * i) / CORNERS)];
     const normal = Math.hypot(halfHeight * sin, halfWidth * cos);
@@ -82,13 +93,12 @@ export function layoutOf(seats: Seats, { width, height }: Size): Layout {
   const placeOf = (seat: Seat): Place =>
     seat === 'middle'
       ? { ...middle, outwards: { x: 0, y: 1 } }
-      : corners[ways.findIndex((way) => way >= seat * outline)]!;
-  const places = new Map([...seats].map(([id, seat]) => [id, placeOf(seat)]));
-  return { places, middle, isWide, radius: Math.min(MAX_RADIUS, (0.3 * outline) / seats.size) };
+      : corners[ways.findIndex((way, i) => (way + (ways[i + 1] ?? way)) / 2 >= seat * outline)]!;
+  return { places: new Map([...seats].map(([id, seat]) => [id, placeOf(seat)])), outline };
 }
 
 /** Returns the straightest curve between two nodes that passes behind no other node, which would look like two links. */
-export function curveOf({ places, middle, radius }: Layout, from: Point, to: Point): Curve {
+export function curveOf({ places, middle, radius }: Omit<Layout, 'isWide'>, from: Point, to: Point): Curve {
   const others = [...places.values()].filter((place) => place !== from && place !== to);
   const curveAt = (pull: number): Curve => ({ from, to, bend: between(between(from, to, 0.5), middle, pull) });
   const isClear = (curve: Curve): boolean =>
@@ -98,6 +108,9 @@ export function curveOf({ places, middle, radius }: Layout, from: Point, to: Poi
     });
   return curveAt(PULLS.find((pull) => isClear(curveAt(pull))) ?? 0.5);
 }
+
+export const pathAlong = ({ from, bend, to }: Curve): string =>
+  `M${from.x} ${from.y}Q${bend.x} ${bend.y} ${to.x} ${to.y}`;
 
 export function pointOn({ from, bend, to }: Curve, share: number): Point {
   return between(between(from, bend, share), between(bend, to, share), share);

@@ -1,9 +1,11 @@
 import type { JSX, SVGAttributes } from 'preact';
+import { possibleLinks, type Link } from '../../client/links.js';
 import { count, t } from '../model/format.js';
 import { badgeOf } from '../model/letters.js';
 import { nodes, nodeTips } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import { nodeColour } from '../ui/node-badge.jsx';
+import { curveOf, evenSeats, onEllipse, pathAlong, pointOn, type Place, type Point } from './network-layout.js';
 
 export interface Station {
   readonly nodeId: string;
@@ -33,13 +35,6 @@ interface PictureProps {
   /** Without it, the picture is only an illustration. */
   readonly control?: Control;
 }
-
-interface Point {
-  readonly x: number;
-  readonly y: number;
-}
-
-type Placed = Station & Point;
 
 const WIDTH = 380;
 const HEIGHT = 190;
@@ -72,20 +67,20 @@ export function connectionOf(nodeId: string, other: string): LinkState {
 export function NetworkPicture({ stations, stateOf, control }: PictureProps): JSX.Element {
   const isCrowded = stations.length > MAX_ROOMY_NODES;
   const radius = isCrowded ? Math.min(18, 220 / stations.length) : 21;
-  const placed = onRing(stations, isCrowded ? 160 : 92, HEIGHT / 2 - radius - 6);
+  const stationIds = stations.map(({ nodeId }) => nodeId);
+  const places = placesOf(stationIds, isCrowded ? 160 : 92, HEIGHT / 2 - radius - 6);
   const { nodeIds = [] } = control ?? {};
 
-  const drawLink = (from: Placed, to: Placed): JSX.Element | null => {
-    const state = stateOf(from.nodeId, to.nodeId);
-    const ends = { nodeId: from.nodeId, other: to.nodeId };
-    const isOffered = control !== undefined && nodeIds.includes(from.nodeId) && nodeIds.includes(to.nodeId);
+  const drawLink = ([nodeId, other]: Link): JSX.Element | null => {
+    const state = stateOf(nodeId, other);
+    const ends = { nodeId, other };
+    const isOffered = control !== undefined && nodeIds.includes(nodeId) && nodeIds.includes(other);
     if (state === 'apart' && !isOffered) return null;
-    const key = `${from.nodeId}\n${to.nodeId}`;
+    const key = `${nodeId}\n${other}`;
+    const curve = curveOf({ places, middle: CENTRE, radius }, places.get(nodeId)!, places.get(other)!);
     // The diagonals of a square cross in the middle, where their handles would cover each other.
-    const middle = between(from, to, stations.length === 4 ? 0.36 : 0.5);
-    // In a crowd, links bend inwards, so that they do not pass behind the neighbours.
-    const bend = between(middle, CENTRE, isCrowded ? 0.7 : 0);
-    const path = `M${from.x} ${from.y}Q${bend.x} ${bend.y} ${to.x} ${to.y}`;
+    const middle = pointOn(curve, stations.length === 4 ? 0.36 : 0.5);
+    const path = pathAlong(curve);
     if (!isOffered) return <path key={key} class={`wire ${state}`} d={path} />;
     const word = t(`network.link.${state}`);
     return (
@@ -108,9 +103,11 @@ export function NetworkPicture({ stations, stateOf, control }: PictureProps): JS
       viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
       {...(control ? { role: 'group', 'aria-label': t('lab.hint') } : { 'aria-hidden': true })}
     >
-      <g>{placed.flatMap((first, i) => placed.slice(i + 1).map((second) => drawLink(first, second)))}</g>
-      {placed.map((station) => {
-        const { nodeId, absence, x, y } = station;
+      <g>{possibleLinks(stationIds).map(drawLink)}</g>
+      {stations.map((station) => {
+        const { nodeId, absence } = station;
+        const { x, y } = places.get(nodeId)!;
+        const isLeft = x < CENTRE.x - 1;
         return (
           <g
             key={nodeId}
@@ -123,14 +120,12 @@ export function NetworkPicture({ stations, stateOf, control }: PictureProps): JS
                 buttonFor(control, { nodeId }, `${nodeId}: ${statusOf(station)}`))}
             >
               <title>{nodeId}</title>
-              {!isCrowded && (
-                <rect class="behind-caption" x={isOnLeft(station) ? -80 : 0} y="-18" width="80" height="36" />
-              )}
+              {!isCrowded && <rect class="behind-caption" x={isLeft ? -80 : 0} y="-18" width="80" height="36" />}
               <circle class="halo" r={radius + 4} />
               <circle class="disc" r={radius} />
             </g>
             <g class="labels" aria-hidden="true">
-              {isCrowded ? <InnerLabel station={station} radius={radius} /> : <OuterLabel station={station} />}
+              {isCrowded ? <InnerLabel station={station} radius={radius} /> : <OuterLabel {...{ station, isLeft }} />}
             </g>
           </g>
         );
@@ -138,8 +133,6 @@ export function NetworkPicture({ stations, stateOf, control }: PictureProps): JS
     </svg>
   );
 }
-
-const isOnLeft = ({ x }: Point): boolean => x < CENTRE.x - 1;
 
 /** Returns the attributes that make a shape the button of a node or a link. */
 export function buttonFor({ selected, select }: Control, target: Selection, name: string): SVGAttributes<SVGGElement> {
@@ -174,8 +167,7 @@ function InnerLabel({ station, radius }: { readonly station: Station; readonly r
   );
 }
 
-function OuterLabel({ station }: { readonly station: Placed }): JSX.Element {
-  const isLeft = isOnLeft(station);
+function OuterLabel({ station, isLeft }: { readonly station: Station; readonly isLeft: boolean }): JSX.Element {
   return (
     <>
       <text class="letter" y="6">
@@ -189,19 +181,16 @@ function OuterLabel({ station }: { readonly station: Placed }): JSX.Element {
   );
 }
 
-/** Spreads the nodes clockwise from the top over an ellipse with these half axes. Two nodes are side by side. */
-function onRing(stations: readonly Station[], halfWidth: number, halfHeight: number): Placed[] {
-  const { length } = stations;
-  const step = (2 * Math.PI) / length;
+/** Spreads the nodes over an ellipse with these half axes. Two nodes are side by side. */
+function placesOf(nodeIds: readonly string[], halfWidth: number, halfHeight: number): ReadonlyMap<string, Place> {
+  const seats =
+    nodeIds.length === 2
+      ? new Map(nodeIds.map((id, i) => [id, 0.75 - i / 2]))
+      : evenSeats(nodeIds, nodeIds.length === 1 ? nodeIds[0] : undefined);
+  const { places } = onEllipse(seats, CENTRE, halfWidth, halfHeight);
+  if (places.size <= 2) return places;
   // An odd ring has no node at the bottom, so it is stretched to use the whole height.
-  const lowest = -Math.cos(step * Math.floor(length / 2));
-  return stations.map((station, i) => {
-    if (length <= 2) return { ...station, x: CENTRE.x + halfWidth * (2 * i - length + 1), y: CENTRE.y };
-    const depth = (1 - Math.cos(step * i)) / (1 + lowest);
-    return { ...station, x: CENTRE.x + halfWidth * Math.sin(step * i), y: CENTRE.y + halfHeight * (2 * depth - 1) };
-  });
-}
-
-function between(from: Point, to: Point, share: number): Point {
-  return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
+  const top = CENTRE.y - halfHeight;
+  const stretch = (2 * halfHeight) / Math.max(...Array.from(places.values(), ({ y }) => y - top));
+  return new Map([...places].map(([id, place]) => [id, { ...place, y: top + (place.y - top) * stretch }]));
 }

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import type { Link } from '../../../client/links.js';
 import { count, t } from '../../../page/model/format.js';
 import { badgeOf } from '../../../page/model/letters.js';
-import { curveOf, evenSeats, layoutOf, type Point } from '../../../page/panels/network-layout.js';
+import { curveOf, evenSeats, layoutOf, pathAlong, type Point } from '../../../page/panels/network-layout.js';
 import { nodeColour } from '../../../page/ui/node-badge.jsx';
 import './eclipse-picture.css';
 
@@ -40,8 +40,7 @@ export function EclipsePicture({ scene }: { readonly scene: Scene }): JSX.Elemen
     const [from, to] = ends.map((nodeId) => places.get(nodeId));
     if (from === undefined || to === undefined) return undefined;
     const bend = isOutside(ends) ? curveOf(layout, from, to).bend : from;
-    const path = `M${from.x} ${from.y}Q${bend.x} ${bend.y} ${to.x} ${to.y}`;
-    return <path key={ends.join()} class={`wire ${state}`} d={path} />;
+    return <path key={ends.join()} class={`wire ${state}`} d={pathAlong({ from, bend, to })} />;
   };
   const drawNode = (nodeId: string, role: 'victim' | 'attacker' | 'other'): JSX.Element => {
     const { x, y } = places.get(nodeId)!;

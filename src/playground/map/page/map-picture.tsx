@@ -10,6 +10,7 @@ import {
   evenSeats,
   keptSeats,
   layoutOf,
+  pathAlong,
   pointOn,
   shareBeforeEnd,
 } from '../../../page/panels/network-layout.js';
@@ -36,7 +37,6 @@ const LINE_HEIGHT = 13;
 /** Returns undefined if one of the nodes is not on the map. */
 type Curves = (from: string, to: string) => Curve | undefined;
 
-const pathAlong = ({ from, bend, to }: Curve): string => `M${from.x} ${from.y}Q${bend.x} ${bend.y} ${to.x} ${to.y}`;
 const moveTo = ({ x, y }: Point): string => `translate(${x} ${y})`;
 
 export function MapPicture({ size, stations, wires, control, sources, moment }: PictureProps): JSX.Element {
