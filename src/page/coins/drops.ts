@@ -2,7 +2,7 @@
 import { effect, signal, untracked, type ReadonlySignal } from '@preact/signals';
 import type { TransactionStatus } from '../../client/answers.js';
 import { reportedDrops } from '../model/follow.js';
-import { labChanges } from '../model/network.js';
+import { labChanges } from '../model/changes.js';
 import { reorgs } from '../model/reorgs.js';
 import { rereader } from '../model/rereader.js';
 import { request } from '../model/rest.js';

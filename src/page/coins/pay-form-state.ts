@@ -2,7 +2,8 @@
 import { effect, signal, type ReadonlySignal } from '@preact/signals';
 import { DEFAULT_FEE_CENTS } from '../../client/payments.js';
 import { amountText } from '../model/amount.js';
-import { chainChanges, type NodeState } from '../model/network.js';
+import { chainChanges } from '../model/changes.js';
+import { type NodeState } from '../model/network.js';
 import { aboutNode } from '../ui/composer.jsx';
 import { mine, pay, type Action, type Draft, type Field, type Outcome } from './pay-form-actions.js';
 

@@ -1,7 +1,8 @@
 // Reads wallets from the nodes. A wallet changes only with a node's tip or its pending payments, so nothing is polled.
 import type { WalletView } from '../../client/answers.js';
+import { summary } from '../model/headline.js';
 import { byName } from '../model/node-states.js';
-import { home, homeUrl, isCut, nodes, summary, type NodeState } from '../model/network.js';
+import { home, homeUrl, isCut, nodes, type NodeState } from '../model/network.js';
 import { MinichainError, reasonOf, request, retryNoticeOf } from '../model/rest.js';
 import { useAnswer } from '../ui/use-answer.js';
 

@@ -1,7 +1,9 @@
 import { computed, effect, signal, untracked } from '@preact/signals';
 import { firstHeight } from './branches.js';
+import { chainChanges } from './changes.js';
+import { isBlockLost } from './follow-nodes.js';
 import type { TreeBlock } from './tree-block.js';
-import { chainChanges, home, isBlockLost } from './network.js';
+import { home } from './network.js';
 import { servingUrl } from './node-states.js';
 import { closeReplay, pathDown, treeThen } from './replay.js';
 import { reorgs, setReorgs, type ReorgRecord } from './reorgs.js';

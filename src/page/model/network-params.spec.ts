@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Status } from '../../client/answers.js';
 import { loadNetwork } from './network-params.js';
-import { noteHomeRestart } from './network.js';
+import { noteChange } from './changes.js';
 import { change } from './node-states.js';
 
 /** Starts a server with the one route, and makes the page follow it on the chain `a`. */
@@ -36,7 +36,7 @@ it('fetches the parameters once for each chain', async () => {
 it('fetches them again after a restart, which may leave the genesis as it was', async () => {
   const { node, load } = await startNode();
   await load();
-  noteHomeRestart();
+  noteChange('home');
   await load();
   expect(node.requests).toBe(2);
 });

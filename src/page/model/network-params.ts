@@ -1,5 +1,5 @@
 import type { AnswerOf } from '../../client/routes.js';
-import { homeRestarts } from './network.js';
+import { homeRestarts } from './changes.js';
 import { homeUrl, states } from './node-states.js';
 import { request } from './rest.js';
 

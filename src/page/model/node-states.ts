@@ -72,6 +72,14 @@ export function isSuccessor({ url, via }: NodeState): boolean {
   return url !== homeUrl() && via === undefined && (url === servingUrl() || home.value?.link === 'down');
 }
 
+/**
+ * Returns the node to ask for a snapshot now. A node becomes the home node only with a snapshot, which proves that it
+ * responds and says which chain it has.
+ */
+export function liveSuccessor(): NodeState | undefined {
+  return nodes.value.find((node) => node.link === 'live' && isSuccessor(node));
+}
+
 /** Whether the page reaches no node, although some that it could see only through others may still be running. */
 export const hasLostWayIn = computed(() => {
   const all = [...states.value.values()];

@@ -1,7 +1,8 @@
 import type { JSX } from 'preact';
 import { privateEntryOf } from '../../client/private-rows.js';
 import { count, t } from '../model/format.js';
-import { home, homeUrl, summary } from '../model/network.js';
+import { summary } from '../model/headline.js';
+import { home, homeUrl } from '../model/network.js';
 import { nodeRules } from '../model/own-rules.js';
 import { excerpt } from '../model/printable.js';
 import { hrefOf } from '../model/route.js';

@@ -1,7 +1,8 @@
 import { batch, computed, signal } from '@preact/signals';
 import type { Block } from '../../consensus/block.js';
+import { isBlockLost } from '../model/follow-nodes.js';
 import { t } from '../model/format.js';
-import { finalBlock, home, homeUrl, isBlockLost } from '../model/network.js';
+import { finalBlock, home, homeUrl } from '../model/network.js';
 import { request } from '../model/rest.js';
 import { loadPast, type Past } from './load-past.js';
 import { mineAgain } from './mine.js';

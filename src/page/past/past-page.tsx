@@ -1,7 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
+import { chainChanges } from '../model/changes.js';
 import { t } from '../model/format.js';
-import { chainChanges, home, homeUrl, nodeTips } from '../model/network.js';
+import { home, homeUrl, nodeTips } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import { reasonOf } from '../model/rest.js';
 import { chapterNumber, hrefOf } from '../model/route.js';

@@ -1,8 +1,10 @@
 import { computed, effect, signal, untracked, type ReadonlySignal } from '@preact/signals';
 import { forkHeight } from '../../common/network-sentence.js';
+import { chainChanges } from '../model/changes.js';
 import { t } from '../model/format.js';
+import { fullSummary, summary } from '../model/headline.js';
 import { badgeOf } from '../model/letters.js';
-import { blocks, chainChanges, finalBlock, fullSummary, home, nodes, nodeTips, summary } from '../model/network.js';
+import { blocks, finalBlock, home, nodes, nodeTips } from '../model/network.js';
 import { news } from '../model/news.js';
 import { nodeRules } from '../model/own-rules.js';
 import { featuredRejection, rejections } from '../model/rejections.js';

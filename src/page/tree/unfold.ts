@@ -1,5 +1,6 @@
 import { computed, effect, untracked } from '@preact/signals';
-import { blocks, chainChanges, homeUrl, home } from '../model/network.js';
+import { chainChanges } from '../model/changes.js';
+import { blocks, homeUrl, home } from '../model/network.js';
 import { rejections } from '../model/rejections.js';
 import { request } from '../model/rest.js';
 import type { ForkBlock } from '../model/wire.js';

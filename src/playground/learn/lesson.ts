@@ -1,6 +1,7 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { START_LAB } from '../../common/without-cluster.js';
+import { homeRestarts } from '../../page/model/changes.js';
 import { addressProblem, currentChain, haltedCount, lab, labNodes, readLab } from '../lab/page/lab.js';
 import { stopLease } from '../lab/page/lease.js';
 import { hasLookedForNodes } from '../lab/page/reach-nodes.js';
@@ -8,7 +9,7 @@ import { commandFor } from '../lab/page/send-calls.js';
 import { announce } from '../../page/model/announce.js';
 import { t } from '../../page/model/format.js';
 import { hasLeftPinnedChain, pinChain, unpinChain, whileLeavingChain } from '../../page/model/meant-chain.js';
-import { chainAhead, finalBlock, home, homeUrl, homeRestarts, nodes } from '../../page/model/network.js';
+import { chainAhead, finalBlock, home, homeUrl, nodes } from '../../page/model/network.js';
 import { dropOldNews } from '../../page/model/reorgs.js';
 import { closeReplay, replay } from '../../page/model/replay.js';
 import { request, MinichainError, reasonOf } from '../../page/model/rest.js';

@@ -2,7 +2,7 @@ import { computed, effect, signal, untracked, type ReadonlySignal } from '@preac
 import type { ClassView } from '../../../client/answers.js';
 import type { InputOf, Route } from '../../../client/routes.js';
 import { announce } from '../../../page/model/announce.js';
-import { classChanges, homeRestarts } from '../../../page/model/network.js';
+import { classChanges, homeRestarts } from '../../../page/model/changes.js';
 import { servingNode, servingUrl } from '../../../page/model/node-states.js';
 import { rereader } from '../../../page/model/rereader.js';
 import { request, reasonOf, send } from '../../../page/model/rest.js';

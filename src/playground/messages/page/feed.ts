@@ -1,8 +1,9 @@
 import { computed, effect, signal, untracked } from '@preact/signals';
 import type { RecordedMessage, RecordedMessages } from '../../../client/answers.js';
 import { MinichainError } from '../../../client/minichain-error.js';
+import { labChanges, messageChanges } from '../../../page/model/changes.js';
 import { shownGenesis } from '../../../page/model/meant-chain.js';
-import { labChanges, messageChanges, nodes } from '../../../page/model/network.js';
+import { nodes } from '../../../page/model/network.js';
 import { rereader, type Outcome } from '../../../page/model/rereader.js';
 import { request } from '../../../page/model/rest.js';
 import { labNodes, labs } from '../../lab/page/lab.js';
