@@ -6,7 +6,6 @@
 // and after their own restart.
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { IncomingHttpHeaders } from 'node:http';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { makeDirectory } from '../../../common/make-directory.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
@@ -22,7 +21,7 @@ export class PublicOrigins {
   readonly #marker: string;
   #noted: string | undefined;
 
-  constructor({ lab, http, node }: NodeConfig, containerDirectory = tmpdir()) {
+  constructor({ lab, http, node }: NodeConfig, containerDirectory = '/tmp') {
     this.#directory = join(dirname(lab.socket ?? ''), 'origins');
     this.#note = join(this.#directory, node.nodeId);
     this.#marker = join(containerDirectory, `minichain-origin-${node.nodeId}`);
