@@ -142,7 +142,6 @@ export interface Routes {
     answer: Witnesses;
   };
   'GET /members': { answer: Members };
-  'POST /members/migrate': { answer: Members };
   'POST /history/proofs': {
     query: Pick<WaitQuery, 'timeoutMs'> & { readonly part?: string | undefined };
     body: HistoryProofInput;

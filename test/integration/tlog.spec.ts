@@ -29,7 +29,7 @@ beforeAll(async () => {
   client = new MinichainClient(cluster.url(1));
   const { network, genesis } = await client.network();
   const { members } = await client.members();
-  policy = [`minichain/${network}/${genesis}`, '2', ...members.map(({ verifierKey }) => verifierKey!)];
+  policy = [`minichain/${network}/${genesis}`, '2', ...members.map(({ verifierKey }) => verifierKey)];
 });
 afterAll(async () => {
   await cluster.stop();

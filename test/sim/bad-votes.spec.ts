@@ -16,7 +16,6 @@ const EMPTY = {
   checkpoints: [],
   asks: 0n,
   answer: undefined,
-  claim: undefined,
   history: [],
   endorsements: [],
 };
@@ -75,20 +74,6 @@ it.each<[string, Partial<SignedVote>]>([
       .map(({ evidence }) => evidence),
   ).toEqual([null, null, null]);
   expect(membershipOf(net.node('alice')).voting.view).toEqual(before);
-});
-
-it.each([
-  ['wrong-proof', 64],
-  ['malformed-message', 3],
-])('rejects a mining claim that no member has signed with %s', async (code, signatureBytes) => {
-  const before = members('alice').view().miner;
-  const key = Buffer.from(ownKey(before === 'carol' ? 'bob' : 'carol').publicKey);
-  for (let attempt = 0; attempt < 10; attempt++) {
-    send({ claim: { key, term: BigInt(net.clock.nowMs()), signature: Buffer.alloc(signatureBytes, 1) } });
-  }
-  await net.until('mallory is banned', () => mallory.closedBecause !== undefined);
-  expect(net.node('alice').peers.controls.bans()).toMatchObject([{ code }]);
-  expect(members('alice').view().miner).toBe(before);
 });
 
 it('rejects a response to its own request that no member has signed', async () => {

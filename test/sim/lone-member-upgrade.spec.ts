@@ -1,7 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { MembersService } from '../../src/node/members/members.service.js';
+import { SigningGate } from '../../src/node/members/record/signing-gate.js';
 import { asReleasedRecord } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
 
@@ -25,8 +26,9 @@ async function restartWith(record: () => object): Promise<void> {
   await net.restart('acme');
 }
 
-/** Starts the only member of a released network, which stays in version 0 for ten minutes. */
+/** Starts the only member of a network of minichain 0.2. Like that release, it approves no list, and stays in version 0. */
 beforeEach(async () => {
+  vi.spyOn(SigningGate.prototype, 'approve').mockReturnValue(undefined);
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
   const genesis = (await net.add('probe')).chain.genesis.hash;
   await net.stop('probe');
@@ -38,7 +40,20 @@ beforeEach(async () => {
   await finalizeEntry('first');
 });
 
-afterEach(() => net.close());
+afterEach(async () => {
+  await net.close();
+  vi.restoreAllMocks();
+});
+
+it('the only member moves the list of its record of minichain 0.2 into the log', async () => {
+  await net.stop('acme');
+  writeFileSync(recordPath, asReleasedRecord(currentRecord()));
+  vi.restoreAllMocks();
+  await net.restart('acme');
+  await net.inVersion(1);
+  await finalizeEntry('second');
+  expect(problem()).toBeUndefined();
+});
 
 it('the only member votes when it is upgraded again after a downgrade', async () => {
   await restartWith(currentRecord);

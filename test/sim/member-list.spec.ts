@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { approvalText } from '../../src/consensus/membership/approvals.js';
@@ -300,14 +300,6 @@ it('approvals are remembered across a restart and a long chain', async () => {
   give(file, 'bolt');
   for (const node of THREE) await net.restart(node);
   await net.inVersion(2);
-});
-
-it('the record names the version in force, so that minichain 0.2 refuses it', async () => {
-  await found(THREE);
-  const record = readFileSync(join(net.memberFolderOf('acme'), 'votes.json'), 'utf8')
-    .split('\n')
-    .at(-2)!;
-  expect(JSON.parse(record)).toMatchObject({ genesis: members('acme').view().versions![0]!.id });
 });
 
 it('two nodes with one key and different files do not fill the chain with approvals', async () => {

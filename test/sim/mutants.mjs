@@ -160,12 +160,6 @@ const MUTANTS = [
     changes: [['...dropped', '']],
   },
   {
-    fault: 'no following: keeps version 0 after released members have changed theirs',
-    file: `${MEMBERS}/version-zero/version-zero.js`,
-    variant: 'mixed releases',
-    changes: [['this.#isOvertakenBy(digest)', 'false']],
-  },
-  {
     fault: 'work chooses the tip although the rule is on',
     file: `${MEMBERS}/voting/fork-rule.js`,
     proposer: 'outmining without a key',

@@ -126,7 +126,7 @@ function recordOf({ config, chain }: Node): KeptVotes {
   return voteFileOf(config)!.load(chain.genesis.hash) as KeptVotes;
 }
 
-/** During a change by the procedure of minichain 0.2, a quorum of either list counts. */
+/** While a vote record has two lists, a quorum of either counts. */
 function isQuorum({ membership }: MembersService, votes: readonly Vote[]): boolean {
   const hasVoted = (name: string): boolean => votes.some(({ member }) => member === name);
   return membership!.voting.state.lists.some((list) => list.filter(hasVoted).length >= QUORUMS[list.length]!);

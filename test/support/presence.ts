@@ -24,7 +24,6 @@ export const HEALTHY: MemberState = {
   mines: true,
   isRuleOn: false,
   hasUncertifiedBranch: false,
-  acceptsSmallBlocks: true,
   hasOverdueEntries: false,
   complainsFor: undefined,
 };

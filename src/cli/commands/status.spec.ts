@@ -175,8 +175,12 @@ describe('status in a network with a proposer', () => {
 
   const member = (name: string, fields: Partial<Member> = {}): Member => ({
     name,
+    verifierKey: `${name}+key`,
     isOwn: false,
     state: 'voting',
+    isProposer: false,
+    missingSeconds: null,
+    complaint: null,
     lastSeen: AT,
     missingSince: null,
     hasSameList: true,
@@ -220,7 +224,7 @@ describe('status in a network with a proposer', () => {
         'corp              votes          9      round 1,204  1 h 30 min ahead  0.4.0',
         'dora              cannot vote    9      -            7 s behind        0.4.0',
         'echo              unreachable    -      round 17     -                 -',
-        'fern              older release  -      round 1,204  -                 -',
+        'fern              votes          -      round 1,204  -                 -',
         'gale              another list   -      round 1,204  -                 -',
         'hill              not heard yet  -      -            -                 -\n',
       ].join('\n'),
@@ -257,7 +261,7 @@ describe('status in a network with a proposer', () => {
   });
 
   it('shows the whole reason why the rule is off', async () => {
-    const summary = 'the rule is off: it needs 3 members, but corp is unreachable and dora runs an older release';
+    const summary = 'the rule is off: it needs 3 members, but corp is unreachable and dora has another member list';
     const out = await show({ proposerRule: { isOn: false, proposer: null, summary }, memberStates: [member('acme')] });
     expect(out.replaceAll('\n', ' ')).toContain(`Proposer: ${summary}`);
     expect(out).not.toContain('proposes');

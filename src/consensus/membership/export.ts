@@ -72,7 +72,7 @@ function versionTextsIn(lines: readonly string[]): string[] {
 }
 
 /**
- * Returns one line for each key in the versions. The lines' validity dates are only for ssh-keygen and minichain 0.2.
+ * Returns one line for each key in the versions. The lines' validity dates are only for ssh-keygen.
  * They are not used to grade a proof's signatures.
  */
 export function fileKeysOfVersions(versions: ListVersions): FileKey[] {

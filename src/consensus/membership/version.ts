@@ -102,7 +102,7 @@ export function isRetired(versions: ListVersions, key: MemberKey): boolean {
 
 /**
  * Returns the version that applies until the log contains a member list. Votes sign their version's id, and this
- * version's id is the genesis hash, which keeps its votes compatible with minichain 0.2.
+ * version's id is the genesis hash.
  */
 export function versionZero(genesis: Hash, members: readonly ListedMember[]): Version {
   const empty = { stolen: [], dated: [], past: [], recovery: undefined };

@@ -21,7 +21,7 @@ const complaintSchema = z.object({
   since: z.iso.datetime().meta({ description: 'When this node first heard the complaint with this `follower`.' }),
   follower: z.string().nullable().meta({
     description:
-      "The node id of a follower for which the member complains; null if the member's own entries are overdue, or if it runs minichain 0.6.0. A node chooses its id itself.",
+      "The node id of a follower for which the member complains; null if the member's own entries are overdue. A node chooses its id itself.",
   }),
   text: z.string(),
 });
@@ -61,20 +61,19 @@ export const logHealthSchema = z.object({
 
 export const MEMBER_CONDITIONS = ['voting', 'cannot-vote', 'behind', 'other-list', 'unreachable', 'unknown'] as const;
 
-const FROM_PRESENCE = 'null without a recent presence message, which minichain 0.3 does not send.';
+const FROM_PRESENCE = 'null without a recent presence message.';
 
 export const memberSchema = z.object({
   name: z.string(),
   verifierKey: z
     .string()
-    .optional()
     .meta({ description: "The member's key in the format that monitors of transparency logs accept." }),
   isOwn: z.boolean().meta({ description: 'Whether this is the member that runs this node.' }),
-  state: z.enum(MEMBER_CONDITIONS).optional().meta({
+  state: z.enum(MEMBER_CONDITIONS).meta({
     description:
       'Only `voting` counts for the margin. A member is `unknown` in the first seconds after a start or a list change.',
   }),
-  isProposer: z.boolean().optional().meta({ description: "Whether the member has the proposer's role." }),
+  isProposer: z.boolean().meta({ description: "Whether the member has the proposer's role." }),
   lastSeen: z.iso.datetime().nullable().meta({
     description:
       "The time of the member's last presence message or response; null if there was none since this node started.",
@@ -83,7 +82,7 @@ export const memberSchema = z.object({
     .datetime()
     .nullable()
     .meta({ description: 'Since when the member has been unreachable; null if it is reachable.' }),
-  missingSeconds: z.int().nullable().optional().meta({
+  missingSeconds: z.int().nullable().meta({
     description: 'The time since `missingSince`. It is a lower bound if `lastSeen` is null.',
   }),
   hasSameList: z
@@ -97,32 +96,28 @@ export const memberSchema = z.object({
   canVote: z
     .boolean()
     .nullable()
-    .optional()
     .meta({ description: `Whether the member can vote; ${FROM_PRESENCE}` }),
   finalHeight: z
     .int()
     .nullable()
-    .optional()
     .meta({ description: `The member's final height; ${FROM_PRESENCE}` }),
   clockAheadSeconds: z
     .int()
     .nullable()
-    .optional()
     .meta({
       description: `How far the member's clock is ahead of this node's, negative if behind; ${FROM_PRESENCE}`,
     }),
   release: z
     .string()
     .nullable()
-    .optional()
     .meta({ description: `The member's version of minichain; ${FROM_PRESENCE}` }),
-  lastVoteRound: z.int().nullable().optional().meta({
+  lastVoteRound: z.int().nullable().meta({
     description: "The round of the member's last vote that this node knows, under the list version in force.",
   }),
-  lostRole: roleLossSchema.nullable().optional().meta({
+  lostRole: roleLossSchema.nullable().meta({
     description: "When the member last lost the proposer's role since this node started, and what this node saw.",
   }),
-  complaint: complaintSchema.nullable().optional().meta({
+  complaint: complaintSchema.nullable().meta({
     description:
       "The member's current complaint that entries are overdue. While one lasts, the proposer's role rotates. It is null while the proposer rule is off.",
   }),
@@ -157,16 +152,13 @@ const versionSchema = z.object({
     description:
       "The fingerprint of the export that ends with this version, or of this node's members.txt for version 0.",
   }),
-  fileFingerprint: z.string().optional().meta({
+  fileFingerprint: z.string().meta({
     description: 'The fingerprint of a plain list that has exactly the members of this version and no dates.',
   }),
   block: hashSchema.meta({ description: 'The block at which this version took effect.' }),
   since: z.iso.datetime().nullable().meta({ description: 'The time of that block; null for version 0.' }),
   members: z.array(listedSchema),
-  stolen: z
-    .array(z.string())
-    .optional()
-    .meta({ description: 'Fingerprints of the keys that this version declares stolen.' }),
+  stolen: z.array(z.string()).meta({ description: 'Fingerprints of the keys that this version declares stolen.' }),
   isRecovery: z.boolean().meta({ description: 'Whether this version was installed with `minichain member recover`.' }),
 });
 
@@ -191,7 +183,7 @@ const fileSchema = z.object({
     description: 'How the file compares with the list in force. A stale or broken file approves nothing.',
   }),
   problem: z.string().nullable().meta({ description: 'Why the file is stale or broken.' }),
-  fingerprint: z.string().optional().meta({
+  fingerprint: z.string().meta({
     description:
       "The fingerprint of the file's keys and dates as a plain list. A broken file keeps that of its last usable content.",
   }),
@@ -215,7 +207,7 @@ export const membersSchema = z
     final: finalBlockSchema,
     list: z.string().nullable().meta({ description: 'SHA-256 over the names and keys that vote.' }),
     members: z.array(memberSchema),
-    miner: z.string().nullable().optional().meta({
+    miner: z.string().nullable().meta({
       description: "The member that mines everybody's entries; null if this node knows of none.",
     }),
     proposerRule: proposerRuleSchema.optional().meta({ description: 'Absent in a network without members.' }),
@@ -228,13 +220,13 @@ export const membersSchema = z
     }),
     file: fileSchema.optional().meta({ description: "This node's members.txt." }),
     notes: z.array(z.string()).optional().meta({
-      description: 'What an operator should know about the list: a stale file, a key without a vote, the migration.',
+      description: 'What an operator should know about the list: a stale file, or a key without a vote.',
     }),
     problem: z
       .string()
       .nullable()
       .meta({ description: 'Why the member of this node does not vote, and what it waits for.' }),
-    obstacles: z.array(obstacleSchema).optional().meta({
+    obstacles: z.array(obstacleSchema).meta({
       description:
         'What keeps blocks from becoming final on this node, or its member from voting; the most serious first.',
     }),

@@ -1,6 +1,6 @@
-import { Controller, Get, Header, HttpCode, Post, type StreamableFile } from '@nestjs/common';
+import { Controller, Get, Header, type StreamableFile } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
-import { Administers, Reads } from '../base/common/operation.js';
+import { Reads } from '../base/common/operation.js';
 import { answerText } from '../base/common/raw-format.js';
 import { membersSchema, type Members } from './members-schemas.js';
 import { MembersService } from './members.service.js';
@@ -33,18 +33,5 @@ export class MembersController {
   @ApiOkResponse({ description: 'An allowed_signers file', content: { 'text/plain': { schema: { type: 'string' } } } })
   getExport(): StreamableFile {
     return answerText(this.members.export());
-  }
-
-  @Post('migrate')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({
-    summary: 'Approve version 1 of the member list without waiting for old peers',
-    description: 'Version 1 cannot be undone, and nodes of minichain 0.2 get no finality after it.',
-  })
-  @ApiOkResponse({ description: 'The members', standardSchema: membersSchema })
-  migrate(): Members {
-    this.members.migrate();
-    return this.members.view();
   }
 }

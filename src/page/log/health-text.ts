@@ -32,7 +32,7 @@ export function healthText(health: Omit<LogHealth, 'text'>, members: readonly Me
   };
 }
 
-function faultOf({ name, state = 'unknown', lastSeen, missingSeconds }: Member): string | undefined {
+function faultOf({ name, state, lastSeen, missingSeconds }: Member): string | undefined {
   if (state === 'voting') return undefined;
   const time = timeSpan(missingSeconds ?? 0);
   // A member that this node has never seen may have failed long before the node started.

@@ -81,7 +81,7 @@ function headlineOf(view: Members | undefined, isLost: boolean): HealthText {
 }
 
 /** A busy log always has a block that waits for votes, so obstacles matter only when it has stopped. */
-function problemsOf({ alarms, problem, obstacles = [] }: Members, mood: HealthText['mood']): string[] {
+function problemsOf({ alarms, problem, obstacles }: Members, mood: HealthText['mood']): string[] {
   const causes = mood === 'bad' ? obstacles.map(({ text }) => text) : [];
   return [...new Set([...(problem === null ? [] : [problem]), ...causes])].filter((text) => !alarms.includes(text));
 }

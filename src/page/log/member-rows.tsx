@@ -31,7 +31,7 @@ export function MemberRows({ members }: { readonly members: readonly Member[] })
 }
 
 function MemberRow({ member }: { readonly member: Member }): JSX.Element {
-  const { name, state = 'unknown', isOwn, isProposer, finalHeight, clockAheadSeconds: ahead, release } = member;
+  const { name, state, isOwn, isProposer, finalHeight, clockAheadSeconds: ahead, release } = member;
   const yesIf = (isSo: boolean): string => (state === 'unknown' ? UNKNOWN : t(isSo ? 'log.yes' : 'log.no'));
   const cells = {
     reachable: yesIf(state !== 'unreachable'),

@@ -37,7 +37,7 @@ export const membershipWith = (variants: readonly (keyof typeof ALL)[]): Scenari
     watchVotes(net, variant === 'none');
     const founders = Array.from({ length: dice.pick(sizes) }, (_, at) => `n${at + 1}`);
     try {
-      await (hooks.found?.(founders) ?? found(companies, founders, hooks));
+      await found(companies, founders, hooks);
       for (let step = 0; step < STEPS && net.violations.length === 0; step++) await playStep(run, hooks, step);
       operators.stop();
       const handovers = companies.newest.length - 2;

@@ -116,7 +116,6 @@ export class Thief implements Dialect {
       checkpoints: [],
       asks: 0n,
       answer: undefined,
-      claim: undefined,
       history: [],
       endorsements: [],
     };

@@ -8,7 +8,6 @@ import { restoreRecord, injectJunkVotes, splitTwins, troubleDisk } from '../memb
 import type { Auditor } from './auditor.js';
 import type { Companies } from './companies.js';
 import type { ListWatch } from './list-watch.js';
-import { upgradeFromRelease } from './mixed-releases.js';
 import type { Operators } from './operators.js';
 import { THIEF, Thief } from './thief.js';
 
@@ -21,12 +20,10 @@ export interface Run {
   readonly watch: ListWatch;
 }
 
-/** The parts of a run that a variant adds or replaces. */
+/** The parts of a run that a variant adds. */
 export interface Hooks {
   /** The dialect of node `n1`. */
   readonly dialect?: Dialect;
-  /** Replaces the founding of the network. Must leave the network in version 1. */
-  found?(founders: readonly string[]): Promise<void>;
   /** Called before each step. */
   step?(step: number): Promise<void> | void;
   /** Called after the last step, before the network heals. */
@@ -159,11 +156,6 @@ const retiredKeys: Variant = {
   },
 };
 
-const mixedReleases: Variant = {
-  sizes: [3, 3, 4],
-  start: ({ auditor, companies }) => ({ found: (founders) => upgradeFromRelease(companies, auditor, founders) }),
-};
-
 export const VARIANTS = {
   none,
   twins,
@@ -172,5 +164,4 @@ export const VARIANTS = {
   'restored record': restoredRecord,
   'bad disk': badDisk,
   'retired keys': retiredKeys,
-  'mixed releases': mixedReleases,
 };

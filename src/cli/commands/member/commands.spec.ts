@@ -32,10 +32,20 @@ function viewOf(lists: readonly (readonly string[])[], missing: readonly string[
       name: nameOf(id),
       verifierKey: verifierKey(nameOf(id), publicKey(id)),
       isOwn: id === 'acme',
+      state: missing.includes(id) ? 'unreachable' : 'voting',
+      isProposer: false,
       lastSeen: null,
       missingSince: missing.includes(id) ? '2026-11-22T13:14:15.000Z' : null,
       hasSameList: true,
       hasFinalBlock: false,
+      missingSeconds: null,
+      canVote: null,
+      finalHeight: null,
+      clockAheadSeconds: null,
+      release: null,
+      lastVoteRound: null,
+      lostRole: null,
+      complaint: null,
       evidence: null,
     })),
     versions: lists.map((ids, number) => ({
@@ -45,15 +55,15 @@ function viewOf(lists: readonly (readonly string[])[], missing: readonly string[
       block: HASH,
       since: number === 0 ? null : '2026-11-22T13:14:15.000Z',
       members: ids.map(listed),
+      fileFingerprint: `100${number} `.repeat(10).trim(),
+      stolen: [],
       isRecovery: false,
     })),
+    miner: null,
     problem: null,
+    obstacles: [],
     alarms: [],
   };
-}
-
-function asOlderNode(view: Members): Members {
-  return { ...view, versions: undefined };
 }
 
 let path: string;
@@ -194,13 +204,6 @@ describe('member add and member remove', () => {
     expect((await change('add', line('bolt2'))).err).toMatch(/bolt already has the key[^]*it cannot return/);
   });
 
-  it('ask for a restart on an older node, and can withdraw a change there', async () => {
-    await setUp(THREE.map(line), asOlderNode(viewOf([THREE])));
-    expect((await change('add', line('dora'))).out).toContain('restart the nodes');
-    await change('remove', 'dora');
-    expect(saved()).toEqual(THREE.map(line));
-  });
-
   it('ask for copies of one file in version 0', async () => {
     await setUp(THREE.map(line), viewOf([THREE]));
     expect((await change('add', line('dora'))).out).toContain('dates included');
@@ -271,8 +274,8 @@ describe('member list', () => {
     expect(Math.max(...out.split('\n').map(({ length }) => length))).toBeLessThanOrEqual(80);
   });
 
-  it('shows the file with an older node, and without a node', async () => {
-    await setUp([...THREE.map(line), ended('dora'), `# stolen ${ended('erin')}`], asOlderNode(viewOf([THREE])));
+  it('shows the file with a node and without one', async () => {
+    await setUp([...THREE.map(line), ended('dora'), `# stolen ${ended('erin')}`], viewOf([THREE]));
     expect((await change('list')).out).toMatch(
       /^acme .* this one$[^]*^dora .* until 2026-01-01 00:00:00Z\nerin .* stolen$/m,
     );
@@ -282,22 +285,10 @@ describe('member list', () => {
   });
 });
 
-describe('member migrate and member export', () => {
-  it('in version 0, migrate posts and warns that it cannot be undone, and export fails', async () => {
-    const view = viewOf([THREE]);
-    await setUp([], view, { 'POST /members/migrate': () => ({ body: { ...view, notes: ['was posted'] } }) });
-    expect((await run(['member', 'migrate', '--url', url])).out).toMatch(/cannot be undone[^]*was posted/);
-    const err = expect.stringContaining('not in the log yet');
-    expect(await run(['member', 'export', '--url', url])).toEqual({ code: 1, out: '', err });
-  });
-
-  it.each(['migrate', 'export'])('%s asks for an upgrade of an older node', async (command) => {
-    await setUp([], asOlderNode(viewOf([THREE])));
-    expect(await run(['member', command, '--url', url])).toMatchObject({
-      code: 1,
-      err: expect.stringContaining('upgrade'),
-    });
-  });
+it('member export fails in version 0', async () => {
+  await setUp([], viewOf([THREE]));
+  const err = expect.stringContaining('not in the log yet');
+  expect(await run(['member', 'export', '--url', url])).toEqual({ code: 1, out: '', err });
 });
 
 it.each([[['list']], [['remove', 'corp']]])('%j warns about a line that almost declares a key stolen', async (argv) => {

@@ -169,11 +169,12 @@ function showVersions(versions: NonNullable<Members['versions']>, width: number)
 
 /** Formats the fingerprints that `verify` shows for a members.txt that is not an export. */
 function showPlainLists({ versions = [], file }: Members, width: number): string {
+  if (file === undefined) return '';
   const rows = [
-    ...versions.map(({ number, fileFingerprint }) => [`version ${number}, no dates`, fileFingerprint]),
-    ["this node's members.txt", file?.fingerprint],
-  ].flatMap(([label = '', fingerprint]) => (fingerprint === undefined ? [] : [[label, printable(fingerprint)]]));
-  return rows.length === 0 ? '' : table([['plain list', 'fingerprint'], ...rows], { width });
+    ...versions.map(({ number, fileFingerprint }) => [`version ${number}, no dates`, printable(fileFingerprint)]),
+    ["this node's members.txt", printable(file.fingerprint)],
+  ];
+  return table([['plain list', 'fingerprint'], ...rows], { width });
 }
 
 function adviceFor(voters: number): string[] {

@@ -22,7 +22,8 @@ function viewOf(stages: readonly ListVersions[], state: 'same' | 'stale' = 'same
     return { number, id, block, fingerprint, fileFingerprint, stolen: stolen.map(() => 'SHA256:bolt'), ...rest };
   });
   const file = { state, problem: null, fingerprint: fingerprintOfFile(fileOf(DATED), GENESIS) };
-  return { summary: '', final: null, list: null, members: [], problem: null, alarms: [], versions, file };
+  const empty = { final: null, list: null, members: [], miner: null, problem: null, obstacles: [], alarms: [] };
+  return { ...empty, summary: '', versions, file };
 }
 
 const match = (text: string, view = viewOf([FIRST, SECOND]), genesis = GENESIS): FileMatch =>

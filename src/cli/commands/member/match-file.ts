@@ -59,9 +59,7 @@ function matchPlainList(fingerprint: string, { versions = [], file }: Members): 
   // Several versions can have the same members, so take the newest match.
   const version = versions.findLast((one) => one.fileFingerprint === fingerprint);
   if (version !== undefined) return versionMatch('plain', fingerprint, version.number, versions);
-  if (file?.fingerprint === undefined) {
-    return noMatch('The node has no member list, or is too old to compare this file', fingerprint);
-  }
+  if (file === undefined) return noMatch('The node has no member list', fingerprint);
   if (file.fingerprint !== fingerprint) {
     const reason = "The file's names, keys or dates match neither a version nor this node's members.txt";
     return noMatch(reason, fingerprint);
@@ -76,7 +74,7 @@ function matchPlainList(fingerprint: string, { versions = [], file }: Members): 
 
 function versionMatch(kind: 'export' | 'plain', fingerprint: string, version: number, versions: Versions): FileMatch {
   const later = versions.filter(({ number }) => number > version);
-  const stolenSince = later.flatMap(({ stolen = [] }) => stolen);
+  const stolenSince = later.flatMap(({ stolen }) => stolen);
   const what = `The file is ${kind === 'export' ? 'the export' : 'a plain list'} of version ${version}`;
   const latest = later.at(-1);
   const sentence =

@@ -77,7 +77,7 @@ describe('with a running node', () => {
     await waitFor('the change is withdrawn', async () => (await view()).pending?.length === 0);
   });
 
-  it('export writes the file whose fingerprint it reports, and migrate has nothing left to do', async () => {
+  it('export writes the file whose fingerprint it reports', async () => {
     writeFileSync(list, await lineOf('acme'));
     await start();
     await hasVersion(1);
@@ -87,7 +87,6 @@ describe('with a running node', () => {
     expect(await member('export', '--out', list)).toMatchObject({ code: 0, out: '' });
     expect(readFileSync(list, 'utf8')).toBe(out);
     expect(JSON.parse((await member('export', '--json')).out)).toMatchObject({ version: 1, text: out });
-    expect((await member('migrate')).out).toContain('already in the log');
   });
 
   it('list shows the same fingerprints as verify, and whether a file matches one', async () => {

@@ -4,7 +4,6 @@ import { addCommand, removeCommand } from './change.js';
 import { exportCommand } from './export.js';
 import { keyCommand } from './key.js';
 import { listCommand } from './list.js';
-import { migrateCommand } from './migrate.js';
 import { recoverCommand } from './recover.js';
 
 export function memberCommand(terminal: Terminal): Command {
@@ -20,6 +19,5 @@ export function memberCommand(terminal: Terminal): Command {
     .addCommand(addCommand(terminal))
     .addCommand(removeCommand(terminal))
     .addCommand(exportCommand(terminal))
-    .addCommand(migrateCommand(terminal))
     .addCommand(recoverCommand(terminal));
 }

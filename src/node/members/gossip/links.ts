@@ -25,7 +25,7 @@ export class Links {
     this.#ofPeer.set(peer, new Set(nodes.filter(isKeyId)));
   }
 
-  /** False for a peer on minichain 0.3, which does not report its links. */
+  /** False until the peer has reported its links. */
   areLinked(peer: Peer, other: Peer): boolean {
     return this.#ofPeer.get(peer)?.has(other.key) === true;
   }

@@ -32,7 +32,7 @@ function describeMargin(margin: number, failure: string): string {
   return margin === 0 ? `one ${failure} would stop the log` : `the log can survive ${plural(margin, failure)}`;
 }
 
-function faultOf({ name, state = 'unknown', lastSeen, missingSeconds }: DescribedMember): string | undefined {
+function faultOf({ name, state, lastSeen, missingSeconds }: DescribedMember): string | undefined {
   if (state === 'voting') return undefined;
   if (state !== 'unreachable') return `${name} ${FAULTS[state]}`;
   // The member may have failed long before this node started.

@@ -10,7 +10,7 @@ it.each([
 });
 
 it('a block from the future stalls an idle log', () => {
-  const members = [{ name: 'acme', isOwn: true, lastSeen: null, state: 'voting' as const }];
+  const members = [{ name: 'acme', isOwn: true, lastSeen: null, missingSeconds: null, state: 'voting' as const }];
   const { text } = healthOf({ members, isSplit: false, isBehind: false, hasFutureBlock: true, waitingSeconds: 0 });
   expect(text).toBe('Nothing becomes final, although enough members are reachable.');
 });

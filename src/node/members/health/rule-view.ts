@@ -38,5 +38,5 @@ function whyOff(state: Exclude<RuleState, 'on'>, { presence }: Pick<Membership, 
 function whyNotCounted(member: Pick<MemberView, 'canVote' | 'hasSameList' | 'missingSince'>): string {
   if (member.canVote === false) return 'cannot vote';
   if (member.missingSince !== null || member.hasSameList === null) return 'is unreachable';
-  return member.hasSameList ? 'runs an older release' : 'has another member list';
+  return member.hasSameList ? 'has sent no recent presence message' : 'has another member list';
 }

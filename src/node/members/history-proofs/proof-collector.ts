@@ -114,7 +114,7 @@ export class ProofCollector {
       const { next } = await this.reader.digest(request, { caller });
       if (next !== undefined) throw historyTooLarge();
     }
-    const missingSignatures = describeMissingSignatures(tally, request);
+    const missingSignatures = describeMissingSignatures(tally);
     if (request.version.number < versions.length - 1) {
       return `${missingSignatures}; the member list has changed since this request, so request a new proof`;
     }

@@ -36,7 +36,7 @@ export function describeDatedAhead(blockTime: number): string {
 }
 
 export function queryTooBroad(reason: string): HttpProblem {
-  const detail = `one statement covers at most ${count(MAX_HISTORY_ENTRIES)} entries and ${MAX_HISTORY_MIB} MiB, and ${reason}; request it in parts, with ?part=first, the client's proveHistoryInParts, or \`history --prove\` of minichain 0.4.0 or later`;
+  const detail = `one statement covers at most ${count(MAX_HISTORY_ENTRIES)} entries and ${MAX_HISTORY_MIB} MiB, and ${reason}; request it in parts, with ?part=first, the client's proveHistoryInParts, or \`history --prove\``;
   const limits = { maxEntries: MAX_HISTORY_ENTRIES, maxBytes: MAX_HISTORY_MIB * 2 ** 20 };
   return new HttpProblem(422, 'query-too-broad', detail, {}, limits);
 }

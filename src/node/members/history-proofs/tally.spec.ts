@@ -18,6 +18,6 @@ it.each<[string, Record<string, string>, string | undefined, string[]]>([
 });
 
 it('a lack of signatures names who differs and who is missing', () => {
-  const text = describeMissingSignatures(tally({ a: 'x', b: 'x', c: 'y' }), { query: {} });
+  const text = describeMissingSignatures(tally({ a: 'x', b: 'x', c: 'y' }));
   expect(text).toMatch(/by 3 of the members, and has 2; .* of c differs from that of a and b; .* statement by d /);
 });

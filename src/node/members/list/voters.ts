@@ -17,8 +17,8 @@ export class Voters {
     const { id, members, number } = version;
     this.names = members.map(({ name }) => name);
     this.digest = number === 0 ? digestOf(members) : id;
-    // Nodes of minichain 0.2 count votes by keys that have since been replaced. To verify the certificates of such
-    // nodes, version 0 must count those keys too.
+    // Certificates that minichain 0.2 stored can contain votes by keys that have since been replaced, so version 0
+    // counts those keys too.
     this.#counted = number === 0 ? [...members, ...file.filter(({ isStolen }) => !isStolen)] : members;
   }
 

@@ -17,9 +17,7 @@ type Step =
   /** A new tip with this many entries, which leaves the mempool empty. */
   | { readonly block: number; readonly entryBytes?: number }
   /** The mempool now has this many entries. */
-  | { readonly entries: number; readonly bytes?: number }
-  /** An older member claims the mining. */
-  | { readonly claimBy: string };
+  | { readonly entries: number; readonly bytes?: number };
 
 /** Returns what a miner would do after the steps. It looks only when it is woken, as the real one does. */
 async function minerAfter(steps: readonly Step[]): Promise<string> {
@@ -29,7 +27,6 @@ async function minerAfter(steps: readonly Step[]): Promise<string> {
   const clock = new VirtualClock();
   const events = new EventHub<MembersEventMap>((error) => expect.unreachable(String(error)));
   const mempool = { size: 0, bytes: 0, pendingSinceMs: Infinity };
-  const claims = { member: undefined as string | undefined, claim: () => {} };
   let [facts, standing, seen]: [GivenFacts, ReturnType<typeof standingAt>, string] = [{}, standingAt(chain.tip), ''];
   const wake = (): void => {
     mining.update(true, mining.role !== 'standby' && mempool.size > 0);
@@ -37,7 +34,7 @@ async function minerAfter(steps: readonly Step[]): Promise<string> {
   };
   const miner = { wake, status: { hashRate: 0, maxHashRate: 0 } as MinerService['status'] };
   const plan = () => planOf({ standing, ...facts });
-  const mining = new MemberMining({ chain, claims, clock, events, mempool, miner, plan });
+  const mining = new MemberMining({ chain, clock, events, mempool, miner, plan });
   chain.events.on('tip', (change) => mining.onTip(change));
   wake();
 
@@ -50,8 +47,7 @@ async function minerAfter(steps: readonly Step[]): Promise<string> {
       facts = step.plan;
       events.emit('stepped', undefined);
     } else {
-      if ('claimBy' in step) claims.member = step.claimBy;
-      else if ('entries' in step) {
+      if ('entries' in step) {
         const pendingSinceMs = Math.min(mempool.pendingSinceMs, clock.monotonicMs());
         Object.assign(mempool, { size: step.entries, bytes: step.bytes ?? step.entries, pendingSinceMs });
       } else {
@@ -95,7 +91,6 @@ describe('by chain work', () => {
     ['and then takes over', [byWork(), entry, 1_000], 'lead'],
     ['a block ends the takeover', [byWork(), entry, 1_000, block, entry], 'standby'],
     ['each node mines its own entries if no member mines', [byWork({ miners: [] }), entry], 'alone'],
-    ['unless an older member claims the mining', [byWork({ miners: [] }), { claimBy: 'old' }, entry], 'standby'],
     ['no node mines while it lacks a final block', [byWork(lacksFinal), entry, 60_000], 'lead, pausing'],
     ['it goes on when that block has arrived', [byWork(lacksFinal), entry, 60_000, byWork()], 'lead'],
     ['a member mines on uncertified blocks', [byWork(first), block, entry], 'lead'],

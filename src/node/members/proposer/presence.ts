@@ -13,7 +13,7 @@ export const PRESENCE_LIFE_MS = 5_000;
 const CATCH_UP_MS = 10_000;
 
 export interface ReportedList extends ListStatus {
-  /** The fingerprint of the member's members.txt. Minichain 0.2 does not send it. */
+  /** The fingerprint of the member's members.txt. */
   readonly fileFingerprint: string | undefined;
 }
 
@@ -28,7 +28,6 @@ export interface MemberState extends ReportedList {
   readonly isRuleOn: boolean;
   /** Whether the tip is more than one block above the certified block. It is `has_backlog` in peer.proto. */
   readonly hasUncertifiedBranch: boolean;
-  readonly acceptsSmallBlocks: boolean;
   readonly hasOverdueEntries: boolean;
   readonly complainsFor: string | undefined;
 }
@@ -62,8 +61,8 @@ export interface OwnMembership {
 }
 
 /**
- * Tracks which members are there. Members on minichain 0.3 and older send no presence messages, so a response to a
- * request for votes also counts, but not for the proposer rule. The maps hold only keys of the list in force.
+ * Tracks which members are there. A response to a request for votes counts as well as a presence message, but not for
+ * the proposer rule. The maps hold only keys of the list in force.
  */
 export class Presence {
   /** The node id of a peer without a vote that reports overdue entries. This node's member then complains for it. */
@@ -130,7 +129,7 @@ export class Presence {
     });
   }
 
-  members(): Omit<MemberView, 'complaint' | 'evidence' | 'lastVoteRound' | 'lostRole'>[] {
+  members(): Omit<MemberView, 'complaint' | 'evidence' | 'isProposer' | 'lastVoteRound' | 'lostRole' | 'state'>[] {
     const { gate } = this.membership;
     const live = this.live();
     return this.membership.voters.version.members.map((member) => {

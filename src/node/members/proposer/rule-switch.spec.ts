@@ -67,10 +67,6 @@ it('a final height needs two members to vouch for it, or one of three', () => {
   expect(play([heard], listOf(['a', 'b', 'c'])).rule.vouchedHeight).toBe(900);
 });
 
-it.each<[Heard, boolean]>([
-  [[{}], true],
-  [[{ acceptsSmallBlocks: false }, {}, {}], false],
-  [[{ acceptsSmallBlocks: false }, {}, {}, {}], true],
-])('keeps blocks full only if the quorum depends on an older member: %j', (heard, isAllowed) => {
-  expect(play([heard]).rule.allowsSmallBlocks).toBe(isAllowed);
+it('allows small blocks without a quorum, because the rule returns after the outage', () => {
+  expect(play([[{}]]).rule.allowsSmallBlocks).toBe(true);
 });

@@ -21,17 +21,13 @@ export const voteSchema = z.object({
 });
 const certificate = z.object({ round, hash: hex(64), votes: z.array(voteSchema) });
 const schema = z.object({
-  /**
-   * The id of the list version that the votes belong to. The field is named `genesis` because minichain 0.2 compares it
-   * with the genesis hash. Only the first member list (list version 0) has that hash as its id, so that release rejects
-   * votes cast under any later list.
-   */
+  /** The id of the list version that the votes belong to. For version 0, that is the genesis hash. */
   genesis: hex(64),
   /** The genesis hash. Records of minichain 0.2 lack this field and the other optional fields. */
   network: hex(64).optional(),
   /** Whether `own` may lack votes. */
   isRecovering: z.boolean().optional(),
-  /** The members of version 0. `isReleased` says whether minichain 0.2 has run with this list. */
+  /** The members of version 0. `isReleased` decides nothing, but minichain 1.1 refuses a record without it. */
   zero: z
     .object({ members: z.array(z.object({ name: z.string(), key: hex(64) })), isReleased: z.boolean() })
     .optional(),

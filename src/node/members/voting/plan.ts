@@ -40,7 +40,7 @@ export type MiningTurn =
       /** The node starts mining once an entry has waited for `afterMs`. */
       readonly name: 'takeover';
       readonly afterMs: number;
-      /** If no live member mines, there is nobody to wait for, unless an older member has claimed the mining. */
+      /** If no live member mines, there is nobody to wait for. */
       readonly hasLiveMiner: boolean;
     };
 

@@ -2,7 +2,7 @@ import { MAX_ROUND } from '../../../consensus/membership/finality.js';
 
 /**
  * The last rounds of a list version are kept for the handover to the next version, in which rounds start again. A
- * handover needs only a few, but members on minichain 0.3 go on voting. This many last them for hours at full speed.
+ * handover needs only a few, so this many leave a wide margin.
  */
 export const RESERVED_ROUNDS = 1_000_000;
 

@@ -201,7 +201,6 @@ describe('messages', () => {
         checkpoints: ['— acme'],
         asks: 2n ** 64n - 1n,
         answer: { fileFingerprint: 'ab12', asked: 1n, key: raw, list: raw, signature: raw },
-        claim: { key: raw, term: 2n ** 64n - 1n, signature: raw },
       },
     },
     { $case: 'receipt', value: {} },
