@@ -63,6 +63,7 @@ describe('gRPC server reflection', () => {
     const { fileDescriptorResponse } = await reflect(node, { fileContainingSymbol: 'minichain.v1.PeerService' });
     expect(fileDescriptorResponse?.fileDescriptorProto.map(String)).toEqual([
       expect.stringMatching(/minichain\/v1\/peer\.proto.*PeerMessage.*Connect/s),
+      expect.stringMatching(/minichain\/v1\/members\.proto.*Votes/s),
       expect.stringContaining('minichain/v1/types.proto'),
     ]);
     expect(await reflect(node, { fileContainingSymbol: 'no.Such' })).toMatchObject({

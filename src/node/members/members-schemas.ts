@@ -8,7 +8,7 @@ const voteSchema = z.object({
   source: z.int().meta({ description: 'The highest round in which the member knew that others had agreed.' }),
   hash: hashSchema,
   key: z.string(),
-  signature: z.string().meta({ description: 'The signature over the bytes that peer.proto describes.' }),
+  signature: z.string().meta({ description: 'The signature over the bytes that members.proto describes.' }),
 });
 
 const roleLossSchema = z.object({

@@ -50,7 +50,9 @@ it.each(Object.keys(MESSAGES))('%s has a label, a purpose and its name in peer.p
   const kind = MESSAGE_KINDS.find((known) => known === name)!;
   expect(Object.keys(english)).toEqual(expect.arrayContaining([`wire.${kind}`, `wire.${kind}.for`]));
   expect(labelOf({ kind, facts: {} })).not.toMatch(/[{}]|undefined|\?\?/);
-  expect(readFileSync('proto/minichain/v1/peer.proto', 'utf8')).toContain(`\nmessage ${protoNameOf(kind)} {`);
+  expect(readFileSync('proto/minichain/v1/peer.proto', 'utf8')).toMatch(
+    new RegExp(`^    ${protoNameOf(kind)} \\w+ = \\d+;$`, 'm'),
+  );
 });
 
 it.each(Object.entries(RULE_FILES))('the rule %s is checked in %s', (code, file) => {

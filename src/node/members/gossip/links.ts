@@ -1,4 +1,4 @@
-import type { Links as EncodedLinks } from '../../core/peers/generated/minichain/v1/peer.js';
+import type { Links as EncodedLinks } from '../../core/peers/generated/minichain/v1/members.js';
 import { isKeyId, type KeyId } from '../../core/peers/protocol/node-key.js';
 import type { Peer } from '../../core/peers/peer.js';
 import { checkCount } from '../../core/peers/protocol/wire.js';

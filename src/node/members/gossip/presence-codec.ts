@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { decodeListStatus, encodeListStatus } from '../../../consensus/membership/vote.js';
-import { MemberState as WireState } from '../../core/peers/generated/minichain/v1/peer.js';
+import { MemberState as WireState } from '../../core/peers/generated/minichain/v1/members.js';
 import { WireError } from '../../core/peers/protocol/messages.js';
 import type { KeyId } from '../../core/peers/protocol/node-key.js';
 import { checkCount } from '../../core/peers/protocol/wire.js';

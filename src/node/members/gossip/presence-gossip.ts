@@ -4,7 +4,7 @@ import { isSignedBy } from '../../../consensus/ed25519.js';
 import { presenceBytes } from '../../../consensus/membership/vote.js';
 import type { Clock } from '../../base/common/clock.js';
 import { RateLimiter } from '../../base/common/token-bucket.js';
-import type { Heartbeat as SignedState } from '../../core/peers/generated/minichain/v1/peer.js';
+import type { Heartbeat as SignedState } from '../../core/peers/generated/minichain/v1/members.js';
 import { costOf } from '../../core/peers/defence/budget.js';
 import { WireError, type BodyOf } from '../../core/peers/protocol/messages.js';
 import type { KeyId } from '../../core/peers/protocol/node-key.js';

@@ -17,7 +17,7 @@ export interface ReportedList extends ListStatus {
   readonly fileFingerprint: string | undefined;
 }
 
-/** What a member says about itself in a presence message. MemberState in peer.proto describes the fields. */
+/** What a member says about itself in a presence message. MemberState in members.proto describes the fields. */
 export interface MemberState extends ReportedList {
   readonly clockMs: number;
   readonly release: string;
@@ -26,7 +26,7 @@ export interface MemberState extends ReportedList {
   readonly canVote: boolean;
   readonly mines: boolean;
   readonly isRuleOn: boolean;
-  /** Whether the tip is more than one block above the certified block. It is `has_backlog` in peer.proto. */
+  /** Whether the tip is more than one block above the certified block. It is `has_backlog` in members.proto. */
   readonly hasUncertifiedBranch: boolean;
   readonly hasOverdueEntries: boolean;
   readonly complainsFor: string | undefined;

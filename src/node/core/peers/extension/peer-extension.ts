@@ -7,7 +7,7 @@ import type { HandlerTable } from '../sessions/session.js';
 import { ALL_BLOCKS, type BlockPolicy } from './block-policy.js';
 import { TO_ALL_PEERS, type EntryPolicy } from './entry-policy.js';
 
-/** Handles the messages of peer.proto that the core has no use for. */
+/** Handles the messages of members.proto, which the core has no use for. */
 export interface PeerExtension {
   /** Announced in this node's Hello, in addition to the core's own features. */
   readonly features: readonly Feature[];
