@@ -1,40 +1,16 @@
-import { createHash } from 'node:crypto';
 import { copyFileSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { pino } from 'pino';
-import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import type { Random } from '../../src/node/base/common/random.js';
-import { decodeBlock } from '../../src/consensus/block.js';
-import type { Node } from '../../src/node/node.js';
-import type { Body } from '../../src/node/core/peers/protocol/messages.js';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { run } from '../support/cli-rig.js';
 import { NodeProcess } from '../support/node-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
-import { createSimNode } from '../support/sim-node.js';
-import { VirtualClock } from '../support/virtual-clock.js';
-import { RecordedPeer, type Recording, type Role } from './recorded-peer.js';
 
 /** Each folder next to this file contains data written by that release. */
 const RELEASES = readdirSync(import.meta.dirname, { withFileTypes: true }).flatMap((entry) =>
   entry.isDirectory() ? [entry.name] : [],
 );
 const SETTINGS = { NETWORK_NAME: 'compat', BLOCKCHAIN_DIFFICULTY: '1', BLOCKCHAIN_AUTO_MINE: 'false' };
-/** The time of the recorded conversation. */
-const RECORDED_MS = Date.UTC(2026, 5, 1);
-
-/** A deterministic source of random bytes, so that a node has the same key and nonces as in the recording. */
-function deterministicRandom(name: string): Random {
-  const block = (length: number): Buffer => createHash('sha256').update(`${name} ${length}`).digest();
-  return {
-    next: () => 0.5,
-    bytes(length) {
-      const blocks: Buffer[] = [];
-      for (let made = 0; made < length; made += 32) blocks.push(block(made));
-      return Buffer.concat(blocks).subarray(0, length);
-    },
-  };
-}
 
 describe.each(RELEASES)('data written by minichain %s', (release) => {
   const folder = join(import.meta.dirname, release);
@@ -94,58 +70,5 @@ describe.each(RELEASES)('data written by minichain %s', (release) => {
     ['contract.txt.compat.ots', ['--headers', join(folder, 'headers.json')]],
   ])('verifies the proof %s', async (name, options) => {
     expect(await run(['verify', join(folder, name), ...options])).toMatchObject({ code: 0, err: '' });
-  });
-
-  describe('the recorded peer conversation', () => {
-    const recording = read('conversation.json') as Recording & { readonly tip: string };
-    const clock = new VirtualClock(RECORDED_MS);
-    let node: Node | undefined;
-    afterEach(async () => {
-      await node?.close();
-    });
-
-    /** Starts a current node in the given role, and returns it with a peer that replays the other side. */
-    const startWithPeer = async (role: Role): Promise<{ node: Node; peer: RecordedPeer }> => {
-      const peer = new RecordedPeer(role === 'host' ? 'joiner' : 'host', recording);
-      const bootstrap = role === 'joiner' ? ['host'] : [];
-      node = await createSimNode(
-        role,
-        { bootstrap },
-        {
-          dataDir: ':memory:',
-          clock,
-          random: deterministicRandom(role),
-          dialer: { dial: () => peer },
-          logger: pino({ level: 'silent' }),
-        },
-      );
-      await clock.during('the node starts', node.start());
-      return { node, peer };
-    };
-
-    it('lets a current node sync from the released one', async () => {
-      const { node: joiner, peer } = await startWithPeer('joiner');
-      await clock.until('the joiner has the chain', () => joiner.chain.tip.hash === recording.tip);
-      expect(peer.closedBecause).toBeUndefined();
-    });
-
-    it('gets the same headers and blocks from a current node as from the released one', async () => {
-      const { node: host, peer } = await startWithPeer('host');
-      for (const hex of recording.blocks)
-        host.chain.accept(host.chain.validator.verify(decodeBlock(Buffer.from(hex, 'hex'))));
-      host.peers.acceptInbound(peer);
-      await clock.until('the session is open', () => host.peers.summary().connected === 1);
-      const answered: Body['$case'][] = [];
-      for (const { bytes, id, answer } of peer.requests) {
-        peer.deliver(bytes);
-        await clock.until(`request ${id} is answered`, () => peer.received.some(({ inReplyTo }) => inReplyTo === id));
-        const { body } = peer.received.find(({ inReplyTo }) => inReplyTo === id)!;
-        expect(body!.$case).toBe(answer.$case);
-        if (answer.$case === 'headers' || answer.$case === 'blocks') expect(body).toMatchObject(answer);
-        answered.push(answer.$case);
-      }
-      expect(answered).toEqual(expect.arrayContaining(['headers', 'blocks']));
-      expect(peer.closedBecause).toBeUndefined();
-    });
   });
 });

@@ -10,8 +10,6 @@ import { waitFor } from '../support/wait.js';
 export const NODES = ['node1', 'node2', 'node3', 'node4'] as const;
 export type NodeName = (typeof NODES)[number];
 export const PATIENCE_MS = 300_000;
-/** 0.3.0 keeps every header in memory, so it cannot hold a long chain within the shipped limit. */
-export const OLD_MEMORY_GIB = 4;
 
 export interface Images {
   readonly old: string;
@@ -58,10 +56,6 @@ export class Members {
 
   get shippedMiB(): number {
     return Number(this.#shipped.deploy.resources.limits.memory) / 2 ** 20;
-  }
-
-  get areAllUpgraded(): boolean {
-    return this.#upgraded.size === NODES.length;
   }
 
   url(node: NodeName): string {
@@ -120,7 +114,7 @@ export class Members {
       const { State, RestartCount, HostConfig, Config } = JSON.parse(inspected) as Inspected;
       if (State.OOMKilled) throw new Error(`${node} ran out of memory`);
       if (!State.Running || RestartCount > 0) throw new Error(`${node} ended by itself`);
-      const { cpus, memory } = this.#limitsOf(node);
+      const { cpus, memory } = this.#shipped.deploy.resources.limits;
       const expected = `${this.#imageOf(node)} with ${cpus} CPUs and ${memory} bytes`;
       const actual = `${Config.Image} with ${HostConfig.NanoCpus / 1e9} CPUs and ${HostConfig.Memory} bytes`;
       if (actual !== expected) throw new Error(`${node} runs ${actual}, not ${expected}`);
@@ -131,11 +125,6 @@ export class Members {
     return this.#upgraded.has(node) ? this.images.current : this.images.old;
   }
 
-  #limitsOf(node: NodeName): Limits {
-    const { limits } = this.#shipped.deploy.resources;
-    return this.#upgraded.has(node) ? limits : { ...limits, memory: String(OLD_MEMORY_GIB * 2 ** 30) };
-  }
-
   #serviceOf(node: NodeName): object {
     const renumbered = JSON.stringify(this.#shipped).replaceAll(/(?<="(node-|peer|member))3\b/g, node.slice(-1));
     const service = JSON.parse(renumbered) as Service;
@@ -143,7 +132,6 @@ export class Members {
       ...service,
       image: this.#imageOf(node),
       ports: [`127.0.0.1:${this.#ports.get(node)}:8091`],
-      deploy: { resources: { limits: this.#limitsOf(node) } },
       // Generating a long chain needs difficulty 0.
       environment: { ...service.environment, MINICHAIN_BLOCKCHAIN_DIFFICULTY: '0' },
     };

@@ -7,7 +7,7 @@ const USAGE = `npm run test:soak [-- options]
   --blocks N       length of the chain at the start; default 3000000
   --seed N         seed for the faults and the load; default: a new seed
   --image TAG      the image under test; default: build this checkout
-  --old-image TAG  the image to upgrade from; default: build 0.3.0
+  --old-image TAG  the image to upgrade from; default: build the last release
   --chains FOLDER  keep the generated chain here for later runs`;
 
 const { values } = readOptions(USAGE, {

@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MinichainClient } from '../../src/client/client.js';
 import type { SeededRandom } from '../support/seeded-random.js';
-import { waitFor } from '../support/wait.js';
 import { PATIENCE_MS } from './members.js';
 import { keyOf, recordText, type Sent } from './recording.js';
 
@@ -43,21 +42,6 @@ export async function sendRecords({ sender, maxCopies }: Sent, deliver: Deliver,
   const numbers = Array.from({ length: count }, (_, at) => maxCopies.length + at);
   const copies = await deliver(numbers.map((at) => ({ key: keyOf(sender, at), text: recordText(sender, at) })));
   maxCopies.push(...numbers.map(() => copies));
-}
-
-/** 0.3.0 does not keep the order of pending entries. While it runs, a sender that needs order must do this. */
-export async function sendOneUntilFinal(sent: Sent, deliver: Deliver, client: MinichainClient): Promise<void> {
-  const { sender, maxCopies } = sent;
-  const [key, text] = [keyOf(sender, maxCopies.length), recordText(sender, maxCopies.length)];
-  maxCopies.push(await deliver([{ key, text }]));
-  const isFinal = async (): Promise<boolean> => {
-    await sleep(RETRY_MS);
-    for await (const item of client.history({ key }, { final: true })) {
-      if (item.type === 'entry' && item.entry.data.includes(text)) return true;
-    }
-    return false;
-  };
-  await waitFor(`${text} is final`, isFinal, PATIENCE_MS);
 }
 
 export function byClient(url: string): Deliver {

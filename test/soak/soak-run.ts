@@ -7,7 +7,7 @@ import { kill, partition, REKEYED, replaceKey } from './faults.js';
 import { NODES, PATIENCE_MS, type Members, type NodeName } from './members.js';
 import { flood } from './overload.js';
 import type { LogEntry, MemorySeries, Overload, Recording, Sent } from './recording.js';
-import { byClient, byRoute, ROUTES, sendBatch, sendOneUntilFinal, type Deliver } from './sender.js';
+import { byClient, byRoute, ROUTES, sendBatch, type Deliver } from './sender.js';
 
 /** Senders pause longer in a long run, because the test keeps every record in memory. */
 const MAX_REQUESTS_PER_SENDER = 12_000;
@@ -135,7 +135,7 @@ export class SoakRun {
     await act();
     const startMs = performance.now();
     await members.makeProgress(NODES);
-    await members.until('is healthy', NODES, ({ health }) => health === undefined || health.state === 'healthy');
+    await members.until('is healthy', NODES, ({ health }) => health?.state === 'healthy');
     const seconds = Math.round((performance.now() - startMs) / 1000);
     const records = this.#sent.reduce((sum, { maxCopies }) => sum + maxCopies.length, 0);
     const memory = this.#memory.map(({ samplesMiB }) => samplesMiB.at(-1) ?? '?').join(', ');
@@ -148,15 +148,12 @@ export class SoakRun {
 
   #startSender(node: NodeName, name: string, deliver: Deliver): void {
     const sender = `${node}/${name}`;
-    const client = this.members.client(node);
     const random = this.random.fork();
     const sent: Sent = { sender, maxCopies: [] };
     const meanPauseMs = Math.max(MIN_MEAN_PAUSE_MS, this.durationMs / MAX_REQUESTS_PER_SENDER);
     const pauseMs = (): number => random.below(2 * meanPauseMs);
     this.#sent.push(sent);
-    this.#background.repeat(sender, pauseMs, () =>
-      this.members.areAllUpgraded ? sendBatch(sent, deliver, random) : sendOneUntilFinal(sent, deliver, client),
-    );
+    this.#background.repeat(sender, pauseMs, () => sendBatch(sent, deliver, random));
   }
 
   #watchMemory(node: NodeName): void {

@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { RELEASE_0_3 } from '../compat/released-program.js';
+import { LAST_RELEASE } from '../compat/released-program.js';
 import { buildImage, engineProblem, newRunName, removeAllOf, removeOnSignal } from '../support/docker-engine.js';
 import { SeededRandom } from '../support/seeded-random.js';
 import { problemsOf, thirdsOf } from './checks.js';
 import { installChain } from './long-chain.js';
-import { Members, NODES, OLD_MEMORY_GIB, type Images } from './members.js';
+import { Members, NODES, type Images } from './members.js';
 import { readRecord, type Recording } from './recording.js';
 import { SoakRun } from './soak-run.js';
 
@@ -49,11 +49,11 @@ export async function soak(options: SoakOptions): Promise<boolean> {
 }
 
 function imagesOf({ image, oldImage }: SoakOptions): Images {
-  const images = { current: image ?? 'minichain:e2e', old: oldImage ?? `minichain:e2e-${RELEASE_0_3.version}` };
+  const images = { current: image ?? 'minichain:e2e', old: oldImage ?? `minichain:e2e-${LAST_RELEASE.version}` };
   log(`from ${images.old} to ${images.current}`);
   if (image === undefined) buildImage(images.current);
   if (oldImage === undefined) {
-    const input = execFileSync('git', ['archive', RELEASE_0_3.commit], { maxBuffer: 2 ** 30 });
+    const input = execFileSync('git', ['archive', LAST_RELEASE.commit], { maxBuffer: 2 ** 30 });
     execFileSync('docker', ['build', '--quiet', '--tag', images.old, '-'], { input });
   }
   return images;
@@ -63,8 +63,8 @@ async function record(members: Members, { minutes, blocks, seed, chains, output 
   const temporary = join(output, 'chains');
   process.once('exit', () => rmSync(temporary, { recursive: true, force: true }));
   log(`seed ${seed}; preparing ${blocks} blocks`);
-  await installChain(members, resolve(chains ?? temporary, `soak-${RELEASE_0_3.version}-${blocks}`), blocks);
-  log(`starting with ${OLD_MEMORY_GIB} GiB; upgraded members get the shipped ${members.shippedMiB} MiB`);
+  await installChain(members, resolve(chains ?? temporary, `soak-${LAST_RELEASE.version}-${blocks}`), blocks);
+  log(`starting with the shipped ${members.shippedMiB} MiB`);
   await members.run('docker compose up -d');
   await members.until('has made the chain final', NODES, ({ final }) => (final?.height ?? 0) >= blocks);
   return new SoakRun(members, blocks, minutes * 60_000, new SeededRandom(seed), log).record();

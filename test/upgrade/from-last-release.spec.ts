@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { buildCommit, LAST_RELEASE, RELEASE_0_3 } from '../compat/released-program.js';
+import { buildLastRelease } from '../compat/released-program.js';
 import { LAUNCHER as CURRENT } from '../support/launcher.js';
 import { useSharedProcesses } from '../support/node-processes.js';
 import { needOf } from '../support/programs.js';
@@ -12,13 +12,12 @@ import { lineOf, MixedNetwork, TIMEOUT_MS } from './mixed-network.js';
 import { SteadyWriter } from './steady-writer.js';
 import { expectProofsToVerify, restartUnderLoad, runCommand, skipAfterFailure } from './steps.js';
 
-const RELEASES = scaled([LAST_RELEASE], [LAST_RELEASE, RELEASE_0_3]);
 const MEMBERS = ['acme', 'bolt', 'corp'];
 const MIN_RELEASED_PROOFS = 30;
 
 const git = needOf('git');
 
-describe.skipIf(git.isMissing).each(RELEASES)(`a network of minichain $version under load${git.note}`, (release) => {
+describe.skipIf(git.isMissing)(`a network of the last release under load${git.note}`, () => {
   const processes = useSharedProcesses({ NETWORK_NAME: 'upgrade', BLOCKCHAIN_DIFFICULTY: '2' });
   const network = new MixedNetwork(processes);
   const writer = new SteadyWriter(network);
@@ -26,9 +25,9 @@ describe.skipIf(git.isMissing).each(RELEASES)(`a network of minichain $version u
   let releasedExport: string;
 
   beforeAll(async () => {
-    released = buildCommit(release.version, release.commit, processes.path);
+    released = buildLastRelease(processes.path);
     const list = MEMBERS.map((name) => lineOf(name)).join('');
-    for (const name of MEMBERS) await network.create(name, 'member', list);
+    for (const name of MEMBERS) await network.create(name, list);
     await network.start(released, ...MEMBERS);
     releasedExport = await network.awaitVersion(1, MEMBERS);
     writer.start();

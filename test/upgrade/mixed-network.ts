@@ -12,10 +12,9 @@ import { waitFor } from '../support/wait.js';
 /** A generous timeout, meant only to end a run that is stuck. */
 export const TIMEOUT_MS = 120_000;
 
-/** Returns the members.txt line for a node's key. The node `bolt-2` has the second key of the member `bolt`. */
-export function lineOf(node: string, options?: string): string {
-  const fields = [node.split('-')[0], options, publicKeyLine(testKey(node).publicKey)];
-  return `${fields.filter((field) => field !== undefined).join(' ')}\n`;
+/** Returns the members.txt line for a member's key. */
+export function lineOf(name: string): string {
+  return `${name} ${publicKeyLine(testKey(name).publicKey)}\n`;
 }
 
 /** Node processes with a member list. Each has its own members.txt, and can run any release of the program. */
@@ -37,20 +36,10 @@ export class MixedNetwork {
     return node;
   }
 
-  listPathOf(name: string): string {
-    return join(this.processes.path, `${name}-members.txt`);
-  }
-
-  giveList(text: string, ...names: readonly string[]): void {
-    for (const name of names) writeFileSync(this.listPathOf(name), text);
-  }
-
-  async create(name: string, role: 'member' | 'follower', list: string): Promise<void> {
-    this.giveList(list, name);
-    const path = this.listPathOf(name);
-    const node =
-      role === 'member' ? this.processes.createMember(name, path) : this.processes.create(name, { MEMBERS_LIST: path });
-    this.#nodes.set(name, await node);
+  async create(name: string, list: string): Promise<void> {
+    const path = join(this.processes.path, `${name}-members.txt`);
+    writeFileSync(path, list);
+    this.#nodes.set(name, await this.processes.createMember(name, path));
   }
 
   /** Starts the nodes with this program, and waits until they are connected to all running nodes. */
