@@ -12,7 +12,6 @@ const MINUTE_MS = 60_000;
 const SUITES = [
   ['nightly-containers', /^test\/containers\/.*\.nightly\./],
   ['nightly', /\.nightly\./],
-  ['long', /\.long\./],
   ['fast', /\.fast\./],
   ['slow-stress', /\.stress\.|^test\/attack\//],
   ['slow', /\.slow\.|^test\/(fuzz|integration|safety|sim)\//],
@@ -137,7 +136,6 @@ export default defineConfig({
       consensusInBrowser(),
       project('slow-stress', 15, { ...SELF_CONTAINED, ...GROUPS.stress }),
       project('upgrade', 15, { ...SELF_CONTAINED, ...GROUPS.alone }),
-      project('long', 15, { ...SELF_CONTAINED, ...GROUPS.alone }),
       // Loading Playwright again for each file would take seconds.
       project('web', 8, { ...GROUPS.browsers, globalSetup: BUILD, isolate: false }),
       project('package', 15, GROUPS.twoAtATime),

@@ -1,4 +1,4 @@
-import { copyFileSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -6,14 +6,10 @@ import { run } from '../support/cli-rig.js';
 import { NodeProcess } from '../support/node-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
 
-/** Each folder next to this file contains data written by that release. */
-const RELEASES = readdirSync(import.meta.dirname, { withFileTypes: true }).flatMap((entry) =>
-  entry.isDirectory() ? [entry.name] : [],
-);
 const SETTINGS = { NETWORK_NAME: 'compat', BLOCKCHAIN_DIFFICULTY: '1', BLOCKCHAIN_AUTO_MINE: 'false' };
 
-describe.each(RELEASES)('data written by minichain %s', (release) => {
-  const folder = join(import.meta.dirname, release);
+describe('data written by minichain 0.1.0', () => {
+  const folder = join(import.meta.dirname, '0.1.0');
   const read = (name: string): unknown => JSON.parse(readFileSync(join(folder, name), 'utf8'));
   const unpack = (name: string, to: string): void => writeFileSync(to, gunzipSync(readFileSync(join(folder, name))));
 

@@ -1,0 +1,36 @@
+/** Settings of a node, as MINICHAIN_* variables without the prefix. Paths are relative to the recording's root. */
+export type Settings = Readonly<Record<string, string>>;
+
+/** What a release reported about its network of members. A field is absent if the release lacked the feature. */
+export interface LogRecording {
+  readonly settings: Readonly<Record<'acme' | 'bolt', Settings>>;
+  /** The time at which the members stopped. */
+  readonly endMs: number;
+  readonly blockHashes: readonly string[];
+  /** The entry of entry.tlog-proof. */
+  readonly entryId: string;
+  readonly tokens: { write?: string; read?: string; private?: string };
+  /** The entry that was posted with the Idempotency-Key `once` and the text `paid`. */
+  readonly idempotentId: string | undefined;
+  /** The records under the key `app`, which are in envelopes. */
+  readonly records: readonly string[] | undefined;
+  /** The folders and zips with history proofs. */
+  readonly histories: readonly string[];
+}
+
+/** What a release reported about its network with coins. */
+export interface CoinsRecording {
+  readonly settings: Settings;
+  readonly tip: string;
+  readonly payments: { readonly mined: string; readonly pending: string; readonly dropped: string | undefined };
+  /** The output of `balance alice bob --json`. */
+  readonly balances: unknown;
+}
+
+/** The file recording.json in a release's archive. */
+export interface Recording {
+  readonly log: LogRecording;
+  readonly coins: CoinsRecording | undefined;
+  /** The name of the sparse chain in lab/chains. */
+  readonly sparseChain: string | undefined;
+}
