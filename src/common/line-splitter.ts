@@ -21,6 +21,11 @@ export const FORMAT_ADVICE = {
   'cr-endings': "has CR line endings: convert them with `tr '\\r' '\\n'`",
 } as const;
 
+/** For refusing input that must be UTF-8. Unmarked UTF-16 would pass as UTF-8 with a zero byte beside every letter. */
+export function startsLikeUtf16(bytes: Buffer): boolean {
+  return UTF16_MARK.test(bytes.toString('latin1', 0, 2)) || (bytes[0] === 0) !== (bytes[1] === 0);
+}
+
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** One line of input without its line ending. Numbers start at 1. */

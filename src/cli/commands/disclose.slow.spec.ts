@@ -63,7 +63,7 @@ describe('verify --private', () => {
       'CR endings': FULL.replaceAll('\n', '\r'),
       'concatenated Windows files': LINES.map((line) => `\uFEFF${line}\r\n`).join(''),
       'UTF-16': Buffer.from(WINDOWS, 'utf16le'),
-      'unmarked big-endian UTF-16': Buffer.from(FULL, 'utf16le').swap16(),
+      'big-endian UTF-16': Buffer.from(WINDOWS, 'utf16le').swap16(),
     }),
   )('accepts %s, in chunks of any size', async (_, content) => {
     const { code, out } = await verify(content);

@@ -183,7 +183,7 @@ it('reads the text from a file or standard input, but not a list of texts', asyn
   expect((await erase('--containing-file', file)).out).toBe(listOf(lines));
   const piped = (stdin: string) => run(['erase', '--private', folder, '--containing-file', '-'], { stdin });
   expect((await piped('Zoë\n')).out).toBe(listOf(lines));
-  for (const text of ['Zoë\nAda\n', 'Zoë \n']) expect((await piped(text)).code).toBe(2);
+  for (const text of ['Zoë\nAda\n', 'Zoë \n', 'A\0d\0a\0']) expect((await piped(text)).code).toBe(2);
 });
 
 it('reads every hash of a list, however it was saved', async () => {

@@ -49,7 +49,7 @@ describe('submit', () => {
     ]);
   });
 
-  it('reads UTF-16 piped by a Windows program', async () => {
+  it('reads UTF-16 piped by a Windows program, and refuses it without a byte order mark', async () => {
     const seen: string[] = [];
     const url = await serve({
       'POST /blocks': (body, request) => {
@@ -57,10 +57,10 @@ describe('submit', () => {
         return accept(body, request);
       },
     });
-    for (const mark of ['', '\ufeff']) {
-      await run(['submit', '-', '--url', url], { stdin: Buffer.from(`${mark}Hello, chain\r\n`, 'utf16le') });
-    }
-    expect(seen).toEqual(['Hello, chain', 'Hello, chain']);
+    const submit = (text: string) => run(['submit', '-', '--url', url], { stdin: Buffer.from(text, 'utf16le') });
+    await submit('\ufeffHello, chain\r\n');
+    expect(await submit('Hello, chain\r\n')).toMatchObject({ code: 2, err: expect.stringContaining('is UTF-16') });
+    expect(seen).toEqual(['Hello, chain']);
   });
 
   it('resends the same entry and reports the retry when the node is busy or the response is lost', async () => {

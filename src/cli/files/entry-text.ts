@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream';
+import { FORMAT_ADVICE, startsLikeUtf16 } from '../../common/line-splitter.js';
 import { plainText } from '../../consensus/proofs/plain-text.js';
 import { CliError, EXIT } from '../exit.js';
 import { readInput } from './files.js';
@@ -21,8 +22,11 @@ export async function entryText(data: string | undefined, file: string | undefin
   const read = (path: string): Promise<Buffer> =>
     readInput({ path, stdin, what: 'the entry', maxBytes: MAX_INPUT_BYTES });
   if (file !== undefined) return decode(await read(file), file === '-' ? 'stdin' : file);
+  if (data !== '-') return data!;
   // Shells append a line break to piped text. Windows shells may also add a byte order mark or write UTF-16.
-  return data === '-' ? decode(plainText(await read('-')), 'stdin').replace(/\r?\n$/, '') : data!;
+  const piped = plainText(await read('-'));
+  if (startsLikeUtf16(piped)) throw new CliError(`stdin ${FORMAT_ADVICE.utf16}`, EXIT.usage);
+  return decode(piped, 'stdin').replace(/\r?\n$/, '');
 }
 
 function decode(bytes: Buffer, source: string): string {

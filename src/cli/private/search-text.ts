@@ -31,6 +31,7 @@ const UNSPACED = String.raw`[ー\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Hang}\p{sc
 const SPACED = String.raw`[\p{sc=Latin}\p{sc=Greek}\p{sc=Cyrillic}\d]`;
 const SPACED_START = new RegExp(`(?<=${UNSPACED})${SPACED}`, 'uy');
 const SPACED_END = new RegExp(`(?<=${SPACED})${UNSPACED}`, 'uy');
+const latin1 = new TextDecoder('windows-1252');
 
 export interface Search {
   readonly containing: string;
@@ -60,7 +61,9 @@ export function searchText({ text, base64 }: Content, search: Search): Finding {
   const { containing, ignoreCase, matchCase, insideWords } = search;
   const encoded = [base64 ?? [], Array.from(text.matchAll(OTLP_BYTES), ([, value = '']) => value)].flat();
   const binaries = encoded.map((value) => Buffer.from(value, 'base64'));
-  const plain = [text, ...binaries.flatMap(textsOf)].map(readingsOf);
+  // Without its zero bytes, UTF-16 or UTF-32 that the node did not convert is ASCII.
+  const narrowed = text.includes('\0') ? [text.replaceAll('\0', '')] : [];
+  const plain = [text, ...narrowed, ...binaries.flatMap(textsOf)].map(readingsOf);
   const numbers = plain.flatMap((readings) => spelledBytes(readings.at(-1)!, readings[0]!));
   const wantedBytes = Buffer.byteLength(containing);
   const isTrusted = (bytes: Buffer): boolean => wantedBytes >= MIN_UNMISTAKABLE_BYTES || isText(bytes);
@@ -79,6 +82,7 @@ export function searchText({ text, base64 }: Content, search: Search): Finding {
   if (near !== undefined) return { kind: isEnough(near) ? 'other-case' : 'longer-word', words: near.words };
   if (isEnough(matchIn(spelled(false), containing, ignoreCase))) return { kind: 'chance' };
   const isEncoded =
+    (wantedBytes > containing.length && text.includes(mislabelled(containing))) ||
     binaries.some((bytes) => CONTROL.test(bytes.toString('latin1'))) ||
     numbers.some((bytes) => COMPRESSED.test(bytes.toString('hex', 0, 4))) ||
     hasBase64(plain[0]!.at(-1)!.replace(OTLP_BYTES, ''));
@@ -141,6 +145,11 @@ function spelledBytes(decoded: string, raw: string): Buffer[] {
     ...lists.filter((list) => list.every((value) => value >= -128 && value <= 255)).map((list) => Buffer.from(list)),
     ...aligned.map((run) => Buffer.from(run, 'hex')),
   ];
+}
+
+/** Returns the text as the node stores it if a sender declares its UTF-8 to be Latin-1, as some libraries do by default. */
+function mislabelled(text: string): string {
+  return latin1.decode(Buffer.from(text), { stream: true });
 }
 
 function textsOf(bytes: Buffer): string[] {

@@ -7,8 +7,7 @@ import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
-import { encodingOf } from '../../common/records/disclosure.js';
-import { FORMAT_ADVICE } from '../../common/line-splitter.js';
+import { FORMAT_ADVICE, startsLikeUtf16 } from '../../common/line-splitter.js';
 import {
   identityOf,
   PRIVATE_FILE_NAME,
@@ -71,7 +70,7 @@ export class StoredRecords {
     const wanted = Buffer.from(JSON.stringify(key ?? ''));
     for await (const lines of scanLines(files, new ProgressLine(terminal, QUIET_MS))) {
       for (const line of lines) {
-        if (line.offset === 0 && paths.includes(line.file) && encodingOf(line.bytes) !== 'utf-8')
+        if (line.offset === 0 && paths.includes(line.file) && startsLikeUtf16(line.bytes))
           throw new CliError(`${printable(line.file)} ${FORMAT_ADVICE.utf16}`, EXIT.usage);
         // A damaged line may have lost its key.
         if (!isErased(line) && (key === undefined || line.bytes.includes(wanted) || !line.bytes.includes('"line":"')))

@@ -4,6 +4,7 @@ import { listOf, say, textOf, type Sentence } from '../../consensus/proofs/log/s
 import type { HistoryState } from '../../consensus/proofs/history/among-documents.js';
 import { historyConclusionOf, type HistoryConclusion } from '../../consensus/proofs/history/conclusion.js';
 import type { HistorySummary } from '../../consensus/proofs/history/history-proof.js';
+import { markedEncoding } from '../../consensus/proofs/plain-text.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { checkStrength, checkWarnings, type VerdictOptions } from '../../consensus/proofs/verdict.js';
 import { identityOf, readPrivateEntry, readPrivateLine, type PrivateRecord } from './private-record.js';
@@ -82,7 +83,7 @@ export class Disclosure {
   }
 }
 
-/** Reads one file in UTF-8 or UTF-16, with any line endings. Its methods throw ProofError, and never quote a text. */
+/** Reads one file in UTF-8 or marked UTF-16, with any line endings. Throws ProofError, and never quotes a text. */
 export class DisclosureReader {
   #decoder: InstanceType<typeof TextDecoder> | undefined;
   #start: Uint8Array = new Uint8Array();
@@ -113,7 +114,7 @@ export class DisclosureReader {
     if (this.#decoder === undefined) {
       bytes = this.#start = Buffer.concat([this.#start, chunk]);
       if (stream && bytes.length < 2) return '';
-      this.#decoder = new TextDecoder(encodingOf(bytes), { fatal: true });
+      this.#decoder = new TextDecoder(markedEncoding(bytes), { fatal: true });
     }
     try {
       return this.#decoder.decode(bytes, { stream });
@@ -142,11 +143,6 @@ export class DisclosureReader {
   #fail(check: 'format' | 'data', problem: string, where = ''): never {
     throw new ProofError(check, textOf(say`${where}${{ name: this.name }} ${problem}`));
   }
-}
-
-export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : 'utf-8';
 }
 
 /**

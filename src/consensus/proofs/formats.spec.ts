@@ -27,7 +27,6 @@ describe('reading a saved proof', () => {
     ['JSON', Buffer.from(json)],
     ['JSON with a byte order mark', Buffer.from(`\ufeff${json}`)],
     ['JSON in UTF-16', Buffer.from(`\ufeff${json}`, 'utf16le')],
-    ['JSON in UTF-16 without a byte order mark', Buffer.from(json, 'utf16le')],
     ['JSON after empty lines', Buffer.from(`\r\n\r\n${json}\r\n`)],
   ])('recognises %s', (_, file) => {
     const { form, bytes } = readProofFile(file);

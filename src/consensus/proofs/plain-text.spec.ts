@@ -13,7 +13,6 @@ describe('plainText', () => {
     ['UTF-8 with a byte order mark', Buffer.from(`\ufeff${TEXT}`)],
     ['UTF-16 with a byte order mark', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
     ['big-endian UTF-16', bigEndian(`\ufeff${TEXT}`)],
-    ['UTF-16 without a byte order mark', Buffer.from(TEXT, 'utf16le')],
   ])('reads %s', (_, file) => {
     expect(plainText(file).toString()).toBe(TEXT);
   });
@@ -21,7 +20,7 @@ describe('plainText', () => {
   it.each([
     ['nothing', []],
     ['zeros', Array<number>(100).fill(0)],
-    ['bytes with a zero after some letters', [0x41, 0, 0x42, 0, 0x43, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]],
+    ['UTF-16 without a byte order mark', [...Buffer.from(TEXT, 'utf16le')]],
   ])('leaves %s unchanged', (_, bytes) => {
     expect([...plainText(Uint8Array.from(bytes))]).toEqual(bytes);
   });

@@ -1,14 +1,9 @@
 // Finds the disclosures among an auditor's files, and checks them against the histories.
-import {
-  Disclosure,
-  DisclosureReader,
-  MAX_IGNORED_BYTES,
-  encodingOf,
-  mayHideRecords,
-} from '../../common/records/disclosure.js';
+import { Disclosure, DisclosureReader, MAX_IGNORED_BYTES, mayHideRecords } from '../../common/records/disclosure.js';
 import { identityOf, type PrivateRecord } from '../../common/records/private-record.js';
 import { MAX_BROWSER_HISTORY_BYTES, isStatementOrHistory, isZipName } from '../../consensus/proofs/history/folder.js';
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
+import { plainText } from '../../consensus/proofs/plain-text.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import type { CheckedHistory } from './check-histories.js';
 import { CHUNK_BYTES, TOO_LARGE, nameOf, type Source } from './read-files.js';
@@ -20,7 +15,8 @@ export async function looksLikeDisclosure(source: Source): Promise<boolean> {
   if (isZipName(source.path) || isStatementOrHistory(nameOf(source))) return false;
   try {
     const start = await bytesAt(source, 0, PROBE_BYTES);
-    const text = new TextDecoder(encodingOf(start)).decode(start);
+    // Without its zero bytes, unmarked UTF-16 is ASCII.
+    const text = plainText(start).toString().replaceAll('\0', '');
     if (text.trim() === '') return source.path.endsWith('.jsonl');
     return /"author"\s*:\s*"SHA256:/.test(text) && /"line"\s*:\s*"/.test(text);
   } catch {

@@ -56,7 +56,7 @@ describe('readScenario', () => {
   it('reads files in Windows encodings', () => {
     const toml = 'title = "Zoë"\r\nsteps = [\r\n\t{ heal = true },\r\n]\r\n';
     const wide = Buffer.from(`\ufeff${toml}`, 'utf16le');
-    for (const file of [Buffer.from(`\ufeff${toml}`), wide, Buffer.from(wide).swap16(), wide.subarray(2)]) {
+    for (const file of [Buffer.from(`\ufeff${toml}`), wide, Buffer.from(wide).swap16()]) {
       expect(read(file)).toMatchObject({ title: 'Zoë', steps: [{ line: 3 }] });
     }
     expect(() => read(Buffer.from(toml, 'latin1'))).toThrow('x.toml: is not UTF-8 text');

@@ -22,7 +22,10 @@ export function readLine(line: string): HistoryEntry | undefined {
   }
 }
 
-/** Undoes the encoding and line-ending changes that editors and git make. The result has no final line feed. */
+/**
+ * Undoes the encoding and line-ending changes that editors and git make. The result has no final line feed. Trying
+ * Windows-1252 never makes a file pass: it only tells a file that was saved again from a forged one.
+ */
 export function restoredText(file: Uint8Array): string {
   const bytes = plainText(file);
   const utf8 = bytes.toString('utf8');
