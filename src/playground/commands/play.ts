@@ -10,10 +10,11 @@ import { checkUnused } from '../../cli/unused-input.js';
 import { MAX_TOML_BYTES } from '../../node/base/config/read-settings.js';
 import { suggest } from '../play/kinds.js';
 import { playScenario } from '../play/play-scenario.js';
-import { readScenario } from '../play/read-scenario.js';
 import { jsonStory, plainStory } from '../play/story.js';
 
 const BUILT_IN = join(import.meta.dirname, '../play/scenarios');
+/** Loaded on demand, so that other commands do not load its second TOML parser. */
+const loadReader = () => import('../play/read-scenario.js');
 
 interface Options {
   readonly show?: boolean;
@@ -48,6 +49,7 @@ export function playCommand(terminal: Terminal): Command {
       const path = pathOf(file);
       const bytes = await readInput({ path, stdin: terminal.stdin, what: 'the scenario', maxBytes: MAX_TOML_BYTES });
       if (show) return void terminal.stdout.write(bytes);
+      const { readScenario } = await loadReader();
       const scenario = readScenario(bytes, file === '-' ? 'standard input' : printable(file));
       endWithNpm(terminal);
       const story = json ? jsonStory(terminal) : plainStory(terminal);
@@ -77,7 +79,8 @@ function namesOfBuiltIn(): string[] {
     .sort();
 }
 
-function list({ stdout, env }: Terminal, isJson: boolean): void {
+async function list({ stdout, env }: Terminal, isJson: boolean): Promise<void> {
+  const { readScenario } = await loadReader();
   const scenarios = namesOfBuiltIn().map((name) => {
     const { title } = readScenario(readFileSync(join(BUILT_IN, `${name}.toml`)), name);
     return { name, title };

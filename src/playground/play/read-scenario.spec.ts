@@ -30,6 +30,10 @@ describe('readScenario', () => {
     expect(() => read(`\n${'k'.repeat(300_000)} = [${'1,'.repeat(30_000)}]`)).toThrow(/^x.toml:2: kkk/m);
   });
 
+  it('refuses an overlong value', () => {
+    expect(() => read(`title = "${'x'.repeat(900_000)}"`)).toThrow('x.toml: has a value that is too long');
+  });
+
   it('accepts shares that add up to 100 % despite floating-point error', () => {
     expect(problemsOf('{ shares = { node-1 = 20.1, node-2 = 44.2, node-3 = 35.7 } }')).toEqual([]);
   });

@@ -71,7 +71,7 @@ export function readScenario(file: Uint8Array, source: string): Scenario {
   const toml = decode(file, source);
   const document = parseDocument(toml, source);
   if (typeof document === 'string') throw new ConfigError([document]);
-  const lines = new TomlLines(toml);
+  const lines = linesOf(toml, source);
   const say = (path: Path, { key, text }: Problem): string => {
     const at = lines.lineOf(key === undefined ? path : [...path, key]);
     return `${source}:${at}: ${key === undefined ? '' : `${key}: `}${text}`;
@@ -109,6 +109,16 @@ export function readScenario(file: Uint8Array, source: string): Scenario {
     ...(network.coins && { MINICHAIN_COINS_ENABLED: 'true' }),
   };
   return { source, title, nodeIds, first, settings, steps: read };
+}
+
+function linesOf(toml: string, source: string): TomlLines {
+  try {
+    return new TomlLines(toml);
+  } catch (error) {
+    // The parser overflows the stack on a value of more than about 100,000 characters.
+    if (error instanceof RangeError) throw new ConfigError([`${source}: has a value that is too long: shorten it`]);
+    throw error;
+  }
 }
 
 function decode(file: Uint8Array, source: string): string {
