@@ -1,7 +1,7 @@
 // fflate only decompresses here, because its own reader trusts the declared sizes, and notices neither encryption nor
 // a wrong checksum.
+import crc32 from 'crc-32';
 import { Inflate } from 'fflate';
-import { crc32 } from './crc32.js';
 import type { ZipBytes } from './directory.js';
 import { DEFLATED, DESCRIPTOR_MAGIC, ENCRYPTED, HAS_DATA_DESCRIPTOR, STORED, type ZipEntry } from './entries.js';
 import { UNPACK_YOURSELF, ambiguous, ensureIntact, unlessDamaged, unlistedBytes, zipError } from './zip-error.js';
@@ -16,7 +16,10 @@ const STEP_BYTES = 4_096;
 const MAX_IDLE_BYTES = 128 * 1024;
 const MAX_SEARCHED_MIB = 256;
 
-/** fflate has no public way to tell where a stream ended. */
+/**
+ * Private state of fflate, which has no public way to tell where a stream ended. Bytes after the end must be refused,
+ * because another program may read them as a further file.
+ */
 interface InflateState {
   /** The input that is left. */
   readonly p: Uint8Array;
@@ -38,7 +41,7 @@ export function unpack(zip: ZipBytes, entry: ZipEntry): Uint8Array {
     const packed = zip.subarray(packedStart, packedStart + packedSize);
     if (method === STORED && flags & HAS_DATA_DESCRIPTOR && packed.includes(DESCRIPTOR_MAGIC)) throw unlistedBytes();
     const content = method === STORED ? new Uint8Array(packed) : inflate(packed, size);
-    ensureIntact(content.length === size && crc32(content) === crc);
+    ensureIntact(content.length === size && crc32.buf(content) >>> 0 === crc);
     return content;
   });
 }

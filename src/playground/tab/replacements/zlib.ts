@@ -1,7 +1,7 @@
 // Replaces node:zlib.
-import { crc32 as crc32OfBytes } from '../../../client/zip/crc32.js';
+import signedCrc32 from 'crc-32';
 import { Buffer } from './buffer.js';
 
 export function crc32(data: string | Uint8Array, start = 0): number {
-  return crc32OfBytes(typeof data === 'string' ? Buffer.from(data) : data, start);
+  return signedCrc32.buf(typeof data === 'string' ? Buffer.from(data) : data, start) >>> 0;
 }
