@@ -1,3 +1,4 @@
+import { createParser } from 'eventsource-parser';
 import { connectionReason } from './connection-reason.js';
 import { MinichainError } from './minichain-error.js';
 
@@ -6,15 +7,15 @@ export const SILENCE_MS = 45_000;
 /** Size limit for one message. It is generous: a node's largest event has about 10,000 characters. */
 const MAX_MESSAGE_CHARS = 1_048_576;
 
+/** One field of a message. A message's id comes before its data. */
 interface ServerSent {
-  readonly id: string | undefined;
-  readonly data: string | undefined;
-  readonly retryMs: number | undefined;
+  readonly id?: string;
+  readonly data?: string;
+  readonly retryMs?: number;
 }
 
 /**
- * Reads server-sent events (https://html.spec.whatwg.org/multipage/server-sent-events.html). Lines must end in LF, as
- * nodes write them. Comments are skipped.
+ * Reads server-sent events (https://html.spec.whatwg.org/multipage/server-sent-events.html). Comments are skipped.
  * @throws MinichainError `unreachable` if the stream is interrupted, `timeout` if nothing arrives for `silenceMs`.
  */
 export async function* readMessages(
@@ -23,21 +24,23 @@ export async function* readMessages(
 ): AsyncGenerator<ServerSent, void, void> {
   const reader = body.getReader();
   const decoder = new TextDecoder();
-  let rest = '';
+  const parsed: ServerSent[] = [];
+  const parser = createParser({
+    maxBufferSize: MAX_MESSAGE_CHARS,
+    onId: (id) => parsed.push({ id }),
+    onEvent: ({ data }) => parsed.push({ data }),
+    onRetry: (retryMs) => parsed.push({ retryMs }),
+    onError: ({ type }) => {
+      if (type === 'max-buffer-size-exceeded')
+        throw new MinichainError({ code: 'not-a-node', detail: 'the stream contains an event that does not end' });
+    },
+  });
   try {
     for (;;) {
       const { done, value } = await readWithTimeout(reader, silenceMs);
       if (done) return;
-      rest += decoder.decode(value, { stream: true });
-      const messages = rest.split('\n\n');
-      rest = messages.pop()!;
-      if (rest.length > MAX_MESSAGE_CHARS) {
-        throw new MinichainError({ code: 'not-a-node', detail: 'the stream contains an event that does not end' });
-      }
-      for (const text of messages) {
-        const message = messageOf(text);
-        if (message !== undefined) yield message;
-      }
+      parser.feed(decoder.decode(value, { stream: true }));
+      yield* parsed.splice(0);
     }
   } finally {
     // Ignore errors from cancel(), which rejects if the stream has already failed.
@@ -63,18 +66,4 @@ async function readWithTimeout(
   } finally {
     clearTimeout(timer);
   }
-}
-
-function messageOf(text: string): ServerSent | undefined {
-  const fields = new Map<string, string>();
-  for (const line of text.split('\n')) {
-    // Without the flag `s`, the dot excludes U+2028 and U+2029, which JSON leaves unescaped.
-    const [, name, value] = /^(\w+): ?(.*)$/s.exec(line) ?? [];
-    if (name === undefined) continue;
-    const before = name === 'data' ? fields.get(name) : undefined;
-    fields.set(name, before === undefined ? value! : `${before}\n${value}`);
-  }
-  if (fields.size === 0) return undefined;
-  const retry = fields.get('retry');
-  return { id: fields.get('id'), data: fields.get('data'), retryMs: retry === undefined ? undefined : Number(retry) };
 }
