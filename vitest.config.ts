@@ -105,7 +105,7 @@ function consensusInBrowser(): TestProjectInlineConfiguration {
     ...SELF_CONTAINED,
     ...GROUPS.ordinary,
     name: 'slow-replacements',
-    include: filesOf('fast').filter((path) => path.startsWith('src/consensus/')),
+    include: filesOf('fast').filter((path) => /^src\/(log\/)?consensus\//.test(path)),
     exclude: [
       // These tests compare the replacements with the originals.
       'src/consensus/browser/**',

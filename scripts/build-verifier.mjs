@@ -11,7 +11,7 @@ const [{ output }] = await build({
   build: {
     write: false,
     minify: false,
-    lib: { entry: resolve('src/page/auditor/verify.tsx'), formats: ['iife'], name: 'verify' },
+    lib: { entry: resolve('src/log/page/auditor/verify.tsx'), formats: ['iife'], name: 'verify' },
   },
 });
 const script = output[0].code.replaceAll(/<(?=\/script|!--)/gi, '\\x3c').replaceAll('\r', '');
@@ -21,7 +21,7 @@ const scripts = [notice, script];
 const hashes = scripts.map((text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`);
 const tags = scripts.map((text) => `<script>${text}</script>\n`);
 const licences = output.find(({ fileName }) => fileName === 'LICENSES.md').source;
-const page = readFileSync('src/page/auditor/verify.html', 'utf8')
+const page = readFileSync('src/log/page/auditor/verify.html', 'utf8')
   .replace('%HASHES%', hashes.join(' '))
   .replace('/* %COLOURS% */', () => readFileSync('src/page/styles/colours.css', 'utf8'))
   .replace('<!-- %SCRIPT% -->', () => `${tags.join('')}<!--\n${licences}\n-->`);

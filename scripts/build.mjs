@@ -56,7 +56,7 @@ const TARGETS = {
       '.swcrc',
       'package-lock.json',
     ],
-    except: /^src\/(page|playground\/(learn|tab|\w+\/page|class\/phones)|consensus\/browser)\//,
+    except: /^src\/(page|log\/page|playground\/(learn|tab|\w+\/page|class\/phones)|consensus\/browser)\//,
     outputs: ['dist/bundle', 'dist/client/node.js', 'dist/swagger-ui'],
     // `nest build` does not remove stale output.
     removes: (name) => !['page', 'phones', 'auditor', 'tab'].includes(name),
@@ -64,8 +64,8 @@ const TARGETS = {
   },
   page: {
     needs: ['protocol'],
-    inputs: ['src/page', 'src/client', 'src/common', 'src/consensus', 'src/playground', 'package-lock.json'],
-    except: /^src\/playground\/tab\//,
+    inputs: ['src/page', 'src/client', 'src/common', 'src/consensus', 'src/log', 'src/playground', 'package-lock.json'],
+    except: /^src\/(playground\/tab|log\/(node|cli))\//,
     outputs: ['dist/page', 'dist/auditor/verify.html', 'dist/auditor/LICENSES.md'],
     commands: [
       'vite build --config src/page/vite.config.ts --logLevel warn',
@@ -92,7 +92,7 @@ const TARGETS = {
   client: {
     needs: ['program'],
     inputs: ['src', 'scripts/client-types.mjs', 'package-lock.json'],
-    except: /^src\/(page|playground\/(learn|tab|\w+\/page|class\/phones))\//,
+    except: /^src\/(page|log\/page|playground\/(learn|tab|\w+\/page|class\/phones))\//,
     outputs: ['dist/client/browser.js', 'dist/client/types'],
     commands: [
       'vite build --config src/client/browser.vite.config.ts --logLevel warn',

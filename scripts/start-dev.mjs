@@ -13,7 +13,7 @@ const SOURCE = /^[^.].*(?<!\.spec)\.(tsx?|mjs|proto|css|html|svg|json|toml)$/;
 /** The cluster does not contain minichain.html. */
 const TAB = join(root, 'src/playground/tab');
 /** The sources of the page, and its texts. */
-const PAGE = /^src\/(page|playground\/(learn|\w+\/page)|consensus\/browser|common\/languages)\//;
+const PAGE = /^src\/(page|log\/page|playground\/(learn|\w+\/page)|consensus\/browser|common\/languages)\//;
 /** Saving a file causes several events, and a formatter or git may change many files. */
 const QUIET_MS = 150;
 const WITH_IPC = ['inherit', 'inherit', 'inherit', 'ipc'];

@@ -13,7 +13,7 @@ export type {
 } from '../node/core/chain/rest/chain-schemas.js';
 export type { Forks, TreeBlock } from '../node/core/chain/rest/fork-schemas.js';
 export type { EntryEvent, FeedEvent, PeerEvent, TipEvent } from '../node/api/events/event-schemas.js';
-export type { HistoryPage, HistoryRow } from '../node/history/history-schemas.js';
+export type { HistoryPage, HistoryRow } from '../log/node/history/history-schemas.js';
 export type {
   AuthorPage,
   MempoolPage,
@@ -25,16 +25,16 @@ export type {
   HistoryProof,
   HistoryProofInput,
   PendingHistoryProof,
-} from '../node/members/history-proofs/history-proof-schemas.js';
-export type { Authors } from '../node/api/authors/authors-schemas.js';
+} from '../log/node/members/history-proofs/history-proof-schemas.js';
+export type { Authors } from '../log/node/api/authors/authors-schemas.js';
 export type { ActivityItem, ActivityPage, WalletOutput, WalletView } from '../node/api/coins/coin-schemas.js';
-export type { LogHealth, Members } from '../node/members/members-schemas.js';
+export type { LogHealth, Members } from '../log/node/members/members-schemas.js';
 export type { EntrySafety, MinedBlocks } from '../node/core/miner/rest/miner-schemas.js';
 export type { Health, Status } from '../node/api/ops/status-schemas.js';
 export type { BanView, Bans, LiftedBans, PeerLink, Peers, SyncView } from '../node/core/peers/rest/peers-schemas.js';
-export type { AnchorView, Anchors } from '../node/work-proofs/anchors/anchor-schemas.js';
+export type { AnchorView, Anchors } from '../log/node/work-proofs/anchors/anchor-schemas.js';
 export type { ProofQuery } from '../node/work-proofs/proof-schemas.js';
-export type { Witnesses } from '../node/work-proofs/witness/witness-schemas.js';
+export type { Witnesses } from '../log/node/work-proofs/witness/witness-schemas.js';
 export type { ClassEnd, ClassSettings, ClassView, GuestChange } from '../playground/class/in-node/class-schemas.js';
 export type { Cheat, CheatKind, CheatRequest, CheatVerdict } from '../playground/cheats/in-node/cheat-schemas.js';
 export type { RecordedMessage, RecordedMessages } from '../playground/messages/in-node/message-schemas.js';

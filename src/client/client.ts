@@ -19,13 +19,18 @@ export type { JsonProof } from '../consensus/proofs/work/json-proof.js';
 export { ProofError, type ProofCheck } from '../consensus/proofs/proof-error.js';
 export type { HeaderSource, TrustedHeaders } from '../consensus/proofs/work/trusted-headers.js';
 export type { Proven } from '../consensus/proofs/work/verify-proof.js';
-export type { TlogProven } from '../consensus/proofs/log/tlog-proof.js';
+export type { TlogProven } from '../log/consensus/proofs/log/tlog-proof.js';
 export type { EventsOptions, ReceivedEvent } from './events.js';
 export type { Followed, FollowedEntry, FollowedUndone, FollowOptions } from './follow.js';
-export type { HistoryQuery } from '../consensus/history/query.js';
-export type { HistoryItem, HistoryItemEntry, HistoryItemUndone, HistoryOptions } from './history/history.js';
-export type { JoinOptions } from './history/join-history.js';
-export type { JoinedFields, JoinedRow } from './history/joiner.js';
+export type { HistoryQuery } from '../log/consensus/history/query.js';
+export type {
+  HistoryItem,
+  HistoryItemEntry,
+  HistoryItemUndone,
+  HistoryOptions,
+} from '../log/client/history/history.js';
+export type { JoinOptions } from '../log/client/history/join-history.js';
+export type { JoinedFields, JoinedRow } from '../log/client/history/joiner.js';
 export type { WaitQuery } from './held-requests.js';
 export type { Answer, Fetch, FetchAnswer, FetchInit, HttpOptions, RequestOptions } from './http.js';
 export { MinichainClient, type MineOptions, type OtsOptions, type ProofOptions } from './minichain-client.js';
@@ -55,7 +60,7 @@ export { trustHeaders, verifyMerkleBlock, verifyOtsProof, verifyProof, type Proo
 export { describeTlogProof, verifyTlogProof, type TlogChecks } from './verify.js';
 export { describeHistoryProof, describeProof, verifyHistoryProof, type HistoryProofParts } from './verify.js';
 export type { HistoryProof } from './answers.js';
-export type { HistoryProven, HistorySummary } from '../consensus/proofs/history/history-proof.js';
+export type { HistoryProven, HistorySummary } from '../log/consensus/proofs/history/history-proof.js';
 export type { Confirmed, WaitOptions } from './wait-for.js';
 
 // Types that the exports above refer to. A user's own declaration files can name only types that are exported here.
@@ -77,7 +82,7 @@ export type { BlockPlace, HeaderTree } from '../consensus/proofs/work/header-tre
 export type { JsonProofHead, ProofNetwork } from '../consensus/proofs/work/json-proof.js';
 export type { Basis } from '../consensus/proofs/work/verify-proof.js';
 export type { BitcoinTime } from '../consensus/proofs/bitcoin/ots-proof.js';
-export type { SignedMembers, Signatures } from '../consensus/proofs/witness/signatures.js';
+export type { SignedMembers, Signatures } from '../log/consensus/proofs/witness/signatures.js';
 export type { ProofWords } from '../consensus/proofs/work/words.js';
 export type { ProofQuery } from './answers.js';
 export type { PaymentOutcome } from './payment-outcome.js';

@@ -4,7 +4,7 @@ import type { MinichainClient } from './minichain-client.js';
 import { MinichainError } from './minichain-error.js';
 import { hash256 } from '../consensus/hash.js';
 import { SETTLED } from '../consensus/params.js';
-import { readTlogProof } from '../consensus/proofs/log/tlog-proof.js';
+import { readTlogProof } from '../log/consensus/proofs/log/tlog-proof.js';
 import { verifyJsonProof } from '../consensus/proofs/work/verify-proof.js';
 import { bytesOfHex } from './bytes.js';
 import { NoBlocksWatch } from './no-blocks.js';

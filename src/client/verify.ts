@@ -1,8 +1,12 @@
 import { sha256 } from '../consensus/hash.js';
-import { checkHistoryProof, type HistoryFiles, type HistoryProven } from '../consensus/proofs/history/history-proof.js';
-import { historySentencesOf, historyConclusionOf } from '../consensus/proofs/history/conclusion.js';
-import { textOf } from '../consensus/proofs/log/sentence.js';
-import { conclusionOf } from '../consensus/proofs/log/conclusion.js';
+import {
+  checkHistoryProof,
+  type HistoryFiles,
+  type HistoryProven,
+} from '../log/consensus/proofs/history/history-proof.js';
+import { historySentencesOf, historyConclusionOf } from '../log/consensus/proofs/history/conclusion.js';
+import { textOf } from '../log/consensus/proofs/log/sentence.js';
+import { conclusionOf } from '../log/consensus/proofs/log/conclusion.js';
 import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
 import { readSigners } from '../consensus/proofs/allowed-signers.js';
 import { parseHeaderFile } from '../consensus/proofs/work/header-file.js';
@@ -18,13 +22,13 @@ import {
   type Proven,
   type VerifyOptions,
 } from '../consensus/proofs/work/verify-proof.js';
-import type { TlogProven } from '../consensus/proofs/log/tlog-proof.js';
-import { checkDocument, checkStrength, judgeTlogProof, type Document } from '../consensus/proofs/verdict.js';
+import type { TlogProven } from '../log/consensus/proofs/log/tlog-proof.js';
+import { checkDocument, checkStrength, judgeTlogProof, type Document } from '../log/consensus/proofs/verdict.js';
 import { describeProof as wordsOf, type ProofWords } from '../consensus/proofs/work/words.js';
 import { checkArgument, checkOptions } from './arguments.js';
 import { bytesOfHex } from './bytes.js';
-import { zipBytesOf } from './zip/directory.js';
-import { inspectDocument } from './zip/inspect-document.js';
+import { zipBytesOf } from '../log/client/zip/directory.js';
+import { inspectDocument } from '../log/client/zip/inspect-document.js';
 
 export interface ProofChecks {
   /**

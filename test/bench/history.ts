@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { createParams } from '../../src/consensus/params.js';
 import { systemClock } from '../../src/node/base/common/clock.js';
-import { HistoryIndex } from '../../src/node/history/history-index.js';
-import { HistoryPages } from '../../src/node/history/history-pages.js';
-import { HistoryQueries } from '../../src/node/history/history-queries.js';
-import type { HistoryPage } from '../../src/node/history/history-schemas.js';
+import { HistoryIndex } from '../../src/log/node/history/history-index.js';
+import { HistoryPages } from '../../src/log/node/history/history-pages.js';
+import { HistoryQueries } from '../../src/log/node/history/history-queries.js';
+import type { HistoryPage } from '../../src/log/node/history/history-schemas.js';
 import { accept, mineOn, openChain } from '../support/chain-builders.js';
 import { NodeProcess } from '../support/node-process.js';
 import { removableDirectory } from '../support/removable-directory.js';

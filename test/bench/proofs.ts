@@ -9,7 +9,7 @@ import type { Block } from '../../src/consensus/block.js';
 import { createParams } from '../../src/consensus/params.js';
 import { createNode } from '../../src/node/node.js';
 import { longAnswerTurns } from '../../src/node/base/common/long-answer-turns.js';
-import { BlockHashTree } from '../../src/node/work-proofs/anchors/block-hash-tree.js';
+import { BlockHashTree } from '../../src/log/node/work-proofs/anchors/block-hash-tree.js';
 import { verifyJsonProof } from '../../src/consensus/proofs/work/verify-proof.js';
 import { acceptBatch, mineOn, openChain, silentLog } from '../support/chain-builders.js';
 import { freePort } from '../support/free-port.js';

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { Members } from '../../src/node/members/members-schemas.js';
+import type { Members } from '../../src/log/node/members/members-schemas.js';
 import { KeptChains } from '../../src/playground/cluster/kept-chains.js';
 import { planCluster } from '../../src/playground/cluster/plan-cluster.js';
 import { run } from '../support/cli-rig.js';

@@ -11,12 +11,12 @@ import { forksSchema } from '../../src/node/core/chain/rest/fork-schemas.js';
 import {
   historyProofSchema,
   pendingHistoryProofSchema,
-} from '../../src/node/members/history-proofs/history-proof-schemas.js';
-import { historyPageSchema } from '../../src/node/history/history-schemas.js';
+} from '../../src/log/node/members/history-proofs/history-proof-schemas.js';
+import { historyPageSchema } from '../../src/log/node/history/history-schemas.js';
 import { classSchema } from '../../src/playground/class/in-node/class-schemas.js';
 import { MinichainClient, type AnswerOf, type Route } from '../../src/client/client.js';
 import type { BodyOf, QueryOf } from '../../src/client/routes.js';
-import { authorsSchema } from '../../src/node/api/authors/authors-schemas.js';
+import { authorsSchema } from '../../src/log/node/api/authors/authors-schemas.js';
 import { activitySchema, walletSchema } from '../../src/node/api/coins/coin-schemas.js';
 import { feedEventSchema } from '../../src/node/api/events/event-schemas.js';
 import { cheatSchema } from '../../src/playground/cheats/in-node/cheat-schemas.js';
@@ -29,7 +29,7 @@ import {
   mempoolPageSchema,
   transactionStatusSchema,
 } from '../../src/node/core/mempool/rest/mempool-schemas.js';
-import { membersSchema } from '../../src/node/members/members-schemas.js';
+import { membersSchema } from '../../src/log/node/members/members-schemas.js';
 import { entrySafetySchema, minedBlocksSchema } from '../../src/node/core/miner/rest/miner-schemas.js';
 import { toOpenApiSchema } from '../../src/node/api/http/openapi.js';
 import { healthSchema, statusSchema } from '../../src/node/api/ops/status-schemas.js';
@@ -40,9 +40,9 @@ import {
   peersSchema,
   syncSchema,
 } from '../../src/node/core/peers/rest/peers-schemas.js';
-import { anchorSchema, anchorsSchema } from '../../src/node/work-proofs/anchors/anchor-schemas.js';
+import { anchorSchema, anchorsSchema } from '../../src/log/node/work-proofs/anchors/anchor-schemas.js';
 import { jsonProofSchema } from '../../src/node/work-proofs/proof-schemas.js';
-import { witnessesSchema } from '../../src/node/work-proofs/witness/witness-schemas.js';
+import { witnessesSchema } from '../../src/log/node/work-proofs/witness/witness-schemas.js';
 import { startRestApp, type Answer, type RestApp } from '../support/rest-app.js';
 
 /** The response schema of each client route. A type assertion below checks these against the client's types. */

@@ -12,7 +12,7 @@ const PAGES = globSync([
   '*.md',
   '{docs,proto,test,src/page,src/playground,src/playground/tab}/*.md',
   'test/*/README.md',
-  '{examples,src/consensus,src/node}/**/*.md',
+  '{examples,src/consensus,src/node,src/log}/**/*.md',
 ]).sort();
 const textOf = (page: string): string => readFileSync(page, 'utf8');
 const ALL = PAGES.map(textOf).join('\n');

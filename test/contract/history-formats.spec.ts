@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { keysOf } from '../../src/consensus/history/keys.js';
-import { historyLine, type HistoryEntry } from '../../src/consensus/history/line.js';
-import { readRequest, readStatement } from '../../src/consensus/history/statement.js';
+import { keysOf } from '../../src/log/consensus/history/keys.js';
+import { historyLine, type HistoryEntry } from '../../src/log/consensus/history/line.js';
+import { readRequest, readStatement } from '../../src/log/consensus/history/statement.js';
 
-const manual = readFileSync(new URL('../../src/consensus/history/README.md', import.meta.url), 'utf8');
+const manual = readFileSync(new URL('../../src/log/consensus/history/README.md', import.meta.url), 'utf8');
 const [keys = '', history = '', escapes = '', request = '', statement = '', parts = ''] = Array.from(
   manual.matchAll(/^```text\n([^]*?)^```$/gm),
   ([, block]) => block,

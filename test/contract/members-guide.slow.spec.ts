@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
-import type { Members } from '../../src/node/members/members-schemas.js';
+import type { Members } from '../../src/log/node/members/members-schemas.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { freePort } from '../support/free-port.js';
 import { MINICHAIN, LAUNCHER } from '../support/launcher.js';

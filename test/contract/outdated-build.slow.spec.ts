@@ -8,7 +8,7 @@ const MINER = 'src/node/core/miner/miner.service.ts';
 const PAGE = 'src/page/main.tsx';
 const SPEC = 'src/node/core/miner/miner.service.spec.ts';
 const FOLDERS =
-  'proto scripts/licences src/cli src/client src/common src/consensus src/node/core/miner/kernel/assembly src/page/language src/page/styles src/playground/class/phones';
+  'proto scripts/licences src/cli src/client src/common src/consensus src/log src/node/core/miner/kernel/assembly src/page/language src/page/styles src/playground/class/phones';
 const FILES = `${MINER} ${PAGE} ${SPEC} .swcrc buf.gen.yaml buf.yaml nest-cli.json package-lock.json`;
 /** The tools and scripts that the build calls. The test is about its bookkeeping, so they do nothing. */
 const TOOLS = 'asc buf nest vite';

@@ -26,8 +26,8 @@ const PEERS = 'src/node/core/peers';
 const textOf = (path: string): string => readFileSync(path, 'utf8');
 const sourcesIn = (pattern: string): string[] =>
   globSync(pattern).filter((path) => !/\.spec\.ts$|generated/.test(path));
-const NODE_SOURCES = sourcesIn('src/node/**/*.ts');
-const PROTOCOL_SOURCES = sourcesIn(`{${PEERS},src/node/members/gossip,src/consensus}/**/*.ts`);
+const NODE_SOURCES = sourcesIn('src/{node,log/node}/**/*.ts');
+const PROTOCOL_SOURCES = sourcesIn(`{${PEERS},src/log/node/members/gossip,src/consensus,src/log/consensus}/**/*.ts`);
 
 /** Returns the value of a constant that exactly one of the files defines as a number or a product of numbers. */
 function constant(name: string, files = PROTOCOL_SOURCES): number {

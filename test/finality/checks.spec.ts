@@ -1,8 +1,8 @@
 import { sign } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { encodeDataTransaction } from '../../src/consensus/data-transaction.js';
-import { checkpointText, cosign } from '../../src/consensus/proofs/log/checkpoint.js';
-import { writeTlogProof } from '../../src/consensus/proofs/log/tlog-proof.js';
+import { checkpointText, cosign } from '../../src/log/consensus/proofs/log/checkpoint.js';
+import { writeTlogProof } from '../../src/log/consensus/proofs/log/tlog-proof.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import { testKey } from '../support/signing.js';
 import { findViolations, idOf, type Violations } from './checks.js';

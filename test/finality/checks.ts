@@ -1,9 +1,9 @@
 // Pure functions over the recording of a run. Each returns one sentence per violation.
 import { verifyTlogProof } from '../../src/client/verify.js';
-import { readCheckpoint, type Checkpoint } from '../../src/consensus/proofs/log/checkpoint.js';
-import { checkCosignatures } from '../../src/consensus/proofs/log/cosignatures.js';
+import { readCheckpoint, type Checkpoint } from '../../src/log/consensus/proofs/log/checkpoint.js';
+import { checkCosignatures } from '../../src/log/consensus/proofs/log/cosignatures.js';
 import { ProofError } from '../../src/consensus/proofs/proof-error.js';
-import { readTlogProof } from '../../src/consensus/proofs/log/tlog-proof.js';
+import { readTlogProof } from '../../src/log/consensus/proofs/log/tlog-proof.js';
 import type { Attempt, BlockId, EndState, Entry, From, Outage, Overload, Recording } from './recording.js';
 import { prefixRoots, sha256 } from './merkle-root.js';
 

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import { quorumOf } from '../../src/consensus/membership/finality.js';
-import type { Members } from '../../src/node/members/members-schemas.js';
+import { quorumOf } from '../../src/log/consensus/membership/finality.js';
+import type { Members } from '../../src/log/node/members/members-schemas.js';
 import { NodeProcesses } from '../support/process-network.js';
 import { waitFor } from '../support/wait.js';
 import { Member, TIMEOUT_MS } from './member.js';

@@ -1,5 +1,5 @@
 import { encodeDataTransaction } from '../../src/consensus/data-transaction.js';
-import { MIN_BLOCK_BYTES } from '../../src/node/members/proposer/pace.js';
+import { MIN_BLOCK_BYTES } from '../../src/log/node/members/proposer/pace.js';
 import { idOf } from './checks.js';
 import type { Member } from './member.js';
 import type { Nemesis } from './nemesis.js';

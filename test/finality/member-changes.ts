@@ -1,6 +1,6 @@
 // Changes of the member list, which the nemesis makes under load and during other faults.
-import { quorumOf } from '../../src/consensus/membership/finality.js';
-import type { Members } from '../../src/node/members/members-schemas.js';
+import { quorumOf } from '../../src/log/consensus/membership/finality.js';
+import type { Members } from '../../src/log/node/members/members-schemas.js';
 import { readChain } from './end-state.js';
 import type { Member } from './member.js';
 import { missingWorkOf } from './missing-work.js';

@@ -1,5 +1,5 @@
 import type { ChainPage } from '../../src/node/core/chain/rest/chain-schemas.js';
-import type { Members } from '../../src/node/members/members-schemas.js';
+import type { Members } from '../../src/log/node/members/members-schemas.js';
 import { EventClient } from '../support/event-client.js';
 import type { SeededRandom } from '../support/seeded-random.js';
 import type { Cluster } from './cluster.js';

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { Joiner } from '../../src/client/history/joiner.js';
+import { Joiner } from '../../src/log/client/history/joiner.js';
 import { corrupted } from '../support/arbitraries.js';
 import { historyRow, partText } from '../support/history-rows.js';
 import type { FuzzTarget } from './fuzz.js';

@@ -3,7 +3,7 @@ import { readFileSync, statSync, statfsSync, utimesSync, writeFileSync } from 'n
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { hashOfLine } from '../../src/common/records/private-record.js';
+import { hashOfLine } from '../../src/log/common/records/private-record.js';
 import { run } from '../support/cli-rig.js';
 import { LAUNCHER, MINICHAIN, shellCommand } from '../support/launcher.js';
 import { linux, needOf } from '../support/programs.js';

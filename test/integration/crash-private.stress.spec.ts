@@ -4,7 +4,7 @@ import { constants } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { readPrivateLine } from '../../src/common/records/private-record.js';
+import { readPrivateLine } from '../../src/log/common/records/private-record.js';
 import { run } from '../support/cli-rig.js';
 import type { NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { wrapRecord } from '../../src/common/records/envelope.js';
+import { wrapRecord } from '../../src/log/common/records/envelope.js';
 import { startChild } from '../support/child.js';
 import { STATUS, serve, type Route } from '../support/cli-rig.js';
 import { historyPage, historyRow, pageRoute, undoneAbove } from '../support/history-rows.js';

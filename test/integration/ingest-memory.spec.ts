@@ -1,9 +1,9 @@
 // @build program
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { MAX_BODY_BYTES } from '../../src/node/api/ingest/limits.js';
+import { MAX_BODY_BYTES } from '../../src/log/node/api/ingest/limits.js';
 
-const DECODER = new URL('../../dist/node/api/ingest/otlp-json.js', import.meta.url).href;
+const DECODER = new URL('../../dist/log/node/api/ingest/otlp-json.js', import.meta.url).href;
 
 it.each(['_a', '\\\\', '\\u0041b'])('decodes the largest request of %s within a heap of 128 MiB', (unit) => {
   const script = `

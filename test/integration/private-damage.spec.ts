@@ -1,7 +1,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { PRIVATE_FILE_NAME } from '../../src/common/records/private-record.js';
+import { PRIVATE_FILE_NAME } from '../../src/log/common/records/private-record.js';
 import { MemberNetwork } from '../bench/contenders/member-network.js';
 import { run } from '../support/cli-rig.js';
 import { privateSender } from '../support/private-sender.js';

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MinichainClient, describeHistoryProof, verifyHistoryProof } from '../../src/client/client.js';
-import { fingerprintOfVersions, writeExport } from '../../src/consensus/membership/export.js';
+import { fingerprintOfVersions, writeExport } from '../../src/log/consensus/membership/export.js';
 import { run } from '../support/cli-rig.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { TAMPERINGS, signedHistory, writeHistoryFolder } from '../support/history-proof.js';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MinichainClient, openOutbox, verifyTlogProof } from '../../src/client/client.js';
 import { encodeVarint } from '../../src/consensus/codec.js';
-import { appendHashes, leafHashes, pathOf, rootOfPath, treeRoot } from '../../src/consensus/proofs/log/log-tree.js';
+import { appendHashes, leafHashes, pathOf, rootOfPath, treeRoot } from '../../src/log/consensus/proofs/log/log-tree.js';
 import { run } from '../support/cli-rig.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { freePort } from '../support/free-port.js';

@@ -1,5 +1,5 @@
 import type { BlockNode } from '../../src/consensus/block-tree.js';
-import type { VotedChain } from '../../src/consensus/membership/finality.js';
+import type { VotedChain } from '../../src/log/consensus/membership/finality.js';
 
 /** The smallest tree with both a conflict and a common ancestor to vote for: `left` and `right` follow `trunk`. */
 export type Block = 'trunk' | 'left' | 'right';

@@ -1,4 +1,4 @@
-import type { Finality, Vote, VoteRecord } from '../../src/consensus/membership/finality.js';
+import type { Finality, Vote, VoteRecord } from '../../src/log/consensus/membership/finality.js';
 import { Ballots, type Ballot, type BallotSet } from './ballots.js';
 import { GENESIS, type Chain } from './blocks.js';
 import { Interner, type Interned } from './memo.js';

@@ -1,4 +1,4 @@
-import type { Vote } from '../../src/consensus/membership/finality.js';
+import type { Vote } from '../../src/log/consensus/membership/finality.js';
 import { has } from './ballots.js';
 import { fullChain, partialAndFullChains, type Chain } from './blocks.js';
 import { byId, combinations, idsOf, Memo } from './memo.js';

@@ -3,15 +3,15 @@ import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { compileFunction } from 'node:vm';
 import { transformSync } from '@swc/core';
-import type * as FinalityModule from '../../src/consensus/membership/finality.js';
-import type * as RebuildModule from '../../src/node/members/record/record-rebuild.js';
+import type * as FinalityModule from '../../src/log/consensus/membership/finality.js';
+import type * as RebuildModule from '../../src/log/node/members/record/record-rebuild.js';
 
 /** The code under test. */
 export type Rules = typeof FinalityModule & typeof RebuildModule;
 
 const SOURCES = {
-  finality: new URL('../../src/consensus/membership/finality.ts', import.meta.url),
-  rebuild: new URL('../../src/node/members/record/record-rebuild.ts', import.meta.url),
+  finality: new URL('../../src/log/consensus/membership/finality.ts', import.meta.url),
+  rebuild: new URL('../../src/log/node/members/record/record-rebuild.ts', import.meta.url),
 };
 
 /** A change to a source file. `from` must occur exactly once. */

@@ -1,4 +1,4 @@
-import type { Turn as Options, Vote } from '../../src/consensus/membership/finality.js';
+import type { Turn as Options, Vote } from '../../src/log/consensus/membership/finality.js';
 import { has, NO_BALLOTS, setOf, union, type Ballot, type BallotSet } from './ballots.js';
 import { Chain, extendsBlock, fullChain, partialAndFullChains, type Block } from './blocks.js';
 import { ascending, combinations, Interner, Memo, type Interned } from './memo.js';

@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { hashToBytes } from '../../src/consensus/codec.js';
-import { signVote, type SignedVote } from '../../src/consensus/membership/vote.js';
-import { MembersService } from '../../src/node/members/members.service.js';
+import { signVote, type SignedVote } from '../../src/log/consensus/membership/vote.js';
+import { MembersService } from '../../src/log/node/members/members.service.js';
 import type { BodyOf } from '../../src/node/core/peers/protocol/messages.js';
-import { encodeVote } from '../../src/node/members/gossip/vote-codec.js';
+import { encodeVote } from '../../src/log/node/members/gossip/vote-codec.js';
 import { membershipOf, signedLogOf } from '../support/members.js';
 import { ScriptedPeer, serving } from '../support/scripted-peer.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { addressOf } from '../support/sim-node.js';
-import { checkpointText, cosign, readCheckpoint } from '../../src/consensus/proofs/log/checkpoint.js';
+import { checkpointText, cosign, readCheckpoint } from '../../src/log/consensus/proofs/log/checkpoint.js';
 import { ownKey } from '../support/tlog.js';
 
 const EMPTY = {

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { REGISTRY } from '../../src/node/base/common/injection-keys.js';
-import type { Complaint, Members } from '../../src/node/members/members-schemas.js';
+import type { Complaint, Members } from '../../src/log/node/members/members-schemas.js';
 import { membershipOf } from '../support/members.js';
 import { ScriptedPeer, serving } from '../support/scripted-peer.js';
 import { SimNetwork } from '../support/sim-network.js';

@@ -1,9 +1,9 @@
 import { hashFromBytes } from '../../src/consensus/codec.js';
-import { readCheckpoint, type Cosignature } from '../../src/consensus/proofs/log/checkpoint.js';
-import { Cosigners } from '../../src/node/members/log/cosigners.js';
-import type { KeptVotes } from '../../src/node/members/record/vote-file.js';
+import { readCheckpoint, type Cosignature } from '../../src/log/consensus/proofs/log/checkpoint.js';
+import { Cosigners } from '../../src/log/node/members/log/cosigners.js';
+import type { KeptVotes } from '../../src/log/node/members/record/vote-file.js';
 import { decodeMessage, type BodyOf } from '../../src/node/core/peers/protocol/messages.js';
-import { decodeVersionId } from '../../src/node/members/gossip/vote-codec.js';
+import { decodeVersionId } from '../../src/log/node/members/gossip/vote-codec.js';
 import type { Dialect } from '../support/dialects.js';
 import { testKey } from '../support/signing.js';
 import type { SimDisk } from '../support/sim-disk.js';

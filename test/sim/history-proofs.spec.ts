@@ -2,24 +2,24 @@ import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { verifyHistoryProof } from '../../src/client/verify.js';
-import { readStatement, requestText, statementText } from '../../src/consensus/history/statement.js';
-import { fingerprintOfKey } from '../../src/consensus/membership/version.js';
+import { readStatement, requestText, statementText } from '../../src/log/consensus/history/statement.js';
+import { fingerprintOfKey } from '../../src/log/consensus/membership/version.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
-import type { HistoryProof } from '../../src/node/members/history-proofs/history-proof-schemas.js';
+import type { HistoryProof } from '../../src/log/node/members/history-proofs/history-proof-schemas.js';
 import {
   ANSWER_RATE,
   MAX_OPEN_REQUESTS,
   MAX_REQUEST_AGE_BLOCKS,
   REQUEST_RATE,
-} from '../../src/node/members/history-proofs/limits.js';
-import { HistoryQueries } from '../../src/node/history/history-queries.js';
+} from '../../src/log/node/members/history-proofs/limits.js';
+import { HistoryQueries } from '../../src/log/node/history/history-queries.js';
 import { membershipOf } from '../support/members.js';
 import { postAll } from '../support/post-all.js';
 import { armourOf, signedEntry, testKey } from '../support/signing.js';
 import { SimNetwork } from '../support/sim-network.js';
 
 // The real limit takes too long to mine.
-vi.mock('../../src/node/members/history-proofs/limits.js', async (importOriginal) => ({
+vi.mock('../../src/log/node/members/history-proofs/limits.js', async (importOriginal) => ({
   ...(await importOriginal<object>()),
   MAX_REQUEST_AGE_BLOCKS: 100,
 }));

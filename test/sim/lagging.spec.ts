@@ -1,6 +1,6 @@
 // A node with slow links accepts entries while it downloads a flood that the other nodes have made final.
 import { expect, it, vi } from 'vitest';
-import { MAX_LAG_BYTES } from '../../src/node/members/voting/plan.js';
+import { MAX_LAG_BYTES } from '../../src/log/node/members/voting/plan.js';
 import { membershipOf } from '../support/members.js';
 import { scaled } from '../support/scale.js';
 import { Load } from './backlog/load.js';

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import type { LogHealth } from '../../src/node/members/members-schemas.js';
+import type { LogHealth } from '../../src/log/node/members/members-schemas.js';
 import { accept, mineOn, storedBlock } from '../support/chain-builders.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { membersOf } from './proposer/network.js';

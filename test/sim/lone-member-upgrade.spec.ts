@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { MembersService } from '../../src/node/members/members.service.js';
-import { SigningGate } from '../../src/node/members/record/signing-gate.js';
+import { MembersService } from '../../src/log/node/members/members.service.js';
+import { SigningGate } from '../../src/log/node/members/record/signing-gate.js';
 import { asReleasedRecord } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
 

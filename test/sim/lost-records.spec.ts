@@ -1,8 +1,8 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
-import { Finality } from '../../src/consensus/membership/finality.js';
-import { MembersService } from '../../src/node/members/members.service.js';
+import { Finality } from '../../src/log/consensus/membership/finality.js';
+import { MembersService } from '../../src/log/node/members/members.service.js';
 import { writeMembers } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
 

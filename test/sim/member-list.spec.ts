@@ -1,11 +1,11 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { approvalText } from '../../src/consensus/membership/approvals.js';
-import { versionText } from '../../src/consensus/membership/version.js';
+import { approvalText } from '../../src/log/consensus/membership/approvals.js';
+import { versionText } from '../../src/log/consensus/membership/version.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import { DATABASE } from '../../src/node/base/common/injection-keys.js';
-import { MembersService } from '../../src/node/members/members.service.js';
+import { MembersService } from '../../src/log/node/members/members.service.js';
 import { membershipOf } from '../support/members.js';
 import { signedEntry, testKey } from '../support/signing.js';
 import { SimNetwork } from '../support/sim-network.js';

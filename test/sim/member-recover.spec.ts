@@ -2,20 +2,24 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } fr
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, expect, it } from 'vitest';
-import { missingSigners, recoveredVersion, type RecoveryPlan } from '../../src/consensus/membership/recovery-plan.js';
-import { versionOf, versionZero, type ListedMember } from '../../src/consensus/membership/version.js';
+import {
+  missingSigners,
+  recoveredVersion,
+  type RecoveryPlan,
+} from '../../src/log/consensus/membership/recovery-plan.js';
+import { versionOf, versionZero, type ListedMember } from '../../src/log/consensus/membership/version.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import { parseConfig } from '../../src/node/base/config/load-config.js';
 import type { NodeConfig } from '../../src/node/base/config/node-config.js';
-import { MembersService } from '../../src/node/members/members.service.js';
-import { readPlan, writePlan } from '../../src/node/maintenance/recover/plan-file.js';
+import { MembersService } from '../../src/log/node/members/members.service.js';
+import { readPlan, writePlan } from '../../src/log/node/maintenance/recover/plan-file.js';
 import {
   installRecovery,
   planRecovery,
   reviewRecovery,
   signRecovery,
-} from '../../src/node/maintenance/recover/recover-members.js';
-import type { RecoveryRequest } from '../../src/node/maintenance/recover/recover-members.js';
+} from '../../src/log/node/maintenance/recover/recover-members.js';
+import type { RecoveryRequest } from '../../src/log/node/maintenance/recover/recover-members.js';
 import { runCli } from '../../src/run-cli.js';
 import { run } from '../support/cli-rig.js';
 import { testKey } from '../support/signing.js';

@@ -1,7 +1,7 @@
 // Faults of a single member: a failing disk, an outdated vote record, or equivocation.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { readOwnKey, type OwnKey } from '../../src/consensus/private-key.js';
-import { signVote } from '../../src/consensus/membership/vote.js';
+import { signVote } from '../../src/log/consensus/membership/vote.js';
 import { membershipOf } from '../support/members.js';
 import { keyFileOf, testKey } from '../support/signing.js';
 import { DISK_FAULTS, type SimDisk } from '../support/sim-disk.js';

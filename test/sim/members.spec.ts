@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { MembersService } from '../../src/node/members/members.service.js';
+import { MembersService } from '../../src/log/node/members/members.service.js';
 import { membershipOf } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
 

@@ -13,10 +13,10 @@ Runs all mutants, or those with these numbers. Each starts with the seed that ca
   --check   only check that every mutant applies to the source`;
 const SEEDS_FILE = join(import.meta.dirname, 'mutants-seeds.json');
 const MAX_RUNS = 200;
-const CORE = 'src/consensus/membership/finality.js';
-const MEMBERS = 'src/node/members';
-const LIST = 'src/consensus/membership';
-const GOSSIP = 'src/node/members/gossip/vote-gossip.js';
+const CORE = 'src/log/consensus/membership/finality.js';
+const MEMBERS = 'src/log/node/members';
+const LIST = 'src/log/consensus/membership';
+const GOSSIP = 'src/log/node/members/gossip/vote-gossip.js';
 const HOLD = 'src/node/core/peers/extension/entry-hold.js';
 const CHECK_COINS = 'src/consensus/coins/check-coins.js';
 const MONEY = 'src/consensus/coins/money.js';

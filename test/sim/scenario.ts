@@ -1,4 +1,4 @@
-import { MembersService } from '../../src/node/members/members.service.js';
+import { MembersService } from '../../src/log/node/members/members.service.js';
 import type { SeededRandom } from '../support/seeded-random.js';
 import { checkInvariants } from '../support/sim-invariants.js';
 import { SimNetwork } from '../support/sim-network.js';

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { verifyTlogProof, type TlogProven } from '../../src/client/client.js';
-import { readCheckpoint } from '../../src/consensus/proofs/log/checkpoint.js';
-import { LogQueries } from '../../src/node/members/log/log-queries.js';
-import type { SignedLog } from '../../src/node/members/log/signed-log.js';
-import { MembersService } from '../../src/node/members/members.service.js';
+import { readCheckpoint } from '../../src/log/consensus/proofs/log/checkpoint.js';
+import { LogQueries } from '../../src/log/node/members/log/log-queries.js';
+import type { SignedLog } from '../../src/log/node/members/log/signed-log.js';
+import { MembersService } from '../../src/log/node/members/members.service.js';
 import { DATABASE } from '../../src/node/base/common/injection-keys.js';
 import type { Database } from '../../src/node/base/storage/database.js';
 import { signedLogOf } from '../support/members.js';

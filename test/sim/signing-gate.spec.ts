@@ -1,12 +1,12 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { MembersService } from '../../src/node/members/members.service.js';
+import { MembersService } from '../../src/log/node/members/members.service.js';
 import { DATABASE } from '../../src/node/base/common/injection-keys.js';
 import type { Database } from '../../src/node/base/storage/database.js';
-import { openPastVotes } from '../../src/node/members/record/past-votes.store.js';
-import { openSaveCounter } from '../../src/node/members/record/save-counter.store.js';
-import { VoteFile, type KeptVotes } from '../../src/node/members/record/vote-file.js';
+import { openPastVotes } from '../../src/log/node/members/record/past-votes.store.js';
+import { openSaveCounter } from '../../src/log/node/members/record/save-counter.store.js';
+import { VoteFile, type KeptVotes } from '../../src/log/node/members/record/vote-file.js';
 import { HealthService } from '../../src/node/api/ops/health.service.js';
 import { membershipOf, writeMembers } from '../support/members.js';
 import { DISK_FAULTS, type SimDisk } from '../support/sim-disk.js';

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
-import { provesEquivocation, type Vote } from '../../src/consensus/membership/finality.js';
-import type { Version } from '../../src/consensus/membership/version.js';
-import { VersionKeeper } from '../../src/node/members/list/version-keeper.js';
-import { MembersService } from '../../src/node/members/members.service.js';
-import { voteFileOf } from '../../src/node/members/record/open-record.js';
-import type { KeptVotes } from '../../src/node/members/record/vote-file.js';
+import { provesEquivocation, type Vote } from '../../src/log/consensus/membership/finality.js';
+import type { Version } from '../../src/log/consensus/membership/version.js';
+import { VersionKeeper } from '../../src/log/node/members/list/version-keeper.js';
+import { MembersService } from '../../src/log/node/members/members.service.js';
+import { voteFileOf } from '../../src/log/node/members/record/open-record.js';
+import type { KeptVotes } from '../../src/log/node/members/record/vote-file.js';
 import type { Node } from '../../src/node/node.js';
 import { DATABASE } from '../../src/node/base/common/injection-keys.js';
 import { membershipOf } from '../support/members.js';

@@ -1,4 +1,4 @@
-import { comparePositions } from '../../src/consensus/history/line.js';
+import { comparePositions } from '../../src/log/consensus/history/line.js';
 import { median } from '../bench/report.js';
 import {
   keyOf,

@@ -1,4 +1,4 @@
-import type { HistoryEntry, Position } from '../../src/consensus/history/line.js';
+import type { HistoryEntry, Position } from '../../src/log/consensus/history/line.js';
 
 /** A sender numbers its records from 0, and repeats each request to the same node until it is acknowledged. */
 export interface Sent {

@@ -5,7 +5,7 @@ import {
   privateEntryText,
   privateLine,
   type PrivateLabel,
-} from '../../src/common/records/private-record.js';
+} from '../../src/log/common/records/private-record.js';
 import { signedHistory } from './history-proof.js';
 import { historyZip, zippedProof } from './history-zip.js';
 import { temporaryDirectory } from './temp-dir.js';

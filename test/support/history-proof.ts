@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sha256 } from '../../src/consensus/hash.js';
-import { historyLine } from '../../src/consensus/history/line.js';
-import { LOG_START, statementText, type HistoryStatement } from '../../src/consensus/history/statement.js';
+import { historyLine } from '../../src/log/consensus/history/line.js';
+import { LOG_START, statementText, type HistoryStatement } from '../../src/log/consensus/history/statement.js';
 import { GENESIS } from './member-versions.js';
 import { armourOf, testKey } from './signing.js';
 

@@ -1,8 +1,8 @@
 import { unzipSync, zipSync, type Zippable } from 'fflate';
-import { readHistoryZip, type ZippedHistory } from '../../src/client/zip/read-history.js';
-import { HistoryZip } from '../../src/client/zip/write-history.js';
-import { fingerprintOfVersions, writeExport } from '../../src/consensus/membership/export.js';
-import { filesOfProof } from '../../src/consensus/proofs/history/folder.js';
+import { readHistoryZip, type ZippedHistory } from '../../src/log/client/zip/read-history.js';
+import { HistoryZip } from '../../src/log/client/zip/write-history.js';
+import { fingerprintOfVersions, writeExport } from '../../src/log/consensus/membership/export.js';
+import { filesOfProof } from '../../src/log/consensus/proofs/history/folder.js';
 import { signedHistory, type SignedHistory } from './history-proof.js';
 import { versionsOf } from './member-versions.js';
 

@@ -1,6 +1,6 @@
-import { fileKeysOf, type FileKey } from '../../src/consensus/membership/member-file.js';
-import { inForce, versionOf, versionZero } from '../../src/consensus/membership/version.js';
-import type { ListVersions, ListedMember, Proposal } from '../../src/consensus/membership/version.js';
+import { fileKeysOf, type FileKey } from '../../src/log/consensus/membership/member-file.js';
+import { inForce, versionOf, versionZero } from '../../src/log/consensus/membership/version.js';
+import type { ListVersions, ListedMember, Proposal } from '../../src/log/consensus/membership/version.js';
 import { readSignerFile } from '../../src/consensus/proofs/allowed-signers.js';
 import { testKey } from './signing.js';
 

@@ -2,10 +2,10 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import { EMPTY_VOTES, MEMBER_VOTES } from '../../src/node/base/config/member-files.js';
-import type { SignedLog } from '../../src/node/members/log/signed-log.js';
-import { LogService } from '../../src/node/members/log/log.service.js';
-import type { Membership } from '../../src/node/members/membership/membership.js';
-import { MembersService } from '../../src/node/members/members.service.js';
+import type { SignedLog } from '../../src/log/node/members/log/signed-log.js';
+import { LogService } from '../../src/log/node/members/log/log.service.js';
+import type { Membership } from '../../src/log/node/members/membership/membership.js';
+import { MembersService } from '../../src/log/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';
 import { keyFileOf, testKey } from './signing.js';
 

@@ -1,6 +1,6 @@
 import type { BlockNode } from '../../src/consensus/block-tree.js';
-import { planByWork, planWithProposer } from '../../src/node/members/voting/plan.js';
-import type { Facts, Plan, ProposerFacts, WorkFacts } from '../../src/node/members/voting/plan.js';
+import { planByWork, planWithProposer } from '../../src/log/node/members/voting/plan.js';
+import type { Facts, Plan, ProposerFacts, WorkFacts } from '../../src/log/node/members/voting/plan.js';
 import { genesisNode } from './chain-builders.js';
 
 export type GivenFacts = Partial<ProposerFacts & WorkFacts> & { readonly isOn?: boolean };

@@ -1,5 +1,5 @@
-import { versionZero, type Version } from '../../src/consensus/membership/version.js';
-import type { MemberState } from '../../src/node/members/proposer/presence.js';
+import { versionZero, type Version } from '../../src/log/consensus/membership/version.js';
+import type { MemberState } from '../../src/log/node/members/proposer/presence.js';
 import { testKey } from './signing.js';
 
 export const memberKeyOf = (name: string): string => Buffer.from(testKey(name).publicKey).toString('hex');

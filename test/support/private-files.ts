@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { PRIVATE_MARKER_NAME } from '../../src/common/records/private-record.js';
+import { PRIVATE_MARKER_NAME } from '../../src/log/common/records/private-record.js';
 
 /** Lists a node's folder of private records, without its marker. */
 export function namesBesideMarker(folder: string): string[] {

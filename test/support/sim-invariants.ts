@@ -2,7 +2,7 @@ import type { Registry } from 'prom-client';
 import type { ChainService } from '../../src/node/core/chain/chain.service.js';
 import { ORPHAN_LIMITS } from '../../src/node/core/chain/orphan-pool.js';
 import { DATABASE, REGISTRY } from '../../src/node/base/common/injection-keys.js';
-import { MembersService } from '../../src/node/members/members.service.js';
+import { MembersService } from '../../src/log/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';
 import { PeerStore } from '../../src/node/core/peers/address-book/peer.store.js';
 import { activeBlocks } from './chain-builders.js';

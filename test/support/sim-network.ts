@@ -6,7 +6,7 @@ import type { BlockNode } from '../../src/consensus/block-tree.js';
 import type { Entry } from '../../src/consensus/transaction.js';
 import { MAX_MINE_BLOCKS } from '../../src/node/core/miner/scheduling/mine-queue.js';
 import { reindex, type ReindexSummary } from '../../src/node/maintenance/reindex.js';
-import { MembersService } from '../../src/node/members/members.service.js';
+import { MembersService } from '../../src/log/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';
 import type { Channel } from '../../src/node/core/peers/sessions/channel.js';
 import { DialectChannel } from './dialects.js';

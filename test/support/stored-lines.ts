@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { SALT_BYTES, privateLine } from '../../src/common/records/private-record.js';
+import { SALT_BYTES, privateLine } from '../../src/log/common/records/private-record.js';
 
 /** A private record as a node stores it, without the line feed. */
 export function storedLine(

@@ -1,9 +1,9 @@
 import { encodeDataTransaction } from '../../src/consensus/data-transaction.js';
 import { sha256 } from '../../src/consensus/hash.js';
 import { readOwnKey, type OwnKey } from '../../src/consensus/private-key.js';
-import { checkpointText, cosign } from '../../src/consensus/proofs/log/checkpoint.js';
-import { appendHashes, leafHashes, pathOf, treeRoot, type Tiles } from '../../src/consensus/proofs/log/log-tree.js';
-import { writeTlogProof } from '../../src/consensus/proofs/log/tlog-proof.js';
+import { checkpointText, cosign } from '../../src/log/consensus/proofs/log/checkpoint.js';
+import { appendHashes, leafHashes, pathOf, treeRoot, type Tiles } from '../../src/log/consensus/proofs/log/log-tree.js';
+import { writeTlogProof } from '../../src/log/consensus/proofs/log/tlog-proof.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import type { Entry } from '../../src/consensus/transaction.js';
 import { entry } from './chain-builders.js';

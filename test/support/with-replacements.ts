@@ -12,7 +12,7 @@ export const withReplacements: Plugin = {
   name: 'with-replacements',
   transform(code, id) {
     const path = id.replace(ROOT, '');
-    if (!/^(src\/consensus\/(?!browser\/)|test\/support\/)/.test(path)) return undefined;
+    if (!/^(src\/(log\/)?consensus\/(?!browser\/)|test\/support\/)/.test(path)) return undefined;
     const isTestCode = /^test\/|\.spec\.ts$/.test(path);
     const replaced = isTestCode
       ? code

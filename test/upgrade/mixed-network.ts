@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
-import type { Members } from '../../src/node/members/members-schemas.js';
+import type { Members } from '../../src/log/node/members/members-schemas.js';
 import { LAUNCHER } from '../support/launcher.js';
 import type { NodeProcess } from '../support/node-process.js';
 import type { NodeProcesses } from '../support/node-processes.js';

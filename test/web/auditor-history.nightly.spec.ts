@@ -2,7 +2,7 @@ import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { fingerprintOfVersions, writeExport } from '../../src/consensus/membership/export.js';
+import { fingerprintOfVersions, writeExport } from '../../src/log/consensus/membership/export.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { TAMPERINGS, signedHistory, threeParts, writeHistoryFolder } from '../support/history-proof.js';
 import { historyZip, zippedProof } from '../support/history-zip.js';

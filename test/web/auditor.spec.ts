@@ -3,7 +3,7 @@ import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { fingerprintOfVersions, writeExport } from '../../src/consensus/membership/export.js';
+import { fingerprintOfVersions, writeExport } from '../../src/log/consensus/membership/export.js';
 import { readSigners } from '../../src/consensus/proofs/allowed-signers.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { versionsOf } from '../support/member-versions.js';

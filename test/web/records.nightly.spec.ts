@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { utcTime } from '../../src/client/history/history-csv.js';
+import { utcTime } from '../../src/log/client/history/history-csv.js';
 import { open, post } from './records.js';
 import { useShipmentLog } from './use-shipment-log.js';
 

@@ -6,7 +6,7 @@ import { BatchLogRecordProcessor, LoggerProvider } from '@opentelemetry/sdk-logs
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import type { Status } from '../../src/client/answers.js';
-import { utcTime } from '../../src/client/history/history-csv.js';
+import { utcTime } from '../../src/log/client/history/history-csv.js';
 import { armourOf } from '../support/signing.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { MinichainClient } from '../../src/client/client.js';
-import { writeExport } from '../../src/consensus/membership/export.js';
+import { writeExport } from '../../src/log/consensus/membership/export.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { signedHistory } from '../support/history-proof.js';
 import { versionsOf } from '../support/member-versions.js';

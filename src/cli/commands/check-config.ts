@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { formatAmount } from '../../consensus/coins/amount.js';
 import type { CoinRules } from '../../consensus/coins/money.js';
-import { fileKeysOf, votersIn } from '../../consensus/membership/member-file.js';
+import { fileKeysOf, votersIn } from '../../log/consensus/membership/member-file.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
 import { tokenWarnings } from '../../node/base/config/access-warnings.js';
 import { lowOutboundWarning } from '../../node/base/config/outbound-limit.js';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { readPrivateEntry } from '../../common/records/private-entry.js';
+import { readPrivateEntry } from '../../log/common/records/private-entry.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
 import { databaseCommand, locateDatabase, type DatabaseOptions } from '../database-command.js';
 import { CliError, EXIT } from '../exit.js';
@@ -9,7 +9,7 @@ import { count, percent, plural, printable } from '../output/format.js';
 import { ProgressLine, QUIET_MS } from '../output/progress-line.js';
 import type { Terminal } from '../output/terminal.js';
 import { toCliError } from '../plain-errors.js';
-import { listChanged, StoredRecords, type ChangedLines } from '../private/stored-records.js';
+import { listChanged, StoredRecords, type ChangedLines } from '../../log/cli/private/stored-records.js';
 
 interface Options extends DatabaseOptions {
   readonly json?: boolean;

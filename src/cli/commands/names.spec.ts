@@ -8,7 +8,7 @@ import { ProofChain } from '../../../test/support/proof-rig.js';
 import { signedEntry, testKey } from '../../../test/support/signing.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { memberLine, proofSignedAt } from '../../../test/support/tlog.js';
-import { ENCLOSED_LIST_FILE } from '../../consensus/proofs/history/folder.js';
+import { ENCLOSED_LIST_FILE } from '../../log/consensus/proofs/history/folder.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
 
 const KEY = fingerprintOf(testKey('alice').publicKey);

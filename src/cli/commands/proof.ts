@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { PROOF_FORMS, type ProofForm } from '../../consensus/proofs/formats.js';
+import { PROOF_FORMS, type ProofForm } from '../../log/consensus/proofs/formats.js';
 import { checkCurrent, staleOption, type StaleOptions } from '../ask/check-current.js';
 import { clientCommand, clientOf, type ClientOptions } from '../ask/client-command.js';
 import { CliError, EXIT } from '../exit.js';
@@ -13,7 +13,7 @@ import { ResponseCutError } from '../../client/minichain-error.js';
 import { isInBlock, resolveHash } from '../ask/resolve-hash.js';
 import { flushStandardOutput } from '../output/standard-output.js';
 import type { Terminal } from '../output/terminal.js';
-import { saveTlogProof, tlogPathBeside } from '../ask/tlog-proof.js';
+import { saveTlogProof, tlogPathBeside } from '../../log/cli/ask/tlog-proof.js';
 
 interface ProofOptions extends ClientOptions, StaleOptions {
   readonly format: ProofForm;

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { run } from '../../../test/support/cli-rig.js';
 import { partText } from '../../../test/support/history-rows.js';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
-import type { HistoryItem, HistoryOptions } from '../../client/history/history.js';
+import type { HistoryItem, HistoryOptions } from '../../log/client/history/history.js';
 import { MinichainClient } from '../../client/minichain-client.js';
 import { prepareEntry } from '../../client/prepare-entry.js';
 

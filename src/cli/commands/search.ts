@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import type { ActivityItem, TransactionView } from '../../client/answers.js';
-import { Joiner, type Joinable } from '../../client/history/joiner.js';
+import { Joiner, type Joinable } from '../../log/client/history/joiner.js';
 import { describePayment } from '../../client/wallets.js';
 import { namesIn, type NameOf } from '../coins/coin-network.js';
 import { activityCommand, findWalletOn } from '../coins/find-wallet.js';

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import type { TransactionStatus } from '../../client/answers.js';
-import { privateEntryOf } from '../../client/private-rows.js';
+import { privateEntryOf } from '../../log/client/private-rows.js';
 import '../../common/english.js';
 import { describeState } from '../../common/payment-state.js';
 import { shellWord } from '../../common/shell-quote.js';

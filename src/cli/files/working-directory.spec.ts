@@ -7,7 +7,7 @@ import { versionsOf } from '../../../test/support/member-versions.js';
 import { linux } from '../../../test/support/programs.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { proofSignedAt } from '../../../test/support/tlog.js';
-import { writeExport } from '../../consensus/membership/export.js';
+import { writeExport } from '../../log/consensus/membership/export.js';
 import { writeNewFolder } from './new-folder.js';
 import { makeOutDirectory, writeOut } from './out-file.js';
 

@@ -5,7 +5,7 @@ import { GENESIS, versionsOf, successorOf, withVersion } from '../../../test/sup
 import { needOf } from '../../../test/support/programs.js';
 import { removableDirectory } from '../../../test/support/removable-directory.js';
 import { makeKey, ssh } from '../../../test/support/ssh.js';
-import { writeExport } from '../membership/export.js';
+import { writeExport } from '../../log/consensus/membership/export.js';
 import { isValidAt, membersOf, readSigners } from './allowed-signers.js';
 import { ProofError } from './proof-error.js';
 

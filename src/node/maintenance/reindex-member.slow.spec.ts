@@ -8,7 +8,7 @@ import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { TimeServers } from '../../../test/support/time-servers.js';
 import { waitFor } from '../../../test/support/wait.js';
 import { paramsOf } from '../base/config/consensus-params.js';
-import { WitnessService } from '../work-proofs/witness/witness.service.js';
+import { WitnessService } from '../../log/node/work-proofs/witness/witness.service.js';
 import { reindex } from './reindex.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';
 import { Connection } from '../base/storage/database-file.js';

@@ -29,7 +29,7 @@ import { failCheckpoints } from '../../../test/support/fail-checkpoints.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { hashToBytes } from '../../consensus/codec.js';
 import { createParams, type ConsensusParams } from '../../consensus/params.js';
-import { AnchorStore, type Anchor } from '../work-proofs/anchors/anchors.store.js';
+import { AnchorStore, type Anchor } from '../../log/node/work-proofs/anchors/anchors.store.js';
 import { reindex, type ReindexProgress, type ReindexSummary } from './reindex.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';
 import { DataDirInUseError, DatabaseDamagedError, DatabaseTooNewError } from '../base/storage/storage-errors.js';

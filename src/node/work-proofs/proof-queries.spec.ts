@@ -14,15 +14,15 @@ import { callerLeft } from '../base/common/caller-signal.js';
 import { LinkedNode } from '../../consensus/block-tree.js';
 import { createParams } from '../../consensus/params.js';
 import { Turns } from '../base/common/turns.js';
-import { AnchorQueries } from './anchors/anchor-queries.js';
-import { AnchorStore } from './anchors/anchors.store.js';
-import { BlockHashTree } from './anchors/block-hash-tree.js';
+import { AnchorQueries } from '../../log/node/work-proofs/anchors/anchor-queries.js';
+import { AnchorStore } from '../../log/node/work-proofs/anchors/anchors.store.js';
+import { BlockHashTree } from '../../log/node/work-proofs/anchors/block-hash-tree.js';
 import { decodeMerkleBlock } from '../../consensus/proofs/bitcoin/merkle-block.js';
 import { verifyJsonProof } from '../../consensus/proofs/work/verify-proof.js';
 import { ProofQueries } from './proof-queries.js';
-import { StatementIndex } from './witness/statement-index.js';
-import { StatementStore } from './witness/statement.store.js';
-import { WitnessQueries } from './witness/witness-queries.js';
+import { StatementIndex } from '../../log/node/work-proofs/witness/statement-index.js';
+import { StatementStore } from '../../log/node/work-proofs/witness/statement.store.js';
+import { WitnessQueries } from '../../log/node/work-proofs/witness/witness-queries.js';
 
 let node: TestChain | undefined;
 /** The signal of a caller that never disconnects. */

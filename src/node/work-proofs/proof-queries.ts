@@ -12,7 +12,7 @@ import type { Transaction } from '../../consensus/transaction.js';
 import { waitsInBacklog } from '../../common/words.js';
 import type { MempoolService } from '../core/mempool/mempool.service.js';
 import { transactionNotFound } from '../core/mempool/rest/transaction-not-found.js';
-import type { AnchorQueries } from './anchors/anchor-queries.js';
+import type { AnchorQueries } from '../../log/node/work-proofs/anchors/anchor-queries.js';
 import type { JsonProofHead } from '../../consensus/proofs/work/json-proof.js';
 import { encodeMerkleBlock } from '../../consensus/proofs/bitcoin/merkle-block.js';
 import { branchOf, type MerkleBranch } from '../../consensus/proofs/work/merkle-branch.js';
@@ -29,7 +29,7 @@ import type { Steps } from '../../consensus/steps.js';
 import { nounOf, type Noun } from './noun-of.js';
 import { checkProofSize } from './proof-size.js';
 import type { EntryLocation, ProofQuery } from './proof-schemas.js';
-import type { WitnessQueries } from './witness/witness-queries.js';
+import type { WitnessQueries } from '../../log/node/work-proofs/witness/witness-queries.js';
 
 /** Number of headers read from disk in one batch. */
 const HEADERS_PER_READ = 256;

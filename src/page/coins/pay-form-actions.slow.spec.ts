@@ -10,7 +10,7 @@ import { ChainService } from '../../node/core/chain/chain.service.js';
 import type { Peer } from '../../node/core/peers/peer.js';
 import { Lag } from '../../node/core/peers/sync/lag.js';
 import { readLanguage } from '../language/language-folder.js';
-import { csvOf } from '../log/history-files.js';
+import { csvOf } from '../../log/page/reader/history-files.js';
 import * as network from '../model/network.js';
 import type { NodeState } from '../model/network.js';
 import { mine, pay, type Draft } from './pay-form-actions.js';

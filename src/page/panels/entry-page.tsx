@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { TransactionStatus } from '../../client/answers.js';
-import { privateEntryOf } from '../../client/private-rows.js';
-import { LazyKeyLinks } from '../history/lazy-history.jsx';
+import { privateEntryOf } from '../../log/client/private-rows.js';
+import { LazyKeyLinks } from '../../log/page/history/lazy-history.jsx';
 import { labChanges } from '../model/changes.js';
 import { reportedDrops } from '../model/follow.js';
 import { t } from '../model/format.js';

@@ -1,13 +1,13 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { BlockView, ChainPage, TransactionView } from '../../client/answers.js';
-import { privateEntryOf } from '../../client/private-rows.js';
+import { privateEntryOf } from '../../log/client/private-rows.js';
 import { contentsText } from '../../common/contents-text.js';
 import { contentsOf } from '../../common/contents.js';
 import { describeState, type PaymentState } from '../../common/payment-state.js';
 import { readPastedHash, readPastedHeight } from '../../common/pasted.js';
 import { matcherOf, mempoolPages } from '../../common/search.js';
-import { Timeline } from '../history/timeline.jsx';
+import { Timeline } from '../../log/page/history/timeline.jsx';
 import { t } from '../model/format.js';
 import { loadNetwork } from '../model/network-params.js';
 import { home, homeUrl, isCut, nodes, type NodeState } from '../model/network.js';

@@ -6,7 +6,7 @@ import { request as askNode, getBytes, MinichainError, reasonOf, send } from '..
 import { hrefOf } from '../model/route.js';
 import { BacklogNote } from '../ui/backlog-note.jsx';
 import { useAnswer } from '../ui/use-answer.js';
-import { TlogOffer } from './tlog-offer.jsx';
+import { TlogOffer } from '../../log/page/proof/tlog-offer.jsx';
 import { DownloadLink } from '../ui/download-link.jsx';
 import type { Wording } from './wording.js';
 

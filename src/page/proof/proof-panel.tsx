@@ -14,7 +14,7 @@ import { droppedFile, forgetDroppedFile } from './dropped-file.js';
 import { DropZone, FilePicker } from './file-check.jsx';
 import { readTransaction } from './proof-bytes.js';
 import { ProofOffer } from './proof-offer.jsx';
-import { TlogCard } from './tlog-card.jsx';
+import { TlogCard } from '../../log/page/proof/tlog-card.jsx';
 import { ConclusionCard } from './conclusion-card.jsx';
 import { Workshop } from './workshop.jsx';
 import { aboutPayment, type Wording } from './wording.js';

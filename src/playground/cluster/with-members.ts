@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { memberLine } from '../../cli/files/member-folder.js';
+import { memberLine } from '../../log/cli/files/member-folder.js';
 import { writeOut } from '../../cli/files/out-file.js';
 import { createRules, loadRules, type RuleFlags } from './member-rules.js';
 import { planNode, type PlannedNode } from './plan-cluster.js';

@@ -1,12 +1,12 @@
 import { verifyTlogProof } from '../../../src/client/verify.js';
-import { quorumOf } from '../../../src/consensus/membership/finality.js';
-import { writeExport } from '../../../src/consensus/membership/export.js';
-import { everyoneIn, hasKey, stolenIn, type ListVersions } from '../../../src/consensus/membership/version.js';
+import { quorumOf } from '../../../src/log/consensus/membership/finality.js';
+import { writeExport } from '../../../src/log/consensus/membership/export.js';
+import { everyoneIn, hasKey, stolenIn, type ListVersions } from '../../../src/log/consensus/membership/version.js';
 import { ProofError } from '../../../src/consensus/proofs/proof-error.js';
-import { readTlogProof } from '../../../src/consensus/proofs/log/tlog-proof.js';
+import { readTlogProof } from '../../../src/log/consensus/proofs/log/tlog-proof.js';
 import { HttpProblem } from '../../../src/node/base/common/http-problem.js';
-import { Cosigners } from '../../../src/node/members/log/cosigners.js';
-import { LogQueries } from '../../../src/node/members/log/log-queries.js';
+import { Cosigners } from '../../../src/log/node/members/log/cosigners.js';
+import { LogQueries } from '../../../src/log/node/members/log/log-queries.js';
 import type { Companies } from './companies.js';
 
 interface Served {

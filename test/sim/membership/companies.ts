@@ -1,10 +1,10 @@
 import { utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileKeysOfVersions } from '../../../src/consensus/membership/export.js';
-import { hasKey, inForce, type ListVersions, type MemberKey } from '../../../src/consensus/membership/version.js';
+import { fileKeysOfVersions } from '../../../src/log/consensus/membership/export.js';
+import { hasKey, inForce, type ListVersions, type MemberKey } from '../../../src/log/consensus/membership/version.js';
 import type { NodeConfig } from '../../../src/node/base/config/node-config.js';
-import { MembersService } from '../../../src/node/members/members.service.js';
-import type { Membership } from '../../../src/node/members/membership/membership.js';
+import { MembersService } from '../../../src/log/node/members/members.service.js';
+import type { Membership } from '../../../src/log/node/members/membership/membership.js';
 import type { Dialect } from '../../support/dialects.js';
 import type { SeededRandom } from '../../support/seeded-random.js';
 import type { SimNetwork } from '../../support/sim-network.js';

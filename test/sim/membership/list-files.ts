@@ -1,6 +1,6 @@
 // The content of a members.txt, and the edits that operators make to it.
-import type { FileKey } from '../../../src/consensus/membership/member-file.js';
-import { keyText, type MemberKey } from '../../../src/consensus/membership/version.js';
+import type { FileKey } from '../../../src/log/consensus/membership/member-file.js';
+import { keyText, type MemberKey } from '../../../src/log/consensus/membership/version.js';
 import { testKey } from '../../support/signing.js';
 
 export type ListFile = readonly FileKey[];

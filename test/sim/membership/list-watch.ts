@@ -1,5 +1,5 @@
-import { hasKey, isRetired, type ListVersions } from '../../../src/consensus/membership/version.js';
-import { MembersService } from '../../../src/node/members/members.service.js';
+import { hasKey, isRetired, type ListVersions } from '../../../src/log/consensus/membership/version.js';
+import { MembersService } from '../../../src/log/node/members/members.service.js';
 import type { Companies } from './companies.js';
 
 /** Checks every version that an honest node enters, and every alarm that it raises. */

@@ -1,6 +1,6 @@
-import { quorumOf } from '../../../src/consensus/membership/finality.js';
-import { votersIn } from '../../../src/consensus/membership/member-file.js';
-import { everyoneIn, hasKey, inForce, isRetired } from '../../../src/consensus/membership/version.js';
+import { quorumOf } from '../../../src/log/consensus/membership/finality.js';
+import { votersIn } from '../../../src/log/consensus/membership/member-file.js';
+import { everyoneIn, hasKey, inForce, isRetired } from '../../../src/log/consensus/membership/version.js';
 import type { Companies } from './companies.js';
 import { keyOf, lineOf, type ListFile } from './list-files.js';
 import { THIEF } from './thief.js';

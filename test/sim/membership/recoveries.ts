@@ -1,9 +1,13 @@
 // The variants that end with `member recover`: the quorum is lost, the log has split, or final blocks are from the future.
-import { quorumOf } from '../../../src/consensus/membership/finality.js';
-import { missingSigners } from '../../../src/consensus/membership/recovery-plan.js';
-import { inForce } from '../../../src/consensus/membership/version.js';
-import { installRecovery, planRecovery, signRecovery } from '../../../src/node/maintenance/recover/recover-members.js';
-import type { RecoveryRequest } from '../../../src/node/maintenance/recover/recover-members.js';
+import { quorumOf } from '../../../src/log/consensus/membership/finality.js';
+import { missingSigners } from '../../../src/log/consensus/membership/recovery-plan.js';
+import { inForce } from '../../../src/log/consensus/membership/version.js';
+import {
+  installRecovery,
+  planRecovery,
+  signRecovery,
+} from '../../../src/log/node/maintenance/recover/recover-members.js';
+import type { RecoveryRequest } from '../../../src/log/node/maintenance/recover/recover-members.js';
 import type { Companies } from './companies.js';
 import { keyOf, lineOf } from './list-files.js';
 import { heal } from './mishaps.js';

@@ -1,7 +1,7 @@
-import { votersIn } from '../../../src/consensus/membership/member-file.js';
-import { hasKey } from '../../../src/consensus/membership/version.js';
-import { intentOf } from '../../../src/consensus/membership/intent.js';
-import { MembersService } from '../../../src/node/members/members.service.js';
+import { votersIn } from '../../../src/log/consensus/membership/member-file.js';
+import { hasKey } from '../../../src/log/consensus/membership/version.js';
+import { intentOf } from '../../../src/log/consensus/membership/intent.js';
+import { MembersService } from '../../../src/log/node/members/members.service.js';
 import type { Scenario } from '../scenario.js';
 import { watchVotes } from '../vote-watch.js';
 import { Auditor } from './auditor.js';

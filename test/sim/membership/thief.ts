@@ -1,11 +1,11 @@
-import { endorsementBytes } from '../../../src/consensus/membership/endorsement.js';
-import { votersIn } from '../../../src/consensus/membership/member-file.js';
-import { hasKey, inForce, isRetired, versionOf, versionText } from '../../../src/consensus/membership/version.js';
-import type { ListVersions, ListedMember } from '../../../src/consensus/membership/version.js';
+import { endorsementBytes } from '../../../src/log/consensus/membership/endorsement.js';
+import { votersIn } from '../../../src/log/consensus/membership/member-file.js';
+import { hasKey, inForce, isRetired, versionOf, versionText } from '../../../src/log/consensus/membership/version.js';
+import type { ListVersions, ListedMember } from '../../../src/log/consensus/membership/version.js';
 import { readOwnKey, type OwnKey } from '../../../src/consensus/private-key.js';
-import { signVote, type SignedVote } from '../../../src/consensus/membership/vote.js';
+import { signVote, type SignedVote } from '../../../src/log/consensus/membership/vote.js';
 import { decodeMessage, encodeMessage, type BodyOf } from '../../../src/node/core/peers/protocol/messages.js';
-import { encodeSigned, encodeVersionId, encodeVote, hexOf } from '../../../src/node/members/gossip/vote-codec.js';
+import { encodeSigned, encodeVersionId, encodeVote, hexOf } from '../../../src/log/node/members/gossip/vote-codec.js';
 import type { Dialect } from '../../support/dialects.js';
 import { keyFileOf, testKey } from '../../support/signing.js';
 import type { Companies } from './companies.js';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { decodeBlock } from '../../../src/consensus/block.js';
 import type { BlockNode } from '../../../src/consensus/block-tree.js';
 import { HEADER_BYTES } from '../../../src/consensus/header.js';
-import { hexOf } from '../../../src/node/members/gossip/vote-codec.js';
+import { hexOf } from '../../../src/log/node/members/gossip/vote-codec.js';
 import { accept } from '../../support/chain-builders.js';
 import { postAll } from '../../support/post-all.js';
 import type { Scenario } from '../scenario.js';

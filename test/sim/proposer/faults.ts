@@ -3,12 +3,12 @@ import { linkHeader, type BlockNode } from '../../../src/consensus/block-tree.js
 import type { Hash } from '../../../src/consensus/codec.js';
 import { HEADER_BYTES } from '../../../src/consensus/header.js';
 import { readOwnKey, type OwnKey } from '../../../src/consensus/private-key.js';
-import { responseBytes, signVote } from '../../../src/consensus/membership/vote.js';
+import { responseBytes, signVote } from '../../../src/log/consensus/membership/vote.js';
 import type { Entry } from '../../../src/consensus/transaction.js';
 import type { Body } from '../../../src/node/core/peers/protocol/messages.js';
 import { LIMITS, decodeHashes } from '../../../src/node/core/peers/protocol/wire.js';
-import { decodeVote, encodeVote, hexOf } from '../../../src/node/members/gossip/vote-codec.js';
-import type { LossReason } from '../../../src/node/members/members-schemas.js';
+import { decodeVote, encodeVote, hexOf } from '../../../src/log/node/members/gossip/vote-codec.js';
+import type { LossReason } from '../../../src/log/node/members/members-schemas.js';
 import { membershipOf } from '../../support/members.js';
 import { keyFileOf, testKey } from '../../support/signing.js';
 import { Attacker } from '../hold-back.js';

@@ -1,4 +1,4 @@
-import { MembersService } from '../../../src/node/members/members.service.js';
+import { MembersService } from '../../../src/log/node/members/members.service.js';
 import { PeerMessage } from '../../../src/node/core/peers/generated/minichain/v1/peer.js';
 import type { Body } from '../../../src/node/core/peers/protocol/messages.js';
 import type { Node } from '../../../src/node/node.js';

@@ -1,4 +1,4 @@
-import type { RuleSwitch } from '../../../src/node/members/proposer/rule-switch.js';
+import type { RuleSwitch } from '../../../src/log/node/members/proposer/rule-switch.js';
 import type { Scenario } from '../scenario.js';
 import { membersOf } from './network.js';
 

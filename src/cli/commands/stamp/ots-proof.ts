@@ -13,7 +13,7 @@ import {
   type TrustedHeaders,
 } from '../../../consensus/proofs/work/trusted-headers.js';
 import { verifyJsonProof, verifyOtsProof, type Proven } from '../../../consensus/proofs/work/verify-proof.js';
-import { anchoredProof, bitcoinTimeIn } from '../../ask/anchored-proof.js';
+import { anchoredProof, bitcoinTimeIn } from '../../../log/cli/ask/anchored-proof.js';
 import type { Deadline } from '../../ask/deadline.js';
 import type { NodeClient } from '../../ask/node-client.js';
 import { waitForEntry } from '../../ask/wait-for-entry.js';

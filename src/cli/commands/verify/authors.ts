@@ -1,8 +1,8 @@
 // The part of a result that --names adds.
 import type { Hash } from '../../../consensus/codec.js';
 import { AuthorNames, authorLabel, type AuthorName } from '../../../consensus/proofs/author-names.js';
-import { textOf, type Sentence } from '../../../consensus/proofs/log/sentence.js';
-import type { TlogProven } from '../../../consensus/proofs/log/tlog-proof.js';
+import { textOf, type Sentence } from '../../../log/consensus/proofs/log/sentence.js';
+import type { TlogProven } from '../../../log/consensus/proofs/log/tlog-proof.js';
 import { count } from '../../output/format.js';
 import type { VerifyOptions } from './options.js';
 

@@ -6,8 +6,8 @@ import { versionsOf } from '../../../../test/support/member-versions.js';
 import { linux } from '../../../../test/support/programs.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { proofSignedAt } from '../../../../test/support/tlog.js';
-import { fingerprintOfVersions, writeExport } from '../../../consensus/membership/export.js';
-import * as pairing from '../../../consensus/proofs/log/pair-files.js';
+import { fingerprintOfVersions, writeExport } from '../../../log/consensus/membership/export.js';
+import * as pairing from '../../../log/consensus/proofs/log/pair-files.js';
 
 const VERSIONS = versionsOf([['acme'], ['acme', 'bolt', 'corp']]);
 

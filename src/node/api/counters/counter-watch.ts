@@ -1,13 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Gauge, type Registry } from 'prom-client';
-import { MAX_ROUND } from '../../../consensus/membership/finality.js';
+import { MAX_ROUND } from '../../../log/consensus/membership/finality.js';
 import { every, type Clock, type Timer } from '../../base/common/clock.js';
 import { CLOCK, LOGGER, REGISTRY } from '../../base/common/injection-keys.js';
 import type { Service } from '../../base/common/lifecycle.js';
 import type { Logger } from '../../base/common/logger.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import { MAX_BLOCK_ID } from '../../core/chain/store/chain.store.js';
-import { MemberStatus } from '../../members/member-status.js';
+import { MemberStatus } from '../../../log/node/members/member-status.js';
 import { DatabasePagesStore } from './database-pages.store.js';
 
 /** A quarter of a 32-bit counter lasts five months at 80 blocks a second. */

@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { Warnings } from '../../base/common/warnings.js';
 import { CoreModule } from '../../core/core.module.js';
-import { MembersModule } from '../../members/members.module.js';
+import { MembersModule } from '../../../log/node/members/members.module.js';
 import { CounterWatch } from './counter-watch.js';
 import { DatabasePagesStore } from './database-pages.store.js';
 

@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { CoreModule } from '../../core/core.module.js';
-import { MembersModule } from '../../members/members.module.js';
+import { MembersModule } from '../../../log/node/members/members.module.js';
 import { TokensModule } from '../tokens/tokens.module.js';
 import { EntriesController } from './entries.controller.js';
 import { EntryPoster } from './entry-poster.js';

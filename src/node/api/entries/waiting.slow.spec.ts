@@ -12,10 +12,10 @@ import { copyBlocks, startRestApp, type RestApp } from '../../../../test/support
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { waitFor } from '../../../../test/support/wait.js';
 import { MinichainClient, openOutbox, type Fetch, prepareEntry } from '../../../client/client.js';
-import { readTlogProof } from '../../../consensus/proofs/log/tlog-proof.js';
-import { HistoryProofsService } from '../../members/history-proofs/history-proofs.service.js';
-import { ChainLog } from '../../members/log/chain-log.js';
-import { MembersService } from '../../members/members.service.js';
+import { readTlogProof } from '../../../log/consensus/proofs/log/tlog-proof.js';
+import { HistoryProofsService } from '../../../log/node/members/history-proofs/history-proofs.service.js';
+import { ChainLog } from '../../../log/node/members/log/chain-log.js';
+import { MembersService } from '../../../log/node/members/members.service.js';
 import { WaitingService } from './waiting.service.js';
 
 const AUTO_MINE = { MINICHAIN_BLOCKCHAIN_AUTO_MINE: 'true' };

@@ -13,7 +13,7 @@ import { coinParams, earn, paymentOf } from '../../../../test/support/coins.js';
 import { postAll } from '../../../../test/support/post-all.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import { EventHub } from '../../base/common/event-hub.js';
-import type { MembersEventMap } from '../../members/members.events.js';
+import type { MembersEventMap } from '../../../log/node/members/members.events.js';
 import { ForkQueries } from '../../core/chain/rest/fork-queries.js';
 import { ChainReports } from './chain-reports.js';
 import type { EmittedEvent } from './event-feed.js';

@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { CoreModule } from '../../core/core.module.js';
-import { MembersModule } from '../../members/members.module.js';
-import { WitnessModule } from '../../work-proofs/witness/witness.module.js';
+import { MembersModule } from '../../../log/node/members/members.module.js';
+import { WitnessModule } from '../../../log/node/work-proofs/witness/witness.module.js';
 import { EventFeed } from './event-feed.js';
 import { EventsController } from './events.controller.js';
 import { EventsMetrics } from './events.metrics.js';

@@ -1,13 +1,13 @@
 import { Controller, Get, Param, Query, StreamableFile } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
-import { PROOF_FORMATS, type ProofForm } from '../../../consensus/proofs/formats.js';
+import { PROOF_FORMATS, type ProofForm } from '../../../log/consensus/proofs/formats.js';
 import { Caller } from '../../base/common/caller-signal.js';
 import { hashText } from '../../base/common/http-input.js';
 import { Reads } from '../../base/common/operation.js';
 import { otherContent } from '../../base/common/raw-format.js';
 import { answerJson, textWithList, textsOf } from '../../base/common/write-json.js';
-import { LogQueries } from '../../members/log/log-queries.js';
-import { MemberStatus } from '../../members/member-status.js';
+import { LogQueries } from '../../../log/node/members/log/log-queries.js';
+import { MemberStatus } from '../../../log/node/members/member-status.js';
 import { WaitingService } from '../entries/waiting.service.js';
 import { ProofQueries } from '../../work-proofs/proof-queries.js';
 import { jsonProofSchema, proofQuerySchema, type ProofQuery } from '../../work-proofs/proof-schemas.js';

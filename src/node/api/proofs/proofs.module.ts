@@ -2,15 +2,15 @@ import { Module } from '@nestjs/common';
 import { CoreModule } from '../../core/core.module.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import { longAnswerTurns } from '../../base/common/long-answer-turns.js';
-import { MembersModule } from '../../members/members.module.js';
+import { MembersModule } from '../../../log/node/members/members.module.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
 import { EntriesModule } from '../entries/entries.module.js';
-import { AnchorQueries } from '../../work-proofs/anchors/anchor-queries.js';
-import { AnchorsModule } from '../../work-proofs/anchors/anchors.module.js';
+import { AnchorQueries } from '../../../log/node/work-proofs/anchors/anchor-queries.js';
+import { AnchorsModule } from '../../../log/node/work-proofs/anchors/anchors.module.js';
 import { ProofQueries } from '../../work-proofs/proof-queries.js';
 import { ProofsController } from './proofs.controller.js';
-import { WitnessModule } from '../../work-proofs/witness/witness.module.js';
-import { WitnessQueries } from '../../work-proofs/witness/witness-queries.js';
+import { WitnessModule } from '../../../log/node/work-proofs/witness/witness.module.js';
+import { WitnessQueries } from '../../../log/node/work-proofs/witness/witness-queries.js';
 
 const queries = {
   provide: ProofQueries,

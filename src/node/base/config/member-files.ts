@@ -1,6 +1,6 @@
 import { closeSync, constants, existsSync, fstatSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isMemberName } from '../../../consensus/membership/version.js';
+import { isMemberName } from '../../../log/consensus/membership/version.js';
 import type { OwnKey } from '../../../consensus/private-key.js';
 import { MAX_SIGNERS_BYTES, readSignerFile, type SignerFile } from '../../../consensus/proofs/allowed-signers.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';

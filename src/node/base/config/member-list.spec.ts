@@ -5,7 +5,7 @@ import { afterAll, expect, it } from 'vitest';
 import { versionsOf } from '../../../../test/support/member-versions.js';
 import { removableDirectory } from '../../../../test/support/removable-directory.js';
 import { memberLine } from '../../../../test/support/tlog.js';
-import { writeExport } from '../../../consensus/membership/export.js';
+import { writeExport } from '../../../log/consensus/membership/export.js';
 import { readMemberList } from './member-files.js';
 
 const directory = removableDirectory();

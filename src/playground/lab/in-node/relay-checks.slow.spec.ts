@@ -10,7 +10,7 @@ import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js
 import { waitFor } from '../../../../test/support/wait.js';
 import { readMessages } from '../../../client/server-sent.js';
 import { MAX_STREAMS_PER_HOST, STREAM_HOST_HEADER } from '../../../node/api/events/stream-slots.js';
-import { MAX_BODY_BYTES } from '../../../node/api/ingest/limits.js';
+import { MAX_BODY_BYTES } from '../../../log/node/api/ingest/limits.js';
 import { PeersService } from '../../../node/core/peers/peers.service.js';
 
 const TOKEN = 'a'.repeat(32);

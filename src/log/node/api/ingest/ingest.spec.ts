@@ -1,0 +1,451 @@
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { request } from 'node:http';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { OTLPLogExporter as JsonExporter } from '@opentelemetry/exporter-logs-otlp-http';
+import { OTLPLogExporter as ProtobufExporter } from '@opentelemetry/exporter-logs-otlp-proto';
+import { BatchLogRecordProcessor, LoggerProvider } from '@opentelemetry/sdk-logs';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { attribute, field, otlpJson, otlpProtobuf } from '../../../../../test/support/otlp.js';
+import { entryText } from '../../../../../test/support/entry-text.js';
+import { needOf } from '../../../../../test/support/programs.js';
+import { startRestApp, type RestApp } from '../../../../../test/support/rest-app.js';
+import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
+import { checkSignature } from '../../../../consensus/transaction.js';
+import { DATABASE } from '../../../../node/base/common/injection-keys.js';
+import type { Database } from '../../../../node/base/storage/database.js';
+import { IdempotencyStore } from '../../../../node/api/entries/idempotency.store.js';
+import { MAX_BODY_BYTES, MAX_RECORDS, MAX_VALUES } from './limits.js';
+
+const JSON_TYPE = { 'content-type': 'application/json; charset=utf-8' };
+const PROTOBUF = { 'content-type': 'application/x-protobuf' };
+const GZIP = { 'content-encoding': 'gzip' };
+
+const keygen = needOf('ssh-keygen');
+
+let shared: RestApp;
+beforeAll(async () => void (shared = await startRestApp()));
+afterAll(() => shared.close());
+
+async function start(env = {}) {
+  const rest = await startRestApp(env);
+  onTestFinished(() => rest.close());
+  return rest;
+}
+
+/** Returns the response, and the envelopes that the request added. */
+async function send(path: string, body: string | Buffer, headers = {}, rest = shared) {
+  const { size } = rest.node.mempool;
+  const answer = await rest.fetch(path, { method: 'POST', body: Buffer.from(body), headers });
+  const stored = rest.node.mempool.list(size, 50_000).map((item) => JSON.parse(entryText(item)));
+  return { ...answer, stored, lines: stored.map(({ line }) => line), keys: stored.map(({ key }) => key) };
+}
+
+describe('POST /ingest', () => {
+  it.each([
+    ['lines', ' a \r\n\r\n\nb=c&%', [' a ', 'b=c&%']],
+    ['equal lines', 'a\na\n', ['a', 'a']],
+    ['a large number', '{"id":12345678901234567890}', ['{"id":12345678901234567890}']],
+    ['an indented object', '{\n "a": "é"\n}\n', ['{\n "a": "é"\n}']],
+    ['objects in a row', '{"a":"}{\\""}{"b":1}\n{}', ['{"a":"}{\\""}', '{"b":1}', '{}']],
+    ['an array', '[{"a":[1,2]}, "b\\nc", "", null]', ['{"a":[1,2]}', 'b\nc', '', 'null']],
+    ['lines of arrays', '["a"]\n["b"]', ['["a"]', '["b"]']],
+    ['one line with an array', '["a","b"]', ['["a","b"]']],
+    ['objects in a row beside text', '{}{}\na', ['{}', '{}', 'a']],
+    ['text in brackets', '[1234]', ['[1234]']],
+    ['broken JSON between objects', '{}\n{"a":\n{}', ['{}', '{"a":', '{}']],
+    ['a line that is cut after its brace', '{\n{}\na\n{}', ['{', '{}', 'a', '{}']],
+    ['an indented list with a mistake', '[\n {\n  "a": 1\n },\n]\n', ['[\n {\n  "a": 1\n },\n]']],
+    ['indented objects with a mistake', '{}\n{\n "a": 1,\n}\n{\n "b": 2\n}', ['{}', '{\n "a": 1,\n}', '{\n "b": 2\n}']],
+    ['a wrapped object without a comma', '{"a": 1\n "b": 2}', ['{"a": 1\n "b": 2}']],
+    ['text that begins with a bracket', '[12:00] a,\n  b', ['[12:00] a,', '  b']],
+    ['deep nesting', '['.repeat(9_000), ['['.repeat(9_000)]],
+    ['joined files with marks', '\ufeff{}\n\ufeff{}', ['{}', '{}']],
+    ['UTF-16', Buffer.from('\ufeffä\r\nb', 'utf16le'), ['ä', 'b']],
+    ['undeclared gzip', gzipSync('a\nb'), ['a', 'b']],
+    ['Kubernetes events', '{"kind":"EventList","apiVersion":"audit.k8s.io/v1","items":[{},{}]}', ['{}', '{}']],
+    ['an empty body', '', []],
+  ])('stores %s', async (_, body, lines) => {
+    expect(await send('/ingest?timeout=30s', body)).toMatchObject({
+      status: 200,
+      json: { records: lines.length },
+      lines,
+    });
+  });
+
+  it.each(['text/plain', 'application/json', 'application/x-www-form-urlencoded', ';;'])(
+    'reads gzip as %s',
+    async (type) => {
+      expect((await send('/ingest/', gzipSync('{}\n{}'), { ...GZIP, 'content-type': type })).keys).toEqual([
+        'ingest',
+        'ingest',
+      ]);
+    },
+  );
+
+  it("files each record under the path's key and its own usable keys", async () => {
+    const own = ['{"key":"ö","n":NaN}', '{"k\\u0065y":["a","b","minichain/x"]}', '\0\0{"key":"c","cut":"of'];
+    const none = ['{"key":7}', '{"key":"minichain/x"}', `{"key":"${'k'.repeat(257)}"}`, '{"a":{"key":"x"}}'];
+    const { keys } = await send('/ingest/app/w%C3%A4b', [...own, ...none].join('\n'));
+    expect(keys).toEqual([['app/wäb', 'ö'], ['app/wäb', 'a', 'b'], ['app/wäb', 'c'], ...none.map(() => 'app/wäb')]);
+  });
+
+  it('finds records and keys by path, and keeps an object that lacks the list', async () => {
+    const body = '{"a":{"logs":[{"o":{"id":7}},{"o.id":"x","key":"y"},{}]}}\n{"b":1}';
+    expect((await send('/ingest/k?records=a.logs&key-field=o.id', body)).keys).toEqual([
+      ['k', '7'],
+      ['k', 'y', 'x'],
+      'k',
+      'k',
+    ]);
+  });
+
+  it.each([
+    ['ISO-8859-1', Buffer.from('café\n\x80', 'latin1'), ['café', '€']],
+    ['iso-8859-1', Buffer.from('café'), ['cafÃ©']],
+    ['"Shift_JIS"', Buffer.from('955c', 'hex'), ['表']],
+    ['utf-16be', Buffer.from('a\nä', 'utf16le').swap16(), ['a', 'ä']],
+    ['utf-16', Buffer.from('\ufeffa\nä', 'utf16le').swap16(), ['a', 'ä']],
+    ['windows-1251', Buffer.from('\ufeffда'), ['да']],
+    ['ks_c_5601-1987', Buffer.from('b9e6', 'hex'), ['방']],
+    ['utf-32', Buffer.from('fffe0000e4000000', 'hex'), ['//4AAOQAAAA=']],
+    ['utf-32', Buffer.from('text'), ['text']],
+    ['unheard-of', Buffer.of(0xe9), [btoa('\xe9')]],
+  ])('reads a body with the charset %s', async (charset, body, lines) => {
+    expect((await send('/ingest', body, { 'content-type': `text/plain; charset=${charset}` })).lines).toEqual(lines);
+  });
+
+  it.each([
+    ['ks_c_5601-1987', '8c63b9e6', '똠방'],
+    ['big5', '8840', '㇀'],
+  ])('decodes an extension of %s correctly, or keeps its bytes', async (charset, hex, text) => {
+    const body = Buffer.from(hex, 'hex');
+    const { lines } = await send('/ingest', body, { 'content-type': `text/plain; charset=${charset}` });
+    expect([text, body.toString('base64')]).toContain(lines[0]);
+  });
+
+  it('reports refused batches to the operator, keeps Retry-After short, and takes a token under any host name', async () => {
+    const file = join(temporaryDirectory(), 'tokens');
+    const [app, viewer] = ['5f0c1d9e7a2b48c6b3e1f4a7d8902c55', '6e1d2c8f7a2b48c6b3e1f4a7d8902c66'];
+    writeFileSync(file, `app ${app} 1kB\nviewer ${viewer} scope=read\n`, { mode: 0o600 });
+    const rest = await start({ MINICHAIN_HTTP_WRITE_TOKENS_FILE: file });
+    const post = (url: string, token: string, payload = 'SECRET') =>
+      rest.node.app.inject({
+        method: 'POST',
+        url,
+        payload,
+        headers: { authorization: `Bearer ${token}`, host: 'log.example.com' },
+      });
+    expect((await post('/ingest', app)).statusCode).toBe(200);
+    const { headers, body } = await post('/ingest', app, 'SECRET'.repeat(200));
+    expect(Number(headers['retry-after'])).toBeLessThanOrEqual(5);
+    expect(body).toContain('only a higher quota helps');
+    await post('/ingest', viewer);
+    await post('/ingest', 'SECRET');
+    await post('/v1/logs', app, '{"SECRET":"\\x"}');
+    await post('/ingest?records=..SECRET', app);
+    await post('/v1/logs/SECRET', app, '{}');
+    expect(rest.logged.flatMap(({ msg }) => /^Refused a batch from (.*? \d{3}) /.exec(String(msg))?.[1] ?? [])).toEqual(
+      [
+        'the token "app" with 429',
+        'the token "viewer" with 403',
+        '127.0.0.1 with 401',
+        'the token "app" with 400',
+        'the token "app" with 400',
+        '127.0.0.1 with 404',
+      ],
+    );
+    expect(JSON.stringify(rest.logged)).not.toMatch(new RegExp(`SECRET|${app}|${viewer}`));
+    expect((await rest.fetch('/metrics')).text).toMatch(/^minichain_batches_refused_total\{kind="permanent".* 5$/m);
+  });
+
+  it('gives each subject its own prefix', async () => {
+    const query = 'key-field=a&key-prefix=account/&key-field=o&key-prefix=order/&key-field=x&key-prefix=';
+    const { keys, json } = await send(
+      `/ingest/k?${query}`,
+      '{"a":42,"o":[42,"ä"],"x":12345678901234567890}\n{"a":null,"o":""}',
+    );
+    expect(keys).toEqual([['k', 'account/42', 'order/42', 'order/ä', '12345678901234567890'], 'k']);
+    expect(json).toEqual({ records: 2 });
+  });
+
+  it.each([
+    ['t[].id', '{"t":[{"id":1},{},{"id":["a",null]},7]}', ['k', '1', 'a']],
+    ['a.t[].u[].id', '{"a":{"t":[{"u":[{"id":1}]},{"u":[{"id":2}]}]}}', ['k', '1', '2']],
+    ['t[].id', '{"t":{"id":1}}', ['k', '1']],
+    ['t[].id', '{"t":[]}', 'k'],
+    ['t[]', '{"t":[1,2]}', ['k', '1', '2']],
+    ['t[].id', '{"t":[{"id":1}],"t[]":{"id":2}}', ['k', '2']],
+    ['t[].id', `{"t":[${'{"id":1},'.repeat(2_000)}{"id":2}]}`, ['k', '1', '2']],
+  ])('follows key-field=%s into lists (%#)', async (path, body, key) => {
+    const { keys, json } = await send(`/ingest/k?key-field=${path}`, body);
+    expect([keys[0], json]).toEqual([key, { records: 1 }]);
+  });
+
+  it.each([
+    ['k?key-field=id', '{"ID":1}\ntext', ['k', 'k'], 'no record has the key-field "id"'],
+    ['k?key-field=a%0Ab%C2%9B%E2%80%AE', '{}', ['k'], 'no record has the key-field "a\\nb\uFFFD\uFFFD"'],
+    ['k?key-field=t[].id', '{"t":[{"ID":1}]}', ['k'], 'no record has the key-field "t[].id"'],
+    ['k?key-field=t.id', '{"t":{"id":1}}\n{"t":[{"id":2}]}', [['k', '1'], 'k'], '"t.id" meets a list'],
+    ['k?key-prefix=p', '{}', ['k'], 'no effect without key-field'],
+    ['k/v1/logs', '{}', ['k/v1/logs'], 'logs_endpoint'],
+  ])('keeps the keys of /ingest/%s, and warns', async (url, body, expected, warning) => {
+    const { keys, json } = await send(`/ingest/${url}`, body, {}, await start());
+    expect([keys, json.warning]).toEqual([expected, expect.stringContaining(warning)]);
+  });
+
+  it('warns if it stops reading a very long list of subjects', async () => {
+    const { json } = await send('/ingest/k?key-field=t[].id', `{"t":[${'{"id":1},'.repeat(10_000)}{"id":2}]}`);
+    expect(json.warning).toContain('only the first 10000 values');
+  });
+
+  it.each(['', '{}\n{"id":null}'])('does not miss a subject in %j', async (body) => {
+    expect((await send('/ingest?key-field=id', body)).json).not.toHaveProperty('warning');
+  });
+
+  it.each(['id', 'key'])('files a record once under each of 100 long values of "%s"', async (name) => {
+    const ids = Array.from({ length: 100 }, (_, at) => String(at).padStart(200, '0'));
+    const { stored, json } = await send('/ingest/k?key-field=id', JSON.stringify({ id: null, [name]: ids }));
+    expect(json).toEqual({ records: 1 });
+    expect(stored.filter(({ part = 1 }) => part === 1).flatMap(({ key }) => key)).toEqual(['k', ...ids]);
+  });
+
+  it('stores every record, and warns, if their copies can never fit', async () => {
+    const rest = await start({ MINICHAIN_MEMPOOL_MAX_TRANSACTIONS: '3' });
+    const { stored, json } = await send('/ingest/k?key-field=id', '{"id":[1,2,3,4,5,6,7,8]}\n'.repeat(2), {}, rest);
+    expect([stored.map(({ seq }) => seq), json.warning]).toEqual([
+      [1, 1, 2],
+      expect.stringContaining('smaller batches'),
+    ]);
+  });
+
+  it.each([
+    ['more than 128 keys', { id: [...Array(128).keys()] }, 128],
+    ['not filed under its key-field', { id: 1.5 }, 1],
+  ])('warns the sender and the operator: %s', async (warning, record, length) => {
+    const { keys, json } = await send('/ingest/k?key-field=id', JSON.stringify(record));
+    expect([keys.flat().length, json.warning]).toEqual([length, expect.stringContaining(warning)]);
+    expect(shared.logged.map(({ msg }) => msg).join()).toContain(warning);
+  });
+
+  it.each([
+    ['/ingest/k?key-field=a&records=r&key-prefix=p', '/ingest/*', '["k",{"records":"r","key-field":"a"}]', 'a'],
+    ['/v1/logs?key-field=a', '/v1/logs', '["ingest",{}]', otlpJson([{}])],
+  ])('keeps the stored form of the idempotency digest for %s', async (url, route, target, body) => {
+    const sha256 = (text: string) => createHash('sha256').update(text).digest();
+    await send(url, body, { 'idempotency-key': url });
+    const { digest } = shared.node.app.get(IdempotencyStore).find(sha256(` ${url}`))!;
+    expect(digest).toEqual(sha256([route, target, body].map((part) => `${part.length}:${part}`).join('')));
+  });
+
+  it('stores long records in parts, and encodes other bytes than UTF-8', async () => {
+    const long = '😀"'.repeat(4_000);
+    const latin1 = Buffer.from('{"key":"l","name":"café"}', 'latin1');
+    const { stored, lines } = await send('/ingest', Buffer.concat([Buffer.from(`${long}\n`), latin1]));
+    expect(stored).toMatchObject([
+      { seq: 1, part: 1, parts: 2 },
+      { seq: 1, part: 2, parts: 2 },
+      { seq: 2, key: 'l', encoding: 'base64', line: latin1.toString('base64') },
+    ]);
+    expect(lines.slice(0, 2).join('')).toBe(long);
+  });
+
+  it.each([
+    ['a reserved key', '/ingest/minichain/x', 'a', {}, 400],
+    ['a reserved prefix', '/ingest?key-field=a&key-prefix=minichain/', 'a', {}, 400],
+    ['too few prefixes', '/ingest?key-field=a&key-field=b&key-prefix=x', 'a', {}, 400],
+    ['an unknown goal', '/ingest?wait=finale', 'a', {}, 400],
+    ['a wait for finality without members', '/ingest?wait=final', 'a', {}, 409],
+    ['broken gzip', '/ingest', gzipSync('a\nb').subarray(0, -5), GZIP, 400],
+    ['another origin', '/ingest', 'a', { origin: 'https://example.org' }, 403],
+    ['a long body', '/ingest', Buffer.alloc(MAX_BODY_BYTES + 1), {}, 413],
+    ['a body that expands too far', '/ingest', gzipSync(Buffer.alloc(MAX_BODY_BYTES + 1)), GZIP, 413],
+    ['too many lines', '/ingest', 'a\n'.repeat(MAX_RECORDS + 1), {}, 413],
+    ['zstd', '/ingest', 'a', { 'content-encoding': 'zstd' }, 415],
+    ['protobuf', '/ingest', otlpProtobuf('a'), PROTOBUF, 415],
+  ])('refuses %s', async (_, path, body, headers, status) => {
+    expect(await send(path, body, headers)).toMatchObject({ status, stored: [] });
+  });
+
+  it('asks for a retry only if the request can ever fit, and recognises a repeat', async () => {
+    const rest = await start({ MINICHAIN_MEMPOOL_MAX_TRANSACTIONS: '3' });
+    const once = { 'idempotency-key': 'a' };
+    expect((await send('/ingest/k', 'a\nb', once, rest)).lines).toEqual(['a', 'b']);
+    expect(await send('/ingest/k', 'a\nb', once, rest)).toMatchObject({ json: { records: 2 }, stored: [] });
+    expect((await send('/ingest/other', 'a\nb', once, rest)).status).toBe(422);
+    const full = await send('/ingest', 'c\nd', {}, rest);
+    expect([full.status, full.headers.has('retry-after'), full.stored]).toEqual([503, true, []]);
+    expect((await send('/ingest', 'c\nd\ne\nf', {}, rest)).status).toBe(413);
+  });
+
+  it('bounds the memory of unfinished uploads, and frees it when they break off', { timeout: 60_000 }, async () => {
+    const uploads = Array.from({ length: 2 }, () =>
+      request(`http://127.0.0.1:${shared.port}/ingest`, { method: 'POST' }),
+    );
+    for (const upload of uploads) upload.on('error', () => {}).write(Buffer.alloc(MAX_BODY_BYTES - 1_000));
+    await vi.waitFor(async () => expect((await send('/ingest', '\n')).json.code).toBe('ingest-busy'), 20_000);
+    for (const upload of uploads) upload.destroy();
+    await vi.waitFor(async () => expect((await send('/ingest', '\n')).status).toBe(200), 20_000);
+    expect(shared.logged.filter(({ msg }) => msg === 'request failed')).toEqual([]);
+  });
+
+  it.skipIf(keygen.isMissing)(`signs equal records separately, within the quota${keygen.note}`, async () => {
+    const dir = temporaryDirectory();
+    execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', join(dir, 'app')]);
+    const token = '5f0c1d9e7a2b48c6b3e1f4a7d8902c55';
+    writeFileSync(join(dir, 'tokens'), `app ${token} 1kB key=app\n`, { mode: 0o600 });
+    const rest = await start({ MINICHAIN_HTTP_WRITE_TOKENS_FILE: join(dir, 'tokens') });
+    const headers = { authorization: `Bearer ${token}` };
+    for (const body of ['a\na', 'a']) await send('/ingest', body, headers, rest);
+    await send('/v1/logs', otlpProtobuf('a'), headers, rest);
+    const entries = rest.node.mempool.list(0, 10);
+    expect(entries.map(({ kind }) => kind)).toEqual(Array(4).fill('signed'));
+    for (const entry of entries) checkSignature(entry, rest.node.chain.params.genesis.hash);
+    expect(await send('/ingest', 'a\na\na', headers, rest)).toMatchObject({ status: 429, stored: [] });
+  });
+});
+
+it.each([
+  ['/ingest', 'a\nb', ''],
+  ['/v1/logs', otlpJson([{}, {}]), '{}'],
+])('answers 200 to a wait on %s only at its goal, also in a repeat', async (path, body, empty) => {
+  const rest = await start();
+  const once = { 'idempotency-key': 'a' };
+  expect((await send(`${path}?wait=1&timeoutMs=0`, body, {}, rest)).status).toBe(202);
+  expect((await send(path, body, once, rest)).status).toBe(200);
+  expect(await send(`${path}?wait=1&timeoutMs=0`, body, once, rest)).toMatchObject({ status: 202, stored: [] });
+  const waiting = send(`${path}?wait=1`, body, {}, rest);
+  await vi.waitFor(() => expect(rest.node.mempool.size).toBe(6), 20_000);
+  await rest.post('/mine', { blocks: 1 });
+  expect((await waiting).status).toBe(200);
+  expect((await send(`${path}?wait=1`, body, once, rest)).status).toBe(200);
+  expect((await send(`${path}?wait=1`, empty, {}, rest)).status).toBe(200);
+});
+
+describe('POST /v1/logs', () => {
+  it.each([
+    ['JSON', JsonExporter],
+    ['protobuf', ProtobufExporter],
+  ])("keeps the fields of the SDK's %s", async (_, Exporter) => {
+    const exporter = new Exporter({ url: `http://127.0.0.1:${shared.port}/v1/logs` });
+    const provider = new LoggerProvider({ processors: [new BatchLogRecordProcessor({ exporter })] });
+    const attributes = { key: 'büro/😀', zero: 0, debt: -7, rate: 0.5, paid: false, note: '', list: ['a', 'b'] };
+    const body = { raw: Uint8Array.of(255), nested: { a: 1 } };
+    const { size } = shared.node.mempool;
+    provider.getLogger('audit', '2').emit({
+      timestamp: [1_800_000_000, 12],
+      severityText: 'WARN',
+      severityNumber: 13,
+      eventName: 'e',
+      body,
+      attributes,
+    });
+    await provider.shutdown();
+    const { key, line } = JSON.parse(entryText(shared.node.mempool.list(size, 1)[0]));
+    expect(key).toEqual([expect.stringContaining('unknown_service'), 'büro/😀']);
+    expect(JSON.parse(line)).toEqual({
+      time: '2027-01-15T08:00:00.000000012Z',
+      severity: 'WARN',
+      severityNumber: 13,
+      event: 'e',
+      body: { ...body, raw: { base64: '/w==' } },
+      attributes,
+      resource: expect.objectContaining({ 'telemetry.sdk.language': 'nodejs' }),
+      scope: { name: 'audit', version: '2' },
+    });
+  });
+
+  it("files each record under the service's name", async () => {
+    const records = ['a', 'minichain/x', ''].map((key) => ({
+      attributes: [attribute('minichain.key', key)],
+      future: 1,
+    }));
+    const answer = await send('/v1/logs', otlpJson(records, [attribute('service.name', 'shop')]), JSON_TYPE);
+    expect(answer).toMatchObject({ status: 200, text: '{}', keys: [['shop', 'a'], 'shop', 'shop'] });
+  });
+
+  it.each([
+    ['{"intValue":9007199254740993}', '9007199254740993'],
+    ['{"string_value":"a"}', '"a"'],
+    ['"a"', '"a"'],
+    ['{"user_id":7,"n":12345678901234567891,"2":1.10}', '{"user_id":7,"n":12345678901234567891,"2":1.10}'],
+    ['{"stringValue":"a","flags":null}', '{"stringValue":"a","flags":null}'],
+    ['{"kvlistValue":{"user_id":7}}', '{"kvlistValue":{"user_id":7}}'],
+    ['{"arrayValue":{"values":[1,{"boolValue":false}]}}', '[1,false]'],
+    ['"a","log_text":"b","attributes":{"c":1},"flags":1', '"a","unknown":{"log_text":"b","attributes":{"c":1}}'],
+    ['{"futureValue":1}', '{"futureValue":1}'],
+    ['{"doubleValue":"NaN"}', '"NaN"'],
+    ['{"stringValue":"\\u00e9é\\ud83d\\ude00 \\ud83d \\\\u00e9"}', '"éé😀 \\ud83d \\\\u00e9"'],
+  ])('keeps %s exact', async (value, json) => {
+    expect((await send('/v1/logs', otlpJson([{ body: 0 }]).replace('0', value))).lines).toEqual([`{"body":${json}}`]);
+  });
+
+  it('finds subjects in the attributes, the resource and the body, and warns in the format of OTLP', async () => {
+    const body = { kvlistValue: { values: [attribute('order', '7')] } };
+    const records = [
+      { attributes: [attribute('account.id', 'ä')], body },
+      { attributes: [attribute('account.id', 'x'.repeat(300))] },
+    ];
+    const resource = [attribute('minichain.key', 'shop'), attribute('host.id', 'h')];
+    const { keys, json } = await send(
+      '/v1/logs?key-field=account.id&key-field=host.id&key-field=body.order',
+      otlpJson(records, resource),
+    );
+    expect(keys).toEqual([
+      ['shop', 'ä', 'h', '7'],
+      ['shop', 'h'],
+    ]);
+    const { text } = await send('/v1/logs?key-field=body', otlpProtobuf('x'.repeat(300)));
+    expect(text).toBe(field(1, field(2, json.partialSuccess.errorMessage)).toString());
+  });
+
+  it.each([
+    { resourceLogs: [{ scopeLogs: [{ later: 1, logRecords: [] }, { logRecords: [{}] }] }] },
+    { resourceLogs: [{ scopeLogs: [{ logRecords: [{}] }] }, { later: { a: 1 } }] },
+  ])('stores the records of a batch with an unknown field beside an empty list (%#)', async (body) => {
+    const { lines, json } = await send('/v1/logs', JSON.stringify(body));
+    expect([lines, json.partialSuccess.errorMessage]).toEqual([['{}'], expect.stringContaining('unknown field')]);
+  });
+
+  it('merges a repeated resource, and reads the records of old exporters', async () => {
+    const resource = (name: string) => field(1, field(1, field(1, name), field(2, field(1, 'x'))));
+    const { lines } = await send('/v1/logs', field(1, resource('a'), resource('b'), field(1000, field(2))));
+    expect(lines).toEqual(['{"resource":{"a":"x","b":"x"}}']);
+  });
+
+  it('encodes a record that is not UTF-8, skips unknown fields, and responds in protobuf', async () => {
+    const body = Buffer.concat([otlpProtobuf(Buffer.of(0xe9)), field(99, 'future')]);
+    const { text, headers, lines } = await send('/v1/logs', body, PROTOBUF);
+    expect([text, headers.get('content-type'), lines]).toEqual([
+      '',
+      PROTOBUF['content-type'],
+      [btoa('{"body":"\xe9"}')],
+    ]);
+  });
+
+  it.each([
+    ['cut protobuf', otlpProtobuf('a', 'b').subarray(0, -1), 400],
+    ['another format', '{"message":"a"}', 400],
+    ['records without a scope', '{"resourceLogs":[{"logRecords":[{}]}]}', 400],
+    ['a record in the place of a scope', '{"resourceLogs":[{"scopeLogs":[{"text":"a"}]}]}', 400],
+    ['records inside the scope', '{"resourceLogs":[{"scopeLogs":[{"scope":{"logRecords":[{}]}}]}]}', 400],
+    ['records beside good ones', otlpJson([{}]).replace('{', '{"log_records":[{}],'), 400],
+    ['a bad record after a good one', otlpJson([{}, 7]), 400],
+    ['too many protobuf values', Buffer.alloc(2 * MAX_VALUES + 2, field(1)), 413],
+    ['too many JSON values', `{"resourceLogs":[${'{},'.repeat(MAX_VALUES)}{}]}`, 413],
+  ])('refuses %s', async (_, body, status) => {
+    expect(await send('/v1/logs', body)).toMatchObject({ status, stored: [] });
+  });
+
+  it('reports a full disk as a Status that senders retry', async () => {
+    const rest = await start();
+    rest.node.app.get<Database>(DATABASE).pragma('max_page_count = 1');
+    const long = 'x'.repeat(200_000);
+    const json = await send('/v1/logs', otlpJson([{ body: { stringValue: long } }]), JSON_TYPE, rest);
+    expect(json).toMatchObject({ status: 503, json: { message: expect.stringContaining('disk-full') }, stored: [] });
+    const { text, headers } = await send('/v1/logs', otlpProtobuf(long), PROTOBUF, rest);
+    expect([text, headers.get('retry-after')]).toEqual([field(2, json.json.message).toString(), '5']);
+  });
+});

@@ -1,0 +1,46 @@
+import { Module, type Type } from '@nestjs/common';
+import type { Service } from '../../../node/base/common/lifecycle.js';
+import { CoreModule } from '../../../node/core/core.module.js';
+import { HistoryModule } from '../history/history.module.js';
+import { CoreExtensions } from './core-extensions.js';
+import { Answerer } from './history-proofs/answerer.js';
+import { HistoryProofsController } from './history-proofs/history-proofs.controller.js';
+import { HistoryProofsService } from './history-proofs/history-proofs.service.js';
+import { HistoryReader } from './history-proofs/history-reader.js';
+import { ProofCollector } from './history-proofs/proof-collector.js';
+import { Requester } from './history-proofs/requester.js';
+import { LogQueries } from './log/log-queries.js';
+import { LogController } from './log/log.controller.js';
+import { LogMetrics } from './log/log.metrics.js';
+import { LogService } from './log/log.service.js';
+import { MemberStatus } from './member-status.js';
+import { MembersController } from './members.controller.js';
+import { MembersMetrics } from './members.metrics.js';
+import { MembersService } from './members.service.js';
+
+/** In the order in which they start. */
+export const MEMBER_SERVICES: readonly Type<Service>[] = [
+  MembersService,
+  LogService,
+  HistoryReader,
+  Answerer,
+  CoreExtensions,
+];
+
+/** Members vote to make blocks final, sign the final blocks as a log, and prove that histories are complete. */
+@Module({
+  imports: [CoreModule, HistoryModule],
+  controllers: [MembersController, LogController, HistoryProofsController],
+  providers: [
+    ...MEMBER_SERVICES,
+    { provide: MemberStatus, useExisting: MembersService },
+    MembersMetrics,
+    LogMetrics,
+    LogQueries,
+    HistoryProofsService,
+    ProofCollector,
+    Requester,
+  ],
+  exports: [MemberStatus, LogService, LogQueries],
+})
+export class MembersModule {}

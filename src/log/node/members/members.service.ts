@@ -1,0 +1,250 @@
+import { Inject, Injectable } from '@nestjs/common';
+import type { BlockNode } from '../../../consensus/block-tree.js';
+import { writeExport } from '../../consensus/membership/export.js';
+import { hasKey } from '../../consensus/membership/version.js';
+import { ChainService } from '../../../node/core/chain/chain.service.js';
+import { heightAndHashOf } from '../../../node/core/chain/rest/block-view.js';
+import type { Clock } from '../../../node/base/common/clock.js';
+import type { Service } from '../../../node/base/common/lifecycle.js';
+import { EventHub, type EventSource } from '../../../node/base/common/event-hub.js';
+import { Faults } from '../../../node/base/common/faults.js';
+import { HttpProblem } from '../../../node/base/common/http-problem.js';
+import type { Logger } from '../../../node/base/common/logger.js';
+import { CLOCK, DATABASE, LOGGER, NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
+import type { NodeConfig } from '../../../node/base/config/node-config.js';
+import { lowOutboundWarning } from '../../../node/base/config/outbound-limit.js';
+import { MempoolService } from '../../../node/core/mempool/mempool.service.js';
+import { MinerService } from '../../../node/core/miner/miner.service.js';
+import type { Database } from '../../../node/base/storage/database.js';
+import { ComplaintWatch } from './health/complaint-watch.js';
+import { FinalityWait } from './health/finality-wait.js';
+import { conditionOf, healthOf } from './health/log-health.js';
+import { ListWatch } from './membership/list-watch.js';
+import type { ListSummary, LogHealth, MemberView, Members, ProposerRuleView, VersionView } from './members-schemas.js';
+import type { MembersEventMap } from './members.events.js';
+import type { MemberStatus } from './member-status.js';
+import type { Membership } from './membership/membership.js';
+import { clockWarningOf, ruleViewOf } from './health/rule-view.js';
+import { LagWatch } from './health/lag-watch.js';
+
+/** Runs the members' part of a node. Without a member list nobody votes, and chain work alone selects the chain. */
+@Injectable()
+export class MembersService implements MemberStatus, Service {
+  readonly events: EventSource<MembersEventMap>;
+  readonly complaints: ComplaintWatch;
+  readonly #watch: ListWatch | undefined;
+  readonly #wait: FinalityWait;
+  readonly #lag: LagWatch | undefined;
+  #unsubscribe: (() => void) | undefined;
+
+  constructor(
+    @Inject(NODE_CONFIG) config: NodeConfig,
+    @Inject(CLOCK) clock: Clock,
+    @Inject(LOGGER) logger: Logger,
+    faults: Faults,
+    chain: ChainService,
+    @Inject(DATABASE) database: Database,
+    mempool: MempoolService,
+    miner: MinerService,
+  ) {
+    const events = new EventHub<MembersEventMap>(faults.report);
+    const log = logger.child({ module: 'members' });
+    const { list } = config.members;
+    this.events = events;
+    const warning = lowOutboundWarning(config);
+    if (warning !== undefined) log.warn(warning);
+    this.complaints = new ComplaintWatch(clock, log);
+    this.#wait = new FinalityWait({ chain, clock, events, mempool });
+    this.#watch = list && new ListWatch(list, { chain, clock, config, database, events, faults, log, mempool, miner });
+    const { membership } = this;
+    this.#lag =
+      membership &&
+      new LagWatch({
+        clock,
+        missingFinalBlock: () => membership.voting.missingFinalBlock,
+        hasHeardMembers: () => membership.voting.hasHeardMembers,
+        hasBlock: (hash) => chain.node(hash) !== undefined,
+        onChange: (isBehind) => events.emit('behind', isBehind),
+      });
+  }
+
+  /** Undefined in a network without members. */
+  get membership(): Membership | undefined {
+    return this.#watch?.membership;
+  }
+
+  get memberNames(): readonly string[] {
+    return this.membership?.voters.names ?? [];
+  }
+
+  get finalBlock(): BlockNode | undefined {
+    return this.membership?.voting.finalBlock;
+  }
+
+  get round(): number | undefined {
+    return this.membership?.voting.round;
+  }
+
+  /** Why this node's member does not vote, and what to do. */
+  get problem(): string | undefined {
+    return this.membership?.obstacles.problem;
+  }
+
+  get summary(): string | undefined {
+    return this.membership?.obstacles.summary;
+  }
+
+  get isTipHeldUp(): boolean {
+    return this.membership?.obstacles.isTipHeldUp ?? false;
+  }
+
+  get health(): LogHealth | undefined {
+    if (this.membership === undefined) return undefined;
+    const { obstacles, voting } = this.membership;
+    return healthOf({
+      members: this.members(),
+      isSplit: this.isSplit,
+      isBehind: this.isBehind,
+      hasFutureBlock: obstacles.all.some(({ reason }) => reason === 'future-block'),
+      waitingSeconds: Math.floor(this.#wait.withoutProgressMs(voting.finalBlock) / 1000),
+    });
+  }
+
+  /** The age of the oldest block that is not final; 0 if all are. */
+  get notFinalMs(): number {
+    return this.finalBlock === undefined ? 0 : this.#wait.ofBlockMs(this.finalBlock);
+  }
+
+  get versions(): readonly VersionView[] {
+    return this.#watch?.report.versions ?? [];
+  }
+
+  get listSummary(): ListSummary | undefined {
+    if (this.#watch === undefined) return undefined;
+    const { membership, report } = this.#watch;
+    return {
+      version: membership.version.number,
+      fingerprint: report.fingerprintOf(membership.version),
+      pending: report.pending.map(({ summary }) => summary),
+      notes: report.notes,
+    };
+  }
+
+  get proposerRule(): ProposerRuleView | undefined {
+    return this.membership && ruleViewOf(this.membership);
+  }
+
+  /** The member that mines everybody's entries, as far as this node knows. */
+  get miningMember(): string | undefined {
+    if (this.membership === undefined) return undefined;
+    const { ruleSwitch, voting } = this.membership;
+    return ruleSwitch.isOn ? voting.rule.proposer : ruleSwitch.miners[0];
+  }
+
+  get isSplit(): boolean {
+    return this.membership?.voting.contradiction !== undefined;
+  }
+
+  get isBehind(): boolean {
+    return this.#lag?.isBehind() ?? false;
+  }
+
+  /** Unlike `isBehind`, this allows no time for the block to arrive. */
+  get lacksFinalBlock(): boolean {
+    return this.membership?.voting.missingFinalBlock !== undefined;
+  }
+
+  get alarms(): readonly string[] {
+    return this.membership?.alarms.all ?? [];
+  }
+
+  get warnings(): string[] {
+    const obstacles = this.membership?.obstacles.all.map(({ text }) => text) ?? [];
+    const clocks = (this.membership && clockWarningOf(this.membership)) ?? [];
+    return [this.alarms, obstacles, clocks, this.#watch?.report.warnings ?? []]
+      .flat()
+      .map((text) => `members: ${text}`);
+  }
+
+  members(): MemberView[] {
+    if (this.membership === undefined) return [];
+    const { losses, presence, voting } = this.membership;
+    const behind = presence.behind();
+    const proposer = this.proposerRule?.proposer;
+    return presence.members().map((member) => ({
+      ...member,
+      state: conditionOf(member, member.isOwn ? this.isBehind : behind.includes(member.name)),
+      isProposer: member.name === proposer,
+      lastVoteRound: voting.lastVoteRoundOf(member.name) ?? null,
+      lostRole: losses.of(member.name) ?? null,
+      complaint: this.complaints.of(member.name) ?? null,
+      evidence: voting.evidenceAgainst(member.name)?.slice() ?? null,
+    }));
+  }
+
+  hasListed(publicKey: Uint8Array): boolean {
+    if (this.membership === undefined) return false;
+    const { file, versions } = this.membership;
+    const key = Buffer.from(publicKey).toString('hex');
+    return hasKey(file.keys, key) || versions.some(({ members }) => hasKey(members, key));
+  }
+
+  /** Returns the response of GET /members. */
+  view(): Members {
+    const { finalBlock, health, proposerRule, problem = null, summary = null } = this;
+    const report = this.#watch?.report;
+    return {
+      summary,
+      ...(health && { health }),
+      final: finalBlock === undefined ? null : heightAndHashOf(finalBlock),
+      list: this.membership?.voters.digest ?? null,
+      members: this.members(),
+      miner: this.miningMember ?? null,
+      ...(proposerRule && { proposerRule }),
+      ...(report && { versions: report.versions, pending: report.pending, file: report.file, notes: report.notes }),
+      problem,
+      obstacles: this.membership?.obstacles.all ?? [],
+      alarms: [...this.alarms],
+    };
+  }
+
+  /**
+   * Returns all versions of the member list as a file for auditors.
+   * @throws HttpProblem 409 `no-members`, `not-migrated`
+   */
+  export(): string {
+    const { versions } = this.#required;
+    if (versions.length > 1) return writeExport(versions);
+    const detail = 'the member list is not in the log yet (`minichain status` says why); until then, use members.txt';
+    throw new HttpProblem(409, 'not-migrated', detail);
+  }
+
+  checkNotSplit(): void {
+    if (!this.isSplit) return;
+    const detail =
+      'two final blocks contradict each other, so this node serves no proofs until the members have decided';
+    throw new HttpProblem(409, 'log-split', detail);
+  }
+
+  start(): void {
+    this.#watch?.start();
+    this.#lag?.start();
+    const { membership } = this;
+    if (membership === undefined) return;
+    this.#wait.start(() => membership.voting.finalBlock);
+    const { ruleSwitch } = membership;
+    this.#unsubscribe = this.events.on('stepped', () => this.complaints.update(ruleSwitch.isOn ? ruleSwitch.live : []));
+  }
+
+  stop(): void {
+    this.#unsubscribe?.();
+    this.#wait.stop();
+    this.#lag?.stop();
+    this.#watch?.stop();
+  }
+
+  get #required(): Membership {
+    if (this.membership !== undefined) return this.membership;
+    throw new HttpProblem(409, 'no-members', 'this node has no member list (members.list)');
+  }
+}
