@@ -152,7 +152,10 @@ describe('errors', () => {
       ['chain', '--limit', '0'],
       "minichain: option '--limit <n>' is '0': it must be a whole number from 1 to 1000; see `minichain chain --help`\n",
     ],
-    [['help', 'exit'], "unknown command or topic 'exit': the topics are exit-codes, files; `minichain help` lists"],
+    [
+      ['help', 'exit'],
+      "unknown command or topic 'exit': the topics are exit-codes, files, log; `minichain help` lists",
+    ],
     [['help', 'lab', 'split'], "unknown command 'split': `minichain help lab` lists them"],
     [['block'], "minichain: missing required argument 'height|hash'; see `minichain block --help`\n"],
     [['status', '--url', 'ftp://x'], 'minichain: a node\'s address looks like http://127.0.0.1:8091, got "ftp://x"\n'],
@@ -221,9 +224,13 @@ describe('help', () => {
     expect(out).not.toMatch(/Exit codes:|systemd/);
   });
 
-  it('lists the commands of the shared log as a group', async () => {
-    const group = (await run(['--help'])).out.split('\n\n').find((part) => part.startsWith('Keep a shared log'));
-    expect(group?.match(/(?<=^ {2})\S+/gm)).toEqual(['member', 'history', 'disclose', 'erase']);
+  it('gives the shared log one line, which leads to its commands', async () => {
+    const { out } = await run(['--help']);
+    expect(out.split('\n').filter((line) => /member|shared log|witness/.test(line))).toEqual([
+      expect.stringContaining('`minichain help log`'),
+    ]);
+    const commands = (await run(['help', 'log'])).out.match(/(?<=^ {2})\S+/gm);
+    expect(commands).toEqual(['member', 'history', 'disclose', 'erase', 'witness', 'anchor']);
   });
 
   it.each([[[]], [['status']], [['lab', 'partition']]])('of %j is also shown by the help command', async (path) => {

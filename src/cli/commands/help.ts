@@ -1,4 +1,4 @@
-import { Command } from 'commander';
+import { Command, Help, type HelpConfiguration } from 'commander';
 import { CliError, EXIT } from '../exit.js';
 import { commandName } from '../npm-parent.js';
 import { printable } from '../output/format.js';
@@ -6,6 +6,26 @@ import type { Terminal } from '../output/terminal.js';
 import { PACKAGE_FILES_HELP } from '../package-files.js';
 
 const MAX_SHOWN = 60;
+
+export const LOG_GROUP = 'Keep a shared log between companies:';
+
+/** Replaces the log's commands with one line, because most readers of `minichain --help` never need them. */
+export const WITHOUT_LOG: HelpConfiguration = {
+  formatItemList(heading, items, helper) {
+    if (heading === LOG_GROUP) return [`${LOG_GROUP} see \`minichain help log\`.`, ''];
+    return Help.prototype.formatItemList.call(helper, heading, items, helper);
+  },
+};
+
+function logHelp({ commands }: Command): string {
+  const own = commands.filter((command) => command.helpGroup() === LOG_GROUP);
+  return `${LOG_GROUP}
+${own.map((command) => `  ${command.name().padEnd(10)}${command.summary()}`).join('\n')}
+
+The commands init, submit, stamp, proof and verify have options for it too.
+
+To begin, read docs/shared-log.md.`;
+}
 
 /** Returns the end of `minichain --help`. It fits a screen of 80x24, and is all that stays on such a screen. */
 export function firstSteps(env: Terminal['env']): string {
@@ -45,9 +65,10 @@ const EXIT_CODES = `Exit codes:
 
 Errors go to standard error. More about the command line: docs/cli.md`;
 
-export const HELP_TOPICS: ReadonlyMap<string, string> = new Map([
-  ['exit-codes', EXIT_CODES],
-  ['files', PACKAGE_FILES_HELP],
+export const HELP_TOPICS: ReadonlyMap<string, (program: Command) => string> = new Map([
+  ['exit-codes', () => EXIT_CODES],
+  ['files', () => PACKAGE_FILES_HELP],
+  ['log', logHelp],
 ]);
 
 /** Replaces commander's own help command, which knows only commands. */
@@ -62,7 +83,7 @@ export function helpCommand(): Command {
     const program = help.parent!;
     const [first] = names;
     const topic = HELP_TOPICS.get(first ?? '');
-    if (topic !== undefined) return help.configureOutput().writeOut?.(`${topic}\n`);
+    if (topic !== undefined) return help.configureOutput().writeOut?.(`${topic(program)}\n`);
     let command = program;
     for (const name of names) {
       // After a command without subcommands come its arguments, as in `help play fork`.
