@@ -1,4 +1,4 @@
-// Sends audit events to a node. See "OpenTelemetry" in docs/log-pipes.md.
+// Sends audit events to a node. See "OpenTelemetry" in docs/log/log-pipes.md.
 import { OTLPLogExporter } from '@opentelemetry/exporter-logs-otlp-proto';
 import { resourceFromAttributes } from '@opentelemetry/resources';
 import { BatchLogRecordProcessor, LoggerProvider } from '@opentelemetry/sdk-logs';

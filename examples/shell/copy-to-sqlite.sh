@@ -1,5 +1,5 @@
 #!/bin/sh
-# Copies new entries into log.db. See "Copy the log" in docs/history.md.
+# Copies new entries into log.db. See "Copy the log" in docs/log/history.md.
 set -e
 sqlite3 log.db 'CREATE TABLE IF NOT EXISTS entries (id PRIMARY KEY, height, json);
   CREATE TABLE IF NOT EXISTS progress (cursor); SELECT cursor FROM progress' > cursor

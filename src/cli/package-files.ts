@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 export const PACKAGE_FILES_HELP: string = `The manual and the files for operators are in this folder:
   ${fileURLToPath(new URL('../..', import.meta.url))}
     README.md                         the contents of the manual
-    docs/members.md                   how to set up a member
+    docs/log/members.md                   how to set up a member
     deploy/systemd/minichain.service  the systemd unit
     deploy/prometheus/alerts.yml      the alert rules
     deploy/grafana/dashboards         the dashboards

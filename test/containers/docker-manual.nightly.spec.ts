@@ -7,7 +7,7 @@ import { removableDirectory } from '../support/removable-directory.js';
 import { describeWithEngine } from './cluster.js';
 import { ComposeProject, manual, runShell } from './compose-project.js';
 
-const GUIDE = 'docs/members.md';
+const GUIDE = 'docs/log/members.md';
 const POLL = { timeout: 90_000, interval: 500 };
 
 // members.spec.ts and members.nightly.spec.ts run the commands for members.

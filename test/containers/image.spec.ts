@@ -53,7 +53,7 @@ describeWithEngine('the image', () => {
   });
 
   it('contains the manual, and a bill of materials that lists its packages', async () => {
-    await inside('cd /app && ls docs/members.md deploy/prometheus/alerts.yml');
+    await inside('cd /app && ls docs/log/members.md deploy/prometheus/alerts.yml');
     const listed = await inside(
       `node -p 'require("/app/dist/sbom.cdx.json").components.map((c) => c.name + "@" + c.version).join(" ")'`,
     );

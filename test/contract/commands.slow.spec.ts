@@ -59,12 +59,12 @@ const SHOWN: Readonly<Record<string, readonly (string | RegExp)[]>> = {
   'README.md': ['new block 1', 'node-3 is banned'],
   'docs/coins.md': [/^bob +5\.00 /m, '→ bob 2'],
   'docs/follow-a-block.md': [HASH_BY_HAND],
-  'docs/older-proofs.md': ['The proof is valid: a proof as JSON', 'The proof is valid: an OpenTimestamps proof'],
+  'docs/merkle-proofs.md': ['The proof is valid: a proof as JSON', 'The proof is valid: an OpenTimestamps proof'],
   'docs/signing.md': ['ssh-keygen -Y verify'],
 };
 
 const need = needOf('bash', 'curl', 'jq', 'ssh-keygen', 'openssl');
-const pages = globSync(['*.md', 'docs/*.md', 'examples/*.md']).sort();
+const pages = globSync(['*.md', 'docs/**/*.md', 'examples/*.md']).sort();
 /** One script per page, made of the code blocks that can run against a cluster. */
 const scripts = pages
   .map((page) => {

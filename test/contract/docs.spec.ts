@@ -10,7 +10,7 @@ import { exportedSeries } from '../support/exported-series.js';
 
 const PAGES = globSync([
   '*.md',
-  '{docs,proto,test,src/page,src/playground,src/playground/tab}/*.md',
+  '{docs,docs/log,proto,test,src/page,src/playground,src/playground/tab}/*.md',
   'test/*/README.md',
   '{examples,src/consensus,src/node,src/log}/**/*.md',
 ]).sort();

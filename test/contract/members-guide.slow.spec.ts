@@ -17,7 +17,7 @@ import { removableDirectory } from '../support/removable-directory.js';
 import { scaled } from '../support/scale.js';
 import { waitFor } from '../support/wait.js';
 
-const PAGE = 'docs/members.md';
+const PAGE = 'docs/log/members.md';
 const FOUNDERS = ['acme', 'bolt', 'corp'] as const;
 const COMPANIES = [...FOUNDERS, 'dora'] as const;
 const REMAINING = ['acme', 'bolt', 'dora'] as const;
@@ -30,7 +30,7 @@ const fences = [
   ...['docs/operations.md', 'docs/tls.md', 'docs/backup.md']
     .flatMap((page) => fencesOf(page))
     .filter(({ text }) => text.includes('/etc/minichain')),
-  ...fencesOf('docs/member-changes.md'),
+  ...fencesOf('docs/log/member-changes.md'),
 ];
 const configuration = fences.find(({ language }) => language === 'toml')!.text;
 
@@ -241,7 +241,7 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
 
   it('a stamped document verifies with the exported list', () => {
     writeFileSync(machine('acme', 'contract.pdf'), 'Acme delivers 40 pumps');
-    const recipe = fencesOf('docs/proofs.md').find(({ text }) => text.includes('minichain stamp'))!.text;
+    const recipe = fencesOf('docs/log/proofs.md').find(({ text }) => text.includes('minichain stamp'))!.text;
     expect(run('acme', recipe)).toMatch(/contract\.pdf existed by/);
   });
 

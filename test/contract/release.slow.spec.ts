@@ -126,7 +126,7 @@ describe('a release', () => {
   });
 
   it('is never installed by name, because that name belongs to another package on npmjs.com', () => {
-    const pages = globSync(['*.md', 'docs/*.md', 'examples/*.md']);
+    const pages = globSync(['*.md', 'docs/**/*.md', 'examples/*.md']);
     const lines = pages.flatMap((page) => readFileSync(page, 'utf8').split('\n'));
     expect(lines.filter((line) => /(npm|pnpm|yarn) (install|i|add)\b.* minichain(@\S+)?(\s|`|$)/.test(line))).toEqual(
       [],

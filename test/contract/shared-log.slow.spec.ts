@@ -6,9 +6,10 @@ import { MINICHAIN } from '../support/launcher.js';
 import { fencesOf } from '../support/manual.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
-const block = (part: string): string => fencesOf('docs/shared-log.md').find(({ text }) => text.includes(part))!.text;
+const block = (part: string): string =>
+  fencesOf('docs/log/shared-log.md').find(({ text }) => text.includes(part))!.text;
 
-it('the first commands of docs/shared-log.md show a history and verify a proof', async () => {
+it('the first commands of docs/log/shared-log.md show a history and verify a proof', async () => {
   const options = block('minichain cluster').trim().split(' ').slice('./minichain cluster'.split(' ').length);
   const cluster = await ClusterProcess.start(temporaryDirectory(), { options });
   onTestFinished(async () => void (await cluster.stop()));

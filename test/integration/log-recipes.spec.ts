@@ -1,4 +1,4 @@
-// Runs the recipes of docs/log-pipes.md on files that the test creates. The machine's own logs are never read or written.
+// Runs the recipes of docs/log/log-pipes.md on files that the test creates. The machine's own logs are never read or written.
 import { execFileSync } from 'node:child_process';
 import { readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +18,8 @@ const nodes = useNodeProcesses({ BLOCKCHAIN_DIFFICULTY: '0' });
 let node: NodeProcess;
 
 const at = (name: string): string => join(nodes.path, name);
-const recipe = (part: string): string => fencesOf('docs/log-pipes.md').find(({ text }) => text.includes(part))!.text;
+const recipe = (part: string): string =>
+  fencesOf('docs/log/log-pipes.md').find(({ text }) => text.includes(part))!.text;
 const environment = (): NodeJS.ProcessEnv => ({ PATH: `${nodes.path}:${process.env['PATH']}` });
 const shell = (script: string): Child => startChild('sh', ['-c', script], { cwd: nodes.path, env: environment() });
 const install = (name: string, script: string): void => writeFileSync(at(name), script, { mode: 0o755 });

@@ -1,4 +1,4 @@
-// Runs the recovery runbooks of docs/recovery.md against real nodes, each in a directory of its own.
+// Runs the recovery runbooks of docs/log/recovery.md against real nodes, each in a directory of its own.
 import { execFile } from 'node:child_process';
 import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -94,7 +94,7 @@ describe('the recovery runbooks', () => {
   }
 
   function fenceWith(words: string): string {
-    return fencesOf('docs/recovery.md').find((fence) => fence.text.includes(words))!.text;
+    return fencesOf('docs/log/recovery.md').find((fence) => fence.text.includes(words))!.text;
   }
 
   /**
@@ -106,7 +106,7 @@ describe('the recovery runbooks', () => {
     const shown: Record<string, string> = {};
     let plan: string | undefined;
     const commands = fenceWith(words);
-    const [before] = readFileSync('docs/recovery.md', 'utf8').split(commands);
+    const [before] = readFileSync('docs/log/recovery.md', 'utf8').split(commands);
     const [, ...places] = /Create the plan on (.*), sign it on (.*), and install it on (.*):\n\n```sh\n$/.exec(
       before!,
     )!;

@@ -103,7 +103,7 @@ it.skipIf(curl.isMissing)(
       expect(await child.code, child.output).toBe(0);
       return child.output;
     };
-    const [setUp, write, ...rest] = fencesOf('docs/private-records.md').map(({ text }) => text);
+    const [setUp, write, ...rest] = fencesOf('docs/log/private-records.md').map(({ text }) => text);
     await shell(setUp!, 'echo "$token" > sender', 'minichain token add officer --scope write > officer');
     await network.restart(owner, { NODE_PRIVATE_DIR: at('private'), HTTP_WRITE_TOKENS_FILE: at('tokens.txt') });
     await shell('token=$(cat sender)', write!);

@@ -105,9 +105,9 @@ describe('minichain, installed in an empty folder', () => {
     });
 
     it('has the files that the members guide links to and copies', () => {
-      const links = read('docs/members.md').match(/(?<=\]\()(?!http)[^)#]+/g)!;
+      const links = read('docs/log/members.md').match(/(?<=\]\()(?!http)[^)#]+/g)!;
       expect(missing(links.map((link) => join('docs', link)))).toEqual([]);
-      const lines = fencesOf('docs/members.md').flatMap(({ text }) => text.split('\n'));
+      const lines = fencesOf('docs/log/members.md').flatMap(({ text }) => text.split('\n'));
       const copy = lines.find((line) => line.includes('/etc/systemd/system/'))!.replace('/etc/systemd/system/', '.');
       const units = temporaryDirectory();
       run(units, 'env', `npm_config_prefix=${prefix}`, 'sh', '-c', copy);

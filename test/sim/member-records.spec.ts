@@ -44,7 +44,7 @@ it('a member without its vote record does not vote until both other members have
   await net.post('alice', 'waits');
   await net.pass(60_000);
   expect(members('carol').problem).toBe(
-    'carol does not vote: its vote record is missing or old. It waits for bob to respond (see docs/recovery.md)',
+    'carol does not vote: its vote record is missing or old. It waits for bob to respond (see docs/log/recovery.md)',
   );
   expect(members('alice').finalBlock!.height).toBe(start + 1);
   expect(members('alice').summary).toMatch(
@@ -106,7 +106,7 @@ it('members that have all lost a final block report it, and resume only when all
   await net.post('alice', 'waits');
   await net.pass(60_000);
   expect(members('alice').summary).toBe(
-    `block ${start} is final; this node lacks block ${hash}, which the members have voted for. If all members were restored from older backups, nobody has it: see docs/recovery.md`,
+    `block ${start} is final; this node lacks block ${hash}, which the members have voted for. If all members were restored from older backups, nobody has it: see docs/log/recovery.md`,
   );
   for (const name of MEMBERS) await net.stop(name);
   for (const name of MEMBERS) rmSync(votesOf(name));

@@ -1,4 +1,4 @@
-// Real log senders, configured with the text of docs/log-pipes.md. They never read or write the machine's own logs.
+// Real log senders, configured with the text of docs/log/log-pipes.md. They never read or write the machine's own logs.
 import { appendFileSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startChild, type Child } from './child.js';
@@ -25,7 +25,8 @@ const MANUAL_URL = 'http://127.0.0.1:8091';
 /** Each daemon follows one file per program. The recipes must select only `app`. */
 const PROGRAMS = ['other-app', 'app'];
 
-const recipe = (part: string): string => fencesOf('docs/log-pipes.md').find(({ text }) => text.includes(part))!.text;
+const recipe = (part: string): string =>
+  fencesOf('docs/log/log-pipes.md').find(({ text }) => text.includes(part))!.text;
 
 export function startOpenTelemetry(exporter: 'proto' | 'http', { url, token }: Target): Sender {
   const key = `app/otel-${exporter}`;

@@ -24,7 +24,7 @@ ${own.map((command) => `  ${command.name().padEnd(10)}${command.summary()}`).joi
 
 The commands init, submit, stamp, proof and verify have options for it too.
 
-To begin, read docs/shared-log.md.`;
+To begin, read docs/log/shared-log.md.`;
 }
 
 /** Returns the end of `minichain --help`. It fits a screen of 80x24, and is all that stays on such a screen. */

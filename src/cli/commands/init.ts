@@ -13,7 +13,7 @@ import { widthOf, type Terminal } from '../output/terminal.js';
 import { settingArgument } from '../setting-argument.js';
 import { checkUnused } from '../unused-input.js';
 
-/** At this difficulty one core mines a block in 0.2 s. See docs/shared-log.md. */
+/** At this difficulty one core mines a block in 0.2 s. See docs/log/shared-log.md. */
 const DIFFICULTY = 5;
 const { fallback } = SECTIONS.network.name;
 

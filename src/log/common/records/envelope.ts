@@ -1,4 +1,4 @@
-// The JSON that wraps a record of `submit --lines`, POST /ingest and POST /v1/logs (docs/ingest.md).
+// The JSON that wraps a record of `submit --lines`, POST /ingest and POST /v1/logs (docs/log/ingest.md).
 import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
 import { MAX_KEYS, RESERVED_KEY_PREFIX, isKey } from '../../consensus/history/keys.js';
 

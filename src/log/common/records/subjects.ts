@@ -1,4 +1,4 @@
-// Finds the subjects that `key-field` names (docs/ingest.md), for the senders' routes and for `submit --lines`.
+// Finds the subjects that `key-field` names (docs/log/ingest.md), for the senders' routes and for `submit --lines`.
 import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
 import { MAX_KEY_BYTES, RESERVED_KEY_PREFIX } from '../../consensus/history/keys.js';
 import { usableKeys } from './envelope.js';

@@ -17,7 +17,7 @@ export class HistoryController {
   @ApiOperation({
     summary: 'Entries of the active chain by key, author and time, oldest or newest first',
     description:
-      '409 `cursor-undone` if a reorganisation has undone the block of `after`, 409 `cursor-unknown` if this node does not have that block, 503 `history-indexing` while the node builds its index. Docs: docs/history.md.',
+      '409 `cursor-undone` if a reorganisation has undone the block of `after`, 409 `cursor-unknown` if this node does not have that block, 503 `history-indexing` while the node builds its index. Docs: docs/log/history.md.',
   })
   @ApiOkResponse({ description: 'A page of the history', standardSchema: historyPageSchema })
   async getHistory(

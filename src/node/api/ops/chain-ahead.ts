@@ -3,7 +3,7 @@ import { earliestBlockTime } from '../../../consensus/check-header.js';
 import type { Status } from './status-schemas.js';
 
 const NEW_CHAIN = 'start an empty chain: `minichain lab new-chain` in a cluster, or restart with another --data-dir';
-const RECOVER = 'see "Final blocks from the future" in docs/recovery.md';
+const RECOVER = 'see "Final blocks from the future" in docs/log/recovery.md';
 
 /**
  * A block's time may be neither before the median of the last blocks nor far ahead of the clock. If the clock was set

@@ -27,7 +27,7 @@ export class ProofsController {
   @ApiOperation({
     summary: 'A proof that an entry is in the chain, for anybody to check without a node',
     description:
-      '404 for an unknown id. 409 `entry-pending` while the entry is in no block, 409 `block-undone` if a reorganisation has removed its block from the active chain; both report where the entry is now. 409 `block-unsigned` with `headers=signed` while no witness has signed, and with `format=tlog` while too few members have; 409 `no-members` in a network without members. 409 `block-unanchored` with `anchor=bitcoin` while no anchor covers the block. 409 `proof-too-long` if a JSON proof would exceed the 500 MiB that `minichain verify` accepts. 409 `log-split` after two final blocks have contradicted each other. Docs: docs/proofs.md.',
+      '404 for an unknown id. 409 `entry-pending` while the entry is in no block, 409 `block-undone` if a reorganisation has removed its block from the active chain; both report where the entry is now. 409 `block-unsigned` with `headers=signed` while no witness has signed, and with `format=tlog` while too few members have; 409 `no-members` in a network without members. 409 `block-unanchored` with `anchor=bitcoin` while no anchor covers the block. 409 `proof-too-long` if a JSON proof would exceed the 500 MiB that `minichain verify` accepts. 409 `log-split` after two final blocks have contradicted each other. Docs: docs/log/proofs.md.',
   })
   @ApiOkResponse({ description: 'The proof as JSON', standardSchema: jsonProofSchema })
   @ApiOkResponse(otherContent('An OpenTimestamps file, a merkleblock as hex digits, or a tlog-proof', 'text-or-bytes'))

@@ -11,7 +11,7 @@ export function memberCommand(terminal: Terminal): Command {
     .summary('set up the members of a network, whose votes make blocks final')
     .description(
       'The log contains the member list in force. A node approves a change when its own members.txt asks for it.\n' +
-        'docs/members.md has the commands for each machine.',
+        'docs/log/members.md has the commands for each machine.',
     )
     .addHelpText('after', '\nExample:\n  minichain member key acme')
     .addCommand(keyCommand(terminal))

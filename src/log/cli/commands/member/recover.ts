@@ -56,7 +56,7 @@ export function recoverCommand(terminal: Terminal): Command {
   return databaseCommand('recover', 'resume after a lost quorum or wrong final blocks')
     .description(
       'Replaces the member list without a quorum, on stopped nodes. One member makes a plan, every other remaining\n' +
-        'member signs it, and every node installs it. docs/recovery.md has a runbook for each emergency.',
+        'member signs it, and every node installs it. docs/log/recovery.md has a runbook for each emergency.',
     )
     .option('--without <names>', 'plan: retire the keys of these members, separated by commas', addNames)
     .option('--add <line>', 'plan: add or replace a key, given as the line from `minichain member key`', addLine)

@@ -1,4 +1,4 @@
-// The offline check that a history is complete (docs/history.md).
+// The offline check that a history is complete (docs/log/history.md).
 import { startSha256 } from '../../../../consensus/hash.js';
 import type { HistoryEntry } from '../../history/line.js';
 import { readStatement, type HistoryStatement } from '../../history/statement.js';

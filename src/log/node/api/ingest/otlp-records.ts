@@ -1,4 +1,4 @@
-// Converts OTLP log records to plain JSON (docs/ingest.md). The JSON is assembled as text, which keeps 64-bit integers
+// Converts OTLP log records to plain JSON (docs/log/ingest.md). The JSON is assembled as text, which keeps 64-bit integers
 // and repeated attributes.
 import { valueAt } from '../../../common/records/json-scan.js';
 import { Verbatim, invalidOtlp, type Message } from './otlp-message.js';

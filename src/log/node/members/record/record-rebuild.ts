@@ -76,7 +76,7 @@ export class RecordRebuild {
     const what = `${this.member} does not vote: its vote record is ${this.#state.gap}`;
     if (this.#others.length === 0)
       return `${what}, and no other member knows its votes: run \`minichain member recover\``;
-    return `${what}. It waits ${this.#awaited}${this.hasLostVotes ? ' (see docs/recovery.md)' : ''}`;
+    return `${what}. It waits ${this.#awaited}${this.hasLostVotes ? ' (see docs/log/recovery.md)' : ''}`;
   }
 
   /** Records that a peer sent a vote by this member that the record lacks. */

@@ -17,7 +17,7 @@ export interface ObstaclesDeps {
   readonly voting: Voting;
 }
 
-const RUNBOOK = 'see docs/recovery.md';
+const RUNBOOK = 'see docs/log/recovery.md';
 
 /** Explains why blocks do not become final on this node, and why its member does not vote. */
 export class Obstacles {

@@ -14,7 +14,7 @@ export function roundSupplyOf(round: number, hasHandover: boolean): RoundSupply 
   return round < MAX_ROUND - RESERVED_ROUNDS || hasHandover ? 'available' : 'reserved';
 }
 
-const ROUNDS_MANUAL = 'see "Restart the rounds" in docs/member-changes.md';
+const ROUNDS_MANUAL = 'see "Restart the rounds" in docs/log/member-changes.md';
 
 export const ROUND_PROBLEMS: Readonly<Record<Exclude<RoundSupply, 'available'>, string>> = {
   reserved: `the remaining voting rounds are reserved for a new version of the member list: ${ROUNDS_MANUAL}`,
