@@ -18,7 +18,7 @@ export class LogController {
   @ApiOperation({
     summary: 'The newest state of the log that a quorum of members has signed',
     description:
-      'Hashes and entries are under /log/tile/, as specified by c2sp.org/tlog-tiles. Docs: src/consensus/proofs/README.md.',
+      'Hashes and entries are under /log/tile/, as specified by c2sp.org/tlog-tiles. Docs: src/log/consensus/proofs/README.md.',
   })
   @ApiOkResponse({ description: 'A signed note', content: { 'text/plain': { schema: { type: 'string' } } } })
   getCheckpoint(): StreamableFile {
