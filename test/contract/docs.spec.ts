@@ -18,7 +18,16 @@ const textOf = (page: string): string => readFileSync(page, 'utf8');
 const ALL = PAGES.map(textOf).join('\n');
 
 /** Files, fields and methods that look like settings. */
-const NO_SETTINGS = ['network.genesis', 'node.db', 'node.key', 'node.toml', 'node.ts', 'members.txt', 'members.sh'];
+const NO_SETTINGS = [
+  'network.genesis',
+  'node.db',
+  'node.key',
+  'node.toml',
+  'node.ts',
+  'members.txt',
+  'members.sh',
+  'members.proto',
+];
 
 const SOURCES = new Set(globSync(['src/**/*.ts', 'test/**/*.ts']).map((path) => basename(path)));
 
