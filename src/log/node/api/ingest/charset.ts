@@ -12,7 +12,9 @@ const GARBLED = /[\x80-\x9f\p{Co}]/u;
 export function textOf(body: Buffer, charset = 'utf-8'): ByteText {
   // The little-endian mark of UTF-32, which TextDecoder lacks, begins like that of UTF-16.
   const isUtf32 = body.toString('hex', 0, 4) === 'fffe0000';
-  const text = isUtf32 ? undefined : convert(body, markedEncoding(body) ?? charset);
+  // The name UTF-16 leaves the byte order open. RFC 2781 means big-endian, but TextDecoder and Windows mean the other.
+  const declared = /^utf-16$/i.test(charset) && body[0] === 0 ? 'utf-16be' : charset;
+  const text = isUtf32 ? undefined : convert(body, markedEncoding(body) ?? declared);
   return text ?? body.toString('latin1').replace(BYTE_ORDER_MARK, '');
 }
 

@@ -108,6 +108,8 @@ describe('POST /ingest', () => {
     ['"Shift_JIS"', Buffer.from('955c', 'hex'), ['表']],
     ['utf-16be', Buffer.from('a\nä', 'utf16le').swap16(), ['a', 'ä']],
     ['utf-16', Buffer.from('\ufeffa\nä', 'utf16le').swap16(), ['a', 'ä']],
+    ['UTF-16', Buffer.from('a\nä', 'utf16le').swap16(), ['a', 'ä']],
+    ['utf-16', Buffer.from('a\nä', 'utf16le'), ['a', 'ä']],
     ['windows-1251', Buffer.from('\ufeffда'), ['да']],
     ['ks_c_5601-1987', Buffer.from('b9e6', 'hex'), ['방']],
     ['utf-32', Buffer.from('fffe0000e4000000', 'hex'), ['//4AAOQAAAA=']],
