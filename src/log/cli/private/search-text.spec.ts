@@ -5,3 +5,15 @@ it('does not miss a text whose charset the node could not convert, or was told w
   expect(searchText({ text: 'A\0\0\0d\0\0\0a\0\0\0' }, { containing: 'Ada' }).kind).toBe('match');
   expect(searchText({ text: 'user ZoÃ«' }, { containing: 'Zoë' }).kind).toBe('encoded');
 });
+
+it.each([
+  ['Cyrillic in UTF-32', { text: '\x2f\x04\0\0\x3d\x04\0\0' }, 'Ян'],
+  ['Korean in EUC-KR', { text: '', base64: Buffer.from('b9e6', 'hex').toString('base64') }, '방'],
+  ['UTF-8 that was declared as UTF-16', { text: Buffer.from('user Ada').toString('utf16le') }, 'Ada'],
+])('reports that it cannot search %s', (_, content, containing) => {
+  expect(searchText(content, { containing }).kind).toBe('encoded');
+});
+
+it.each(['Ada', 'Zoë', 'Ян', 'B'])('has no doubt that a readable text lacks %s', (containing) => {
+  expect(searchText({ text: 'user 方 あ' }, { containing }).kind).toBe('none');
+});

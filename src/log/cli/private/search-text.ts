@@ -31,6 +31,8 @@ const UNSPACED = String.raw`[ー\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Hang}\p{sc
 const SPACED = String.raw`[\p{sc=Latin}\p{sc=Greek}\p{sc=Cyrillic}\d]`;
 const SPACED_START = new RegExp(`(?<=${UNSPACED})${SPACED}`, 'uy');
 const SPACED_END = new RegExp(`(?<=${SPACED})${UNSPACED}`, 'uy');
+/** These characters cannot be found in a record that the node did not convert to UTF-8. */
+const BEYOND_LATIN1 = /[\u0100-\u{10ffff}]/u;
 const latin1 = new TextDecoder('windows-1252');
 
 export interface Search {
@@ -81,8 +83,10 @@ export function searchText({ text, base64 }: Content, search: Search): Finding {
   const near = ignoreCase || matchCase ? match : (matchIn(sources, containing, true) ?? match);
   if (near !== undefined) return { kind: isEnough(near) ? 'other-case' : 'longer-word', words: near.words };
   if (isEnough(matchIn(spelled(false), containing, ignoreCase))) return { kind: 'chance' };
+  const isUnconverted = narrowed.length > 0 || !binaries.every((bytes) => isUtf8(bytes));
   const isEncoded =
-    (wantedBytes > containing.length && text.includes(mislabelled(containing))) ||
+    isMislabelled(text, containing) ||
+    (BEYOND_LATIN1.test(containing) && isUnconverted) ||
     binaries.some((bytes) => CONTROL.test(bytes.toString('latin1'))) ||
     numbers.some((bytes) => COMPRESSED.test(bytes.toString('hex', 0, 4))) ||
     hasBase64(plain[0]!.at(-1)!.replace(OTLP_BYTES, ''));
@@ -147,9 +151,13 @@ function spelledBytes(decoded: string, raw: string): Buffer[] {
   ];
 }
 
-/** Returns the text as the node stores it if a sender declares its UTF-8 to be Latin-1, as some libraries do by default. */
-function mislabelled(text: string): string {
-  return latin1.decode(Buffer.from(text), { stream: true });
+/** Reports whether the text has `containing` in the form that results if a sender declares its UTF-8 as another charset. */
+function isMislabelled(text: string, containing: string): boolean {
+  const sent = Buffer.from(containing);
+  const asLatin1 = latin1.decode(sent, { stream: true });
+  if (asLatin1 !== containing && text.includes(asLatin1)) return true;
+  // One or two bytes occur in any UTF-16 text by chance.
+  return sent.length > 2 && Buffer.from(text, 'utf16le').includes(sent);
 }
 
 function textsOf(bytes: Buffer): string[] {
