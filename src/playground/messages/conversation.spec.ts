@@ -6,7 +6,7 @@ import english from '../../common/languages/en.json' with { type: 'json' };
 import { MESSAGES } from '../../node/core/peers/protocol/messages.js';
 import { RULE_FILES } from '../cheats/rules.js';
 import { conversationOf } from './conversation.js';
-import { MESSAGE_KINDS, protoNameOf } from './kinds.js';
+import { MESSAGE_KINDS, protoFileOf, protoNameOf } from './kinds.js';
 import { labelOf } from './labels.js';
 
 function record(id: string, end: 'sent' | 'received', atMs: number, from = 'a', to = 'b'): RecordedMessage {
@@ -46,13 +46,14 @@ it("the receiver's record names a peer that the sender knows only by its address
   expect(arrows).toMatchObject([{ from: 'a', to: 'b', sentMs: 0, receivedMs: 1 }]);
 });
 
-it.each(Object.keys(MESSAGES))('%s has a label, a purpose and its name in peer.proto', (name) => {
+it.each(Object.keys(MESSAGES))('%s has a label, a purpose and its name in a .proto file', (name) => {
   const kind = MESSAGE_KINDS.find((known) => known === name)!;
   expect(Object.keys(english)).toEqual(expect.arrayContaining([`wire.${kind}`, `wire.${kind}.for`]));
   expect(labelOf({ kind, facts: {} })).not.toMatch(/[{}]|undefined|\?\?/);
   expect(readFileSync('proto/minichain/v1/peer.proto', 'utf8')).toMatch(
     new RegExp(`^    ${protoNameOf(kind)} \\w+ = \\d+;$`, 'm'),
   );
+  expect(readFileSync(`proto/minichain/v1/${protoFileOf(kind)}`, 'utf8')).toContain(`message ${protoNameOf(kind)} {`);
 });
 
 it.each(Object.entries(RULE_FILES))('the rule %s is checked in %s', (code, file) => {

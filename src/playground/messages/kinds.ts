@@ -44,7 +44,11 @@ export const KINDS: Readonly<Record<RecordedKind, KindFacts>> = FACTS;
 
 export const MESSAGE_KINDS = Object.keys(KINDS) as [RecordedKind, ...RecordedKind[]];
 
-/** Returns the name in peer.proto, or undefined for the two kinds that have none. */
+export function protoFileOf(kind: RecordedKind): string {
+  return kind === 'votes' || kind === 'presence' ? 'members.proto' : 'peer.proto';
+}
+
+/** Returns the name in the .proto file, or undefined for the two kinds that have none. */
 export function protoNameOf(kind: RecordedKind): string | undefined {
   return kind === 'unknown' || kind === 'closed' ? undefined : kind[0]!.toUpperCase() + kind.slice(1);
 }

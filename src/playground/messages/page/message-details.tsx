@@ -3,7 +3,7 @@ import { clockTime, t } from '../../../page/model/format.js';
 import { printable } from '../../../page/model/printable.js';
 import { NodeName } from '../../../page/ui/node-badge.jsx';
 import type { Arrow } from '../conversation.js';
-import { KINDS, protoNameOf } from '../kinds.js';
+import { KINDS, protoFileOf, protoNameOf } from '../kinds.js';
 import { labelOf } from '../labels.js';
 
 interface Props {
@@ -41,7 +41,7 @@ export function MessageDetails({ arrow, partner, onSelect, onClose }: Props): JS
       {name !== undefined && (
         <Facts
           rows={[
-            ['peer.proto', name],
+            [protoFileOf(kind), name],
             ['Bitcoin', bitcoin ?? t('messages.noEquivalent')],
             [t('block.size'), t('block.bytes', { n: arrow.bytes })],
             [t('messages.sent'), timeAt(sentMs)],
