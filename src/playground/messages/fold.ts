@@ -2,6 +2,7 @@
 //
 // Two things fold: the routine of a new connection, and a burst of new entries. Whatever tells the reader something
 // stays an arrow: a ban, a refusal, the end of a session that was in use, and a query whose response carries something.
+import type { Link } from '../../client/links.js';
 import { timeOf, type Arrow } from './conversation.js';
 
 /** The reason in the goodbye of two nodes that have dialled each other. They keep their other session. */
@@ -132,7 +133,7 @@ function groupsOf<A>(arrows: readonly A[], keyOf: (arrow: A) => unknown): A[][] 
 }
 
 /** Returns the two nodes of each session that has opened in this fold, and was not closed as a duplicate. */
-export function linksOf({ arrows }: Fold): (readonly [string, string])[] {
+export function linksOf({ arrows }: Fold): Link[] {
   return groupsOf(arrows, ({ session }) => session).flatMap((session) => {
     const [first] = session;
     const proofs = session.filter(({ kind }) => kind === 'proof');

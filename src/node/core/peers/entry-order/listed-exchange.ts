@@ -10,9 +10,8 @@ import { EntryOutbox } from './entry-outbox.js';
 import { missingPages, requestEntries } from './list-fetch.js';
 
 /**
- * The exchange with a peer that lacks the feature `receipts`, as in every network without members.
- * New entries are pushed without
- * receipts. The receiver fetches all others by their ids: when the session opens, and after a gap.
+ * The exchange with a peer that lacks the feature `receipts`, as in every network without members. New entries are
+ * pushed. The receiver fetches all others by their ids: when the session opens, and after a gap.
  */
 export class ListedExchange implements EntryExchange {
   readonly outbox: EntryOutbox;
