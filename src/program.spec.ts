@@ -82,10 +82,10 @@ describe('the commands in the help', () => {
   });
 });
 
-describe('docs/cli.md', () => {
-  const page = readFileSync('docs/cli.md', 'utf8');
+describe('docs/cli.md and docs/log/README.md', () => {
+  const page = ['docs/cli.md', 'docs/log/README.md'].map((path) => readFileSync(path, 'utf8')).join('\n');
 
-  it('names every command', () => {
+  it('name every command', () => {
     // The documentation lists subcommands in parentheses after their command.
     const named = [...page.matchAll(/`minichain ([a-z-]+)[^`]*`(?: \((.*?)\))?/g)].flatMap(([, command, list = '']) => [
       command,
@@ -94,7 +94,7 @@ describe('docs/cli.md', () => {
     expect(named).toEqual(expect.arrayContaining(paths));
   });
 
-  it('mentions only commands and options that exist', () => {
+  it('mention only commands and options that exist', () => {
     // Skip sample output, which contains no commands.
     const text = page.replace(/^```\n[^]*?^```$/gm, '');
     const lines = text.match(/minichain [a-z][^`\n|]*/g)!.map((line) => line.split(/ {2,}|#|\| /)[0]!.trim());

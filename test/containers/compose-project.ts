@@ -34,6 +34,11 @@ export function manual(text: string, page = 'docs/docker.md'): string {
   return found.text.replaceAll(/ghcr\.io\/OWNER\/minichain:[\d.]+/g, imageUnderTest());
 }
 
+/** Like `manual`, for the shared log's Docker page. */
+export function logManual(text: string): string {
+  return manual(text, 'docs/log/docker.md');
+}
+
 /** Runs commands in bash and returns their standard output. @throws if a command fails, with its standard error. */
 export async function runShell(commands: string, cwd: string, variables: Record<string, string>): Promise<string> {
   const running = promisify(execFile)('bash', ['-ec', commands], { cwd, env: { ...process.env, ...variables } });

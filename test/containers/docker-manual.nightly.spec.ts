@@ -5,13 +5,13 @@ import { freePort } from '../support/free-port.js';
 import { fencesOf } from '../support/manual.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { describeWithEngine } from './cluster.js';
-import { ComposeProject, manual, runShell } from './compose-project.js';
+import { ComposeProject, logManual, manual, runShell } from './compose-project.js';
 
 const GUIDE = 'docs/log/members.md';
 const POLL = { timeout: 90_000, interval: 500 };
 
 // members.spec.ts and members.nightly.spec.ts run the commands for members.
-describeWithEngine('docs/docker.md', () => {
+describeWithEngine('docs/docker.md and docs/log/docker.md', () => {
   it('starts plain nodes, adds TLS, renews certificates, upgrades, restores and reindexes', async () => {
     const project = await ComposeProject.create('plain');
     expect(await project.run('docker compose version')).toMatch(/^Docker Compose version/);
@@ -42,7 +42,7 @@ describeWithEngine('docs/docker.md', () => {
     writeFileSync(join(project.directory, 'private.yml'), JSON.stringify(overlay));
     project.variables['COMPOSE_FILE'] += ':private.yml';
     await project.run('docker compose up -d --wait node1');
-    await project.run(manual('--private-copy'));
+    await project.run(logManual('--private-copy'));
     const saved = await project.run('ls node1-backup node1-backup/private');
     expect(saved).toContain('node.db');
     expect(saved).toContain(await project.run('docker compose exec -T node1 ls /private'));
@@ -81,7 +81,7 @@ describeWithEngine('docs/docker.md', () => {
       .text.replace(/^p2p_host.*/m, `http_port = ${httpPort}\np2p_port = ${peerPort}`)
       .replaceAll(/^(bootstrap_nodes|http_host).*/gm, '');
     writeFileSync(join(directory.path, 'etc/node.toml'), adapt(configuration));
-    await run(manual('cat > /usr/local/bin/minichain'));
+    await run(logManual('cat > /usr/local/bin/minichain'));
     await run(`minichain certs --out certs --nodes acme --https 10.0.0.1\n${manual('member key acme', GUIDE)}`);
     await asRoot(
       'cp certs/acme.* certs/https.* certs/ca.crt etc; cp certs/ca.crt acme-ca.crt; cp acme.txt etc/members.txt',
@@ -89,7 +89,7 @@ describeWithEngine('docs/docker.md', () => {
     await run(manual('token add operator', GUIDE).split('\n')[0]!);
     await asRoot('chown -R 4321 etc lib');
     await run('minichain check-config --config /etc/minichain/node.toml');
-    await run(manual('start --config /etc/minichain/node.toml'));
+    await run(logManual('start --config /etc/minichain/node.toml'));
 
     const variables = manual('export MINICHAIN_URL', GUIDE).replace('8091', String(httpPort));
     await run(manual('token add billing', GUIDE));

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { describeWithEngine } from './cluster.js';
-import { ComposeProject, HOST_USER, NODES, manual } from './compose-project.js';
+import { ComposeProject, HOST_USER, NODES, logManual } from './compose-project.js';
 
 const POLL = { timeout: 90_000, interval: 200 };
 
 describeWithEngine('deploy/compose.members.yml', () => {
   it('founds one network, keeps it when volumes are lost, and does not touch the volumes of plain nodes', async () => {
     const project = await ComposeProject.create('volumes');
-    const [selectOverlay] = manual('compose.members.yml').split('\n');
+    const [selectOverlay] = logManual('compose.members.yml').split('\n');
     const genesisOfNodes = (): Promise<string[]> =>
       Promise.all(NODES.map(async (node) => (await project.get<{ genesis: string }>(node, '/network')).genesis));
     await project.run('docker compose create node1');
@@ -22,7 +22,7 @@ describeWithEngine('deploy/compose.members.yml', () => {
 
     // The manual's commands follow each other without a pause.
     writeFileSync(join(project.directory, 'contract.pdf'), 'a contract');
-    await project.run(['compose.members.yml', 'cli stamp', 'auditor-files'].map((text) => manual(text)).join(''));
+    await project.run(['compose.members.yml', 'cli stamp', 'auditor-files'].map((text) => logManual(text)).join(''));
     for (const file of ['contract.pdf.tlog-proof', 'auditor.txt', 'verify.html']) {
       expect([file, statSync(join(project.directory, file)).uid]).toEqual([file, HOST_USER]);
     }
@@ -38,7 +38,7 @@ describeWithEngine('deploy/compose.members.yml', () => {
     expect(await genesisOfNodes()).toEqual(genesis);
     expect((await project.get<Status>('node1', '/status')).memberList?.fingerprint).toBe(memberList?.fingerprint);
     expect(await project.run('docker compose logs node3')).toContain('Its line is: node-3 ssh-ed25519');
-    await project.run(manual('member add'));
+    await project.run(logManual('member add'));
     await expect.poll(() => project.listVersions(), POLL).toEqual([2]);
     // Commands that read the configuration need the generated network name.
     await project.run('docker compose exec node1 minichain backup /data/backup.db');

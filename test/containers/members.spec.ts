@@ -4,7 +4,7 @@ import { DockerComposeEnvironment } from 'testcontainers';
 import { expect, it } from 'vitest';
 import { waitFor } from '../support/wait.js';
 import { describeWithEngine } from './cluster.js';
-import { ComposeProject, NODES, TEST_OVERLAY, manual, type NodeName } from './compose-project.js';
+import { ComposeProject, NODES, TEST_OVERLAY, logManual, manual, type NodeName } from './compose-project.js';
 
 const TOKEN = 'correct-horse';
 const POLL = { timeout: 90_000, interval: 200 };
@@ -21,7 +21,7 @@ describeWithEngine('deploy/compose.members.yml', () => {
       .up([...NODES]);
     await expect.poll(() => project.listVersions(), POLL).toEqual([1]);
     writeFileSync(join(project.directory, 'contract.pdf'), 'signed with the first keys');
-    await project.run(manual('cli stamp'));
+    await project.run(logManual('cli stamp'));
 
     const acknowledged: string[] = [];
     const post = async (node: NodeName, data: string): Promise<string> => {
@@ -51,9 +51,9 @@ describeWithEngine('deploy/compose.members.yml', () => {
     await project.run(connect!);
     await becomesFinal('node1', isolated);
 
-    await project.run(manual('-r /data/member'));
+    await project.run(logManual('-r /data/member'));
     await post('node2', 'while node 3 has no key');
-    await project.run(manual('member add'));
+    await project.run(logManual('member add'));
     await expect.poll(() => project.listVersions(), POLL).toEqual([2]);
     for (const node of NODES) for (const id of acknowledged) await becomesFinal(node, id);
 
@@ -61,9 +61,9 @@ describeWithEngine('deploy/compose.members.yml', () => {
     await project.run('docker compose kill node2');
     writeFileSync(join(project.directory, 'later.pdf'), 'signed with the new key');
     await becomesFinal('node1', await post('node1', 'with the vote of the new key'));
-    await project.run(manual('cli stamp').replace('contract.pdf', 'later.pdf'));
-    await project.run(manual('auditor-files'));
-    const verify = manual('cli stamp').replace('stamp', 'verify --members auditor.txt');
+    await project.run(logManual('cli stamp').replace('contract.pdf', 'later.pdf'));
+    await project.run(logManual('auditor-files'));
+    const verify = logManual('cli stamp').replace('stamp', 'verify --members auditor.txt');
     await project.run(verify.replace('contract.pdf', 'contract.pdf later.pdf'));
     writeFileSync(join(project.directory, 'contract.pdf'), 'forged');
     await expect(project.run(verify)).rejects.toMatchObject({ code: 1 });

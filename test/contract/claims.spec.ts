@@ -37,7 +37,7 @@ function rowsOf(page: string): string[] {
 describe.each([
   ['security.md', 30],
   ['Attacks without a known remaining risk', 20],
-  ['guarantees.md', 10],
+  ['log/guarantees.md', 10],
   ['coins.md', 10],
   ['minichain.html', 5],
 ])('%s', (heading, minClaims) => {
@@ -59,7 +59,7 @@ describe.each([
   });
 });
 
-it.each(['security.md', 'guarantees.md'])('each table row of %s has a claim', (page) => {
+it.each(['security.md', 'log/guarantees.md'])('each table row of %s has a claim', (page) => {
   expect(claimsOf(page).map(({ name }) => name)).toEqual(rowsOf(page));
 });
 

@@ -4,7 +4,7 @@ import { formatJoin } from '../../src/node/base/config/join-text.js';
 import { parseConfig } from '../../src/node/base/config/load-config.js';
 import { MEMBER_DIFFICULTY } from '../../src/node/base/config/schema.js';
 
-const page = (name: string): string => readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
+const page = (name: string): string => readFileSync(new URL(`../../docs/log/${name}`, import.meta.url), 'utf8');
 const SETTINGS = `difficulty = ${MEMBER_DIFFICULTY}\nfast_blocks = true`;
 
 it('the manual sets up a shared log with the settings for members', () => {

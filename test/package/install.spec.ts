@@ -100,13 +100,13 @@ describe('minichain, installed in an empty folder', () => {
 
     it('has the whole manual, and every page that a message names', () => {
       const code = globSync('dist/bundle/*.js', { cwd: root }).map(read).join('');
-      const named = code.match(/(?<!\/)docs\/[a-z-]+\.md/g)!;
+      const named = code.match(/(?<!\/)docs\/[a-z/-]+\.md/g)!;
       expect(missing([...named, ...globSync(['docs/**', 'examples/tlog/go.*', 'src/consensus/**/*.md'])])).toEqual([]);
     });
 
     it('has the files that the members guide links to and copies', () => {
       const links = read('docs/log/members.md').match(/(?<=\]\()(?!http)[^)#]+/g)!;
-      expect(missing(links.map((link) => join('docs', link)))).toEqual([]);
+      expect(missing(links.map((link) => join('docs/log', link)))).toEqual([]);
       const lines = fencesOf('docs/log/members.md').flatMap(({ text }) => text.split('\n'));
       const copy = lines.find((line) => line.includes('/etc/systemd/system/'))!.replace('/etc/systemd/system/', '.');
       const units = temporaryDirectory();

@@ -32,8 +32,8 @@ export async function partition(members: Members, victims: readonly NodeName[], 
 /** Runs the commands of "Replace a key" in the manual, for four nodes. */
 export async function replaceKey(members: Members): Promise<void> {
   for (const part of [`${REKEYED} -r /data/member`, 'minichain member add "$line"']) {
-    const commands = fencesOf('docs/docker.md').find(({ text }) => text.includes(part));
-    if (commands === undefined) throw new Error(`docs/docker.md has no commands with ${part}`);
+    const commands = fencesOf('docs/log/docker.md').find(({ text }) => text.includes(part));
+    if (commands === undefined) throw new Error(`docs/log/docker.md has no commands with ${part}`);
     await members.run(commands.text.replace('node1 node2 node3', NODES.join(' ')));
   }
   await members.until('has list version 2', NODES, ({ memberList }) => memberList?.version === 2);

@@ -51,7 +51,7 @@ export class TlogProofs {
     const exported = await api.memberExport(this.deadline.request()).catch(unlessStatus(404, 409));
     let fault: string | undefined;
     if (isFile(path)) {
-      const older = await readInput({ path, what: 'the older proof', maxBytes: MAX_TLOG_BYTES });
+      const older = await readInput({ path, what: 'the saved proof', maxBytes: MAX_TLOG_BYTES });
       fault = faultOf(() => this.#check(older, job, exported ?? listInForce(view)));
       if (fault === undefined) return;
     }

@@ -91,5 +91,5 @@ function higher(one: BlockPlace | undefined, other: BlockPlace | undefined): Blo
 }
 
 export function alarmInWords({ height, hash }: BlockPlace): string {
-  return `ALARM: the chain no longer has block ${height} (${hash}), which this key has signed; it signs nothing more (docs/merkle-proofs.md#after-an-alarm)`;
+  return `ALARM: the chain no longer has block ${height} (${hash}), which this key has signed; it signs nothing more (docs/log/witnesses.md#after-an-alarm)`;
 }

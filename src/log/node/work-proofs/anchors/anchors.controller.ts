@@ -17,7 +17,7 @@ export class AnchorsController {
   @Reads()
   @ApiOperation({
     summary: 'Hashes over all blocks that this node has submitted to OpenTimestamps calendars, for Bitcoin',
-    description: 'Docs: docs/merkle-proofs.md.',
+    description: 'Docs: docs/log/witnesses.md.',
   })
   @ApiOkResponse({ description: 'The anchors', standardSchema: anchorsSchema })
   getAnchors(): Anchors {

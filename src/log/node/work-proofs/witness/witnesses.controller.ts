@@ -18,7 +18,7 @@ export class WitnessesController {
   @ApiOperation({
     summary: 'Keys that have signed blocks, and their statements that conflict with this chain',
     description:
-      'Up to 100 keys, sorted by fingerprint. `from` continues the list, and `author` selects one key. Anyone can sign blocks, so compare the keys with your own list of signers. Docs: docs/merkle-proofs.md.',
+      'Up to 100 keys, sorted by fingerprint. `from` continues the list, and `author` selects one key. Anyone can sign blocks, so compare the keys with your own list of signers. Docs: docs/log/witnesses.md.',
   })
   @ApiOkResponse({ description: 'The keys', standardSchema: witnessesSchema })
   async getWitnesses(
