@@ -1,4 +1,4 @@
-# Three members, whose votes make blocks final (docs/docker.md). Needs Compose v2.
+# Three members, whose votes make blocks final (docs/log/docker.md). Needs Compose v2.
 #   export COMPOSE_FILE=docker-compose.yml:deploy/compose.members.yml
 #   docker compose up -d --build --wait
 # The first start generates the keys, the member list and a network name: see deploy/members/minichain.
@@ -43,7 +43,9 @@ services:
   grafana:
     environment:
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /var/lib/minichain/dashboards/members.json
-    volumes: ['members-grafana:/var/lib/grafana']
+    volumes:
+      - ./deploy/grafana/dashboards/members.json:/var/lib/minichain/dashboards/members.json:ro,z
+      - members-grafana:/var/lib/grafana
 
   # Writes to the host's current directory. `docker compose run` starts it; `up` does not.
   auditor-files:

@@ -32,9 +32,14 @@ function provisioned<T>(kind: string): T[] {
 }
 
 const datasources = provisioned<{ datasources: { url: string }[] }>('datasources').flatMap((file) => file.datasources);
-const { services } = parse(readFileSync('docker-compose.yml', 'utf8')) as {
-  services: Record<string, { volumes: string[]; command: string[]; environment: Record<string, string> }>;
-};
+
+type Services = Record<string, { volumes: string[]; command: string[]; environment: Record<string, string> }>;
+
+function servicesOf(file: string): Services {
+  return (parse(readFileSync(file, 'utf8')) as { services: Services }).services;
+}
+
+const services = servicesOf('docker-compose.yml');
 
 describe('provisioning', () => {
   it('uses the Prometheus of docker-compose.yml as its data source', () => {
@@ -43,12 +48,16 @@ describe('provisioning', () => {
     expect(services).toHaveProperty('prometheus');
   });
 
-  it('reads the dashboards from where docker-compose.yml mounts them', () => {
+  it("reads the dashboards from where Compose mounts them, and Members only with the members' overlay", () => {
     const paths = provisioned<{ providers: { options: { path: string } }[] }>('dashboards').flatMap(({ providers }) =>
       providers.map(({ options }) => options.path),
     );
     expect(paths).toHaveLength(1);
-    expect(services['grafana']?.volumes).toContain(`./deploy/grafana/dashboards:${paths[0]}:ro,z`);
+    const mountOf = (name: string): string => `./deploy/grafana/dashboards/${name}.json:${paths[0]}/${name}.json:ro,z`;
+    const mountsIn = (file: string): string[] =>
+      servicesOf(file)['grafana']!.volumes.filter((mount) => mount.startsWith('./deploy/grafana/dashboards'));
+    expect(mountsIn('docker-compose.yml')).toEqual(['home', 'network', 'node'].map(mountOf));
+    expect(mountsIn('deploy/compose.members.yml')).toEqual([mountOf('members')]);
   });
 });
 
@@ -132,7 +141,8 @@ describe.each([...dashboards])('%s', (_, dashboard) => {
       { name: 'datasource', type: 'datasource', query: 'prometheus' },
       { name: 'node', multi: true, includeAll: true, refresh: 2 },
     ]);
-    const others = [...dashboards.values()].filter(({ uid }) => uid !== dashboard.uid);
+    // Without the members' overlay, a link to Members would lead nowhere.
+    const others = [...dashboards.values()].filter(({ uid }) => uid !== dashboard.uid && uid !== 'minichain-members');
     expect(links).toMatchObject(others.map(({ uid }) => ({ url: `/d/${uid}`, includeVars: true, keepTime: true })));
     const panelLinks = JSON.stringify(panels).match(/"\/d\/[^"]+/g) ?? [];
     expect(panelLinks.filter((url) => !url.includes('${datasource:queryparam}'))).toEqual([]);
