@@ -101,7 +101,9 @@ describe('minichain, installed in an empty folder', () => {
     it('has the whole manual, and every page that a message names', () => {
       const code = globSync('dist/bundle/*.js', { cwd: root }).map(read).join('');
       const named = code.match(/(?<!\/)docs\/[a-z/-]+\.md/g)!;
-      expect(missing([...named, ...globSync(['docs/**', 'examples/tlog/go.*', 'src/consensus/**/*.md'])])).toEqual([]);
+      expect(
+        missing([...named, ...globSync(['docs/**', 'examples/tlog/go.*', 'src/{consensus,log}/**/*.md'])]),
+      ).toEqual([]);
     });
 
     it('has the files that the members guide links to and copies', () => {
