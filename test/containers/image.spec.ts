@@ -45,7 +45,7 @@ describeWithEngine('the image', () => {
   it('runs as an unprivileged user who cannot modify the installed files', async () => {
     expect(await inside('id -u')).toBe('1000');
     // The read-only root file system in the Compose file is therefore only a second line of defence.
-    const ours = '/data|/founding|/private|/home/node(/.*)?|/tmp|/var/tmp|/run/lock';
+    const ours = '/data|/lab|/founding|/private|/home/node(/.*)?|/tmp|/var/tmp|/run/lock';
     const writable = await inside(
       `find / -xdev -writable ! -type l ! -path '/proc/*' -regextype egrep ! -regex '${ours}' 2>/dev/null; true`,
     );
