@@ -13,8 +13,14 @@ export class ErrorOutput {
   #omitted = 0;
   #unfinished = '';
 
-  /** @param show receives the first lines as they arrive, and the remaining lines when `end` is called. */
-  constructor(private readonly show: (line: string) => void) {}
+  /**
+   * @param show receives the first lines as they arrive, and the remaining lines when `end` is called.
+   * @param onLine receives every line as it arrives.
+   */
+  constructor(
+    private readonly show: (line: string) => void,
+    private readonly onLine?: (line: string) => void,
+  ) {}
 
   get lines(): string[] {
     const gap = this.#omitted > 0 ? [`[lines left out: ${this.#omitted}]`] : [];
@@ -25,6 +31,7 @@ export class ErrorOutput {
   add(text: string): void {
     const lines = (this.#unfinished + text).split('\n').map((line) => line.slice(0, LINE_CHARS + 1));
     this.#unfinished = lines.pop()!;
+    if (this.onLine !== undefined) for (const line of lines) this.onLine(safeLine(line));
     for (const line of lines.splice(0, KEPT_LINES - this.#first.length)) {
       this.#first.push(line);
       this.show(safeLine(line));
@@ -35,6 +42,7 @@ export class ErrorOutput {
   }
 
   end(): void {
+    if (this.#unfinished !== '') this.onLine?.(safeLine(this.#unfinished));
     for (const line of this.lines.slice(this.#first.length)) this.show(line);
   }
 }

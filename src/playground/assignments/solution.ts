@@ -41,6 +41,19 @@ export interface Provided {
   readonly variables: Readonly<Record<string, string>>;
   /** A port of 127.0.0.1 that the program must be able to reach. */
   readonly port?: number;
+  /** Set for a program that answers every line at once. It is stopped as soon as one answer is overdue. */
+  readonly dialogue?: {
+    /** CPU time for one answer. */
+    readonly answerSeconds: number;
+    readonly maxLineChars: number;
+    readonly onErrorLine: (line: string) => void;
+  };
+}
+
+/** Why a program cannot continue. `busy` and `idle` say whether a program that gave no answer was using the CPU. */
+export interface Failure {
+  readonly cause: 'ended' | 'talkative' | 'busy' | 'idle' | 'other';
+  readonly what: string;
 }
 
 /** Thrown if a run gives no evidence about the solution's quality. The message gives the reason and says what to do. */
@@ -82,17 +95,45 @@ export interface Solution {
   ask(line: string): Promise<string | undefined>;
 }
 
+export interface RunningSolution {
+  readonly solution: Solution;
+  /** Returns the first reason for which the program was stopped or has ended. */
+  failure(): Failure | undefined;
+  /** Kills every process that the program started, and deletes the copy of its folder. */
+  finish(): Promise<void>;
+  /** @throws NotMarkedError if the run gives no evidence about the solution's quality. */
+  checkMarkable(): void;
+}
+
 /**
- * Runs the program in a copy of its folder. Afterwards, deletes the copy and kills every process that the program
- * started.
+ * Runs the program until `use` is done.
  * @throws NotMarkedError
  */
 export async function withSolution<T>(
-  { command, folder, seconds, terminal, signal, showsStderr, sandbox }: Attempt,
+  attempt: Attempt,
   record: RunRecord,
-  { variables, port }: Provided,
+  provided: Provided,
   use: (solution: Solution) => Promise<T>,
 ): Promise<T> {
+  const running = startSolution(attempt, record, provided);
+  try {
+    const result = await use(running.solution);
+    running.checkMarkable();
+    return result;
+  } finally {
+    await running.finish();
+  }
+}
+
+/**
+ * Starts the program in a copy of its folder.
+ * @throws NotMarkedError
+ */
+export function startSolution(
+  { command, folder, seconds, terminal, signal, showsStderr, sandbox }: Attempt,
+  record: RunRecord,
+  { variables, port, dialogue }: Provided,
+): RunningSolution {
   const cwd = realpathSync(makeTemporaryDirectory());
   const removeCopy = (): void => ignoringErrors(() => rmSync(cwd, { recursive: true, force: true, maxRetries: 5 }));
   const copyProblem = copyFolder(folder, cwd);
@@ -100,13 +141,15 @@ export async function withSolution<T>(
     removeCopy();
     throw new NotMarkedError(printable(copyProblem));
   }
-  const [limits, meter, startMs] = [new TimeLimits(seconds), new CpuMeter(), performance.now()];
+  const limits = new TimeLimits(seconds, dialogue?.answerSeconds);
+  const [meter, startMs] = [new CpuMeter(), performance.now()];
   let lastWrite: unknown;
   const errors = new ErrorOutput((line) => {
     if (showsStderr) lastWrite = terminal.stderr.write(`| ${line}\n`);
-  });
+  }, dialogue?.onErrorLine);
   let [output, isAnswered, isStopped, wake] = ['', false, false, (): void => {}];
   let isAsked = false;
+  let failure: Failure | undefined;
   let notMarked: string | undefined;
   let notStarted: string | undefined;
 
@@ -124,7 +167,8 @@ export async function withSolution<T>(
   const describeSilence = (): string =>
     // The last line of standard error is left out, because `fail` adds it.
     describeUnfinished() ?? [output.trim() && describePrompt(), solution.idleAdvice].filter(Boolean).join('; ');
-  const fail = (why: string): void => {
+  const fail = (why: string, cause: Failure['cause'] = 'other'): void => {
+    failure ??= { cause, what: why };
     solution.fault ??= [why, lastError()].filter(Boolean).join(': ');
     wake();
   };
@@ -138,7 +182,8 @@ export async function withSolution<T>(
     isHeldUp: () => isAnswered,
     idleAdvice: `no answer arrived; ${END_LINE}`,
     async ask(line) {
-      if (output !== '') fail(`it printed more than one line for an event: ${JSON.stringify(output.slice(0, 60))}`);
+      if (output !== '')
+        fail(`it printed more than one line for an event: ${JSON.stringify(output.slice(0, 60))}`, 'talkative');
       isAsked = true;
       isAnswered = false;
       child.stdin.write(`${line}\n`);
@@ -147,7 +192,7 @@ export async function withSolution<T>(
       const answer = output.slice(0, output.indexOf('\n') + 1);
       output = output.slice(answer.length);
       solution.hasStarted = isAnswered = true;
-      limits.resetIdleTime();
+      limits.noteAnswer();
       return answer.trim();
     },
   };
@@ -162,8 +207,10 @@ export async function withSolution<T>(
     spawn(limited, { cwd, env: { ...terminal.env, ...env }, shell: true, detached: !IS_WINDOWS });
   const closed = new Promise<void>((done) => child.on('close', () => done()));
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    output = (output + text).slice(-KEPT_CHARS);
-    wake();
+    if (dialogue === undefined) output = (output + text).slice(-KEPT_CHARS);
+    else if (output.length < dialogue.maxLineChars) output += text;
+    else fail('it printed without end', 'busy');
+    if (text.includes('\n')) wake();
   });
   child.stderr
     .setEncoding('utf8')
@@ -183,7 +230,7 @@ export async function withSolution<T>(
     const where =
       sandbox === undefined ? '' : ' (an isolated program sees only python3, node, java and the tools in /usr)';
     if (advice !== undefined) notStarted = `it did not start: ${lastError() ?? `exit code ${code}`}; ${advice}${where}`;
-    fail([`it ended with ${by ?? `exit code ${code}`}`, describeUnfinished()].filter(Boolean).join('; '));
+    fail([`it ended with ${by ?? `exit code ${code}`}`, describeUnfinished()].filter(Boolean).join('; '), 'ended');
   });
 
   const measure = (): Usage | undefined => {
@@ -207,7 +254,7 @@ export async function withSolution<T>(
     lastWrite = terminal.stderr.write(`The program is idle: ${prompt}\n`);
   };
   const watch = setInterval(() => {
-    if (solution.isHeldUp()) limits.resetIdleTime();
+    if (solution.isHeldUp()) limits.noteAnswer();
     const usage = measure();
     const overrun = limits.check(record.wallSeconds!, usage);
     if (signal.aborted) fail('it was stopped');
@@ -216,7 +263,11 @@ export async function withSolution<T>(
     if (overrun !== undefined) {
       // A program that has answered before and is still busy is merely slow.
       const mayWait = isIdle || (isAsked && !solution.hasStarted) || (usage === undefined && output.trim() !== '');
-      (overrun.isOwnFault ? fail : giveUp)(mayWait ? `${overrun.reason}; ${describeSilence()}` : overrun.reason);
+      // An assignment with a dialogue gives its own advice.
+      const advice = dialogue === undefined ? mayWait && describeSilence() : describeUnfinished();
+      const reason = [overrun.reason, advice].filter(Boolean).join('; ');
+      if (overrun.cause === 'late') giveUp(reason);
+      else fail(reason, overrun.cause);
     }
     if (isTooLarge(cwd)) fail(TOO_LARGE);
     if (solution.fault !== undefined) stop();
@@ -229,21 +280,25 @@ export async function withSolution<T>(
   };
   process.once('exit', cleanUp);
 
-  try {
-    const result = await use(solution);
-    if (sandbox !== undefined && !isIsolated)
-      notMarked ??= `it could not be isolated (${lastError() ?? solution.fault}); check the machine, and mark it again`;
-    const reason = notMarked ?? (solution.hasStarted ? undefined : notStarted);
-    if (reason !== undefined) throw new NotMarkedError(printable(reason));
-    return result;
-  } finally {
-    if (!isStopped) measure();
-    stop();
-    await Promise.race([closed, sleep(DRAIN_MS, undefined, { ref: false })]);
-    cleanUp();
-    errors.end();
-    record.errorLines = errors.lines;
-    // Wait until the program's error output has been written, or the marks could appear in the middle of a stack trace.
-    await lastWrite;
-  }
+  return {
+    solution,
+    failure: () => failure,
+    async finish() {
+      if (!isStopped) measure();
+      stop();
+      await Promise.race([closed, sleep(DRAIN_MS, undefined, { ref: false })]);
+      cleanUp();
+      errors.end();
+      record.errorLines = errors.lines;
+      // Wait until the program's error output has been written, or the marks could appear in the middle of a stack
+      // trace.
+      await lastWrite;
+    },
+    checkMarkable() {
+      if (sandbox !== undefined && !isIsolated)
+        notMarked ??= `it could not be isolated (${lastError() ?? solution.fault}); check the machine, and mark it again`;
+      const reason = notMarked ?? (solution.hasStarted ? undefined : notStarted);
+      if (reason !== undefined) throw new NotMarkedError(printable(reason));
+    },
+  };
 }

@@ -25,7 +25,8 @@ export function isPassed(marks: readonly Mark[]): boolean {
 }
 
 export function totalOf(marks: readonly Mark[]): string {
-  return `${pointsOf(marks)} of 10 points${isPassed(marks) ? ', passed' : ''}`;
+  const possible = marks.reduce((sum, { points }) => sum + points, 0);
+  return `${pointsOf(marks)} of ${possible} points${isPassed(marks) ? ', passed' : ''}`;
 }
 
 export function lineOf({ folder, outcome, identical }: Row): string {
