@@ -52,7 +52,7 @@ async function mark(home: string, options: Partial<Marking> = {}, file = 'mine.p
   } as unknown as Terminal;
   const error: unknown = await markClass({
     path: join(home, 'class'),
-    wanted: wantedBy('python3 mine.py', STARTER, true),
+    wanted: [wantedBy('python3 mine.py', STARTER, true)],
     out: join(home, 'marks.csv'),
     separator: ',',
     isJson: true,
@@ -174,7 +174,7 @@ it.each([
   ['cd src && node a.js', 'src/a.js', { 'ada/x/src/a.js': 'right' }],
   ['make run', 'Makefile', { 'ada/x/Makefile': 'right', 'ada/x/src/a.c': 'x', 'ada/report.pdf': 'x' }],
 ])('finds the folder for %s', async (command, file, files) => {
-  const { points, error } = await mark(homeWith(files), { wanted: wantedBy(command, STARTER, false) }, file);
+  const { points, error } = await mark(homeWith(files), { wanted: [wantedBy(command, STARTER, false)] }, file);
   expect([points, error]).toEqual([{ ada: 10 }, undefined]);
 });
 

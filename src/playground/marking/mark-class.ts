@@ -17,7 +17,7 @@ const NOT_REACHED: Outcome = { status: 'not marked', reason: 'marking has not re
 export interface Marking {
   /** The folder or zip file with the submissions. */
   readonly path: string;
-  readonly wanted: Wanted;
+  readonly wanted: readonly Wanted[];
   readonly out: string;
   readonly separator: ',' | ';';
   readonly isJson: boolean;
@@ -25,7 +25,7 @@ export interface Marking {
   readonly signal: AbortSignal;
   /** Called after the submissions are found and before anything is written. It throws to refuse the marking. */
   prepare?(): void;
-  run(folder: string, logPath: string | undefined): Promise<Mark[]>;
+  run(folder: string, logPath: string | undefined, command: string): Promise<Mark[]>;
 }
 
 /**
@@ -37,7 +37,7 @@ export async function markClass(marking: Marking): Promise<void> {
   const report = (text: string): void => void terminal.stderr.write(`${printable(text)}\n`);
   const table = new MarksFile(out, marking.separator, (copy) => report(`The earlier ${out} is kept as ${copy}`));
   const submissions = await findSubmissions(path, {
-    wanted,
+    wanted: wanted.flatMap(({ files }) => files),
     isOutput: (name) => table.isOutput(join(path, name)),
     onSkipped: (name) => report(`Skipped ${name}, because its name begins with a dot`),
   });
@@ -83,7 +83,7 @@ export async function markClass(marking: Marking): Promise<void> {
  */
 async function inspect(
   submissions: readonly Submission[],
-  wanted: Wanted,
+  wanted: readonly Wanted[],
 ): Promise<{ submission: Submission; row: Row }[]> {
   const found: { submission: Submission; row: Row; fingerprint?: string }[] = [];
   for (const submission of submissions) {
@@ -110,9 +110,9 @@ async function outcomeOf(submission: Submission, log: string | undefined, markin
   const shown = (reason: string): string => reason.replaceAll(folder, () => submission.name);
   process.once('exit', remove);
   try {
-    const { files, doubt }: Program = findProgram(await unpack(submission.items), marking.wanted);
+    const { command, files, doubt }: Program = findProgram(await unpack(submission.items), marking.wanted);
     writeFiles(files, folder);
-    const marks = (await marking.run(folder, log)).map((mark) => ({ ...mark, reason: shown(mark.reason) }));
+    const marks = (await marking.run(folder, log, command)).map((mark) => ({ ...mark, reason: shown(mark.reason) }));
     if (doubt === undefined || pointsOf(marks) > 0) return { status: 'marked', marks };
     return { status: 'not marked', reason: [doubt, ...marks.map(({ reason }) => reason)].join('. ') };
   } catch (error) {

@@ -16,6 +16,7 @@ const MAX_LISTED = 3;
 
 /** What the marking command needs from a submission. */
 export interface Wanted {
+  readonly command: string;
   readonly words: readonly string[];
   /** The words of the command that look like file names. Some of these files may be created by the command. */
   readonly files: readonly string[];
@@ -24,6 +25,7 @@ export interface Wanted {
 }
 
 export interface Program {
+  readonly command: string;
   /** Path of the program's file or folder within the submission. */
   readonly path: string;
   /** Contents of the folder in which the command runs. */
@@ -40,22 +42,41 @@ export function wantedBy(command: string, starter: Buffer, isDefaultCommand: boo
   const words = [...command.matchAll(/"([^"]*)"|'([^']*)'|([^\s"';&|<>()]+)/g)].map(([, double, single, bare]) =>
     (double ?? single ?? bare ?? '').replace(/^\.\//, ''),
   );
-  return { words, files: words.filter((word) => RELATIVE_FILE.test(word)), starter, isDefaultCommand };
+  return { command, words, files: words.filter((word) => RELATIVE_FILE.test(word)), starter, isDefaultCommand };
 }
 
 export function isDocument(name: string): boolean {
   return DOCUMENT.test(name);
 }
 
-export function isProgramName(name: string, { files }: Wanted): boolean {
+export function isProgramName(name: string, files: readonly string[]): boolean {
   return files.some((file) => isVersionOf(name, posix.basename(file)));
 }
 
 /**
- * Finds the program and the folder to run it in.
+ * Finds the program, its command and the folder to run it in. An assignment with starters in several languages offers a
+ * command for each, and the student's changes show which one applies.
  * @throws NotMarkedError if there is no program or more than one.
  */
-export function findProgram({ files, problems }: Unpacked, wanted: Wanted): Program {
+export function findProgram(unpacked: Unpacked, choices: readonly Wanted[]): Program {
+  const hasFile = ({ files }: Wanted): boolean =>
+    unpacked.files.some(
+      ({ path }) => !NOT_OWN_WORK.test(path) && files.some((file) => extensionOf(file) === extensionOf(path)),
+    );
+  const found = choices.filter(hasFile).map((wanted) => programFor(unpacked, wanted));
+  const changed = found.filter(({ isStarter }) => !isStarter);
+  const sure = changed.filter(({ doubt }) => doubt === undefined);
+  const launchers = sure.filter(({ path }) => LAUNCHER.test(path));
+  const [program, ...others] = [launchers, sure, changed].find((tier) => tier.length > 0) ?? found.slice(0, 1);
+  if (program === undefined) return programFor(unpacked, choices[0]!);
+  if (others.length === 0) return program;
+  throw new NotMarkedError(
+    `several files could be the program: ${listed([program, ...others].map(({ path }) => path))}`,
+  );
+}
+
+function programFor({ files, problems }: Unpacked, wanted: Wanted): Program {
+  const { command } = wanted;
   const own = files.filter(({ path }) => !NOT_OWN_WORK.test(path));
   const isStarter = ({ content }: SubmittedFile): boolean => digestOf(content) === digestOf(wanted.starter);
   const leftOut = problems.length > 0 ? listed(problems) : undefined;
@@ -70,7 +91,7 @@ export function findProgram({ files, problems }: Unpacked, wanted: Wanted): Prog
     const doubt = name === undefined ? leftOut : missing;
     const notes = leftOut === undefined ? [] : [leftOut];
     const fingerprint = fingerprintOf(sources);
-    return { path: folder || '.', files: below(folder, files), doubt, notes, isStarter: false, fingerprint };
+    return { command, path: folder || '.', files: below(folder, files), doubt, notes, isStarter: false, fingerprint };
   }
 
   const file = choose(candidates, name);
@@ -89,6 +110,7 @@ export function findProgram({ files, problems }: Unpacked, wanted: Wanted): Prog
     LAUNCHER.test(name) ? !isDocument(other.path) : extensionOf(other.path) === extensionOf(name) && !isStarter(other);
   const sources = own.filter((other) => other.path.startsWith(base) && isSource(other));
   return {
+    command,
     path: file.path,
     files: below(startFolder(base, wanted), [...rest, renamed]),
     doubt: notes[0],

@@ -4,11 +4,11 @@ import { printable } from '../../cli/output/format.js';
 import { usablePath } from '../../common/usable-path.js';
 import { isClutter, itemOnDisk, unreadable, type Item } from './file-tree.js';
 import { platformNameOf, withoutCopySuffix } from './platform-names.js';
-import { isDocument, isProgramName, type Wanted } from './program.js';
+import { isDocument, isProgramName } from './program.js';
 import { isZip, openZip } from './zip.js';
 
 const MAX_WRAPPERS = 5;
-const PART_OF_PROJECT = /^(src|lib|tests?|docs?|venv|node_modules|Makefile|mine-your-name|selfish-miner)$/i;
+const PART_OF_PROJECT = /^(src|lib|tests?|docs?|venv|node_modules|Makefile|mine-your-name|selfish-miner|own-node)$/i;
 
 export interface Submission {
   readonly name: string;
@@ -16,7 +16,8 @@ export interface Submission {
 }
 
 interface Search {
-  readonly wanted: Wanted;
+  /** The files that a marking command may run. */
+  readonly wanted: readonly string[];
   /** Reports whether this item in the class's folder was written by the marking itself. */
   isOutput(name: string): boolean;
   onSkipped(name: string): void;
@@ -91,7 +92,7 @@ function fromPlatform(group: readonly Item[]): Submission {
 }
 
 /** Reports whether a folder or zip file contains several submissions rather than the work of one student. */
-async function isClass(item: Item, isAlone: boolean, wanted: Wanted, depth: number): Promise<boolean> {
+async function isClass(item: Item, isAlone: boolean, wanted: readonly string[], depth: number): Promise<boolean> {
   if (depth >= MAX_WRAPPERS || platformNameOf(item) !== undefined) return false;
   const all = await contentsOf(item);
   const items = visible(all);
@@ -110,7 +111,7 @@ async function isClass(item: Item, isAlone: boolean, wanted: Wanted, depth: numb
   for (const inside of items) if ((await contentsOf(inside)).some(({ name }) => name === '.git')) repositories++;
   if (repositories > 1) return true;
   if (!isAlone || items.some(({ name }) => PART_OF_PROJECT.test(name))) return false;
-  const isSource = (name: string): boolean => wanted.files.some((file) => extname(file) === extname(name));
+  const isSource = (name: string): boolean => wanted.some((file) => extname(file) === extname(name));
   return items.filter((inside) => inside.kind === 'folder' || isZip(inside) || isSource(inside.name)).length > 1;
 }
 
