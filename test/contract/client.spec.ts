@@ -137,7 +137,7 @@ const BODIES = {
   'POST /mine': ['blocks', 'waitMs', 'requestId', 'to'],
   'POST /lab/partition': ['groups', 'seconds', 'lease'],
   'POST /lab/links/:id': ['cut', 'delayMs', 'jitterMs', 'seconds', 'lease'],
-  'POST /lab/cheat': ['kind', 'block'],
+  'POST /lab/cheat': ['kind', 'block', 'to'],
   'POST /lab/mining': ['mode', 'hashRate', 'maxPayments', 'all', 'lease'],
   'POST /lab/limit': ['max', 'fromHeight', 'breakAway', 'all', 'lease'],
   'POST /lab/shares': ['shares', 'seconds', 'lease'],

@@ -1,11 +1,16 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { Cheat, RecordedMessages } from '../../src/client/answers.js';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import type { Cheat, Peers, RecordedMessages } from '../../src/client/answers.js';
 import { createBlock } from '../../src/consensus/block.js';
 import { createCoinbase } from '../../src/consensus/coinbase.js';
 import { hashHeader } from '../../src/consensus/header.js';
 import { merkleRootOf } from '../../src/consensus/merkle.js';
+import { createParams } from '../../src/consensus/params.js';
 import { isHashBelowTarget } from '../../src/consensus/target.js';
+import type { BodyOf } from '../../src/node/core/peers/protocol/messages.js';
+import type { HandlerTable } from '../../src/node/core/peers/sessions/session.js';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { connectGrpcPeer, type GrpcPeer } from '../support/grpc-peer.js';
+import { keyOf } from '../support/test-identity.js';
 import { waitFor } from '../support/wait.js';
 
 let cluster: ClusterProcess;
@@ -158,7 +163,7 @@ describe('the recorded messages', () => {
     await run('lab', 'heal');
     await meshed();
     const folded = await run('lab', 'messages');
-    expect(folded).toMatch(/goodbye: this node refuses links[^]*▸ node-\d connected to .*\(\d+ messages\)/);
+    expect(folded).toMatch(/goodbye: the lab has[^]*▸ node-\d connected to .*\(\d+ messages\)/);
     expect(folded).not.toMatch(/proof that|no entry is waiting/);
     expect(await run('lab', 'messages', '--mermaid')).toMatch(/Note over n1,n3: node-\d connected to/);
     for (const options of [['--all'], ['--json'], ['--kind', 'hello,proof']]) {
@@ -297,5 +302,118 @@ describe('a cheat', () => {
     const { verdicts } = await cheat({ block: Buffer.from('no block').toString('base64') });
     expect(verdicts.map(({ code }) => code)).toEqual(['bad-header-encoding', 'bad-header-encoding']);
     expect((await messages('--kind', 'new_block')).at(-1)).toMatchObject({ label: 'new block ?' });
+  });
+});
+
+describe('a node outside the lab', () => {
+  const PARAMS = createParams({ network: 'minichain', difficulty: 2 });
+  const ACCEPTED = 1;
+  const REJECTED = 4;
+  const words = (output: string): string => output.replaceAll(/\s+/g, ' ');
+  const cheatTo = (name: string, kind = 'little-work') => cluster.command(3, 'lab', 'cheat', kind, '--to', name);
+
+  /** Connects to node `n` with the key of this start. The node may turn it away. */
+  async function dial(n: number, name: string, handlers: HandlerTable = {}, start = 1): Promise<GrpcPeer> {
+    const peer = await connectGrpcPeer(cluster.p2pAddress(n), PARAMS, handlers, name, undefined, keyOf(name + start));
+    onTestFinished(() => peer.session.close('done'));
+    return peer;
+  }
+
+  async function join(n: number, name: string, handlers: HandlerTable = {}, start = 1): Promise<GrpcPeer> {
+    const peer = await dial(n, name, handlers, start);
+    await waitFor(`${name} is a peer of node-${n}`, async () => {
+      const { peers } = await get<Peers>(n, '/peers');
+      return peers.some(({ key, connected }) => connected && key === keyOf(name + start).id);
+    });
+    return peer;
+  }
+
+  async function refusal(n: number, name: string, start = 1): Promise<string> {
+    return dial(n, name, {}, start).then((peer) => waitFor('the node hangs up', () => peer.closedBecause()), String);
+  }
+
+  function answering(verdict: Partial<BodyOf<'verdict'>>, blocks: BodyOf<'newBlock'>[] = []): HandlerTable {
+    return {
+      newBlock: (block) => {
+        blocks.push(block);
+        return { $case: 'verdict', value: { result: REJECTED, code: '', detail: '', ...verdict } };
+      },
+    };
+  }
+
+  it('gets each cheat only if it is named, and its verdict is shown as plain text', async () => {
+    const [adas, bobs]: [BodyOf<'newBlock'>[], BodyOf<'newBlock'>[]] = [[], []];
+    await join(3, 'ada', answering({ code: 'my-rule\u001b[2J', detail: 'x'.repeat(5_000) }, adas));
+    await join(3, 'bob', answering({}, bobs));
+    for (const kind of ['little-work', 'changed-entry']) {
+      const { text: output } = await cheatTo('ada', kind);
+      expect(output.match(/^node-\d refused it/gm)).toHaveLength(2);
+      expect(words(output)).toMatch(/ada \(outside the lab\) refused it rule my-rule\\u\{1b\}\[2J values x{200}… /);
+    }
+    await run('lab', 'cheat', 'future-time', '--node', 'node-3');
+    expect([adas.length, bobs.length]).toEqual([2, 0]);
+  });
+
+  it('is reported if it hangs up instead of answering', async () => {
+    const peer: GrpcPeer = await join(3, 'mute', { newBlock: () => void peer.session.close('no') });
+    expect(words((await cheatTo('mute')).text)).toContain(
+      'mute (outside the lab) gave no answer because the connection',
+    );
+  });
+
+  it('must be one connected peer, or nobody gets the block', async () => {
+    await Promise.all([join(3, 'twin'), join(3, 'twin', {}, 2), join(1, 'far'), join(3, 'cut')]);
+    await cluster.post(3, '/lab/links/cut', { cut: true });
+    const { refused } = await cluster.lab(1);
+    for (const [name, problem] of [
+      ['far', 'node-3 has no peer "far"; its peers outside the lab are twin'],
+      ['twin', '2 peers of node-3 are named twin'],
+      ['cut', 'the link between node-3 and cut is cut'],
+      ['node-2', 'node-2 is a node of the lab'],
+    ]) {
+      const response = await cluster.post(3, '/lab/cheat', { kind: 'little-work', to: name });
+      expect(await response.json()).toMatchObject({ detail: expect.stringContaining(problem!) });
+    }
+    expect((await cluster.lab(1)).refused).toEqual(refused);
+  });
+
+  it('is banned for passing a cheat on, until the lab heals', async () => {
+    const links = await Promise.all([join(1, 'naive'), join(2, 'naive')]);
+    await join(3, 'naive', {
+      newBlock: (value) => {
+        for (const { session } of links) session.notify({ $case: 'newBlock', value });
+        return { $case: 'verdict', value: { result: ACCEPTED, code: '', detail: '' } };
+      },
+    });
+    const { text: output } = await cheatTo('naive', 'repeated-entry');
+    expect(words(output)).toContain('naive (outside the lab) accepted it penalty node-1, node-2 banned naive');
+    expect(await refusal(1, 'naive')).toContain('banned');
+    expect(await run('lab', 'heal')).toContain('Ended: node-1 has banned naive');
+    await join(1, 'naive');
+  });
+
+  it('stays on its side of a partition, also with a new key, and is kept out if it has no side', async () => {
+    const [near, far, unnamed] = await Promise.all([join(2, 'eve'), join(3, 'eve'), join(2, 'max')]);
+    // node-1 has never met these nodes.
+    const bridged = await cluster.post(1, '/lab/partition', {
+      groups: [
+        ['node-2', 'eve'],
+        ['node-3', 'max'],
+      ],
+    });
+    expect(await bridged.json()).toMatchObject({ code: 'bridged-groups' });
+    const output = words(await run('lab', 'partition', 'node-2,eve'));
+    expect(output).toContain('The network is cut: node-2, eve / node-1, node-3');
+    expect(output).toContain("The lab's nodes refuse max, which is in no group");
+    expect(await waitFor('eve is cut off', () => far.closedBecause())).toMatch(/split the network.*another side/);
+    expect(await waitFor('max is cut off', () => unnamed.closedBecause())).toMatch(/split the network.*no side/);
+    expect(near.closedBecause()).toBeUndefined();
+
+    near.session.close('restarting');
+    await join(2, 'eve', {}, 2);
+    expect(await refusal(1, 'eve', 2)).toContain('another side');
+    await run('lab', 'heal');
+    await Promise.all([join(1, 'eve', {}, 2), join(2, 'max')]);
+    expect((await cluster.lab(2)).keptOut).toBeUndefined();
   });
 });

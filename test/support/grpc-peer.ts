@@ -9,7 +9,7 @@ import type { BodyOf } from '../../src/node/core/peers/protocol/messages.js';
 import { Handshake } from '../../src/node/core/peers/protocol/handshake.js';
 import { Session, type HandlerTable } from '../../src/node/core/peers/sessions/session.js';
 import { silentLog } from './chain-builders.js';
-import { identityOf } from './test-identity.js';
+import { identityOf, keyOf } from './test-identity.js';
 import { waitFor } from './wait.js';
 
 /** A minimal peer over real gRPC. It completes the handshake and then sends only what the test tells it to. */
@@ -28,6 +28,7 @@ export async function connectGrpcPeer(
   handlers: HandlerTable = {},
   nodeId = 'test-peer',
   tls?: TlsSection,
+  key = keyOf(nodeId),
 ): Promise<GrpcPeer> {
   let hello: BodyOf<'hello'> | undefined;
   let goodbye: string | undefined;
@@ -60,7 +61,7 @@ export async function connectGrpcPeer(
   };
   session.open();
   const genesis = linkHeader(params.genesis.hash, params.genesis.header, undefined);
-  const self = identityOf(nodeId, { instanceNonce: BigInt(Math.floor(Math.random() * 2 ** 48)) });
+  const self = identityOf(nodeId, { key, instanceNonce: BigInt(Math.floor(Math.random() * 2 ** 48)) });
   const handshake = new Handshake(self, genesis, 'outbound', randomBytes(32));
   session.notify({ $case: 'hello', value: handshake.hello(genesis) });
   const theirs = await waitFor('the node says Hello or closes', () => hello ?? closed);

@@ -2,6 +2,9 @@ import { z } from 'zod';
 import { CHEATS, COIN_CHEATS } from '../../../client/lab-limits.js';
 import { bodyError, expected } from '../../../node/base/common/http-input.js';
 
+const MAX_ID_CHARS = 200;
+const idError = expected('a node id');
+
 const cheat = z.enum(CHEATS, { error: expected(`one of ${CHEATS.join(', ')}`) });
 
 export const cheatRequestSchema = z
@@ -12,8 +15,14 @@ export const cheatRequestSchema = z
         .base64({ error: expected('a block in base64') })
         .optional()
         .meta({ description: 'In place of `kind`: a block of your own, in base64. It is sent as it is.' }),
+      to: z
+        .string({ error: idError })
+        .min(1, { error: idError })
+        .max(MAX_ID_CHARS, { error: idError })
+        .optional()
+        .meta({ description: 'The id of a peer of this node that is outside the lab. It gets the block too.' }),
     },
-    { error: bodyError(['kind', 'block'], 'a JSON object such as {"kind": "changed-entry"}') },
+    { error: bodyError(['kind', 'block', 'to'], 'a JSON object such as {"kind": "changed-entry"}') },
   )
   .refine(({ kind, block }) => (kind === undefined) !== (block === undefined), {
     message: 'expected either "kind" or "block"',
@@ -54,12 +63,25 @@ const verdictSchema = z.object({
   }),
 });
 
+const outsideVerdictSchema = z.object({
+  nodeId: z.string(),
+  result: z.enum(['accepted', 'duplicate', 'orphan', 'rejected', 'unanswered']).meta({
+    description: "The node's Verdict message, or `unanswered` if none came.",
+  }),
+  code: z.string().meta({ description: "The node's own text, shortened. It may be anything." }),
+  detail: z.string().meta({ description: 'Like `code`. For `unanswered`, what happened instead.' }),
+  bannedBy: z
+    .array(z.string())
+    .meta({ description: "The lab's nodes that have banned it just after it got the block." }),
+});
+
 export const cheatSchema = z
   .object({
     nodeId: z.string().meta({ description: 'The node that has sent the block.' }),
     kind: cheat.nullable(),
     hash: z.string(),
     verdicts: z.array(verdictSchema),
+    outsider: outsideVerdictSchema.optional().meta({ description: 'The verdict of the node in `to`.' }),
   })
   .meta({ id: 'Cheat' });
 
@@ -77,4 +99,5 @@ export type CheatRequest = z.infer<typeof cheatRequestSchema>;
 export type StandingQuery = z.infer<typeof standingQuerySchema>;
 export type Standing = z.infer<typeof standingSchema>;
 export type CheatVerdict = z.infer<typeof verdictSchema>;
+export type OutsideVerdict = z.infer<typeof outsideVerdictSchema>;
 export type Cheat = z.infer<typeof cheatSchema>;

@@ -16,11 +16,13 @@ import { encodeTip } from '../../../node/core/peers/protocol/wire.js';
 import { PeersService } from '../../../node/core/peers/peers.service.js';
 import { checkCallerWaits } from '../../lab/in-node/abandoned-changes.js';
 import { LabBans } from '../../lab/in-node/lab-bans.js';
+import { LabNetwork } from '../../lab/in-node/lab-network.js';
 import { httpFor, LabNodes, type Caller } from '../../lab/in-node/lab-nodes.js';
 import type { ListedNode } from '../../lab/in-node/lab-schemas.js';
 import { cut, resultName } from '../../messages/in-node/describe.js';
 import { makeBadBlock } from './bad-blocks.js';
-import type { Cheat, CheatRequest, CheatVerdict, Standing, StandingQuery } from './cheat-schemas.js';
+import type { Cheat, CheatRequest, CheatVerdict, OutsideVerdict, Standing, StandingQuery } from './cheat-schemas.js';
+import { checkOutsider, keyOfOutsider, notConnected } from './outside-receiver.js';
 
 const MINE_MS = 60_000;
 const SESSION_MS = 8_000;
@@ -29,11 +31,23 @@ const PASS_ON_MS = 5_000;
 const PASS_ON_POLL_MS = 250;
 /** Allows for the longest delay that the lab can put on a link, at both of its ends. */
 const VERDICT_MS = 45_000;
+/** An outside node adds no delay at its end. */
+const OUTSIDE_VERDICT_MS = 25_000;
+/** How long the lab's nodes get to ban an outside node that passes the block on. */
+const BAN_MS = 2_000;
+const NO_VERDICT = {
+  timeout: `it said nothing for ${OUTSIDE_VERDICT_MS / 1_000} s`,
+  slow: 'its answer took too long',
+  closed: 'the connection ended first',
+  'wrong-answer': 'it answered with another kind of message',
+  unsupported: 'it does not know the message NewBlock',
+} satisfies Record<RequestFailedError['reason'], string>;
 const RESULTS = ['accepted', 'duplicate', 'orphan', 'rejected'] as const;
 
 /**
  * Sends a bad block to the lab's other nodes as an ordinary NewBlock message. The block never enters this node's own
  * chain. The result consists of each receiver's Verdict message, and of what that receiver then says about its penalty.
+ * A node outside the lab gets the block only if the request names it.
  */
 @Injectable()
 export class CheatService implements Service {
@@ -50,6 +64,7 @@ export class CheatService implements Service {
     private readonly peers: PeersService,
     private readonly nodes: LabNodes,
     private readonly bans: LabBans,
+    private readonly network: LabNetwork,
   ) {
     this.#log = logger.child({ module: 'lab' });
   }
@@ -78,24 +93,27 @@ export class CheatService implements Service {
     return { ...this.bans.penaltyOf(key), place };
   }
 
-  async #cheat({ kind, block = '' }: CheatRequest, caller: Caller): Promise<Cheat> {
+  async #cheat({ kind, block = '', to }: CheatRequest, caller: Caller): Promise<Cheat> {
     const { nodeId } = this.config.node;
     const found = await this.nodes.find(caller);
     const others = found.filter((node) => node.nodeId !== nodeId);
-    checkAnyReceiver(others);
+    if (to === undefined) checkAnyReceiver(others);
+    else checkOutsider(to, { nodeId, labNodes: found, peers: this.peers.list(), peerIds: this.network.peerIds });
     const nodeIds = [nodeId, ...others.flatMap((node) => node.nodeId ?? [])];
     const workshop = { chain: this.chain, nodeId, nodeIds, nowMs: this.clock.nowMs(), mine: this.#mine };
     const raw = kind === undefined ? Buffer.from(block, 'base64') : (await makeBadBlock(kind, workshop)).bytes;
     const hash = hash256(raw.subarray(0, HEADER_BYTES));
     await checkCallerWaits(caller);
+    if (to !== undefined) this.bans.include(to);
     await this.bans.lift();
     // A node that does not lift its bans now would keep the next one for a day, so it gets no block.
-    const missed = await this.nodes.passOn(found, '/lab/pardon', undefined, caller);
+    const missed = await this.nodes.passOn(found, '/lab/pardon', { outsider: to }, caller);
     const receivers = others.map((node) => ({
       ...node,
       problem: missed.find(({ url }) => url === node.url)?.reason ?? null,
     }));
-    checkAnyReceiver(receivers);
+    if (to === undefined) checkAnyReceiver(receivers);
+    const outsider = to === undefined ? undefined : { nodeId: to, key: await this.#waitForOutsider(to) };
     await checkCallerWaits(caller);
     this.#log.warn(
       { block: hash, [READABLE_LEVEL]: 'info' },
@@ -103,7 +121,7 @@ export class CheatService implements Service {
     );
     const verdicts = receivers.map(async ({ url, nodeId: receiver, key, problem }): Promise<CheatVerdict> => {
       const verdict = problem === null && key !== null ? await this.#send(key, raw) : undefined;
-      const result = RESULTS.find((known) => known === resultName(verdict?.result ?? 0)) ?? 'unreached';
+      const result = (verdict && resultOf(verdict)) ?? 'unreached';
       const said = {
         nodeId: receiver ?? url,
         result,
@@ -113,7 +131,10 @@ export class CheatService implements Service {
       const standing = verdict && (await this.#standingAt(url, hash, caller));
       return { ...said, points: null, isBanned: false, place: null, ...(problem !== null && { problem }), ...standing };
     });
-    const direct = await Promise.all(verdicts);
+    const [direct, outside] = await Promise.all([
+      Promise.all(verdicts),
+      outsider && this.#cheatOutsider(outsider, { raw, hash }, receivers, caller),
+    ]);
     const mayBePassedOn = direct.some(({ place }) => place === 'active');
     const all = receivers.map(async ({ url, key, problem }, i): Promise<CheatVerdict> => {
       const verdict = direct[i]!;
@@ -121,7 +142,64 @@ export class CheatService implements Service {
       if (verdict.result !== 'unreached' || !isUnlinked) return verdict;
       return { ...verdict, place: await this.#placeAt(url, hash, caller, mayBePassedOn ? PASS_ON_MS : 0) };
     });
-    return { nodeId, kind: kind ?? null, hash, verdicts: await Promise.all(all) };
+    return { nodeId, kind: kind ?? null, hash, verdicts: await Promise.all(all), outsider: outside };
+  }
+
+  /**
+   * The cheat before this one may have ended the session, so the node gets time to return.
+   * @returns its key.
+   * @throws HttpProblem
+   */
+  async #waitForOutsider(name: string): Promise<string> {
+    const { nodeId } = this.config.node;
+    const endMs = this.clock.monotonicMs() + SESSION_MS;
+    for (;;) {
+      const key = keyOfOutsider(name, nodeId, this.peers.list());
+      if (key !== undefined) return key;
+      if (this.clock.monotonicMs() >= endMs || this.#stopped.signal.aborted) throw notConnected(name, nodeId);
+      await this.#pause(POLL_MS);
+    }
+  }
+
+  async #cheatOutsider(
+    { nodeId, key }: { readonly nodeId: string; readonly key: string },
+    { raw, hash }: { readonly raw: Buffer; readonly hash: string },
+    receivers: readonly ListedNode[],
+    caller: Caller,
+  ): Promise<OutsideVerdict> {
+    const said = await this.#askOutsider(key, raw);
+    const present = receivers.filter(({ problem }) => problem === null);
+    const endMs = this.clock.monotonicMs() + (said.result === 'accepted' ? BAN_MS : 0);
+    for (;;) {
+      const standings = await Promise.all(present.map(({ url }) => this.#standingAt(url, hash, caller, key)));
+      const bannedBy = present.flatMap((node, i) => (standings[i]?.isBanned ? (node.nodeId ?? node.url) : []));
+      if (bannedBy.length === present.length || this.clock.monotonicMs() >= endMs || this.#stopped.signal.aborted) {
+        if (this.bans.penaltyOf(key).isBanned) bannedBy.push(this.config.node.nodeId);
+        return { nodeId, ...said, bannedBy };
+      }
+      await this.#pause(PASS_ON_POLL_MS);
+    }
+  }
+
+  /** Sends the block only once, because the verdict on a second copy could hide that on the first. */
+  async #askOutsider(key: string, raw: Buffer): Promise<Omit<OutsideVerdict, 'nodeId' | 'bannedBy'>> {
+    const unanswered = (detail: string) => ({ result: 'unanswered', code: '', detail }) as const;
+    try {
+      const verdict = await this.#announce(key, raw, OUTSIDE_VERDICT_MS);
+      if (verdict === undefined) return unanswered(NO_VERDICT.closed);
+      const result = resultOf(verdict);
+      if (result === undefined) return unanswered('its Verdict message has no known result');
+      return { result, code: cut(verdict.code), detail: cut(verdict.detail) };
+    } catch (error) {
+      if (!(error instanceof RequestFailedError)) throw error;
+      return unanswered(NO_VERDICT[error.reason]);
+    }
+  }
+
+  /** Returns undefined if there is no session with that node. */
+  #announce(key: string, raw: Buffer, timeoutMs: number): Promise<BodyOf<'verdict'>> | undefined {
+    const value = { block: { raw }, tip: encodeTip(this.chain.tip) };
+    return this.peers.sessionWith(key)?.request({ $case: 'newBlock', value }, 'verdict', timeoutMs);
   }
 
   /** A node without a link to this one can get the block only from a node in between, which takes a moment. */
@@ -134,8 +212,8 @@ export class CheatService implements Service {
     }
   }
 
-  async #standingAt(url: string, hash: string, caller: Caller): Promise<Standing | undefined> {
-    const path = `/lab/standing?key=${this.peers.key}&block=${hash}`;
+  async #standingAt(url: string, hash: string, caller: Caller, key = this.peers.key): Promise<Standing | undefined> {
+    const path = `/lab/standing?key=${key}&block=${hash}`;
     const answer = await httpFor(caller, url)
       .json<Standing>('GET', path)
       .catch(() => undefined);
@@ -148,8 +226,7 @@ export class CheatService implements Service {
     const mayWait = (): boolean => this.clock.monotonicMs() < endMs && !this.#stopped.signal.aborted;
     while (mayWait() && this.peers.controls.linkOf(key)?.refused !== true) {
       try {
-        const value = { block: { raw }, tip: encodeTip(this.chain.tip) };
-        const verdict = await this.peers.sessionWith(key)?.request({ $case: 'newBlock', value }, 'verdict', VERDICT_MS);
+        const verdict = await this.#announce(key, raw, VERDICT_MS);
         if (verdict !== undefined) return verdict;
       } catch (error) {
         // Two nodes that dial each other after a ban close one of the two sessions, so try again.
@@ -185,6 +262,10 @@ export class CheatService implements Service {
   #pause(ms: number): Promise<void> {
     return new Promise((resolve) => void this.clock.after(ms, resolve));
   }
+}
+
+function resultOf({ result }: BodyOf<'verdict'>): (typeof RESULTS)[number] | undefined {
+  return RESULTS.find((known) => known === resultName(result));
 }
 
 /** @throws HttpProblem */

@@ -25,7 +25,7 @@ export class CheatsController {
   @ApiOperation({
     summary: "Send an invalid block to the lab's other nodes",
     description:
-      'First lifts the bans among the nodes of the lab, and leaves out a node on which that fails. Most cheats end with a new ban, until POST /lab/heal.',
+      'First lifts the bans among the nodes of the lab, and leaves out a node on which that fails. Most cheats end with a new ban, until POST /lab/heal. With `to`, one node outside the lab gets the block too.',
   })
   @ApiOkResponse({ description: "Each receiver's verdict", standardSchema: cheatSchema })
   cheat(@Body({ schema: cheatRequestSchema }) request: CheatRequest, @Req() caller: FastifyRequest): Promise<Cheat> {

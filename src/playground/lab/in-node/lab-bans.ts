@@ -6,14 +6,19 @@ import type { Penalty } from '../../../node/core/peers/peers.events.js';
 import { PeersService } from '../../../node/core/peers/peers.service.js';
 import { LabNodes } from './lab-nodes.js';
 
+const MAX_OUTSIDERS = 100;
+
 /**
- * The penalties that this node has given the lab's other nodes. Between containers a ban applies to an address, and
+ * The penalties that this node has given the lab's other nodes, and the outside nodes that were sent a cheat.
+ * Between containers a ban applies to an address, and
  * Compose assigns new addresses at each start. A stored ban could then hit any node, so these bans are not stored.
  */
 @Injectable()
 export class LabBans {
-  /** The latest penalty by key. The lab's nodes bound it. */
+  /** The latest penalty by key. The lab's nodes and `#outsiders` bound it. */
   readonly #penalties = new Map<string, Penalty>();
+  /** The ids of the outside nodes, oldest first. Their keys may change at each start. */
+  #outsiders: readonly string[] = [];
 
   constructor(
     private readonly peers: PeersService,
@@ -21,15 +26,25 @@ export class LabBans {
     feed: EventFeed,
   ) {
     peers.events.on('penalised', (penalty) => {
-      if (!nodes.listed.some(({ key }) => key === penalty.key)) return;
+      if (!this.#isOfLab(penalty) && !this.#outsiders.includes(penalty.nodeId)) return;
+      this.#forgetOutsider(penalty.nodeId);
       this.#penalties.set(penalty.key, penalty);
       if (penalty.banned === undefined) return;
       peers.controls.endBanAtRestart(penalty.banned);
       feed.emit({ type: 'lab', change: 'link', text: `${penalty.nodeId} is banned: ${penalty.code}` });
     });
+    // A ban on a former key does not apply to a node that has restarted.
+    peers.events.on('connected', ({ nodeId }) => this.#forgetOutsider(nodeId));
   }
 
-  /** The ids of the lab's nodes that this node has banned. */
+  /** Makes the lab lift the bans on an outside node too, even if they apply to its address. */
+  include(outsider: string): void {
+    const all = [...this.#outsiders.filter((nodeId) => nodeId !== outsider), outsider];
+    for (const nodeId of all.slice(0, -MAX_OUTSIDERS)) this.#forgetOutsider(nodeId);
+    this.#outsiders = all.slice(-MAX_OUTSIDERS);
+  }
+
+  /** The ids of those nodes that this node has banned. */
   get bannedIds(): string[] {
     return [...this.#penalties.values()].flatMap((penalty) => (this.#isInForce(penalty) ? penalty.nodeId : []));
   }
@@ -40,7 +55,7 @@ export class LabBans {
   }
 
   /**
-   * Lifts every ban on a lab node's key or current address, and dials again.
+   * Lifts every ban on a lab node's key or current address, and on the included outside nodes, and dials again.
    * @param clusterIds the nodes of the cluster, which may not be in `LabNodes.listed` yet.
    */
   async lift(clusterIds: readonly string[] = []): Promise<void> {
@@ -48,7 +63,7 @@ export class LabBans {
     const keys = this.nodes.listed.flatMap(({ key }) => key ?? []);
     const subjects = [...this.#penalties.values()].flatMap(({ banned }) => banned ?? []);
     this.#penalties.clear();
-    for (const name of [...ids, ...keys, ...subjects]) this.peers.controls.pardon(name);
+    for (const name of [...ids, ...keys, ...subjects, ...this.#outsiders]) this.peers.controls.pardon(name);
     if (this.peers.controls.bans().some(({ subject }) => subject.startsWith('host:'))) {
       const hosts = this.peers
         .list()
@@ -64,6 +79,16 @@ export class LabBans {
   liftLocal(): void {
     const { controls } = this.peers;
     for (const { subject } of controls.bans()) if (subject.startsWith('node:')) controls.pardon(subject);
+  }
+
+  #isOfLab(penalty: Penalty): boolean {
+    return this.nodes.listed.some(({ key }) => key === penalty.key);
+  }
+
+  #forgetOutsider(nodeId: string): void {
+    for (const [key, penalty] of this.#penalties) {
+      if (penalty.nodeId === nodeId && !this.#isOfLab(penalty)) this.#penalties.delete(key);
+    }
   }
 
   #isInForce({ banned }: Penalty): boolean {

@@ -1,10 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
+import type { Peers } from '../../../client/answers.js';
+import { ABSENT_MS } from '../../../client/lab-absence.js';
 import { HttpProblem } from '../../../node/base/common/http-problem.js';
 import { NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { PeersService } from '../../../node/core/peers/peers.service.js';
 import { ClusterPort, type ClusterRequest, type Outcome } from './cluster-port.js';
-import { LabNodes } from './lab-nodes.js';
+import { httpFor, LabNodes, type Caller } from './lab-nodes.js';
 import { checkKnown } from './plan-groups.js';
 
 /**
@@ -64,11 +66,26 @@ export class LabNetwork {
 
   get known(): ReadonlySet<string> {
     const clusterIds = this.cluster?.nodes?.map(({ nodeId }) => nodeId);
-    const peerIds = this.peers.list().flatMap(({ id }) => id ?? []);
-    return new Set([
-      this.config.node.nodeId,
-      ...(clusterIds ?? [...this.listedIds, ...peerIds, ...this.#disconnected]),
-    ]);
+    return new Set([this.config.node.nodeId, ...(clusterIds ?? [...this.listedIds, ...this.peerIds])]);
+  }
+
+  /** The present and the recent peers of this node, in the lab or outside it. */
+  get peerIds(): string[] {
+    return [...this.peers.list().flatMap(({ id }) => id ?? []), ...this.#disconnected];
+  }
+
+  /** Asks the lab's nodes for their peers, because a node outside the lab may have a link with only one of them. */
+  async findPeerIds(caller: Caller): Promise<string[]> {
+    const present = (await this.labNodes.find(caller)).filter(({ problem }) => problem === null);
+    const lists = present.map(({ url }) =>
+      httpFor(caller, url)
+        .json<Peers>('GET', '/peers', undefined, { timeoutMs: ABSENT_MS })
+        .then(
+          ({ body }) => body.peers.flatMap(({ id }) => id ?? []),
+          () => [],
+        ),
+    );
+    return [...this.peerIds, ...(await Promise.all(lists)).flat()];
   }
 
   get clusterIds(): string[] {

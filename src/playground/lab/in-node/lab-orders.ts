@@ -34,8 +34,9 @@ export class LabOrders {
   async partition(request: Partition, caller: Caller): Promise<LabView> {
     await this.#findOthers(caller);
     // A forwarded partition is complete, and may name nodes that only its sender knows.
-    const groups = isForwarded(caller) ? request.groups : planGroups(request.groups, this.network.known);
-    if (this.network.isAlone && this.network.listedIds.size > 1) checkNoBridge(groups, this.network.listedIds);
+    const groups = isForwarded(caller) ? request.groups : await this.#planGroups(request.groups, caller);
+    const labIds = this.network.isAlone ? this.network.listedIds : new Set(this.network.clusterIds);
+    if (labIds.size > 1) checkNoBridge(groups, labIds);
     return this.#everywhere({ kind: 'partition', ...request, groups }, caller, '/lab/partition', {
       ...request,
       groups,
@@ -71,6 +72,12 @@ export class LabOrders {
   async restore(kind: 'heal' | 'reset', caller: Caller): Promise<LabView> {
     await this.#findOthers(caller);
     return this.#everywhere({ kind }, caller, `/lab/${kind}`);
+  }
+
+  async #planGroups(groups: Partition['groups'], caller: Caller): Promise<string[][]> {
+    const { known, peerIds } = this.network;
+    const areAllKnown = groups.flat().every((nodeId) => known.has(nodeId) || peerIds.includes(nodeId));
+    return planGroups(groups, known, areAllKnown ? peerIds : await this.network.findPeerIds(caller));
   }
 
   /** A cluster reports its nodes by itself. */

@@ -17,6 +17,7 @@ import {
   miningRequestSchema,
   newChainRequestSchema,
   nodeIdSchema,
+  pardonRequestSchema,
   partitionRequestSchema,
   processRequestSchema,
   shapeRequestSchema,
@@ -28,6 +29,7 @@ import {
   type LinkRequest,
   type MiningRequest,
   type NewChainRequest,
+  type PardonRequest,
   type ProcessRequest,
   type ShapeRequest,
   type SharesRequest,
@@ -249,9 +251,13 @@ export class LabController {
   @HttpCode(200)
   @Administers({ isGuarded: true })
   @ApiOperation({ summary: "Lift this node's bans on the other nodes of the lab" })
+  @ApiBody({ required: false })
   @ApiOkResponse(LAB)
-  pardon(@Req() caller: FastifyRequest): Promise<LabView> {
-    return this.lab.pardon(caller);
+  pardon(
+    @Body({ schema: pardonRequestSchema }) request: PardonRequest,
+    @Req() caller: FastifyRequest,
+  ): Promise<LabView> {
+    return this.lab.pardon(request, caller);
   }
 
   @Post('heal')

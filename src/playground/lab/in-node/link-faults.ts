@@ -6,7 +6,10 @@ import type { SlowLinks } from './slow-links.js';
 /** Bounds the strangers that are remembered, because a peer can connect under any name. */
 const MAX_STRANGERS = 100;
 
-/** What a node is told when the shape refuses its link. */
+/** What a node is told when the lab refuses its link. */
+const CUT = 'the lab has cut this link, until `minichain lab heal`';
+const OTHER_SIDE = 'the lab has split the network and put you on another side, until `minichain lab heal`';
+const NO_SIDE = 'the lab has split the network and put you on no side, until `minichain lab heal`';
 const NO_LINK_IN_SHAPE = "the lab's shape has no such link";
 const OUTSIDE_SHAPE = "the lab's shape keeps outside nodes out, until `minichain lab shape free`";
 
@@ -44,8 +47,8 @@ interface LinkFaultsDeps {
 export class LinkFaults {
   readonly #deps: LinkFaultsDeps;
   readonly #links = new Map<string, TimedFault<LinkFault>>();
-  /** The ids of the nodes that this node refuses because of a fault or the shape, and the reason if it is the shape. */
-  readonly #refused = new Map<string, string | undefined>();
+  /** The ids of the nodes that this node refuses because of a fault or the shape, each with the reason. */
+  readonly #refused = new Map<string, string>();
   /**
    * Peers for which the partition or the shape has no place, oldest first. They are refused too, because they have no
    * lab and would carry blocks past the refused links.
@@ -70,6 +73,11 @@ export class LinkFaults {
   get partition(): Partition | undefined {
     if (this.#partition === undefined) return undefined;
     return { groups: this.#partition.fault, seconds: this.#secondsTo(this.#partition.endsAtMs) };
+  }
+
+  /** The peers that are refused because the partition or the shape has no place for them. */
+  get keptOut(): string[] {
+    return [...new Set(this.#strangers)].filter((nodeId) => this.#refused.has(nodeId) && !this.#hasPlace(nodeId));
   }
 
   get hasUnleased(): boolean {
@@ -99,8 +107,7 @@ export class LinkFaults {
 
   /** Ends the session with a new peer if the partition or the shape has no place for it. */
   connected(nodeId: string): void {
-    const placed = [this.#partition?.fault.flat(), this.#place?.nodeIds];
-    if (placed.every((nodeIds) => nodeIds?.includes(nodeId) ?? true)) return;
+    if (this.#hasPlace(nodeId)) return;
     this.#strangers = [...this.#strangers, nodeId].slice(-MAX_STRANGERS);
     this.#applyCuts();
   }
@@ -155,6 +162,10 @@ export class LinkFaults {
     return { fault, endsAtMs: clock.monotonicMs() + seconds * 1000, timer, lease };
   }
 
+  #hasPlace(nodeId: string): boolean {
+    return [this.#partition?.fault.flat(), this.#place?.nodeIds].every((nodeIds) => nodeIds?.includes(nodeId) ?? true);
+  }
+
   #applyToAllPeers(): void {
     this.#strangers = [];
     this.#applyCuts();
@@ -164,13 +175,12 @@ export class LinkFaults {
   /** Refuses connections with the peers that should now be cut off, and allows them again with all others. */
   #applyCuts(): void {
     const { peers } = this.#deps;
-    const wanted = new Map<string, string | undefined>();
-    for (const nodeId of this.#cutOff()) wanted.set(nodeId, undefined);
+    const wanted = this.#cutOff();
     for (const nodeId of this.#distant()) {
       wanted.set(nodeId, this.#place?.nodeIds.includes(nodeId) ? NO_LINK_IN_SHAPE : OUTSIDE_SHAPE);
     }
     for (const [nodeId, reason] of wanted) {
-      if (this.#refused.has(nodeId) && this.#refused.get(nodeId) === reason) continue;
+      if (this.#refused.get(nodeId) === reason) continue;
       this.#refused.set(nodeId, reason);
       peers.controls.refuse(nodeId, 'lab', reason);
     }
@@ -181,13 +191,18 @@ export class LinkFaults {
     }
   }
 
-  #cutOff(): ReadonlySet<string> {
+  /** Returns the reasons by node id. */
+  #cutOff(): Map<string, string> {
     const { nodeId } = this.#deps;
     const groups = this.#partition?.fault ?? [];
     const own = groups.find((group) => group.includes(nodeId));
-    const beyond = own === undefined ? [] : [...groups.filter((group) => group !== own).flat(), ...this.#strangers];
-    const single = [...this.#links].filter(([, { fault }]) => fault.cut).map(([other]) => other);
-    return new Set([...beyond, ...single]);
+    const reasons = new Map<string, string>();
+    if (own !== undefined) {
+      for (const other of this.#strangers) if (!own.includes(other)) reasons.set(other, NO_SIDE);
+      for (const other of groups.filter((group) => group !== own).flat()) reasons.set(other, OTHER_SIDE);
+    }
+    for (const [other, { fault }] of this.#links) if (fault.cut) reasons.set(other, CUT);
+    return reasons;
   }
 
   #distant(): string[] {

@@ -20,20 +20,26 @@ export function checkNoBridge(groups: Partition['groups'], labIds: ReadonlySet<s
     .filter((group) => group.some((nodeId) => labIds.has(nodeId)))
     .flatMap((group) => group.find((nodeId) => !labIds.has(nodeId)) ?? []);
   if (other === undefined) return;
-  refuse('bridged-groups', `${one} and ${other} are not in lab.nodes, and would stay connected; put them in one group`);
+  refuse('bridged-groups', `${one} and ${other} are outside the lab, and would stay connected; put them in one group`);
 }
 
 /**
  * Returns the groups of a partition: the given groups, plus one for any unlisted nodes.
- * @param known the ids of all nodes.
+ * @param known the ids of all nodes that need a group.
+ * @param outsiders the ids of further nodes, which get a group only if they are named.
  * @throws HttpProblem 400 or 404 that says what is wrong with the groups.
  */
-export function planGroups(groups: readonly (readonly string[])[], known: ReadonlySet<string>): string[][] {
+export function planGroups(
+  groups: readonly (readonly string[])[],
+  known: ReadonlySet<string>,
+  outsiders: Iterable<string> = [],
+): string[][] {
+  const nameable = new Set([...known, ...outsiders]);
   const seen = new Set<string>();
   for (const [index, group] of groups.entries()) {
     if (group.length === 0) refuse('empty-group', `group ${index + 1} has no node; leave it out, or name its nodes`);
     for (const nodeId of group) {
-      checkKnown(nodeId, known);
+      checkKnown(nodeId, nameable);
       if (seen.has(nodeId)) refuse('node-in-two-groups', `${nodeId} is named twice; a node can be in only one group`);
       seen.add(nodeId);
     }

@@ -19,7 +19,10 @@ const NOTICE_MS = 3_000;
 
 const keyOf = (link: Link): string => link.toSorted().join('\n');
 
-/** The links that the lab's nodes have had since the partition began. Undefined if the page has not seen it begin. */
+/** The lab's nodes, and their peers outside the lab. */
+const nodeIds = computed(() => [...new Set([...labNodes.value, ...nodeTips.value].map(({ nodeId }) => nodeId))]);
+
+/** The links that the nodes have had since the partition began. Undefined if the page has not seen it begin. */
 const linksAtPartition = signal<ReadonlySet<string> | undefined>(undefined);
 /** When each recent link ended. A link that still exists has Infinity. */
 let endsMs = new Map<string, number>();
@@ -27,8 +30,9 @@ let hasSeenWhole = false;
 
 effect(() => {
   const nowMs = performance.now();
-  const ids = labNodes.value.map(({ nodeId }) => nodeId);
-  const linked = possibleLinks(ids).flatMap((link) => (connectionOf(...link) === 'connected' ? keyOf(link) : []));
+  const linked = possibleLinks(nodeIds.value).flatMap((link) =>
+    connectionOf(...link) === 'connected' ? keyOf(link) : [],
+  );
   const isSplit = hasGroups.value;
   const isNewlySplit = isSplit && linksAtPartition.peek() === undefined;
   const earlier = [...endsMs].map(([key, ms]) => [key, Math.min(ms, nowMs)] as const);
@@ -40,8 +44,7 @@ effect(() => {
 
 /** Every pair of nodes, and whether the map draws a link between them. */
 export const pairs = computed((): (Wire & { readonly isDrawn: boolean })[] => {
-  const ids = [...new Set([...labNodes.value, ...nodeTips.value].map(({ nodeId }) => nodeId))];
-  return possibleLinks(ids).map((link) => {
+  return possibleLinks(nodeIds.value).map((link) => {
     const wire = { link, state: linkStateOf(...link) };
     return { ...wire, isDrawn: isDrawn(wire) };
   });
