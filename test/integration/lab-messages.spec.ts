@@ -386,7 +386,7 @@ describe('a node outside the lab', () => {
       },
     });
     const { text: output } = await cheatTo('naive', 'repeated-entry');
-    expect(words(output)).toContain('naive (outside the lab) accepted it penalty node-1, node-2 banned naive');
+    expect(words(output)).toMatch(/naive \(outside the lab\) accepted it mistake .* node-1, node-2 banned naive/);
     expect(await refusal(1, 'naive')).toContain('banned');
     expect(await run('lab', 'heal')).toContain('Ended: node-1 has banned naive');
     await join(1, 'naive');

@@ -64,7 +64,7 @@ function showCheat({ nodeId, hash, verdicts, outsider }: Cheat, kind: CheatKind,
   return [
     wrapped(`${t('cheat.sent', { node: sender })} ${t(`cheat.kind.${kind}.how`)}`, width),
     ...verdicts.map((verdict) => showVerdict(verdict, sender, width)),
-    ...(outsider === undefined ? [] : [showOutsider(outsider, width)]),
+    ...(outsider === undefined ? [] : [showOutsider(outsider, verdicts, width)]),
     ...[...reasons].map((reason) => wrapped(reason, width)),
     pairs(next, width),
   ].join('\n');
@@ -76,13 +76,16 @@ function showVerdict(verdict: CheatVerdict, sender: string, width: number): stri
   return showFacts(`${nodeId} ${outcomeText(verdict)}`, facts, width);
 }
 
-/** Shows only what the node has said, because the lab does not know its code or its reasons. */
+/** Shows only what the node has said, because the lab does not know how that node works. */
 function showOutsider(
   { nodeId, result, code, detail, bannedBy }: NonNullable<Cheat['outsider']>,
+  verdicts: readonly CheatVerdict[],
   width: number,
 ): string {
   const ban = `${bannedBy.join(', ')} banned ${nodeId}: a node that passes a bad block on is treated like its maker. Correct ${nodeId} and restart it, so that it forgets the block. Then lift the bans.`;
+  const isFooled = result === 'accepted' && verdicts.some((verdict) => verdict.result === 'rejected');
   const facts = {
+    mistake: isFooled ? `${nodeId} has missed the rule that the block breaks.` : undefined,
     rule: code,
     [result === 'unanswered' ? 'because' : 'values']: detail,
     penalty: bannedBy.length > 0 ? ban : undefined,
