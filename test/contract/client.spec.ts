@@ -160,6 +160,9 @@ const BODIES = {
   'POST /class/end': ['chain'],
 } as const;
 
+/** The body fields of routes that `ask` does not support. */
+const OTHER_BODIES = { 'POST /lab/pardon': ['outsider'] } as const;
+
 /** Query parameters that only dedicated client methods set. */
 const METHOD_PARAMETERS: Record<string, readonly string[]> = {
   'GET /blocks/:id': ['format'],
@@ -258,7 +261,7 @@ describe("the client's routes", () => {
     }>();
     for (const [route, { requestBody }] of operations) {
       const { properties = {} } = (requestBody ? schemaOf(requestBody.content) : {}) as { properties?: object };
-      const own = (BODIES as Record<string, readonly string[]>)[route] ?? [];
+      const own = ({ ...BODIES, ...OTHER_BODIES } as Record<string, readonly string[]>)[route] ?? [];
       expect([route, Object.keys(properties).sort()]).toEqual([route, [...own].sort()]);
     }
   });

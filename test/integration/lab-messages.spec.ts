@@ -355,7 +355,7 @@ describe('a node outside the lab', () => {
   });
 
   it('is reported if it hangs up instead of answering', async () => {
-    const peer: GrpcPeer = await join(3, 'mute', { newBlock: () => void peer.session.close('no') });
+    const peer: GrpcPeer = await join(3, 'mute', { newBlock: () => peer.session.close('no') });
     expect(words((await cheatTo('mute')).text)).toContain(
       'mute (outside the lab) gave no answer because the connection',
     );

@@ -58,7 +58,8 @@ describe('LinkFaults', () => {
     faults.divide({ groups: [['a'], ['b']], seconds: 2 });
     faults.disturb('b', CUT, 5);
     await clock.advance(2000);
-    expect(taken()).toEqual(['refuse b', 'b back to normal', 'The network is reconnected']);
+    // The second refusal only changes the reason.
+    expect(taken()).toEqual(['refuse b', 'b back to normal', 'refuse b', 'The network is reconnected']);
     await clock.advance(3000);
     expect(taken()).toEqual(['b back to normal', 'allow b', 'The link with b is back to normal']);
   });
