@@ -178,7 +178,7 @@ describe('a first visit to a cluster', () => {
     await selectNode(page, 3);
     await hoverOverKill(page, 3);
     const technical = async (): Promise<string[]> =>
-      (await page.locator('main').innerText()).match(/curl|JSON|\bk?H\/s|\bfull\b/g) ?? [];
+      (await page.locator('main').innerText()).match(/curl|JSON|\b[kM]?H\/s|\bfull\b/g) ?? [];
     expect(await technical()).toEqual([]);
     await chooseFromMenu(page, 'Details');
     await page.getByLabel('Hash rate of node-3').waitFor();

@@ -89,7 +89,7 @@ describe('the panels', () => {
     const { page } = await visit(browser, nodes[0], { details: true });
     const row = page.locator('.panel', { hasText: 'leading zero hex digits' }).getByRole('row', { name: /node-2/ });
     await nodes[1].post('/mine', { blocks: 20 });
-    await row.getByText(/^last [\d.]+ k?H\/s$/).waitFor();
+    await row.getByText(/^last [\d.]+ [kM]?H\/s$/).waitFor();
     await nodes[1].kill('SIGKILL');
     await row.getByText('down').waitFor();
     expect(await row.innerText()).not.toContain('H/s');

@@ -14,8 +14,8 @@ export async function waitUntilStill(page: Page): Promise<void> {
     const isStill = await page.evaluate(() =>
       document.getAnimations().every((animation) => animation.effect?.getTiming().iterations === Infinity),
     );
-    if (now.replace(/\d+ ms|[\d.]+ k?H\/s/g, '') === before && isStill) return;
-    before = now.replace(/\d+ ms|[\d.]+ k?H\/s/g, '');
+    if (now.replace(/\d+ ms|[\d.]+ [kM]?H\/s/g, '') === before && isStill) return;
+    before = now.replace(/\d+ ms|[\d.]+ [kM]?H\/s/g, '');
   }
 }
 
