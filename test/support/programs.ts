@@ -32,6 +32,8 @@ export const TOOLS = {
     package: 'golang-go golang-golang-x-mod-dev',
     check: 'go version && ls /usr/share/gocode/src/golang.org/x/mod',
   },
+  // Running a source file needs the compiler, which a Java runtime alone lacks.
+  java: { package: 'default-jdk-headless', check: "java --list-modules | grep -E '^jdk.compiler@(1[7-9]|[2-9][0-9])'" },
   journalctl: { package: 'systemd', check: 'journalctl --version' },
   jq: program('jq'),
   // The check rejects kubectl before 1.24, which does not report its kustomize version. That matters because older
