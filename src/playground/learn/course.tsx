@@ -17,6 +17,7 @@ export const FIRST_COURSE: Course = {
         {rich('learn.further.lab', { link: <ChapterLink to={undefined}>{t('learn.further.labLink')}</ChapterLink> })}
       </li>
       <li>{rich('learn.further.assignment', { command: <code>minichain assignment mine-your-name</code> })}</li>
+      <li>{rich('learn.further.ownNode', { command: <code>minichain assignment own-node</code> })}</li>
       <li>{rich('learn.further.tiny', { path: <code>examples/tiny-node</code> })}</li>
       <li>{rich('learn.further.guide', { path: <code>src/node/core/README.md</code> })}</li>
     </>

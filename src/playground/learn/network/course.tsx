@@ -34,6 +34,7 @@ export const NETWORK_COURSE: Course = {
   further: () => (
     <>
       <li>{rich('net.further.cluster', { command: <code>minichain cluster --nodes 12 --outbound 2</code> })}</li>
+      <li>{rich('learn.further.ownNode', { command: <code>minichain assignment own-node</code> })}</li>
       <li>{rich('learn.further.tiny', { path: <code>examples/tiny-node</code> })}</li>
       <li>{rich('learn.further.guide', { path: <code>src/node/core/README.md</code> })}</li>
     </>

@@ -6,6 +6,7 @@ import * as original from '../../../common/texts.js';
 /** The texts that would point to a terminal, curl or a server, or not mention the loss of the chain, and their substitutes. */
 const SUBSTITUTES: Partial<Record<original.TextName, original.TextName>> = {
   'learn.further.assignment': 'tab.further.assignment',
+  'learn.further.ownNode': 'tab.further.ownNode',
   'money.lesson.failed': 'tab.chainFailed',
   'search.older': 'tab.searchOlder',
   'top.detailsHint': 'tab.detailsHint',
