@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import '../../common/english.js';
-import { DUPLICATE_SESSION } from '../../node/core/peers/connections/acceptance.js';
+import { DUPLICATE_SESSION } from '../../node/core/peers/protocol/farewell.js';
 import type { Arrow } from './conversation.js';
 import { fold, isFold, LiveFolder, type Row } from './fold.js';
 import type { RecordedKind } from './kinds.js';

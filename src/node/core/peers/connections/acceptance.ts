@@ -5,18 +5,17 @@ import { ChainService } from '../../chain/chain.service.js';
 import { Scoring, type Ban } from '../defence/scoring.js';
 import { PeerTable } from '../peer-table.js';
 import type { Direction, Peer, PeerIdentity, Rival } from '../peer.js';
-import { BANNED } from '../protocol/farewell.js';
+import { BANNED, DUPLICATE_SESSION, linkRefusal } from '../protocol/farewell.js';
 import { certificateMismatch, readHello, type HelloRefusal } from '../protocol/hello.js';
 import type { BodyOf } from '../protocol/messages.js';
 import type { PeerTip } from '../protocol/wire.js';
 import type { Session } from '../sessions/session.js';
 import { Heartbeat } from './heartbeat.js';
-import { linkRefusal, LinkRefusals } from './link-refusals.js';
+import { LinkRefusals } from './link-refusals.js';
 import type { Opening } from './opening.js';
 import { OwnIdentity } from './own-identity.js';
 import { SlotPolicy } from './slot-policy.js';
 
-export const DUPLICATE_SESSION = 'duplicate session';
 /**
  * Goodbye reason for a session with ourselves. A node that listens on all interfaces learns its own address from peers
  * and dials it once.

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { linkRefusal } from '../protocol/farewell.js';
 import { isKeyId, type KeyId } from '../protocol/node-key.js';
 
 /** Who asked for a node to be refused. The operator and the lab can each lift only their own refusals. */
@@ -70,9 +71,4 @@ export class LinkRefusals {
       ({ name, keys }) => (name === nodeId && !isKeyId(name)) || (key !== undefined && (name === key || keys.has(key))),
     );
   }
-}
-
-/** Returns the usual Goodbye reason for a node whose link is refused. */
-export function linkRefusal(nodeId: string): string {
-  return `this node refuses links with ${nodeId}`;
 }

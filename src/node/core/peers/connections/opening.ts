@@ -1,10 +1,10 @@
-import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Clock, Timer } from '../../../base/common/clock.js';
 import type { Ban } from '../defence/scoring.js';
 import type { Peer } from '../peer.js';
 import type { Farewell } from '../protocol/farewell.js';
 import type { Handshake } from '../protocol/handshake.js';
 import type { BodyOf } from '../protocol/messages.js';
+import type { OwnTip } from '../protocol/wire.js';
 import type { Handler, Session } from '../sessions/session.js';
 
 /**
@@ -57,7 +57,7 @@ export class Opening {
     this.#await('Proof');
   }
 
-  sendHello(tip: BlockNode): void {
+  sendHello(tip: OwnTip): void {
     this.claimedWork = tip.chainWork;
     this.session.notify({ $case: 'hello', value: this.handshake.hello(tip) });
   }

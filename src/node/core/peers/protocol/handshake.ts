@@ -3,6 +3,7 @@ import { hashToBytes } from '../../../../consensus/codec.js';
 import { SIGNATURE_BYTES, isSignedBy } from '../../../../consensus/ed25519.js';
 import { createHello, type SelfIdentity } from './hello.js';
 import { WireError, type BodyOf } from './messages.js';
+import type { OwnTip } from './wire.js';
 import type { Direction } from '../peer.js';
 
 const DOMAIN = Buffer.from('minichain handshake');
@@ -31,7 +32,7 @@ export class Handshake {
     this.#ourRole = direction === 'outbound' ? 'dialler' : 'acceptor';
   }
 
-  hello(tip: BlockNode): BodyOf<'hello'> {
+  hello(tip: OwnTip): BodyOf<'hello'> {
     return createHello(this.#self, this.#nonce, this.#genesis, tip);
   }
 

@@ -9,7 +9,7 @@ import { WireError, type BodyOf } from './messages.js';
 import { keyIdOf, type NodeKey } from './node-key.js';
 import { otherNetworkReason } from './other-network.js';
 import type { PeerIdentity } from '../peer.js';
-import { decodeHash, decodeTip, encodeTip, type PeerTip } from './wire.js';
+import { decodeHash, decodeTip, encodeTip, type OwnTip, type PeerTip } from './wire.js';
 
 /**
  * Incremented only for an incompatible change (see peer.proto). A change that old nodes can ignore is added as a
@@ -35,7 +35,7 @@ export interface SelfIdentity {
 }
 
 /** @param nonce 32 random bytes, new for each session. */
-export function createHello(self: SelfIdentity, nonce: Buffer, genesis: BlockNode, tip: BlockNode): BodyOf<'hello'> {
+export function createHello(self: SelfIdentity, nonce: Buffer, genesis: BlockNode, tip: OwnTip): BodyOf<'hello'> {
   return {
     protocolVersion: PROTOCOL_VERSION,
     genesisHash: hashToBytes(genesis.hash),

@@ -41,7 +41,10 @@ export interface PeerTip {
   readonly hash: Hash;
 }
 
-export function encodeTip(node: BlockNode): ChainTip {
+/** What a message says about our own tip. */
+export type OwnTip = Pick<BlockNode, 'height' | 'chainWork' | 'hash'>;
+
+export function encodeTip(node: OwnTip): ChainTip {
   const hex = node.chainWork.toString(16);
   return {
     length: node.height + 1,
