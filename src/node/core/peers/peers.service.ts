@@ -118,6 +118,10 @@ export class PeersService implements Service {
     return this.self.key.id;
   }
 
+  get advertisedAddress(): string {
+    return this.self.advertisedAddress;
+  }
+
   /** Returns the open session with the node that has this key. */
   sessionWith(key: KeyId): Session | undefined {
     return this.peers.get(key)?.session;

@@ -21,6 +21,7 @@ describe('GET /peers', () => {
     expect(status).toBe(200);
     expect(json).toEqual({
       connected: 0,
+      ownAddress: '127.0.0.1:9091',
       peers: [
         {
           id: null,

@@ -42,7 +42,13 @@ export class PeersController {
   @ApiOkResponse({ description: 'The peers', standardSchema: peersSchema })
   getPeers(): Peers {
     const bans = this.peers.controls.bans().length;
-    return { connected: this.peers.summary().connected, peers: this.peers.list(), ...(bans > 0 && { bans }) };
+    const ownAddress = this.peers.advertisedAddress;
+    return {
+      connected: this.peers.summary().connected,
+      peers: this.peers.list(),
+      ownAddress,
+      ...(bans > 0 && { bans }),
+    };
   }
 
   @Post('peers/:id/disconnect')
