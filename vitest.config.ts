@@ -139,7 +139,7 @@ export default defineConfig({
       // Loading Playwright again for each file would take seconds.
       project('web', 8, { ...GROUPS.browsers, globalSetup: BUILD, isolate: false }),
       project('package', 15, GROUPS.twoAtATime),
-      project('containers', 10, IN_CONTAINERS),
+      project('containers', 10, { ...IN_CONTAINERS, globalSetup: [BUILD, IN_CONTAINERS.globalSetup] }),
       project('containers-page', 10, WITH_BROWSER),
       project('nightly', 15, { ...GROUPS.alone, globalSetup: BUILD }),
       project('nightly-containers', 10, WITH_BROWSER),

@@ -3,6 +3,7 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Bans, LabView, Peers } from '../../src/client/answers.js';
+import { joinWith } from '../support/joined-node.js';
 import { describeWithEngine } from './cluster.js';
 import { ComposeProject, NODES } from './compose-project.js';
 
@@ -11,7 +12,7 @@ const LAB = 'docker compose exec node1 minichain lab';
 const BY_KEY = expect.stringMatching(/^node:/);
 
 describeWithEngine("a learner's node beside docker-compose.yml", () => {
-  it('is named by lab commands, and is banned alone until `lab heal`, like an added node', async () => {
+  it('is named by lab commands, and is banned alone until `lab heal`, like an added node; `--join` finds the nodes', async () => {
     const project = await ComposeProject.create('own');
     project.variables['MINICHAIN_BLOCKCHAIN_DIFFICULTY'] = '2';
     await project.run(`docker compose up -d --wait ${NODES.join(' ')} lab`);
@@ -37,6 +38,13 @@ describeWithEngine("a learner's node beside docker-compose.yml", () => {
 
     expect(await project.run(`${LAB} heal`)).toMatch(/^Ended: .*mallory/m);
     expect(await bans()).toEqual([]);
+
+    const joined = joinWith(['--name', 'ben', '--url', `http://127.0.0.1:${project.variables['NODE2_PORT']}`]);
+    await joined.says('Connected to node-1.', 'Connected to node-2.', 'Connected to node-3.');
+    joined.type('/mine');
+    await joined.says('node-3 accepted your block');
+    expect(joined.child.output).not.toContain('Cannot connect');
+    expect(await joined.stop()).toBe(0);
   });
 });
 

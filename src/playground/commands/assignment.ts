@@ -90,7 +90,10 @@ export function assignmentCommand(terminal: Terminal): Command {
     )
     .option('--name <name>', "with --join: your node's name (default: your user name)")
     .option('--url <url>', `with --join: REST address of a real node (default: $MINICHAIN_URL or ${DEFAULT_URL})`)
-    .option('--peer <address>', 'with --join: the first address to dial (default: that of the node at --url)')
+    .option(
+      '--peer <address>',
+      'with --join: the first address to dial, or the text that `start --open` prints after --join (default: the node at --url)',
+    )
     .option('--token <token>', 'with --join: a token of that node (default: $MINICHAIN_TOKEN)')
     .option('--ca <file>', `with --join: ${CA_HELP}`)
     .option('--json', 'print the list or the marks as JSON')

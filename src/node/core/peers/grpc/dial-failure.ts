@@ -13,7 +13,7 @@ export const ENDED_BY_PEER = 'ended by the peer';
 const HUNG_UP = 'it hung up without a reason; it is probably busy';
 const CLOSED_AT_ONCE =
   'the connection was closed immediately; a node does that at its limit of TCP connections, and says so in its log';
-const SPEAKS_TLS =
+export const SPEAKS_TLS =
   "it uses TLS, but this node does not: create a certificate from that network's authority with `minichain certs`, and set network.tls";
 const NOT_A_NODE =
   'no minichain node answers there: give the port for other nodes (node.p2p_port, by default 9091), not the REST port';
