@@ -1,8 +1,10 @@
-# minichain with Python and bubblewrap, for marking assignments (docs/assignments.md).
+# minichain with Python, Java and bubblewrap, for marking assignments (docs/assignments.md).
 # Add packages for other languages as needed.
 ARG IMAGE=minichain
 FROM ${IMAGE}
 USER root
-RUN apt-get update && apt-get install -y --no-install-recommends bubblewrap python3 && rm -rf /var/lib/apt/lists/*
+RUN apt-get update \
+  && apt-get install -y --no-install-recommends bubblewrap default-jdk-headless python3 \
+  && rm -rf /var/lib/apt/lists/*
 USER 1000:1000
 HEALTHCHECK NONE

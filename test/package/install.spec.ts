@@ -90,6 +90,23 @@ describe('minichain, installed in an empty folder', () => {
       expect(minichain('--version')).toBe(`${version}\n`);
     });
 
+    it('hands out the course and checks a node, but has no solution', () => {
+      const folder = join(temporaryDirectory(), 'course');
+      minichain('assignment', 'own-node', '--out', folder);
+      expect(readdirSync(folder).sort()).toEqual(['MyNode.java', 'README.md', 'my_node.mjs', 'my_node.py']);
+      cpSync('test/own-node/solution.py', join(folder, 'my_node.py'));
+      const report = run(
+        folder,
+        join(prefix, 'bin/minichain'),
+        'assignment',
+        'own-node',
+        '--mark',
+        'python3 my_node.py',
+      );
+      expect(report).toContain('passes all 15 stages');
+      expect(globSync('**/*.py', { cwd: root }).filter((path) => read(path).includes('def switch_to('))).toEqual([]);
+    });
+
     it('has the files that `help files` names, in the folder that it names', () => {
       const paths = minichain('help', 'files')
         .split(`${root}/\n`)[1]!
