@@ -51,8 +51,8 @@ describe.skipIf(need.isMissing)(`the stages${need.note}`, () => {
 
   it('blame one copy of a network that loses an entry', async () => {
     const { text } = await check(editOf('loses undone entries'), { stage: 15 });
-    expect(text).toMatch(/FAIL {2}15[^]*TEST 4[^]*the copy n\d[^]*all undone blocks/);
-    expect(text).not.toContain('TEST 3');
+    expect(text).toMatch(/FAIL {2}15[^]*TEST 5[^]*the copy n\d[^]*all undone blocks/);
+    expect(text).not.toContain('TEST 4');
   });
 
   it.each(MISTAKES)('fail at stage %i a node with the mistake: %s', async (stage, _, ...edit) => {

@@ -97,7 +97,7 @@ export const RULES = {
   ),
   forget: because(
     'Check a block first, and store nothing about it unless it is valid.',
-    'A cheater can send a bad block that has the same hash as an honest one.',
+    'A valid block with the same hash may still come.',
   ),
   proofOfWork: because(
     'The hash, read from its last byte to its first, must not be above the target. Compare all bytes, each as a number from 0 to 255.',

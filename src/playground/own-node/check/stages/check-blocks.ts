@@ -37,18 +37,15 @@ async function follow(rig: Rig, alice: Peer): Promise<void> {
 
 async function checkTimes(rig: Rig, alice: Peer): Promise<void> {
   const { blocks } = rig;
-  const tryBoth = async (name: string, wrong: number, right: number, rule: Rule): Promise<void> => {
-    await cheat(
+  const tryMedian = async (): Promise<void> => {
+    const [time, flaw] = [medianTimePast(alice.tip.node, blocks.params.medianTimeSpan), RULES.median];
+    await cheat(rig, alice, blocks.mine(alice.tip, 'a block whose time is the median', [], { time, flaw }), flaw);
+    await give(
       rig,
       alice,
-      blocks.mine(alice.tip, `a block that is one second too ${name}`, [], { time: wrong, flaw: rule }),
-      rule,
+      blocks.mine(alice.tip, 'a block whose time is the median + 1', [], { time: time + 1 }),
+      flaw,
     );
-    await give(rig, alice, blocks.mine(alice.tip, `a block that is almost too ${name}`, [], { time: right }), rule);
-  };
-  const tryMedian = (): Promise<void> => {
-    const median = medianTimePast(alice.tip.node, blocks.params.medianTimeSpan);
-    return tryBoth('old', median, median + 1, RULES.median);
   };
   // The median is taken of an even number of times, then of 11, and then of 11 that are out of order.
   await give(rig, alice, blocks.extend(alice.tip, 'A', 3));
@@ -56,8 +53,13 @@ async function checkTimes(rig: Rig, alice: Peer): Promise<void> {
   await give(rig, alice, blocks.extend(alice.tip, 'A', 11));
   await tryMedian();
   await rig.tick(3);
-  const latest = rig.now + blocks.params.maxFutureSeconds;
-  await tryBoth('new', latest + 1, latest, RULES.future);
+  const early = blocks.mine(alice.tip, 'a block from the future', [], {
+    time: rig.now + blocks.params.maxFutureSeconds + 1,
+  });
+  await cheat(rig, alice, early, RULES.future);
+  // One second later, the same block is valid.
+  await rig.tick();
+  await give(rig, alice, early, RULES.future);
   await tryMedian();
 }
 

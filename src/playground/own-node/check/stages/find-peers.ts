@@ -65,7 +65,9 @@ async function stayConnected(bench: Bench): Promise<void> {
   await expectDial(rig, alice, RULES.dialFirst);
   await expectRequest(rig, alice, 'ping', RULES.heartbeat);
   for (let ticks = 0; ticks < 80; ticks++) await rig.tick(0);
+  const before = rig.dials.length;
   await rig.wait(30);
+  check(!rig.dials.includes(alice.address, before), 'no dial of alice:9091', 'a dial', RULES.dialOnce);
   const pings = sentTo(alice, 'ping').length;
   check(pings >= 4 && pings <= 16, 'about 7 pings in these 35 seconds', `${pings} pings`, RULES.heartbeat);
   const dials = rig.dials.filter((address) => address === bob.address).length;
@@ -76,7 +78,7 @@ async function stayConnected(bench: Bench): Promise<void> {
   bob.isReachable = true;
   await expectDial(rig, bob, RULES.redial);
   const carol = await rig.connect('carol');
-  await rig.disconnect(bob, carol);
+  await rig.disconnect(bob, carol, await rig.connect('phone', { address: '' }));
   await rig.wait(6);
   carol.isReachable = true;
   await expectDial(rig, carol, RULES.redial);

@@ -52,7 +52,7 @@ export async function expectVerdict(rig: Rig, peer: Peer, known: Known, wanted: 
   rig.subject = known;
   const { result, code } = await offer(rig, peer, known);
   const clue = wanted === 'RESULT_ACCEPTED' ? RULE_OF_CODE.get(code) : undefined;
-  const isRemembered = wanted === 'RESULT_REJECTED' && result === 'RESULT_DUPLICATE';
+  const isRemembered = result === 'RESULT_DUPLICATE' && rule !== RULES.orphan;
   const got = code === '' ? result : `${result} (${code})`;
   check(result === wanted, `${wanted} for ${known.label}`, got, clue ?? (isRemembered ? RULES.forget : rule));
   rig.subject = undefined;
