@@ -48,7 +48,7 @@ export function checkStages(attempt: Check): Promise<Mark[]> {
       const number = index + 1;
       if (only !== undefined && only !== number) continue;
       if (marks.some(({ isEarned }) => !isEarned)) {
-        marks.push({ points: 1, isEarned: false, reason: `stage ${number} not run` });
+        marks.push({ points: 1, isEarned: false, reason: 'not run' });
         continue;
       }
       const { bench, mistake } = await runStage(stage, attempt, record);

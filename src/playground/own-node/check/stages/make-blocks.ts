@@ -39,10 +39,11 @@ async function keepMempool(rig: Rig, alice: Peer): Promise<void> {
   const { blocks } = rig;
   const [bob, carol] = [await rig.connect('bob'), await rig.connect('carol')];
   const [hello, signed] = [blocks.entry('hello'), blocks.signedEntry('signed by Anna')];
-  await post(rig, alice, [hello, signed]);
-  for (const entry of [hello, signed]) await expectPassedOn(rig, [bob, carol], entry, RULES.relayEntry);
   await post(rig, alice, [hello]);
+  await expectPassedOn(rig, [bob, carol], hello, RULES.relayEntry);
   await expectNoEcho(rig, alice, bob, hello);
+  await post(rig, alice, [hello, signed]);
+  await expectPassedOn(rig, [bob, carol], signed, RULES.relayEntry);
   await expectPending(rig, bob, hello, true, RULES.keepEntry);
   await expectEntries(rig, bob, [signed, blocks.entry('unknown'), hello], 2, RULES.entries);
   await give(rig, alice, blocks.extend(blocks.mine(alice.tip, 'A1, which contains "hello"', [hello]), 'A', 1));
