@@ -89,7 +89,7 @@ export class MarksFile {
         ? [
             String(pointsOf(outcome.marks)),
             isPassed(outcome.marks) ? 'yes' : 'no',
-            text(outcome.marks.map(({ reason }) => reason).join('. ')),
+            text([...new Set(outcome.marks.map(({ reason }) => reason))].join('. ')),
           ]
         : ['', '', text(`not marked: ${outcome.reason}`)];
     const details = [identical.join(', '), program, notes.join('. '), log && relative(dirname(this.stem), log)];
