@@ -62,13 +62,13 @@ function Miner({ node: { nodeId, link, searchingOn, status } }: { readonly node:
 
 /** The miners of the newest blocks of the active chain, newest last. */
 function Winners(): JSX.Element | null {
-  const miners = lastMiners(LAST_WINNERS);
+  const miners = lastMiners(LAST_WINNERS).toReversed();
   if (miners.length === 0) return null;
   return (
     <div class="winners">
       <p class="faint">{t('mining.winners', { n: miners.length })}</p>
       <p role="img" aria-label={miners.map(({ miner }) => minerName(miner)).join(', ')}>
-        {miners.reverse().map(({ hash, miner }) => (
+        {miners.map(({ hash, miner }) => (
           <NodeBadge key={hash} id={miner} />
         ))}
       </p>

@@ -113,7 +113,7 @@ export class Connections {
     this.#replacedAtMs.delete(peer.key);
     const facts = { peer: peer.nodeId, key: peer.key, address: peer.displayAddress, direction };
     const showing = isReplacement ? 'hidden' : this.#firstLinks.next(moment.connectedAtMs);
-    const more = showing === 'last-shown' ? '; `minichain peers` lists any more' : '';
+    const more = showing === 'last-shown' ? '; see all peers with `minichain peers`' : '';
     const text = `Connected to peer ${peer.nodeId} at ${peer.displayAddress}${more}`;
     const line = {
       level: 'info',

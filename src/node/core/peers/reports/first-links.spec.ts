@@ -19,7 +19,7 @@ describe('The readable log of a node that has just met six peers', () => {
     expect(text.match(/Connected.*/g)).toEqual([
       'Connected to peer b at b:9000',
       'Connected to peer c at c:9000',
-      'Connected to peer d at d:9000; `minichain peers` lists any more',
+      'Connected to peer d at d:9000; see all peers with `minichain peers`',
     ]);
   });
 
