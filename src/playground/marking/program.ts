@@ -59,26 +59,40 @@ export function isProgramName(name: string, files: readonly string[]): boolean {
  * @throws NotMarkedError if there is no program or more than one.
  */
 export function findProgram(unpacked: Unpacked, choices: readonly Wanted[]): Program {
-  const hasFile = ({ files }: Wanted): boolean =>
-    unpacked.files.some(
-      ({ path }) => !NOT_OWN_WORK.test(path) && files.some((file) => extensionOf(file) === extensionOf(path)),
+  const [first = choices[0]!, ...others] = likeliestOf(choices, unpacked);
+  if (others.length === 0) return programFor(unpacked, first);
+  const paths = [first, ...others].map((wanted) => programFor(unpacked, wanted).path);
+  throw new NotMarkedError(`several files could be the program: ${listed(paths)}`);
+}
+
+/** Students also hand in scripts for other purposes, so a launcher goes first only if it has the wanted name. */
+function likeliestOf(choices: readonly Wanted[], { files }: Unpacked): Wanted[] {
+  const own = files.filter(({ path }) => !NOT_OWN_WORK.test(path));
+  const hasChanged = (wanted: Wanted, matches: (path: string, name: string) => boolean): boolean =>
+    wanted.files.some((name) =>
+      own.some((file) => hasTypeOf(file.path, name) && matches(file.path, name) && !isStarterOf(wanted, file)),
     );
-  const found = choices.filter(hasFile).map((wanted) => programFor(unpacked, wanted));
-  const changed = found.filter(({ isStarter }) => !isStarter);
-  const sure = changed.filter(({ doubt }) => doubt === undefined);
-  const launchers = sure.filter(({ path }) => LAUNCHER.test(path));
-  const [program, ...others] = [launchers, sure, changed].find((tier) => tier.length > 0) ?? found.slice(0, 1);
-  if (program === undefined) return programFor(unpacked, choices[0]!);
-  if (others.length === 0) return program;
-  throw new NotMarkedError(
-    `several files could be the program: ${listed([program, ...others].map(({ path }) => path))}`,
-  );
+  const launchers = choices.filter((wanted) => wanted.files.some((name) => LAUNCHER.test(name)));
+  const starters = choices.filter((wanted) => !launchers.includes(wanted));
+  const tiers = [
+    launchers.filter((wanted) => hasChanged(wanted, isVersionOf)),
+    starters.filter((wanted) => hasChanged(wanted, isVersionOf)),
+    starters.filter((wanted) => hasChanged(wanted, hasStemOf)),
+    starters.filter((wanted) => hasChanged(wanted, hasTypeOf)),
+    launchers.filter((wanted) => hasChanged(wanted, hasTypeOf)),
+    starters.filter((wanted) => own.some((file) => isStarterOf(wanted, file))).slice(0, 1),
+  ];
+  return tiers.find((tier) => tier.length > 0) ?? [];
+}
+
+function isStarterOf({ starter }: Wanted, { content }: SubmittedFile): boolean {
+  return digestOf(content) === digestOf(starter);
 }
 
 function programFor({ files, problems }: Unpacked, wanted: Wanted): Program {
   const { command } = wanted;
   const own = files.filter(({ path }) => !NOT_OWN_WORK.test(path));
-  const isStarter = ({ content }: SubmittedFile): boolean => digestOf(content) === digestOf(wanted.starter);
+  const isStarter = (file: SubmittedFile): boolean => isStarterOf(wanted, file);
   const leftOut = problems.length > 0 ? listed(problems) : undefined;
   const name = wanted.files.find((file) => own.some(({ path }) => isVersionOf(path, file))) ?? wanted.files[0];
   const candidates = name === undefined ? [] : candidatesFor(name, own, isStarter);
@@ -107,7 +121,7 @@ function programFor({ files, problems }: Unpacked, wanted: Wanted): Program {
   // Compare case-insensitively, because names that differ only in case are the same file on macOS and Windows.
   const rest = files.filter(({ path }) => path.toLowerCase() !== renamed.path.toLowerCase() && path !== file.path);
   const isSource = (other: SubmittedFile): boolean =>
-    LAUNCHER.test(name) ? !isDocument(other.path) : extensionOf(other.path) === extensionOf(name) && !isStarter(other);
+    LAUNCHER.test(name) ? !isDocument(other.path) : hasTypeOf(other.path, name) && !isStarter(other);
   const sources = own.filter((other) => other.path.startsWith(base) && isSource(other));
   return {
     command,
@@ -129,7 +143,7 @@ function candidatesFor(
   files: readonly SubmittedFile[],
   isStarter: (file: SubmittedFile) => boolean,
 ): SubmittedFile[] {
-  const sameType = files.filter(({ path }) => extensionOf(path) === extensionOf(name));
+  const sameType = files.filter(({ path }) => hasTypeOf(path, name));
   const changed = sameType.filter((file) => !isStarter(file));
   const tiers = [
     changed.filter(({ path }) => isVersionOf(path, name)),
@@ -167,8 +181,8 @@ function hasStemOf(path: string, name: string): boolean {
   return posix.basename(path).toLowerCase().includes(posix.parse(name).name.toLowerCase());
 }
 
-function extensionOf(path: string): string {
-  return posix.extname(path).toLowerCase();
+function hasTypeOf(path: string, name: string): boolean {
+  return posix.extname(path).toLowerCase() === posix.extname(name).toLowerCase();
 }
 
 /** Returns the path's folder with a trailing slash, or an empty string if it has none. */
