@@ -23,6 +23,8 @@ const END_LINE = 'end each answer with a line break, and flush standard output b
 
 export interface Attempt {
   readonly command: string;
+  /** The option with which the user gives the command (default: --mark). */
+  readonly commandOption?: string;
   readonly folder: string;
   /** CPU time limit for all of the program's processes and threads together. */
   readonly seconds: number;
@@ -130,7 +132,7 @@ export async function withSolution<T>(
  * @throws NotMarkedError
  */
 export function startSolution(
-  { command, folder, seconds, terminal, signal, showsStderr, sandbox }: Attempt,
+  { command, commandOption = '--mark', folder, seconds, terminal, signal, showsStderr, sandbox }: Attempt,
   record: RunRecord,
   { variables, port, dialogue }: Provided,
 ): RunningSolution {
@@ -226,7 +228,7 @@ export function startSolution(
     if (isStopped) return;
     if (by === 'SIGKILL' || code === 137)
       return giveUp('it was killed, probably because memory ran out; mark it again with more free memory');
-    const advice = startFailure(command, cwd, code, errors.lines.join('\n'));
+    const advice = startFailure(command, cwd, code, errors.lines.join('\n'), commandOption);
     const where =
       sandbox === undefined ? '' : ' (an isolated program sees only python3, node, java and the tools in /usr)';
     if (advice !== undefined) notStarted = `it did not start: ${lastError() ?? `exit code ${code}`}; ${advice}${where}`;

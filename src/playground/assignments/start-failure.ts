@@ -12,8 +12,15 @@ const NOT_STARTED_TEXT = /is not recognized as an internal or external command|C
 /**
  * Diagnoses a command that exited without any sign of work. Returns advice if the command never ran the solution, and
  * undefined if it did.
+ * @param option the option with which the user gives the command.
  */
-export function startFailure(command: string, cwd: string, code: number | null, errors: string): string | undefined {
+export function startFailure(
+  command: string,
+  cwd: string,
+  code: number | null,
+  errors: string,
+  option: string,
+): string | undefined {
   if (code === null || code === 0) return undefined;
   // Interpreters have no common exit code for a missing script, but all of them print the script's name. So search the
   // error output for the file names in the command.
@@ -30,7 +37,7 @@ export function startFailure(command: string, cwd: string, code: number | null, 
           /no such|not found|not exist|can(no|')t (open|find)|unable to access/i.test(line),
       );
   const missing = words.find((word) => isScript(word) && !existsSync(resolve(cwd, word)) && saysMissing(word));
-  if (missing !== undefined) return `${missing} is missing; add it, or give the right command with --mark`;
+  if (missing !== undefined) return `${missing} is missing; add it, or give the right command with ${option}`;
   if (!NOT_STARTED_CODES.has(code) && !NOT_STARTED_TEXT.test(errors)) return undefined;
-  return 'install what it needs, make it executable, or give the right command with --mark';
+  return `install what it needs, make it executable, or give the right command with ${option}`;
 }

@@ -46,7 +46,7 @@ export async function joinNetwork(
   const print = (line: string): void => void stdout.write(`${line}\n`);
   const say = (text: string): void => void stdout.write(wrapped(printable(text), widthOf(stdout)));
   const program = startProgram(
-    { command, folder: '.', seconds: Infinity, terminal, signal, showsStderr: false },
+    { command, commandOption: '--join', folder: '.', seconds: Infinity, terminal, signal, showsStderr: false },
     { errorLines: [] },
     { answerSeconds: ANSWER_SECONDS, onNote: (line) => print(`| ${line}`) },
   );
