@@ -405,13 +405,15 @@ describe('a node outside the lab', () => {
     const output = words(await run('lab', 'partition', 'node-2,eve'));
     expect(output).toContain('The network is cut: node-2, eve / node-1, node-3');
     expect(output).toContain("The lab's nodes refuse max, which is in no group");
-    expect(await waitFor('eve is cut off', () => far.closedBecause())).toMatch(/split the network.*another side/);
-    expect(await waitFor('max is cut off', () => unnamed.closedBecause())).toMatch(/split the network.*no side/);
+    expect(await waitFor('eve is cut off', () => far.closedBecause())).toMatch(
+      /split the network.*between these two nodes/,
+    );
+    expect(await waitFor('max is cut off', () => unnamed.closedBecause())).toMatch(/split the network.*in no group/);
     expect(near.closedBecause()).toBeUndefined();
 
     near.session.close('restarting');
     await join(2, 'eve', {}, 2);
-    expect(await refusal(1, 'eve', 2)).toContain('another side');
+    expect(await refusal(1, 'eve', 2)).toContain('between these two nodes');
     await run('lab', 'heal');
     await Promise.all([join(1, 'eve', {}, 2), join(2, 'max')]);
     expect((await cluster.lab(2)).keptOut).toBeUndefined();

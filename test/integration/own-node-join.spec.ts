@@ -81,6 +81,23 @@ describe.skipIf(need.isMissing)(`minichain assignment own-node --join${need.note
     expect(again.child.output).toContain('has changed to another chain');
   });
 
+  it('gets the cheats of the lab, and a side of a split', async () => {
+    const cluster = await ClusterProcess.startTemporary([], 'auto_mine = false');
+    onTestFinished(async () => void (await cluster.stop()));
+    const ada = joinWith(['--url', cluster.url(1)]);
+    await ada.says(...NODES.map((n) => `Connected to node-${n}.`));
+
+    const { text } = await cluster.command(3, 'lab', 'cheat', 'changed-entry', '--to', 'ada');
+    expect(text).toMatch(/ada \(outside the lab\) refused it\s+rule +bad-txnmrklroot/);
+    await ada.says('Your node refused a block from node-3: bad-txnmrklroot');
+
+    await cluster.command(1, 'lab', 'partition', 'node-1,ada', '/', 'node-2,node-3');
+    await ada.says('The link to node-2 is cut', 'The link to node-3 is cut', 'between these two nodes');
+    ada.type('/mine');
+    await ada.says('node-1 accepted your block 1.');
+    expect(await cluster.get<Status>(2, '/status')).toHaveProperty('height', 0);
+  });
+
   it('is not penalised in forks of more than 2,000 blocks, whichever side wins', async () => {
     const [anna, ben] = await Promise.all([startNode('anna'), startNode('ben')]);
     const ada = joinWith(['--peer', joinTextOf(anna.p2pAddress)]);
@@ -159,6 +176,7 @@ describe.skipIf(need.isMissing)(`minichain assignment own-node --join${need.note
       [elsewhere({ MINICHAIN_BLOCKCHAIN_MAX_BLOCK_BYTES: '100000' }), 'limit on the size of blocks'],
       [['--peer', plain.p2pAddress], 'has other rules'],
       [['--url', plain.url], 'Expected: a JSON list on one line', 'read line; echo hello; read line'],
+      [['--url', plain.url], 'give the right command with --join', 'python3 missing.py'],
     ];
     for (const [options, text, command] of cases) {
       const { child } = joinWith(options, command === undefined ? {} : { command });

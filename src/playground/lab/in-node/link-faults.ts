@@ -1,17 +1,11 @@
 import type { Clock, Timer } from '../../../node/base/common/clock.js';
 import type { PeersService } from '../../../node/core/peers/peers.service.js';
 import type { Partition } from './cluster-port.js';
+import { LAB_REFUSALS } from '../refusals.js';
 import type { SlowLinks } from './slow-links.js';
 
 /** Bounds the strangers that are remembered, because a peer can connect under any name. */
 const MAX_STRANGERS = 100;
-
-/** What a node is told when the lab refuses its link. */
-const CUT = 'the lab has cut this link, until `minichain lab heal`';
-const OTHER_SIDE = 'the lab has split the network and put you on another side, until `minichain lab heal`';
-const NO_SIDE = 'the lab has split the network and put you on no side, until `minichain lab heal`';
-const NO_LINK_IN_SHAPE = "the lab's shape has no such link";
-const OUTSIDE_SHAPE = "the lab's shape keeps outside nodes out, until `minichain lab shape free`";
 
 interface LinkFault {
   readonly cut: boolean;
@@ -177,7 +171,10 @@ export class LinkFaults {
     const { peers } = this.#deps;
     const wanted = this.#cutOff();
     for (const nodeId of this.#distant()) {
-      wanted.set(nodeId, this.#place?.nodeIds.includes(nodeId) ? NO_LINK_IN_SHAPE : OUTSIDE_SHAPE);
+      wanted.set(
+        nodeId,
+        this.#place?.nodeIds.includes(nodeId) ? LAB_REFUSALS.noLinkInShape : LAB_REFUSALS.outsideShape,
+      );
     }
     for (const [nodeId, reason] of wanted) {
       if (this.#refused.get(nodeId) === reason) continue;
@@ -198,10 +195,10 @@ export class LinkFaults {
     const own = groups.find((group) => group.includes(nodeId));
     const reasons = new Map<string, string>();
     if (own !== undefined) {
-      for (const other of this.#strangers) if (!own.includes(other)) reasons.set(other, NO_SIDE);
-      for (const other of groups.filter((group) => group !== own).flat()) reasons.set(other, OTHER_SIDE);
+      for (const other of this.#strangers) if (!own.includes(other)) reasons.set(other, LAB_REFUSALS.noSide);
+      for (const other of groups.filter((group) => group !== own).flat()) reasons.set(other, LAB_REFUSALS.otherSide);
     }
-    for (const [other, { fault }] of this.#links) if (fault.cut) reasons.set(other, CUT);
+    for (const [other, { fault }] of this.#links) if (fault.cut) reasons.set(other, LAB_REFUSALS.cut);
     return reasons;
   }
 

@@ -12,6 +12,7 @@ import {
   refusalKindOf,
   type Farewell,
 } from '../../../node/core/peers/protocol/farewell.js';
+import { isLabRefusal } from '../../lab/refusals.js';
 import { notCovered } from './find-network.js';
 import { HAS_MEMBERS, OWN_ADDRESS } from './links.js';
 
@@ -64,9 +65,9 @@ export class LinkNews {
   }
 
   #saysRefusal(name: string, farewell: Farewell): boolean {
-    const isCut = farewell.reason === linkRefusal(this.ownName);
+    const isCut = isLabRefusal(farewell.reason) || farewell.reason === linkRefusal(this.ownName);
     if (isCut) {
-      const text = `The link to ${name} is cut. This is not a ban: \`minichain lab heal\` ends a split.`;
+      const text = `The link to ${name} is cut. This is not a ban. ${name} says: ${describe(farewell)}.`;
       this.#sayOnce(name, 'cut', text);
     } else if (isBan(farewell)) {
       const text = [
