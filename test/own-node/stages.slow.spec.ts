@@ -89,6 +89,12 @@ describe.skipIf(need.isMissing)(`the stages${need.note}`, () => {
       /rules ask for (0x)?2000ffff.*1 << 24/,
     ],
     ['a reversed hash', 1, editOf('reversed hash'), /not reversed/],
+    [
+      'endless padding',
+      3,
+      [['default=bytes.hex)', 'default=bytes.hex)[:-1] + " " * 10**7 + "]"']],
+      /at most 150 MB of output/,
+    ],
     ['a single hash', 1, editOf('one SHA-256'), /twice, not once/],
   ])('explain %s', async (_, stage, edits, explanation) => {
     expect(oneLine((await check(edits, { stage })).text)).toMatch(explanation);

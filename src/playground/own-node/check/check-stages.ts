@@ -83,6 +83,7 @@ async function runStage(
     signal,
     rigs: [],
     story: [],
+    printedChars: 0,
     startProgram: (onNote) => startProgram(attempt, record, { answerSeconds, onNote }),
     log: verbose ? (line): void => void terminal.stdout.write(`${printable(line)}\n`) : undefined,
   };

@@ -22,6 +22,8 @@ export const START_TIME = Date.UTC(2026, 0, 2) / 1000;
 /** Enough for a program that fetches the longest chain of any stage block by block. */
 const MAX_EVENTS_IN_A_ROW = 3000;
 const MAX_MINING_TICKS = 100;
+/** Bounds the memory of a stage, which keeps every line. A usual solution prints less than a twentieth of this. */
+const MAX_PRINTED_MB = 150;
 const KEPT_NOTES = 12;
 
 export interface Peer {
@@ -58,6 +60,7 @@ export interface Bench {
   readonly rigs: Rig[];
   /** What has happened in a network of copies. */
   readonly story: string[];
+  printedChars: number;
   /** The copy whose dialogue a failure shows. */
   current?: Rig;
   readonly startProgram: (onNote: (line: string) => void) => Program;
@@ -225,8 +228,12 @@ export class Rig {
     const exchange: Exchange = { kind: event.kind, input: writeLine(event), note };
     this.dialogue.push(exchange);
     this.bench.log?.(`${this.name} in  ${exchange.input}`);
-    exchange.output = await this.program.exchange(exchange.input);
+    // The answer is trimmed, and without a copy it would keep the uncounted spaces in memory.
+    exchange.output = structuredClone(await this.program.exchange(exchange.input));
     this.bench.log?.(`${this.name} out ${exchange.output}`);
+    this.bench.printedChars += exchange.output.length;
+    const isModest = this.bench.printedChars <= MAX_PRINTED_MB * 1e6;
+    check(isModest, `at most ${MAX_PRINTED_MB} MB of output in one stage`, 'more', RULES.volume);
     const outputs = readLine(exchange.output);
     this.#audit.checkLine(
       event,

@@ -31,6 +31,10 @@ export const RULES = {
     'Do not ask again at once for something that did not help the last time.',
     'Two nodes would keep each other busy for ever.',
   ),
+  volume: because(
+    'Print only the messages that this event calls for, and nothing from earlier events.',
+    'Your peers would spend their time and memory on reading.',
+  ),
   flood: because(
     'Ping each peer every 5 seconds, and ask it for addresses after its hello. Do not send these at every event.',
     'A real node bans a peer that floods it with messages.',
