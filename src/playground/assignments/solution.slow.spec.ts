@@ -23,6 +23,7 @@ async function mark(
 ): Promise<{ result: unknown; shown: string; log: string }> {
   const [folder, logPath] = [temporaryDirectory(), join(temporaryDirectory(), 'logs/run.log')];
   writeFileSync(join(folder, 'a.py'), code);
+  writeFileSync(join(folder, 'a.rs'), 'fn main() {}');
   let shown = '';
   const stderr = {
     write(text: unknown): void {
@@ -62,6 +63,8 @@ describe.skipIf(need.isMissing)(`running a solution${need.note}`, { timeout: 120
   it.each([
     ['no-such-interpreter a.py', /no-such-interpreter.*install/],
     ['./a.py', /make it executable/],
+    ['a.py', /write \.\/a\.py/],
+    ['./a.rs', /a\.rs is source code; compile it/],
     ['python3 "my miner.py"', /my miner\.py is missing/],
     ['sh run.sh', /run\.sh is missing/],
     [`${NODE} miner.js`, /miner\.js is missing/],

@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 
-/** Shell exit codes for a command that is not executable (126) or not found (127, or 9009 on Windows). */
-const NOT_STARTED_CODES = new Set([126, 127, 9009]);
+const NOT_FOUND_CODE = 127;
+/** Shell exit codes for a command that is not executable (126) or not found (9009 on Windows). */
+const NOT_STARTED_CODES = new Set([126, NOT_FOUND_CODE, 9009]);
+const COMPILED_SOURCE = /\.(c|cc|cpp|go|rs)$/;
 /**
  * When cmd.exe or Java cannot start a program, it exits with 1 like any failing program. These failures are therefore
  * recognised by their error message.
@@ -39,5 +41,11 @@ export function startFailure(
   const missing = words.find((word) => isScript(word) && !existsSync(resolve(cwd, word)) && saysMissing(word));
   if (missing !== undefined) return `${missing} is missing; add it, or give the right command with ${option}`;
   if (!NOT_STARTED_CODES.has(code) && !NOT_STARTED_TEXT.test(errors)) return undefined;
+  const [program = ''] = words;
+  const isFile = existsSync(resolve(cwd, program));
+  if (isFile && COMPILED_SOURCE.test(program))
+    return `${program} is source code; compile it, and give the finished program with ${option}`;
+  if (isFile && code === NOT_FOUND_CODE && program === basename(program))
+    return `write ./${program}, because the shell does not look for programs in this folder`;
   return `install what it needs, make it executable, or give the right command with ${option}`;
 }

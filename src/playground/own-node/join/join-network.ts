@@ -106,9 +106,16 @@ async function readKeyboard(lines: AsyncIterable<string>, bridge: Bridge, say: (
   for await (const line of lines) {
     const text = line.trim();
     const mining = /^\/mine(?: +(\d{1,6}))?$/.exec(text);
-    if (mining !== null) bridge.blocksToMine = Number(mining[1] ?? 1);
-    else if (text === '' || text.startsWith('/')) say(HELP);
-    else if (Buffer.byteLength(text) > MAX_DATA_BYTES) say(`An entry may have at most ${count(MAX_DATA_BYTES)} bytes.`);
-    else await bridge.post(createDataTransaction(text, Date.now(), randomBytes).bytes);
+    if (mining !== null) {
+      bridge.blocksToMine = Number(mining[1] ?? 1);
+      say(bridge.blocksToMine > 0 ? 'Your node is told to mine. /mine 0 stops that.' : 'Your node stops mining.');
+    } else if (text === '' || text.startsWith('/')) {
+      say(HELP);
+    } else if (Buffer.byteLength(text) > MAX_DATA_BYTES) {
+      say(`An entry may have at most ${count(MAX_DATA_BYTES)} bytes.`);
+    } else {
+      await bridge.post(createDataTransaction(text, Date.now(), randomBytes).bytes);
+      say('Your node got the entry.');
+    }
   }
 }
