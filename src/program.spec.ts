@@ -8,7 +8,7 @@ import { EXIT } from './cli/exit.js';
 import { createProgram } from './run-cli.js';
 
 const output = { write: (): void => undefined };
-const program = createProgram({ env: {}, stdin: Readable.from([]), stdout: output, stderr: output });
+const program = await createProgram({ env: {}, stdin: Readable.from([]), stdout: output, stderr: output });
 
 /** Leaves out the hidden commands, which only docker-compose.yml runs. */
 function below(command: Command): Command[] {

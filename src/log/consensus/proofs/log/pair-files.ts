@@ -33,7 +33,7 @@ const IGNORED: readonly (readonly [RegExp, string])[] = [
   [/(^|[/\\])verify\.html$/i, 'the page that checks proofs'],
 ];
 
-const NAME_ORDER = new Intl.Collator('en', { numeric: true });
+let nameOrder: Intl.Collator | undefined;
 
 /**
  * Pairs documents with proofs, first by file name and then, for the remaining files, by content. Names come first so
@@ -105,5 +105,7 @@ function joinedIfAlone(pairs: Pair[]): Pair[] {
 
 function byName(one: Pair, other: Pair): number {
   const nameOf = ({ document, proof }: Pair): string => (document ?? proof)!.path;
-  return NAME_ORDER.compare(nameOf(one), nameOf(other));
+  // Created on first use, because loading locale data takes 15 ms.
+  nameOrder ??= new Intl.Collator('en', { numeric: true });
+  return nameOrder.compare(nameOf(one), nameOf(other));
 }
