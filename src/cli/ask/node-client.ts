@@ -7,7 +7,7 @@ import { MinichainError, ResponseCutError } from '../../client/minichain-error.j
 import { nodeFetch, type Trust } from '../../client/node-fetch.js';
 import { parseUrl } from '../../client/node-url.js';
 import type { AnswerOf, InputOf, Route } from '../../client/routes.js';
-import { isName } from '../../node/base/config/schema.js';
+import { isName } from '../../node/base/config/node-id.js';
 import { CliError, EXIT, type ExitCode } from '../exit.js';
 import { sendThrough, type PublishedUrl } from '../in-container.js';
 import { printable } from '../output/format.js';

@@ -5,7 +5,7 @@ import { isInsideLab } from '../../client/lab-calls.js';
 import { isSameAddress } from '../../client/node-url.js';
 import '../../common/english.js';
 import { list } from '../../common/texts.js';
-import { isName } from '../../node/base/config/schema.js';
+import { isName } from '../../node/base/config/node-id.js';
 import { CliError, EXIT } from '../exit.js';
 import { publishedUrls, type PublishedUrl } from '../in-container.js';
 import { commandName } from '../npm-parent.js';

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { isListenHost, isWildcardHost } from '../../node/base/config/address.js';
-import { isName } from '../../node/base/config/schema.js';
+import { isName } from '../../node/base/config/node-id.js';
 import { directoryArgument, wholeNumberArgument } from '../ask/client-command.js';
 import type { WrittenCerts } from '../certs/write-certs.js';
 import { CliError, EXIT } from '../exit.js';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { list } from '../../common/words.js';
 import { shown } from '../../node/base/config/shown.js';
-import { closest } from '../../node/base/config/wording.js';
+import { closest } from '../../node/base/config/closest.js';
 import { prepareEntry } from '../../client/prepare-entry.js';
 import { MinichainError } from '../../client/minichain-error.js';
 import { parseWallet, walletNamer } from '../../client/wallets.js';

@@ -1,7 +1,7 @@
 import { Catch, HttpException, type ArgumentsHost, type ExceptionFilter } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { callerLeft } from '../../base/common/caller-signal.js';
-import { TransientFault } from '../../base/common/faults.js';
+import { TransientFault } from '../../base/common/transient-fault.js';
 import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
 import { BlockDamagedError } from '../../core/chain/store/block-damaged-error.js';
 import type { LogLimiter } from '../../base/common/log-limiter.js';

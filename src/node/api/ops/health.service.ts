@@ -1,7 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { Clock } from '../../base/common/clock.js';
 import type { Service } from '../../base/common/lifecycle.js';
-import { Faults, TransientFault } from '../../base/common/faults.js';
+import { Faults } from '../../base/common/faults.js';
+import { TransientFault } from '../../base/common/transient-fault.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
 import { DatabaseDamagedError } from '../../base/storage/storage-errors.js';
 import { BlockDamagedError } from '../../core/chain/store/block-damaged-error.js';

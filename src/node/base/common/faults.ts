@@ -4,30 +4,10 @@ import { systemClock } from './clock.js';
 import { EventHub } from './event-hub.js';
 import type { Logger } from './logger.js';
 import { LOGGER, REGISTRY } from './injection-keys.js';
-import { EXPLANATION } from './readable-log.js';
+import { TransientFault } from './transient-fault.js';
 
 /** A transient fault counts as a new fault if it recurs after not being reported for this long. */
 const TRANSIENT_FAULT_GAP_MS = 60_000;
-
-/**
- * A fault with a cause outside this process. The node cannot repair it, and it ends when the cause does. No data is
- * corrupted or lost, and the caller may retry.
- */
-export class TransientFault extends Error {
-  /** @param code a stable kebab-case identifier that programs can match on. */
-  constructor(
-    message: string,
-    readonly code: string,
-    readonly retryAfterSeconds: number,
-    options?: ErrorOptions,
-  ) {
-    super(message, options);
-  }
-
-  get [EXPLANATION](): string {
-    return this.message;
-  }
-}
 
 /**
  * Collects faults of the node itself, such as a full disk, an I/O error or a listener that threw. Each fault is logged

@@ -1,10 +1,7 @@
-import { distance as editDistance } from 'fastest-levenshtein';
 import { processUser } from '../../../common/process-user.js';
+import { closest } from './closest.js';
 import { SECTIONS, SETTINGS, TOP_SECTIONS, type Setting } from './schema.js';
 import { shownKey, codePointOf, firstInvisible } from './shown.js';
-
-/** Maximum edit distance at which a word is still considered a typo. */
-const MAX_TYPO_DISTANCE = 3;
 
 export function unknownSection(section: string, isTable: boolean): string {
   const near = didYouMean(section, TOP_SECTIONS);
@@ -89,16 +86,4 @@ export function whyUnreadable(error: unknown): string {
 function didYouMean(word: string, candidates: readonly string[]): string {
   const suggestion = closest(word, candidates);
   return suggestion === undefined ? '' : `, did you mean ${suggestion}?`;
-}
-
-/** Returns the candidate that `word` is most likely a typo of, or undefined if none is close. */
-export function closest(word: string, candidates: Iterable<string>): string | undefined {
-  let best: string | undefined;
-  let bestDistance = Math.min(MAX_TYPO_DISTANCE, Math.ceil(word.length / 3)) + 1;
-  for (const candidate of candidates) {
-    if (Math.abs(candidate.length - word.length) >= bestDistance) continue;
-    const distance = editDistance(word.toLowerCase(), candidate.toLowerCase());
-    if (distance < bestDistance) [best, bestDistance] = [candidate, distance];
-  }
-  return best;
 }

@@ -1,5 +1,5 @@
 import Sqlite from 'better-sqlite3';
-import { TransientFault } from '../common/faults.js';
+import { TransientFault } from '../common/transient-fault.js';
 import { EXPLANATION } from '../common/readable-log.js';
 import { COIN_SCHEMA, FIRST_SCHEMA, SCHEMA } from './migrations.js';
 

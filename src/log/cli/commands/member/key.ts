@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
-import { isName } from '../../../../node/base/config/schema.js';
+import { isName } from '../../../../node/base/config/node-id.js';
 import { memberLine } from '../../files/member-folder.js';
 import { printable } from '../../../../cli/output/format.js';
 import type { Terminal } from '../../../../cli/output/terminal.js';

@@ -1,4 +1,4 @@
-import { TransientFault } from '../../../base/common/faults.js';
+import { TransientFault } from '../../../base/common/transient-fault.js';
 import { isStorageFull } from '../../../base/storage/storage-errors.js';
 
 /** Keeps a block that could not be stored because of a temporary fault (another program's lock, a full disk). */

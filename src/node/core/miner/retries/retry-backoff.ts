@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../../../base/common/clock.js';
-import { TransientFault } from '../../../base/common/faults.js';
+import { TransientFault } from '../../../base/common/transient-fault.js';
 import type { Logger } from '../../../base/common/logger.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
 

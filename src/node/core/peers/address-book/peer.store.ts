@@ -1,6 +1,7 @@
 import type { Provider } from '@nestjs/common';
 import type { Database } from 'better-sqlite3';
-import { Faults, TransientFault } from '../../../base/common/faults.js';
+import { Faults } from '../../../base/common/faults.js';
+import { TransientFault } from '../../../base/common/transient-fault.js';
 import { DATABASE } from '../../../base/common/injection-keys.js';
 import { SET_META, type MetaKey } from '../../../base/storage/tables.js';
 import { createTransact, type Transact } from '../../../base/storage/transact.js';

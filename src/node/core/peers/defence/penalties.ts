@@ -3,7 +3,7 @@ import type { Hash } from '../../../../consensus/codec.js';
 import { DEFAULT_MAX_BLOCK_BYTES } from '../../../../consensus/params.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
 import { nowSeconds, type Clock } from '../../../base/common/clock.js';
-import { TransientFault } from '../../../base/common/faults.js';
+import { TransientFault } from '../../../base/common/transient-fault.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
 import { LogLimiter } from '../../../base/common/log-limiter.js';
 import type { Logger } from '../../../base/common/logger.js';

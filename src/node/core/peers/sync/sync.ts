@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
 import type { Clock, Timer } from '../../../base/common/clock.js';
-import { TransientFault } from '../../../base/common/faults.js';
+import { TransientFault } from '../../../base/common/transient-fault.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
 import { LogLimiter } from '../../../base/common/log-limiter.js';
 import type { Logger } from '../../../base/common/logger.js';

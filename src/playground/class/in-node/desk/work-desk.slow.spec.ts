@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { outputsFor, paymentOf, walletOf } from '../../../../../test/support/coins.js';
 import { SimulatedMiner } from '../../../../../test/support/simulated-miner.js';
 import { SimNetwork } from '../../../../../test/support/sim-network.js';
-import { TransientFault } from '../../../../node/base/common/faults.js';
+import { TransientFault } from '../../../../node/base/common/transient-fault.js';
 import type { Node } from '../../../../node/node.js';
 import { WorkDesk, type SubmitResult } from './work-desk.js';
 
