@@ -5,8 +5,9 @@
  *   npm run build:tab           minichain.html, which is not part of the package
  */
 import './check-node.mjs';
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import {
   existsSync,
   mkdirSync,
@@ -18,6 +19,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -27,10 +29,11 @@ const NOT_AN_INPUT = /\.spec\.tsx?$|\/generated\/|\/[.#][^/]*$|~$/;
 
 /**
  * The build targets, in dependency order. `inputs` lists files and folders; the target is rebuilt when any of them
- * changes.
+ * changes. A target waits for those that it `needs`, and for those in `after` if they are being built too.
  */
 const TARGETS = {
   protocol: {
+    title: 'the peer protocol',
     inputs: ['proto', 'buf.yaml', 'buf.gen.yaml', 'package-lock.json'],
     outputs: ['src/node/core/peers/generated/descriptors.binpb'],
     commands: [
@@ -39,11 +42,13 @@ const TARGETS = {
     ],
   },
   kernel: {
+    title: 'the mining kernel',
     inputs: ['src/node/core/miner/kernel/assembly', 'scripts/build-kernel.mjs', 'package-lock.json'],
     outputs: ['src/node/core/miner/kernel/generated'],
     commands: ['node scripts/build-kernel.mjs'],
   },
   program: {
+    title: 'the program',
     needs: ['protocol', 'kernel'],
     inputs: [
       'src',
@@ -63,6 +68,7 @@ const TARGETS = {
     commands: ['nest build', 'node scripts/bundle.mjs'],
   },
   page: {
+    title: 'the web page',
     needs: ['protocol'],
     inputs: ['src/page', 'src/client', 'src/common', 'src/consensus', 'src/log', 'src/playground', 'package-lock.json'],
     except: /^src\/(playground\/tab|log\/(node|cli))\//,
@@ -74,6 +80,7 @@ const TARGETS = {
     ],
   },
   phone: {
+    title: 'the page for phones',
     needs: ['kernel'],
     inputs: [
       'src/playground/class/phones',
@@ -90,6 +97,7 @@ const TARGETS = {
     ],
   },
   client: {
+    title: 'the client library',
     needs: ['program'],
     inputs: ['src', 'scripts/client-types.mjs', 'package-lock.json'],
     except: /^src\/(page|log\/page|playground\/(learn|tab|\w+\/page|class\/phones))\//,
@@ -101,6 +109,7 @@ const TARGETS = {
     ],
   },
   tab: {
+    title: 'minichain.html',
     needs: ['protocol', 'kernel'],
     inputs: [
       'src',
@@ -117,7 +126,9 @@ const TARGETS = {
     commands: ['node src/playground/tab/build/main.ts'],
   },
   sbom: {
+    title: 'the bill of materials',
     needs: ['program', 'page', 'phone'],
+    after: ['client'],
     inputs: [
       'dist/bundle',
       'dist/page',
@@ -132,22 +143,39 @@ const TARGETS = {
   },
 };
 
-/** Builds the named targets and their dependencies, skipping any that are up to date. Exits the process on failure. */
-export function build(...names) {
+/**
+ * Builds the named targets and their dependencies, skipping any that are up to date. Independent targets are built at
+ * the same time. Exits the process on failure.
+ */
+export async function build(...names) {
   checkSetup();
   const built = readStamps();
   const wanted = new Set(names.flatMap(needsOf));
-  for (const [name, target] of Object.entries(TARGETS)) {
+  const builds = new Map();
+  for (const [name, { needs = [], after = [] }] of Object.entries(TARGETS)) {
     if (!wanted.has(name)) continue;
-    const stamp = stampOf(target);
-    if (built[name] === stamp && target.outputs.every((path) => existsSync(join(root, path)))) continue;
-    if (target.removes !== undefined) clean(target.removes);
-    for (const command of target.commands) run(command);
-    built[name] = stamp;
-    mkdirSync(join(stamps, '..'), { recursive: true });
-    writeFileSync(stamps, JSON.stringify(built));
+    const earlier = Promise.all([...needs, ...after].map((other) => builds.get(other)));
+    builds.set(
+      name,
+      earlier.then(() => buildTarget(name, built)),
+    );
   }
+  // Wait for all targets even after a failure, because exiting would leave their tools running.
+  const failure = (await Promise.allSettled(builds.values())).find(({ status }) => status === 'rejected');
+  if (failure !== undefined) stop(`the build failed: ${failure.reason.message}`);
   linkCommand();
+}
+
+async function buildTarget(name, built) {
+  const target = TARGETS[name];
+  const stamp = stampOf(target);
+  if (built[name] === stamp && target.outputs.every((path) => existsSync(join(root, path)))) return;
+  process.stderr.write(`building ${target.title} ...\n`);
+  if (target.removes !== undefined) clean(target.removes);
+  for (const command of target.commands) await run(command);
+  built[name] = stamp;
+  mkdirSync(join(stamps, '..'), { recursive: true });
+  writeFileSync(stamps, JSON.stringify(built));
 }
 
 /** Reports whether a source of the program or its pages has changed since they were built. */
@@ -190,15 +218,17 @@ function clean(removes) {
   for (const name of names) rmSync(join(dist, name), { recursive: true });
 }
 
-function run(command) {
+async function run(command) {
   // By default buf uses the home directory, which may belong to another user.
   const cache = join(root, 'node_modules/.cache/buf');
   const env = { ...process.env, BUF_CACHE_DIR: cache, BUF_CONFIG_DIR: cache };
   const path = Object.keys(env).find((name) => name.toUpperCase() === 'PATH') ?? 'PATH';
   env[path] = `${join(root, 'node_modules/.bin')}${delimiter}${env[path] ?? ''}`;
-  const { status, error, stderr } = spawnSync(command, { cwd: root, env, shell: true, encoding: 'utf8' });
-  process.stderr.write((stderr ?? '').replace(/^Successfully compiled.*\n/m, ''));
-  if (status !== 0) stop(`the build failed: ${command}${error === undefined ? '' : ` (${error.message})`}`);
+  const tool = spawn(command, { cwd: root, env, shell: true, stdio: ['ignore', 'ignore', 'pipe'] });
+  // A tool's messages are printed in one piece, so that they do not mix with those of another.
+  const [[status], messages] = await Promise.all([once(tool, 'close'), text(tool.stderr)]);
+  process.stderr.write(messages.replace(/^Successfully compiled.*\n/m, ''));
+  if (status !== 0) throw new Error(command);
 }
 
 /**
@@ -228,6 +258,6 @@ function stop(message) {
 
 if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href) {
   const [name] = process.argv.slice(2);
-  if (name === 'all') build(...Object.keys(TARGETS).filter((target) => target !== 'tab'));
-  else build(...(name === undefined ? ['program', 'page', 'phone', 'sbom'] : process.argv.slice(2)));
+  if (name === 'all') await build(...Object.keys(TARGETS).filter((target) => target !== 'tab'));
+  else await build(...(name === undefined ? ['program', 'page', 'phone', 'sbom'] : process.argv.slice(2)));
 }

@@ -2,6 +2,6 @@
 import './check-node.mjs';
 import { build } from './build.mjs';
 
-build('program', 'page', 'phone');
+await build('program', 'page', 'phone');
 process.argv.splice(2, 0, 'cluster');
 await import('./minichain.mjs');
