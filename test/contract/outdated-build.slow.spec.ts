@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { appendFileSync, cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -65,6 +65,36 @@ describe('a clone', () => {
     rmSync(join(clone, MINER));
     expect(run('start')).toBe(WARNING);
     expect(run('status')).toBe('');
+  });
+
+  describe('build', () => {
+    const buildWith = (...targets: string[]): SpawnSyncReturns<string> =>
+      spawnSync(process.execPath, ['scripts/build.mjs', ...targets], { cwd: clone, encoding: 'utf8' });
+
+    it('names each step, and runs independent steps together', () => {
+      // Each of the two tools ends only after the other has begun.
+      const meet = (own: string, other: string): string =>
+        `#!/bin/sh\ntouch ${own}\nfor n in $(seq 200); do [ -e ${other} ] && exit; sleep 0.1; done\nexit 1\n`;
+      write('node_modules/.bin/nest', meet('program', 'page'));
+      write('node_modules/.bin/vite', meet('page', 'program'));
+      const { status, stderr } = buildWith('program', 'page');
+      expect(status).toBe(0);
+      expect(stderr.trimEnd().split('\n').toSorted()).toEqual([
+        'building the mining kernel ...',
+        'building the peer protocol ...',
+        'building the program ...',
+        'building the web page ...',
+      ]);
+    });
+
+    it('reports a failed step, and skips those that need it', () => {
+      write('scripts/build-kernel.mjs', 'console.error("no kernel"); process.exit(1);');
+      const { status, stderr } = buildWith('program', 'page');
+      expect(status).toBe(1);
+      expect(stderr).toContain('no kernel\n');
+      expect(stderr).not.toContain('building the program');
+      expect(stderr).toMatch(/minichain: the build failed: node scripts\/build-kernel\.mjs\n$/);
+    });
   });
 
   it('still starts if the sources cannot be compared', () => {
