@@ -122,3 +122,12 @@ describe('docs/cli.md and docs/log/README.md', () => {
     expect([inHelp, inPage]).toEqual([codes, codes]);
   });
 });
+
+it.each(program.commands.map((command) => command.name()))(
+  '`%s` loads only the commands that it needs',
+  async (name) => {
+    const loaded = await createProgram({ env: {}, stdin: Readable.from([]), stdout: output, stderr: output }, [name]);
+    const namesOf = (parent: Command): string[] => parent.commands.map((command) => command.name());
+    expect(namesOf(loaded)).toEqual(['help', 'completion'].includes(name) ? namesOf(program) : [name]);
+  },
+);

@@ -1,0 +1,120 @@
+// @build program
+import { execFile } from 'node:child_process';
+import { chownSync, cpSync, globSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { freePort } from '../test/support/free-port.js';
+import { temporaryDirectory } from '../test/support/temp-dir.js';
+
+const ROOT = join(import.meta.dirname, '..');
+
+/** Reports each file of the bundle that is compiled, and what became of its saved code. */
+const SPY = `
+  const vm = process.getBuiltinModule('node:vm');
+  vm.Script = class extends vm.Script {
+    constructor(source, options) {
+      super(source, options);
+      const cache = options.cachedData === undefined ? 'none' : this.cachedDataRejected ? 'rejected' : 'used';
+      console.error('compiled', cache, options.filename);
+    }
+  };
+  process.getBuiltinModule('node:module').syncBuiltinESMExports();`;
+
+interface Run {
+  readonly stdout: string;
+  readonly files: readonly URL[];
+  readonly caches: readonly string[];
+}
+
+let cache: string;
+
+beforeEach(() => void (cache = temporaryDirectory()));
+
+async function run(args: readonly string[], root = ROOT): Promise<Run> {
+  const spy = `--import=data:text/javascript,${encodeURIComponent(SPY)}`;
+  const words = [spy, join(root, 'scripts/minichain.mjs'), ...args];
+  const env = { NODE_COMPILE_CACHE: cache };
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, words, { env }).catch(
+    (failure: unknown) => failure as { stdout: string; stderr: string },
+  );
+  const reports = [...stderr.matchAll(/^compiled (\w+) (.*)$/gm)];
+  const caches = [...new Set(reports.map(([, outcome]) => outcome!))];
+  return { stdout, files: reports.map(([, , url]) => new URL(url!)), caches };
+}
+
+function sourcesOf(file: URL): string[] {
+  const [map] = globSync(`${file.pathname.split('/').at(-1)}.map`, { cwd: join(ROOT, 'dist/bundle') });
+  if (map === undefined) return [];
+  return (JSON.parse(readFileSync(new URL(map, file), 'utf8')) as { sources: string[] }).sources;
+}
+
+const savedFiles = (): string[] => globSync('*/minichain-*', { cwd: cache }).map((name) => join(cache, name));
+
+describe('a command', () => {
+  it('loads no other command, and none of the libraries of a node', async () => {
+    const { files } = await run(['status', '--url', `http://127.0.0.1:${await freePort()}`]);
+    const sources = files.flatMap(sourcesOf);
+    const commands = sources.flatMap((source) => /\/src\/.*\/commands\/(.*)/.exec(source)?.[1] ?? []);
+    expect(commands.toSorted()).toEqual(['help.ts', 'status.ts']);
+    expect(sources.filter((source) => /node_modules\/(zod|@nestjs|@grpc|fastify)\//.test(source))).toEqual([]);
+  });
+});
+
+describe('the code cache', () => {
+  it('is filled by concurrent starts, and then used', async () => {
+    const firsts = await Promise.all([1, 2, 3].map(() => run(['--help'])));
+    const later = await run(['--help']);
+    expect(later.caches).toEqual(['used']);
+    expect(later.stdout).toContain('Usage: minichain');
+    for (const { stdout } of firsts) expect(stdout).toBe(later.stdout);
+    expect(savedFiles()).toHaveLength(later.files.length);
+  });
+
+  it('serves files that are imported after the heap has been limited', async () => {
+    const { files: beforeLimit } = await run(['certs', '--help']);
+    const args = (): string[] => ['certs', '--nodes', 'node-1', '--out', temporaryDirectory()];
+    await run(args());
+    const { files, caches } = await run(args());
+    expect(files.length).toBeGreaterThan(beforeLimit.length);
+    expect(caches).toEqual(['used']);
+  });
+
+  it.each([
+    ['damaged', (bytes: Buffer) => bytes.fill(0xff, bytes.length >> 1)],
+    ['empty', () => Buffer.alloc(0)],
+  ])('replaces %s files', async (_, spoil) => {
+    const { stdout } = await run(['status', '--help']);
+    for (const file of savedFiles()) writeFileSync(file, spoil(readFileSync(file)));
+    expect(await run(['status', '--help'])).toMatchObject({ stdout, caches: ['none'] });
+    expect(await run(['status', '--help'])).toMatchObject({ stdout, caches: ['used'] });
+  });
+
+  // Only root can give a file away.
+  it.runIf(process.geteuid?.() === 0)("ignores another user's files", async () => {
+    await run(['status', '--help']);
+    for (const file of savedFiles()) chownSync(file, 1, statSync(file).gid);
+    expect((await run(['status', '--help'])).caches).toEqual(['none']);
+  });
+
+  it('is not needed if its folder cannot be created', async () => {
+    cache = join(cache, 'file');
+    writeFileSync(cache, '');
+    expect(await run(['status', '--help'])).toMatchObject({
+      stdout: expect.stringContaining('Usage: minichain status'),
+      caches: ['none'],
+    });
+  });
+
+  it('notices an edit that keeps the length of a file', async () => {
+    const copy = temporaryDirectory();
+    mkdirSync(join(copy, 'dist/bundle'), { recursive: true });
+    for (const path of ['package.json', 'scripts', 'dist/bundle/main.js']) {
+      cpSync(join(ROOT, path), join(copy, path), { recursive: true });
+    }
+    for (const word of ['one', 'two']) {
+      writeFileSync(join(copy, 'dist/bundle/program.js'), `console.log('${word}')`);
+      expect((await run([], copy)).stdout).toBe(`${word}\n`);
+    }
+  });
+});
