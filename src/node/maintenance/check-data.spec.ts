@@ -84,6 +84,13 @@ describe('checkData', () => {
       sql('INSERT INTO blocks SELECT NULL, height, received_ms, body_crc, header, body FROM blocks WHERE height = 9'),
       /stored twice/,
     ],
+    [
+      'a block that is stored twice, close to its parent',
+      sql(
+        `INSERT INTO blocks SELECT NULL, height, received_ms, body_crc, header, body FROM blocks WHERE height = ${BLOCKS}`,
+      ),
+      /stored twice/,
+    ],
     ['a forged tree page', forgedPage, /page 0 of the tree/],
     [
       'a pending entry that does not match its id',
