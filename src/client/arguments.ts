@@ -35,6 +35,7 @@ const OPTIONS = Object.entries<Kind>({
   salt: 'a Uint8Array',
   fetch: 'a function',
   onRetry: 'a function',
+  onMined: 'a function',
 });
 /** Callers pass null for these to mean none. */
 const NULLABLE: ReadonlySet<string> = new Set(['timeoutMs', 'token', 'genesis', 'fetch', 'onRetry']);
