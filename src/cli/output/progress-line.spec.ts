@@ -38,6 +38,12 @@ it('writes a line every few seconds if the output is not a terminal', async () =
   expect(await work(12_000, {})).toEqual(['after 1000 ms', 'after 6000 ms', 'after 11000 ms', '']);
 });
 
+it('does not repeat a line', () => {
+  const line = new ProgressLine({ stderr: { write: (text) => (written += String(text)) } });
+  for (; nowMs <= 20_000; nowMs += 500) line.show(nowMs < 12_000 ? 'waiting' : 'working');
+  expect(written).toBe('waiting\nworking\n');
+});
+
 it.each([true, false])('writes nothing for work that finishes quickly (terminal: %s)', async (isTTY) => {
   expect(await work(900, { isTTY })).toEqual(['']);
 });

@@ -7,11 +7,12 @@ const LINE_EVERY_MS = 5_000;
 
 /**
  * Shows progress on stderr: as one line rewritten in place on a terminal, and otherwise as a new line every few
- * seconds.
+ * seconds, if the text has changed.
  */
 export class ProgressLine {
   #nextMs: number;
   #isShown = false;
+  #lastLine: string | undefined;
 
   /** @param firstAfterMs delay before progress is first shown. Earlier updates are dropped. */
   constructor(
@@ -28,7 +29,8 @@ export class ProgressLine {
       // A terminal of unknown width reports 0 columns.
       stderr.write(`\r\x1b[K${text.slice(0, (stderr.columns || 80) - 1)}`);
       this.#isShown = true;
-    } else {
+    } else if (text !== this.#lastLine) {
+      this.#lastLine = text;
       stderr.write(`${text}\n`);
       this.#nextMs = performance.now() + LINE_EVERY_MS;
     }

@@ -1,5 +1,5 @@
-import { describe, expect, it } from 'vitest';
-import { run, serve } from '../../../test/support/cli-rig.js';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { STATUS, run, serve } from '../../../test/support/cli-rig.js';
 import type { LabView } from '../../client/answers.js';
 
 const LAB: LabView = {
@@ -108,6 +108,46 @@ describe('lab', () => {
       }),
     });
     expect((await run(['lab', 'add', '--url', url])).out).toMatch(/^node-1 .* 3$/m);
+  });
+
+  /** Runs `lab add` in a lab of two nodes. By the command's clock, each poll takes 50 s. */
+  async function addNode(heightAt: (poll: number) => number, targetHeight: number, connected = 1) {
+    let polls = 0;
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => polls * 50_000);
+    onTestFinished(() => clock.mockRestore());
+    const added = [{ nodeId: 'node-1', url: 'http://127.0.0.1:8091', via: 'node-2' }];
+    const lab = { ...LAB, nodes: ['http://127.0.0.1:8091', 'http://127.0.0.1:8092'] };
+    const url = await serve({
+      'GET /lab': () => ({ body: lab }),
+      'POST /lab/add': () => ({ body: { ...lab, added } }),
+      'GET /lab/via/node-1/peers': () => ({ body: { connected, peers: [] } }),
+      'GET /lab/via/node-1/status': () => {
+        const height = heightAt(++polls);
+        const state = height < targetHeight ? 'blocks' : 'idle';
+        const sync = { ...STATUS.sync, state, height, targetHeight, progress: height / targetHeight };
+        return { body: { ...STATUS, height, sync } };
+      },
+    });
+    return { ...(await run(['lab', 'add', '--url', url])), polls };
+  }
+
+  it('returns at the first poll that finds an added node connected and in sync', async () => {
+    expect(await addNode(() => 5, 5)).toMatchObject({ code: 0, polls: 1 });
+  });
+
+  it('waits for an added node as long as it makes progress, and shows that', async () => {
+    const { code, out, err } = await addNode((poll) => poll * 1_000, 6_000);
+    expect([code, out]).toEqual([0, expect.stringMatching(/^node-1 .* 6,?000$/m)]);
+    expect(err).toMatch(/^node-1: blocks 50.*3,000 of 6,000$/m);
+  });
+
+  it.each([
+    [1, 'node-1 made no progress for 2'],
+    [0, 'node-1 found no peer'],
+  ])('gives up on an added node that is stuck with %i peers', async (connected, message) => {
+    const { code, err } = await addNode(() => 1, 6_000, connected);
+    expect([code, err]).toEqual([1, expect.stringContaining(message)]);
+    expect(err.split('\n')).toHaveLength(3);
   });
 
   it('sends each change to its route', async () => {
