@@ -108,7 +108,14 @@ export interface Routes {
   'GET /chain': { query: PageQuery; answer: ChainPage };
   'GET /chain/pace': { query: { readonly blocks?: number | undefined }; answer: Pace };
   'GET /headers': { query: PageQuery; answer: HeaderPage };
-  'GET /forks': { query: { readonly from?: number | undefined; readonly to?: number | undefined }; answer: Forks };
+  'GET /forks': {
+    query: {
+      readonly from?: number | undefined;
+      readonly to?: number | undefined;
+      readonly limit?: number | undefined;
+    };
+    answer: Forks;
+  };
   'GET /blocks/:id': { query: Pick<PageQuery, 'limit'>; answer: StoredBlock };
   'POST /blocks': { query: WaitQuery; body: PostedEntry | PostedList; answer: Acknowledgement | ListAcknowledgement };
   'GET /transactions': { query: PageQuery & { readonly author: string }; answer: AuthorPage };
@@ -154,6 +161,8 @@ export interface Routes {
       readonly limit?: number | undefined;
       readonly author?: string | undefined;
       readonly order?: 'arrival' | 'mining' | undefined;
+      readonly prefix?: string | undefined;
+      readonly search?: string | undefined;
     };
     answer: MempoolPage;
   };

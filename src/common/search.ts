@@ -2,6 +2,7 @@ import { matchesHashPart, foldText, readPastedHash } from './pasted.js';
 import { decodeRecord, readEnvelope } from '../log/common/records/read-envelope.js';
 
 const MEMPOOL_PAGE_ENTRIES = 1_000;
+const REFUSALS: ReadonlySet<unknown> = new Set([400, 414, 431]);
 const DIGEST_DIGITS = 64;
 /**
  * Matches a SHA-256 digest in the pasted output of a hashing tool. Older versions of certutil print a space after each
@@ -58,12 +59,55 @@ export function recordTextOf(data: string): string | undefined {
 }
 
 /**
+ * Returns the test behind `GET /mempool?search=`. It also passes every part of a longer record, because the text may
+ * span two parts, which only the caller joins.
+ */
+export function candidatesOf(query: string): (entry: SearchedEntry) => boolean {
+  const { matchesEntry } = matcherOf(query);
+  return (entry) => matchesEntry(entry) || (readEnvelope(entry.data ?? '')?.parts ?? 1) > 1;
+}
+
+export type MempoolFilter = { readonly prefix: string } | { readonly search: string };
+
+type ReadMempool<Entry> = (query: {
+  offset?: number;
+  limit: number;
+  prefix?: string;
+  search?: string;
+}) => Promise<{ transactions: number; entries: readonly Entry[] }>;
+
+/**
+ * Reads, in pages, at least those pending entries that pass one of the filters. The caller must test each entry, and
+ * may get it twice: if the node refuses a filter, such as a very long text, or more than a page of entries pass it, the
+ * whole mempool follows.
+ */
+export async function* mempoolCandidates<Entry>(
+  read: ReadMempool<Entry>,
+  filters: readonly MempoolFilter[],
+): AsyncGenerator<readonly Entry[]> {
+  const limit = MEMPOOL_PAGE_ENTRIES;
+  for (const filter of filters) {
+    const page = await read({ limit, ...filter }).catch((error: unknown) => {
+      if (!isRefusal(error)) throw error;
+    });
+    if (page !== undefined) yield page.entries;
+    if (page !== undefined && page.entries.length < limit) continue;
+    yield* mempoolPages(read);
+    return;
+  }
+}
+
+/** Reports whether a client's error, or its cause, says that the request was invalid or too long. */
+function isRefusal(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  return REFUSALS.has(Reflect.get(error, 'status')) || isRefusal(error.cause);
+}
+
+/**
  * Reads the whole mempool in pages; an entry may appear twice. Mining moves the remaining entries towards the front, so
  * reading forwards could skip some. A mempool of several pages is therefore read from the back.
  */
-export async function* mempoolPages<Entry>(
-  read: (query: { offset?: number; limit: number }) => Promise<{ transactions: number; entries: readonly Entry[] }>,
-): AsyncGenerator<readonly Entry[]> {
+export async function* mempoolPages<Entry>(read: ReadMempool<Entry>): AsyncGenerator<readonly Entry[]> {
   const limit = MEMPOOL_PAGE_ENTRIES;
   const { transactions, entries } = await read({ limit });
   yield entries;

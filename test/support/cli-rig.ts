@@ -116,7 +116,10 @@ function notFound({ url }: IncomingMessage): ReturnType<Route> {
   return { status: 404, body: { detail: `no route ${url}`, code: 'not-found' } };
 }
 
-/** Starts a real HTTP server and returns its URL. Routes have keys such as "GET /status" or "GET /transactions/:id". */
+/**
+ * Starts a real HTTP server and returns its URL. Routes have keys such as "GET /status" or "GET /transactions/:id".
+ * A key that ends in "=*" matches any value of the last parameter.
+ */
 export async function serve(routes: Record<string, Route>, ports: readonly number[] = [0]): Promise<string> {
   onTestFinished(closeServer);
   const own = createServer((request, response) => void answer(request, response));
@@ -124,7 +127,7 @@ export async function serve(routes: Record<string, Route>, ports: readonly numbe
     const body = await text(request);
     // Ignore `timeoutMs` when matching, because its value depends on the clock.
     const name = `${request.method} ${request.url}`.replace(/\?timeoutMs=\d+$|timeoutMs=\d+&(?=part=)/, '');
-    const route = routes[name] ?? routes[name.replace(/[0-9a-f]{64}/, ':id')];
+    const route = routes[name] ?? routes[name.replace(/[0-9a-f]{64}/, ':id')] ?? routes[name.replace(/=[^&]*$/, '=*')];
     const reply = route?.(body, request) ?? (name.includes('?wait=') ? CANNOT_WAIT : notFound(request));
     response.writeHead(reply.status ?? 200, { 'content-type': 'application/json', ...reply.headers });
     response.end(typeof reply.body === 'string' ? reply.body : JSON.stringify(reply.body));

@@ -26,7 +26,8 @@ export async function resolveHash(client: NodeClient, given: string, kind: keyof
     if (matchesHashPart(part, hash)) found.add(hash);
   };
   let blocksRead = 0;
-  for await (const { entries, blocks } of newestEntries(client, MAX_SEARCHED_BLOCKS)) {
+  const pending = kind === 'entry' ? [{ prefix: part.start }] : [];
+  for await (const { entries, blocks } of newestEntries(client, MAX_SEARCHED_BLOCKS, pending)) {
     if (kind === 'entry') for (const { entry } of entries) collect(entry.id);
     else for (const { hash } of blocks) collect(hash);
     blocksRead += blocks.length;

@@ -1,5 +1,5 @@
 import type { BlockView, TransactionView } from '../../client/answers.js';
-import { mempoolPages } from '../../common/search.js';
+import { mempoolCandidates, type MempoolFilter } from '../../common/search.js';
 import type { NodeClient } from './node-client.js';
 
 const PAGE_BLOCKS = 500;
@@ -19,12 +19,19 @@ interface Page {
 }
 
 /**
- * Reads a node's mempool and then its newest blocks, newest first. REST has no text search, so the CLI searches on the
- * client side, as the web page does.
+ * Reads pending entries and then the node's newest blocks, newest first. The caller searches them, as the web page does.
  * @param maxBlocks maximum number of blocks to read.
+ * @param pending selects the pending entries to read (see mempoolCandidates).
  */
-export async function* newestEntries(client: NodeClient, maxBlocks: number): AsyncGenerator<Page> {
-  for await (const entries of mempoolPages(async (query) => (await client.ask('GET /mempool', { query })).body)) {
+export async function* newestEntries(
+  client: NodeClient,
+  maxBlocks: number,
+  pending: readonly MempoolFilter[],
+): AsyncGenerator<Page> {
+  for await (const entries of mempoolCandidates(
+    async (query) => (await client.ask('GET /mempool', { query })).body,
+    pending,
+  )) {
     yield { entries: entries.map((entry) => ({ entry, block: null })), blocks: [], isLast: false };
   }
   let end: number | undefined;

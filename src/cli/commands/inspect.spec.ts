@@ -24,7 +24,8 @@ const MEMPOOL = {
 const PAGE = { length: 13, tip: HASH, from: 0, blocks: [BLOCK] };
 
 const routes = (more: Record<string, Route> = {}): Record<string, Route> => ({
-  'GET /mempool?limit=1000': () => ({ body: MEMPOOL }),
+  'GET /mempool?limit=1000&prefix=*': () => ({ body: MEMPOOL }),
+  'GET /mempool?limit=1000&search=*': () => ({ body: MEMPOOL }),
   'GET /chain?limit=500': () => ({ body: PAGE }),
   [`GET /transactions/${ID}`]: () => ({ body: ENTRY }),
   [`GET /blocks/${HASH}`]: () => ({ body: BLOCK }),
@@ -89,16 +90,34 @@ describe('tx', () => {
     ['cd', 2, 'give an entry\'s id (64 hex digits) or its first digits, got "cd"'],
     ['\u001b]0;x', 2, 'got "\\u{1b}]0;x"'],
   ])('refuses %j with one sentence', async (given, code, message) => {
-    const url = await serve(routes({ 'GET /mempool?limit=1000': () => ({ body: { ...MEMPOOL, entries: [] } }) }));
+    const url = await serve(
+      routes({ 'GET /mempool?limit=1000&prefix=*': () => ({ body: { ...MEMPOOL, entries: [] } }) }),
+    );
     const result = await run(['tx', given, '--url', url]);
     expect(result).toMatchObject({ code, out: '' });
     expect(result.err).toContain(message);
     expect(result.err.indexOf('\n')).toBe(result.err.length - 1);
   });
 
+  it('reads the whole mempool if the node refuses to filter it', async () => {
+    const url = await serve(
+      routes({
+        'GET /mempool?limit=1000&prefix=*': () => ({
+          status: 400,
+          body: { code: 'invalid-request', detail: 'unknown' },
+        }),
+        'GET /mempool?limit=1000': () => ({ body: MEMPOOL }),
+        [`GET /transactions/${OTHER}`]: () => ({ body: { ...ENTRY, id: OTHER } }),
+      }),
+    );
+    expect(JSON.parse((await run(['tx', OTHER.slice(0, 8), '--url', url, '--json'])).out)).toMatchObject({ id: OTHER });
+  });
+
   it('asks for more digits if two ids share the prefix', async () => {
     const twin = { ...MEMPOOL.entries[0]!, id: `${ID.slice(0, 20)}${'1'.repeat(44)}` };
-    const url = await serve(routes({ 'GET /mempool?limit=1000': () => ({ body: { ...MEMPOOL, entries: [twin] } }) }));
+    const url = await serve(
+      routes({ 'GET /mempool?limit=1000&prefix=*': () => ({ body: { ...MEMPOOL, entries: [twin] } }) }),
+    );
     const { code, err } = await run(['tx', ID.slice(0, 10), '--url', url]);
     expect([code, err]).toEqual([1, expect.stringMatching(/matches 2 hashes \(.*\): give more digits\n$/)]);
   });

@@ -1,11 +1,12 @@
 import { createHash, generateKeyPairSync } from 'node:crypto';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { run } from '../../../test/support/cli-rig.js';
 import { changedHeader } from '../../../test/support/damage.js';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { MinichainClient } from '../../client/minichain-client.js';
 import { prepareEntry } from '../../client/prepare-entry.js';
 import { signEntry } from '../../client/sign-entry.js';
+import { TransactionQueries } from '../../node/core/mempool/rest/transaction-queries.js';
 import { DATABASE } from '../../node/base/common/injection-keys.js';
 import type { Database } from '../../node/base/storage/database.js';
 
@@ -43,6 +44,44 @@ describe('search', () => {
     await rest.post('/blocks', { data: Array.from({ length: 1_000 }, (_, n) => `entry ${n}`) });
     await stamp();
     expect((await search(HEX)).out).toMatch(/pending .* a stamp/);
+  });
+
+  it('lets the node find a pending entry, as `tx` does, and reads no pending entry for a block', async () => {
+    await rest.post('/blocks', { data: Array.from({ length: 1_000 }, (_, n) => `entry ${n}`) });
+    const { id } = await stamp();
+    const pages = vi.spyOn(TransactionQueries.prototype, 'mempoolPage');
+    expect((await search('A  STAMP')).out).toMatch(/pending .* a stamp/);
+    expect((await run(['tx', id.slice(0, 12), '--url', url])).out).toContain('a stamp');
+    expect((await run(['block', 'abcdef12', '--url', url])).code).toBe(1);
+    expect(pages.mock.calls.map(([query]) => query.search ?? query.prefix)).toEqual(['A  STAMP', id.slice(0, 12)]);
+    pages.mockRestore();
+    expect((await rest.get(`/mempool?prefix=${id.slice(0, 12)}`)).json).toMatchObject({
+      transactions: 1_001,
+      entries: [{ id }],
+    });
+    expect((await rest.get('/mempool?search=entry+99&offset=1&limit=2')).json.entries).toMatchObject([
+      { data: 'entry 990' },
+      { data: 'entry 991' },
+    ]);
+    for (const query of ['prefix=', 'prefix=AB', 'search=', `search=${'x'.repeat(501)}`]) {
+      expect((await rest.get(`/mempool?${query}`)).status, query).toBe(400);
+    }
+  });
+
+  it('finds more pending entries than fit a page, a long text, and a text that spans two parts', async () => {
+    await rest.post('/blocks', { data: Array.from({ length: 1_000 }, (_, n) => `entry ${n}`) });
+    // In a URL, this text exceeds the size of a request's head.
+    const long = 'Grüße '.repeat(1_500);
+    const parts = ['the ship', 'ment left'].map((line, at) =>
+      JSON.stringify({ run: 'r', seq: 1, part: at + 1, parts: 2, line }),
+    );
+    await rest.post('/blocks', { data: ['entry 1000', long, ...parts] });
+    const hitsOf = async (what: string): Promise<unknown[]> =>
+      JSON.parse((await search(what, '--json', '--limit', '2000')).out).hits;
+    expect(await hitsOf('entry')).toHaveLength(1_001);
+    expect(await hitsOf(long.slice(0, 600))).toHaveLength(1);
+    expect(await hitsOf(long)).toHaveLength(1);
+    expect(await hitsOf('shipment')).toHaveLength(1);
   });
 
   it('reports a partial search, with or without hits', async () => {

@@ -126,7 +126,8 @@ async function search(
   const joiner = new Joiner<Joinable>();
   let read = 0;
   let hasReadAll = false;
-  for await (const { entries, blocks, isLast } of newestEntries(client, maxBlocks)) {
+  const pending = [{ search: what }, ...(wallet === undefined ? [] : [{ search: wallet }])];
+  for await (const { entries, blocks, isLast } of newestEntries(client, maxBlocks, pending)) {
     for (const { hash, index, miner } of blocks) {
       if (matchesHash(hash)) add({ kind: 'block', status: 'active', id: hash, height: index, data: null, miner });
     }

@@ -6,7 +6,7 @@ import { contentsText } from '../../common/contents-text.js';
 import { contentsOf } from '../../common/contents.js';
 import { describeState, type PaymentState } from '../../common/payment-state.js';
 import { readPastedHash, readPastedHeight } from '../../common/pasted.js';
-import { matcherOf, mempoolPages } from '../../common/search.js';
+import { matcherOf, mempoolCandidates } from '../../common/search.js';
 import { Timeline } from '../../log/page/history/timeline.jsx';
 import { t } from '../model/format.js';
 import { loadNetwork } from '../model/network-params.js';
@@ -230,7 +230,11 @@ async function findTextAt(
       hits.push({ to: { name: 'entry', id }, title, about: aboutEntry(entry) });
     }
   };
-  for await (const entries of mempoolPages((page) => request(url, 'GET /mempool', { query: page }, options))) {
+  const pending = mempoolCandidates(
+    (page) => request(url, 'GET /mempool', { query: page }, options),
+    [{ search: query }],
+  );
+  for await (const entries of pending) {
     collect(entries, null);
     if (hits.length >= MAX_HITS) break;
   }

@@ -1,4 +1,5 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
+import { foldText } from '../../../common/pasted.js';
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { nameAt, type AuthorKey, type AuthorName } from '../../../consensus/proofs/author-names.js';
@@ -36,6 +37,11 @@ interface Signed {
 
 export function nameOf({ author, time = Date.now() / 1_000 }: Signed): AuthorName | undefined {
   return author === null ? undefined : nameAt(names.value.get(author) ?? [], time);
+}
+
+/** @param word as foldText returns it. */
+export function isInAnyName(word: string): boolean {
+  return [...names.value.values()].flat().some(({ name }) => foldText(name).includes(word));
 }
 
 export function Signer({ author, time }: Signed): JSX.Element {

@@ -1,8 +1,10 @@
 import { keysOfRow } from '../../client/history/joiner.js';
+import type { MempoolPage } from '../../../client/answers.js';
+import type { QueryOf } from '../../../client/routes.js';
 import { foldText, readPastedHash, readPastedHeight } from '../../../common/pasted.js';
-import { matcherOf, mempoolPages } from '../../../common/search.js';
+import { matcherOf, mempoolCandidates, mempoolPages } from '../../../common/search.js';
 import { isKey } from '../../consensus/history/keys.js';
-import { loadNames, nameOf } from '../history/signer.jsx';
+import { isInAnyName, loadNames, nameOf } from '../history/signer.jsx';
 import { homeUrl } from '../../../page/model/network.js';
 import { request } from '../../../page/model/rest.js';
 import { findBlock, searchBlocks, type Hit } from '../../../page/panels/search-page.jsx';
@@ -50,7 +52,7 @@ export async function findText(query: string, after: Found | undefined): Promise
       (hasWords(`${searchedText(entry)} ${name}`) || (author !== null && query.includes(author))) && !isNodeEntry(entry)
     );
   };
-  const earlier = after?.entries ?? (await findWaiting(matches));
+  const earlier = after?.entries ?? (await findWaiting(query, words, matches));
   const { records, ...progress } = await readNewest({ matches, wanted: MAX_HITS, maxPages: MAX_PAGES, after });
   const stored = new Set(records.flatMap(idsOf));
   // The entry that has the id comes before those that only mention it.
@@ -65,13 +67,22 @@ export async function findText(query: string, after: Found | undefined): Promise
   return { ...progress, entries, similarKeys: [...keys].slice(0, MAX_SIMILAR_KEYS), others };
 }
 
-async function findWaiting(matches: (entry: LogEntry) => boolean): Promise<LogEntry[]> {
-  const found: LogEntry[] = [];
-  for await (const entries of mempoolPages((query) => request(homeUrl(), 'GET /mempool', { query }))) {
-    found.push(...entries.map(waitingEntryOf).filter(matches));
-    if (found.length >= MAX_HITS) break;
+async function findWaiting(
+  query: string,
+  words: readonly string[],
+  matches: (entry: LogEntry) => boolean,
+): Promise<LogEntry[]> {
+  const read = (page: QueryOf<'GET /mempool'>): Promise<MempoolPage> =>
+    request(homeUrl(), 'GET /mempool', { query: page });
+  // The node does not search the authors' names, so it can narrow the search only by a word that is in none.
+  const [word] = words.filter((one) => !isInAnyName(one)).toSorted((one, other) => other.length - one.length);
+  const filters = [...new Set([query, word ?? query])].map((search) => ({ search }));
+  const found = new Map<string, LogEntry>();
+  for await (const entries of word === undefined ? mempoolPages(read) : mempoolCandidates(read, filters)) {
+    for (const entry of entries.map(waitingEntryOf).filter(matches)) found.set(entry.id, entry);
+    if (found.size >= MAX_HITS) break;
   }
-  return found.slice(0, MAX_HITS);
+  return [...found.values()].slice(0, MAX_HITS);
 }
 
 /** Looks up the usual spellings of a key in the index, which finds "shipment/4711" however old it is. */

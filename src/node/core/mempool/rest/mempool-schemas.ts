@@ -111,7 +111,7 @@ export const mempoolPageSchema = z
     offset: z.int().meta({ description: 'Entries skipped before this page.' }),
     entries: z.array(transactionViewSchema.extend({ isForbidden: isForbiddenSchema })).meta({
       description:
-        "The entries of this page in mining order: first those that a reorganisation returned from the chain, then the others in order of arrival. Payments stand among them by arrival, unless `order` is `mining`. With `author`, only that key's entries are listed and counted by `offset`.",
+        'The entries of this page in mining order: first those that a reorganisation returned from the chain, then the others in order of arrival. Payments stand among them by arrival, unless `order` is `mining`. With `author`, `prefix` or `search`, only the matches are listed and counted by `offset`.',
     }),
   })
   .meta({ id: 'Mempool' });

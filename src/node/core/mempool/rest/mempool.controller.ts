@@ -1,6 +1,7 @@
 import { Controller, Get, Query, type StreamableFile } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
+import { Caller } from '../../../base/common/caller-signal.js';
 import { expected, integerText } from '../../../base/common/http-input.js';
 import { Reads } from '../../../base/common/operation.js';
 import { answerJson, textWithList, textsOf } from '../../../base/common/write-json.js';
@@ -10,6 +11,10 @@ import { TransactionQueries } from './transaction-queries.js';
 
 const MAX_ENTRIES = 1_000;
 const DEFAULT_ENTRIES = 100;
+const MAX_SEARCH_CHARS = 500;
+
+const prefixError = expected('1 to 64 lower-case hex digits');
+const searchError = expected(`a text of 1 to ${MAX_SEARCH_CHARS} characters`);
 
 const pageQuerySchema = z.object({
   offset: integerText({ min: 0 }, { description: 'Entries to skip.', default: 0 }).optional(),
@@ -18,6 +23,20 @@ const pageQuerySchema = z.object({
     { description: 'Maximum number of entries.', default: DEFAULT_ENTRIES },
   ).optional(),
   author: authorText.optional(),
+  prefix: z
+    .string({ error: prefixError })
+    .regex(/^[0-9a-f]{1,64}$/, { error: prefixError })
+    .meta({ description: 'Lists only entries and payments whose id begins with these digits.' })
+    .optional(),
+  search: z
+    .string({ error: searchError })
+    .min(1, { error: searchError })
+    .max(MAX_SEARCH_CHARS, { error: searchError })
+    .meta({
+      description:
+        'Lists only what `minichain search` finds for this text, id, author, key or digest, and the parts of records that span several entries.',
+    })
+    .optional(),
   order: z
     .enum(['arrival', 'mining'], { error: expected('arrival or mining') })
     .meta({
@@ -52,10 +71,12 @@ export class MempoolController {
   @Reads({ query: pageQuerySchema })
   @ApiOperation({ summary: 'Entries, and any payments, waiting to be mined' })
   @ApiOkResponse({ description: 'Totals, and a page of the entries', standardSchema: mempoolPageSchema })
-  getMempool(@Query({ schema: pageQuerySchema }) query: z.infer<typeof pageQuerySchema>): StreamableFile {
-    const { offset = 0, limit = DEFAULT_ENTRIES, author, order } = query;
-    const page = this.queries.mempoolPage({ offset, limit, author, order });
-    const { entries, ...head } = page;
+  async getMempool(
+    @Query({ schema: pageQuerySchema }) query: z.infer<typeof pageQuerySchema>,
+    @Caller() caller: AbortSignal,
+  ): Promise<StreamableFile> {
+    const { offset = 0, limit = DEFAULT_ENTRIES } = query;
+    const { entries, ...head } = await this.queries.mempoolPage({ ...query, offset, limit }, caller);
     return answerJson(textWithList(head, 'entries', textsOf(entries)));
   }
 

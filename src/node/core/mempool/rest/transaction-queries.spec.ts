@@ -72,11 +72,11 @@ describe('status', () => {
 describe('mempoolPage', () => {
   it('returns totals and a page of the entries in order of arrival', async () => {
     for (const data of ['a', 'b', 'c', 'd']) await post(data);
-    const lazy = queries.mempoolPage({ offset: 1, limit: 2 });
+    const lazy = await queries.mempoolPage({ offset: 1, limit: 2 });
     const page = { ...lazy, entries: [...lazy.entries] };
     expect(page).toMatchObject({ transactions: 4, bytes: node.mempool.bytes, offset: 1 });
     expect(page.entries.map(({ data }) => data)).toEqual(['b', 'c']);
     expect(mempoolPageSchema.parse(page)).toEqual(page);
-    expect([...queries.mempoolPage({ offset: 9, limit: 2 }).entries]).toEqual([]);
+    expect([...(await queries.mempoolPage({ offset: 9, limit: 2 })).entries]).toEqual([]);
   });
 });

@@ -11,6 +11,7 @@ import type { Poolable, Transaction } from '../../../../consensus/transaction.js
 import { heldBack } from '../../../base/common/write-json.js';
 import { textOfAuthorSearch, type AuthorSearch } from './author-search.js';
 import type { Acknowledgement, MempoolPage, Progress, TransactionStatus } from './mempool-schemas.js';
+import { searchPending, type PendingSearch } from './pending-search.js';
 import { MempoolService } from '../mempool.service.js';
 
 const FORBIDDEN = { isForbidden: true } as const;
@@ -21,9 +22,7 @@ export interface LazyMempoolPage extends Omit<MempoolPage, 'entries'> {
   readonly entries: Iterable<MempoolPage['entries'][number]>;
 }
 
-export interface MempoolPageQuery {
-  readonly offset: number;
-  readonly limit: number;
+export interface MempoolPageQuery extends PendingSearch {
   readonly author?: string | undefined;
   readonly order?: 'arrival' | 'mining' | undefined;
 }
@@ -69,12 +68,17 @@ export class TransactionQueries {
   /**
    * Returns the mempool's totals and at most `limit` entries, skipping the first `offset`. If `author`
    * is given, lists only entries signed by the key with that fingerprint.
+   * @param signal aborted when the caller no longer waits.
    */
-  mempoolPage(query: MempoolPageQuery): LazyMempoolPage {
+  async mempoolPage(query: MempoolPageQuery, signal?: AbortSignal): Promise<LazyMempoolPage> {
     const { size: transactions, bytes } = this.mempool;
     const payments = this.mempool.payments?.inMiningOrder.length;
+    const isSearch = query.prefix !== undefined || query.search !== undefined;
+    const listed = isSearch
+      ? await searchPending(this.#list({ ...query, offset: 0, limit: Infinity }), query, signal)
+      : this.#list(query);
     const mayMine = this.mempool.allowedByOwnRule.filter();
-    const entries = this.#list(query)
+    const entries = listed
       .values()
       .map((item) => (mayMine?.(item) === false ? { ...this.#view(item), ...FORBIDDEN } : this.#view(item)));
     return { transactions, payments, bytes, offset: query.offset, entries };
