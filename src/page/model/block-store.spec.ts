@@ -34,6 +34,18 @@ function chainOf(store: BlockStore, tip: string): string {
 describe('BlockStore', () => {
   const long = forksOf([...range('a', 0, 0), ...range('a', 50, 51)], { from: 1, to: 49 });
 
+  it('tells whether blocks are missing below a fork, or between two responses', () => {
+    const store = new BlockStore();
+    store.addForks(forksOf(range('a', 10, 12)), 'node-1');
+    expect(store.isJoined(['a12', 'a11', 'unknown'])).toBe(true);
+    store.addForks(forksOf(range('b', 10, 12)), 'node-2');
+    expect(store.isJoined(['a12', 'b12'])).toBe(false);
+    store.addForks(forksOf(range('a', 0, 2)), 'node-1');
+    expect(store.isJoined(['a12'])).toBe(false);
+    for (const chain of ['a', 'b']) store.addForks(forksOf(range(chain, 0, 12)), 'node-1');
+    expect(store.isJoined(['a12', 'b12'])).toBe(true);
+  });
+
   it("forgets a node's blocks and runs once no other node has them", () => {
     const store = new BlockStore();
     for (const nodeId of ['node-1', 'node-2']) store.addForks(long, nodeId);

@@ -49,6 +49,14 @@ export class BlockStore {
     return highest;
   }
 
+  /** Reports whether the chains of these tips all lead down to one block, and no stored block lies below that one. */
+  isJoined(tips: readonly string[]): boolean {
+    const roots = new Set(tips.flatMap((tip) => [...this.chainFrom(tip)].at(-1) ?? []));
+    const [root, other] = roots;
+    if (root === undefined || other !== undefined) return root === undefined;
+    return this.all().every((block) => block.isOrphan === true || block.height >= firstHeight(root));
+  }
+
   /** Withdraws what these nodes have reported. Only the other nodes' blocks and their ancestors remain. */
   forget(nodeIds: readonly string[]): void {
     const kept = new Set<string>();

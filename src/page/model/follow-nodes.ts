@@ -9,13 +9,15 @@ import { followed, followEntries, forgetEntry, lookUpEntry, reportDrop } from '.
 import { t } from './format.js';
 import { minerName } from './miner-name.js';
 import { blocks, home, homeUrl, isOnChain, nodes, type NodeState } from './network.js';
-import { feeds, NodeFeed, TREE_HEIGHTS } from './node-feed.js';
+import { feeds, NodeFeed } from './node-feed.js';
 import { change, isSuccessor, liveSuccessor, remove, setHomeUrl, states } from './node-states.js';
 import { plug } from './plug.js';
 import { drawEntries, refresh } from './refresh.js';
 import { extendReorg, recordReorg, type ReorgRecord } from './reorgs.js';
 import { MinichainError, request } from './rest.js';
 import { noteRotation } from './rotations.js';
+import { treeQuery } from './tree-query.js';
+import { addTree } from './tree-window.js';
 import { showsLog } from './view.js';
 import type { NodeEvent, PeerEvent, PeerRow, Snapshot } from './wire.js';
 
@@ -125,7 +127,7 @@ function applySnapshot(url: string, { status, peers, mempool, forks }: Snapshot)
       announce('');
     } else if (isUnlisted) forgetBlocksOf(url);
     if (isOtherChain || (isUnlisted && isHome)) noteChange('chain');
-    if (isHome || isOnChain(status)) blocks.addForks(forks, status.nodeId);
+    if (isHome || isOnChain(status)) addTree(forks, status.nodeId);
     change(url, {
       nodeId: status.nodeId,
       link: 'live',
@@ -251,9 +253,8 @@ function withTip(peer: PeerRow, { id, tip }: PeerEvent): PeerRow {
 /** Fetches the tree again, because a sync adds blocks without emitting events. */
 async function refreshTree(url: string): Promise<void> {
   const { nodeId, tip } = states.value.get(url)!;
-  const from = Math.max(0, (tip?.height ?? 0) - TREE_HEIGHTS + 1);
-  const forks = await request(url, 'GET /forks', { query: { from } }).catch(() => undefined);
-  if (forks !== undefined) blocks.addForks(forks, nodeId);
+  const forks = await request(url, 'GET /forks', { query: treeQuery(tip?.height ?? 0) }).catch(() => undefined);
+  if (forks !== undefined) addTree(forks, nodeId);
 }
 
 function announceTip(nodeId: string, { tip }: Extract<NodeEvent, { type: 'tip' }>): void {

@@ -189,6 +189,12 @@ export function chooseForm(chosen: Form): void {
   chosenZoom.value = undefined;
 }
 
+/** Keeps the same blocks in view after this many columns were added at the left end. */
+export function shiftBy(columns: number): void {
+  const place = moved.peek();
+  if (place !== undefined) moved.value = { ...place, column: place.column + columns };
+}
+
 export function followTip(): void {
   moved.value = undefined;
   chosenZoom.value = undefined;

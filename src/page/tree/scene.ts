@@ -12,7 +12,7 @@ import { featuredReorg } from '../model/reorgs.js';
 import { replayed, treeThen, workOf } from '../model/replay.js';
 import { route } from '../model/route.js';
 import { topTip } from '../model/top-tip.js';
-import { drawn, followTip, isFollowing, isNarrow, reveal, setExtent } from './camera.js';
+import { drawn, followTip, isFollowing, isNarrow, reveal, setExtent, shiftBy } from './camera.js';
 import { crop, layout } from './layout.js';
 import type { Box, Chip, Layout, Rejection, TreeBlock, TreeView } from '../model/tree-block.js';
 
@@ -160,9 +160,18 @@ const NEAR_COLUMNS = 11;
  * @returns a function that stops the updates.
  */
 export function watchExtent(): () => void {
+  let before = tree.peek();
+  /** The columns that older blocks have added. They move the selected block, which is no reason to go back to it. */
+  let addedColumns = 0;
+  let revealed = '';
   const stops = [
     effect(() => {
       const { boxes, width } = tree.value;
+      if (lowestHeight(tree.value) < lowestHeight(before)) {
+        addedColumns += width - before.width;
+        shiftBy(width - before.width);
+      }
+      before = tree.value;
       const at = shownColumn.value;
       const from = columnAt(tree.value, focusHeight.value) ?? width;
       const near = boxes.filter(({ x }) => x >= from || Math.abs(x - (at ?? width)) <= NEAR_COLUMNS);
@@ -171,7 +180,9 @@ export function watchExtent(): () => void {
     }),
     effect(() => {
       const at = selectedHash.value === undefined ? undefined : shownColumn.value;
-      if (at !== undefined && !isFollowing.peek()) untracked(() => reveal(at));
+      const place = at === undefined ? '' : `${selectedHash.value} ${Math.round(at - addedColumns)}`;
+      if (at !== undefined && place !== revealed && !isFollowing.peek()) untracked(() => reveal(at));
+      revealed = place;
     }),
     effect(() => {
       void chainChanges.value;
@@ -189,8 +200,12 @@ function lanesOf(boxes: readonly Box[]): number {
 }
 
 /** Returns the first column that reaches this height. */
-function columnAt({ boxes }: Layout, height: number): number | undefined {
+export function columnAt({ boxes }: Layout, height: number): number | undefined {
   return boxes.find((box) => lastHeight(box) >= height)?.x;
+}
+
+function lowestHeight({ boxes: [first] }: Layout): number {
+  return first === undefined ? 0 : first.kind === 'capsule' ? first.from : lastHeight(first);
 }
 
 function lastHeight(box: Box): number {

@@ -31,7 +31,9 @@ import { watchForm } from './own-form.js';
 import { BreachNotes, RuleLegend } from './rule-marks.jsx';
 import { branchNotes, finalEnd, scene, selectedHash, tree, watchExtent } from './scene.js';
 import { watchForkPoints } from './fork-points.js';
+import { watchOlderBlocks } from './older-blocks.js';
 import { openCapsule, watchFolded } from './unfold.js';
+import { loadDownTo, loadedFrom } from '../model/tree-window.js';
 import type { BlockBox, Box } from '../model/tree-block.js';
 
 /** A pointer movement shorter than this counts as a click, not a drag. */
@@ -70,6 +72,7 @@ export function TreeWindow(): JSX.Element {
   useEffect(watchForm, []);
   useEffect(watchFolded, []);
   useEffect(watchForkPoints, []);
+  useEffect(watchOlderBlocks, []);
   useAnswer(home.value?.status?.genesis ?? '', loadCoinRules);
   // Set the transform directly instead of re-rendering, because panning changes it on every frame.
   useLayoutEffect(
@@ -126,17 +129,21 @@ export function TreeWindow(): JSX.Element {
     if (box.block.rejection === undefined) goTo({ name: 'block', id: box.key });
     else showRejection(box.block.rejection.hash);
   };
+  /** @returns whether the key leads to a box. */
+  const move = (here: Box, key: string): boolean => {
+    const next = moveFocus(tree.value, here, key);
+    if (next === undefined) return false;
+    reveal(next.x);
+    wantsFocus.current = true;
+    setFocused(next.key);
+    return true;
+  };
   const onKeyDown = (event: KeyboardEvent): void => {
     const here = tree.value.boxes.find(({ key }) => key === focusable);
     if (here === undefined) return;
     if (event.key === 'Enter' || event.key === ' ') activate(here);
-    else {
-      const next = moveFocus(tree.value, here, event.key);
-      if (next === undefined) return;
-      reveal(next.x);
-      wantsFocus.current = true;
-      setFocused(next.key);
-    }
+    else if (event.key === 'Home' && loadedFrom.value > 0) void loadDownTo(0).then(() => move(here, 'Home'));
+    else if (!move(here, event.key)) return;
     event.preventDefault();
   };
 

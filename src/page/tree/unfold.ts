@@ -1,8 +1,9 @@
-import { computed, effect, untracked } from '@preact/signals';
+import { batch, computed, effect, untracked } from '@preact/signals';
 import { chainChanges } from '../model/changes.js';
 import { blocks, homeUrl, home } from '../model/network.js';
 import { rejections } from '../model/rejections.js';
 import { request } from '../model/rest.js';
+import { loadDownTo } from '../model/tree-window.js';
 import type { ForkBlock } from '../model/wire.js';
 import { heightOf, selectedId, unfold, unfolded } from './scene.js';
 import type { CapsuleBox } from '../model/tree-block.js';
@@ -23,6 +24,7 @@ export async function openCapsule({ from, to }: CapsuleBox): Promise<void> {
 
 /** Fetches the home node's blocks at these heights, unless the page knows each of them individually. */
 async function openHeights(from: number, to: number): Promise<void> {
+  await loadDownTo(from);
   const { nodeId = '', tip } = home.peek() ?? {};
   if (tip === undefined) return;
   const last = Math.min(to, tip.height);
@@ -34,9 +36,13 @@ async function openHeights(from: number, to: number): Promise<void> {
     const forks = await request(homeUrl(), 'GET /forks', {
       query: { from: start, to: Math.min(last, start + PAGE - 1) },
     });
-    found.push(...forks.blocks.filter(({ status }) => status === 'active'));
+    found.push(...forks.blocks);
   }
-  blocks.open(home.peek()?.tip?.hash ?? '', found, nodeId);
+  const { active = [], side = [] } = Object.groupBy(found, ({ status }) => status);
+  batch(() => {
+    blocks.open(home.peek()?.tip?.hash ?? '', active, nodeId);
+    for (const block of side) blocks.add(block, nodeId);
+  });
 }
 
 /**

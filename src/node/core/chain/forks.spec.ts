@@ -32,12 +32,18 @@ it('GET /forks shows a range, with its side blocks', async () => {
   expect(shown).toEqual(['1 active', '1 side', '2 active']);
 });
 
+it('GET /forks leaves out the lowest heights to meet a limit', async () => {
+  const { json } = await rest.get('/forks?from=0&limit=5');
+  expect([json.from, json.to, json.runs, json.blocks.length]).toEqual([147, 151, [], 5]);
+});
+
 it.each([
   ['from=5&to=4', 'from: expected at most "to" (4), got 5'],
   ['from=0&to=10000', 'from: expected at most 10000 heights, got 10001 (0 to 10000)'],
   ['from=-1', 'from: expected a whole number from 0 up, got "-1"'],
   ['to=x', 'to: expected a whole number from 0 up, got "x"'],
-  ['limit=5', 'unknown query parameter "limit"; known here: "from", "to"'],
+  ['limit=0', 'limit: expected a whole number from 1 up, got the number 0'],
+  ['count=5', 'unknown query parameter "count"; known here: "from", "to", "limit"'],
 ])('GET /forks?%s is rejected with a message that says what is expected', async (query, detail) => {
   const { status, json } = await rest.get(`/forks?${query}`);
   expect([status, json.code, json.detail]).toEqual([400, 'invalid-request', detail]);

@@ -55,6 +55,13 @@ const forksQuerySchema = z.object({
     { min: 0 },
     { description: 'The highest height. Defaults to the height of the highest block.' },
   ).optional(),
+  limit: integerText(
+    { min: 1 },
+    {
+      description:
+        "Maximum number of `blocks`. The lowest heights are left out to meet it, and the response's `from` says where it begins. A height is never split, so the highest one can exceed the limit.",
+    },
+  ).optional(),
 });
 
 const paceQuerySchema = z.object({
@@ -130,7 +137,7 @@ export class ChainController {
     if (to - from >= MAX_HEIGHTS) {
       throw invalidRange(`expected at most ${MAX_HEIGHTS} heights, got ${to - from + 1} (${from} to ${to})`);
     }
-    const { blocks, ...head } = this.forkQueries.forks(from, to);
+    const { blocks, ...head } = this.forkQueries.forks(from, to, query.limit);
     return answerJson(textWithList(head, 'blocks', textsOf(blocks)));
   }
 

@@ -55,6 +55,28 @@ function shape({ runs, blocks }: Forks): string {
     .join(', ');
 }
 
+describe('a limit', () => {
+  it('leaves out only the lowest heights, and what it lists is as in a response without it', () => {
+    let tip = node.chain.genesis;
+    for (let height = 1; height <= 90; height++) {
+      const block = mineOn(tip);
+      acceptBatch(node.chain, [block, ...([5, 30, 31, 50, 80].includes(height) ? [mineOn(tip, ['side'])] : [])]);
+      tip = nodeOf(block, tip);
+    }
+    const all = forks(0, 90);
+    for (let limit = 1; limit <= all.blocks.length; limit++) {
+      const part = whole(queries.forks(0, 90, limit));
+      const { from } = part;
+      expect(part.blocks).toEqual(all.blocks.filter(({ height }) => height >= from));
+      expect(part.runs).toEqual(all.runs.filter((run) => run.to >= from));
+      expect(part.blocks[0]!.height).toBe(from);
+      expect(part.blocks.length).toBeLessThanOrEqual(limit);
+      expect(part.blocks.length).toBeGreaterThanOrEqual(limit - 1);
+    }
+    expect(shape(whole(queries.forks(0, 80, 1)))).toBe('80, 80 side');
+  });
+});
+
 describe('the tree', () => {
   it('shows active and side blocks, who mined them, and when they arrived', async () => {
     const { genesis } = node.chain;

@@ -24,6 +24,7 @@ const MAX_HEADS = 5_000;
 
 const NO_HASH = '0'.repeat(64);
 
+type Run = Forks['runs'][number];
 type Head = Pick<TreeBlock, 'miner' | 'entries' | 'payments' | 'receivedMs'>;
 
 /**
@@ -56,22 +57,48 @@ export class ForkQueries {
   /**
    * Returns the blocks at these heights. The blocks are selected now, but each one's miner and entry count are read as
    * the caller iterates. For a corrupt block, the miner and entry count are null.
+   * @param limit maximum number of blocks to list. The lowest heights are left out to meet it, but never the highest
+   * one that has blocks to list.
    */
-  forks(from: number, to: number): LazyForks {
+  forks(lowest: number, to: number, limit = Infinity): LazyForks {
     const { tip } = this.chain;
-    const orphans = this.#orphansBetween(from, to >= this.chain.state.tree.topHeight ? Infinity : to);
-    const runs = this.#runs(from, to, new Set(orphans.map(({ height }) => height)));
-    const shown: { readonly node: BlockNode; readonly status: TreeBlock['status'] }[] = [];
-    let next = 0;
-    for (let height = from; height <= Math.min(to, this.chain.state.tree.topHeight); height++) {
-      if (height === runs[next]?.from) height = runs[next++]!.to;
-      else {
-        for (const node of this.chain.state.tree.at(height)) {
-          shown.push({ node, status: this.chain.isActive(node) ? 'active' : 'side' });
-        }
+    const { tree } = this.chain.state;
+    const orphans = this.#orphansBetween(lowest, to >= tree.topHeight ? Infinity : to);
+    const orphansAt = Map.groupBy(orphans, ({ height }) => height);
+    const runs: Forks['runs'] = [];
+    const levels: (readonly BlockNode[])[] = [];
+    let count = orphans.filter(({ height }) => height > tree.topHeight).length;
+    let from = lowest;
+    let lastListed: number | undefined;
+    for (const part of this.#partsDownwards(lowest, to, new Set(orphansAt.keys()))) {
+      if (typeof part !== 'number') {
+        runs.push(part);
+        continue;
       }
+      const nodes = tree.at(part);
+      count += nodes.length + (orphansAt.get(part)?.length ?? 0);
+      if (count > limit && lastListed !== undefined) {
+        // A shortened response begins with a listed block, whose `previousHash` ties it to the lower heights.
+        from = lastListed;
+        break;
+      }
+      levels.push(nodes);
+      lastListed = part;
     }
-    return { tip: { height: tip.height, hash: tip.hash }, from, to, runs, blocks: this.#views(shown, orphans) };
+    const shown = levels
+      .toReversed()
+      .flat()
+      .map((node) => ({ node, status: this.chain.isActive(node) ? ('active' as const) : ('side' as const) }));
+    return {
+      tip: { height: tip.height, hash: tip.hash },
+      from,
+      to,
+      runs: runs.filter((run) => run.from >= from).toReversed(),
+      blocks: this.#views(
+        shown,
+        orphans.filter(({ height }) => height >= from),
+      ),
+    };
   }
 
   /**
@@ -104,30 +131,28 @@ export class ForkQueries {
   }
 
   /**
-   * Finds long ranges of heights without forks, which the response summarises as runs. A height qualifies only if it
-   * and the heights directly above and below it each have a single block. This keeps the block where a fork begins out
-   * of the runs, so that it is listed individually.
+   * Yields, from the top down, the heights whose blocks are listed, and the long ranges without forks, which the
+   * response summarises as runs. A height qualifies for a run only if it and the heights directly above and below it
+   * each have a single block. This keeps the block where a fork begins out of the runs, so that it is listed.
    */
-  #runs(from: number, to: number, orphanHeights: ReadonlySet<number>): Forks['runs'] {
-    const isSingle = (height: number): boolean =>
-      this.chain.state.tree.at(height).length === 1 && !orphanHeights.has(height);
-    const end = Math.min(to, this.chain.tip.height - SHOWN_BELOW_TIP);
-    const runs: Forks['runs'] = [];
-    let first: number | undefined;
-    const close = (last: number): void => {
-      const count = last - (first ?? last + 1) + 1;
-      if (count >= MIN_RUN) runs.push({ from: first!, to: last, count });
-      first = undefined;
-    };
-    let [isBelowSingle, isHereSingle] = [isSingle(from - 1), isSingle(from)];
-    for (let height = from; height <= end; height++) {
-      const isAboveSingle = isSingle(height + 1);
-      if (isBelowSingle && isHereSingle && isAboveSingle) first ??= height;
-      else close(height - 1);
-      [isBelowSingle, isHereSingle] = [isHereSingle, isAboveSingle];
+  *#partsDownwards(from: number, to: number, orphanHeights: ReadonlySet<number>): Generator<number | Run> {
+    const { tree } = this.chain.state;
+    const isSingle = (height: number): boolean => tree.at(height).length === 1 && !orphanHeights.has(height);
+    const highestInRun = this.chain.tip.height - SHOWN_BELOW_TIP;
+    const top = Math.min(to, tree.topHeight);
+    let quiet = 0;
+    let [isAboveSingle, isHereSingle] = [isSingle(top + 1), isSingle(top)];
+    for (let height = top; height >= from; height--) {
+      const isBelowSingle = isSingle(height - 1);
+      if (height <= highestInRun && isBelowSingle && isHereSingle && isAboveSingle) quiet++;
+      else {
+        yield* quietParts(height + 1, quiet);
+        yield height;
+        quiet = 0;
+      }
+      [isAboveSingle, isHereSingle] = [isHereSingle, isBelowSingle];
     }
-    close(end);
-    return runs;
+    yield* quietParts(from, quiet);
   }
 
   #orphansBetween(from: number, to: number): TreeBlock[] {
@@ -160,6 +185,12 @@ export class ForkQueries {
     const [first] = transactions;
     return { miner: minerOf(first), entries: count - 1 };
   }
+}
+
+/** Returns `count` heights without forks as one run or, if they are too few, one by one from the top down. */
+function quietParts(from: number, count: number): (number | Run)[] {
+  const to = from + count - 1;
+  return count >= MIN_RUN ? [{ from, to, count }] : Array.from({ length: count }, (_, below) => to - below);
 }
 
 /** Returns the view of a block whose parent is unknown. */
