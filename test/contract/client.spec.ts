@@ -119,14 +119,14 @@ const QUERIES = {
   'GET /chain/pace': ['blocks'],
   'GET /lab/messages': ['after', 'about', 'kind', 'peer', 'routine', 'notify', 'limit', 'entryLimit'],
   'GET /headers': ['from', 'limit'],
-  'GET /forks': ['from', 'to'],
+  'GET /forks': ['from', 'to', 'limit'],
   'GET /transactions': ['author', 'from', 'limit'],
   'GET /transactions/:id/proof': ['headers', 'signers', 'block'],
   'GET /history': ['key', 'author', 'since', 'until', 'after', 'order', 'limit'],
   'GET /witnesses': ['author', 'from'],
   'POST /history/proofs': ['timeoutMs', 'part'],
   'GET /history/proofs/:id': ['timeoutMs'],
-  'GET /mempool': ['offset', 'limit', 'author', 'order'],
+  'GET /mempool': ['offset', 'limit', 'author', 'order', 'prefix', 'search'],
 } as const;
 
 /** The fields of each request body. */
@@ -307,7 +307,7 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
   headers: (client) => client.headers({ from: 0, limit: 1 }),
   allHeaders: (client) => client.allHeaders(),
   headerFile: (client) => client.headerFile(),
-  forks: (client) => client.forks({ from: 0, to: 1 }),
+  forks: (client) => client.forks({ from: 0, to: 1, limit: 1 }),
   block: (client) => client.block(ID),
   blockBytes: (client) => client.blockBytes(12),
   transaction: (client) => client.transaction(ID),
@@ -321,7 +321,8 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
   members: (client) => client.members(),
   authors: (client) => client.authors(),
   memberExport: (client) => client.memberExport(),
-  mempool: (client) => client.mempool({ offset: 0, limit: 1, author: 'SHA256:+/', order: 'arrival' }),
+  mempool: (client) =>
+    client.mempool({ offset: 0, limit: 1, author: 'SHA256:+/', order: 'arrival', prefix: 'ab', search: 'a b' }),
   peers: (client) => client.peers(),
   disconnectPeer: (client) => client.disconnectPeer('node-2'),
   connectPeer: (client) => client.connectPeer('node-2'),
