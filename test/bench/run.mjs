@@ -30,6 +30,7 @@ const LONG = new Set([
   'backlog',
   'class',
   'coins',
+  'everyday',
   'faults',
   'final',
   'final-networks',

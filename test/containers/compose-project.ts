@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { inject, onTestFinished } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
-import { freePort } from '../support/free-port.js';
+import { freePortVariables } from '../support/compose-ports.js';
 import { fencesOf } from '../support/manual.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { imageUnderTest } from './cluster.js';
@@ -15,17 +15,6 @@ export type NodeName = (typeof NODES)[number];
 export const HOST_USER = process.getuid?.() || 4321;
 /** Compose file that leaves out Grafana, whose image is not available everywhere. */
 export const TEST_OVERLAY = 'compose.test.yml';
-
-const PORT_VARIABLES = [
-  ...NODES.flatMap((node) => [`${node.toUpperCase()}_PORT`, `${node.toUpperCase()}_PEER_PORT`]),
-  'PROMETHEUS_PORT',
-  'GRAFANA_PORT',
-];
-
-/** Returns variables that move every port of docker-compose.yml to a free one, away from a cluster that may be running. */
-export async function freePortVariables(): Promise<Record<string, string>> {
-  return Object.fromEntries(await Promise.all(PORT_VARIABLES.map(async (name) => [name, String(await freePort())])));
-}
 
 /** Returns the shell block of `page` that contains `text`, with the image under test in place of the published one. */
 export function manual(text: string, page = 'docs/docker.md'): string {

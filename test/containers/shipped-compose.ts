@@ -4,9 +4,10 @@ import { DockerComposeEnvironment } from 'testcontainers';
 import { inject, onTestFinished } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import type { Forks } from '../../src/node/core/chain/rest/fork-schemas.js';
+import { freePortVariables } from '../support/compose-ports.js';
 import { waitFor } from '../support/wait.js';
 import { imageUnderTest } from './cluster.js';
-import { freePortVariables, runShell } from './compose-project.js';
+import { runShell } from './compose-project.js';
 
 const PORTS = await freePortVariables();
 export const NODE_URLS = [1, 2, 3].map((n) => `http://127.0.0.1:${PORTS[`NODE${n}_PORT`]}`);
