@@ -1,5 +1,7 @@
+import { once } from 'node:events';
 import { expect, it } from 'vitest';
-import { CpuMeter, parsePs, type ProcessInfo } from './processes.js';
+import { startChild } from '../../../test/support/child.js';
+import { CpuMeter, parsePs, processesOf, type ProcessInfo } from './processes.js';
 
 const info = (pid: number, parent: number, cpuSeconds: number): ProcessInfo => ({
   pid,
@@ -21,4 +23,15 @@ it('parses the macOS format of the process list', () => {
     info(10, 2, 62.5),
     { ...info(11, 10, 0.25), isAsleep: false },
   ]);
+});
+
+it.runIf(process.platform === 'linux')('finds a detached process by a folder with any characters', async () => {
+  const start = async (folder: string): Promise<number> => {
+    const child = startChild('sh', ['-c', 'echo; read line'], { env: { ...process.env, TMPDIR: folder } });
+    await once(child.process.stdout, 'data');
+    return child.process.pid!;
+  };
+  const folder = `/Zoë/課題-${process.pid}`;
+  const [leader, detached] = [await start('/'), await start(folder), await start(`${folder}0`)];
+  expect(new Set(processesOf(leader, folder)?.map(({ pid }) => pid))).toEqual(new Set([leader, detached]));
 });

@@ -51,24 +51,35 @@ export function processesOf(leader: number, folder: string): ProcessInfo[] | und
   if (IS_WINDOWS) return undefined;
   const all = ignoringErrors(process.platform === 'linux' ? listFromProc : listFromPs);
   if (all === undefined) return undefined;
-  const hasFolder = (pid: number): boolean | undefined =>
-    ignoringErrors(() => readFileSync(`/proc/${pid}/environ`).includes(`TMPDIR=${folder}\0`));
+  const hasFolder = (pid: number): boolean | undefined => readProc(pid, 'environ')?.includes(`TMPDIR=${folder}\0`);
   const found = new Set(all.filter(({ pid, group }) => group === leader || hasFolder(pid)));
   // Add all descendants. Iterating over a Set also visits the items that are added during the loop.
   for (const { pid } of found) for (const info of all) if (info.parent === pid) found.add(info);
   return [...found];
 }
 
+/** Leaves out the processes that are older than this one, because they cannot belong to a program that it started. */
 function listFromProc(): ProcessInfo[] {
   const pids = readdirSync('/proc').map(Number).filter(Boolean);
-  return pids.flatMap((pid) => {
-    const stat = ignoringErrors(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
+  const all = pids.flatMap((pid) => {
+    const stat = readProc(pid, 'stat');
     if (stat === undefined) return [];
     // Parse the proc_pid_stat(5) fields after the process name. The name itself can contain any character.
     const [state, parent, group, ...rest] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     const cpuSeconds = rest.slice(8, 12).reduce((sum, ticks) => sum + Number(ticks), 0) / TICKS_PER_SECOND;
-    return { pid, parent: Number(parent), group: Number(group), cpuSeconds, isAsleep: 'SZ'.includes(state!) };
+    const info = { pid, parent: Number(parent), group: Number(group), cpuSeconds, isAsleep: 'SZ'.includes(state!) };
+    return { info, startTick: Number(rest[16]) };
   });
+  const ownStartTick = all.find(({ info }) => info.pid === process.pid)?.startTick ?? 0;
+  return all.filter(({ startTick }) => startTick >= ownStartTick).map(({ info }) => info);
+}
+
+/**
+ * Every listing reads a file of every process on the machine. Its size is unknown, so with any other encoding than
+ * UTF-8, Node.js would allocate large buffers for each.
+ */
+function readProc(pid: number, file: 'stat' | 'environ'): string | undefined {
+  return ignoringErrors(() => readFileSync(`/proc/${pid}/${file}`, 'utf8'));
 }
 
 function listFromPs(): ProcessInfo[] {
@@ -96,6 +107,7 @@ export function killAll({ pid, exitCode }: ChildProcess, folder: string): void {
   if (IS_WINDOWS) return void spawnSync('taskkill', ['/pid', String(pid), '/t', '/f']);
   const processes = processesOf(pid, folder) ?? [];
   ignoringErrors(() => process.kill(-pid, 'SIGKILL'));
+  if (processes.length === 0) return;
   // List the processes again to catch any that were started in the meantime.
   for (const info of [...processes, ...(processesOf(pid, folder) ?? [])])
     ignoringErrors(() => process.kill(info.pid, 'SIGKILL'));

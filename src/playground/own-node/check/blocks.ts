@@ -4,7 +4,7 @@ import { ancestorAt, linkHeader, type BlockNode } from '../../../consensus/block
 import { createBlock, decodeBlock, type Block } from '../../../consensus/block.js';
 import { checkBlockContext, checkConnect } from '../../../consensus/check-block.js';
 import { checkHeaderContext } from '../../../consensus/check-header.js';
-import { hashToBytes, type Hash } from '../../../consensus/codec.js';
+import { HASH_BYTES, hashToBytes, type Hash } from '../../../consensus/codec.js';
 import { createCoinbase } from '../../../consensus/coinbase.js';
 import { encodeDataTransaction, createDataTransaction } from '../../../consensus/data-transaction.js';
 import { publicKeyOf, signWith } from '../../../consensus/ed25519.js';
@@ -19,12 +19,19 @@ import { bytesToSign, signatureNamespace } from '../../../consensus/ssh-signatur
 import { decodeBits } from '../../../consensus/target.js';
 import type { Entry, Transaction } from '../../../consensus/transaction.js';
 import { verifyBlock } from '../../../consensus/verify-block.js';
+import { createKernel, loadKernel } from '../../../node/core/miner/kernel/kernel.js';
 import { encodeTip } from '../../../node/core/peers/protocol/wire.js';
 import type { Tip } from '../messages.js';
 import type { Rule } from './rules.js';
 
 const ENTRY_TIME_MS = Date.UTC(2026, 0, 1);
 const NONCE_AT = HEADER_BYTES - 4;
+/** A hash is little-endian, so its three most significant bytes begin here. */
+const TOP_BYTES_AT = HASH_BYTES - 3;
+const MAX_SCAN = 2 ** 31 - 1;
+
+/** The stages need thousands of blocks, so they are mined with the real miner's kernel. */
+const kernel = createKernel(loadKernel());
 
 /** A block with its place in the tree, and a name for the learner. `hash` and `raw` are as in the lines. */
 export interface Known {
@@ -188,12 +195,16 @@ export function brokenRule(checks: () => void): string | undefined {
   }
 }
 
+/** Returns the first nonce for which the top three bytes of the hash are in the range. */
 function findNonce(header: BlockHeader, [lowest, highest]: readonly [number, number]): number {
-  const [bytes, hash] = [encodeHeader(header), Buffer.alloc(32)];
+  const [bytes, target] = [encodeHeader(header), Buffer.alloc(HASH_BYTES, 0xff)];
+  target.writeUIntLE(highest, TOP_BYTES_AT, 3);
+  kernel.setJob(bytes, target);
   for (let nonce = 0; ; nonce++) {
+    const offset = kernel.scan(nonce, MAX_SCAN);
+    if (offset < 0) throw new Error(`no nonce gives a hash from ${lowest} to ${highest}`);
+    nonce += offset;
     bytes.writeUInt32LE(nonce, NONCE_AT);
-    sha256d(bytes, hash, 0);
-    const start = hash.readUIntLE(29, 3);
-    if (start >= lowest && start <= highest) return nonce;
+    if (sha256d(bytes).readUIntLE(TOP_BYTES_AT, 3) >= lowest) return nonce;
   }
 }
