@@ -36,9 +36,11 @@ export async function compare(comparison: Comparison): Promise<[wall: Row, cpu: 
     ratio: median(samples.subject.map((sample, round) => sample[key] / samples.baseline[round]![key])),
     note: `${baselineName}: ${Math.round(median(samples.baseline.map((sample) => sample[key])))} ms`,
   });
+  const [wall, cpu] = [summary('wallMs'), summary('cpuMs')];
+  console.error(`${label}: ${Math.round(wall.value)} ms (${wall.note})`);
   return [
-    { label, ...summary('wallMs') },
-    { label: `${label}, CPU time`, ...summary('cpuMs') },
+    { label, ...wall },
+    { label: `${label}, CPU time`, ...cpu },
   ];
 }
 

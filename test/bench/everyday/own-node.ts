@@ -1,3 +1,4 @@
+// These cases report only wall times, because the CPU time of a program that the checker kills may go uncounted.
 import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellCommand } from '../../support/launcher.js';
@@ -25,13 +26,13 @@ with open(sys.argv[1], "w", buffering=1) as file:
     const recorder = `${shellCommand('python3', '-c', record)} ${shellCommand(inputs)}/$$`;
     await assignment(workspace, cwd, ['--mark', `${recorder} | ${SOLUTION}`, ...options]);
     const replay = readdirSync(inputs).map((file) => `${SOLUTION} <${shellCommand(join(inputs, file))} >/dev/null`);
-    const comparison = await compare({
+    const [wall] = await compare({
       label: `own-node --mark, ${name}`,
       subject: () => assignment(workspace, cwd, ['--mark', SOLUTION, ...options]),
       baselineName: 'the solution alone',
       baseline: () => workspace.run('sh', ['-ec', replay.join('\n')], { cwd }),
     });
-    rows.push(...comparison);
+    rows.push(wall);
   }
   return rows;
 }
@@ -43,7 +44,7 @@ export async function markAll(workspace: Workspace): Promise<Row[]> {
   for (const size of CLASS_SIZES) {
     const submissions = workspace.newFolder();
     for (let student = 1; student <= size; student++) addSolution(join(submissions, `student-${student}`));
-    const comparison = await compare({
+    const [wall] = await compare({
       label: `own-node --mark-all, ${size} submissions`,
       subject: async () => {
         const output = await assignment(workspace, workspace.newFolder(), ['--mark-all', submissions]);
@@ -54,7 +55,7 @@ export async function markAll(workspace: Workspace): Promise<Row[]> {
       baseline: () => assignment(workspace, single, ['--mark', SOLUTION]),
       rounds: 1,
     });
-    rows.push(...comparison);
+    rows.push(wall);
   }
   return rows;
 }
