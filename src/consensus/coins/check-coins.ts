@@ -17,7 +17,7 @@ export interface Unspent extends Outpoint, Output {
 /** Returns the output, unless it does not exist or is spent. */
 export type FindUnspent = (outpoint: Outpoint) => Unspent | undefined;
 
-/** What a block does to the ledger. An output that the block both creates and spends is in both lists. */
+/** What a block does to the ledger. An output that the block both creates and spends is in both lists, as one object. */
 export interface CoinChanges {
   readonly created: readonly Unspent[];
   readonly spent: readonly Spend[];
@@ -110,7 +110,15 @@ export function isMature(
 export function outputsOf(transaction: Transaction, height: number): Unspent[] {
   const { id, kind } = transaction;
   if (kind === 'payment') {
-    return transaction.outputs.map((output, index) => ({ ...output, id, index, height, isReward: false }));
+    // Spreading each output would take several times as long.
+    return transaction.outputs.map(({ amountCents, owner }, index) => ({
+      amountCents,
+      owner,
+      id,
+      index,
+      height,
+      isReward: false,
+    }));
   }
   if (kind !== 'coinbase' || transaction.output === undefined) return [];
   return [{ ...transaction.output, id, index: 0, height, isReward: true }];
