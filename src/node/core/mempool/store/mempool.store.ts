@@ -5,7 +5,13 @@ import { decodeTransaction, isPoolable, type Poolable } from '../../../../consen
 import { DATABASE } from '../../../base/common/injection-keys.js';
 import { checkFiles, type Database } from '../../../base/storage/database.js';
 import { DatabaseDamagedError, translatingCorruption } from '../../../base/storage/storage-errors.js';
-import { createTransact, type Durability, type Transact } from '../../../base/storage/transact.js';
+import {
+  createReadTogether,
+  createTransact,
+  type Durability,
+  type ReadTogether,
+  type Transact,
+} from '../../../base/storage/transact.js';
 import type { PoolEntry } from '../pool.js';
 
 interface Row {
@@ -22,6 +28,7 @@ interface Row {
  */
 @Injectable()
 export class MempoolStore {
+  readonly readTogether: ReadTogether;
   readonly #database: Database;
   readonly #statements: ReturnType<typeof prepareStatements>;
   readonly #transact: Transact;
@@ -36,6 +43,7 @@ export class MempoolStore {
     this.#database = database;
     this.#statements = prepareStatements(database);
     this.#transact = createTransact(database);
+    this.readTogether = createReadTogether(database);
     const { first, last } = translatingCorruption(database.name, () => this.#statements.ends.get()!);
     this.#first = first;
     this.#last = last;
