@@ -21,13 +21,13 @@ COPY deploy deploy
 COPY docs docs
 COPY examples examples
 COPY test/claims.md test/
-# Collect the package's files, minichain.html, and the required parts of better-sqlite3, which is not bundled.
+# Collect the package's files, minichain.html, and the native packages, which are not bundled.
 # They keep the clone's modes, which after a umask such as 027 would exclude the image's user.
 RUN npm pack --silent --ignore-scripts --pack-destination /tmp \
  && mkdir /tmp/app \
  && tar -xzf /tmp/minichain-*.tgz -C /tmp/app --strip-components=1 \
- && cp --parents -r dist/tab/minichain.html node_modules/better-sqlite3/package.json node_modules/better-sqlite3/LICENSE \
-    node_modules/better-sqlite3/lib "node_modules/better-sqlite3/prebuilds/linux-$(node -p process.arch).node" /tmp/app/ \
+ && cp --parents dist/tab/minichain.html /tmp/app/ \
+ && sh scripts/copy-native.sh "linux-$(node -p process.arch)" /tmp/app \
  && chmod -R a+rX /tmp/app
 
 FROM ${NODE_IMAGE}

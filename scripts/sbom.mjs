@@ -31,11 +31,14 @@ const viteNotices = ['dist/page/LICENSES.md', 'dist/phones/LICENSES.md', 'dist/a
 if (existsSync('dist/client/browser.js')) viteNotices.push('dist/client/LICENSES.md');
 
 const project = JSON.parse(read('package.json'));
-const unbundled = [...Object.keys(project.dependencies), 'swagger-ui-dist'];
+const manifestOf = (name) => JSON.parse(read(`node_modules/${name}/package.json`));
+const installed = new Set(Object.keys(project.dependencies));
+// The loop also visits the names that it adds.
+for (const name of installed) for (const needed in manifestOf(name).dependencies) installed.add(needed);
 const packages = [
   ...packagesIn('dist/bundle/LICENSES.txt', /^(\S+)@(\d\S*) \((.+)\)$/gm),
   ...viteNotices.flatMap((path) => packagesIn(path, /^## (\S+) - (\d\S*)(?: \((.+)\))?$/gm)),
-  ...unbundled.map((name) => JSON.parse(read(`node_modules/${name}/package.json`))),
+  ...[...installed, 'swagger-ui-dist'].map(manifestOf),
 ];
 const components = new Map(packages.map(component).map((each) => [each.purl, each]));
 const { name, version, license } = project;

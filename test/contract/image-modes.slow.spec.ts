@@ -7,12 +7,13 @@ import { temporaryDirectory } from '../support/temp-dir.js';
 // The packing step uses GNU cp.
 it.runIf(process.platform === 'linux')("the image's user can read the files of a clone made with umask 027", () => {
   const [clone, out] = [temporaryDirectory(), temporaryDirectory()];
-  const sqlite = ['package.json', 'LICENSE', 'lib/index.js', `prebuilds/linux-${process.arch}.node`];
   const own = ['package.json', 'dist/tab/minichain.html'];
-  for (const file of [...own, ...sqlite.map((name) => `node_modules/better-sqlite3/${name}`)]) {
+  for (const file of own) {
     mkdirSync(dirname(join(clone, file)), { recursive: true, mode: 0o750 });
     writeFileSync(join(clone, file), '{ "name": "minichain", "version": "1.0.0" }', { mode: 0o640 });
   }
+  const script = 'sh scripts/copy-native.sh "$1" "$2" && cp --parents -r scripts/copy-native.sh scripts/licences "$2"';
+  execFileSync('sh', ['-c', `${script} && chmod -R o= "$2"`, 'sh', `linux-${process.arch}`, clone]);
   const step = /^RUN (npm pack .*)$/m.exec(readFileSync('Dockerfile', 'utf8').replaceAll('\\\n', ''))![1]!;
   const env = { PATH: process.env['PATH'], HOME: out, OUT: out };
   execFileSync('sh', ['-c', step.replaceAll('/tmp', '"$OUT"')], { cwd: clone, env });

@@ -1,9 +1,10 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Client, credentials, status, type ChannelCredentials, type ServiceDefinition } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { TestAuthority } from '../support/certs.js';
+import { copyPackage } from '../support/copy-package.js';
 import type { NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';
 
@@ -37,15 +38,13 @@ function reflect(
   });
 }
 
-/** Copies only the files that the package and the image contain. @returns the launcher of the copy. */
-function copyPackage(directory: string): string {
-  const { files } = JSON.parse(readFileSync('package.json', 'utf8')) as { files: string[] };
-  for (const file of ['package.json', ...files].filter((path) => existsSync(path))) {
-    cpSync(file, join(directory, file), { recursive: true });
+/** @returns the launcher of the copy. */
+function installCopy(directory: string): string {
+  mkdirSync(join(directory, 'node_modules'), { recursive: true });
+  for (const native of ['node_modules/better-sqlite3', 'node_modules/sodium-native']) {
+    symlinkSync(resolve(native), join(directory, native), 'junction');
   }
-  mkdirSync(join(directory, 'node_modules'));
-  symlinkSync(resolve('node_modules/better-sqlite3'), join(directory, 'node_modules/better-sqlite3'), 'junction');
-  return join(directory, 'scripts/minichain.mjs');
+  return copyPackage(directory);
 }
 
 describe('gRPC server reflection', () => {
@@ -57,7 +56,7 @@ describe('gRPC server reflection', () => {
   });
 
   it('lists and describes the services, with only the files of the package', async () => {
-    const launcher = copyPackage(join(processes.path, 'package'));
+    const launcher = installCopy(join(processes.path, 'package'));
     const node = await (await processes.create('node-1', ON, [], launcher)).spawn().ready();
     for (const version of ['v1', 'v1alpha']) expect(await reflect(node, LIST, { version })).toMatchObject(SERVICES);
     const { fileDescriptorResponse } = await reflect(node, { fileContainingSymbol: 'minichain.v1.PeerService' });

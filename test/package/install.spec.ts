@@ -149,7 +149,8 @@ describe('minichain, installed in an empty folder', () => {
         .filter((name) => !['src', '@js-sdsl/.build-data'].includes(name));
       expect(mapped).toContain('@nestjs/core');
       const names = new Set(bom.components.map(({ name }) => name));
-      expect([...mapped, 'preact', 'swagger-ui-dist', 'better-sqlite3'].filter((name) => !names.has(name))).toEqual([]);
+      const unbundled = ['swagger-ui-dist', 'better-sqlite3', 'sodium-native', 'require-addon'];
+      expect([...mapped, 'preact', ...unbundled].filter((name) => !names.has(name))).toEqual([]);
       expect(names).not.toContain('vitest');
     });
   });

@@ -7,8 +7,8 @@ import { freePort } from '../support/free-port.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait.js';
 
-/** Size limit of a complete installation. About 40 MiB of it is the native package, which supports every platform. */
-const MAX_INSTALLED_MIB = 60;
+/** Size limit of a complete installation. About 67 MiB of it is the native packages, which support every platform. */
+const MAX_INSTALLED_MIB = 87;
 
 /** A program that posts on one node, reads on another, and verifies the proof locally. */
 const PROGRAM = `

@@ -1,4 +1,5 @@
 import { BoundedMap } from '../../../base/common/bounded-map.js';
+import type { SignatureThread } from '../../../base/signatures/signature-thread.js';
 import { MAX_BLOCK_TRANSACTIONS } from '../../../../consensus/block.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { CheckedSignatures } from '../../../../consensus/verify-block.js';
@@ -16,8 +17,8 @@ const RECENT = 2 * MAX_BLOCK_TRANSACTIONS;
  * verified ones, plus the entries of every collection passed to trust().
  */
 export class SignatureMemory implements CheckedSignatures {
-  /** Only a node in its own process sets this. A browser has no thread pool, and a simulation must be repeatable. */
-  mayUseThreads = false;
+  /** Only a node in its own process sets this. A browser has no such thread, and a simulation must be repeatable. */
+  thread: SignatureThread | undefined;
   readonly #recent = new BoundedMap<Hash, true>(RECENT);
   readonly #others: Pick<CheckedSignatures, 'has'>[] = [];
 

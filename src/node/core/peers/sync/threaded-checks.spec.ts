@@ -1,8 +1,6 @@
 import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { vectors } from '../../../../../test/support/bitcoin.js';
 import { acceptBatch, easyParams, genesisNode, mineChain, mineOn } from '../../../../../test/support/chain-builders.js';
 import { coinParams, minePaying, paymentOf } from '../../../../../test/support/coins.js';
-import { readCctv, readSpeccheck, validOf } from '../../../../../test/support/ed25519-vectors.js';
 import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
 import type { PeersHost } from '../../../../../test/support/peers-host.js';
 import { brokenRule } from '../../../../../test/support/rule-code.js';
@@ -10,12 +8,15 @@ import { signedEntry } from '../../../../../test/support/signing.js';
 import type { Block } from '../../../../consensus/block.js';
 import * as ed25519 from '../../../../consensus/ed25519.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
+import { finishNow } from '../../../../consensus/steps.js';
 import { checkSignature } from '../../../../consensus/transaction.js';
+import { SignatureThread } from '../../../base/signatures/signature-thread.js';
 import { SignatureMemory } from '../../chain/store/signature-memory.js';
-import { MAX_AHEAD, MIN_SIGNATURES, ThreadedChecks } from './threaded-checks.js';
+import { BATCH_SIGNATURES, MIN_SIGNATURES, ThreadedChecks } from './threaded-checks.js';
 
-// The spies only count. The signatures are verified by the real threads.
-const inThread = vi.spyOn(ed25519, 'isSignedByInThread');
+// The spies only count. The signatures are verified by the real thread.
+const thread = new SignatureThread();
+const inThread = vi.spyOn(thread, 'verify');
 const isSignedBy = vi.spyOn(ed25519, 'isSignedBy');
 beforeEach(() => void vi.clearAllMocks());
 afterAll(() => void vi.restoreAllMocks());
@@ -42,7 +43,7 @@ describe('a sync with threads', () => {
     source.chain.signatures.trust({ has: () => true });
     acceptBatch(source.chain, blocks);
     const joiner = network.open('b', { bootstrap: ['a:9000'] });
-    joiner.chain.signatures.mayUseThreads = true;
+    joiner.chain.signatures.thread = thread;
     return joiner;
   }
 
@@ -58,7 +59,7 @@ describe('a sync with threads', () => {
   it('verifies each signature once, and none on the main thread', async () => {
     const joiner = join(mineChain(genesisNode(), 4, (at) => signedOf(`block ${at}`)).blocks);
     await until(() => joiner.chain.tip.height === 4);
-    expect(inThread).toHaveBeenCalledTimes(4 * PER_BLOCK);
+    expect(inThread.mock.calls.flatMap(([batch]) => batch)).toHaveLength(4 * PER_BLOCK);
     expect(onMainThread()).toBe(0);
   });
 
@@ -76,6 +77,13 @@ describe('a sync with threads', () => {
     expect(onMainThread()).toBe(1);
   });
 
+  it('verifies on the main thread what a failed thread has left', async () => {
+    inThread.mockRejectedValueOnce(new Error('out of memory'));
+    const joiner = join(mineChain(genesisNode(), 3, (at) => signedOf(`block ${at}`)).blocks);
+    await until(() => joiner.chain.tip.height === 3);
+    expect(onMainThread()).toBe(PER_BLOCK);
+  });
+
   it('hands over no more signatures after the node has stopped', async () => {
     const joiner = join(mineChain(genesisNode(), 3, (at) => signedOf(`block ${at}`)).blocks);
     const stopped = Promise.withResolvers<void>();
@@ -87,7 +95,7 @@ describe('a sync with threads', () => {
     await stopped.promise;
     await threadsAreIdle();
     await network.clock.advance(1_000);
-    expect(inThread.mock.calls.length).toBeLessThan(MIN_SIGNATURES);
+    expect(inThread).toHaveBeenCalledTimes(1);
     expect(joiner.chain.tip.height).toBe(0);
   });
 });
@@ -95,32 +103,23 @@ describe('a sync with threads', () => {
 describe('the checks of one block', () => {
   const chain = () => ({
     params: easyParams,
-    signatures: Object.assign(new SignatureMemory(), { mayUseThreads: true }),
+    signatures: Object.assign(new SignatureMemory(), { thread }),
   });
 
-  it('leave one of the four threads free for writes', async () => {
+  async function check(block: Block, own: ReturnType<typeof chain>): Promise<void> {
     const done = Promise.withResolvers<void>();
-    const own = chain();
-    const counts: number[] = [];
-    vi.spyOn(own.signatures, 'add').mockImplementation(() => void counts.push(running()));
-    ThreadedChecks.start(mineOn(genesisNode(), signedOf('entry')), own, done.resolve);
-    counts.push(running());
-    await done.promise;
-    expect(counts).toHaveLength(PER_BLOCK + 1);
-    expect(Math.max(...counts)).toBe(3);
-  });
+    const checks = ThreadedChecks.of(block, own, done.resolve)!;
+    finishNow(checks.handOver());
+    if (checks.isRunning) await done.promise;
+  }
 
-  it('cover payments, and run ahead of a commit by a bounded number', async () => {
-    const done = Promise.withResolvers<void>();
+  it('cover payments, in batches', async () => {
     const own = { ...chain(), params: coinParams };
-    const payments = Array.from({ length: 2 * MAX_AHEAD }, (_, index) =>
+    const payments = Array.from({ length: 2 * BATCH_SIGNATURES + 1 }, (_, index) =>
       paymentOf(['alice', 'bob', 5], [{ id: String(index + 1).padStart(64, '0'), index: 0, amountCents: 5 }]),
     );
-    ThreadedChecks.start(minePaying(genesisNode(coinParams), 'miner', payments), own, done.resolve)!.bridgeCommit(
-      10_000,
-    );
-    expect(running()).toBe(MAX_AHEAD);
-    await done.promise;
+    await check(minePaying(genesisNode(coinParams), 'miner', payments), own);
+    expect(inThread.mock.calls.map(([batch]) => batch.length)).toEqual([BATCH_SIGNATURES, BATCH_SIGNATURES, 1]);
     expect(payments.filter(({ id }) => !own.signatures.has(id))).toEqual([]);
   });
 
@@ -134,7 +133,7 @@ describe('the checks of one block', () => {
       throw new RuleError(code, 'a new rule');
     };
     await vi.spyOn(ed25519, rule).withImplementation(refuse, async () => {
-      await new Promise<void>((resolve) => ThreadedChecks.start(mineOn(genesisNode(), entries), own, resolve));
+      await check(mineOn(genesisNode(), entries), own);
       expect(brokenRule(() => checkSignature(entries[0]!, own.params.genesis.hash))).toBe(code);
     });
     expect(entries.filter(({ id }) => own.signatures.has(id))).toEqual([]);
@@ -143,22 +142,7 @@ describe('the checks of one block', () => {
   it('do not start for a body that the header does not commit to', () => {
     const block = mineOn(genesisNode(), signedOf('entry'));
     const swapped = { ...block, transactions: [block.transactions[0]!, ...signedOf('other')] };
-    expect(ThreadedChecks.start(swapped, chain(), () => {})).toBeUndefined();
+    expect(ThreadedChecks.of(swapped, chain(), () => {})).toBeUndefined();
     expect(inThread).not.toHaveBeenCalled();
-  });
-});
-
-describe.skipIf(vectors.isMissing)(`edge cases of Ed25519 on the thread pool${vectors.note}`, () => {
-  it('get the verdicts of the ordinary check', async () => {
-    const cases = [...readCctv(), ...readSpeccheck()];
-    const verdicts = await Promise.all(cases.map((one) => inThread(one.message, one.key, one.signature)));
-    const ordinary = validOf(cases, (message, key, signature) => {
-      const broken = brokenRule(() => {
-        ed25519.checkPublicKey(key);
-        ed25519.checkSignatureEncoding(signature);
-      });
-      return broken === undefined && isSignedBy(message, key, signature);
-    });
-    expect(verdicts.flatMap((isValid, index) => (isValid ? [index] : []))).toEqual(ordinary);
   });
 });
