@@ -1,6 +1,6 @@
 // @build program
 import { execFile } from 'node:child_process';
-import { chownSync, cpSync, globSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { chownSync, cpSync, globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -47,6 +47,16 @@ function sourcesOf(file: URL): string[] {
   const [map] = globSync(`${file.pathname.split('/').at(-1)}.map`, { cwd: join(ROOT, 'dist/bundle') });
   if (map === undefined) return [];
   return (JSON.parse(readFileSync(new URL(map, file), 'utf8')) as { sources: string[] }).sources;
+}
+
+/** Returns an installation whose bundle has only the loader. */
+function copyLoader(): string {
+  const copy = temporaryDirectory();
+  mkdirSync(join(copy, 'dist/bundle'), { recursive: true });
+  for (const path of ['package.json', 'scripts', 'dist/bundle/main.js']) {
+    cpSync(join(ROOT, path), join(copy, path), { recursive: true });
+  }
+  return copy;
 }
 
 const savedFiles = (): string[] => globSync('*/minichain-*', { cwd: cache }).map((name) => join(cache, name));
@@ -107,14 +117,39 @@ describe('the code cache', () => {
   });
 
   it('notices an edit that keeps the length of a file', async () => {
-    const copy = temporaryDirectory();
-    mkdirSync(join(copy, 'dist/bundle'), { recursive: true });
-    for (const path of ['package.json', 'scripts', 'dist/bundle/main.js']) {
-      cpSync(join(ROOT, path), join(copy, path), { recursive: true });
-    }
+    const copy = copyLoader();
     for (const word of ['one', 'two']) {
       writeFileSync(join(copy, 'dist/bundle/program.js'), `console.log('${word}')`);
       expect((await run([], copy)).stdout).toBe(`${word}\n`);
     }
   });
+
+  it("drops the code of earlier builds, and keeps another installation's", async () => {
+    const { files } = await run(['status', '--help']);
+    const copy = copyLoader();
+    for (const chunk of ['a-1.js', 'a-2.js', 'a-3.js']) {
+      writeFileSync(join(copy, 'dist/bundle/program.js'), `require('./${chunk}')`);
+      writeFileSync(join(copy, 'dist/bundle', chunk), '');
+      await run([], copy);
+      rmSync(join(copy, 'dist/bundle', chunk));
+    }
+    expect(savedFiles()).toHaveLength(files.length + 2);
+  });
+
+  it.skipIf(process.platform === 'win32')('leaves no draft if it cannot be written', async () => {
+    const words = ['-c', 'ulimit -f 0 && exec "$@"', 'sh', process.execPath, join(ROOT, 'scripts/minichain.mjs'), '-V'];
+    const { stderr } = await promisify(execFile)('sh', words, { env: { NODE_COMPILE_CACHE: cache } });
+    expect(stderr).toBe('');
+    expect(savedFiles()).toEqual([]);
+  });
+});
+
+it('a stack trace names the line of the source', async () => {
+  const fault = 'process.stdout.write = () => { throw new Error("fault") }';
+  const words = [`--import=data:text/javascript,${fault}`, join(ROOT, 'scripts/minichain.mjs'), '--version'];
+  const line = readFileSync(join(ROOT, 'src/run-cli.ts'), 'utf8').split('writeOut:')[0]!.split('\n').length;
+  for (const _ of ['compiled', 'saved']) {
+    const running = promisify(execFile)(process.execPath, words, { env: { NODE_COMPILE_CACHE: cache } });
+    await expect(running).rejects.toMatchObject({ stderr: expect.stringContaining(`/src/run-cli.ts:${line}:`) });
+  }
 });
