@@ -71,10 +71,5 @@ if (!existsSync(entry)) {
   module.enableCompileCache();
   warnIfOutdated()
     .then(() => import(entry.href))
-    .catch((error) => {
-      const isPackageMissing = error.code === 'ERR_MODULE_NOT_FOUND' && /Cannot find package/.test(error.message);
-      stop(
-        isPackageMissing ? 'is missing packages: run `npm ci`, or install it again' : `failed: ${error.stack || error}`,
-      );
-    });
+    .catch((error) => stop(`failed: ${error.stack || error}`));
 }

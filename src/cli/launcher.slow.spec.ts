@@ -69,12 +69,6 @@ describe('scripts', () => {
     expect([code, out]).toEqual([0, 'block,7\n']);
   });
 
-  it('minichain.mjs reports missing packages', async () => {
-    writeBuild(copy, 'import "no-such-package"');
-    const { code, err } = await run(process.execPath, [join(copy, 'scripts/minichain.mjs')]);
-    expect([code, err]).toEqual([1, 'minichain is missing packages: run `npm ci`, or install it again\n']);
-  });
-
   it.each([
     ['the packages', [], /^minichain: the packages are not installed: run `npm ci` in [^\n]*\n$/],
     ['the contents of node_modules', ['node_modules'], /^minichain: the packages are not installed: [^\n]*\n$/],

@@ -3,6 +3,7 @@ import type { ConsensusParams } from '../../consensus/params.js';
 import { systemClock } from '../base/common/clock.js';
 import { Faults } from '../base/common/faults.js';
 import type { Logger } from '../base/common/logger.js';
+import { useLibsodium } from '../base/signatures/libsodium.js';
 import type { Database } from '../base/storage/database.js';
 import { ChainMetrics } from '../core/chain/reports/chain.metrics.js';
 import { ChainService } from '../core/chain/chain.service.js';
@@ -15,13 +16,14 @@ interface OfflineOptions {
   readonly sizes?: TreeSizes;
 }
 
-/** Opens the chain in a database without starting a node. */
+/** Opens the chain in a database without starting a node. From then on, signatures are verified as in a node. */
 export async function offlineChain(
   database: Database,
   params: ConsensusParams,
   log: Logger,
   { report = () => undefined, sizes }: OfflineOptions = {},
 ): Promise<ChainService> {
+  useLibsodium();
   const registry = new Registry();
   const faults = new Faults(log, registry);
   const stored = await loadChainIncrementally(database, params, systemClock.nowMs(), report, sizes);

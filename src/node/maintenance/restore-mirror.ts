@@ -11,7 +11,6 @@ import { ChainLog } from '../../log/node/members/log/chain-log.js';
 import { openLogStore } from '../../log/node/members/log/log.store.js';
 import { readMirror } from '../../log/node/members/log/read-mirror.js';
 import { offlineChain } from './offline-chain.js';
-import { useLibsodium } from '../base/signatures/libsodium.js';
 import { BackupError } from '../base/storage/backup-file.js';
 import { openSpareDatabase } from '../base/storage/database.js';
 import { mergeWal } from '../base/storage/spare-wal.js';
@@ -36,7 +35,6 @@ export async function buildFromMirror(
   { folder, params, members, onProgress }: MirrorOptions,
 ): Promise<void> {
   if (members === undefined) throw new BackupError(`${folder} is a mirror of a log: add --members members.txt`);
-  await useLibsodium();
   const { logger } = createLogger({ logLevel: 'silent', logFormat: 'json' });
   const database = openSpareDatabase(file, logger);
   try {

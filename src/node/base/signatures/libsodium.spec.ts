@@ -96,10 +96,7 @@ async function expectSameVerdicts(cases: readonly SignatureCase[]): Promise<numb
 }
 
 const thread = new SignatureThread();
-beforeAll(async () => {
-  const error = await useLibsodium();
-  if (error !== undefined) throw error;
-});
+beforeAll(useLibsodium);
 
 it('gives the verdict of isSignedBy', () => {
   const spy = vi.spyOn(sodium, 'crypto_sign_verify_detached').mockReturnValueOnce(false);
