@@ -48,6 +48,21 @@ describe('mine', () => {
     expect(answered).toEqual([1, 200, 100, 0, 1, 1, 1]);
   });
 
+  it('prints the blocks that a group had when the node failed', async () => {
+    vi.spyOn(performance, 'now').mockReturnValue(0);
+    const blocksAt = (...heights: number[]) => heights.map((index) => ({ index, hash: hashAt(index) }));
+    const ids: string[] = [];
+    const url = await serve({
+      'POST /mine': (body) => {
+        const { requestId } = JSON.parse(body) as { requestId: string };
+        if (ids.includes(requestId)) return { body: { blocks: blocksAt(2, 3) } };
+        if (ids.push(requestId) === 1) return { body: { blocks: blocksAt(1) } };
+        return { status: 409, body: { code: 'own-rule', detail: '1 is missing' } };
+      },
+    });
+    expect(await run(['mine', '9', '--url', url])).toMatchObject({ code: 1, out: linesUpTo(3) });
+  });
+
   it('sends a single request with --json', async () => {
     const { url, answered } = await serveMiner(() => 500);
     const { out } = await run(['mine', '3', '--json', '--url', url]);
