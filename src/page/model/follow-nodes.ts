@@ -16,7 +16,7 @@ import { drawEntries, refresh } from './refresh.js';
 import { extendReorg, recordReorg, type ReorgRecord } from './reorgs.js';
 import { MinichainError, request } from './rest.js';
 import { noteRotation } from './rotations.js';
-import { treeQuery } from './tree-query.js';
+import { requestTree } from './tree-query.js';
 import { addTree } from './tree-window.js';
 import { showsLog } from './view.js';
 import type { NodeEvent, PeerEvent, PeerRow, Snapshot } from './wire.js';
@@ -253,8 +253,8 @@ function withTip(peer: PeerRow, { id, tip }: PeerEvent): PeerRow {
 /** Fetches the tree again, because a sync adds blocks without emitting events. */
 async function refreshTree(url: string): Promise<void> {
   const { nodeId, tip } = states.value.get(url)!;
-  const forks = await request(url, 'GET /forks', { query: treeQuery(tip?.height ?? 0) }).catch(() => undefined);
-  if (forks !== undefined) addTree(forks, nodeId);
+  const answer = await requestTree(url, tip?.height).catch(() => undefined);
+  if (answer !== undefined) addTree(answer.body, nodeId);
 }
 
 function announceTip(nodeId: string, { tip }: Extract<NodeEvent, { type: 'tip' }>): void {

@@ -171,7 +171,7 @@ export async function send<R extends Route>(
 }
 
 /** A response body and the sequence number of the last event that it reflects. */
-interface Sequenced<T> {
+export interface Sequenced<T> {
   readonly body: T;
   readonly sequence: number;
 }

@@ -4,9 +4,8 @@ import { batch, computed, signal } from '@preact/signals';
 import { chainChanges } from './changes.js';
 import { blocks, isOnChain, nodes, type NodeState } from './network.js';
 import { rereader } from './rereader.js';
-import { request } from './rest.js';
-import { FIRST_BLOCKS, treeQuery } from './tree-query.js';
-import type { Forks } from './wire.js';
+import { requestTree } from './tree-query.js';
+import type { Tree } from './wire.js';
 
 /** Each request repeats the newer blocks, so that it fits to them like a snapshot. Growing this fast keeps that cheap. */
 const GROWTH = 4;
@@ -32,10 +31,10 @@ const cutNodes = computed(() =>
 /** Below this height, a node has blocks that are yet to be fetched. It is 0 if there are none. */
 export const loadedFrom = computed(() => Math.max(0, ...cutNodes.value.map(({ cut }) => cut.from)));
 
-/** Adds a node's response to `treeQuery`. */
-export function addTree(forks: Forks, nodeId: string, limit = FIRST_BLOCKS): void {
+/** Adds a node's response to `requestTree`. */
+export function addTree(forks: Tree, nodeId: string): void {
   const next = new Map(cuts.peek());
-  if (forks.from > treeQuery(forks.tip.height).from) next.set(nodeId, { from: forks.from, limit });
+  if (forks.cutByLimit !== undefined) next.set(nodeId, { from: forks.from, limit: forks.cutByLimit });
   else next.delete(nodeId);
   batch(() => {
     blocks.addForks(forks, nodeId);
@@ -59,7 +58,7 @@ const loadWanted = rereader(async () => {
     const answers = await Promise.all(lacking.map(({ node, cut }) => fetchTree(node, cut.limit * GROWTH)));
     if (chain !== chainChanges.peek()) continue;
     batch(() => {
-      for (const answer of answers) if (answer !== undefined) addTree(answer.forks, answer.nodeId, answer.limit);
+      for (const answer of answers) if (answer !== undefined) addTree(answer.forks, answer.nodeId);
     });
     if (answers.includes(undefined)) return { againMs: RETRY_MS };
   }
@@ -71,8 +70,7 @@ const loadWanted = rereader(async () => {
 async function fetchTree(
   { url, nodeId, tip }: NodeState,
   limit: number,
-): Promise<{ forks: Forks; nodeId: string; limit: number } | undefined> {
-  const query = treeQuery(tip?.height ?? 0, limit);
-  const forks = await request(url, 'GET /forks', { query }).catch(() => undefined);
-  return forks && { forks, nodeId, limit };
+): Promise<{ forks: Tree; nodeId: string } | undefined> {
+  const answer = await requestTree(url, tip?.height, limit).catch(() => undefined);
+  return answer && { forks: answer.body, nodeId };
 }

@@ -11,6 +11,10 @@ import type {
 } from '../../client/answers.js';
 
 export type { EntryEvent, Forks, PeerEvent, TipEvent };
+export interface Tree extends Forks {
+  /** The request's limit, if the node has left out the heights below `from` to meet it. */
+  readonly cutByLimit?: number;
+}
 export type ForkBlock = TreeBlock;
 export type BlockRef = Forks['tip'];
 export type Reorg = NonNullable<TipEvent['reorg']>;
@@ -23,5 +27,5 @@ export interface Snapshot {
   readonly status: Status;
   readonly peers: readonly PeerRow[];
   readonly mempool: MempoolPage;
-  readonly forks: Forks;
+  readonly forks: Tree;
 }
