@@ -35,7 +35,6 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/--prove /, 'needs members: the tests of examples/shipments run these'],
   [/minichain play/, 'starts its own nodes: play.stress.spec.ts runs these'],
   [/ --mark-all /, 'needs submissions and bubblewrap: the tests of marking run this'],
-  [/completion (bash|zsh|fish)/, 'for an interactive shell: src/cli/completion runs these'],
   [/^npx node examples|\.git\/hooks|commit\.proof/, 'examples.spec.ts runs these'],
   [/submit --lines|private\.log/, 'test/integration/log-recipes.spec.ts runs these'],
   [/^curl -N/, 'never exits'],
