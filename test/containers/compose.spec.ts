@@ -4,7 +4,7 @@ import type { LabView } from '../../src/playground/lab/in-node/lab-schemas.js';
 import { containerById } from '../support/docker-container.js';
 import { outputOf, type Container } from '../support/docker-engine.js';
 import { EventClient } from '../support/event-client.js';
-import { fencesOf, forkCommands } from '../support/manual.js';
+import { forkCommands, tourCommands } from '../support/manual.js';
 import { waitFor } from '../support/wait.js';
 import { describeWithEngine } from './cluster.js';
 import {
@@ -49,10 +49,10 @@ describeWithEngine('docker-compose.yml', () => {
   it("runs the README's tour, makes a line, changes the chain and back, and survives the lab and node 1", async () => {
     await up(['docker-compose.yml'], { scale: 0 });
     await expect.poll(connected, POLL).toEqual([2, 2, 2]);
-    const tour = fencesOf('README.md').filter(({ text }) => text.startsWith('./minichain'));
-    const commands = tour.map(({ text }) => text).join('');
+    const commands = tourCommands('./minichain', FIRST).join('\n');
     // `chain --follow` never exits.
     const output = await inClone(commands.replace('./minichain chain --follow', './minichain lab reset'));
+    expect(output).toContain('"status":"confirmed"');
     expect(output).toContain('node-4');
     await expect.poll(scraped, POLL).toBe(4);
 

@@ -1,11 +1,12 @@
 import { expect, it } from 'vitest';
 import { annotationQueries, dashboardQueries, HOME_DASHBOARD, loadDashboards } from '../support/dashboard-queries.js';
 import type { Series } from '../support/docker-prometheus.js';
-import { fencesOf } from '../support/manual.js';
+import { tourCommands } from '../support/manual.js';
 import { describeWithEngine } from './cluster.js';
 import { ComposeProject } from './compose-project.js';
 
 const POLL = { timeout: 90_000, interval: 100 };
+const PROGRAM = 'docker compose exec -T node1 minichain';
 const UP = 'Up (green)';
 const THREE_UP = { 'node-1': UP, 'node-2': UP, 'node-3': UP };
 const AGREE = 'All agree (green)';
@@ -64,12 +65,12 @@ describeWithEngine('the home dashboard', () => {
     await project.run("sed -i -E 's/(scrape_interval|scrape_timeout): .*/\\1: 1s/' deploy/prometheus/prometheus.yml");
     await project.run('docker compose up -d');
     const home = new Home(project);
-    const run = (command: string): Promise<string> => project.run(`docker compose exec -T node1 minichain ${command}`);
-    const tour = fencesOf('README.md').flatMap(({ text }) => text.match(/(?<=^\.\/minichain ).*/gm) ?? []);
+    const run = (command: string): Promise<string> => project.run(`${PROGRAM} ${command}`);
+    const tour = tourCommands(PROGRAM, project.url('node1'));
     const runTourThrough = async (start: string): Promise<void> => {
-      const end = tour.findIndex((line) => line.startsWith(start));
+      const end = tour.findIndex((line) => line.startsWith(`${PROGRAM} ${start}`));
       expect(end, `the tour has "${start}"`).not.toBe(-1);
-      for (const command of tour.splice(0, end + 1)) await run(command);
+      for (const command of tour.splice(0, end + 1)) await project.run(command);
     };
     await expectTiles(home, AGREE);
 

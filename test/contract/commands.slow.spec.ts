@@ -55,7 +55,7 @@ const WITH_OUTPUT: Readonly<Record<string, readonly string[]>> = {
 
 /** What the commands must also print, although the page does not show it. */
 const SHOWN: Readonly<Record<string, readonly (string | RegExp)[]>> = {
-  'README.md': ['new block 1', 'node-3 is banned'],
+  'README.md': ['"status":"confirmed"', 'new block 1', 'my first entry', 'node-3 is banned'],
   'docs/coins.md': [/^bob +5\.00 /m, '→ bob 2'],
   'docs/follow-a-block.md': [HASH_BY_HAND],
   'docs/merkle-proofs.md': ['The proof is valid: a proof as JSON', 'The proof is valid: an OpenTimestamps proof'],

@@ -6,12 +6,20 @@ export interface Fence {
   readonly text: string;
 }
 
-/** Returns the README's commands that cause a fork, with `program` in place of `./minichain`. */
+/** Returns the commands of the README's tour, with `program` for `./minichain`, and `url` for node 1's address. */
+export function tourCommands(program: string, url = 'localhost:8091'): string[] {
+  const tour = fencesOf('README.md').filter(({ text }) => text.includes('./minichain'));
+  return tour
+    .flatMap(({ text }) => text.trimEnd().split('\n'))
+    .map((line) => line.replace('localhost:8091', url).replace('./minichain', () => program));
+}
+
+/** Returns the tour's commands that cause a fork, and those that end it. */
 export function forkCommands(program: string): [partition: string, mine: string, heal: string] {
-  const { text } = fencesOf('README.md').find((fence) => fence.text.includes('lab partition'))!;
-  const [partition, ...lines] = text.replaceAll('./minichain', program).split('\n');
-  const healAt = lines.findIndex((line) => line.includes('lab heal'));
-  return [partition!, lines.slice(0, healAt).join('\n'), lines.slice(healAt).join('\n')];
+  const tour = tourCommands(program);
+  const indexOf = (command: string): number => tour.findIndex((line) => line.startsWith(`${program} ${command}`));
+  const [partition, heal, forks] = [indexOf('lab partition'), indexOf('lab heal'), indexOf('forks')];
+  return [tour[partition]!, tour.slice(partition + 1, heal).join('\n'), tour.slice(heal, forks + 1).join('\n')];
 }
 
 /** Returns the fenced code blocks of a Markdown file, in order. */

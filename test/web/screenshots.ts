@@ -1,5 +1,8 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import type { Page } from 'playwright-core';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { tourCommands } from '../support/manual.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { openBrowser, visit } from './browser.js';
 import { takeClass } from './class-pictures.js';
@@ -10,6 +13,7 @@ const SLOW_MS = 30_000;
 
 /** Each set of pictures has its own network. `npm run screenshots -- log class` takes only those sets. */
 const SETS: Readonly<Record<string, () => Promise<void>>> = {
+  tour: takeTour,
   blocks: takeBlocks,
   map: takeMap,
   log: takeLog,
@@ -30,6 +34,24 @@ try {
 } finally {
   await browser.close();
   directory.remove();
+}
+
+/** Runs the README's tour until the chain has forked. */
+async function takeTour(): Promise<void> {
+  const cluster = await ClusterProcess.start(`${directory.path}/tour`, { difficulty: 4, mayGrow: true });
+  try {
+    const { page } = await visit(browser, { url: cluster.url(1) });
+    await page.getByRole('heading', { name: 'Network lab' }).waitFor();
+    const tour = tourCommands('./minichain', cluster.url(1));
+    const untilFork = tour.slice(0, tour.indexOf('./minichain lab heal')).join('\n');
+    await promisify(execFile)('bash', ['-ec', untilFork], { env: { ...process.env, MINICHAIN_URL: cluster.url(1) } });
+    await page.getByText('3 blocks: more work').waitFor({ timeout: SLOW_MS });
+    await waitUntilStill(page);
+    await save(page, 'fork');
+    await page.context().close();
+  } finally {
+    await cluster.stop();
+  }
 }
 
 async function takeLog(): Promise<void> {
