@@ -47,12 +47,10 @@ export class Admission {
   #admit(group: GroupedCommit): void {
     const mined = this.chain.entries.confirmedAmong(group.ids);
     const capacity = this.space.measure();
-    this.storage.readTogether(() => {
-      for (const submission of group.submissions) {
-        const fresh = this.#dropDuplicates(submission, mined, group);
-        group.add(submission, fresh, this.#takeWhatFits([...fresh.values()], submission, capacity));
-      }
-    });
+    for (const submission of group.submissions) {
+      const fresh = this.#dropDuplicates(submission, mined, group);
+      group.add(submission, fresh, this.#takeWhatFits([...fresh.values()], submission, capacity));
+    }
     this.storage.write(group);
     this.#addToMemory(group);
     this.#tellPeersAndMiner(group);

@@ -5,13 +5,7 @@ import { decodeTransaction, isPoolable, type Poolable } from '../../../../consen
 import { DATABASE } from '../../../base/common/injection-keys.js';
 import { checkFiles, type Database } from '../../../base/storage/database.js';
 import { DatabaseDamagedError, translatingCorruption } from '../../../base/storage/storage-errors.js';
-import {
-  createReadTogether,
-  createTransact,
-  type Durability,
-  type ReadTogether,
-  type Transact,
-} from '../../../base/storage/transact.js';
+import { createTransact, type Durability, type Transact } from '../../../base/storage/transact.js';
 import type { PoolEntry } from '../pool.js';
 
 interface Row {
@@ -28,7 +22,6 @@ interface Row {
  */
 @Injectable()
 export class MempoolStore {
-  readonly readTogether: ReadTogether;
   readonly #database: Database;
   readonly #statements: ReturnType<typeof prepareStatements>;
   readonly #transact: Transact;
@@ -43,7 +36,6 @@ export class MempoolStore {
     this.#database = database;
     this.#statements = prepareStatements(database);
     this.#transact = createTransact(database);
-    this.readTogether = createReadTogether(database);
     const { first, last } = translatingCorruption(database.name, () => this.#statements.ends.get()!);
     this.#first = first;
     this.#last = last;

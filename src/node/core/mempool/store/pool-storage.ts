@@ -51,11 +51,6 @@ export class PoolStorage {
     return first === undefined ? undefined : this.pool.entryOf(first)?.addedAtMs;
   }
 
-  /** Runs `read` in one read transaction. A payment needs several rows, and the file lock costs more than a row. */
-  readTogether(read: () => void): void {
-    this.store.readTogether(read);
-  }
-
   newGroup(requests: readonly Request[]): GroupedCommit {
     return new GroupedCommit(requests, this.store);
   }
