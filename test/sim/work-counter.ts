@@ -3,6 +3,7 @@ import crypto from 'node:crypto';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import Sqlite from 'better-sqlite3';
+import sodium from 'sodium-native';
 import { SimMachine } from '../support/sim-machine.js';
 
 const SYNCHRONOUS_FULL = 2;
@@ -41,8 +42,8 @@ export class CountingMachine extends SimMachine {
 }
 
 /**
- * Intercepts SQLite, file syncs and node:crypto, until the returned function is called. A commit is any statement
- * after which changed rows are no longer in an open transaction, so a write outside a transaction counts too.
+ * Intercepts SQLite, file syncs, hashes and libsodium, until the returned function is called. A commit is any
+ * statement after which changed rows are no longer in an open transaction, so a write outside a transaction counts too.
  */
 export function countWork(): () => void {
   const restorers: (() => void)[] = [];
@@ -91,7 +92,7 @@ export function countWork(): () => void {
   afterEachCall(crypto, ['hash', 'createHash'], (_, [algorithm]) => {
     if (algorithm === 'sha256') count('hashes');
   });
-  afterEachCall(crypto, ['verify'], () => count('verifications'));
+  afterEachCall(sodium, ['crypto_sign_verify_detached'], () => count('verifications'));
   syncBuiltinESMExports();
   return () => {
     for (const restore of restorers) restore();

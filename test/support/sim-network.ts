@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pino } from 'pino';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
 import type { Entry } from '../../src/consensus/transaction.js';
+import { useLibsodium } from '../../src/node/base/signatures/libsodium.js';
 import { MAX_MINE_BLOCKS } from '../../src/node/core/miner/scheduling/mine-queue.js';
 import { reindex, type ReindexSummary } from '../../src/node/maintenance/reindex.js';
 import { MembersService } from '../../src/log/node/members/members.service.js';
@@ -97,6 +98,7 @@ export class SimNetwork {
   #disk: SimDisk | SimDatabaseDisk | undefined;
 
   constructor({ seed, isRecording = false, hasCosts = false, settings = {} }: SimOptions = {}) {
+    useLibsodium();
     this.seed = seed ?? drawSeed();
     this.#isRecording = isRecording;
     this.#settings = settings;
