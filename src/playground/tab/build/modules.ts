@@ -101,6 +101,7 @@ export const REPLACED: Readonly<Record<string, string>> = {
   'node/api/http/page.ts': './served-files.ts',
   'node/api/ops/process-metrics.ts': './process-state.ts',
   'node/base/common/long-answer-turns.ts': './process-state.ts',
+  'node/base/signatures/libsodium.ts': './libsodium.ts',
   'node/maintenance/open-existing.ts': './data-folders.ts',
   'playground/cluster/child-node.ts': './child-node.ts',
   'playground/cluster/data-folders.ts': './data-folders.ts',
