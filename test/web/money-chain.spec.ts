@@ -131,7 +131,8 @@ describe('the lesson about money in a cluster', () => {
     expect((await chain.status()).network).not.toBe(chain.own.network);
 
     await link(page, 'Close').click();
-    await page.getByLabel('Post an entry').getByText('Wait a moment: the nodes are changing chains.').waitFor();
+    // While the lesson's chain with coins is shown, the form for payments takes the place of the one for entries.
+    await page.getByText('Wait a moment: the nodes are changing chains.').filter({ visible: true }).first().waitFor();
     await chain.waitUntilBack();
   });
 
