@@ -17,20 +17,30 @@ x-member: &member
 x-wrapper: &wrapper ./deploy/members/minichain:/usr/local/sbin/minichain:ro,z
 
 services:
-  lab: { deploy: { replicas: 0 } }
-  wake: { deploy: { replicas: 0 } }
+  # These two do not run, but `down -v` deletes every volume that they name.
+  lab:
+    deploy: { replicas: 0 }
+    volumes:
+      - members-lab:/lab
+      - member1:/nodes/node-1/data
+      - member2:/nodes/node-2/data
+      - member3:/nodes/node-3/data
+
+  wake:
+    deploy: { replicas: 0 }
+    volumes: ['members-lab:/lab']
 
   node1:
     environment: *member
-    volumes: ['member1:/data', 'founding:/founding', *wrapper]
+    volumes: ['member1:/data', 'members-lab:/lab', 'founding:/founding', *wrapper]
 
   node2:
     environment: *member
-    volumes: ['member2:/data', 'founding:/founding', *wrapper]
+    volumes: ['member2:/data', 'members-lab:/lab', 'founding:/founding', *wrapper]
 
   node3:
     environment: *member
-    volumes: ['member3:/data', 'founding:/founding', *wrapper]
+    volumes: ['member3:/data', 'members-lab:/lab', 'founding:/founding', *wrapper]
 
   # Additional nodes follow the members and do not vote.
   node:
@@ -38,7 +48,7 @@ services:
     volumes: ['founding:/founding', *wrapper]
 
   prometheus:
-    volumes: ['members-prometheus:/prometheus']
+    volumes: ['members-prometheus:/prometheus', 'members-lab:/lab:ro']
 
   grafana:
     environment:
@@ -71,5 +81,6 @@ volumes:
   member2: {}
   member3: {}
   founding: {}
+  members-lab: {}
   members-prometheus: {}
   members-grafana: {}

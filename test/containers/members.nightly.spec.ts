@@ -45,7 +45,7 @@ describeWithEngine('deploy/compose.members.yml', () => {
 
     await project.run('docker compose down -v --timeout 0');
     const volumes = await project.run(`docker volume ls -q --filter name=${project.name}_`);
-    expect(volumes.split('\n')).toContain(`${project.name}_node1`);
+    expect(volumes.split('\n')).toEqual(expect.arrayContaining([`${project.name}_node1`, `${project.name}_lab`]));
     expect(volumes).not.toContain('_member');
   });
 });

@@ -19,7 +19,6 @@ interface Service {
   readonly ports?: readonly string[];
   readonly volumes?: readonly string[];
   readonly deploy?: {
-    readonly replicas?: number;
     readonly resources?: { readonly limits: { readonly cpus?: string; readonly memory?: string } };
   };
 }
@@ -174,10 +173,8 @@ describe.each(['deploy/compose.members.yml', 'deploy/compose.coins.yml'])('%s', 
           .filter((mount) => typeof mount === 'string' && !mount.startsWith('.'))
           .map((mount) => ({ service, volume: mount.split(':')[0]!, target: mount.split(':')[1]! })),
       );
-    const isOff = (service: string): boolean => services[service]?.deploy?.replicas === 0;
-    // Without the service `lab`, nothing writes to its volume.
-    const used = mountsOf(base).filter(({ service, volume }) => !isOff(service) && !(volume === 'lab' && isOff('lab')));
-    const volumes = Map.groupBy(used, ({ volume }) => volume);
+    // `down -v` also deletes the volumes of a service that has no replicas.
+    const volumes = Map.groupBy(mountsOf(base), ({ volume }) => volume);
     const replacements = [...volumes.values()].flatMap((mounts) => [
       ...new Set(
         mounts.map(
