@@ -101,7 +101,8 @@ describe.skipIf(runner.isMissing || tools.isMissing)(`on Windows${runner.note}${
 
     const ended = expect.stringMatching(/node-3 +ended/);
     expect(await minichain('cluster', 'stop', 'node-3')).toEqual({ code: 0, text: ended });
-    expect((await minichain('cluster', 'start', 'node-3')).code).toBe(0);
+    const running = expect.stringMatching(/node-3 +running/);
+    expect(await minichain('cluster', 'start', 'node-3')).toEqual({ code: 0, text: running });
     await areConnected();
     const refused = expect.stringContaining('Windows cannot pause a process');
     expect(await minichain('lab', 'pause', 'node-3')).toEqual({ code: 1, text: refused });

@@ -22,6 +22,8 @@ export const NODE_FLAGS = ['--max-semi-space-size=4'];
 export const MALLOC_ENV = { MALLOC_MMAP_THRESHOLD_: '65536' };
 
 const IS_WINDOWS = process.platform === 'win32';
+/** A node's hidden console may have an empty title, and Node.js 22 can abort when it reads that. */
+const TITLE_FLAGS = IS_WINDOWS ? ['--title=minichain'] : [];
 const KEPT_LINES = 20;
 const MAX_SHOWN = 300;
 /** Matches the lines that Node.js prints around the message of an uncaught error. */
@@ -37,7 +39,7 @@ export class ChildNode {
 
   constructor(plan: PlannedNode, launcher: string, prefix: string, terminal: Terminal) {
     const config = plan.configPath === undefined ? [] : ['--config', plan.configPath];
-    this.#process = spawn(process.execPath, [...NODE_FLAGS, launcher, 'start', ...config], {
+    this.#process = spawn(process.execPath, [...NODE_FLAGS, ...TITLE_FLAGS, launcher, 'start', ...config], {
       env: { ...MALLOC_ENV, ...plan.env },
       // The IPC channel closes when this parent process exits, and the node then stops itself.
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
