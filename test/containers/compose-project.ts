@@ -54,7 +54,7 @@ export class ComposeProject {
 
   static async create(suffix: string): Promise<ComposeProject> {
     const directory = removableDirectory();
-    for (const file of ['docker-compose.yml', '.env', 'deploy']) {
+    for (const file of ['docker-compose.yml', '.env', 'deploy', 'minichain', 'scripts/in-container.sh']) {
       cpSync(file, join(directory.path, file), { recursive: true });
     }
     writeFileSync(join(directory.path, TEST_OVERLAY), 'services:\n  grafana: { profiles: [unused] }\n');

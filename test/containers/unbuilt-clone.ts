@@ -1,6 +1,4 @@
 import { execFile } from 'node:child_process';
-import { cpSync } from 'node:fs';
-import { join } from 'node:path';
 import { checkExample } from '../support/check-example.js';
 import { examplesOf } from '../support/manual.js';
 import { ComposeProject, HOST_USER, NODES } from './compose-project.js';
@@ -14,7 +12,6 @@ export class UnbuiltClone {
 
   static async create(suffix: string): Promise<UnbuiltClone> {
     const project = await ComposeProject.create(suffix);
-    for (const file of ['minichain', 'scripts/in-container.sh']) cpSync(file, join(project.directory, file));
     for (const node of NODES) project.variables[`${node.toUpperCase()}_PORT`] = new URL(project.url(node)).port;
     // If the tests run as root, they act like the folder's owner with sudo.
     project.variables['SUDO_UID'] = String(HOST_USER);
