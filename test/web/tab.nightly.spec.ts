@@ -116,8 +116,12 @@ it('minichain.html needs only the syntax and the features of its oldest supporte
 
 describe('the lessons in minichain.html', () => {
   let tab: Tab;
+  /** Read before the first chapter, because chapter 10 moves the nodes to a lesson's chain. */
+  let readersChain: object;
   beforeAll(async () => {
     tab = await Tab.open(browser, { locale: 'de' });
+    const { network, key } = await tab.nodes[0].status();
+    readersChain = { network, key };
   });
   afterEach(() => tab.checkNoFaults());
   afterAll(() => tab.close());
@@ -131,7 +135,6 @@ describe('the lessons in minichain.html', () => {
   });
 
   it("the chapters about money play to their ends, and the nodes return to the reader's chain", async () => {
-    const { network, key } = await tab.nodes[0].status();
     const { source, paying, fees, twice } = MONEY_LESSON;
     for (const [number, language, sentences] of [
       [1, 'de', source],
@@ -146,7 +149,7 @@ describe('the lessons in minichain.html', () => {
       expect(text).not.toMatch(BROKEN_TEXT);
     }
     await tab.page.locator('.learn').getByRole('link', { name: 'Close', exact: true }).click();
-    await expect.poll(() => tab.nodes[0].status()).toMatchObject({ network, key });
+    await expect.poll(() => tab.nodes[0].status()).toMatchObject(readersChain);
   });
 });
 
