@@ -1,6 +1,6 @@
 // Whatever zip `verify` accepts, other programs must unpack to the files that it has checked or named.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync, type Dirent } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -88,13 +88,11 @@ const anyEdit = fc.oneof(
   editOf([place], ({ entries }, at) => entries.push(...entries.splice(at, 1))),
 );
 
-function unpackWith(command: string, directory: string): [name: string, bytes: Buffer | undefined][] {
+function unpackWith(command: string, directory: string): Dirent[] {
   const cwd = join(directory, String(UNPACKERS.indexOf(command)));
   mkdirSync(cwd);
   spawnSync('sh', ['-c', command], { cwd, input: '' });
-  return readdirSync(cwd, { recursive: true, withFileTypes: true })
-    .filter((entry) => !entry.isDirectory())
-    .map((entry) => [entry.name, entry.isFile() ? readFileSync(join(entry.parentPath, entry.name)) : undefined]);
+  return readdirSync(cwd, { recursive: true, withFileTypes: true }).filter((entry) => !entry.isDirectory());
 }
 
 /** @returns whether the zip was accepted. */
@@ -106,7 +104,10 @@ function checkReadings(zip: Buffer): boolean {
   for (const command of UNPACKERS) {
     const unpacked = unpackWith(command, directory);
     for (const [name, bytes] of history.files) {
-      const copies = unpacked.filter(([other]) => other === name).map(([, content]) => content?.toString('hex'));
+      // Only these files are read, because the name of another may not be UTF-8.
+      const copies = unpacked
+        .filter((entry) => entry.name === name)
+        .map((entry) => entry.isFile() && readFileSync(join(entry.parentPath, name), 'hex'));
       expect(copies, `${command}: ${name}`).toEqual([Buffer.from(bytes).toString('hex')]);
     }
     expect(unpacked.length, command).toBe(history.files.size + history.ignored.length + history.harmless.length);
