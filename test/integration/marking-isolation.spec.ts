@@ -23,7 +23,8 @@ function markAll(cwd: string, env: NodeJS.ProcessEnv, ...args: string[]): Promis
   return new Promise((done) => {
     execFile(
       'bash',
-      ['-c', 'exec "$@" 200<.', 'bash', ...command],
+      // On a socket, bash may take itself for a remote shell, and let ~/.bashrc change PATH.
+      ['--norc', '-c', 'exec "$@" 200<.', 'bash', ...command],
       { cwd, env: { ...process.env, ...env } },
       (error, out, err) => done({ code: error?.code ?? 0, text: out + err }),
     );
