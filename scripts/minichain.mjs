@@ -1,8 +1,10 @@
 #!/usr/bin/env node
 // The `minichain` command.
 import { isCheckout } from './check-node.mjs';
-import { existsSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync } from 'node:fs';
 import module from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 
 const entry = new URL('../dist/bundle/main.js', import.meta.url);
 /**
@@ -50,6 +52,24 @@ function saveMemory() {
 }
 
 /**
+ * Node.js runs whatever its compile cache contains. All users share the default folder, so one of them could plant code
+ * there for another.
+ */
+function enableCodeCache() {
+  // Node.js has already turned to the folder that the user has chosen.
+  if (process.env.NODE_COMPILE_CACHE) return;
+  // Windows has no user ids, and a temporary folder for each user.
+  const uid = process.geteuid?.() ?? 0;
+  const folder = join(tmpdir(), `node-compile-cache-${uid}`);
+  try {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    if (lstatSync(folder).uid === uid) module.enableCompileCache(folder);
+  } catch {
+    // Without a cache, the program only starts more slowly.
+  }
+}
+
+/**
  * Warns if nodes are about to run older code than the clone's. It does not build, because a build would replace the
  * files under nodes that are already running. A parent with an IPC channel is responsible for the build: a cluster
  * warns for its nodes, and start-dev.mjs has just built what they need.
@@ -68,7 +88,7 @@ if (!existsSync(entry)) {
   stop(isCheckout() ? 'is not built yet: run `npm run build`' : NOT_BUILT);
 } else {
   if (LONG_RUNNING.includes(process.argv[2]) || process.argv.slice(2, 4).join(' ') === 'member recover') saveMemory();
-  module.enableCompileCache();
+  enableCodeCache();
   warnIfOutdated()
     .then(() => import(entry.href))
     .catch((error) => stop(`failed: ${error.stack || error}`));

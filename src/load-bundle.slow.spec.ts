@@ -1,6 +1,16 @@
 // @build program
 import { execFile } from 'node:child_process';
-import { chownSync, cpSync, globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chownSync,
+  cpSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -31,10 +41,13 @@ let cache: string;
 
 beforeEach(() => void (cache = temporaryDirectory()));
 
-async function run(args: readonly string[], root = ROOT): Promise<Run> {
+async function run(
+  args: readonly string[],
+  root = ROOT,
+  env: NodeJS.ProcessEnv = { NODE_COMPILE_CACHE: cache },
+): Promise<Run> {
   const spy = `--import=data:text/javascript,${encodeURIComponent(SPY)}`;
   const words = [spy, join(root, 'scripts/minichain.mjs'), ...args];
-  const env = { NODE_COMPILE_CACHE: cache };
   const { stdout, stderr } = await promisify(execFile)(process.execPath, words, { env }).catch(
     (failure: unknown) => failure as { stdout: string; stderr: string },
   );
@@ -141,6 +154,28 @@ describe('the code cache', () => {
     const { stderr } = await promisify(execFile)('sh', words, { env: { NODE_COMPILE_CACHE: cache } });
     expect(stderr).toBe('');
     expect(savedFiles()).toEqual([]);
+  });
+});
+
+describe.skipIf(process.platform === 'win32')("the code cache's default folder", () => {
+  const runByDefault = (): Promise<Run> => run(['status', '--help'], ROOT, { TMPDIR: cache });
+  const folders = (): string[] => readdirSync(cache).map((name) => join(cache, name));
+
+  it('is closed to other users', async () => {
+    await runByDefault();
+    expect((await runByDefault()).caches).toEqual(['used']);
+    expect(folders().map((folder) => statSync(folder).mode & 0o777)).toEqual([0o700]);
+  });
+
+  it.runIf(process.geteuid?.() === 0)('is not used if another user has created it', async () => {
+    const { stdout } = await runByDefault();
+    for (const folder of folders()) chownSync(folder, 1, 1);
+    expect(await runByDefault()).toMatchObject({ stdout, caches: ['none'] });
+  });
+
+  it('is not needed if the temporary folder is unusable', async () => {
+    const { stdout } = await run(['status', '--help'], ROOT, { TMPDIR: join(process.execPath, 'tmp') });
+    expect(stdout).toContain('Usage: minichain status');
   });
 });
 
