@@ -5,11 +5,21 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { unlessInvalid } from '../../src/consensus/proofs/proof-error.js';
+import { HAS_DATA_DESCRIPTOR, UNICODE_PATH_FIELD } from '../../src/log/client/zip/entries.js';
 import { unpackHistory, zippedProof } from '../support/history-zip.js';
 import { needOf } from '../support/programs.js';
 import { scaled } from '../support/scale.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
-import { entryOf, field, hiding, localBytesOf, unicodePath, zipOf, type ZipPlan } from '../support/zip-plan.js';
+import {
+  entryOf,
+  field,
+  hiding,
+  localBytesOf,
+  unicodePath,
+  zipOf,
+  type EntryPlan,
+  type ZipPlan,
+} from '../support/zip-plan.js';
 
 const tools = needOf('unzip', 'zip', '7z', 'bsdtar', 'python3');
 const { files } = unpackHistory(zippedProof().zip)!;
@@ -88,21 +98,33 @@ const anyEdit = fc.oneof(
   editOf([place], ({ entries }, at) => entries.push(...entries.splice(at, 1))),
 );
 
-function unpackWith(command: string, directory: string): Dirent[] {
+function unpackWith(command: string, directory: string): { unpacked: Dirent[]; stderr: string } {
   const cwd = join(directory, String(UNPACKERS.indexOf(command)));
   mkdirSync(cwd);
-  spawnSync('sh', ['-c', command], { cwd, input: '' });
-  return readdirSync(cwd, { recursive: true, withFileTypes: true }).filter((entry) => !entry.isDirectory());
+  const { stderr } = spawnSync('sh', ['-c', command], { cwd, input: '', encoding: 'utf8' });
+  const unpacked = readdirSync(cwd, { recursive: true, withFileTypes: true }).filter((entry) => !entry.isDirectory());
+  return { unpacked, stderr };
+}
+
+/** Debian's unzip 6.0-28 gives up after a file that has a data descriptor and a Unicode path, although that is valid. */
+function isFalseAlarm({ entries }: ZipPlan, stderr: string): boolean {
+  const isAffected = ({ local, central }: EntryPlan): boolean =>
+    (local.flags & HAS_DATA_DESCRIPTOR) !== 0 &&
+    [...local.extra, ...(central?.extra ?? [])].some((extra) => extra.readUInt16LE() === UNICODE_PATH_FIELD);
+  return stderr.includes('possible zip bomb') && entries.some(isAffected);
 }
 
 /** @returns whether the zip was accepted. */
-function checkReadings(zip: Buffer): boolean {
+function checkReadings(plan: ZipPlan): boolean {
+  const zip = zipOf(plan);
   const history = unlessInvalid(() => unpackHistory(zip));
-  if (history === undefined) return false;
+  // `verify` also rejects a zip without the history's lines, whose name is then free for other files to share.
+  if (!history?.files.has('history.jsonl')) return false;
   const directory = temporaryDirectory();
   writeFileSync(join(directory, 'a.zip'), zip);
   for (const command of UNPACKERS) {
-    const unpacked = unpackWith(command, directory);
+    const { unpacked, stderr } = unpackWith(command, directory);
+    if (isFalseAlarm(plan, stderr)) continue;
     for (const [name, bytes] of history.files) {
       // Only these files are read, because the name of another may not be UTF-8.
       const copies = unpacked
@@ -121,7 +143,7 @@ describe.skipIf(tools.isMissing)(`zips and other programs${tools.note}`, () => {
     const property = fc.property(anyStyle, fc.array(anyEdit, { minLength: 1, maxLength: 2 }), (style, edits) => {
       const plan = { ...style, entries: HONEST.map(([name, bytes]) => entryOf(style.folder + name, bytes, style)) };
       for (const edit of edits) edit(plan);
-      results.push(checkReadings(zipOf(plan)));
+      results.push(checkReadings(plan));
     });
     fc.assert(property, { numRuns: scaled(400, 10_000) });
     expect(new Set(results)).toEqual(new Set([true, false]));
