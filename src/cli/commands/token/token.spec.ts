@@ -96,7 +96,7 @@ it('check-config points out tokens without a scope, and refuses read tokens with
   writeFileSync(file, OLD_LINES, { mode: 0o600 });
   await token('add', 'shop', '--scope', 'admin');
   Object.assign(env, { MINICHAIN_HTTP_REQUIRE_READ_TOKEN: 'true', MINICHAIN_NODE_P2P_HOST: '0.0.0.0' });
-  const refusal = { code: 2, err: expect.stringContaining('network.port_is_protected') };
+  const refusal = { code: 2, err: expect.stringMatching(/MINICHAIN_NODE_P2P_HOST.*network\.port_is_protected/s) };
   expect(await run(['check-config'], { env })).toMatchObject(refusal);
   expect(await run(['start'], { env })).toMatchObject(refusal);
   expect((await token('list')).code).toBe(0);
