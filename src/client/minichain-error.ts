@@ -8,7 +8,6 @@
  * - `other-id`: the node created a different entry than the one that was posted.
  * - `not-confirmed`: a wait timed out. `cause` is the last failure, if any.
  * - `no-members`: the caller asked for a final entry, but the network has no members to vote.
- * - `no-history`: reserved; the client does not report it.
  * - `no-blocks`: entries of an outbox are waiting for confirmations, and no new block arrives. Never thrown.
  * - `not-final`: entries of an outbox are waiting to become final, and the members are not voting. Never thrown.
  * - `other-network`: a node or a header file belongs to a different network.
@@ -32,7 +31,6 @@ export type ClientCode =
   | 'other-id'
   | 'not-confirmed'
   | 'no-members'
-  | 'no-history'
   | 'no-blocks'
   | 'not-final'
   | 'other-network'
