@@ -1,9 +1,10 @@
 import { execFile } from 'node:child_process';
-import { chownSync, cpSync, writeFileSync } from 'node:fs';
+import { chownSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { inject, onTestFinished } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
+import { copyComposeFiles } from '../support/compose-files.js';
 import { freePortVariables } from '../support/compose-ports.js';
 import { fencesOf } from '../support/manual.js';
 import { removableDirectory } from '../support/removable-directory.js';
@@ -30,7 +31,10 @@ export function logManual(text: string): string {
 
 /** Runs commands in bash and returns their standard output. @throws if a command fails, with its standard error. */
 export async function runShell(commands: string, cwd: string, variables: Record<string, string>): Promise<string> {
-  const running = promisify(execFile)('bash', ['-ec', commands], { cwd, env: { ...process.env, ...variables } });
+  const running = promisify(execFile)('bash', ['--norc', '-ec', commands], {
+    cwd,
+    env: { ...process.env, ...variables },
+  });
   running.child.stdin?.end();
   return (await running).stdout;
 }
@@ -54,9 +58,7 @@ export class ComposeProject {
 
   static async create(suffix: string): Promise<ComposeProject> {
     const directory = removableDirectory();
-    for (const file of ['docker-compose.yml', '.env', 'deploy', 'minichain', 'scripts/in-container.sh']) {
-      cpSync(file, join(directory.path, file), { recursive: true });
-    }
+    copyComposeFiles(directory.path);
     writeFileSync(join(directory.path, TEST_OVERLAY), 'services:\n  grafana: { profiles: [unused] }\n');
     chownSync(directory.path, HOST_USER, -1);
 

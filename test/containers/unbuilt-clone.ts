@@ -28,8 +28,11 @@ export class UnbuiltClone {
     const adapted = commands.replaceAll(/localhost:809([1-3])/g, (_, n) => `localhost:${variables[`NODE${n}_PORT`]}`);
     const options = { cwd: directory, env: { ...process.env, ...variables } };
     return new Promise((done) => {
-      const child = execFile('bash', ['-c', `set -euo pipefail\nexec 2>&1\n${adapted}`], options, (error, text) =>
-        done({ code: error === null ? 0 : Number(error.code ?? 1), text }),
+      const child = execFile(
+        'bash',
+        ['--norc', '-c', `set -euo pipefail\nexec 2>&1\n${adapted}`],
+        options,
+        (error, text) => done({ code: error === null ? 0 : Number(error.code ?? 1), text }),
       );
       child.stdin?.end();
     });

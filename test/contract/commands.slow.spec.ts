@@ -121,7 +121,7 @@ describe.skipIf(need.isMissing)(`the commands in the manual${need.note}`, () => 
     onTestFinished(async () => void (await racing.stop()));
     const { text } = fencesOf('README.md').find((fence) => fence.text.includes('lab shares'))!;
     const env = { PATH: process.env['PATH'], MINICHAIN_URL: racing.url(1) };
-    const race = startChild('bash', ['-ec', text], { cwd: join(home, 'bin'), env });
+    const race = startChild('bash', ['--norc', '-ec', text], { cwd: join(home, 'bin'), env });
     const winners = () => new Set(race.output.match(/(?<=^ +\d+ .* )node-\d/gm)).size;
     await expect.poll(winners, { timeout: 240_000 }).toBe(3);
   });
@@ -160,7 +160,7 @@ describe.skipIf(need.isMissing)(`the commands in the manual${need.note}`, () => 
     // The script exits with the code of the first command that fails.
     const script = `set -euo pipefail\nexec 2>&1\ncurl() { command curl --fail-with-body "$@"; }\n${commands}`;
     return new Promise((done) => {
-      execFile('bash', ['-c', script], { cwd, env }, (error: ExecFileException | null, out, err) => {
+      execFile('bash', ['--norc', '-c', script], { cwd, env }, (error: ExecFileException | null, out, err) => {
         done({ code: error === null ? 0 : Number(error.code ?? 1), text: out + err });
       });
     });

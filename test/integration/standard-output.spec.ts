@@ -13,7 +13,7 @@ function shell(script: string): { status: number | null; stdout: string; stderr:
   const cwd = temporaryDirectory();
   writeFileSync(join(cwd, 'large.toml'), 'x'.repeat(SIZE));
   const text = `show() { "$0" "$LAUNCHER" play large.toml --show; }; set -o pipefail; ${script}`;
-  return spawnSync('bash', ['-c', text, process.execPath], {
+  return spawnSync('bash', ['--norc', '-c', text, process.execPath], {
     cwd,
     env: { ...process.env, LAUNCHER },
     encoding: 'utf8',

@@ -29,7 +29,7 @@ it("the three start scripts have the lab, which causes the README's fork", async
   await expect.poll(async () => (await statuses()).map(({ peers }) => peers.connected), POLL).toEqual([2, 2, 2]);
   const run = async (commands: string, node = nodes[0]): Promise<string> => {
     const env = { ...process.env, MINICHAIN_URL: urlOf(node) };
-    return (await promisify(execFile)('bash', ['-ec', commands], { env })).stdout;
+    return (await promisify(execFile)('bash', ['--norc', '-ec', commands], { env })).stdout;
   };
 
   const [partition, mine, heal] = forkCommands(MINICHAIN);

@@ -73,7 +73,11 @@ export class Members {
   /** Runs commands in a shell in which `docker compose` means this project, and returns their output. */
   async run(commands: string): Promise<string> {
     const env = { ...process.env, COMPOSE_PROJECT_NAME: this.project, COMPOSE_FILE: 'compose.json' };
-    const running = promisify(execFile)('bash', ['-ec', commands], { cwd: this.directory, env, signal: this.signal });
+    const running = promisify(execFile)('bash', ['--norc', '-ec', commands], {
+      cwd: this.directory,
+      env,
+      signal: this.signal,
+    });
     running.child.stdin?.end();
     return (await running).stdout;
   }

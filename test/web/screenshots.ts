@@ -44,7 +44,9 @@ async function takeTour(): Promise<void> {
     await page.getByRole('heading', { name: 'Network lab' }).waitFor();
     const tour = tourCommands('./minichain', cluster.url(1));
     const untilFork = tour.slice(0, tour.indexOf('./minichain lab heal')).join('\n');
-    await promisify(execFile)('bash', ['-ec', untilFork], { env: { ...process.env, MINICHAIN_URL: cluster.url(1) } });
+    await promisify(execFile)('bash', ['--norc', '-ec', untilFork], {
+      env: { ...process.env, MINICHAIN_URL: cluster.url(1) },
+    });
     await page.getByText('3 blocks: more work').waitFor({ timeout: SLOW_MS });
     await waitUntilStill(page);
     await save(page, 'fork');

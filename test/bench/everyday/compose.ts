@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process';
-import { cpSync } from 'node:fs';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { copyComposeFiles } from '../../support/compose-files.js';
 import { freePortVariables } from '../../support/compose-ports.js';
 import { buildImage, engineProblem, newRunName } from '../../support/docker-engine.js';
 import { shellCommand } from '../../support/launcher.js';
@@ -12,8 +11,6 @@ import type { Workspace } from './workspace.js';
 
 const GIVEN_IMAGE = process.env['BENCH_IMAGE'];
 const IMAGE = GIVEN_IMAGE ?? 'minichain:bench';
-/** Without dist/, ./minichain runs its command in a container. */
-const CLONE_FILES = ['docker-compose.yml', '.env', 'minichain', 'scripts/in-container.sh'];
 
 interface ComposeLab {
   readonly url: string;
@@ -58,7 +55,7 @@ export async function compose(workspace: Workspace): Promise<Row[]> {
 /** Starts the three nodes and the lab of docker-compose.yml on free ports, with a copy of `chain` on each node. */
 async function startLab(workspace: Workspace, chain: string): Promise<ComposeLab> {
   const cwd = workspace.newFolder();
-  for (const file of CLONE_FILES) cpSync(file, join(cwd, file));
+  copyComposeFiles(cwd);
   const ports = await freePortVariables();
   const variables = {
     ...ports,

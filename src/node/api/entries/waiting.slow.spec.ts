@@ -126,7 +126,7 @@ it.skipIf(need.isMissing)(`the curl call of the manual saves a proof${need.note}
   const [rest, cwd] = [await startNode(['alice'], AUTO_MINE), temporaryDirectory()];
   const fence = fencesOf('docs/rest.md').find(({ text }) => text.includes('wait=proof'));
   const command = String(fence?.text).replace('localhost:8091', urlOf(rest));
-  expect((await promisify(execFile)('bash', ['-c', command], { cwd })).stdout).toBe('200\n');
+  expect((await promisify(execFile)('bash', ['--norc', '-c', command], { cwd })).stdout).toBe('200\n');
   const { entry } = readTlogProof(readFileSync(join(cwd, 'shipment.tlog-proof'), 'utf8'));
   expect(entry).toMatchObject({ data: 'shipment 17 loaded' });
 });
