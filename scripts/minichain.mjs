@@ -21,6 +21,7 @@ const MALLOC_ENV = { MALLOC_MMAP_THRESHOLD_: '65536' };
 const LONG_RUNNING = ['start', 'check-data', 'reindex', 'restore', 'erase'];
 /** Matches a path such as /dev/fd/3, which a shell also passes for `<(command)`. */
 const DESCRIPTOR_PATH = /\/(dev|proc\/(self|\d+))\/fd\//;
+const WRITABLE_BY_OTHERS = 0o022;
 
 /** An installation from git is built by an install script, which npm skips with `ignore-scripts`. */
 const NOT_BUILT =
@@ -56,14 +57,16 @@ function saveMemory() {
  * there for another.
  */
 function enableCodeCache() {
-  // Node.js has already turned to the folder that the user has chosen.
-  if (process.env.NODE_COMPILE_CACHE) return;
-  // Windows has no user ids, and a temporary folder for each user.
-  const uid = process.geteuid?.() ?? 0;
-  const folder = join(tmpdir(), `node-compile-cache-${uid}`);
+  // Node.js has already acted on these variables.
+  if (process.env.NODE_COMPILE_CACHE || process.env.NODE_DISABLE_COMPILE_CACHE) return;
+  const uid = process.geteuid?.();
+  const folder = join(tmpdir(), `node-compile-cache-${uid ?? 'user'}`);
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    if (lstatSync(folder).uid === uid) module.enableCompileCache(folder);
+    const found = lstatSync(folder);
+    // Windows has no user ids, and gives each user a temporary folder.
+    const isOwn = uid === undefined || (found.uid === uid && (found.mode & WRITABLE_BY_OTHERS) === 0);
+    if (found.isDirectory() && isOwn) module.enableCompileCache(folder);
   } catch {
     // Without a cache, the program only starts more slowly.
   }

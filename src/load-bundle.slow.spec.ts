@@ -1,6 +1,7 @@
 // @build program
 import { execFile } from 'node:child_process';
 import {
+  chmodSync,
   chownSync,
   cpSync,
   globSync,
@@ -170,6 +171,12 @@ describe.skipIf(process.platform === 'win32')("the code cache's default folder",
   it.runIf(process.geteuid?.() === 0)('is not used if another user has created it', async () => {
     const { stdout } = await runByDefault();
     for (const folder of folders()) chownSync(folder, 1, 1);
+    expect(await runByDefault()).toMatchObject({ stdout, caches: ['none'] });
+  });
+
+  it('is not used if other users can write to it', async () => {
+    const { stdout } = await runByDefault();
+    for (const folder of folders()) chmodSync(folder, 0o777);
     expect(await runByDefault()).toMatchObject({ stdout, caches: ['none'] });
   });
 
