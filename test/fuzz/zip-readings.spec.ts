@@ -106,7 +106,7 @@ function unpackWith(command: string, directory: string): { unpacked: Dirent[]; s
   return { unpacked, stderr };
 }
 
-/** Debian's unzip 6.0-28 gives up after a file that has a data descriptor and a Unicode path, although that is valid. */
+/** Debian's unzip 6.0-28 gives up on a valid zip in which a file has a data descriptor and a Unicode path. */
 function isFalseAlarm({ entries }: ZipPlan, stderr: string): boolean {
   const isAffected = ({ local, central }: EntryPlan): boolean =>
     (local.flags & HAS_DATA_DESCRIPTOR) !== 0 &&
@@ -124,14 +124,16 @@ function checkReadings(plan: ZipPlan): boolean {
   writeFileSync(join(directory, 'a.zip'), zip);
   for (const command of UNPACKERS) {
     const { unpacked, stderr } = unpackWith(command, directory);
-    if (isFalseAlarm(plan, stderr)) continue;
+    const hasGivenUp = isFalseAlarm(plan, stderr);
     for (const [name, bytes] of history.files) {
       // Only these files are read, because the name of another may not be UTF-8.
       const copies = unpacked
         .filter((entry) => entry.name === name)
         .map((entry) => entry.isFile() && readFileSync(join(entry.parentPath, name), 'hex'));
+      if (hasGivenUp && copies.length === 0) continue;
       expect(copies, `${command}: ${name}`).toEqual([Buffer.from(bytes).toString('hex')]);
     }
+    if (hasGivenUp) continue;
     expect(unpacked.length, command).toBe(history.files.size + history.ignored.length + history.harmless.length);
   }
   return true;
