@@ -1,10 +1,7 @@
 #!/usr/bin/env node
 // The `minichain` command.
 import { isCheckout } from './check-node.mjs';
-import { existsSync, lstatSync, mkdirSync } from 'node:fs';
-import module from 'node:module';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
 
 const entry = new URL('../dist/bundle/main.js', import.meta.url);
 /**
@@ -21,7 +18,6 @@ const MALLOC_ENV = { MALLOC_MMAP_THRESHOLD_: '65536' };
 const LONG_RUNNING = ['start', 'check-data', 'reindex', 'restore', 'erase'];
 /** Matches a path such as /dev/fd/3, which a shell also passes for `<(command)`. */
 const DESCRIPTOR_PATH = /\/(dev|proc\/(self|\d+))\/fd\//;
-const WRITABLE_BY_OTHERS = 0o022;
 
 /** An installation from git is built by an install script, which npm skips with `ignore-scripts`. */
 const NOT_BUILT =
@@ -53,26 +49,6 @@ function saveMemory() {
 }
 
 /**
- * Node.js runs whatever its compile cache contains. All users share the default folder, so one of them could plant code
- * there for another.
- */
-function enableCodeCache() {
-  // Node.js has already acted on these variables.
-  if (process.env.NODE_COMPILE_CACHE || process.env.NODE_DISABLE_COMPILE_CACHE) return;
-  const uid = process.geteuid?.();
-  const folder = join(tmpdir(), `node-compile-cache-${uid ?? 'user'}`);
-  try {
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
-    const found = lstatSync(folder);
-    // Windows has no user ids, and gives each user a temporary folder.
-    const isOwn = uid === undefined || (found.uid === uid && (found.mode & WRITABLE_BY_OTHERS) === 0);
-    if (found.isDirectory() && isOwn) module.enableCompileCache(folder);
-  } catch {
-    // Without a cache, the program only starts more slowly.
-  }
-}
-
-/**
  * Warns if nodes are about to run older code than the clone's. It does not build, because a build would replace the
  * files under nodes that are already running. A parent with an IPC channel is responsible for the build: a cluster
  * warns for its nodes, and start-dev.mjs has just built what they need.
@@ -91,7 +67,6 @@ if (!existsSync(entry)) {
   stop(isCheckout() ? 'is not built yet: run `npm run build`' : NOT_BUILT);
 } else {
   if (LONG_RUNNING.includes(process.argv[2]) || process.argv.slice(2, 4).join(' ') === 'member recover') saveMemory();
-  enableCodeCache();
   warnIfOutdated()
     .then(() => import(entry.href))
     .catch((error) => stop(`failed: ${error.stack || error}`));

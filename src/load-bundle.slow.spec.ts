@@ -180,8 +180,11 @@ describe.skipIf(process.platform === 'win32')("the code cache's default folder",
     expect(await runByDefault()).toMatchObject({ stdout, caches: ['none'] });
   });
 
-  it('is not needed if the temporary folder is unusable', async () => {
-    const { stdout } = await run(['status', '--help'], ROOT, { TMPDIR: join(process.execPath, 'tmp') });
+  it.each([
+    ['below a file', join(process.execPath, 'tmp')],
+    ['on a file system that allows no new folders', '/proc'],
+  ])('is not needed if the temporary folder is %s', async (_, TMPDIR) => {
+    const { stdout } = await run(['status', '--help'], ROOT, { TMPDIR });
     expect(stdout).toContain('Usage: minichain status');
   });
 });

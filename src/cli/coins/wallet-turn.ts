@@ -1,10 +1,9 @@
 // Commands that pay from one wallet take turns, so that they choose different outputs. A command sees an earlier
 // payment only if it asks the same node, or if the payment has already been relayed to the node that it asks.
 import { createHash } from 'node:crypto';
-import { lstatSync, mkdirSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pause } from '../../client/retry.js';
+import { privateFolder } from '../../common/private-folder.js';
 import type { FileLock } from '../../node/base/storage/file-lock.js';
 import type { Deadline } from '../ask/deadline.js';
 import { CliError, EXIT } from '../exit.js';
@@ -13,7 +12,6 @@ import { widthOf, type Terminal } from '../output/terminal.js';
 
 const MAX_POLL_MS = 40;
 const QUIET_MS = 2_000;
-const WRITABLE_BY_OTHERS = 0o022;
 
 interface Wallet {
   readonly genesis: string;
@@ -60,7 +58,8 @@ export async function inWalletsTurn<T>(
 /** Leaves one empty file for each wallet. Deleting it would let two commands lock different files of the same name. */
 async function lockOf({ genesis, key }: Wallet): Promise<FileLock | 'held' | 'unavailable'> {
   try {
-    const folder = privateFolder();
+    // In a shared folder, another user could hold the locks, or replace them with links.
+    const folder = privateFolder('minichain-wallets');
     if (folder === undefined) return 'unavailable';
     // Imported late, so that other commands do not load SQLite.
     const { tryLock } = await import('../../node/base/storage/file-lock.js');
@@ -69,15 +68,4 @@ async function lockOf({ genesis, key }: Wallet): Promise<FileLock | 'held' | 'un
   } catch {
     return 'unavailable';
   }
-}
-
-/** Returns undefined if another user could hold the folder's locks, or replace them with links. */
-function privateFolder(): string | undefined {
-  const uid = process.getuid?.();
-  const folder = join(tmpdir(), `minichain-wallets-${uid ?? 'user'}`);
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const found = lstatSync(folder);
-  // Windows has no user ids, and gives each user a temporary folder.
-  const isOwn = uid === undefined || (found.uid === uid && (found.mode & WRITABLE_BY_OTHERS) === 0);
-  return found.isDirectory() && isOwn ? folder : undefined;
 }
