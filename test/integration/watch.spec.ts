@@ -175,10 +175,11 @@ describe('minichain watch without a terminal', () => {
   it('prints a line for each event of each node, and exits with code 0 on SIGTERM', async () => {
     const { child, written, ended } = piped('watch');
     await waitFor('all nodes have responded', () => written.out.split(' responding\n').length === 4);
-    await cluster.agree(await cluster.mine(2, 1), 1, 2, 3);
+    const hash = await cluster.mine(2, 1);
+    await cluster.agree(hash, 1, 2, 3);
     for (const n of [1, 2, 3]) {
       await waitFor(`node-${n} reports its tip`, () =>
-        new RegExp(`Z  node-${n}      new tip \\d+ [0-9a-f]{64}$`, 'm').test(written.out),
+        new RegExp(`Z  node-${n}      new tip \\d+ ${hash}$`, 'm').test(written.out),
       );
     }
     child.kill('SIGTERM');
@@ -189,19 +190,23 @@ describe('minichain watch without a terminal', () => {
 
   it('prints one object per line with --json, including node, id and event', async () => {
     const { child, written, ended } = piped('watch', '--json', '--node', cluster.url(2));
-    await waitFor('the node has responded', () => written.out.includes('"up"'));
-    await cluster.mine(2, 1);
-    await waitFor('the tip is reported', () => written.out.includes('"tip"'));
+    const objects = () =>
+      written.out
+        .split('\n')
+        .slice(0, -1)
+        .map((line) => JSON.parse(line) as { node: string; type: string; id?: string; tip?: { hash: string } | null });
+    await waitFor('the node has responded', () => objects().length > 0);
+    const hash = await cluster.mine(2, 1);
+    // Events about an earlier block may still arrive, so the type and the hash must both match.
+    const eventsOf = (wanted: string) => objects().filter(({ type, tip }) => type === wanted && tip?.hash === hash);
+    await waitFor('the tip is reported', () => eventsOf('tip').length > 0);
+    await waitFor("a peer's tip is reported", () => eventsOf('peer').length > 0);
     child.kill('SIGINT');
     expect(await ended).toBe(0);
-    const objects = written.out
-      .trim()
-      .split('\n')
-      .map((line) => JSON.parse(line) as Record<string, unknown>);
-    expect(objects[0]).toMatchObject({ node: 'node-2', url: cluster.url(2), type: 'link', state: 'up' });
-    const tipEvent = objects.find(({ type }) => type === 'tip');
-    expect(tipEvent).toMatchObject({ node: 'node-2', id: expect.stringMatching(/^\w+-\d+$/), connected: 1 });
-    expect(new Set(objects.map(({ node }) => node))).toEqual(new Set(['node-2']));
+    expect(objects()[0]).toMatchObject({ node: 'node-2', url: cluster.url(2), type: 'link', state: 'up' });
+    expect(eventsOf('tip')).toMatchObject([{ id: expect.stringMatching(/^[0-9a-f]+-\d+$/), connected: 1 }]);
+    expect(eventsOf('peer')[0]!.id).toMatch(/^node-[13]$/);
+    expect(new Set(objects().map(({ node }) => node))).toEqual(new Set(['node-2']));
   });
 
   it('exits with code 141 when its output is closed', async () => {
