@@ -29,7 +29,12 @@ describeWithEngine('docs/docker.md and docs/log/docker.md', () => {
     await project.run('docker compose exec node1 minichain submit "in the backup" --wait');
     // Without peers, the entry can only come from the backup.
     await project.run('docker compose kill node2 node3');
-    await project.run(manual('restore /data/backup.db') + manual('node1 reindex'));
+    const restore = manual('restore /data/backup.db');
+    await project.run(`${restore}docker compose up -d --no-deps --wait node1`);
+    await project.run(restore + manual('node1 reindex'));
+    // The second restore must not overwrite the database that the first one has moved aside.
+    const kept = await project.run('docker compose exec -T node1 find /data -path "*/old*" -name node.db');
+    expect(kept.trim().split('\n')).toHaveLength(2);
     await expect
       .poll(() => project.run('docker compose exec node1 minichain search "the backup"'), POLL)
       .toContain('in the backup');
