@@ -10,7 +10,7 @@ const WRITABLE_BY_OTHERS = 0o022;
  * fails, or if another user could put files into the folder.
  */
 export function privateFolder(name: string): string | undefined {
-  const uid = process.getuid?.();
+  const uid = process.geteuid?.();
   const folder = join(tmpdir(), `${name}-${uid ?? 'user'}`);
   try {
     makeDirectory(folder, 0o700);

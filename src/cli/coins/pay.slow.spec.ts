@@ -34,7 +34,7 @@ interface Rig {
 isolateWalletTurns();
 
 function lockFolder(): string {
-  return join(tmpdir(), `minichain-wallets-${process.getuid?.() ?? 'user'}`);
+  return join(tmpdir(), `minichain-wallets-${process.geteuid?.() ?? 'user'}`);
 }
 
 /** Alice gets the rewards of the first blocks. The last two are immature. */
@@ -112,8 +112,8 @@ describe('turns', () => {
       const { cli } = await start();
       if (fault === 'is a link') symlinkSync(temporaryDirectory(), lockFolder());
       else if (fault === 'another user owns') {
-        const getuid = vi.spyOn(process, 'getuid').mockReturnValue(process.getuid!() + 1);
-        onTestFinished(() => getuid.mockRestore());
+        const geteuid = vi.spyOn(process, 'geteuid').mockReturnValue(process.geteuid!() + 1);
+        onTestFinished(() => geteuid.mockRestore());
         mkdirSync(lockFolder(), { mode: 0o700 });
       } else {
         mkdirSync(lockFolder());
