@@ -37,6 +37,7 @@ describe("a node's data directory", () => {
     renameSync(`${node.dataDir}-away`, node.dataDir);
     await node.ready();
     await node.submit('after');
+    await node.says('was moved, deleted or replaced');
     expect(node.output.match(/was moved, deleted or replaced/g)).toHaveLength(1);
     await node.kill('SIGKILL');
     await node.spawn().ready();
@@ -52,8 +53,8 @@ describe("a node's data directory", () => {
     rmSync(node.dataDir, { recursive: true });
     await unready(node, 'data_dir');
     for (let count = 0; count < 5; count++) expect((await post(node, 'lost')).status).toBe(503);
-    expect(node.output.match(/was moved, deleted or replaced/g)).toHaveLength(1);
     expect(await node.kill()).toBe(0);
+    expect(node.output.match(/was moved, deleted or replaced/g)).toHaveLength(1);
   });
 
   it("is replaced by another node's: stopping the first node does not harm the other's entries", async () => {

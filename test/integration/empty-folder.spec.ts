@@ -21,6 +21,11 @@ const isolation = need(
   'a private network needs Linux, `unshare -rn` and `ip`',
 );
 
+/** The last output of a process can arrive after its exit code. */
+function hasEnded({ exitCode, stdout, stderr }: ChildProcess): boolean {
+  return exitCode !== null && stdout!.closed && stderr!.closed;
+}
+
 /** A simulated machine, consisting of a folder and a loopback address. */
 class Machine {
   output = '';
@@ -67,7 +72,8 @@ class Machine {
   }
 
   async ended(): Promise<number | null> {
-    return waitFor('the command exits', () => this.#child!.exitCode ?? undefined);
+    await waitFor('the command exits', () => hasEnded(this.#child!));
+    return this.#child!.exitCode;
   }
 
   async stop(): Promise<void> {
@@ -183,7 +189,7 @@ describe('in an empty folder', () => {
     running = spawn(ISOLATED[0], args, { cwd: folder.path, env: { PATH: process.env['PATH'] }, detached: true });
     let text = '';
     onOutput(running, (chunk) => (text += chunk));
-    await waitFor('the script ends', () => running!.exitCode !== null);
+    await waitFor('the script ends', () => hasEnded(running!));
     expect(text).toMatch(/^node-3 +running +http:..127\.0\.0\.1:8093$/m);
     expect(text).toMatch(/^ +1 .* Hello, chain/m);
     expect(text).toContain('<!doctype html>');
@@ -219,7 +225,7 @@ describe('in an empty folder', () => {
       running = spawn(ISOLATED[0], args, { cwd: folder.path, env: { PATH: process.env['PATH'] }, detached: true });
       let text = '';
       onOutput(running, (chunk) => (text += chunk));
-      await waitFor('the script ends', () => running!.exitCode !== null, 120_000);
+      await waitFor('the script ends', () => hasEnded(running!), 120_000);
       expect(text).toContain('node-1 and node-2 are running. Reach one with `--node node-1`.');
       expect(text).toMatch(/HTTP_PORT=8094 .* minichain start --join 127\.0\.0\.1:9091\/.*coins-true/);
       expect(text).toContain('newcomer ended with 0');

@@ -83,8 +83,11 @@ it('if a node cannot start on a chain, all nodes switch back and the log explain
 });
 
 it('Ctrl-C during a switch stops the cluster, and the next start opens the first chain and lists the others', async () => {
+  const before = cluster.output.length;
   await cluster.post(1, '/lab/new-chain');
-  await waitFor('the nodes stop', () => cluster.output.includes('All nodes stop, and start again on the chain lab-'));
+  await waitFor('the nodes stop', () =>
+    cluster.output.includes('All nodes stop, and start again on the chain lab-', before),
+  );
   expect(await cluster.stop()).toBe(0);
   const names = readdirSync(join(directory.path, 'chains'));
   cluster = await ClusterProcess.start(directory.path);

@@ -36,6 +36,8 @@ function portsOfRow(first: number): number[] {
 export class ClusterProcess {
   readonly #output: string[] = [];
   readonly #child: ChildProcess;
+  /** The exit code or signal, or null until the process has ended and all its output has been read. */
+  #exit: number | NodeJS.Signals | null = null;
   #temporary: ReturnType<typeof removableDirectory> | undefined;
 
   private constructor(
@@ -49,6 +51,7 @@ export class ClusterProcess {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     onOutput(this.#child, (chunk) => this.#output.push(chunk));
+    this.#child.once('close', (code, signal) => (this.#exit = code ?? signal));
   }
 
   /**
@@ -197,10 +200,5 @@ export class ClusterProcess {
   /** Waits for the process to exit, and returns the exit code or signal. */
   async ended(): Promise<number | NodeJS.Signals> {
     return waitFor('the cluster ends', () => this.#exit ?? undefined, 30_000);
-  }
-
-  /** The exit code or signal, or null while the process is running. */
-  get #exit(): number | NodeJS.Signals | null {
-    return this.#child.exitCode ?? this.#child.signalCode;
   }
 }
