@@ -1,14 +1,14 @@
 // @build page phone
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { startChild, type Child } from '../support/child.js';
 import { freePort } from '../support/free-port.js';
 import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
-import { onOutput } from '../support/on-output.js';
 import { need } from '../support/programs.js';
 import { removableDirectory } from '../support/removable-directory.js';
+import { temporaryDirectory } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait.js';
 
 /**
@@ -21,16 +21,10 @@ const isolation = need(
   'a private network needs Linux, `unshare -rn` and `ip`',
 );
 
-/** The last output of a process can arrive after its exit code. */
-function hasEnded({ exitCode, stdout, stderr }: ChildProcess): boolean {
-  return exitCode !== null && stdout!.closed && stderr!.closed;
-}
-
 /** A simulated machine, consisting of a folder and a loopback address. */
 class Machine {
-  output = '';
   readonly #env: Record<string, string>;
-  #child: ChildProcess | undefined;
+  #child: Child | undefined;
 
   private constructor(
     private readonly folder: string,
@@ -57,34 +51,34 @@ class Machine {
     return `${this.#env['MINICHAIN_NODE_P2P_HOST']}:${this.ports[1]}`;
   }
 
+  /** The output of the command that was started last. */
+  get output(): string {
+    return this.#child!.output;
+  }
+
   /** Starts a command line in a shell, as a user would. */
   start(commandLine: string, env: Readonly<Record<string, string>> = {}): void {
     this.#child = this.#spawn(commandLine, env);
-    onOutput(this.#child, (chunk) => (this.output += chunk));
   }
 
   async run(commandLine: string): Promise<string> {
     const child = this.#spawn(commandLine, {});
-    let text = '';
-    onOutput(child, (chunk) => (text += chunk));
-    await once(child, 'close');
-    return text;
+    await child.code;
+    return child.output;
   }
 
-  async ended(): Promise<number | null> {
-    await waitFor('the command exits', () => hasEnded(this.#child!));
-    return this.#child!.exitCode;
+  ended(): Promise<number | null> {
+    return this.#child!.code;
   }
 
   async stop(): Promise<void> {
-    if (this.#child === undefined || this.#child.exitCode !== null || this.#child.signalCode !== null) return;
-    this.#child.kill('SIGTERM');
-    await once(this.#child, 'close');
+    this.#child?.process.kill('SIGTERM');
+    await this.#child?.code;
   }
 
-  #spawn(commandLine: string, env: Readonly<Record<string, string>>): ChildProcess {
+  #spawn(commandLine: string, env: Readonly<Record<string, string>>): Child {
     const script = `minichain() { exec ${MINICHAIN} "$@"; }\n${commandLine}`;
-    return spawn('sh', ['-c', script], { cwd: this.folder, env: { ...this.#env, ...env } });
+    return startChild('sh', ['-c', script], { cwd: this.folder, env: { ...this.#env, ...env } });
   }
 }
 
@@ -138,7 +132,6 @@ describe('start --open on one machine and start --join on another', () => {
     expect(await invitationOf(here)).not.toContain('/log-');
     expect(here.output).toContain('minichain.toml is not read: name it with --config');
     await here.stop();
-    here.output = '';
     here.start('minichain start --config minichain.toml --open');
     expect(await invitationOf(here)).toContain('/log-');
     expect(here.output).not.toContain('is not read');
@@ -148,33 +141,29 @@ describe('start --open on one machine and start --join on another', () => {
     there.start('minichain start');
     await waitFor('the node is up', () => there.output.includes('is up'));
     await there.stop();
-    there.output = '';
     here.start('minichain start --open', { MINICHAIN_NETWORK_NAME: 'our-log' });
     there.start(await invitationOf(here));
     expect(await there.ended()).toBe(1);
     expect(there.output).toMatch(
       /^minichain: .* contains the chain of a different network from the one in --join: .*\n$/,
     );
-  });
+  }, 60_000);
 });
 
 describe('in an empty folder', () => {
-  let folder: ReturnType<typeof removableDirectory>;
-  let log: ReturnType<typeof removableDirectory>;
-  let running: ChildProcess | undefined;
+  /** Runs a script in a private network, with Node.js, the launcher and a log file as its arguments. */
+  async function runIsolated(script: string, cwd: string): Promise<string> {
+    const log = join(temporaryDirectory(), 'log');
+    const args = [...ISOLATED.slice(1), 'sh', '-c', script, 'sh', process.execPath, LAUNCHER, log];
+    const child = startChild(ISOLATED[0], args, { cwd, env: { PATH: process.env['PATH'] } });
+    await child.code;
+    return child.output;
+  }
 
-  beforeEach(() => {
-    [folder, log] = [removableDirectory(), removableDirectory()];
-  });
-  afterEach(() => {
-    // Kill the whole process group, including the cluster. Its nodes then exit by themselves.
-    if (running?.exitCode === null && running.signalCode === null) process.kill(-running.pid!, 'SIGKILL');
-    folder.remove();
-    log.remove();
-  });
-
-  it.skipIf(isolation.isMissing)(`\`minichain cluster\` runs three nodes with the page${isolation.note}`, async () => {
-    const script = `
+  it.skipIf(isolation.isMissing)(
+    `\`minichain cluster\` runs three nodes with the page${isolation.note}`,
+    async () => {
+      const script = `
       node=$1 launcher=$2 log=$3
       minichain() { "$node" "$launcher" "$@"; }
       "$node" "$launcher" cluster >"$log" 2>&1 & cluster=$!
@@ -185,18 +174,17 @@ describe('in an empty folder', () => {
       "$node" -e 'fetch("http://127.0.0.1:8091/").then((page) => page.text()).then(console.log)'
       minichain cluster stop node-3
       kill -INT $cluster; wait $cluster; echo "ended with $?"`;
-    const args = [...ISOLATED.slice(1), 'sh', '-c', script, 'sh', process.execPath, LAUNCHER, `${log.path}/log`];
-    running = spawn(ISOLATED[0], args, { cwd: folder.path, env: { PATH: process.env['PATH'] }, detached: true });
-    let text = '';
-    onOutput(running, (chunk) => (text += chunk));
-    await waitFor('the script ends', () => hasEnded(running!));
-    expect(text).toMatch(/^node-3 +running +http:..127\.0\.0\.1:8093$/m);
-    expect(text).toMatch(/^ +1 .* Hello, chain/m);
-    expect(text).toContain('<!doctype html>');
-    expect(text).toContain('ended with 0');
-    expect(readdirSync(folder.path)).toEqual(['data']);
-    expect(readdirSync(`${folder.path}/data`).toSorted()).toEqual(['node1', 'node2', 'node3']);
-  });
+      const folder = temporaryDirectory();
+      const text = await runIsolated(script, folder);
+      expect(text).toMatch(/^node-3 +running +http:..127\.0\.0\.1:8093$/m);
+      expect(text).toMatch(/^ +1 .* Hello, chain/m);
+      expect(text).toContain('<!doctype html>');
+      expect(text).toContain('ended with 0');
+      expect(readdirSync(folder)).toEqual(['data']);
+      expect(readdirSync(`${folder}/data`).toSorted()).toEqual(['node1', 'node2', 'node3']);
+    },
+    60_000,
+  );
 
   it.skipIf(isolation.isMissing)(
     `commands lead into a running cluster, and past node-1${isolation.note}`,
@@ -221,11 +209,7 @@ describe('in an empty folder', () => {
       minichain submit 'posted' --wait --node node-2
       minichain search posted --node node-2
       kill -INT $cluster; wait $cluster`;
-      const args = [...ISOLATED.slice(1), 'sh', '-c', script, 'sh', process.execPath, LAUNCHER, `${log.path}/log`];
-      running = spawn(ISOLATED[0], args, { cwd: folder.path, env: { PATH: process.env['PATH'] }, detached: true });
-      let text = '';
-      onOutput(running, (chunk) => (text += chunk));
-      await waitFor('the script ends', () => hasEnded(running!), 120_000);
+      const text = await runIsolated(script, temporaryDirectory());
       expect(text).toContain('node-1 and node-2 are running. Reach one with `--node node-1`.');
       expect(text).toMatch(/HTTP_PORT=8094 .* minichain start --join 127\.0\.0\.1:9091\/.*coins-true/);
       expect(text).toContain('newcomer ended with 0');
@@ -235,6 +219,6 @@ describe('in an empty folder', () => {
       expect(text).toContain('node-2 has no peers');
       expect(text).not.toContain('not posted');
     },
-    150_000,
+    120_000,
   );
 });
