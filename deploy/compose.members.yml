@@ -1,4 +1,4 @@
-# Three members, whose votes make blocks final (docs/log/docker.md). Needs Compose v2.
+# Three members, whose votes make blocks final (docs/log/docker.md).
 #   export COMPOSE_FILE=docker-compose.yml:deploy/compose.members.yml
 #   docker compose up -d --build --wait
 # The first start generates the keys, the member list and a network name: see deploy/members/minichain.
