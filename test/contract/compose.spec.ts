@@ -74,6 +74,10 @@ describe('docker-compose.yml and deploy/compose.tls.yml', () => {
     }
   });
 
+  it('write no compile cache in the service cli, whose files last for one command', () => {
+    expect(base['cli']!.environment).toMatchObject({ NODE_DISABLE_COMPILE_CACHE: '1' });
+  });
+
   it('publish ports on loopback only, each once', () => {
     const ports = all.flatMap(([, service]) => service.ports ?? []).map(withDefaults);
     expect(ports.length).toBe(8);
