@@ -11,6 +11,7 @@ interface Service {
   readonly build?: { readonly args: Readonly<Record<string, string>> };
   readonly environment?: Readonly<Record<string, string | null>>;
   readonly healthcheck?: { readonly test?: readonly string[] };
+  readonly init?: boolean;
   readonly read_only?: boolean;
   readonly cap_drop?: readonly string[];
   readonly cap_add?: readonly string[];
@@ -223,10 +224,18 @@ describe("every Compose file, on other people's machines", () => {
     const checks = services.flatMap(({ healthcheck }) => healthcheck?.test?.join(' ') ?? []);
     const requests = checks.filter((check) => check.includes('http'));
     expect(requests.length).toBeGreaterThan(0);
-    for (const check of requests) expect(check).toMatch(/^CMD wget -Y off /);
+    for (const check of requests) expect(check).toContain(' wget -Y off ');
     const provisioned = readFileSync('deploy/grafana/provisioning/datasources/prometheus.yml', 'utf8');
     const { datasources } = parse(provisioned) as { datasources: [{ url: string }] };
     expect(base['grafana']!.environment!['NO_PROXY']).toBe(new URL(datasources[0].url).hostname);
+  });
+
+  it('limits the time of each health check that sends a request, and reaps its processes', () => {
+    const requesting = services.filter(({ healthcheck }) => healthcheck?.test?.includes('wget'));
+    expect(requesting.length).toBeGreaterThan(0);
+    for (const { healthcheck, init } of requesting) {
+      expect([healthcheck!.test!.join(' '), init]).toEqual([expect.stringMatching(/^CMD timeout \d wget /), true]);
+    }
   });
 
   it("mounts each of Grafana's provisioning folders separately, which leaves the image's other folders visible", () => {
