@@ -20,7 +20,7 @@ interface Service {
   readonly ports?: readonly string[];
   readonly volumes?: readonly string[];
   readonly deploy?: {
-    readonly resources?: { readonly limits: { readonly cpus?: string; readonly memory?: string } };
+    readonly resources?: { readonly limits: { readonly memory?: string } };
   };
 }
 
@@ -68,10 +68,15 @@ describe('docker-compose.yml and deploy/compose.tls.yml', () => {
     expect(overlay['certificates']!.network_mode).toBe('none');
   });
 
-  it('limit the CPU and memory of every service', () => {
+  it('limit the memory of every service', () => {
     for (const [name, { deploy }] of Object.entries(base)) {
-      const limits = { cpus: expect.any(String), memory: expect.any(String) };
-      expect([name, deploy?.resources?.limits]).toEqual([name, limits]);
+      expect([name, deploy?.resources?.limits.memory]).toEqual([name, expect.any(String)]);
+    }
+  });
+
+  it('give each node one mining thread, also the added ones', () => {
+    for (const name of [...NODES, 'node', 'lab']) {
+      expect([name, environmentOf(name, [])['MINICHAIN_BLOCKCHAIN_THREADS']]).toEqual([name, '1']);
     }
   });
 
@@ -198,6 +203,10 @@ describe("every Compose file, on other people's machines", () => {
   const services = [base, ...overlays.map((name) => servicesOf(`deploy/${name}`))].flatMap((file) =>
     Object.values(file),
   );
+
+  it('has no CPU setting, which an engine with one CPU or without root may refuse', () => {
+    expect(JSON.stringify(services).match(/"cpu\w*":/g)).toBeNull();
+  });
 
   it('names the registry of each image that it pulls, because Podman has no default registry', () => {
     const images = [

@@ -17,7 +17,6 @@ export interface Images {
 }
 
 interface Limits {
-  readonly cpus: number;
   readonly memory: string;
 }
 
@@ -30,7 +29,7 @@ interface Inspected {
   readonly RestartCount: number;
   readonly State: { readonly Running: boolean; readonly OOMKilled: boolean };
   readonly Config: { readonly Image: string };
-  readonly HostConfig: { readonly Memory: number; readonly NanoCpus: number };
+  readonly HostConfig: { readonly Memory: number };
 }
 
 /** A Compose project with four copies of a member of the shipped files. All start with the old image. */
@@ -118,9 +117,9 @@ export class Members {
       const { State, RestartCount, HostConfig, Config } = JSON.parse(inspected) as Inspected;
       if (State.OOMKilled) throw new Error(`${node} ran out of memory`);
       if (!State.Running || RestartCount > 0) throw new Error(`${node} ended by itself`);
-      const { cpus, memory } = this.#shipped.deploy.resources.limits;
-      const expected = `${this.#imageOf(node)} with ${cpus} CPUs and ${memory} bytes`;
-      const actual = `${Config.Image} with ${HostConfig.NanoCpus / 1e9} CPUs and ${HostConfig.Memory} bytes`;
+      const { memory } = this.#shipped.deploy.resources.limits;
+      const expected = `${this.#imageOf(node)} with ${memory} bytes`;
+      const actual = `${Config.Image} with ${HostConfig.Memory} bytes`;
       if (actual !== expected) throw new Error(`${node} runs ${actual}, not ${expected}`);
     }
   }
