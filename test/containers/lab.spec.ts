@@ -139,6 +139,22 @@ describeWithEngine("Compose's service lab", () => {
     expect(await lab.minichain('search "before the"')).toContain('before the kill');
   });
 
+  it('fails `up` if a node does not come back, and still starts afterwards', async () => {
+    const lab = await Lab.up('wake', 'node1 node2 node3 lab');
+    await lab.expectAllRunning();
+    await lab.minichain('lab kill node-2');
+    await lab.compose("exec -T node2 sh -c 'mv node.db kept.db && mkdir node.db'");
+
+    await expect(lab.project.run('docker compose up -d lab')).rejects.toThrow(/"wake" didn't complete successfully/);
+    expect(await lab.compose('logs wake')).toMatch(/node-2 has ended .*docker compose logs node2/);
+
+    // A killed lab leaves its socket behind.
+    await lab.compose('kill lab');
+    await lab.compose('up -d lab');
+    await lab.compose("exec -T -w /nodes/node-2/data lab sh -c 'rmdir node.db && mv kept.db node.db'");
+    await lab.expectAllRunning();
+  });
+
   it('takes its rules from the nodes, also when an overlay replaces them', async () => {
     const lab = await Lab.up('overlay', 'node1 node2 node3 lab');
     await lab.expectAllRunning();

@@ -3,12 +3,13 @@ import { chmodSync, existsSync, lstatSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { makeDirectory } from '../../common/make-directory.js';
 import { z } from 'zod';
 import { CliError, EXIT } from '../../cli/exit.js';
 import type { Cluster, ClusterNodeView } from './cluster.js';
-import { refusalOf } from './cluster-refusal.js';
-import { reviveNode, startNode } from './until-up.js';
+import { ClusterRefusal, refusalOf } from './cluster-refusal.js';
+import { startNode } from './until-up.js';
 
 const IS_WINDOWS = process.platform === 'win32';
 /**
@@ -19,6 +20,7 @@ const MAX_REQUEST_BYTES = 4_096;
 const REQUEST_TIMEOUT_MS = 5_000;
 /** Longest socket path that is used directly. Linux allows 107 bytes, macOS 103. */
 const MAX_ADDRESS_BYTES = 100;
+const POLL_MS = 100;
 
 /** A request, which is sent as one line of JSON. */
 const requestSchema = z.union([
@@ -114,11 +116,31 @@ async function execute(cluster: Cluster, request: ControlRequest): Promise<Contr
   }
 }
 
-/** Starts or resumes the configured nodes that are down, and returns those for which that has worked. */
+/**
+ * Starts or resumes the configured nodes that are down inside running containers, and returns them.
+ * @throws ClusterRefusal that names each node that did not come back.
+ */
 async function wake(cluster: Cluster): Promise<ClusterNodeView[]> {
+  // During a change of chain, all nodes are down for a moment.
+  while (cluster.isHeld) await sleep(POLL_MS);
+  const woken: ClusterNodeView[] = [];
+  const problems: string[] = [];
+  const wakeOne = async (node: ClusterNodeView): Promise<void> => {
+    const { nodeId, state } = node;
+    try {
+      await (state === 'paused' ? cluster.act('resume', nodeId) : startNode(cluster, nodeId));
+      woken.push(node);
+    } catch (error) {
+      const { code, message } = refusalOf(error);
+      // Compose is about to start that container, or was not asked to.
+      if (code !== 'container-down')
+        problems.push(`${message}: see \`docker compose logs ${nodeId.replace('-', '')}\``);
+    }
+  };
   const down = cluster.list().filter(({ state, isAdded }) => state !== 'running' && !isAdded);
-  const results = await Promise.allSettled(down.map(({ nodeId }) => reviveNode(cluster, nodeId)));
-  return down.filter((_, i) => results[i]!.status === 'fulfilled');
+  await Promise.all(down.map(wakeOne));
+  if (problems.length > 0) throw new ClusterRefusal('start-failed', problems.join('; '));
+  return woken;
 }
 
 /** Reads the first line from the socket, or returns '' if there is none. */
