@@ -12,7 +12,7 @@ import { openControl } from '../control-socket.js';
 import { planCluster } from '../plan-cluster.js';
 import { wakeNodes } from './wake-nodes.js';
 
-const terminal = { stdout: { write: vi.fn() }, stderr: { write: vi.fn() }, env: {} } as unknown as Terminal;
+const terminal = { stdout: { write: () => {} }, stderr: { write: () => {} }, env: {} } as unknown as Terminal;
 
 function socketPath(): string {
   const directory = removableDirectory();
