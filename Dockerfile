@@ -28,6 +28,8 @@ RUN npm pack --silent --ignore-scripts --pack-destination /tmp \
  && tar -xzf /tmp/minichain-*.tgz -C /tmp/app --strip-components=1 \
  && cp --parents dist/tab/minichain.html /tmp/app/ \
  && sh scripts/copy-native.sh "linux-$(node -p process.arch)" /tmp/app \
+ && install -D -t /tmp/app/host scripts/export.sh \
+ && cp --parents .npmrc package.json package-lock.json scripts/node/package.json /tmp/app/host \
  && chmod -R a+rX /tmp/app
 
 FROM ${NODE_IMAGE}

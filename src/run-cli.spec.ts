@@ -18,13 +18,11 @@ describe('requests to a node', () => {
     expect((await run(['status'], { env: { MINICHAIN_URL: url.replace('http://', '') } })).code).toBe(0);
   });
 
-  it('adapts its advice to the container of a clone that is not built', async () => {
+  it('adapts its advice to the service cli', async () => {
     const url = 'http://127.0.0.1:1';
     const env = { CLI_PUBLIC_URLS: url, CLI_NODE_URLS: url };
     expect((await run(['status', '--url', url])).err).toMatch(/; `minichain cluster` starts a local network\n$/);
     expect((await run(['submit', '/text'], { env })).err).toMatch(/; `docker compose up -d` starts the cluster\n$/);
-    expect((await run(['verify', '/missing.json'], { env })).err).toContain('sees only the current folder');
-    expect((await run(['verify', 'missing.json'], { env })).err).not.toContain('container');
   });
 
   it.each([

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { describeContents, splitTotal } from '../common/contents.js';
 import { loadConfig } from '../node/base/config/load-config.js';
 import type { NodeConfig } from '../node/base/config/node-config.js';
@@ -11,6 +11,7 @@ import type { Terminal } from './output/terminal.js';
 export interface DatabaseOptions {
   readonly config?: string;
   readonly dataDir?: string;
+  readonly compose?: boolean;
 }
 
 export function databaseCommand(name: string, summary: string): Command {
@@ -18,6 +19,12 @@ export function databaseCommand(name: string, summary: string): Command {
     .summary(summary)
     .option('--config <file>', "the node's TOML file; without it, all settings come from the environment")
     .option('--data-dir <directory>', 'data directory, instead of the configured one');
+}
+
+/** Like `databaseCommand`, for a command that also reaches the volumes of Compose's nodes. */
+export function nodeDataCommand(name: string, summary: string): Command {
+  const help = "use Compose's node, if the clone's config/nodeN.toml could also mean that of `npm start`";
+  return databaseCommand(name, summary).addOption(new Option('--compose', help).conflicts('dataDir'));
 }
 
 /**

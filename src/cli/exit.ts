@@ -19,6 +19,13 @@ export const EXIT = {
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
+/** Ends the command with the exit code of another program, which has already said what went wrong. */
+export class ReportedError extends Error {
+  constructor(readonly exitCode: number) {
+    super(`exit code ${exitCode}`);
+  }
+}
+
 /** Ends the command with one line on stderr: what went wrong, and what to do. */
 export class CliError extends Error {
   override readonly name = 'CliError';

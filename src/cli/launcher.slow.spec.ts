@@ -94,7 +94,7 @@ describe('scripts', () => {
 
   it('./minichain reports in one line that its Node.js is for another system', async () => {
     cpSync(join(ROOT, 'minichain'), join(copy, 'minichain'));
-    // A clone that is not built would use a container instead.
+    // A clone that is not built would use the image instead.
     cpSync(join(ROOT, 'dist/bundle/main.js'), join(copy, 'dist/bundle/main.js'));
     mkdirSync(join(copy, 'node_modules/.bin'), { recursive: true });
     writeFileSync(join(copy, 'node_modules/.bin/node'), Buffer.from('7f454c4600000000', 'hex'), { mode: 0o755 });

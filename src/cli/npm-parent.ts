@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stopSelf } from '../common/exit.js';
 import { shellWord } from '../common/shell-quote.js';
@@ -12,19 +12,18 @@ const MAX_GENERATIONS = 4;
 /** Matches npm's process title ("npm exec minichain") or the path of its script. */
 const NPM = /^(npm|npx)\b|\bnp[mx](-cli\.js)?(\s|$)/;
 
-const CLONE_SCRIPT = fileURLToPath(new URL('../../minichain', import.meta.url));
+const PACKAGE_ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const LAUNCHER = fileURLToPath(new URL('../../scripts/minichain.mjs', import.meta.url));
 
 /**
  * Returns the command that starts this program, for use in suggested commands. Where the program is not on the user's
  * path, that is a file's path and never npx, which in any other folder would fetch an unrelated package.
  */
-export function commandName(env: Terminal['env']): string {
-  // The script has started this container, and says how the user has called it.
-  if (env['CLONE_SCRIPT_ON_HOST']) return shellWord(env['CLONE_SCRIPT_ON_HOST']);
-  if (env['npm_execpath'] === undefined && env['STARTED_BY_CLONE_SCRIPT'] === undefined) return 'minichain';
+export function commandName({ npm_execpath: npm, CLONE_ROOT: root }: Terminal['env']): string {
+  if (npm === undefined && root === undefined) return 'minichain';
   if (process.platform === 'win32') return `node ${shellWord(LAUNCHER)}`;
-  const file = existsSync(CLONE_SCRIPT) ? CLONE_SCRIPT : LAUNCHER;
+  const script = join(root ?? PACKAGE_ROOT, 'minichain');
+  const file = existsSync(script) ? script : LAUNCHER;
   const fromHere = relative('.', file);
   return shellWord(fromHere.startsWith('..') ? file : `./${fromHere}`);
 }

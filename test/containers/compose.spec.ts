@@ -108,7 +108,7 @@ describeWithEngine('docker-compose.yml', () => {
 
 /** Runs commands as in a clone that is not built. */
 function inClone(commands: string): Promise<string> {
-  return run(commands.replaceAll('./minichain', 'scripts/in-container.sh "$PWD" ./minichain'));
+  return run(commands.replaceAll('./minichain', 'CLONE_ROOT="$PWD" scripts/from-image.sh'));
 }
 
 /** Returns the number of nodes that Prometheus scrapes successfully. */

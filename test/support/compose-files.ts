@@ -1,9 +1,9 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 
-const FILES = ['docker-compose.yml', '.env', 'deploy', 'minichain', 'scripts/in-container.sh'];
+const FILES = ['docker-compose.yml', '.env', 'config', 'deploy', 'minichain', 'scripts/from-image.sh'];
 
-/** Copies what Compose and ./minichain need. The copy has no dist/, so ./minichain runs its commands in a container. */
+/** Copies what Compose and ./minichain need. The copy has no dist/, so ./minichain runs the image's program. */
 export function copyComposeFiles(directory: string): void {
   for (const file of FILES) cpSync(file, join(directory, file), { recursive: true });
 }

@@ -3,8 +3,9 @@ import type { Trust } from '../../client/node-fetch.js';
 import { isSameHost, parseUrl } from '../../client/node-url.js';
 import { readPastedNumber } from '../../common/pasted.js';
 import { shellWord } from '../../common/shell-quote.js';
+import { publishedUrls } from '../compose/cli-service.js';
+import { projectOfCopy, tokenFor } from '../compose/project.js';
 import { CliError, EXIT } from '../exit.js';
-import { publishedUrls } from '../in-container.js';
 import { commandName } from '../npm-parent.js';
 import { printable } from '../output/format.js';
 import { findNode } from './find-node.js';
@@ -16,8 +17,8 @@ import { trustAuthority, trustOwnNode } from './trust.js';
 const OTHER_URLS = [8092, 8093].map((port) => `http://127.0.0.1:${port}`);
 
 /** Returns the addresses at which a cluster's first three nodes are expected. */
-export function clusterUrlsOf(env: Terminal['env']): string[] {
-  const published = publishedUrls(env).map(({ publicUrl }) => publicUrl);
+export function clusterUrlsOf(env: Terminal['env']): readonly string[] {
+  const published = projectOfCopy(env)?.urls ?? publishedUrls(env).map(({ publicUrl }) => publicUrl);
   return published.length > 0 ? published : [DEFAULT_URL, ...OTHER_URLS];
 }
 
@@ -101,15 +102,21 @@ export function clientAtUrl(options: ClientOptions, { env, stderr }: Terminal): 
   // Inside a node's container, the environment holds that node's write token. Use it only if no URL was given, because
   // it must not be sent to any other node.
   const ownToken = url === undefined ? env['MINICHAIN_HTTP_WRITE_TOKEN'] : undefined;
-  // Tokens contain no white space, but a token read from a file may end with some.
-  const token = (options.token ?? (env['MINICHAIN_TOKEN'] || ownToken || undefined))?.trim();
   const ownCert = (url === undefined && env['MINICHAIN_HTTP_TLS_CERT']) || undefined;
-  const ownPort = env['MINICHAIN_NODE_HTTP_PORT'] || new URL(DEFAULT_URL).port;
-  const ownUrl = `${ownCert === undefined ? 'http' : 'https'}://127.0.0.1:${ownPort}`;
+  const address = url ?? defaultUrlOf(env);
+  const fromEnv = env['MINICHAIN_TOKEN'] || ownToken || tokenFor(address, projectOfCopy(env));
+  // Tokens contain no white space, but a token read from a file may end with some.
+  const token = (options.token ?? fromEnv)?.trim();
   const trust = ownCert === undefined || options.ca !== undefined ? trustOf(options, env) : trustOwnNode(ownCert);
   const onWarning = (warning: string): void => void stderr.write(`minichain: warning: ${warning}\n`);
-  const published = publishedUrls(env);
-  return new NodeClient(url ?? published[0]?.publicUrl ?? ownUrl, { token, trust, onWarning, published });
+  return new NodeClient(address, { token, trust, onWarning, published: publishedUrls(env) });
+}
+
+/** Returns the address of the node whose settings are in the environment, or else that of a cluster's first node. */
+function defaultUrlOf(env: Terminal['env']): string {
+  const { MINICHAIN_NODE_HTTP_PORT: port, MINICHAIN_HTTP_TLS_CERT: cert } = env;
+  if (!port && !cert) return clusterUrlsOf(env)[0] ?? DEFAULT_URL;
+  return `${cert ? 'https' : 'http'}://127.0.0.1:${port || new URL(DEFAULT_URL).port}`;
 }
 
 /**

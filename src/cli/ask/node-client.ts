@@ -9,7 +9,7 @@ import { parseUrl } from '../../client/node-url.js';
 import type { AnswerOf, InputOf, Route } from '../../client/routes.js';
 import { isName } from '../../node/base/config/node-id.js';
 import { CliError, EXIT, type ExitCode } from '../exit.js';
-import { sendThrough, type PublishedUrl } from '../in-container.js';
+import { sendThrough, type PublishedUrl } from '../compose/cli-service.js';
 import { printable } from '../output/format.js';
 
 const MAX_SHOWN_DETAIL = 500;

@@ -7,7 +7,7 @@ import '../../common/english.js';
 import { list } from '../../common/texts.js';
 import { isName } from '../../node/base/config/node-id.js';
 import { CliError, EXIT } from '../exit.js';
-import { publishedUrls, type PublishedUrl } from '../in-container.js';
+import { publishedUrls, type PublishedUrl } from '../compose/cli-service.js';
 import { commandName } from '../npm-parent.js';
 import { wrapped } from '../output/format.js';
 import { widthOf, type Terminal } from '../output/terminal.js';

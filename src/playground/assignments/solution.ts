@@ -9,6 +9,7 @@ import type { Terminal } from '../../cli/output/terminal.js';
 import { ErrorOutput } from './error-output.js';
 import { MAX_BYTES, TOO_LARGE, copyFolder, isTooLarge } from './folder-copy.js';
 import { CpuMeter, IS_WINDOWS, killAll, processesOf, ignoringErrors, type Usage } from './processes.js';
+import { withOwnNodeJs } from './own-nodejs.js';
 import type { Sandbox } from './sandbox.js';
 import { startFailure } from './start-failure.js';
 import { CHECK_EVERY_MS, TimeLimits } from './time-limits.js';
@@ -206,7 +207,7 @@ export function startSolution(
   let isIsolated = false;
   const child =
     sandbox?.spawn({ command: limited, cwd, variables: env, port, onReady: () => (isIsolated = true) }) ??
-    spawn(limited, { cwd, env: { ...terminal.env, ...env }, shell: true, detached: !IS_WINDOWS });
+    spawn(limited, { cwd, env: { ...withOwnNodeJs(terminal.env), ...env }, shell: true, detached: !IS_WINDOWS });
   const closed = new Promise<void>((done) => child.on('close', () => done()));
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     if (dialogue === undefined) output = (output + text).slice(-KEPT_CHARS);

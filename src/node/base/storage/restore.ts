@@ -83,7 +83,8 @@ async function copy(file: string, spare: string, onProgress: RestoreOptions['onP
   );
 }
 
-function checkSource(file: string): void {
+/** @throws BackupError if the file cannot be a backup. */
+export function checkSource(file: string): void {
   try {
     const source = statSync(file);
     if (source.isDirectory()) throw new BackupError(`${file} is a directory: give the name of a backup in it`);
