@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { copyComposeFiles } from '../../support/compose-files.js';
 import { freePortVariables } from '../../support/compose-ports.js';
@@ -15,7 +16,7 @@ const IMAGE = GIVEN_IMAGE ?? 'minichain:bench';
 interface ComposeLab {
   readonly url: string;
   /** Runs a command with the ./minichain of a clone that is not built. */
-  inContainer(args: readonly string[]): Promise<unknown>;
+  inClone(args: readonly string[]): Promise<unknown>;
   down(): Promise<unknown>;
 }
 
@@ -41,7 +42,13 @@ export async function compose(workspace: Workspace): Promise<Row[]> {
       });
       return wall;
     };
-    rows.push(await measure('status in a container', ['status'], (args) => lab.inContainer(args)));
+    const [status] = await compare({
+      label: `Compose: status in a clone that is not built, ${count(length)} blocks`,
+      subject: () => lab.inClone(['status']),
+      baselineName: 'a built clone',
+      baseline: () => workspace.run('sh', ['-ec', shellCommand(resolve('minichain'), 'status', '--url', lab.url)]),
+    });
+    rows.push(status);
     rows.push(await measure('lab add', ['lab', 'add'], onHost));
     // A new chain is empty, so the length of the old one would matter only in the first round.
     if (length === LENGTHS[0]) {
@@ -78,5 +85,7 @@ async function startLab(workspace: Workspace, chain: string): Promise<ComposeLab
   await shell('docker compose up -d --wait node1 node2 node3 lab');
   const urlOf = (n: number): string => `http://127.0.0.1:${ports[`NODE${n}_PORT`]}`;
   await waitForIndex([1, 2, 3].map(urlOf));
-  return { url: urlOf(1), inContainer: (args) => shell(shellCommand('./minichain', ...args)), down };
+  // The first command copies the program out of the image.
+  await shell('./minichain --version');
+  return { url: urlOf(1), inClone: (args) => shell(shellCommand('./minichain', ...args)), down };
 }
