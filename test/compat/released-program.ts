@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The version that CI upgrades from. */
-export const LAST_RELEASE = { version: '1.1.0', commit: '9a3992c4475e6c91805325265722f62a7d61df2e' };
+export const LAST_RELEASE = { version: '2.0.0', commit: '3b86f7d81dd3b1c4ed665c2583991eecb142954a' };
 
 /** .ci/run calls this without a compiler, so this file may import only modules of Node.js. */
 export function buildLastRelease(directory: string): string {
