@@ -3,7 +3,6 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import type { Members } from '../../src/log/node/members/members-schemas.js';
-import { LAUNCHER } from '../support/launcher.js';
 import type { NodeProcess } from '../support/node-process.js';
 import type { NodeProcesses } from '../support/node-processes.js';
 import { testKey } from '../support/signing.js';
@@ -21,8 +20,6 @@ export function lineOf(name: string): string {
 export class MixedNetwork {
   readonly #nodes = new Map<string, NodeProcess>();
   readonly #running = new Set<NodeProcess>();
-  /** A release that is stopping may try to write to its closed database, and then logs that the WAL is gone. */
-  readonly #knownErrors = new Set<string>();
 
   constructor(private readonly processes: NodeProcesses) {}
 
@@ -53,12 +50,7 @@ export class MixedNetwork {
   async stop(name: string): Promise<void> {
     const node = this.node(name);
     this.#running.delete(node);
-    const loggedBefore = node.output.length;
     assert.equal(await node.kill('SIGTERM', TIMEOUT_MS), 0, `${name} did not stop cleanly`);
-    if (node.launcher === LAUNCHER) return;
-    for (const line of node.output.slice(loggedBefore).split('\n')) {
-      if (line.includes('node.db-wal is gone')) this.#knownErrors.add(line);
-    }
   }
 
   /** Deletes the vote record of a stopped member. */
@@ -97,9 +89,7 @@ export class MixedNetwork {
     for (const node of this.running) {
       const { alarms } = await this.statusOf(node.nodeId);
       const { bans } = await node.get<{ bans: unknown[] }>('/peers/bans');
-      const complaints = node.output
-        .split('\n')
-        .filter((line) => /misbehaved|ERROR/.test(line) && !this.#knownErrors.has(line));
+      const complaints = node.output.split('\n').filter((line) => /misbehaved|ERROR/.test(line));
       assert.deepEqual({ [node.nodeId]: [...alarms, ...bans, ...complaints] }, { [node.nodeId]: [] });
     }
   }
