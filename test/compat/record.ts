@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import {
   appendFileSync,
   cpSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -41,6 +42,7 @@ const recording: Recording = {
   log: await recordLog(),
   coins: isAtLeast('0.7.0') ? await recordCoins() : undefined,
   sparseChain: isAtLeast('1.1.0') ? await recordSparseChain() : undefined,
+  abandonedEntryId: isAtLeast('2.0.0') ? await recordAbandonedNode() : undefined,
 };
 writeFileSync('recording.json', JSON.stringify(recording));
 const tarArgs = ['--owner=0', '--group=0', '--numeric-owner', '-cf', '-', ...readdirSync('.')];
@@ -97,6 +99,17 @@ async function recordLog(): Promise<LogRecording> {
     await submitFinal('after the private record', 'acme', tokens.write);
     cli(`disclose ${prove('case', 'case.zip')} --private private --out case.jsonl`);
   }
+  let copiedKeys: string[] | undefined;
+  let stampedFile: string | undefined;
+  if (isAtLeast('2.0.0')) {
+    copiedKeys = Array.from({ length: 9 }, (_, i) => `person/${i + 1}`);
+    const headers = { authorization: `Bearer ${tokens.private}` };
+    await request('acme', '/private/ingest/meeting?key-field=people', { people: copiedKeys }, headers);
+    await submitFinal('after the copies', 'acme', tokens.write);
+    stampedFile = 'contract.txt';
+    writeFileSync(stampedFile, 'a contract\n');
+    ask('bolt', `stamp ${stampedFile}`);
+  }
   cli('backup bolt.backup', { ...bolt, NODE_NODE_ID: 'bolt' });
   const { blocks } = await request<{ blocks: { hash: string }[] }>('bolt', '/chain?from=0');
   const blockHashes = blocks.map(({ hash }) => hash);
@@ -104,7 +117,18 @@ async function recordLog(): Promise<LogRecording> {
   await stopAll();
   const endMs = Date.now();
   if (option === '--long-history') histories.push(await recordLongHistory(bolt));
-  return { settings: { acme, bolt }, endMs, blockHashes, entryId, tokens, idempotentId, records, histories };
+  return {
+    settings: { acme, bolt },
+    endMs,
+    blockHashes,
+    entryId,
+    tokens,
+    idempotentId,
+    records,
+    histories,
+    copiedKeys,
+    stampedFile,
+  };
 }
 
 function addTokens(settings: Settings): LogRecording['tokens'] {
@@ -181,13 +205,7 @@ async function recordCoins(): Promise<CoinsRecording> {
 }
 
 async function recordSparseChain(): Promise<string> {
-  mkdirSync('config');
-  for (const [i, port] of Object.values(PORTS).entries()) {
-    const node = `node_id = "node-${i + 1}"\nhttp_port = ${port}\np2p_port = ${port + P2P_OFFSET}`;
-    writeFileSync(`config/node${i + 1}.toml`, `[node]\n${node}\n`);
-  }
-  launch('cluster --nodes 2 --config-dir config --data-dir lab', {});
-  for (const name of ['acme', 'bolt'] as const) await untilReady(name);
+  await startCluster('lab', ['acme', 'bolt']);
   await request('acme', '/lab/new-chain', { difficulty: 2, outbound: 1 });
   await until('the cluster runs the new chain', async () => {
     return (await request<{ network: string }>('acme', '/status')).network.startsWith('lab-');
@@ -195,6 +213,19 @@ async function recordSparseChain(): Promise<string> {
   await stopAll();
   for (const path of ['config', 'lab/node1', 'lab/node2']) rmSync(path, { recursive: true });
   return readdirSync('lab/chains')[0]!;
+}
+
+async function recordAbandonedNode(): Promise<string> {
+  await startCluster('abandoned', ['acme']);
+  // The added node takes the next ports, which are bolt's.
+  ask('acme', 'lab add');
+  await request('acme', '/lab/partition', { groups: [['node-2']] });
+  const { id } = await request<{ id: string }>('bolt', '/blocks', { data: 'only on the added node' });
+  await stopAll('SIGKILL');
+  // The nodes of a killed cluster stop by themselves.
+  await until('the nodes have closed their databases', () => globSync('abandoned/*/node.db-wal').length === 0);
+  rmSync('config', { recursive: true });
+  return id;
 }
 
 /** Posts an entry, and waits until bolt can prove it. */
@@ -250,12 +281,23 @@ async function start(name: Name, settings: Settings): Promise<void> {
   await untilReady(name);
 }
 
+/** Starts node-1, node-2 and so on, on the ports of these names. */
+async function startCluster(dataDir: string, names: readonly Name[]): Promise<void> {
+  mkdirSync('config');
+  for (const [i, name] of names.entries()) {
+    const node = `node_id = "node-${i + 1}"\nhttp_port = ${PORTS[name]}\np2p_port = ${PORTS[name] + P2P_OFFSET}`;
+    writeFileSync(`config/node${i + 1}.toml`, `[node]\n${node}\n`);
+  }
+  launch(`cluster --nodes ${names.length} --config-dir config --data-dir ${dataDir}`, {});
+  for (const name of names) await untilReady(name);
+}
+
 function untilReady(name: Name): Promise<void> {
   return until(`${name} is ready`, () => request(name, '/health/ready').then(() => true));
 }
 
-async function stopAll(): Promise<void> {
-  await Promise.all([...running].filter((child) => child.kill()).map((child) => once(child, 'exit')));
+async function stopAll(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
+  await Promise.all([...running].filter((child) => child.kill(signal)).map((child) => once(child, 'exit')));
   running.clear();
 }
 

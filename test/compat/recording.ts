@@ -16,6 +16,10 @@ export interface LogRecording {
   readonly records: readonly string[] | undefined;
   /** The folders and zips with history proofs. */
   readonly histories: readonly string[];
+  /** The keys of a private record that has too many for one entry, and is therefore stored in two copies. */
+  readonly copiedKeys: readonly string[] | undefined;
+  /** A file that was stamped without its name. Its proof is beside it. */
+  readonly stampedFile: string | undefined;
 }
 
 /** What a release reported about its network with coins. */
@@ -33,4 +37,6 @@ export interface Recording {
   readonly coins: CoinsRecording | undefined;
   /** The name of the sparse chain in lab/chains. */
   readonly sparseChain: string | undefined;
+  /** The entry that only an added node has. A killed cluster has left that node's folder in `abandoned`. */
+  readonly abandonedEntryId: string | undefined;
 }

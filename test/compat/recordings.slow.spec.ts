@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Members } from '../../src/log/node/members/members-schemas.js';
+import { AddedData } from '../../src/playground/cluster/added-data.js';
 import { KeptChains } from '../../src/playground/cluster/kept-chains.js';
 import { planCluster } from '../../src/playground/cluster/plan-cluster.js';
 import { run } from '../support/cli-rig.js';
@@ -47,7 +48,9 @@ function textsOf(jsonLines: string): string[] {
 }
 
 describe.each(ARCHIVES)('the data in %s', (name) => {
-  const { log, coins, sparseChain } = JSON.parse(extract(name, '-O', 'recording.json')) as Recording;
+  const recording = JSON.parse(extract(name, '-O', 'recording.json')) as Recording;
+  const { log, coins, sparseChain, abandonedEntryId } = recording;
+  const { copiedKeys, stampedFile } = log;
   const processes = useSharedProcesses();
   const at = (path: string): string => join(processes.path, path);
   const resolved = (settings: Settings): Settings =>
@@ -70,6 +73,13 @@ describe.each(ARCHIVES)('the data in %s', (name) => {
     }
     for (const history of log.histories) await minichain('verify', at(history), '--members', at('export.txt'));
   });
+
+  if (stampedFile !== undefined) {
+    it('has a stamp that proves its file', async () => {
+      const file = at(stampedFile);
+      await minichain('verify', `${file}.tlog-proof`, '--data', file, '--members', at('export.txt'));
+    });
+  }
 
   it('has a backup that can be restored', async () => {
     const { MEMBERS_FOLDER: _, ...follower } = log.settings.bolt;
@@ -168,6 +178,18 @@ describe.each(ARCHIVES)('the data in %s', (name) => {
         expect((await fetch(`${acme.url}/private/ingest/case`, init)).status).toBe(200);
       });
     }
+
+    if (copiedKeys !== undefined) {
+      it('has a private record in copies, which are erased together', async () => {
+        const records = ['--private', at('private')];
+        const text = JSON.stringify({ people: copiedKeys });
+        const historyOf = async (key: string): Promise<string[]> =>
+          textsOf(await minichain('history', key, '--join', '--json', ...records, '--url', acme.url));
+        for (const key of copiedKeys) expect(await historyOf(key)).toEqual([text]);
+        await minichain('erase', ...records, '--key', copiedKeys[0]!, '--yes');
+        for (const key of copiedKeys) expect(await historyOf(key)).not.toContain(text);
+      });
+    }
   });
 
   if (coins !== undefined) {
@@ -192,6 +214,19 @@ describe.each(ARCHIVES)('the data in %s', (name) => {
       const nodes = planCluster({ nodes: 2, configDir: 'config', dataDir: at('lab'), env: {} });
       const [, chain] = new KeptChains(nodes, (warning) => expect.fail(warning)).read();
       expect(chain).toMatchObject({ name: sparseChain, rules: { difficulty: 2, outbound: 1 } });
+    });
+  }
+
+  if (abandonedEntryId !== undefined) {
+    it("has an added node's folder, whose entry is handed over", async () => {
+      const added = new AddedData(() => undefined);
+      await added.adopt(at('abandoned'));
+      expect(await added.retire()).toEqual([]);
+      expect(readdirSync(at('abandoned'))).toEqual(['node1']);
+      const settings = { NETWORK_NAME: 'minichain', NODE_DATA_DIR: at('abandoned/node1') };
+      const heir = await processes.create('node-1', settings);
+      await heir.spawn().ready();
+      expect(await heir.get(`/transactions/${abandonedEntryId}`)).toMatchObject({ id: abandonedEntryId });
     });
   }
 });
