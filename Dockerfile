@@ -2,30 +2,37 @@
 # Works with the classic builder and with BuildKit.
 ARG NODE_IMAGE=docker.io/library/node:24-bookworm-slim
 
-FROM ${NODE_IMAGE} AS packages
+FROM ${NODE_IMAGE} AS build
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
-COPY scripts/node scripts/node
-RUN npm ci --no-audit --no-fund
+COPY scripts/install-for-image.mjs scripts/test-tools.txt scripts/
+# A large layer is slow to store, so delete what the build does not read: npm's cache, unused commands, SQLite's
+# sources, binaries for other systems, type declarations and source maps.
+RUN node scripts/install-for-image.mjs \
+ && cd node_modules \
+ && rm -rf /tmp/npm binaryen/bin @bufbuild/buf-*/bin/protoc-gen-* better-sqlite3/deps \
+ && find . -type f -regextype egrep -regex '.*(\.d\.[cm]?ts|\.map|(darwin|win32|android|ios).*\.(node|bare))' -delete
 
-FROM packages AS build
-COPY LICENSE nest-cli.json .swcrc tsconfig.json tsconfig.build.json buf.yaml buf.gen.yaml ./
+# Each target of build.mjs comes right after its inputs, so that a change to a later file does not repeat it.
+COPY package.json package-lock.json LICENSE nest-cli.json .swcrc tsconfig.json tsconfig.build.json buf.yaml buf.gen.yaml ./
 COPY proto proto
 COPY scripts scripts
+COPY src/node/core/miner/kernel/assembly src/node/core/miner/kernel/assembly
+RUN node scripts/build.mjs protocol kernel
+COPY src/client src/client
+COPY src/common src/common
+COPY src/consensus src/consensus
+COPY src/log src/log
+COPY src/page src/page
+COPY src/playground src/playground
+RUN node scripts/build.mjs page phone
 COPY src src
 # The node serves minichain.html, in which a learner plays the lesson that needs a cluster.
-RUN node scripts/build.mjs && node scripts/build.mjs tab
-# These files come after the build, so that a change to the manual does not repeat it.
-COPY CHANGELOG.md README.md SECURITY.md ./
-COPY deploy deploy
-COPY docs docs
-COPY examples examples
-COPY test/claims.md test/
+RUN node scripts/build.mjs program tab sbom
+COPY . .
 # Collect the package's files, minichain.html, and the native packages, which are not bundled.
 # They keep the clone's modes, which after a umask such as 027 would exclude the image's user.
-RUN npm pack --silent --ignore-scripts --pack-destination /tmp \
- && mkdir /tmp/app \
- && tar -xzf /tmp/minichain-*.tgz -C /tmp/app --strip-components=1 \
+RUN node scripts/copy-package.mjs /tmp/app \
  && cp --parents dist/tab/minichain.html /tmp/app/ \
  && sh scripts/copy-native.sh "linux-$(node -p process.arch)" /tmp/app \
  && install -D -t /tmp/app/host scripts/export.sh \
@@ -35,7 +42,7 @@ RUN npm pack --silent --ignore-scripts --pack-destination /tmp \
 FROM ${NODE_IMAGE}
 # Use tini as PID 1, because Node.js as PID 1 would ignore a SIGTERM that arrives before its handlers are installed.
 RUN apt-get update \
- && apt-get install -y --no-install-recommends tini \
+ && apt-get install -y --no-install-recommends tini wget \
  && rm -rf /var/lib/apt/lists/* \
  && ln -s /app/scripts/minichain.mjs /usr/local/bin/minichain \
  && install -d -o 1000 -g 1000 -m 711 /data
@@ -44,7 +51,6 @@ RUN apt-get update \
 # A new volume inherits the owner of its mount point. docker-compose.yml mounts a volume at /lab,
 # deploy/compose.members.yml one at /founding, and /private is for node.private_dir.
 RUN install -d -o 1000 -g 1000 /lab /founding && install -d -o 1000 -g 1000 -m 700 /private
-COPY --from=build /tmp/app /app
 
 ENV NODE_ENV=production \
     MINICHAIN_NODE_DATA_DIR=/data \
@@ -56,26 +62,19 @@ WORKDIR /data
 EXPOSE 8091 9091
 # This is the base image's `node` user. The id is numeric so that Kubernetes can verify that it is not root.
 USER 1000:1000
-# The check prints the response, so that `docker inspect` shows why a node is not ready. It avoids `fetch`, which blocks
-# some ports, and it must bypass any proxy set in the environment.
-# It falls back to HTTPS, which a configuration file may have turned on. It does not verify the certificate, which need
-# not list the loopback address: the request stays in the container and carries no token.
-HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 CMD ["node", "-e", "\
-  const { MINICHAIN_NODE_HTTP_PORT: port, MINICHAIN_HTTP_TLS_CERT: cert } = process.env; \
-  const request = { host: '127.0.0.1', port: port || 8091, path: '/health/ready', agent: false, rejectUnauthorized: false }; \
-  const check = (scheme) => require('node:' + scheme).get(request, (response) => { \
-    if (scheme === 'http' && response.statusCode === 400) { response.resume(); return check('https'); } \
-    process.exitCode = response.statusCode === 200 ? 0 : 1; \
-    response.pipe(process.stdout); \
-  }).on('error', (error) => { \
-    if (scheme === 'http' && error.code === 'ECONNRESET') return check('https'); \
-    console.log(String(error)); \
-    process.exitCode = 1; \
-  }); \
-  check(cert ? 'https' : 'http');"]
+# The check prints the response, so that `docker inspect` shows why a node is not ready. It has its own time limit,
+# because Docker may leave a check running after the timeout, and such checks would pile up beside a stalled node.
+# After a network failure (status 4) it tries HTTPS, which a configuration file may have turned on. It does not verify
+# the certificate, which need not list the loopback address: the request stays in the container and carries no token.
+HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 CMD ["timeout", "--verbose", "4", "sh", "-c", "\
+  get() { wget --no-config --no-proxy --no-hsts --check-certificate=quiet --tries=1 --no-verbose --content-on-error \
+    -O - $1://127.0.0.1:${MINICHAIN_NODE_HTTP_PORT:-8091}/health/ready; }; \
+  if [ -n \"$MINICHAIN_HTTP_TLS_CERT\" ]; then get https; else get http || { [ $? = 4 ] && get https; }; fi || exit 1"]
 ENTRYPOINT ["tini", "--", "minichain"]
 CMD ["start"]
 
+# This comes last, so that a change to the sources repeats none of the steps above.
+COPY --from=build /tmp/app /app
 ARG VERSION=local
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="minichain" \

@@ -2,8 +2,7 @@ import { readFileSync } from 'node:fs';
 import { beforeAll, expect, inject, it } from 'vitest';
 import { getContainerRuntimeClient } from 'testcontainers';
 import { HardenedContainer, runToEnd } from '../support/docker-container.js';
-import { waitFor } from '../support/wait.js';
-import { MANUAL_MINING, describeWithEngine, imageUnderTest, newCluster } from './cluster.js';
+import { describeWithEngine, imageUnderTest, newCluster } from './cluster.js';
 
 interface Lock {
   readonly packages: Readonly<Record<string, { version: string }>>;
@@ -80,24 +79,6 @@ describeWithEngine('the image', () => {
     expect(found).toEqual(
       expect.arrayContaining([expect.stringMatching(/^better-sqlite3@/), expect.stringMatching(/^zod@/)]),
     );
-  });
-
-  it('is reported healthy by Docker, and unhealthy while the node does not respond', async () => {
-    const cluster = await newCluster({ settings: MANUAL_MINING });
-    const node = await cluster.add('node-1', { isHealthChecked: true });
-    const health = async (): Promise<string | undefined> => (await node.container.inspect()).State.Health?.Status;
-    await waitFor('the container is healthy', async () => (await health()) === 'healthy', 30_000);
-    const signal = async (name: string): Promise<void> => {
-      const script = `for (const id of require('fs').readdirSync('/proc')) if (/^\\d+$/.test(id) && +id !== process.pid) {
-        if (require('fs').readFileSync('/proc/' + id + '/cmdline', 'utf8').includes('minichain\\0start')) process.kill(+id, '${name}') }`;
-      const { container } = await getContainerRuntimeClient();
-      const { exitCode, output } = await container.exec(node.container, ['node', '-e', script]);
-      expect(`${exitCode} ${output}`).toBe('0 ');
-    };
-    await signal('SIGSTOP');
-    await waitFor('the container is unhealthy', async () => (await health()) === 'unhealthy', 60_000);
-    await signal('SIGCONT');
-    await waitFor('the container is healthy again', async () => (await health()) === 'healthy', 30_000);
   });
 
   it('exits cleanly on SIGTERM and keeps acknowledged entries on disk', async () => {

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { temporaryDirectory } from '../support/temp-dir.js';
@@ -60,15 +60,22 @@ it.each([
   ]);
 });
 
-// `npm pack` silently skips a missing file.
+// scripts/copy-package.mjs silently skips a missing file.
 it("the image's build context has every source file of the package", () => {
   const { files } = JSON.parse(readFileSync('package.json', 'utf8')) as { files: string[] };
   const sources = files.filter((file) => !/^!?dist\//.test(file));
   const allowed = readFileSync('.dockerignore', 'utf8').match(/(?<=^!).*/gm)!;
-  const copied = readFileSync('Dockerfile', 'utf8')
-    .match(/(?<=^COPY )[^-].*(?= )/gm)!
-    .flatMap((line) => line.split(' '));
-  for (const paths of [allowed, copied]) {
-    expect(sources.filter((file) => !paths.some((path) => `${file}/`.startsWith(`${path}/`)))).toEqual([]);
-  }
+  expect(sources.filter((file) => !allowed.some((path) => `${file}/`.startsWith(`${path}/`)))).toEqual([]);
+});
+
+it('scripts/test-tools.txt lists the packages that the build does not use', () => {
+  const { devDependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as { devDependencies: object };
+  const sources = globSync(['src/**/*.{ts,tsx}', 'scripts/*.mjs'], { exclude: ['**/*.spec.*'] });
+  const code = sources.map((file) => readFileSync(file, 'utf8')).join('\n');
+  const commands = ['@bufbuild/buf', '@nestjs/cli', '@swc/cli', '@swc/core', 'ts-proto', 'typescript'];
+  const peersOfNest = ['@grpc/proto-loader', 'rxjs'];
+  const isUsed = (name: string): boolean =>
+    [...commands, ...peersOfNest].includes(name) || new RegExp(`'${name}['/]`).test(code);
+  const listed = readFileSync('scripts/test-tools.txt', 'utf8').match(/^[^#\n].*/gm);
+  expect(listed).toEqual(Object.keys(devDependencies).filter((name) => !isUsed(name)));
 });

@@ -10,11 +10,13 @@ it.runIf(process.platform === 'linux')("the image's user can read the files of a
   const own = ['package.json', 'dist/tab/minichain.html'];
   for (const file of own) {
     mkdirSync(dirname(join(clone, file)), { recursive: true, mode: 0o750 });
-    writeFileSync(join(clone, file), '{ "name": "minichain", "version": "1.0.0" }', { mode: 0o640 });
+    writeFileSync(join(clone, file), '{ "files": [] }', { mode: 0o640 });
   }
-  const script = 'sh scripts/copy-native.sh "$1" "$2" && cp --parents -r scripts/copy-native.sh scripts/licences "$2"';
+  const script = 'sh scripts/copy-native.sh "$1" "$2" && cp --parents -r scripts/copy-* scripts/licences "$2"';
   execFileSync('sh', ['-c', `${script} && chmod -R o= "$2"`, 'sh', `linux-${process.arch}`, clone]);
-  const step = /^RUN (npm pack .*)$/m.exec(readFileSync('Dockerfile', 'utf8').replaceAll('\\\n', ''))![1]!;
+  const step = /^RUN (node scripts\/copy-package.*)$/m.exec(
+    readFileSync('Dockerfile', 'utf8').replaceAll('\\\n', ''),
+  )![1]!;
   const env = { PATH: process.env['PATH'], HOME: out, OUT: out };
   execFileSync('sh', ['-c', step.replaceAll('/tmp', '"$OUT"')], { cwd: clone, env });
 

@@ -52,6 +52,18 @@ describe('minichain, installed in an empty folder', () => {
     expectSmallFootprint(folder);
   });
 
+  it('has the files that scripts/copy-package.mjs puts into the image', () => {
+    const [unpacked, copied] = [temporaryDirectory(), temporaryDirectory()];
+    run(unpacked, 'tar', '-xzf', tarball, '--strip-components=1');
+    run(ROOT, process.execPath, 'scripts/copy-package.mjs', copied);
+    // npm packs the source map of a module in a listed folder, although `files` excludes all maps.
+    const filesIn = (folder: string): string[] =>
+      readdirSync(folder, { recursive: true, encoding: 'utf8' })
+        .filter((file) => !file.endsWith('kernel.js.map'))
+        .toSorted();
+    expect(filesIn(copied)).toEqual(filesIn(unpacked));
+  });
+
   it('has types that strict projects of all kinds compile against', () => {
     // The Node.js types are optional, and extend the package's types when present.
     const folder = installed(tarball, `@types/node@${versionOf('@types/node')}`);

@@ -24,7 +24,6 @@ export interface AddOptions {
   readonly bootstrap?: readonly string[] | 'seed';
   readonly settings?: Readonly<Record<string, string>>;
   readonly volumes?: Readonly<Record<string, string>>;
-  readonly isHealthChecked?: boolean;
 }
 
 /**
@@ -84,12 +83,7 @@ export class DockerCluster {
   }
 
   async add(nodeId: string, options: AddOptions = {}): Promise<DockerNode> {
-    const {
-      bootstrap = this.nodes.map((node) => node.nodeId),
-      settings = {},
-      volumes,
-      isHealthChecked = false,
-    } = options;
+    const { bootstrap = this.nodes.map((node) => node.nodeId), settings = {}, volumes } = options;
     const names = bootstrap === 'seed' ? [SEED_NAME] : bootstrap;
     const node = new DockerNode({
       nodeId,
@@ -106,7 +100,6 @@ export class DockerCluster {
         ...settings,
       },
       ...(volumes && { volumes }),
-      isHealthChecked,
     });
     this.nodes.push(node);
     await node.create();

@@ -32,8 +32,6 @@ export interface DockerNodeOptions {
   readonly settings: Readonly<Record<string, string>>;
   /** Extra read-only volumes, as a map from volume name to mount path. */
   readonly volumes?: Readonly<Record<string, string>>;
-  /** Whether the engine runs the image's health check. Most tests query the node directly instead. */
-  readonly isHealthChecked?: boolean;
 }
 
 export interface NodeStatus {
@@ -74,18 +72,18 @@ export class DockerNode {
 
   /** Creates and starts a container on the node's volume, optionally from a different image. */
   async create(image = this.#image): Promise<this> {
-    const { nodeId, run, name, ops, settings, volumes = {}, isHealthChecked = false } = this.options;
+    const { nodeId, run, name, ops, settings, volumes = {} } = this.options;
     this.#image = image;
     const variables = Object.entries({ NODE_NODE_ID: nodeId, BLOCKCHAIN_THREADS: '1', ...settings });
     const container = new HardenedContainer(image, run, name)
       .withNetworks(ops, ...this.#attachments)
       .withLoopbackPort(HTTP_PORT)
+      .withoutHealthCheck()
       .withEnvironment(Object.fromEntries(variables.map(([key, value]) => [`MINICHAIN_${key}`, value])))
       .withBindMounts([
         { source: name, target: '/data' },
         ...Object.entries(volumes).map(([source, target]) => ({ source, target, mode: 'ro' as const })),
       ]);
-    if (!isHealthChecked) container.withoutHealthCheck();
     this.#container = await containerById((await container.start()).getId());
     await this.#findUrl();
     return this;
