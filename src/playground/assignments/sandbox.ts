@@ -5,10 +5,9 @@ import { lchownSync, lstatSync, readFileSync, readdirSync, readlinkSync, realpat
 import { Server, connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import { ignoringErrors } from './processes.js';
-import { findSoftware, type Environment, type Software } from './software.js';
+import { findSoftware, OWN_BIN, type Environment, type Software } from './software.js';
 
 const NOBODY = 65534;
-const IS_ROOT = process.getuid?.() === 0;
 const NAMESPACES = ['--unshare-pid', '--unshare-net', '--unshare-ipc', '--unshare-uts', '--die-with-parent'];
 const OWN_FOLDERS = '--proc /proc --dev /dev --perms 1777 --tmpfs /dev/shm --perms 1777 --tmpfs /tmp'.split(' ');
 /**
@@ -61,13 +60,14 @@ export class Sandbox {
     this.#bwrap = spawnSync('/bin/sh', ['-c', 'command -v bwrap'], { env, encoding: 'utf8' }).stdout.trim();
     if (this.#bwrap === '') throw new NoSandboxError('bubblewrap is not installed');
     this.#software = findSoftware(env);
-    this.#options = [...NAMESPACES, ...OWN_FOLDERS, ...mountsOf(this.#software.paths, secrets)];
+    const ownNode = ['--dir', OWN_BIN, '--symlink', process.execPath, `${OWN_BIN}/node`];
+    this.#options = [...NAMESPACES, ...OWN_FOLDERS, ...ownNode, ...mountsOf(this.#software.paths, secrets)];
     // An interpreter that works only outside the sandbox would make correct programs fail.
     for (const command of [[process.execPath, '--version'], ...this.#software.checks]) this.#check(command);
   }
 
   spawn({ command, cwd, variables, port, onReady }: Launch): ChildProcessWithoutNullStreams {
-    if (IS_ROOT)
+    if (isRoot())
       for (const name of ['.', ...readdirSync(cwd, { recursive: true, encoding: 'utf8' })])
         lchownSync(join(cwd, name), NOBODY, NOBODY);
     const start = ['sh', '-c', START, 'sh', process.execPath, REPORT_READY, String(port ?? 0), command];
@@ -93,7 +93,7 @@ export class Sandbox {
       ...options,
       '--remount-ro',
       '/',
-      ...(IS_ROOT ? AS_NOBODY : ['--unshare-user']),
+      ...(isRoot() ? AS_NOBODY : ['--unshare-user']),
       ...command,
     ];
   }
@@ -106,6 +106,11 @@ export class Sandbox {
     if (error !== undefined) throw new NoSandboxError(error.message);
     if (status !== 0) throw new NoSandboxError(`bubblewrap cannot run ${command[0]} (${stderr.trim().split('\n')[0]})`);
   }
+}
+
+/** After sudo, the process stops being root once this module has loaded. */
+function isRoot(): boolean {
+  return process.getuid?.() === 0;
 }
 
 /** Returns bubblewrap's options for these paths. Where one path contains another, the inner one decides. */

@@ -6,6 +6,9 @@ import { ignoringErrors } from './processes.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
+/** Has a link to this process's Node.js, whose own folder cannot be in PATH if its path has a colon. */
+export const OWN_BIN = '/minichain-bin';
+
 const SYSTEM = [
   '/{usr,bin,sbin,lib,lib32,lib64,nix/store}',
   '/etc/{alternatives,ld.so.*,passwd,group,hosts,nsswitch.conf,localtime,java*,python*,mono,php,R,crypto-policies}',
@@ -60,7 +63,8 @@ export function findSoftware(env: Environment): Software {
   const home = ignoringErrors(() => realpathSync(env['HOME'] ?? '/')) ?? '/';
   const folders = [
     // /usr/bin comes last, or its interpreters would be chosen instead of those that the user has installed.
-    ...executables.map(dirname).filter((folder) => folder !== '/usr/bin'),
+    ...executables.map(dirname).filter((folder) => folder !== '/usr/bin' && !folder.includes(':')),
+    ...(process.execPath.includes(':') ? [OWN_BIN] : []),
     ...(env['PATH'] ?? '').split(':').filter((folder) => /^\/(usr|nix)\//.test(folder)),
     '/usr/bin',
     '/bin',
