@@ -56,6 +56,9 @@ describeWithEngine("a command for a node's data", () => {
     await clone.succeed('mkdir -p other/config && cp config/node1.toml other/config');
     expect(await clone.succeed(backUp('', 'other/config/node1.toml'))).toContain(ofFolder);
 
+    const withoutEngine = await clone.run(`DOCKER_HOST=unix://$PWD/none.sock ${backUp()}`);
+    expect(withoutEngine).toEqual({ code: 1, text: expect.stringContaining('--data-dir') });
+
     await clone.succeed('docker compose down');
     expect(await clone.run(backUp())).toEqual({ code: 2, text: expect.stringContaining('both have data') });
     await clone.succeed('docker compose down --volumes');

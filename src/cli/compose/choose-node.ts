@@ -63,12 +63,12 @@ async function choose(
   const found = await findNode(file, terminal).catch(async (error: unknown) => {
     if (compose || !(error instanceof DockerError)) throw error;
     if ((await stateOfFolder(folder)) === 'running') return undefined;
-    const advice = `For the folder on this computer, add ${forFolder}`;
+    const advice = `For Compose's node, make Docker respond. For that of \`npm start\`, add ${forFolder}`;
     throw new CliError(`cannot tell whether Compose has this node: ${error.message}\n${advice}`, EXIT.failed);
   });
   if (found === undefined) {
     if (!compose) return undefined;
-    throw new CliError('Compose has no such node: start Docker, and run `docker compose build`', EXIT.failed);
+    throw new CliError('Compose has no such node: install Docker, and run `docker compose build`', EXIT.failed);
   }
   if (compose) return found.node;
   const state = await stateOfFolder(folder);
@@ -90,7 +90,10 @@ function cloneFileAt(path: string | undefined): CloneFile | undefined {
   return isShipped && isClone ? { path, root, service } : undefined;
 }
 
-/** Returns undefined if Compose has not been used on this computer, or cannot be running. */
+/**
+ * Returns undefined if Compose has not been used on this computer.
+ * @throws DockerError, for example if the engine is off.
+ */
 async function findNode(file: CloneFile, terminal: Terminal): Promise<{ node: ComposeNode; state: State } | undefined> {
   const docker = new Docker(file.root, terminal);
   const project = await docker.findProject();
@@ -98,6 +101,7 @@ async function findNode(file: CloneFile, terminal: Terminal): Promise<{ node: Co
   const container = await docker.findContainer(project, file.service);
   const node = new ComposeNode(docker, file.service, container);
   if (container !== undefined) return { node, state: container.State.Running ? 'running' : 'has-data' };
+  // An overlay may give the node another volume, so any volume of the project counts.
   if (await docker.ask('volume', 'ls', '--quiet', `--filter=label=${LABEL}.project=${project.name}`)) {
     return { node, state: 'has-data' };
   }

@@ -38,17 +38,11 @@ export class Docker {
   ) {}
 
   /**
-   * Returns undefined if no container can be running, because Docker or Compose is missing, or the engine is off.
+   * Returns undefined if Docker or Compose is not installed.
    * @throws DockerError
    */
   async findProject(): Promise<Project | undefined> {
-    try {
-      await Promise.all([this.ask('version'), this.ask('compose', 'version')]);
-    } catch (error) {
-      // Many users need sudo for Docker.
-      if (/permission denied/i.test((error as Error).message)) throw error;
-      return undefined;
-    }
+    if ((await this.ask('compose', 'version').catch(() => undefined)) === undefined) return undefined;
     return parseProject(await this.ask('compose', 'config', '--format', 'json', 'cli'));
   }
 

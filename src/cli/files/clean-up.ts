@@ -1,6 +1,6 @@
-const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Like try and finally, but also cleans up before Ctrl-C ends the process, so that no large hidden file is left. */
+/** Like try and finally, but also cleans up before a signal ends the process, so that no large hidden file is left. */
 export async function withCleanUp<T>(work: () => Promise<T>, cleanUp: () => void): Promise<T> {
   const finish = (): void => {
     for (const signal of STOP_SIGNALS) process.off(signal, onSignal);
