@@ -14,6 +14,7 @@ describe("Compose's service `cli`", () => {
     'verify notes/../../data/proof.json',
     'pay ../ada bob 5',
     'check-data --data-dir /data',
+    'bans remove 10.0.0.1 --ca ../data/ca.pem',
   ])('refuses `%s`', async (line) => {
     expect(await run(line.split(' '), { env })).toEqual({ code: 2, out: '', err: expect.stringContaining(REFUSAL) });
   });

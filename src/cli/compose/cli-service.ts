@@ -51,7 +51,7 @@ export function isInCliService(env: Terminal['env']): boolean {
 export function checkPathsInFolder(command: Command): void {
   const values: unknown[] = [
     ...command.registeredArguments.map((one, i) => TAKES_PATH.test(`<${one.name()}>`) && command.processedArgs[i]),
-    ...command.options.map((one) => TAKES_PATH.test(one.flags) && command.getOptionValue(one.attributeName())),
+    ...optionPathsOf(command),
   ];
   const outside = values.flat().find((path) => typeof path === 'string' && !STREAMS.test(path) && leavesFolder(path));
   if (typeof outside !== 'string') return;
@@ -59,6 +59,13 @@ export function checkPathsInFolder(command: Command): void {
     `this command runs in a container, and sees only the current folder: use a relative path in it, not ${printable(outside)}`,
     EXIT.usage,
   );
+}
+
+/** An option that a parent command declares too is stored there. */
+function optionPathsOf(command: Command | null): unknown[] {
+  if (command === null) return [];
+  const own = command.options.map((one) => TAKES_PATH.test(one.flags) && command.getOptionValue(one.attributeName()));
+  return [...own, ...optionPathsOf(command.parent)];
 }
 
 /** Follows the path step by step, because one that leaves the folder may return to it only in the container. */
