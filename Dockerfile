@@ -16,9 +16,10 @@ RUN node scripts/install-for-image.mjs \
 # Each target of build.mjs comes right after its inputs, so that a change to a later file does not repeat it.
 COPY package.json package-lock.json LICENSE nest-cli.json .swcrc tsconfig.json tsconfig.build.json buf.yaml buf.gen.yaml ./
 COPY proto proto
-COPY scripts scripts
+COPY scripts/build.mjs scripts/build-kernel.mjs scripts/check-node.mjs scripts/
 COPY src/node/core/miner/kernel/assembly src/node/core/miner/kernel/assembly
 RUN node scripts/build.mjs protocol kernel
+COPY scripts/build-verifier.mjs scripts/compress-page.mjs scripts/
 COPY src/client src/client
 COPY src/common src/common
 COPY src/consensus src/consensus
@@ -26,6 +27,7 @@ COPY src/log src/log
 COPY src/page src/page
 COPY src/playground src/playground
 RUN node scripts/build.mjs page phone
+COPY scripts scripts
 COPY src src
 # The node serves minichain.html, in which a learner plays the lesson that needs a cluster.
 RUN node scripts/build.mjs program tab sbom
