@@ -41,11 +41,9 @@ describeWithEngine("the copy of the image's program", () => {
     await clone.succeed(`mkdir old && cp -R minichain scripts deploy .env ./*.yml old && old/minichain --version
       mv old "Week 1: a, b" && chown --reference=. . "Week 1: a, b"
       "Week 1: a, b/minichain" assignment own-node`);
-    const { text } = await clone.run(
-      `cd own-node && "../Week 1: a, b/minichain" assignment own-node --mark "node my_node.mjs"`,
-    );
-    expect(text).toMatch(/stage 1\b/i);
-    expect(text).not.toContain('not found');
+    const { text } = await clone.run(`cd own-node && echo 'throw Error("ran " + 6 * 7)' >my_node.mjs
+      "../Week 1: a, b/minichain" assignment own-node --mark "node my_node.mjs"`);
+    expect(text).toContain('ran 42');
   });
 
   it('suggests a container if it cannot start, without repeating a token', async () => {
@@ -59,9 +57,8 @@ describeWithEngine("the copy of the image's program", () => {
     expect(text).not.toContain('secret');
 
     const form = text.trimEnd().split('\n').at(-1)!;
-    // Compose resolves the relative paths of COMPOSE_FILE in the current folder.
     const inFolder = (command: string): string =>
-      `unset COMPOSE_FILE; mkdir -p notes && cd notes && echo third >entry.txt && ${form.replace('COMMAND', command)}`;
+      `mkdir -p notes && cd notes && echo third >entry.txt && ${form.replace('COMMAND', command)}`;
     expect(await clone.succeed(inFolder('submit --file entry.txt --wait'))).toContain('is in block');
     const outside = await clone.run(inFolder('submit --file ../data/entry.txt'));
     expect(outside).toEqual({ code: 2, text: expect.stringContaining('sees only the current folder') });

@@ -49,9 +49,9 @@ it("./minichain has the user's files, pipes and signals, and runs the course, wi
   expect(await clone.succeed('seq 2 | while read -r n; do ./minichain --version; done')).toMatch(/^(\d\S+\n){2}$/);
 
   await clone.succeed('./minichain assignment own-node');
-  const marked = await clone.run('cd own-node && minichain assignment own-node --mark "node my_node.mjs"');
-  expect(marked).toEqual({ code: 1, text: expect.stringMatching(/stage 1\b/i) });
-  expect(marked.text).not.toContain('not found');
+  const marked = await clone.run(`cd own-node && echo 'throw Error("ran " + 6 * 7)' >my_node.mjs
+    minichain assignment own-node --mark "node my_node.mjs"`);
+  expect(marked).toEqual({ code: 1, text: expect.stringContaining('ran 42') });
 
   copyFileSync(SOLUTION, join(directory, 'own-node/solution.py'));
   const args = ['assignment', 'own-node', '--join', 'python3 solution.py', '--name', 'ben'];
