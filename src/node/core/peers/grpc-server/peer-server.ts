@@ -8,6 +8,7 @@ import type { NodeConfig } from '../../../base/config/node-config.js';
 import { GrpcConnections, MAX_STREAMS_PER_CONNECTION } from './grpc-connections.js';
 import { PEER_SERVICE, PEER_SERVICE_DEFINITION } from '../grpc/grpc-definition.js';
 import { GRPC_OPTIONS } from '../grpc/grpc-dialer.js';
+import { addLazyReflection } from './lazy-reflection.js';
 import { addGrpcHealth, type Readiness } from './grpc-health.js';
 import { GrpcStrategy } from './grpc-strategy.js';
 import { createTlsAcceptor } from '../grpc/grpc-tls.js';
@@ -44,13 +45,12 @@ export class PeerServer {
   /** Opens the port, unless the node has no gRPC server. The server stops when the application closes. */
   async listen(app: INestApplication, readiness: Readiness): Promise<void> {
     if (!this.transport.hasServer) return;
-    const reflection = this.config.network.grpcReflection ? await import('./grpc-reflection.js') : undefined;
     const options = {
       package: 'minichain.v1',
       packageDefinition: { [PEER_SERVICE]: PEER_SERVICE_DEFINITION },
       onLoadPackageDefinition: (_definition: unknown, server: Server) => {
         addGrpcHealth(server, readiness, [PEER_SERVICE]);
-        reflection?.addGrpcReflection(server);
+        if (this.config.network.grpcReflection) addLazyReflection(server);
       },
       channelOptions: { ...GRPC_OPTIONS, 'grpc.max_concurrent_streams': MAX_STREAMS_PER_CONNECTION },
     };
