@@ -56,7 +56,9 @@ describeWithEngine("the copy of the image's program", () => {
     expect([code, text]).toEqual([1, expect.stringContaining('Your command has not run')]);
     expect(text).not.toContain('secret');
 
-    const form = text.trimEnd().split('\n').at(-1)!;
+    // The clone only pretends to have used sudo.
+    const [, sudo, form = ''] = /^ +(sudo )?(sh .*)$/m.exec(text)!;
+    expect(sudo).toBe('sudo ');
     const inFolder = (command: string): string =>
       `mkdir -p notes && cd notes && echo third >entry.txt && ${form.replace('COMMAND', command)}`;
     expect(await clone.succeed(inFolder('submit --file entry.txt --wait'))).toContain('is in block');

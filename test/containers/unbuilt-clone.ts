@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { expect } from 'vitest';
 import { checkExample } from '../support/check-example.js';
 import { examplesOf } from '../support/manual.js';
 import { ComposeProject, HOST_USER, NODES } from './compose-project.js';
@@ -52,7 +51,7 @@ export class UnbuiltClone {
   /** Like `run`, for commands that must succeed. */
   async succeed(commands: string): Promise<string> {
     const { code, text } = await this.run(commands);
-    expect(code, `${commands}\n${text}`).toBe(0);
+    if (code !== 0) throw new Error(`exit code ${code}: ${commands}\n${text}`);
     return text;
   }
 
