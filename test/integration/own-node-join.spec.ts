@@ -169,6 +169,7 @@ describe.skipIf(need.isMissing)(`minichain assignment own-node --join${need.note
     const plain = await startNode('ben');
     await member.spawn().ready();
     const elsewhere = (env: Record<string, string>): string[] => ['--peer', joinTextOf(plain.p2pAddress, env)];
+    const flood = JSON.stringify(Array.from({ length: 200 }, (_, i) => ({ peer: 'user', id: i + 1, get_peers: {} })));
     const cases: readonly (readonly [options: string[], text: string, command?: string])[] = [
       [['--url', member.url], 'this network has members'],
       [['--peer', joinTextOf(member.p2pAddress, { MINICHAIN_NETWORK_NAME: 'log' })], 'this network has members'],
@@ -176,6 +177,11 @@ describe.skipIf(need.isMissing)(`minichain assignment own-node --join${need.note
       [elsewhere({ MINICHAIN_BLOCKCHAIN_MAX_BLOCK_BYTES: '100000' }), 'limit on the size of blocks'],
       [['--peer', plain.p2pAddress], 'has other rules'],
       [['--url', plain.url], 'Expected: a JSON list on one line', 'read line; echo hello; read line'],
+      [
+        ['--url', plain.url],
+        'Expected: at most 10,000 messages that wait',
+        `while read line; do echo '${flood}'; done`,
+      ],
       [['--url', plain.url], 'give the right command with --join', 'python3 missing.py'],
     ];
     for (const [options, text, command] of cases) {

@@ -1,5 +1,6 @@
 // Carries messages between a learner's program and real nodes. The program decides whom to dial, whom to drop and which
 // chain to follow.
+import { count } from '../../../cli/output/format.js';
 import { linkHeader } from '../../../consensus/block-tree.js';
 import type { RuleError } from '../../../consensus/rule-error.js';
 import { nowSeconds, systemClock } from '../../../node/base/common/clock.js';
@@ -24,6 +25,7 @@ import {
   type RequestKind,
   type Tip,
 } from '../messages.js';
+import { Mistake } from '../mistake.js';
 import { ChainNews } from './chain-news.js';
 import type { Network } from './find-network.js';
 import { LinkNews } from './link-news.js';
@@ -34,6 +36,8 @@ import { CASES, bytesOf, fromWire, ownTipOf, readTip, toWire, type WireOf } from
 /** The peer through which the keyboard reaches the program. */
 const USER = 'user';
 const ANSWER_MS = 30_000;
+/** Far more than a program needs that asks for each block of a long chain at once. */
+const MAX_WAITING = 10_000;
 /** The messages that a peer may send unasked, apart from `goodbye`. */
 const UNASKED = [...(Object.keys(ANSWER_TO) as RequestKind[]), 'peers', 'new_transactions'] as const;
 
@@ -58,8 +62,10 @@ export class Bridge {
   readonly #names = new Map<Link, string>();
   /** The peers as the program knows them. They lag behind the links by the events in the queue. */
   readonly #peers = new Map<string, Link>();
-  /** Each session is held while one of its events waits, which bounds the queue. */
+  /** A peer cannot fill the queue, because its session is held while one of its events waits. */
   #queue: Promise<unknown> = Promise.resolve();
+  /** The program's messages whose answers it has not got yet. */
+  #waiting = 0;
   #lastId = 0;
   #isStopped = false;
 
@@ -98,7 +104,7 @@ export class Bridge {
       target_spacing: params.targetSpacingSeconds,
     };
     void this.#tell({ kind: 'start', body });
-    this.#connectUser();
+    void this.#connectUser();
   }
 
   async tick(): Promise<void> {
@@ -117,8 +123,8 @@ export class Bridge {
 
   // From the peers to the program
 
-  #connectUser(): void {
-    void this.#tell({ kind: 'hello', peer: USER, body: { advertised_address: '', tip: this.#genesisTip } });
+  async #connectUser(): Promise<void> {
+    await this.#tell({ kind: 'hello', peer: USER, body: { advertised_address: '', tip: this.#genesisTip } });
   }
 
   #opened(link: Link): void {
@@ -236,8 +242,8 @@ export class Bridge {
     if (output.kind === 'new_block' && cause.kind === 'tick') this.#noteMined(output);
     if ('tip' in output.body) this.#chainNews.named(ownTipOf(output.body.tip));
     if (output.peer === USER) {
-      if (isRequest(output)) void this.#tell(emptyAnswer(output, this.#genesisTip));
-      if (output.kind === 'goodbye') this.#connectUser();
+      if (isRequest(output)) this.#countWaiting(() => this.#tell(emptyAnswer(output, this.#genesisTip)));
+      if (output.kind === 'goodbye') this.#countWaiting(() => this.#connectUser());
       return;
     }
     const link = this.#peers.get(output.peer);
@@ -245,9 +251,23 @@ export class Bridge {
     if (output.kind === 'goodbye') {
       this.#peers.delete(output.peer);
       link.session.close(output.body.reason);
-    } else if (isRequest(output)) void this.#request(link, output);
+    } else if (isRequest(output)) this.#countWaiting(() => this.#request(link, output));
     // #receive sends the answers.
     else if (output.inReplyTo === undefined) link.session.notify(toWire(output));
+  }
+
+  /** @throws Mistake if the program sends messages faster than it takes their answers. */
+  #countWaiting(answer: () => Promise<unknown>): void {
+    if (this.#waiting === MAX_WAITING) {
+      throw new Mistake({
+        expected: `at most ${count(MAX_WAITING)} messages that wait for an answer`,
+        got: 'more than that',
+        rule: 'Send a request only when you need its answer, and do not answer each answer with new requests.',
+        why: 'Each answer is an event, so the waiting messages would multiply until the memory is full.',
+      });
+    }
+    this.#waiting += 1;
+    void answer().finally(() => (this.#waiting -= 1));
   }
 
   #noteMined({ body }: Message<'new_block'>): void {
