@@ -15,10 +15,3 @@ export function processCommand(startedBy: StartedBy, verb: Verb, nodeId: string)
   if (verb === 'start') return `scripts/start-${name}.sh`;
   return `pkill -${SIGNALS[verb]} -f 'start --config config/${name}.toml'`;
 }
-
-export function otherChainText(nodeIds: readonly string[]): string {
-  return (
-    `${nodeIds.join(' and ')} ${nodeIds.length === 1 ? 'is' : 'are'} on another chain, because a node that starts ` +
-    `while the service \`lab\` is down opens the first chain. To reunite the nodes, run \`${START_LAB}\``
-  );
-}

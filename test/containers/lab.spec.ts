@@ -49,6 +49,16 @@ class Lab {
     return Promise.all(nodes.map((node) => this.project.get<Status>(node, '/status')));
   }
 
+  async expectOnChain(name: string | undefined): Promise<void> {
+    await expectSoon(async () => (await this.statuses()).map(({ network }) => network), [name, name, name]);
+    await this.expectPeers(2, 2, 2);
+  }
+
+  /** How often the nodes' processes have started. */
+  async startCount(): Promise<number> {
+    return [...(await this.compose('logs node1 node2 node3')).matchAll(/The lab is on/g)].length;
+  }
+
   async chain(): Promise<string | undefined> {
     return (await this.project.get<LabView>('node1', '/lab')).chains?.find(({ isCurrent }) => isCurrent)?.name;
   }
@@ -137,6 +147,43 @@ describeWithEngine("Compose's service lab", () => {
     await lab.expectAllRunning();
     await lab.minichain('lab chain minichain');
     expect(await lab.minichain('search "before the"')).toContain('before the kill');
+  });
+
+  it('keeps the nodes on the recorded chain without the lab, until all have ended or the chain is deleted', async () => {
+    const lab = await Lab.up('record', 'node1 node2 node3 lab');
+    await lab.expectAllRunning();
+    await lab.minichain('lab new-chain');
+    const own = await lab.chain();
+    await fetch(`${lab.project.url('node1')}/lab/new-chain`, { method: 'POST', body: '{"forLesson":true}' });
+    await expect.poll(() => lab.minichain('lab chains --json'), POLL).not.toMatch(/"isStarting": ?true/);
+    const lesson = await lab.chain();
+
+    await lab.compose('kill lab');
+    await lab.compose('restart node2 node3');
+    await lab.expectOnChain(lesson);
+    const starts = await lab.startCount();
+    await lab.compose('up -d lab');
+    await lab.expectAllRunning();
+    expect(await lab.startCount()).toBe(starts);
+    const { chains } = await lab.project.get<LabView>('node1', '/lab');
+    expect(chains?.find(({ isCurrent }) => isCurrent)).toMatchObject({ name: lesson, lesson: { returnsTo: own } });
+
+    await lab.compose(`exec -T lab rm -r /lab/data/chains/${lesson}`);
+    await lab.minichain('lab kill node-2');
+    await expect(lab.minichain('lab start node-2')).rejects.toThrow('has been deleted');
+    await lab.compose('kill lab');
+    await lab.expectOnChain('minichain');
+    expect(await lab.compose('exec -T node1 ls /lab/data/chains')).toBe(`${own}\n`);
+
+    await lab.compose('up -d lab');
+    await lab.expectAllRunning();
+    await lab.minichain(`lab chain ${own}`);
+    await lab.compose('restart');
+    await lab.expectAllRunning();
+    await lab.minichain(`lab chain ${own}`);
+    await lab.compose('kill');
+    await lab.compose('start node1 node2 node3');
+    await lab.expectOnChain('minichain');
   });
 
   it('fails `up` if a node does not come back, and still starts afterwards', async () => {

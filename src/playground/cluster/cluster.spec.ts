@@ -12,6 +12,8 @@ function start() {
   const check = vi.fn<Containers['check']>();
   const write = vi.fn<(text: string) => void>();
   const containers: Containers = {
+    recordedChain: undefined,
+    record: () => undefined,
     check,
     start: () => ({ ended, kill, onMessage: () => undefined, send: () => true }),
   };

@@ -138,7 +138,8 @@ export class KeptChains {
         MINICHAIN_MEMBERS_FOLDER: undefined,
       }),
     );
-    return rules.outbound === undefined ? nodes : withOutbound(nodes, rules.outbound);
+    const planned = rules.outbound === undefined ? nodes : withOutbound(nodes, rules.outbound);
+    return planned.map((node) => ({ ...node, chainFile: join(directory, FILE) }));
   }
 
   #namesIn(parent: string): string[] {

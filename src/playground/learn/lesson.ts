@@ -225,9 +225,8 @@ async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal):
 /** Reports whether Compose's service `lab` is down, and the chapter needs it for its chain or to bring back nodes. */
 async function needsLabService({ chain }: Course, { needsNewChain }: Chapter): Promise<boolean> {
   await readLab();
-  const { isLabDown, onOtherChain } = lab.peek() ?? {};
-  const lacksNodes = onOtherChain !== undefined || labNodes.peek().some(({ state }) => state !== 'running');
-  return isLabDown === true && (chain !== undefined || needsNewChain === true || lacksNodes);
+  const lacksNodes = labNodes.peek().some(({ state }) => state !== 'running');
+  return lab.peek()?.isLabDown === true && (chain !== undefined || needsNewChain === true || lacksNodes);
 }
 
 /** Shows a command that starts the lab or a node's container, and begins the chapter again when it has had its effect. */

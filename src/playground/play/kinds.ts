@@ -6,7 +6,7 @@ import { prepareEntry } from '../../client/prepare-entry.js';
 import { MinichainError } from '../../client/minichain-error.js';
 import { parseWallet, walletNamer } from '../../client/wallets.js';
 import { parseAmount } from '../../consensus/coins/amount.js';
-import { sumOf } from '../lab/in-node/share-of.js';
+import { sumOf } from '../lab/state/share-of.js';
 
 /** Default timeout of a wait, in seconds. */
 const DEFAULT_WITHIN = 60;

@@ -22,7 +22,8 @@ export interface KeptNode {
 }
 
 export type FromKeeper =
-  | { readonly kind: 'hello'; readonly node: KeptNode; readonly overrides: Overrides }
+  /** Another first message comes from a keeper of another version. The lab then closes the connection. */
+  | { readonly kind: 'join'; readonly node: KeptNode }
   | { readonly kind: 'message'; readonly message: unknown }
   | { readonly kind: 'ended'; readonly end: ChildEnd };
 

@@ -1,6 +1,6 @@
 // The main process of a node's container under Compose. The node is its child, and the service `lab` controls that
 // child through it, as `minichain cluster` controls its own. A keeper is needed because a killed or paused process
-// cannot bring itself back. The node never depends on the lab: without one, it is started, resumed, and left on its chain.
+// cannot bring itself back. The node never depends on the lab: without one, it is resumed, and runs on the recorded chain.
 // This file is not bundled, and loads nothing else of the program, which keeps the process small.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { rmSync } from 'node:fs';
@@ -10,6 +10,7 @@ import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { ToNode, ToParent } from '../../lab/in-node/cluster-port.js';
 import type { ChildEnd } from '../child-node.js';
+import { deleteRecord, readRecord } from './chain-record.js';
 import {
   HEARTBEAT_MS,
   KeeperChannel,
@@ -19,6 +20,7 @@ import {
   type Overrides,
   type ToKeeper,
 } from './keeper-channel.js';
+import { isAnyKeeperIn, showPresence } from './presence.js';
 
 /** The lab shares its container's CPU with the added nodes, so it gets ten seconds. */
 const MAX_MISSED_BEATS = 20;
@@ -53,11 +55,14 @@ for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     signalNode('SIGCONT');
   });
 }
+// Once all containers have stopped, the cluster has ended.
+if (!(await isAnyKeeperIn(dirname(task.socket)))) deleteRecord(task.socket);
+showPresence(dirname(task.socket), task.node.nodeId);
 connectToLab();
 
 function connectToLab(): void {
   const channel = new KeeperChannel<ToKeeper, FromKeeper>(connect(task.socket), MAX_MISSED_BEATS);
-  channel.send({ kind: 'hello', node: task.node, overrides });
+  channel.send({ kind: 'join', node: task.node });
   channel.on('message', (order) => {
     if (order.kind === 'signal') signalNode(order.signal);
     else if (order.kind === 'message') tellNode(order.message);
@@ -69,7 +74,8 @@ function connectToLab(): void {
   channel.on('silent', () => channel.close());
   channel.on('close', () => {
     if (lab !== undefined) leaveLab();
-    if (child === undefined || child.isEndAsked) start(overrides);
+    // This repeats until the lab is back, so keepers that have started at the same moment end on one chain too.
+    start(readRecord(task.socket, task.node)?.overrides[task.node.nodeId] ?? {});
     setTimeout(connectToLab, HEARTBEAT_MS);
   });
 }

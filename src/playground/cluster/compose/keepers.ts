@@ -3,10 +3,12 @@ import { chmodSync, rmSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { processCommand } from '../../../common/without-cluster.js';
+import type { CurrentChain } from '../chain-change.js';
 import type { ChildEnd } from '../child-node.js';
 import { ClusterRefusal } from '../cluster-refusal.js';
 import { CONTAINER_ENDED, type Containers, type NodeProcess } from '../cluster.js';
 import type { PlannedNode } from '../plan-cluster.js';
+import { deleteRecord, readRecord, writeRecord } from './chain-record.js';
 import { KeeperChannel, type FromKeeper, type KeptNode, type Overrides, type ToKeeper } from './keeper-channel.js';
 
 /** A container counts as paused after three seconds. */
@@ -14,8 +16,6 @@ const MAX_MISSED_BEATS = 6;
 
 interface Keeper {
   readonly channel: KeeperChannel<FromKeeper, ToKeeper>;
-  /** The variables with which its node was running when it connected. */
-  readonly overrides: Overrides;
   /** The events of the node's current process. */
   readonly events: EventEmitter<{ message: [unknown]; ended: [ChildEnd] }>;
 }
@@ -28,12 +28,13 @@ export class Keepers implements Containers {
   readonly first: Promise<KeptNode>;
   readonly #resolveFirst: (node: KeptNode) => void;
   readonly #keepers = new Map<string, Keeper>();
-  /** A refused keeper tries again twice a second, so each reason is printed once. The containers bound this set. */
-  readonly #refusals = new Set<string>();
+  /** Why a node's keeper was last refused. It tries again twice a second, so only a new reason is printed. */
+  readonly #refusals = new Map<string, string>();
   readonly #seen = new Set<string>();
   #first: KeptNode | undefined;
 
   constructor(
+    private readonly socket: string,
     private readonly nodeIds: readonly string[],
     private readonly print: (text: string) => void,
   ) {
@@ -45,36 +46,52 @@ export class Keepers implements Containers {
     return this.nodeIds.filter((nodeId) => this.#keepers.has(nodeId));
   }
 
-  /** The chain of the lab on which most nodes were running when they connected, or undefined for the first chain. */
-  get chainName(): string | undefined {
-    const names = [...this.#keepers.values()].map(({ overrides }) => overrides['MINICHAIN_NETWORK_NAME'] ?? undefined);
-    const countOf = (name: string | undefined): number => names.filter((other) => other === name).length;
-    return names.toSorted((a, b) => countOf(b) - countOf(a))[0];
+  get recordedChain(): CurrentChain | undefined {
+    return this.#first && readRecord(this.socket, this.#first);
   }
 
-  listen(path: string): void {
-    rmSync(path, { force: true });
-    createServer((socket) => this.#serve(socket)).listen(path, () => chmodSync(path, 0o600));
+  record(chain: CurrentChain, plans: readonly PlannedNode[], firstPlans: readonly PlannedNode[]): void {
+    const { chainFile } = plans[0]!;
+    if (chainFile === undefined) return deleteRecord(this.socket);
+    const overrides = plans.map((plan, i) => [plan.config.node.nodeId, overridesOf(plan, firstPlans[i]!)] as const);
+    try {
+      writeRecord(this.socket, {
+        ...chain,
+        rules: this.#first!.rules,
+        chainFile,
+        overrides: Object.fromEntries(overrides),
+      });
+    } catch (error) {
+      deleteRecord(this.socket);
+      this.print(
+        `If the lab ends, the nodes open the first chain, because this one cannot be recorded: ${String(error)}`,
+      );
+    }
+  }
+
+  listen(): void {
+    rmSync(this.socket, { force: true });
+    createServer((socket) => this.#serve(socket)).listen(this.socket, () => chmodSync(this.socket, 0o600));
   }
 
   check(nodeId: string): void {
     const keeper = this.#keepers.get(nodeId);
     if (keeper !== undefined && !keeper.channel.isSilent) return;
+    const refusal = this.#refusals.get(nodeId);
+    if (refusal !== undefined) throw new ClusterRefusal('container-down', refusal, upCommand(nodeId));
     const state = keeper === undefined ? 'not running' : 'paused';
     // `start` needs a container. `up` would replace one that has overlays, unless the user repeats their -f options.
     const command = this.#seen.has(nodeId)
       ? processCommand('compose', keeper === undefined ? 'start' : 'resume', nodeId)
-      : `docker compose up -d ${nodeId.replace('-', '')}`;
+      : upCommand(nodeId);
     const message = `the container of ${nodeId} is ${state}: in the project's folder, run \`${command}\``;
     throw new ClusterRefusal('container-down', message, command);
   }
 
   start(plan: PlannedNode, first: PlannedNode): NodeProcess {
     const { channel, events } = this.#keepers.get(plan.config.node.nodeId)!;
-    const differing = Object.entries(plan.env).filter(([name, value]) => value !== first.env[name]);
-    const overrides = Object.fromEntries(differing.map(([name, value]) => [name, value ?? null]));
     events.removeAllListeners();
-    channel.send({ kind: 'start', overrides });
+    channel.send({ kind: 'start', overrides: overridesOf(plan, first) });
     return {
       ended: new Promise((resolve) => events.once('ended', resolve)),
       onMessage: (listener) => void events.on('message', listener),
@@ -85,16 +102,17 @@ export class Keepers implements Containers {
 
   #serve(socket: Socket): void {
     const channel: Keeper['channel'] = new KeeperChannel(socket, MAX_MISSED_BEATS);
-    channel.once('message', (hello) => {
-      if (hello.kind !== 'hello' || !this.#accepts(hello.node)) return channel.close();
-      this.#admit(hello.node.nodeId, { channel, overrides: hello.overrides, events: new EventEmitter() });
+    channel.once('message', (first) => {
+      if (!('node' in first) || !this.#accepts(first.node, first.kind === 'join')) return channel.close();
+      this.#admit(first.node.nodeId, { channel, events: new EventEmitter() });
     });
   }
 
-  #accepts(node: KeptNode): boolean {
+  #accepts(node: KeptNode, isSameVersion: boolean): boolean {
     const { nodeId } = node;
     if (this.#keepers.has(nodeId)) return false;
     if (!this.nodeIds.includes(nodeId)) return this.#refuse(nodeId, `its id is not one of ${this.nodeIds.join(', ')}`);
+    if (!isSameVersion) return this.#refuse(nodeId, `it needs an upgrade: run \`${upCommand(nodeId)}\``);
     this.#first ??= node;
     this.#resolveFirst(node);
     if (isDeepStrictEqual(node.rules, this.#first.rules)) return true;
@@ -103,8 +121,8 @@ export class Keepers implements Containers {
 
   #refuse(nodeId: string, reason: string): false {
     const text = `${nodeId} runs without the lab, because ${reason}`;
-    if (!this.#refusals.has(text)) this.print(text);
-    this.#refusals.add(text);
+    if (this.#refusals.get(nodeId) !== text) this.print(text);
+    this.#refusals.set(nodeId, text);
     return false;
   }
 
@@ -123,6 +141,16 @@ export class Keepers implements Containers {
     });
     this.#keepers.set(nodeId, keeper);
     this.#seen.add(nodeId);
+    this.#refusals.delete(nodeId);
     this.events.emit('ready', nodeId);
   }
+}
+
+function upCommand(nodeId: string): string {
+  return `docker compose up -d ${nodeId.replace('-', '')}`;
+}
+
+function overridesOf(plan: PlannedNode, first: PlannedNode): Overrides {
+  const differing = Object.entries(plan.env).filter(([name, value]) => value !== first.env[name]);
+  return Object.fromEntries(differing.map(([name, value]) => [name, value ?? null]));
 }

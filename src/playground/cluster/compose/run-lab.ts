@@ -10,6 +10,7 @@ import { makeDirectory } from '../../../common/make-directory.js';
 import type { AddedData } from '../added-data.js';
 import { LAUNCHER } from '../child-node.js';
 import { openLab } from '../cluster-lab.js';
+import { refusalOf } from '../cluster-refusal.js';
 import { Cluster } from '../cluster.js';
 import { controlPathBeside, openControl } from '../control-socket.js';
 import { planNode, type PlannedNode } from '../plan-cluster.js';
@@ -18,7 +19,7 @@ import { HEARTBEAT_MS, TARGETS_FILE, type KeptNode } from './keeper-channel.js';
 import { Keepers } from './keepers.js';
 import { containerIdsOf, planContainers } from './plan-containers.js';
 
-/** Time for all running keepers to connect, and to say which chain their nodes are on. */
+/** Time for all running keepers to connect, because a handover must stop all nodes. */
 const GATHER_MS = 2 * HEARTBEAT_MS;
 /** After its own SIGTERM, the lab waits this long to see whether Compose stops the nodes too. */
 const NODES_STOP_MS = 3_000;
@@ -33,13 +34,13 @@ export async function runLab(terminal: Terminal): Promise<never> {
   const own = planNode(undefined, { ...terminal.env, MINICHAIN_NODE_NODE_ID: 'lab' });
   const { socket } = own.config.lab;
   if (socket === undefined) throw new CliError('only docker-compose.yml runs this command', EXIT.usage);
-  const keepers = new Keepers(containerIdsOf(own), (text) => terminal.stderr.write(`${text}\n`));
+  const keepers = new Keepers(socket, containerIdsOf(own), (text) => terminal.stderr.write(`${text}\n`));
   let isSignalled = false;
   const signal = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]).then(() => {
     isSignalled = true;
   });
   const noContainers = once(keepers.events, 'none');
-  keepers.listen(socket);
+  keepers.listen();
   const first = await Promise.race([keepers.first, signal]);
   if (first === undefined) process.exit(0);
   await sleep(GATHER_MS);
@@ -74,7 +75,6 @@ async function newCluster(own: PlannedNode, first: KeptNode, keepers: Keepers, t
       launcher: LAUNCHER,
       startCommand: (nodeId) => `./minichain lab start ${nodeId}`,
       containers: keepers,
-      chainName: keepers.chainName,
       directory,
       addedHosts: { httpHost: node.httpHost, p2pHost },
     },
@@ -86,8 +86,11 @@ async function newCluster(own: PlannedNode, first: KeptNode, keepers: Keepers, t
 async function takeOver(cluster: Cluster, keepers: Keepers, addedData: AddedData): Promise<void> {
   const admit = async (nodeId: string): Promise<void> => {
     while (cluster.isHeld) await sleep(POLL_MS);
-    // The container may have ended again, and the cluster reports that.
-    await reviveNode(cluster, nodeId).catch(() => undefined);
+    await reviveNode(cluster, nodeId).catch((error: unknown) => {
+      const { code, message } = refusalOf(error);
+      // Otherwise the container has ended again, or the node is running already.
+      if (code === 'start-failed') cluster.print(message);
+    });
   };
   await addedData.adopt(cluster.directory);
   keepers.events.on('ready', (nodeId) => void admit(nodeId));

@@ -24,6 +24,8 @@ function socketPath(): string {
 async function openLab(present: readonly string[]): Promise<{ cluster: Cluster; path: string }> {
   const crash: ChildEnd = { code: 7, signal: null };
   const containers: Containers = {
+    recordedChain: undefined,
+    record: () => undefined,
     check: (nodeId) => {
       if (!present.includes(nodeId)) throw new ClusterRefusal('container-down', `${nodeId} has no container`);
     },

@@ -53,7 +53,7 @@ export class ClusterControls {
    * @throws HttpProblem
    */
   checkPageSurvives({ headers }: Caller): void {
-    const nodes = this.cluster?.nodes ?? [];
+    const nodes = this.cluster?.state?.nodes ?? [];
     const own = nodes.find(({ nodeId }) => this.network.isOwn(nodeId));
     if (!own?.isAdded || headers.origin === undefined || !isTrusted(headers, [])) return;
     const configured = nodes.filter(({ isAdded }) => !isAdded);
@@ -121,7 +121,7 @@ export class ClusterControls {
    * @throws HttpProblem if there is no cluster.
    */
   checkCluster(equivalent?: string, task = 'start and stop its nodes'): readonly ClusterChain[] {
-    if (!this.network.isAlone) return this.cluster?.chains ?? [];
+    if (!this.network.isAlone) return this.cluster?.state?.chains ?? [];
     const { startedBy } = this.config.lab;
     const { hasKeeper } = this.network;
     const instead = equivalent ?? (hasKeeper ? START_LAB : undefined);

@@ -48,7 +48,7 @@ export class LabNetwork {
 
   /** Whether this node runs outside a cluster. */
   get isAlone(): boolean {
-    return this.cluster?.nodes === undefined;
+    return this.cluster?.state === undefined;
   }
 
   /** Whether Compose's service `lab` can control this node. */
@@ -65,7 +65,7 @@ export class LabNetwork {
   }
 
   get known(): ReadonlySet<string> {
-    const clusterIds = this.cluster?.nodes?.map(({ nodeId }) => nodeId);
+    const clusterIds = this.cluster?.state?.nodes.map(({ nodeId }) => nodeId);
     return new Set([this.config.node.nodeId, ...(clusterIds ?? [...this.listedIds, ...this.peerIds])]);
   }
 
@@ -89,17 +89,15 @@ export class LabNetwork {
   }
 
   get clusterIds(): string[] {
-    return this.cluster?.nodes?.map(({ nodeId }) => nodeId) ?? [this.config.node.nodeId];
+    return this.cluster?.state?.nodes.map(({ nodeId }) => nodeId) ?? [this.config.node.nodeId];
   }
 
   get listedIds(): ReadonlySet<string> {
     return new Set(this.labNodes.listed.flatMap(({ nodeId }) => nodeId ?? []));
   }
 
-  /** The nodes that divide the hash rate. */
+  /** Without a cluster: the nodes that divide the hash rate. */
   get running(): string[] {
-    const inCluster = this.cluster?.nodes?.flatMap((node) => (node.state === 'running' ? [node.nodeId] : []));
-    if (inCluster !== undefined) return inCluster;
     const others = this.reachesOthers
       ? this.labNodes.listed.flatMap(({ nodeId, problem }) => (problem === null && nodeId !== null ? [nodeId] : []))
       : this.peers.list().flatMap(({ id, connected }) => (connected && id !== null ? [id] : []));

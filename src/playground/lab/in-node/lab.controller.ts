@@ -1,7 +1,6 @@
 import { Body, Controller, Delete, Get, HttpCode, Param, Post, Req, Res } from '@nestjs/common';
 import { ApiBody, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import type { z } from 'zod';
 import { Administers, Reads } from '../../../node/base/common/operation.js';
 import { ClusterControls } from './cluster-controls.js';
 import type { ProcessVerb } from './cluster-port.js';
@@ -30,6 +29,7 @@ import {
   type MiningRequest,
   type NewChainRequest,
   type PardonRequest,
+  type PartitionRequest,
   type ProcessRequest,
   type ShapeRequest,
   type SharesRequest,
@@ -69,7 +69,7 @@ export class LabController {
   })
   @ApiOkResponse(LAB)
   partition(
-    @Body({ schema: partitionRequestSchema }) request: z.infer<typeof partitionRequestSchema>,
+    @Body({ schema: partitionRequestSchema }) request: PartitionRequest,
     @Req() caller: FastifyRequest,
   ): Promise<LabView> {
     return this.orders.partition(request, caller);

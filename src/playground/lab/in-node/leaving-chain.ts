@@ -20,7 +20,7 @@ export class LeavingChain {
   ) {
     adapter.getInstance().addHook('preValidation', (request, _reply, done) => {
       if (!(GENESIS_HEADER in request.headers) || !isWrite(operationOf(request))) return done();
-      const next = cluster?.chains?.find(({ isStarting }) => isStarting);
+      const next = cluster?.state?.chains.find(({ isStarting }) => isStarting);
       if (next === undefined || next.name === network.name) return done();
       done(
         new HttpProblem(

@@ -1,5 +1,5 @@
 import { HttpProblem } from '../../../node/base/common/http-problem.js';
-import type { Partition } from './cluster-port.js';
+import type { Groups } from '../state/lab-state.js';
 
 /** @throws HttpProblem 404 if the node id is unknown. */
 export function checkKnown(nodeId: string, known: ReadonlySet<string>): void {
@@ -15,7 +15,7 @@ export function unknownNode(nodeId: string, known: Iterable<string>, more = ''):
  * Nodes without the lab stay connected with each other, so they may accompany lab nodes in only one group.
  * @throws HttpProblem 400
  */
-export function checkNoBridge(groups: Partition['groups'], labIds: ReadonlySet<string>): void {
+export function checkNoBridge(groups: Groups, labIds: ReadonlySet<string>): void {
   const [one, other] = groups
     .filter((group) => group.some((nodeId) => labIds.has(nodeId)))
     .flatMap((group) => group.find((nodeId) => !labIds.has(nodeId)) ?? []);

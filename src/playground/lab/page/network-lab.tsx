@@ -1,6 +1,5 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { START_LAB } from '../../../common/without-cluster.js';
 import type { ComponentChildren, FunctionComponent, JSX } from 'preact';
 import { clockTime, t } from '../../../page/model/format.js';
 import { homeUrl, isCut } from '../../../page/model/network.js';
@@ -77,15 +76,13 @@ export function NetworkLab({ NetworkMap }: { readonly NetworkMap: FunctionCompon
   // The chapters leave no room for a map that the network does not need.
   const isMapOptional = !isCrowded && chapterNumber.value === undefined;
   const showsMap = isCrowded || (isMapOptional && wantsMap.value);
-  const elsewhere = lab.value?.onOtherChain;
-  const instead = commandInstead.value ?? (elsewhere && { command: START_LAB });
+  const instead = commandInstead.value;
   const notes = (
     <div class="lab-notes">
       {selected === undefined && <Hint />}
       {selected !== undefined && <Selected key={`${selected.nodeId} ${selected.other}`} {...selected} />}
       <Alert text={addressProblem.value} />
       <Alert text={error} />
-      <Alert text={elsewhere === undefined ? '' : t('lab.otherChain', { nodes: elsewhere })} />
       {instead !== undefined && <Instead command={instead.command} />}
       {!showsMap && lab.value?.shape !== undefined && <ShapeNote />}
       <Faults />

@@ -1,0 +1,168 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Clock } from '../../../node/base/common/clock.js';
+import type { LabChange } from './lab-change.js';
+import { allOf, limitOf, valueOf, type LabState, type Setting, type Shape } from './lab-state.js';
+import { SettingList, type Ending } from './setting-list.js';
+import { shareOf } from './share-of.js';
+
+/** The id under which the book keeps the settings that an added node starts with. No real node can have it. */
+const NEWCOMER = '';
+
+type Change<Kind> = Extract<LabChange, { kind: Kind }>;
+
+/** Owns the lab's state (see lab-state.ts). A cluster has one book. A node without a cluster has its own. */
+export class LabBook {
+  readonly #list: SettingList;
+  #nodeIds: readonly string[] = [];
+  #runningIds: readonly string[] = [];
+  /** The node whose guests are mining. */
+  #hostId: string | undefined;
+
+  constructor(clock: Clock, ended: (ending: Ending) => void) {
+    this.#list = new SettingList(clock, (ending) => {
+      this.#divideHashRate();
+      ended(ending);
+    });
+  }
+
+  get shape(): Shape {
+    return valueOf(this.#list.of(NEWCOMER), 'shape') ?? { name: 'free', delayMs: 0 };
+  }
+
+  stateOf(nodeId: string): LabState {
+    return { settings: this.#list.of(nodeId), areGuestsMining: this.#hostId !== undefined };
+  }
+
+  /**
+   * @param nodeIds the nodes that follow this book.
+   * @param runningIds the nodes that divide a race's hash rate.
+   */
+  setNodes(nodeIds: readonly string[], runningIds: readonly string[]): void {
+    const inherited = this.#list.of(NEWCOMER).filter(({ nodeId }) => nodeId === NEWCOMER);
+    for (const nodeId of nodeIds.filter((id) => !this.#nodeIds.includes(id))) {
+      for (const setting of inherited) this.#list.add({ ...setting, nodeId });
+    }
+    [this.#nodeIds, this.#runningIds] = [nodeIds, runningIds];
+    this.#list.drop(({ subject, nodeId }) => subject === 'down' && runningIds.includes(nodeId!));
+    if (!runningIds.includes(this.#hostId!)) this.#hostId = undefined;
+    this.#divideHashRate();
+  }
+
+  apply(change: LabChange): void {
+    const { lease } = change;
+    this.#list.leases.renew(lease);
+    switch (change.kind) {
+      case 'partition':
+        return this.#list.add({ subject: 'partition', value: change.groups, lease }, change.seconds);
+      case 'link':
+        return this.#setLink(change);
+      case 'shape':
+        return this.#list.add({ subject: 'shape', value: { name: change.name, delayMs: change.delayMs }, lease });
+      case 'shares':
+        return this.#startRace(change);
+      case 'mining':
+        return this.#setMining(change);
+      case 'limit':
+        return this.#setLimit(change);
+      case 'down':
+        return this.#list.add({ subject: 'down', value: true, nodeId: change.nodeId, lease }, change.seconds);
+      case 'guests':
+        this.#hostId = change.hostId;
+        return;
+      case 'heal':
+        return void this.#list.drop(({ subject }) => subject === 'link' || subject === 'partition');
+      case 'reset':
+        return void this.clear();
+      case 'renew':
+    }
+  }
+
+  /** Puts an added node into the group of the node that it knows. All nodes would refuse a node without a group. */
+  place(nodeId: string, viaId: string): void {
+    const join = (group: readonly string[]): readonly string[] => (group.includes(viaId) ? [...group, nodeId] : group);
+    this.#list.edit((one) => (one.subject === 'partition' ? { ...one, value: one.value.map(join) } : one));
+  }
+
+  /** Ends all settings and leases, and returns the settings. */
+  clear(): Setting[] {
+    this.#list.leases.clear();
+    return this.#list.drop(() => true);
+  }
+
+  stop(): void {
+    this.clear();
+    this.#list.leases.stop();
+  }
+
+  get #everyone(): string[] {
+    return [...this.#nodeIds, NEWCOMER];
+  }
+
+  #setLink({ nodeId, peerId, fault, lease }: Change<'link'>): void {
+    if (fault === undefined) {
+      this.#list.drop((one) => one.subject === 'link' && one.nodeId === nodeId && one.value.peerId === peerId);
+      return;
+    }
+    const { cut = false, delayMs = 0, jitterMs = 0, seconds } = fault;
+    this.#list.add({ subject: 'link', value: { peerId, cut, delayMs, jitterMs }, nodeId, lease }, seconds);
+  }
+
+  #startRace({ shares, hashRate, height, lease }: Change<'shares'>): void {
+    for (const nodeId of this.#everyone) {
+      const settings = this.#list.of(nodeId);
+      const mode = valueOf(settings, 'mode');
+      const { perSecond, percent } = valueOf(settings, 'hashRate') ?? {};
+      const isPausedInRace = mode === 'off' && percent !== undefined;
+      if (mode !== 'always' && !isPausedInRace)
+        this.#list.add({ subject: 'beforeRace', value: { mode, perSecond, height }, nodeId });
+      this.#list.add({ subject: 'race', value: { shares, hashRate }, nodeId, lease });
+    }
+    this.#divideHashRate();
+  }
+
+  /** A node that is down gets the share that it will have when it starts. */
+  #divideHashRate(): void {
+    for (const nodeId of this.#everyone) {
+      const { value: race, lease } = allOf(this.#list.of(nodeId), 'race').at(-1) ?? {};
+      if (!race) continue;
+      const percent = shareOf(nodeId, race.shares, [...new Set([...this.#runningIds, nodeId])]);
+      const perSecond = percent === 0 ? undefined : (race.hashRate * percent) / 100;
+      this.#list.add({ subject: 'hashRate', value: { perSecond, percent }, nodeId, lease });
+      this.#list.add({ subject: 'mode', value: percent === 0 ? 'off' : 'always', nodeId, lease });
+    }
+  }
+
+  #setMining({ nodeId, mode, hashRate, maxPayments, lease }: Change<'mining'>): void {
+    if (maxPayments !== undefined) this.#set(nodeId, () => ({ subject: 'maxPayments', value: maxPayments, lease }));
+    if (mode === undefined && hashRate === undefined) return;
+    // The last running node to leave a race takes the others with it. Otherwise they would race alone when they start.
+    const racers = this.#everyone.filter((id) => id !== nodeId && valueOf(this.#list.of(id), 'race'));
+    const isLast = nodeId !== undefined && !racers.some((id) => this.#runningIds.includes(id));
+    for (const id of isLast ? [nodeId, ...racers] : [nodeId]) {
+      this.#set(id, () => ({ subject: 'race', value: null, lease }));
+      if (mode !== undefined) this.#set(id, () => ({ subject: 'mode', value: mode, lease }));
+      if (hashRate !== undefined) this.#set(id, () => ({ subject: 'hashRate', value: { perSecond: hashRate }, lease }));
+    }
+  }
+
+  #setLimit({ nodeId, limit, lease }: Change<'limit'>): void {
+    this.#set(nodeId, (former) => ({
+      subject: 'limit',
+      value: limit && limitOf(limit, valueOf(former, 'limit')),
+      lease,
+    }));
+  }
+
+  /** Sets something on one node or on all. Once every node has the same setting, added nodes get it too. */
+  #set(nodeId: string | undefined, settingAfter: (former: readonly Setting[]) => Setting): void {
+    if (nodeId === undefined) {
+      for (const id of this.#everyone) this.#list.add({ ...settingAfter(this.#list.of(id)), nodeId: id });
+      return;
+    }
+    const setting = settingAfter(this.#list.of(nodeId));
+    this.#list.add({ ...setting, nodeId });
+    const hasIt = (id: string): boolean =>
+      isDeepStrictEqual(allOf(this.#list.of(id), setting.subject).at(-1), { ...setting, nodeId: id });
+    if (this.#nodeIds.every(hasIt)) this.#list.add({ ...setting, nodeId: NEWCOMER });
+  }
+}

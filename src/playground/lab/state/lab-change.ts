@@ -1,0 +1,18 @@
+import type { LabLimit, LinkRequest, MiningRequest } from '../in-node/lab-schemas.js';
+import type { Groups, Race, Shape } from './lab-state.js';
+
+/** A change with a lease is undone when that lease is no longer renewed. */
+export type LabChange = { readonly lease?: string | undefined } & (
+  | { readonly kind: 'partition'; readonly groups: Groups; readonly seconds: number }
+  /** Without `fault`, it restores the link. */
+  | { readonly kind: 'link'; readonly nodeId: string; readonly peerId: string; readonly fault: LinkRequest | undefined }
+  | ({ readonly kind: 'shape' } & Shape)
+  | ({ readonly kind: 'shares'; readonly height: number } & Race)
+  /** Without `nodeId`, these two apply to all nodes, including those that are down or added later. */
+  | ({ readonly kind: 'mining'; readonly nodeId: string | undefined } & Omit<MiningRequest, 'all'>)
+  | { readonly kind: 'limit'; readonly nodeId: string | undefined; readonly limit: LabLimit | null }
+  /** Notes that a node has been killed, stopped or paused. */
+  | { readonly kind: 'down'; readonly nodeId: string; readonly seconds: number | undefined }
+  | { readonly kind: 'guests'; readonly hostId: string | undefined }
+  | { readonly kind: 'renew' | 'heal' | 'reset' }
+);
