@@ -9,7 +9,7 @@ import { removableDirectory } from '../support/removable-directory.js';
 import { scaled } from '../support/scale.js';
 import { drawSeed, SeededRandom } from '../support/seeded-random.js';
 
-const STEPS = scaled(16, 200);
+const STEPS = scaled(20, 200);
 const DIFFICULTY = 3;
 const CONFIGURED_RATE = 9_000;
 const BLOCK_SECONDS = 4;
@@ -53,7 +53,7 @@ type Step = (node: ModelNode) => Promise<void>;
 /** At most one node is down, so that another can always be restarted. */
 const downOrUp: Step = async (node) => {
   const down = model.nodes.find(({ state }) => state !== 'running');
-  if (down === undefined) return control(node, dice.pick(['kill', 'pause'] as const));
+  if (down === undefined) return control(node, dice.pick(['kill', 'pause', 'pause'] as const));
   await control(down, down.state === 'paused' ? 'resume' : 'start');
   // This cannot wait for agreement, because a partition that has begun again would end meanwhile.
   const hasNews = async (): Promise<boolean> =>
@@ -91,7 +91,8 @@ const breakAway: Step = async (node) => {
 };
 
 const partition: Step = async (node) => {
-  const isBrief = dice.next() < 0.5;
+  // A brief one ends before the next step.
+  const isBrief = dice.next() < 0.7;
   const groups = [[node.id], model.nodes.flatMap(({ id }) => (id === node.id ? [] : id))];
   await send(node, '/lab/partition', { groups, seconds: isBrief ? 1 : 600 });
   model.groups = isBrief ? null : groups;
@@ -151,11 +152,11 @@ async function expectSameAfterRestart(node: ModelNode): Promise<void> {
   expect(after.beforeShares).toEqual(beforeShares);
 }
 
-// Each walk keeps to a few commands, because faults show when related commands follow each other.
+// Each walk keeps to a few commands, because faults show when related commands follow each other on one node.
 it.each<[string, Step[]]>([
   ['mining', [shares, mining, mining, downOrUp]],
-  ['limits', [limit, breakAway, breakAway, downOrUp]],
-  ['links', [partition, partition, link, heal, downOrUp, downOrUp]],
+  ['limits', [limit, breakAway, breakAway, breakAway, downOrUp]],
+  ['links', [downOrUp, partition, downOrUp, partition, link, heal, partition]],
   ['all commands', [shares, mining, limit, partition, link, shape, heal, add, add, downOrUp]],
 ])('the nodes follow a random walk over %s, also after a restart', async (_, steps) => {
   dice = new SeededRandom(drawSeed());
@@ -163,8 +164,9 @@ it.each<[string, Step[]]>([
   onTestFailed(() => console.log(history.join('\n')));
   await send(model.running[0]!, '/lab/reset');
   model.reset();
+  let node = dice.pick(model.running);
   for (let count = 0; count < STEPS; count++) {
-    const node = dice.pick(model.running);
+    if (node.state !== 'running' || dice.next() < 0.3) node = dice.pick(model.running);
     await dice.pick(steps)(node);
     await expectAgreement();
     await expectSameAfterRestart(node.state === 'running' ? node : dice.pick(model.running));

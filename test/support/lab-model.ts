@@ -1,4 +1,5 @@
 // What docs/lab-reference.md says about the lab's commands, without leases. It shares no code with the lab.
+import { isDeepStrictEqual } from 'node:util';
 import type { LabView } from '../../src/client/answers.js';
 
 export interface ModelNode {
@@ -47,13 +48,20 @@ export class LabModel {
 
   /** @param node undefined for all nodes. */
   setMining(node: ModelNode | undefined, change: { mode: string } | { hashRate: number }): void {
-    const racers = this.#everyone.filter((other) => other !== node && other.mining.share !== null);
-    const followers = racers.some((other) => this.running.includes(other)) ? [] : racers;
-    for (const one of node ? [node, ...followers] : this.#everyone) Object.assign(one.mining, change, { share: null });
+    if (node === undefined) this.#divide(this.nodes);
+    const racers = this.#everyone.filter(({ mining }) => mining.share !== null);
+    const runningRacers = racers.filter((racer) => this.running.includes(racer));
+    const isLast = runningRacers.length === 1 && runningRacers[0] === node;
+    for (const one of isLast ? racers : node ? [node] : this.#everyone)
+      Object.assign(one.mining, change, { share: null });
+    // Only a mode can be the same by chance.
+    const isCommon = 'mode' in change && this.nodes.every(({ mining }) => mining.mode === change.mode);
+    if (isCommon) this.#newcomer.mining.mode = change.mode;
   }
 
   setLimit(node: ModelNode | undefined, limit: LabView['limit']): void {
     for (const one of node ? [node] : this.#everyone) one.limit = limit;
+    if (this.nodes.every((one) => isDeepStrictEqual(one.limit, limit))) this.#newcomer.limit = limit;
   }
 
   heal(): void {
@@ -86,10 +94,10 @@ export class LabModel {
     return { id, state: 'running', mining, limit: undefined, links: new Map() };
   }
 
-  #divide(): void {
+  #divide(among = this.running): void {
     const { shares, hashRate } = this.#race;
     for (const node of this.#everyone.filter(({ mining }) => mining.share !== null)) {
-      const ids = [...new Set([...this.running, node])].map(({ id }) => id);
+      const ids = [...new Set([...among, node])].map(({ id }) => id);
       const rest = ids.reduce((left, id) => left - (shares[id] ?? 0), 100);
       const share = shares[node.id] ?? Math.round((100 * rest) / ids.filter((id) => !(id in shares)).length) / 100;
       node.mining =

@@ -33,7 +33,11 @@ export function writeRecord(socket: string, record: ChainRecord): void {
 }
 
 export function deleteRecord(socket: string): void {
-  rmSync(pathOf(socket), { force: true });
+  try {
+    rmSync(pathOf(socket));
+  } catch {
+    // There is no record, or the volume is read-only. Either way, all keepers read the same.
+  }
 }
 
 function pathOf(socket: string): string {

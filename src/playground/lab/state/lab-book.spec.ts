@@ -52,6 +52,21 @@ it('ends a race for a node that is down when the last running node leaves it', (
   expect([read('b', 'race'), read('b', 'mode'), read('b', 'hashRate')?.perSecond]).toEqual([null, 'off', 50]);
 });
 
+it('leaves the race of a node that is down alone if the changed node has left it earlier', () => {
+  book.apply(RACE);
+  setMode('a', 'off');
+  book.setNodes(['a', 'b'], ['a']);
+  setMode('a', 'always');
+  expect(read('b', 'race')).not.toBeNull();
+});
+
+it('keeps the shares in proportion when all nodes leave a race while one is down', () => {
+  book.apply({ kind: 'shares', shares: [['b', 90]], hashRate: 100, height: 0 });
+  book.setNodes(['a', 'b'], ['a']);
+  setMode(undefined, 'off');
+  expect([read('a', 'hashRate')?.perSecond, read('b', 'hashRate')?.perSecond]).toEqual([10, 90]);
+});
+
 it('returns to the lasting settings when a lease ends, and does not grow', async () => {
   setMode(undefined, 'off');
   book.apply({ kind: 'shape', name: 'line', delayMs: 50 });

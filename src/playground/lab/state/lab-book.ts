@@ -121,11 +121,11 @@ export class LabBook {
   }
 
   /** A node that is down gets the share that it will have when it starts. */
-  #divideHashRate(): void {
+  #divideHashRate(among = this.#runningIds): void {
     for (const nodeId of this.#everyone) {
       const { value: race, lease } = allOf(this.#list.of(nodeId), 'race').at(-1) ?? {};
       if (!race) continue;
-      const percent = shareOf(nodeId, race.shares, [...new Set([...this.#runningIds, nodeId])]);
+      const percent = shareOf(nodeId, race.shares, [...new Set([...among, nodeId])]);
       const perSecond = percent === 0 ? undefined : (race.hashRate * percent) / 100;
       this.#list.add({ subject: 'hashRate', value: { perSecond, percent }, nodeId, lease });
       this.#list.add({ subject: 'mode', value: percent === 0 ? 'off' : 'always', nodeId, lease });
@@ -135,10 +135,12 @@ export class LabBook {
   #setMining({ nodeId, mode, hashRate, maxPayments, lease }: Change<'mining'>): void {
     if (maxPayments !== undefined) this.#set(nodeId, () => ({ subject: 'maxPayments', value: maxPayments, lease }));
     if (mode === undefined && hashRate === undefined) return;
+    // The rates that the nodes keep must be in proportion, also for a node that happens to be down.
+    if (nodeId === undefined) this.#divideHashRate(this.#nodeIds);
     // The last running node to leave a race takes the others with it. Otherwise they would race alone when they start.
-    const racers = this.#everyone.filter((id) => id !== nodeId && valueOf(this.#list.of(id), 'race'));
-    const isLast = nodeId !== undefined && !racers.some((id) => this.#runningIds.includes(id));
-    for (const id of isLast ? [nodeId, ...racers] : [nodeId]) {
+    const racers = this.#everyone.filter((id) => valueOf(this.#list.of(id), 'race'));
+    const isLast = racers.includes(nodeId!) && racers.every((id) => id === nodeId || !this.#runningIds.includes(id));
+    for (const id of isLast ? racers : [nodeId]) {
       this.#set(id, () => ({ subject: 'race', value: null, lease }));
       if (mode !== undefined) this.#set(id, () => ({ subject: 'mode', value: mode, lease }));
       if (hashRate !== undefined) this.#set(id, () => ({ subject: 'hashRate', value: { perSecond: hashRate }, lease }));

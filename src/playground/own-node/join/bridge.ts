@@ -38,6 +38,8 @@ const USER = 'user';
 const ANSWER_MS = 30_000;
 /** Far more than a program needs that asks for each block of a long chain at once. */
 const MAX_WAITING = 10_000;
+/** A longer message counts as several. */
+const MESSAGE_CHARS = 4_096;
 /** The messages that a peer may send unasked, apart from `goodbye`. */
 const UNASKED = [...(Object.keys(ANSWER_TO) as RequestKind[]), 'peers', 'new_transactions'] as const;
 
@@ -242,8 +244,8 @@ export class Bridge {
     if (output.kind === 'new_block' && cause.kind === 'tick') this.#noteMined(output);
     if ('tip' in output.body) this.#chainNews.named(ownTipOf(output.body.tip));
     if (output.peer === USER) {
-      if (isRequest(output)) this.#countWaiting(() => this.#tell(emptyAnswer(output, this.#genesisTip)));
-      if (output.kind === 'goodbye') this.#countWaiting(() => this.#connectUser());
+      if (isRequest(output)) this.#countWaiting(output, () => this.#tell(emptyAnswer(output, this.#genesisTip)));
+      if (output.kind === 'goodbye') this.#countWaiting(output, () => this.#connectUser());
       return;
     }
     const link = this.#peers.get(output.peer);
@@ -251,23 +253,24 @@ export class Bridge {
     if (output.kind === 'goodbye') {
       this.#peers.delete(output.peer);
       link.session.close(output.body.reason);
-    } else if (isRequest(output)) this.#countWaiting(() => this.#request(link, output));
+    } else if (isRequest(output)) this.#countWaiting(output, () => this.#request(link, output));
     // #receive sends the answers.
     else if (output.inReplyTo === undefined) link.session.notify(toWire(output));
   }
 
   /** @throws Mistake if the program sends messages faster than it takes their answers. */
-  #countWaiting(answer: () => Promise<unknown>): void {
-    if (this.#waiting === MAX_WAITING) {
+  #countWaiting({ body }: Message, answer: () => Promise<unknown>): void {
+    const weight = Math.ceil(JSON.stringify(body).length / MESSAGE_CHARS);
+    if (this.#waiting + weight > MAX_WAITING) {
       throw new Mistake({
-        expected: `at most ${count(MAX_WAITING)} messages that wait for an answer`,
+        expected: `at most ${count(MAX_WAITING)} messages that wait for an answer, or fewer large ones`,
         got: 'more than that',
         rule: 'Send a request only when you need its answer, and do not answer each answer with new requests.',
         why: 'Each answer is an event, so the waiting messages would multiply until the memory is full.',
       });
     }
-    this.#waiting += 1;
-    void answer().finally(() => (this.#waiting -= 1));
+    this.#waiting += weight;
+    void answer().finally(() => (this.#waiting -= weight));
   }
 
   #noteMined({ body }: Message<'new_block'>): void {
