@@ -199,6 +199,8 @@ export interface Routes {
   'POST /lab/limit': { body: LimitInput; answer: LabView };
   'POST /lab/shares': { body: SharesInput; answer: LabView };
   'POST /lab/leases/:id': { answer: LabView };
+  'POST /lab/leases/:id/own': { answer: LabView };
+  'POST /lab/leases/:id/end': { answer: LabView };
   'POST /lab/new-chain': { body?: NewChainInput; answer: LabView };
   'POST /lab/chains/:name': { answer: LabView };
   'POST /lab/nodes/:id/:verb': { body?: ProcessInput; answer: LabView };

@@ -94,6 +94,8 @@ const RESPONSES = {
   'POST /lab/limit': labSchema,
   'POST /lab/shares': labSchema,
   'POST /lab/leases/:id': labSchema,
+  'POST /lab/leases/:id/own': labSchema,
+  'POST /lab/leases/:id/end': labSchema,
   'POST /lab/new-chain': labSchema,
   'POST /lab/chains/:name': labSchema,
   'POST /lab/nodes/:id/:verb': labSchema,

@@ -29,6 +29,7 @@ export async function changeChainUnder(browser: Browser, chain: OwnChain, chapte
   const write = await held.promise;
 
   await other.getByRole('button', { name: 'Back to my chain' }).click();
+  await other.getByRole('dialog').getByRole('button', { name: 'End it and go on' }).click();
   await waitUntilBack();
   await learn.getByText('This chapter has stopped, because the nodes now run another chain.').waitFor();
   await learn.getByRole('button', { name: 'Begin this chapter again' }).waitFor();

@@ -28,12 +28,14 @@ export interface OwnChain {
   /** Lists the stored chains, except the configured one. */
   readonly folders: () => string[];
   readonly waitUntilBack: () => Promise<void>;
+  /** Ends the cluster, and starts another with the same data. */
+  readonly restart: () => Promise<void>;
   readonly stop: () => Promise<void>;
 }
 
 export async function startOnOwnChain({ mayGrow = false } = {}): Promise<OwnChain> {
   const directory = removableDirectory();
-  const cluster = await ClusterProcess.start(directory.path, { mayGrow });
+  let cluster = await ClusterProcess.start(directory.path, { mayGrow });
   await cluster.command(1, 'lab', 'new-chain');
   await cluster.agree(await cluster.mine(1, 2), 1, 2, 3);
   const status = (): Promise<Status> => cluster.get<Status>(1, '/status');
@@ -49,10 +51,15 @@ export async function startOnOwnChain({ mayGrow = false } = {}): Promise<OwnChai
     expect((await status()).tip).toBe(own.tip);
   }
 
+  async function restart(): Promise<void> {
+    await cluster.stop();
+    cluster = await cluster.startAgain();
+  }
+
   async function stop(): Promise<void> {
     await cluster.stop();
     directory.remove();
   }
 
-  return { cluster, own, status, folders, waitUntilBack, stop };
+  return { cluster, own, status, folders, waitUntilBack, restart, stop };
 }

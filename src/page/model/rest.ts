@@ -2,13 +2,15 @@ import { ARE_NODES_REACHABLE } from './capabilities.js';
 import { Http, type Answer, type RequestOptions } from '../../client/http.js';
 import { whileResponding } from '../../client/lab-absence.js';
 import { isTokenRefusal, MinichainError } from '../../client/minichain-error.js';
+import { pause } from '../../client/retry.js';
 import { requestOf, type AnswerOf, type InputOf, type Route } from '../../client/routes.js';
 import { shellWord } from '../../common/shell-quote.js';
 import { locale, type TextName } from '../../common/texts.js';
 import { noteWrite } from './double-click.js';
 import { t } from './format.js';
-import { fetchFor, meantGenesis } from './meant-chain.js';
+import { fetchFor, hasRespondedSince, meantGenesis } from './meant-chain.js';
 import { canReload } from './reload.js';
+import { chapterNumber } from './route.js';
 import { readTokens, writeTokens } from './tokens.js';
 
 export { MinichainError };
@@ -17,6 +19,8 @@ export { MinichainError };
 const SILENCE_MS = 5_000;
 /** Long enough for a stall on a busy machine, which is common for nodes that run in the browser. */
 export const STALL_MS = 15_000;
+const LESSON_RETRIES = 3;
+const RETRY_MS = 400;
 
 /** Matches the errors that Chromium, Firefox, Safari and Vite report when a lazy chunk cannot be loaded. */
 const MISSING_PART = /imported module|importing a module|preload CSS/i;
@@ -111,14 +115,35 @@ export async function read<T>(node: string, attempt: (http: Http) => Promise<T>)
   }
 }
 
-/** @throws MinichainError if the node rejects the request, is unreachable or times out. */
+/** A panel reads again by itself, but a chapter's step would end with its first failed read. */
+async function repeatedInLesson<T>(ask: () => Promise<T>): Promise<T> {
+  for (let left = chapterNumber.peek() === undefined ? 0 : LESSON_RETRIES; ; left--) {
+    try {
+      return await ask();
+    } catch (error) {
+      if (left === 0 || !isTransient(error)) throw error;
+      await pause(RETRY_MS, undefined);
+    }
+  }
+}
+
+/** Reports whether the same read may succeed later. */
+export function isTransient(error: unknown): boolean {
+  return error instanceof MinichainError && error.isTransient;
+}
+
+/**
+ * @param options leave any repetition to the caller.
+ * @throws MinichainError if the node rejects the request, is unreachable or times out.
+ */
 export async function request<R extends Route>(
   node: string,
   route: R,
   input: InputOf<R>,
   options?: RequestOptions,
 ): Promise<AnswerOf<R>> {
-  return (await responseOf(node, route, input, options)).body;
+  const ask = async (): Promise<AnswerOf<R>> => (await responseOf(node, route, input, options)).body;
+  return options === undefined ? repeatedInLesson(ask) : ask();
 }
 
 /** @throws MinichainError */
@@ -132,6 +157,8 @@ interface SendOptions {
   readonly isBackground?: boolean;
   /** How long the node may leave a health check unanswered. */
   readonly absentMs?: number;
+  /** Whether the request must outlive the page. */
+  readonly keepalive?: boolean;
 }
 
 /**
@@ -144,11 +171,11 @@ export async function send<R extends Route>(
   node: string,
   route: R,
   input: InputOf<R>,
-  { isBackground = false, absentMs = ARE_NODES_REACHABLE ? SILENCE_MS : STALL_MS }: SendOptions = {},
+  { isBackground = false, keepalive = false, absentMs = ARE_NODES_REACHABLE ? SILENCE_MS : STALL_MS }: SendOptions = {},
 ): Promise<AnswerOf<R>> {
   const { method, path, body } = requestOf(route, input);
   // The chain may change while the token dialog is open.
-  const fetch = fetchFor(node, meantGenesis());
+  const fetch = fetchFor(node, meantGenesis(), keepalive);
   if (!isBackground) noteWrite();
   for (;;) {
     const token = writeTokens.of(node) ?? readTokens.of(node);
@@ -156,7 +183,7 @@ export async function send<R extends Route>(
     if (isBackground) return (await http.json<AnswerOf<R>>(method, path, body)).body;
     try {
       const answer = await whileResponding(
-        ({ signal }) => http.json('GET', '/health/live', undefined, { signal, timeoutMs: absentMs }),
+        ({ signal }) => checkHealth(node, http, { signal, timeoutMs: absentMs }),
         (signal) => http.json<AnswerOf<R>>(method, path, body, { signal, timeoutMs: Infinity }),
       );
       return answer.body;
@@ -168,6 +195,14 @@ export async function send<R extends Route>(
       if ((await writeTokens.afterRefusal(node, { token, scope })) === undefined) throw error;
     }
   }
+}
+
+/** A check may wait behind the page's own reads, so their responses count too. */
+async function checkHealth(node: string, http: Http, options: RequestOptions): Promise<void> {
+  const beganMs = performance.now();
+  await http.json('GET', '/health/live', undefined, options).catch((error: unknown) => {
+    if (!hasRespondedSince(node, beganMs)) throw error;
+  });
 }
 
 /** A response body and the sequence number of the last event that it reflects. */
@@ -200,7 +235,7 @@ export function sequenceOf(eventId: string): number {
  */
 export function getBytes(url: string): Promise<Uint8Array> {
   const { origin, path } = locate(url);
-  return read(origin, (http) => http.bytes(path));
+  return repeatedInLesson(() => read(origin, (http) => http.bytes(path)));
 }
 
 function responseOf<R extends Route>(

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { coinsSection } from '../../cli/open/network-file.js';
 import { formatAmount } from '../../consensus/coins/amount.js';
@@ -24,6 +24,9 @@ const SPARSE_FILE = 'sparse.toml';
 const LESSON_FILE = 'lesson.txt';
 const LESSON_NOTE =
   'A lesson or "Play with coins" deletes this chain when it starts another. Delete this file to keep the chain.\n';
+
+/** Is beside the directory `chains`, and names the chain that the user has chosen last. */
+const LAST_FILE = 'last-chain.txt';
 
 type BlockRules = Readonly<Record<(typeof RULES)[number], number>>;
 type ChainRules = BlockRules & Pick<LabRules, 'coins' | 'outbound'>;
@@ -96,6 +99,23 @@ export class KeptChains {
       throw error;
     }
     return chain;
+  }
+
+  /** The name of the chain that the user has chosen last, unless that is the first chain. */
+  readLast(): string | undefined {
+    const path = join(dirname(this.#directory), LAST_FILE);
+    return existsSync(path) ? readFileSync(path, 'utf8').trim() : undefined;
+  }
+
+  /** A failure only causes a warning. */
+  noteLast({ name, directory }: Chain): void {
+    const path = join(dirname(this.#directory), LAST_FILE);
+    try {
+      if (directory === undefined) rmSync(path, { force: true });
+      else writeOut(path, `${name}\n`);
+    } catch (error) {
+      this.#warn(`the next start cannot offer this chain: ${(error as Error).message}`);
+    }
   }
 
   /** Deletes a chain and all its data. Does nothing for the first chain. */

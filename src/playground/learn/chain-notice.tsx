@@ -2,7 +2,9 @@ import { render, type JSX } from 'preact';
 import { loadTexts } from '../../page/language/language.jsx';
 import { t } from '../../page/model/format.js';
 import { chapterNumber, FIRST_MONEY_CHAPTER, FIRST_NETWORK_CHAPTER } from '../../page/model/route.js';
-import { currentChain } from '../lab/page/lab.js';
+import { Action } from '../lab/page/action.jsx';
+import { toChain } from '../lab/page/calls.js';
+import { currentChain, lab } from '../lab/page/lab.js';
 import { ChapterLink } from './chapter-link.jsx';
 import { isPreparingCoins } from './offers.jsx';
 import { purposeOf } from './own-chains.js';
@@ -31,12 +33,11 @@ function ChainNotice(): JSX.Element | null {
     );
   }
   const lesson = currentChain.value?.lesson;
-  if (lesson === undefined || (chapterNumber.value ?? 0) >= FIRST_MONEY_CHAPTER) return null;
+  if (chapterNumber.value !== undefined) return null;
+  if (lesson === undefined) return <LastChain />;
   const purpose = purposeOf(currentChain.value);
   // The sandbox has its way back in the top bar.
   if (purpose === undefined || purpose === 'sandbox' || isPreparingCoins.value) return null;
-  const isLessonOpen = chapterNumber.value !== undefined;
-  if (purpose === 'blocks' && isLessonOpen) return null;
   return (
     <div class="chain-notice" role="status">
       <p>{t('money.lesson.onChain', { chain: lesson.returnsTo })}</p>
@@ -44,8 +45,25 @@ function ChainNotice(): JSX.Element | null {
         {t('money.lesson.back')}
       </button>
       <ChapterLink to={FIRST_CHAPTERS[purpose]}>{t('money.lesson.open')}</ChapterLink>
-      {purpose === 'network' && !isLessonOpen && <p class="map-ideas">{t('net.freePlay.ideas')}</p>}
+      {purpose === 'network' && <p class="map-ideas">{t('net.freePlay.ideas')}</p>}
       {returnError.value !== '' && <p class="error">{returnError.value}</p>}
+    </div>
+  );
+}
+
+/** A cluster starts on its first chain, where the reader would miss their entries and coins. */
+function LastChain(): JSX.Element | null {
+  const [current, last] = [currentChain.value, lab.value?.chains?.find(({ wasLast }) => wasLast)];
+  if (current === undefined || last === undefined || current.isStarting) return null;
+  return (
+    <div class="chain-notice" role="status">
+      <p>{t('money.lesson.lastChain', { current: current.name, last: last.name })}</p>
+      <Action calls={() => toChain(last.name)} done={t('lab.back.done', { name: last.name })} isMain>
+        {t('money.lesson.back')}
+      </Action>
+      <Action calls={() => toChain(current.name)} done={t('lab.chain', { name: current.name })}>
+        {t('money.lesson.stay')}
+      </Action>
     </div>
   );
 }

@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { Route } from '../../page/model/route.js';
+import type { Purpose } from './own-chains.js';
 
 /**
  * A multiple-choice question that asks the reader to predict a step's outcome. The panel reorders the answers, so none
@@ -81,6 +82,9 @@ export interface Chapter {
 
 /** The chain that a course needs for its chapters with `mining`. */
 export interface CourseChain {
+  readonly purpose: Purpose;
+  /** Whether the course uses the reader's chain where the nodes cannot change theirs. */
+  readonly isOptional?: true;
   /**
    * Moves the nodes to such a chain if necessary.
    * @param lab `missing` if the chapter needs the lab and the network has none, and `off` if it can do without.

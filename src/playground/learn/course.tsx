@@ -1,5 +1,6 @@
 import { rich, t } from '../../page/model/format.js';
 import { FIRST_MONEY_CHAPTER } from '../../page/model/route.js';
+import { BLOCKS_CHAIN } from './blocks-chain.js';
 import { ChapterLink, MoneyLink, NetworkLink, RulesLink } from './chapter-link.jsx';
 import type { Course } from './chapter.js';
 import { CHAPTERS } from './chapters.js';
@@ -7,6 +8,7 @@ import { CHAPTERS } from './chapters.js';
 export const FIRST_COURSE: Course = {
   firstNumber: 1,
   chapters: CHAPTERS,
+  chain: BLOCKS_CHAIN,
   others: [{ label: () => t('learn.toMoney'), number: FIRST_MONEY_CHAPTER }],
   further: () => (
     <>

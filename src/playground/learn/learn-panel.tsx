@@ -5,6 +5,7 @@ import { Action } from '../lab/page/action.jsx';
 import { Instead } from '../lab/page/instead.jsx';
 import { newChain } from '../lab/page/calls.js';
 import { lab } from '../lab/page/lab.js';
+import { LossQuestion } from '../lab/page/loss-question.jsx';
 import { chainAhead, finalBlock } from '../../page/model/network.js';
 import {
   FIRST_MONEY_CHAPTER,
@@ -23,7 +24,6 @@ import type { Course, Guess, Story } from './chapter.js';
 import { FIRST_COURSE } from './course.jsx';
 import { answerOrder, markAt, type Mark } from './guesses.js';
 import { acceptLosses, begin, end, guess, lesson, placeOf, press, showPicture, type Lesson } from './lesson.js';
-import { LossQuestion } from './loss-question.jsx';
 import { troubleOf } from './trouble.js';
 import { WithBadges } from './with-badges.jsx';
 import './learn.css';

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { START_LAB } from '../../common/without-cluster.js';
 import { homeRestarts } from '../../page/model/changes.js';
 import { addressProblem, currentChain, haltedCount, lab, labNodes, readLab } from '../lab/page/lab.js';
-import { stopLease } from '../lab/page/lease.js';
+import { otherLease } from '../lab/page/lease.js';
 import { hasLookedForNodes } from '../lab/page/reach-nodes.js';
 import { commandFor } from '../lab/page/send-calls.js';
 import { announce } from '../../page/model/announce.js';
@@ -16,9 +16,10 @@ import { request, MinichainError, reasonOf } from '../../page/model/rest.js';
 import { goTo, type Route } from '../../page/model/route.js';
 import { followTip, isFollowing } from '../../page/tree/camera.js';
 import type { Chapter, Course, Play } from './chapter.js';
-import { addedNodes, changedSettings, haltedNodes, sandboxChain } from './losses.js';
-import { isOfLesson, purposeOf } from './own-chains.js';
-import { hasLimits, setUp, tidyUp } from './set-up.js';
+import { addedNodes, changedSettings, haltedNodes, otherLesson, outsideNodes, sandboxChain } from './losses.js';
+import { canChangeChain, isOfLesson, purposeOf } from './own-chains.js';
+import { releaseLab, takeLab, tolerateChanges, upset } from './ownership.js';
+import { hasLimits, setUp } from './set-up.js';
 import { until, type Condition } from './until.js';
 
 /**
@@ -90,6 +91,7 @@ function inTurn<T>(work: () => Promise<T>): Promise<T> {
 export function begin(course: Course, number: number): void {
   running.abort();
   running = new AbortController();
+  tolerateChanges();
   const chapter = course.chapters[number - 1]!;
   ownLesson.value = {
     course,
@@ -111,23 +113,20 @@ export function begin(course: Course, number: number): void {
   void prepare(ownLesson.value, running.signal);
 }
 
-/** Ends the lesson and, if it has changed the network, restores the configured state. */
+/** Ends the lesson, and undoes what it has changed. */
 export function end({ chain }: Course): void {
   running.abort();
-  const mayLeave = permission === 'granted' || (permission === 'unasked' && changedSettings().length === 0);
+  const isAllowed = permission === 'granted' || (permission === 'unasked' && changedSettings().length === 0);
+  const mayLeave = isAllowed && otherLease.peek() === undefined;
   permission = 'unasked';
   const left = inTurn(async () => {
-    await tidyUp();
     unpinChain();
-    if (mayLeave) await (chain?.leave() ?? leaveChapterChain());
+    // This comes first, or the lab would start killed nodes only to remove them.
+    if (mayLeave) await chain?.leave();
+    await releaseLab();
   });
   if (currentChain.peek()?.lesson !== undefined) void whileLeavingChain(left);
   ownLesson.value = undefined;
-}
-
-/** Leaves the chain that a chapter of the first lesson has started. Few readers need the code for that. */
-async function leaveChapterChain(): Promise<void> {
-  if (purposeOf(currentChain.peek()) === 'blocks') await (await import('./switch-chain.js')).leaveAfterLesson();
 }
 
 /** Lets the chapter begin, although the reader loses what it has asked about. */
@@ -138,12 +137,26 @@ export function acceptLosses(): void {
 // Another tab, a command or a restart can move the nodes off the chapter's chain.
 hasLeftPinnedChain.subscribe((hasLeft) => {
   if (!hasLeft || pinnedBy !== running.signal) return;
-  running.abort();
   // The other chain may hold an experiment, or another tab's lesson, which closing this one must not end.
   permission = 'withheld';
-  stopLease();
-  change({ phase: 'stopped', play: NOTHING, at: 0, setUp: [], guesses: new Map(), error: t('learn.otherChain') });
+  stop(t('learn.otherChain'));
 });
+
+upset.subscribe((reason) => {
+  const isOver = lesson.peek()?.phase === 'over';
+  // The reader may play with the lab after a chapter, and its conclusion still holds.
+  if (reason === undefined || (isOver && reason === 'changed')) return;
+  permission = reason === 'changed' ? 'unasked' : 'withheld';
+  if (isOver) void inTurn(releaseLab);
+  else stop(t(`learn.${reason}`));
+});
+
+/** Stops the chapter without a conclusion, and with it its miners and its faults. */
+function stop(error: string): void {
+  running.abort();
+  void inTurn(releaseLab);
+  change({ phase: 'stopped', play: NOTHING, at: 0, setUp: [], guesses: new Map(), error });
+}
 
 export function placeOf(play: Play): Route {
   return play.place?.() ?? { name: 'overview' };
@@ -164,17 +177,22 @@ export async function press(): Promise<void> {
   const { signal: ended } = running;
   const { chapter, play, at } = lesson.peek()!;
   const step = play.steps[at]!;
-  if (chapter.needsNewChain && at === 0) unpinChain();
+  if (chapter.needsNewChain && at === 0) {
+    await agreeTo(outsideNodes(), ended);
+    if (ended.aborted) return;
+    unpinChain();
+  }
   change({ phase: 'acting', error: '' });
   showPicture();
   try {
     await step.act?.(ended);
     if (ended.aborted) return;
-    if (step.isRepeated === true && !(await step.hasHappened())) change({ phase: 'ready' });
-    else await watch(ended);
+    if (step.isRepeated === true && !(await step.hasHappened())) return change({ phase: 'ready' });
   } catch (error) {
-    if (!ended.aborted) change({ phase: 'ready', error: reasonOf(error) });
+    // The reader decides whether to repeat a write.
+    return ended.aborted ? undefined : change({ phase: 'ready', error: reasonOf(error) });
   }
+  await watch(ended).catch((error: unknown) => ended.aborted || stop(reasonOf(error)));
 }
 
 async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal): Promise<void> {
@@ -182,7 +200,7 @@ async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal):
   try {
     await lastTurn;
     // This chapter has no set-up that would lift the limits of the one before it.
-    if (mining === undefined && hasLimits()) await inTurn(tidyUp);
+    if (mining === undefined && hasLimits()) await inTurn(releaseLab);
     await waitFor(() => home.peek()?.link === 'live' && home.peek()?.status !== undefined, ended);
     // The chapter may have been opened before the page knew that the network has members.
     if (finalBlock.peek() !== undefined) return;
@@ -192,6 +210,8 @@ async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal):
     if (hasLab) await askFirst(course, chapter, ended);
     if (ended.aborted) return;
     unpinChain();
+    if (hasLab) await takeLab({ isStrict: false });
+    if (ended.aborted) return;
     const advice = await enterChain(course, chapter, hasLab, ended);
     if (ended.aborted) return;
     if (advice !== undefined) {
@@ -207,14 +227,15 @@ async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal):
       if (ended.aborted) return;
       pin(ended);
       const notes = await setUp(mining, ended);
-      if (!ended.aborted) change({ setUp: notes, isLate: false });
+      const stays = course.chain?.isOptional && !isOfLesson(currentChain.peek()) ? [t('learn.blocksStay')] : [];
+      if (!ended.aborted) change({ setUp: [...stays, ...notes], isLate: false });
     }
     if (ended.aborted) return;
     // An earlier chapter's events, and those of the set-up, would pass for this chapter's.
     dropOldNews();
     if (mining !== undefined && !hasLab) pin(ended);
     change({ play: chapter.play() });
-    await enter(0, ended);
+    await enter(0, ended).catch((error: unknown) => ended.aborted || stop(reasonOf(error)));
   } catch (error) {
     const command = commandFor(error);
     if (command !== undefined) await beginAfter(command, course, number, ended);
@@ -223,10 +244,14 @@ async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal):
 }
 
 /** Reports whether Compose's service `lab` is down, and the chapter needs it for its chain or to bring back nodes. */
-async function needsLabService({ chain }: Course, { needsNewChain }: Chapter): Promise<boolean> {
+async function needsLabService(course: Course, chapter: Chapter): Promise<boolean> {
   await readLab();
   const lacksNodes = labNodes.peek().some(({ state }) => state !== 'running');
-  return lab.peek()?.isLabDown === true && (chain !== undefined || needsNewChain === true || lacksNodes);
+  return lab.peek()?.isLabDown === true && (needsChain(course, chapter) || lacksNodes);
+}
+
+function needsChain({ chain }: Course, { needsNewChain }: Chapter): boolean {
+  return needsNewChain === true || (chain !== undefined && chain.isOptional !== true);
 }
 
 /** Shows a command that starts the lab or a node's container, and begins the chapter again when it has had its effect. */
@@ -242,25 +267,32 @@ async function beginAfter(command: string, course: Course, number: number, ended
  * Waits for the reader's consent if the chapter would end something of theirs.
  * @throws Error if the chapter needs another chain during a class.
  */
-async function askFirst({ chain }: Course, { needsNewChain }: Chapter, ended: AbortSignal): Promise<void> {
+async function askFirst(course: Course, chapter: Chapter, ended: AbortSignal): Promise<void> {
   await readLab();
   if (ended.aborted) return;
-  const hasCluster = lab.peek()?.cluster != null;
-  const changesChain = hasCluster && (needsNewChain === true || chain !== undefined);
-  // Another tab may have taken the nodes back to the reader's chain, and begun an experiment there.
-  const isOffChain = hasCluster && chain !== undefined && !isOfLesson(currentChain.peek());
-  if (permission === 'unasked' || isOffChain) permission = 'withheld';
   // The cluster would refuse too, but only after the set-up has changed how the class mines.
-  if (changesChain && nodes.peek().some(({ status }) => status?.class === true)) throw new Error(t('lab.classRunning'));
-  const losses = [
-    ...(permission === 'withheld' ? [...changedSettings(), ...haltedNodes()] : []),
-    ...(changesChain ? [...addedNodes(), ...sandboxChain()] : []),
-  ];
-  if (losses.length > 0) {
-    change({ phase: 'asking', losses, isLate: false });
-    await until(() => lesson.peek()?.phase !== 'asking', ended, Infinity);
-  }
+  if (lab.peek()?.cluster != null && !canChangeChain() && needsChain(course, chapter))
+    throw new Error(t('lab.classRunning'));
+  const hasOwnChain = course.chain !== undefined && canChangeChain();
+  const current = currentChain.peek();
+  // Another tab may have taken the nodes back to the reader's chain, and begun an experiment there.
+  if (permission === 'unasked' || (hasOwnChain && !isOfLesson(current))) permission = 'withheld';
+  await agreeTo(
+    [
+      ...otherLesson(),
+      ...(permission === 'withheld' ? [...changedSettings(), ...haltedNodes()] : []),
+      ...(hasOwnChain ? [...addedNodes(), ...sandboxChain()] : []),
+      ...(hasOwnChain && purposeOf(current) !== course.chain.purpose ? outsideNodes() : []),
+    ],
+    ended,
+  );
   if (!ended.aborted) permission = 'granted';
+}
+
+async function agreeTo(losses: readonly string[], ended: AbortSignal): Promise<void> {
+  if (losses.length === 0) return;
+  change({ phase: 'asking', losses, isLate: false });
+  await until(() => lesson.peek()?.phase !== 'asking', ended, Infinity);
 }
 
 function pin(ended: AbortSignal): void {
@@ -323,6 +355,9 @@ async function enter(at: number, ended: AbortSignal): Promise<void> {
   if (chapter.needsNewChain && at === 1) pin(ended);
   showPicture();
   if (step === undefined) {
+    // The lab may have been changed a moment ago.
+    if (lab.peek() !== undefined) await readLab();
+    if (ended.aborted) return;
     change({ phase: 'over' });
     announce(play.explain().join(' '));
     return;

@@ -1,14 +1,18 @@
 // What the first view knows of the chains that the lessons and the sandbox start.
 import { signal, type ReadonlySignal } from '@preact/signals';
 import type { LabView } from '../../client/answers.js';
+import { nodes } from '../../page/model/network.js';
+import { lab } from '../lab/page/lab.js';
 
 /** Bitcoin's interval, so that the rewards outlast any visit. It also tells the sandbox's chain from the lesson's. */
 export const SANDBOX_HALVING_INTERVAL = 210_000;
 
 export type Chain = NonNullable<LabView['chains']>[number];
 
+export type Purpose = 'blocks' | 'money' | 'network' | 'sandbox';
+
 /** Says what a chain was started for, or returns undefined for one of the reader's. "Rules" uses the chain of "Money". */
-export function purposeOf(chain: Chain | undefined): 'blocks' | 'money' | 'network' | 'sandbox' | undefined {
+export function purposeOf(chain: Chain | undefined): Purpose | undefined {
   if (chain?.lesson === undefined) return undefined;
   if (chain.outbound !== undefined) return 'network';
   if (chain.coins === undefined) return 'blocks';
@@ -21,6 +25,11 @@ export function isSandbox(chain: Chain | undefined): boolean {
 
 export function isOfLesson(chain: Chain | undefined): boolean {
   return chain?.lesson !== undefined && !isSandbox(chain);
+}
+
+/** A class would lose its students' names and scores. */
+export function canChangeChain(): boolean {
+  return lab.peek()?.cluster != null && !nodes.peek().some(({ status }) => status?.class === true);
 }
 
 const ownIsSwitching = signal(false);

@@ -3,11 +3,11 @@ import { t } from '../../page/model/format.js';
 import { isCut, triesPerBlock } from '../../page/model/network.js';
 import { heal, reset, setMining, steady } from '../lab/page/calls.js';
 import { addressProblem, hasBans, lab, labNodes, labs } from '../lab/page/lab.js';
-import { stopLease, startLease } from '../lab/page/lease.js';
 import { perform } from '../lab/page/send-calls.js';
-import { arrange, forgetArrangement } from './arrange.js';
+import { arrange, expectDown } from './arrange.js';
 import type { Mining } from './chapter.js';
 import { changedSettings } from './losses.js';
+import { takeLab } from './ownership.js';
 import { branchOf, isTie, liveNodes, mineAt, shownTips } from './world.js';
 import { until } from './until.js';
 
@@ -21,7 +21,6 @@ const GIVE_UP_MS = 60_000;
 export async function setUp(mining: Mining, signal: AbortSignal): Promise<readonly string[]> {
   if (addressProblem.peek() !== '') throw new Error(addressProblem.peek());
   checkStartable();
-  startLease();
   const notes = describeFaults();
   // Heal even if no fault is known, because the page may not have read every node's lab yet.
   await perform(notes.length > 0 ? reset() : heal());
@@ -30,7 +29,8 @@ export async function setUp(mining: Mining, signal: AbortSignal): Promise<readon
   // Wait for all nodes, because a node that is still starting accepts no requests.
   await until(() => liveNodes().length === labNodes.peek().length, signal, GIVE_UP_MS);
   if (signal.aborted) return notes;
-  forgetArrangement();
+  expectDown([]);
+  await takeLab({ isStrict: true });
   await mineLike('off');
   await until(settle, signal, GIVE_UP_MS);
   if (!signal.aborted) await mineLike(mining);
@@ -74,11 +74,6 @@ function neverSeen(): string[] {
   const expected = nodes.map((_, i) => `node-${i + 1}`);
   if (startedBy === undefined || !ids.every((id) => expected.includes(id))) return [];
   return expected.filter((id) => !ids.includes(id));
-}
-
-/** Restores the network's configured state if this page has changed it. */
-export async function tidyUp(): Promise<void> {
-  if (stopLease()) await perform(reset()).catch(() => undefined);
 }
 
 /**

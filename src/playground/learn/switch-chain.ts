@@ -5,10 +5,10 @@ import type { LabView } from '../../client/answers.js';
 import { t } from '../../page/model/format.js';
 import { nodes } from '../../page/model/network.js';
 import { reasonOf, send } from '../../page/model/rest.js';
-import { chapterNumber, FIRST_MONEY_CHAPTER } from '../../page/model/route.js';
+import { chapterNumber } from '../../page/model/route.js';
 import { inputOf, process, toChain, type LabCall } from '../lab/page/calls.js';
 import { askAnyLab, currentChain, lab, labNodes, readLab } from '../lab/page/lab.js';
-import { perform } from '../lab/page/send-calls.js';
+import { endOtherLesson, perform } from '../lab/page/send-calls.js';
 import { isOfLesson, purposeOf, whileSwitching, type Chain } from './own-chains.js';
 import { until } from './until.js';
 
@@ -34,8 +34,9 @@ export function oneAtATime<T>(change: () => Promise<T>): Promise<T> {
 /** Returns the nodes to the reader's chain, unless another page has moved them off the chain to leave. Never rejects. */
 export async function leaveChain(isToLeave = isOfLesson): Promise<void> {
   if (lab.peek()?.cluster == null) return;
-  if (isToLeave(currentChain.peek())) ownReturningTo.value = currentChain.peek()?.lesson?.returnsTo;
   try {
+    if (!(await endOtherLesson())) return;
+    if (isToLeave(currentChain.peek())) ownReturningTo.value = currentChain.peek()?.lesson?.returnsTo;
     await oneAtATime(async () => {
       const chain = await startedChain();
       if (chain.lesson !== undefined && isToLeave(chain)) await switchChain(toChain(chain.lesson.returnsTo));
@@ -47,9 +48,9 @@ export async function leaveChain(isToLeave = isOfLesson): Promise<void> {
   }
 }
 
-/** Every lesson after the first chooses its own chain, so going on to one of them needs no way back. Never rejects. */
+/** Every lesson chooses its own chain, so going on to another needs no way back. Never rejects. */
 export async function leaveAfterLesson(): Promise<void> {
-  if ((chapterNumber.peek() ?? 0) < FIRST_MONEY_CHAPTER) await leaveChain();
+  if (chapterNumber.peek() === undefined) await leaveChain();
 }
 
 /**

@@ -1,7 +1,7 @@
 import { t } from '../../page/model/format.js';
 import { chainAhead, nodes } from '../../page/model/network.js';
 import { labNodes } from '../lab/page/lab.js';
-import { isExpectedDown, wasChanged } from './arrange.js';
+import { isExpectedDown } from './arrange.js';
 import type { Chapter } from './chapter.js';
 
 /**
@@ -16,6 +16,5 @@ export function troubleOf({ mining }: Chapter): string | undefined {
     ({ nodeId, state }) => (state !== 'running' || isSilent(nodeId)) && !isExpectedDown(nodeId),
   );
   if (down.length > 0) return t('learn.down', { nodes: down.map(({ nodeId }) => nodeId) });
-  if (chainAhead.value !== undefined) return t('learn.chainAhead');
-  return wasChanged() ? t('learn.late') : undefined;
+  return chainAhead.value === undefined ? undefined : t('learn.chainAhead');
 }

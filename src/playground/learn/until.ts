@@ -1,12 +1,13 @@
 import { pause } from '../../client/retry.js';
 import { t } from '../../page/model/format.js';
+import { isTransient } from '../../page/model/rest.js';
 
 const POLL_MS = 250;
 
 export type Condition = () => boolean | Promise<boolean>;
 
 /**
- * Polls until the condition is true or `ended` is aborted.
+ * Polls until the condition is true or `ended` is aborted. A read that a node has not answered counts as false.
  * @param onLate is called after each failed poll once `lateMs` have passed. By default it throws an Error.
  */
 export async function until(
@@ -17,9 +18,18 @@ export async function until(
 ): Promise<void> {
   const beganMs = performance.now();
   for (;;) {
-    if (ended?.aborted || (await condition())) return;
+    if (ended?.aborted || (await holds(condition))) return;
     if (performance.now() - beganMs > lateMs) onLate();
     await pause(POLL_MS, undefined);
+  }
+}
+
+async function holds(condition: Condition): Promise<boolean> {
+  try {
+    return await condition();
+  } catch (error) {
+    if (isTransient(error)) return false;
+    throw error;
   }
 }
 

@@ -66,7 +66,7 @@ it('a mining mode set in the lab applies whether or not guests mine', async () =
   await network.pass(61_000);
   expect(lab.view().mining.mode).toBe('always');
   await work(room.join({ code: 'K7M2', name: 'Ben' }));
-  await node.app.get(LabOrders).restore('reset', { headers: {} });
+  await node.app.get(LabOrders).restore('reset', {}, { headers: {} });
   expect(lab.view().mining.mode).toBe('off');
 });
 

@@ -38,7 +38,9 @@ export function newsOf(cause: Cause, view: LabView, { reachesOthers, clusterIds 
       return ['end', `The link with ${value.peerId} is back to normal`];
     }
     case 'end-of-lease':
-      return ['end', `A page's lease expired and its changes were undone; mining: ${miningText(view.mining)}`];
+      return ['end', `A page's lease has ended, and its changes were undone; mining: ${miningText(view.mining)}`];
+    case 'own':
+      return ['process', 'A lesson uses the lab'];
     case 'chain':
       return ['chain', cause.text];
     default:

@@ -11,6 +11,7 @@ import {
   chainNameSchema,
   labSchema,
   leaseId,
+  leaseRequestSchema,
   limitRequestSchema,
   linkRequestSchema,
   miningRequestSchema,
@@ -24,6 +25,7 @@ import {
   verbSchema,
   type AddRequest,
   type LabView,
+  type LeaseRequest,
   type LimitRequest,
   type LinkRequest,
   type MiningRequest,
@@ -84,16 +86,20 @@ export class LabController {
     @Param('id', { schema: nodeIdSchema }) id: string,
     @Body({ schema: linkRequestSchema }) request: LinkRequest,
   ): Promise<LabView> {
-    await this.lab.changeLink(id, request);
+    await this.lab.changeLink(id, request, request.lease);
     return this.lab.view();
   }
 
   @Delete('links/:id')
   @Administers({ isGuarded: true })
   @ApiOperation({ summary: 'Remove the fault on this link; a partition is not affected' })
+  @ApiBody({ required: false })
   @ApiOkResponse(LAB)
-  async mend(@Param('id', { schema: nodeIdSchema }) id: string): Promise<LabView> {
-    await this.lab.changeLink(id);
+  async mend(
+    @Param('id', { schema: nodeIdSchema }) id: string,
+    @Body({ schema: leaseRequestSchema }) request: LeaseRequest,
+  ): Promise<LabView> {
+    await this.lab.changeLink(id, undefined, request.lease);
     return this.lab.view();
   }
 
@@ -161,7 +167,25 @@ export class LabController {
   @ApiOperation({ summary: 'Extend the changes made with this lease by about 20 s' })
   @ApiOkResponse(LAB)
   renew(@Param('id', { schema: leaseId }) id: string, @Req() caller: FastifyRequest): Promise<LabView> {
-    return this.orders.renew(id, caller);
+    return this.orders.changeLease('renew', id, caller);
+  }
+
+  @Post('leases/:id/own')
+  @HttpCode(200)
+  @Administers({ isGuarded: true })
+  @ApiOperation({ summary: "Make this lease the lab's `owner`, and end the lease of the former owner" })
+  @ApiOkResponse(LAB)
+  ownLab(@Param('id', { schema: leaseId }) id: string, @Req() caller: FastifyRequest): Promise<LabView> {
+    return this.orders.changeLease('own', id, caller);
+  }
+
+  @Post('leases/:id/end')
+  @HttpCode(200)
+  @Administers({ isGuarded: true })
+  @ApiOperation({ summary: 'Undo the changes made with this lease now' })
+  @ApiOkResponse(LAB)
+  endLease(@Param('id', { schema: leaseId }) id: string, @Req() caller: FastifyRequest): Promise<LabView> {
+    return this.orders.changeLease('end', id, caller);
   }
 
   @Post('nodes/:id/:verb')
@@ -268,9 +292,10 @@ export class LabController {
     description:
       'All links of all nodes are restored and dialled immediately, and their bans on each other and on other nodes of this machine are lifted. The shape, processes and mining stay as they are.',
   })
+  @ApiBody({ required: false })
   @ApiOkResponse(LAB)
-  heal(@Req() caller: FastifyRequest): Promise<LabView> {
-    return this.orders.restore('heal', caller);
+  heal(@Body({ schema: leaseRequestSchema }) request: LeaseRequest, @Req() caller: FastifyRequest): Promise<LabView> {
+    return this.orders.restore('heal', request, caller);
   }
 
   @Post('reset')
@@ -279,8 +304,9 @@ export class LabController {
   @ApiOperation({
     summary: 'Heal, end the shape, start all nodes, and mine as configured',
   })
+  @ApiBody({ required: false })
   @ApiOkResponse(LAB)
-  reset(@Req() caller: FastifyRequest): Promise<LabView> {
-    return this.orders.restore('reset', caller);
+  reset(@Body({ schema: leaseRequestSchema }) request: LeaseRequest, @Req() caller: FastifyRequest): Promise<LabView> {
+    return this.orders.restore('reset', request, caller);
   }
 }

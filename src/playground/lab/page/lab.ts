@@ -121,7 +121,8 @@ async function readOnce(): Promise<Outcome> {
     });
     // Do not wait, because finding a paused node takes seconds.
     void reachOthers();
-    await Promise.all(runningNodes().map((node) => readNode(node)));
+    const areRead = await Promise.all(runningNodes().map((node) => readNode(node)));
+    if (!areRead.every(Boolean)) return RETRY;
   } catch (error) {
     if (!isRefusal(error) || error.status !== 404) return RETRY;
     ownReading.value = undefined;
@@ -186,31 +187,25 @@ export async function askAnyLab(): Promise<LabReading> {
   throw failure;
 }
 
-async function readNode({ nodeId, url }: LabNode): Promise<void> {
+/** @returns false if the read must be repeated. */
+async function readNode({ nodeId, url }: LabNode): Promise<boolean> {
   try {
     const state = await askLab(url);
     // The words for rules are not among the texts of the first view.
     if (state.limit !== undefined || state.ownRule !== undefined) await loadTexts('later');
     // The node may have ended meanwhile.
-    if (!labNodes.peek().some((node) => node.nodeId === nodeId)) return;
+    if (!labNodes.peek().some((node) => node.nodeId === nodeId)) return true;
     withoutLab.delete(nodeId);
     readings.value = new Map(labs.peek()).set(nodeId, state);
   } catch (error) {
-    // After a network failure, keep the node's last known state.
-    if (!isRefusal(error) || error.isTransient) return;
+    if (!isRefusal(error) || error.isTransient) return false;
     withoutLab.add(nodeId);
     readings.value = new Map([...labs.peek()].filter(([id]) => id !== nodeId));
   }
+  return true;
 }
 
 export const currentChain = computed(() => lab.value?.chains?.find(({ isCurrent }) => isCurrent));
-
-/** The name of the chain that the lesson's chain returns to, or else of the configured one. Undefined on that chain. */
-export const chainBefore = computed(() => {
-  const current = currentChain.value;
-  if (current?.isFirst !== false) return undefined;
-  return current.lesson?.returnsTo ?? lab.value?.chains?.find(({ isFirst }) => isFirst)?.name;
-});
 
 /** The links that the lab's shape allows, or undefined if discovery decides. */
 export const shapeLinks = computed(() => {

@@ -1,13 +1,16 @@
+import { computed } from '@preact/signals';
 import { send } from '../../../page/model/rest.js';
 import type { LabCall } from './calls.js';
-import { runningNodes } from './lab.js';
+import { lab, labUrl, readLab, runningNodes } from './lab.js';
 import TicksWorker from './ticks.ts?worker';
 
-const LEASE = Math.random().toString(36).slice(2);
+export const LEASE = Math.random().toString(36).slice(2);
 const LEASABLE: ReadonlySet<LabCall['route']> = new Set([
   'POST /lab/partition',
   'POST /lab/links/:id',
   'DELETE /lab/links/:id',
+  'POST /lab/heal',
+  'POST /lab/reset',
   'POST /lab/limit',
   'POST /lab/mining',
   'POST /lab/nodes/:id/:verb',
@@ -16,7 +19,17 @@ const LEASABLE: ReadonlySet<LabCall['route']> = new Set([
 ]);
 let ticks: Worker | undefined;
 
-/** Adds this page's lease to the calls, so that their effects end soon after the page is closed. */
+/** The lease of another tab's lesson, while that owns the lab. */
+export const otherLease = computed(() => {
+  const lease = lab.value?.owner?.lease;
+  return lease === LEASE ? undefined : lease;
+});
+
+export const endLease = (id: string): LabCall[] => [
+  { node: labUrl(), route: 'POST /lab/leases/:id/end', params: { id } },
+];
+
+/** Adds this page's lease to the calls, so that their effects end with the lesson or the page. */
 export function leased(calls: readonly LabCall[]): LabCall[] {
   return calls.map((call) => (LEASABLE.has(call.route) ? { ...call, lease: LEASE } : call));
 }
@@ -35,9 +48,21 @@ export function startLease(): void {
   if (ticks !== undefined) return;
   ticks = new TicksWorker();
   ticks.addEventListener('message', () => {
-    for (const { url } of runningNodes())
-      void send(url, 'POST /lab/leases/:id', { params: { id: LEASE } }, { isBackground: true }).catch(() => undefined);
+    for (const { url } of runningNodes()) void renewAt(url).catch(() => undefined);
   });
+  addEventListener('pagehide', endWithPage);
+}
+
+async function renewAt(url: string): Promise<void> {
+  const { owner } = await send(url, 'POST /lab/leases/:id', { params: { id: LEASE } }, { isBackground: true });
+  // A hidden tab gets no events.
+  if (owner?.lease !== LEASE || owner.isDisturbed) await readLab();
+}
+
+/** If this request is lost, the lease expires. Until then, the next page would take it for another tab's lesson. */
+function endWithPage(): void {
+  const options = { isBackground: true, keepalive: true };
+  void send(labUrl(), 'POST /lab/leases/:id/end', { params: { id: LEASE } }, options).catch(() => undefined);
 }
 
 /**
@@ -45,8 +70,9 @@ export function startLease(): void {
  * @returns whether it was being renewed.
  */
 export function stopLease(): boolean {
-  const wasHere = ticks !== undefined;
-  ticks?.terminate();
+  if (ticks === undefined) return false;
+  removeEventListener('pagehide', endWithPage);
+  ticks.terminate();
   ticks = undefined;
-  return wasHere;
+  return true;
 }

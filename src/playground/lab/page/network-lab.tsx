@@ -16,8 +16,9 @@ import { lazy } from '../../../page/ui/lazy.jsx';
 import { Menu } from '../../../page/ui/menu.jsx';
 import { Panel } from '../../../page/ui/panel.jsx';
 import { Action } from './action.jsx';
-import { cutOff, endRace, heal, newChain, reset, steady, toChain } from './calls.js';
-import { addressProblem, chainBefore, hasBans, isRacing, lab, labNodes, labs, labUrl } from './lab.js';
+import { cutOff, endRace, heal, reset, steady } from './calls.js';
+import { ChainMenu } from './chain-menu.jsx';
+import { addressProblem, hasBans, isRacing, lab, labNodes, labs, labUrl } from './lab.js';
 import { selection, setSelection } from './selection.js';
 import { clearOutcome, commandInstead, labError } from './send-calls.js';
 import { Instead } from './instead.jsx';
@@ -212,7 +213,7 @@ function NetworkButtons(): JSX.Element {
               {t('lab.healOnly')}
             </Action>
           )}
-          {hasChains && <ChainSwitch />}
+          {hasChains && <ChainMenu />}
         </Menu>
       )}
     </div>
@@ -224,20 +225,6 @@ function Alert({ text }: { readonly text: string }): JSX.Element | null {
     <p class="error" role="alert">
       {text}
     </p>
-  );
-}
-
-/** Button that starts a new chain or returns to the old chain, which is kept. */
-function ChainSwitch(): JSX.Element {
-  const before = chainBefore.value;
-  return before === undefined ? (
-    <Action name={t('lab.new.name')} calls={() => newChain()} done={t('lab.new.done')}>
-      {t('lab.new')}
-    </Action>
-  ) : (
-    <Action calls={() => toChain(before)} done={t('lab.back.done', { name: before })}>
-      {t('lab.back')}
-    </Action>
   );
 }
 

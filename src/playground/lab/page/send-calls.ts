@@ -8,7 +8,7 @@ import { home, homeUrl } from '../../../page/model/network.js';
 import { MinichainError, reasonOf, send, withDetail } from '../../../page/model/rest.js';
 import { inputOf, type LabCall } from './calls.js';
 import { haltedCount, isRefusal, labNodes, readLab } from './lab.js';
-import { leased, withLeasedKills } from './lease.js';
+import { endLease, leased, otherLease, withLeasedKills } from './lease.js';
 
 /** How long a button stays busy for the new state. Reading it takes longer while a node is paused. */
 const REFRESH_MS = 1_000;
@@ -47,6 +47,7 @@ export function showFailure(error: unknown): void {
 export async function run(done: string, calls: readonly LabCall[]): Promise<void> {
   clearOutcome();
   try {
+    if (!(await endOtherLesson())) return;
     const { missed } = await sendAll(withLeasedKills(calls));
     // An absent node has already delayed the button, and would delay this read too.
     await Promise.race([readLab(), pause(missed.length === 0 ? REFRESH_MS : 0, undefined)]);
@@ -59,6 +60,19 @@ export async function run(done: string, calls: readonly LabCall[]): Promise<void
     else showFailure(error);
     void readLab();
   }
+}
+
+/**
+ * Ends another tab's lesson, if there is one and the reader agrees.
+ * @returns whether no other lesson is left.
+ * @throws MinichainError
+ */
+export async function endOtherLesson(isAgreed = false): Promise<boolean> {
+  const lease = otherLease.peek();
+  if (lease === undefined) return true;
+  if (!isAgreed && !(await (await import('./ask-losses.jsx')).mayStopLesson())) return false;
+  await sendAll(endLease(lease));
+  return true;
 }
 
 /** The error codes for a node that is dead, paused or without the lab. */

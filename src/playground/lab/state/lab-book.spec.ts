@@ -109,6 +109,27 @@ it('reports no end of a fault that was healed, or of a pause after which the nod
   expect([cutPeers(), endings]).toEqual([[], []]);
 });
 
+it("notes a change that is not the owner's, but neither a kill nor a heal that finds nothing", () => {
+  book.apply({ kind: 'own', lease: 'mine' });
+  book.apply({ kind: 'reset', lease: 'mine' });
+  book.apply({ kind: 'heal' });
+  book.apply({ kind: 'down', nodeId: 'b', seconds: undefined });
+  cut('b', 600, 'mine');
+  expect(book.stateOf('a').owner).toEqual({ lease: 'mine', isDisturbed: false });
+  book.apply({ kind: 'heal' });
+  expect(book.stateOf('a').owner).toEqual({ lease: 'mine', isDisturbed: true });
+});
+
+it("ends only the former owner's changes when another lease takes the lab", async () => {
+  cut('b', 600);
+  book.apply({ kind: 'own', lease: 'first' });
+  cut('c', 600, 'first');
+  book.apply({ kind: 'own', lease: 'second' });
+  expect([cutPeers(), book.stateOf('a').owner?.lease]).toEqual([['b'], 'second']);
+  await clock.advance(GONE_MS);
+  expect(book.stateOf('a').owner).toBeUndefined();
+});
+
 it('keeps the first limit below the first height at which a node has broken away', () => {
   const limits = [1, 3, 5].map((fromHeight) => ({ max: 2, fromHeight, breakAway: fromHeight > 1 }));
   for (const limit of limits) book.apply({ kind: 'limit', nodeId: 'a', limit });

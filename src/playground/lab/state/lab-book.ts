@@ -1,7 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../../node/base/common/clock.js';
 import type { LabChange } from './lab-change.js';
-import { allOf, limitOf, valueOf, type LabState, type Setting, type Shape } from './lab-state.js';
+import {
+  allOf,
+  isLinkFault,
+  limitOf,
+  valueOf,
+  type LabState,
+  type Owner,
+  type Setting,
+  type Shape,
+} from './lab-state.js';
 import { SettingList, type Ending } from './setting-list.js';
 import { shareOf } from './share-of.js';
 
@@ -17,9 +26,12 @@ export class LabBook {
   #runningIds: readonly string[] = [];
   /** The node whose guests are mining. */
   #hostId: string | undefined;
+  /** Outlasts a reset and a change of chain, because a lesson begins with these. */
+  #owner: Owner | undefined;
 
   constructor(clock: Clock, ended: (ending: Ending) => void) {
     this.#list = new SettingList(clock, (ending) => {
+      if (ending.lease === this.#owner?.lease) this.#owner = undefined;
       this.#divideHashRate();
       ended(ending);
     });
@@ -30,7 +42,7 @@ export class LabBook {
   }
 
   stateOf(nodeId: string): LabState {
-    return { settings: this.#list.of(nodeId), areGuestsMining: this.#hostId !== undefined };
+    return { settings: this.#list.of(nodeId), areGuestsMining: this.#hostId !== undefined, owner: this.#owner };
   }
 
   /**
@@ -51,6 +63,8 @@ export class LabBook {
   apply(change: LabChange): void {
     const { lease } = change;
     this.#list.leases.renew(lease);
+    if (this.#owner && lease !== this.#owner.lease && this.#disturbs(change))
+      this.#owner = { ...this.#owner, isDisturbed: true };
     switch (change.kind) {
       case 'partition':
         return this.#list.add({ subject: 'partition', value: change.groups, lease }, change.seconds);
@@ -69,10 +83,16 @@ export class LabBook {
       case 'guests':
         this.#hostId = change.hostId;
         return;
+      case 'own':
+        if (this.#owner && this.#owner.lease !== change.lease) this.#list.leases.end(this.#owner.lease);
+        this.#owner = { lease: change.lease, isDisturbed: false };
+        return;
+      case 'end':
+        return this.#list.leases.end(change.lease);
       case 'heal':
-        return void this.#list.drop(({ subject }) => subject === 'link' || subject === 'partition');
+        return void this.#list.drop(isLinkFault);
       case 'reset':
-        return void this.clear();
+        return this.clear();
       case 'renew':
     }
   }
@@ -83,10 +103,16 @@ export class LabBook {
     this.#list.edit((one) => (one.subject === 'partition' ? { ...one, value: one.value.map(join) } : one));
   }
 
-  /** Ends all settings and leases, and returns the settings. */
-  clear(): Setting[] {
+  /** Ends all settings, and all leases but the owner's. */
+  clear(): void {
     this.#list.leases.clear();
-    return this.#list.drop(() => true);
+    this.keepOwner();
+    this.#list.drop(() => true);
+  }
+
+  /** Renews the owner's lease, for a time in which no node can take its renewals. */
+  keepOwner(): void {
+    this.#list.leases.renew(this.#owner?.lease);
   }
 
   stop(): void {
@@ -96,6 +122,12 @@ export class LabBook {
 
   get #everyone(): string[] {
     return [...this.#nodeIds, NEWCOMER];
+  }
+
+  /** A node that is down gets its settings back, and a heal may only lift bans. */
+  #disturbs({ kind }: LabChange): boolean {
+    if (kind === 'heal') return this.#nodeIds.some((nodeId) => this.#list.of(nodeId).some(isLinkFault));
+    return !['renew', 'own', 'end', 'down', 'guests'].includes(kind);
   }
 
   #setLink({ nodeId, peerId, fault, lease }: Change<'link'>): void {

@@ -14,5 +14,7 @@ export type LabChange = { readonly lease?: string | undefined } & (
   /** Notes that a node has been killed, stopped or paused. */
   | { readonly kind: 'down'; readonly nodeId: string; readonly seconds: number | undefined }
   | { readonly kind: 'guests'; readonly hostId: string | undefined }
-  | { readonly kind: 'renew' | 'heal' | 'reset' }
+  /** 'own' makes the lease the lab's owner, and ends the lease of the former one. 'end' ends the lease now. */
+  | { readonly kind: 'renew' | 'own' | 'end'; readonly lease: string }
+  | { readonly kind: 'heal' | 'reset' }
 );

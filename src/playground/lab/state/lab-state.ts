@@ -68,16 +68,28 @@ export type Setting<S extends Subject = Subject> = {
   };
 }[S];
 
+/** The lease of the lesson that uses the lab. */
+export interface Owner {
+  readonly lease: string;
+  /** Whether somebody else has changed the links, the mining or the limits since. */
+  readonly isDisturbed: boolean;
+}
+
 /** One node's part of the state. */
 export interface LabState {
   /** Oldest first. For each subject, the newest counts. */
   readonly settings: readonly Setting[];
   /** While the guests of a class mine, the nodes do not. */
   readonly areGuestsMining: boolean;
+  readonly owner?: Owner | undefined;
 }
 
 export function allOf<S extends Subject>(settings: readonly Setting[], subject: S): Setting<S>[] {
   return settings.filter((setting) => setting.subject === subject) as Setting<S>[];
+}
+
+export function isLinkFault({ subject }: Setting): boolean {
+  return subject === 'link' || subject === 'partition';
 }
 
 export function valueOf<S extends Subject>(settings: readonly Setting[], subject: S): Values[S] | undefined {

@@ -24,6 +24,11 @@ export class Leases {
     if (lease !== undefined) this.#stepsLeft.set(lease, LEASE_STEPS);
   }
 
+  end(lease: string): void {
+    this.#stepsLeft.delete(lease);
+    this.expired(lease);
+  }
+
   clear(): void {
     this.#stepsLeft.clear();
   }
@@ -34,10 +39,8 @@ export class Leases {
 
   #countDown(): void {
     for (const [lease, steps] of this.#stepsLeft) {
-      this.#stepsLeft.set(lease, steps - 1);
-      if (steps > 1) continue;
-      this.#stepsLeft.delete(lease);
-      this.expired(lease);
+      if (steps > 1) this.#stepsLeft.set(lease, steps - 1);
+      else this.end(lease);
     }
   }
 }

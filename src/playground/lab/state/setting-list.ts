@@ -6,6 +6,7 @@ import { Leases } from './leases.js';
 export interface Ending {
   readonly kind: 'expiry' | 'end-of-lease';
   readonly settings: readonly Setting[];
+  readonly lease?: string;
 }
 
 interface Entry {
@@ -29,7 +30,7 @@ export class SettingList {
     private readonly ended: (ending: Ending) => void,
   ) {
     this.leases = new Leases(clock, (lease) =>
-      ended({ kind: 'end-of-lease', settings: this.drop((setting) => setting.lease === lease) }),
+      ended({ kind: 'end-of-lease', lease, settings: this.drop((setting) => setting.lease === lease) }),
     );
   }
 

@@ -6,7 +6,7 @@ import { request } from '../../../page/model/rest.js';
 import { newChain, setMining, steady } from '../../lab/page/calls.js';
 import { labNodes, labs } from '../../lab/page/lab.js';
 import { PacePanel, type PaceMark } from '../../../page/panels/pace-panel.jsx';
-import { arrange, forgetArrangement } from '../arrange.js';
+import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
 import { waitUntil, watchedStep } from '../watched-step.js';
@@ -47,12 +47,10 @@ function play(): Play {
       {
         text: () => t('learn.pace.rule', { seconds: SPACING, blocks: INTERVAL }),
         button: t('learn.pace.newChain'),
-        async act() {
-          await arrange(
+        act: () =>
+          arrange(
             newChain({ retargetInterval: INTERVAL, targetSpacingSeconds: SPACING, coins: false, forLesson: true }),
-          );
-          forgetArrangement();
-        },
+          ),
         waiting: () => t('learn.pace.starting'),
         hasHappened: () =>
           home.peek()?.status?.network !== oldNetwork && liveNodes().length === nodeCount && agree() && height() === 0,

@@ -29,7 +29,7 @@ export const MONEY_COURSE: Course = {
     { label: () => t('top.blocks'), number: 1 },
     { label: () => t('top.rules'), number: FIRST_RULES_CHAPTER },
   ],
-  chain: { enter: enterChain, leave },
+  chain: { purpose: 'money', enter: enterChain, leave },
   further: () => (
     <>
       <li>{rich('learn.further.rules', { link: <RulesLink /> })}</li>

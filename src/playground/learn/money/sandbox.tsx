@@ -13,8 +13,9 @@ import { goTo, route } from '../../../page/model/route.js';
 import { newChain, toChain } from '../../lab/page/calls.js';
 import { Instead } from '../../lab/page/instead.jsx';
 import { addressProblem, currentChain, haltedCount, hasLab, lab, labNodes, readLab } from '../../lab/page/lab.js';
-import { LossQuestion } from '../loss-question.jsx';
-import { addedNodes, changedSettings } from '../losses.js';
+import { LossQuestion } from '../../lab/page/loss-question.jsx';
+import { endOtherLesson } from '../../lab/page/send-calls.js';
+import { addedNodes, changedSettings, otherLesson, outsideNodes } from '../losses.js';
 import { isSandbox, SANDBOX_HALVING_INTERVAL } from '../own-chains.js';
 import { leaveChain, oneAtATime, returnError, startedChain, switchChain } from '../switch-chain.js';
 import { until } from '../until.js';
@@ -55,7 +56,10 @@ async function enterSandbox(): Promise<void> {
     if (state.peek() !== waiting) return;
   }
   const changesChain = lab.peek()?.cluster != null && !isSandbox(currentChain.peek());
-  const losses = changesChain ? [...changedSettings(), ...addedNodes()] : [];
+  const losses = [
+    ...otherLesson(),
+    ...(changesChain ? [...changedSettings(), ...addedNodes(), ...outsideNodes()] : []),
+  ];
   if (losses.length === 0) await openSandbox();
   else state.value = { kind: 'asking', losses };
 }
@@ -63,6 +67,7 @@ async function enterSandbox(): Promise<void> {
 function openSandbox(): Promise<void> {
   return prepare(async () => {
     if (addressProblem.peek() !== '') throw new Error(addressProblem.peek());
+    await endOtherLesson(true);
     if (lab.peek()?.cluster != null) await openChain();
     return fundPlayers();
   });

@@ -20,6 +20,7 @@ const NEWCOMERS = 2;
 const MAX_NEWCOMERS = 4;
 
 export const NETWORK_CHAIN: CourseChain = {
+  purpose: 'network',
   async enter(labState, say) {
     const cluster = labState === 'on' ? lab.peek()?.cluster : undefined;
     const ownNodes = cluster?.nodes.filter(({ isAdded }) => !isAdded).length ?? 0;

@@ -5,7 +5,7 @@ import { t } from '../../../page/model/format.js';
 import { blocks } from '../../../page/model/network.js';
 import { request, send } from '../../../page/model/rest.js';
 import { setLimit } from '../../lab/page/set-limit.js';
-import { arrange, wasChanged } from '../arrange.js';
+import { arrange } from '../arrange.js';
 import { until } from '../until.js';
 import { branchOf, heightOf, liveNode, liveNodes, mineAt, namesOf, type LiveNode } from '../world.js';
 import { ROUND, sideAt, type Side } from './turns.js';
@@ -76,8 +76,6 @@ export class Contest {
    */
   async race(minRounds: number, ended: AbortSignal): Promise<void> {
     do {
-      // With other limits or links, the race might never end.
-      if (wasChanged()) throw new Error(t('learn.late'));
       await this.mine(sideAt(this.#turn, this.share.value), ended);
       this.#turn++;
       await pause(PAUSE_MS, ended);

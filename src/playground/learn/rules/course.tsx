@@ -15,7 +15,7 @@ export const RULES_COURSE: Course = {
     { label: () => t('top.money'), number: FIRST_MONEY_CHAPTER },
     { label: () => t('top.net'), number: FIRST_NETWORK_CHAPTER },
   ],
-  chain: { enter: enterChain, leave: leaveAfterLesson },
+  chain: { purpose: 'money', enter: enterChain, leave: leaveAfterLesson },
   further: () => (
     <>
       <li>

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { t } from '../../page/model/format.js';
+import { t } from '../../../page/model/format.js';
 import './loss-question.css';
 
 interface LossQuestionProps {
