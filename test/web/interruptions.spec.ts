@@ -61,7 +61,7 @@ it.each([
   await other.close();
 
   for (const verb of ['kill', 'start']) await chain.cluster.post(1, `/lab/nodes/node-2/${verb}`);
-  await page.getByText(/^All \d+ nodes agree/).waitFor({ state: 'attached' });
+  await page.waitForResponse(`${chain.cluster.url(2)}/status`);
   const failed = await failEachReadOnce(page);
   expect(await play(page)).toContain('What just happened');
   expect(failed.size).toBeGreaterThan(0);
@@ -112,7 +112,7 @@ it('after a restart, the page offers the chain that was last in use, and lists a
   const page = await open('');
   await page.getByText(`You last used “${own.network}”`).waitFor();
   await page.locator('.chain-notice').getByRole('button', { name: 'Back to my chain' }).click();
-  await page.getByText(`Network ${own.network}`).waitFor();
+  await page.getByText(`network “${own.network}”`).waitFor();
   await page.locator('.chain-notice').waitFor({ state: 'detached' });
 
   await page.getByRole('button', { name: 'More lab actions' }).click();

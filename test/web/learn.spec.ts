@@ -43,9 +43,8 @@ describe('the chapters of the guided mode', () => {
     expect(writes).toEqual([]);
 
     await page.getByRole('button', { name: 'End it and go on' }).click();
-    await page
-      .getByText('The network was cut; it is connected again. Started node-3, which had not been running.')
-      .waitFor();
+    await page.getByText('Started node-3, which had not been running.').waitFor();
+    expect(await cluster.lab(1)).toMatchObject({ groups: null });
     expect(await play(page, 1)).toMatch(/You guessed right: every node\./);
     // What the chapter has set up itself is no reason to ask.
     await page.reload();

@@ -178,7 +178,7 @@ export async function press(): Promise<void> {
   const { chapter, play, at } = lesson.peek()!;
   const step = play.steps[at]!;
   if (chapter.needsNewChain && at === 0) {
-    await agreeTo(outsideNodes(), ended);
+    await agreeTo(outsideNodes, ended);
     if (ended.aborted) return;
     unpinChain();
   }
@@ -278,21 +278,24 @@ async function askFirst(course: Course, chapter: Chapter, ended: AbortSignal): P
   // Another tab may have taken the nodes back to the reader's chain, and begun an experiment there.
   if (permission === 'unasked' || (hasOwnChain && !isOfLesson(current))) permission = 'withheld';
   await agreeTo(
-    [
+    () => [
       ...otherLesson(),
       ...(permission === 'withheld' ? [...changedSettings(), ...haltedNodes()] : []),
       ...(hasOwnChain ? [...addedNodes(), ...sandboxChain()] : []),
-      ...(hasOwnChain && purposeOf(current) !== course.chain.purpose ? outsideNodes() : []),
+      ...(hasOwnChain && purposeOf(current) !== course.chain?.purpose ? outsideNodes() : []),
     ],
     ended,
   );
   if (!ended.aborted) permission = 'granted';
 }
 
-async function agreeTo(losses: readonly string[], ended: AbortSignal): Promise<void> {
+async function agreeTo(findLosses: () => readonly string[], ended: AbortSignal): Promise<void> {
+  const losses = findLosses();
   if (losses.length === 0) return;
   change({ phase: 'asking', losses, isLate: false });
-  await until(() => lesson.peek()?.phase !== 'asking', ended, Infinity);
+  // The reader may answer by closing the other tab.
+  await until(() => lesson.peek()?.phase !== 'asking' || findLosses().length === 0, ended, Infinity);
+  if (!ended.aborted) acceptLosses();
 }
 
 function pin(ended: AbortSignal): void {

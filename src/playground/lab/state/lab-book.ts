@@ -84,7 +84,7 @@ export class LabBook {
         this.#hostId = change.hostId;
         return;
       case 'own':
-        if (this.#owner && this.#owner.lease !== change.lease) this.#list.leases.end(this.#owner.lease);
+        if (this.#owner?.lease !== change.lease) this.endOwner();
         this.#owner = { lease: change.lease, isDisturbed: false };
         return;
       case 'end':
@@ -108,6 +108,10 @@ export class LabBook {
     this.#list.leases.clear();
     this.keepOwner();
     this.#list.drop(() => true);
+  }
+
+  endOwner(): void {
+    if (this.#owner !== undefined) this.#list.leases.end(this.#owner.lease);
   }
 
   /** Renews the owner's lease, for a time in which no node can take its renewals. */
