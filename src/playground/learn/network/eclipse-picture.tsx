@@ -22,8 +22,14 @@ export interface Scene {
 const REST = { width: 240, height: 290 };
 /** The circle that the new block cannot enter. The victim is in its middle. */
 const SHADOW = { x: 425, y: 145, radius: 130 };
-const ATTACKERS_RADIUS = 82;
+const ATTACKERS_RADIUS = 72;
 const NODE_RADIUS = 15;
+
+/** Returns the rows of an attacker's role and name, on the side that faces away from its link to the victim. */
+function labelRows(belowVictim: number): [number, number] {
+  if (Math.abs(belowVictim) < 1) return [-31, 31];
+  return belowVictim < 0 ? [-46, -30] : [31, 47];
+}
 
 /** Draws the rest of the network on the left, and on the right the victim amid its attackers. */
 export function EclipsePicture({ scene }: { readonly scene: Scene }): JSX.Element {
@@ -31,8 +37,9 @@ export function EclipsePicture({ scene }: { readonly scene: Scene }): JSX.Elemen
   const layout = layoutOf(evenSeats(rest, undefined), REST);
   const places = new Map<string, Point>([...layout.places, [victim, SHADOW]]);
   for (const [i, nodeId] of attackers.entries()) {
-    const angle = (2 * Math.PI * i) / attackers.length;
-    const [x, y] = [SHADOW.x - ATTACKERS_RADIUS * Math.cos(angle), SHADOW.y - ATTACKERS_RADIUS * Math.sin(angle)];
+    // The half step leaves a gap on the right, for the victim's labels.
+    const angle = (2 * Math.PI * (i + 0.5)) / attackers.length;
+    const [x, y] = [SHADOW.x + ATTACKERS_RADIUS * Math.cos(angle), SHADOW.y - ATTACKERS_RADIUS * Math.sin(angle)];
     places.set(nodeId, { x, y });
   }
   const isOutside = (ends: Link): boolean => ends.every((nodeId) => rest.includes(nodeId));
@@ -44,15 +51,23 @@ export function EclipsePicture({ scene }: { readonly scene: Scene }): JSX.Elemen
   };
   const drawNode = (nodeId: string, role: 'victim' | 'attacker' | 'other'): JSX.Element => {
     const { x, y } = places.get(nodeId)!;
+    const [roleY, nameY] = role === 'victim' ? [-8, 9] : labelRows(y - SHADOW.y);
+    const labelX = role === 'victim' ? NODE_RADIUS + 12 : 0;
     return (
       <g key={nodeId} class={`network-node ${nodeColour(nodeId)} is-${role}`} transform={`translate(${x} ${y})`}>
         <title>{nodeId}</title>
         {role !== 'other' && <circle class="ring" r={NODE_RADIUS + 5} />}
         <circle class="disc" r={NODE_RADIUS} />
         <text class="letter">{badgeOf(nodeId).letter}</text>
-        {role === 'other' ? <rect class="block" x="7" y="-20" width="12" height="12" /> : <text y="31">{nodeId}</text>}
+        {role === 'other' ? (
+          <rect class="block" x="7" y="-20" width="12" height="12" />
+        ) : (
+          <text x={labelX} y={nameY}>
+            {nodeId}
+          </text>
+        )}
         {role !== 'other' && (
-          <text class="role" y="-31">
+          <text class="role" x={labelX} y={roleY}>
             {t(`net.stop.${role}`)}
           </text>
         )}
