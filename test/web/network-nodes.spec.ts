@@ -7,6 +7,7 @@ import { seriousFaults } from './axe.js';
 import { openBrowser } from './browser.js';
 import { play } from './chapters.js';
 import { setHidden } from './hide.js';
+import { killAllPeers } from './split-network.js';
 import { Tab } from './tab.js';
 
 const JOIN = 19;
@@ -98,11 +99,24 @@ it('a star breaks with its centre, a free network outlives all kills, and an ecl
   const kills = learn.locator('.scoreboard dd').first();
   const untilKills = (count: number): Promise<unknown> =>
     waitFor(`the page has counted ${count} kills`, async () => (await kills.innerText()) === String(count), STEP_MS);
-  await untilKills(1);
+  // The star's centre counts too.
+  await untilKills(2);
+
+  await page.setViewportSize({ width: 360, height: 640 });
+  const areButtonsInSight = (): Promise<boolean> =>
+    learn.locator('.kill-buttons button').evaluateAll((buttons) =>
+      buttons.every((button) => {
+        const { x, bottom, width } = button.getBoundingClientRect();
+        return button.contains(document.elementFromPoint(x + width / 2, bottom - 2));
+      }),
+    );
+  await expect.poll(areButtonsInSight).toBe(true);
+  await page.setViewportSize({ width: 1280, height: 800 });
+
   const victim = page.locator('.subject .network-node:not(.down) .station').first();
   await victim.press('Enter');
   await page.locator('.subject .selection').getByRole('button', { name: /^Kill/ }).press('Enter');
-  await untilKills(2);
+  await untilKills(3);
   await learn.locator('.scoreboard li').first().waitFor({ timeout: STEP_MS });
   expect(await seriousFaults(page)).toEqual([]);
 
@@ -139,17 +153,23 @@ it('a star breaks with its centre, a free network outlives all kills, and an ecl
         .join(' '),
     );
 
+  await killAllPeers(page);
+  await learn.getByText(/^You split it with \d+ kills/).waitFor({ timeout: STEP_MS });
+  // The centre was killed once, and runs again.
+  const [survivor = ''] = await page.locator('.subject .network-node:not(.down) .name').allTextContents();
+  await untilKills((await nodesIn('ended', survivor)).length + 1);
+
   const busiest = buttonOf('Kill the node with the most links');
   const killAnother = async (): Promise<boolean> => {
     // The button ignores a click while it is busy, and never kills the last node.
     await busiest.dispatchEvent('click');
-    return (await kills.innerText()) === String(all.length - 1);
+    return (await kills.innerText()) === String(all.length);
   };
   await waitFor('one node is left', killAnother, STEP_MS);
   await busiest.and(learn.locator('[aria-disabled=true]')).waitFor();
   await step('I am done');
   const result = await taskBefore('Start all nodes again');
-  const [, last = ''] = new RegExp(`^After ${all.length - 1} kills, only (node-\\d+) is left`).exec(result) ?? [];
+  const [, last = ''] = new RegExp(`^After ${all.length} kills, only (node-\\d+) is left`).exec(result) ?? [];
   expect(await nodesIn('running', last)).toEqual([last]);
 
   const summary = await play(page);
@@ -162,6 +182,13 @@ it('a star breaks with its centre, a free network outlives all kills, and an ecl
 
   const namesOf = (role: string): Promise<string[]> =>
     page.locator(`.eclipse-picture .is-${role} title`).allTextContents();
+  const labels = await page
+    .locator('.eclipse-picture :is(.is-victim, .is-attacker) text:not(.letter)')
+    .evaluateAll((texts) => texts.map((text) => text.getBoundingClientRect().toJSON() as DOMRect));
+  // The lines of one node's label touch each other, so compare only the middle of each line.
+  const covers = (a: DOMRect, b: DOMRect): boolean =>
+    a !== b && a.left < b.right && b.left < a.right && Math.abs(a.y - b.y) < 0.7 * a.height;
+  expect(labels.filter((one) => labels.some((other) => covers(one, other)))).toEqual([]);
   const [inside] = (await clientOf(last).ask('GET /lab', {})).body.groups!;
   expect([...(await namesOf('victim')), ...(await namesOf('attacker'))].toSorted()).toEqual(inside!.toSorted());
   expect(await namesOf('victim')).toEqual([eclipsed]);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Link } from '../../../client/links.js';
-import { byLinks, firstScore, nextScore, outcomeOf, type Score, type View } from './score.js';
+import { afterKills, byLinks, firstScore, nextScore, outcomeOf, type Score, type View } from './score.js';
 
 /** Each letter is a node, and each pair of letters a link. */
 function view(running: string, links: string, hasCuts = false): View {
@@ -23,6 +23,18 @@ it('remembers the first split after it has healed, and after further kills', () 
   const score = after(split, view('bde', 'de bd'), view('bd', 'bd'));
   expect(score).toMatchObject({ kills: 3, parts: 1, split: { kills: 2, parts: 2 } });
   expect(outcomeOf(score)).toBe('healed');
+});
+
+it('credits a split that has healed before the next view', () => {
+  const score = after(view('bde', 'de bd'), view('bd', 'bd'));
+  expect(score).toMatchObject({ kills: 3, parts: 1, newLinks: 1, split: { kills: 2, parts: 2 } });
+  expect(outcomeOf(score)).toBe('healed');
+});
+
+it('counts each kill once, including those before the first view', () => {
+  const score = afterKills(firstScore(RING, 1), ['a', 'c']);
+  expect(score).toMatchObject({ kills: 3, parts: 2, split: { kills: 3 } });
+  expect(nextScore(score, view('bde', 'de bd'))).toMatchObject({ kills: 3, parts: 1, split: { kills: 3 } });
 });
 
 it('does not take a node that is starting for a part, and counts its second death', () => {

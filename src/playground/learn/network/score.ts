@@ -28,12 +28,26 @@ export interface Score {
 
 export type Outcome = 'alone' | 'whole' | 'cut' | 'healed' | 'apart';
 
-export function firstScore({ running, links, hasCuts }: View): Score {
+/** @param kills the nodes that the reader has killed before this view. */
+export function firstScore({ running, links, hasCuts }: View, kills = 0): Score {
   const parts = countParts(running, links);
-  return { nodeIds: running, links, kills: 0, parts, hasCuts, newLinks: 0, latestLinks: [], split: undefined };
+  return { nodeIds: running, links, kills, parts, hasCuts, newLinks: 0, latestLinks: [], split: undefined };
 }
 
-export function nextScore(score: Score, { running, links, hasCuts }: View): Score {
+/** A split may heal between two views, so the nodes that have died are first taken out of the earlier view. */
+export function nextScore(score: Score, view: View): Score {
+  const dead = score.nodeIds.filter((nodeId) => !view.running.includes(nodeId));
+  return withView(afterKills({ ...score, hasCuts: score.hasCuts || view.hasCuts }, dead), view);
+}
+
+/** Returns the score at the moment at which these nodes die, before any survivor has found a new peer. */
+export function afterKills(score: Score, dead: readonly string[]): Score {
+  const isAlive = (nodeId: string): boolean => !dead.includes(nodeId);
+  const links = score.links.filter((ends) => ends.every(isAlive));
+  return withView(score, { running: score.nodeIds.filter(isAlive), links, hasCuts: score.hasCuts });
+}
+
+function withView(score: Score, { running, links, hasCuts }: View): Score {
   const nodeIds = running.filter((nodeId) => score.nodeIds.includes(nodeId) || neighboursOf(links, nodeId).length > 0);
   const kills = score.kills + score.nodeIds.filter((nodeId) => !running.includes(nodeId)).length;
   const parts = countParts(nodeIds, links);

@@ -1,4 +1,4 @@
-import type { Signal } from '@preact/signals';
+import type { ReadonlySignal, Signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { t } from '../../../page/model/format.js';
@@ -8,18 +8,26 @@ import { nextScore, outcomeOf, type Score } from './score.js';
 import { readView } from './view.js';
 import './scoreboard.css';
 
+interface Props {
+  readonly score: Signal<Score>;
+  /** Whether a button's kills are under way. A view from that time would show only some of them. */
+  readonly isKilling: ReadonlySignal<boolean>;
+}
+
 /** Shows the score, and keeps it up to date, because the reader can kill nodes on the map at any time. */
-export function Scoreboard({ score }: { readonly score: Signal<Score> }): JSX.Element {
+export function Scoreboard({ score, isKilling }: Props): JSX.Element {
   useEffect(() => {
     const shown = new AbortController();
     const keepScore = async (): Promise<boolean> => {
+      const before = score.peek();
       const view = await readView();
-      if (view !== undefined && !shown.signal.aborted) score.value = nextScore(score.peek(), view);
+      const isCurrent = !shown.signal.aborted && !isKilling.peek() && score.peek() === before;
+      if (view !== undefined && isCurrent) score.value = nextScore(before, view);
       return false;
     };
     void until(keepScore, shown.signal, Infinity);
     return () => shown.abort();
-  }, [score]);
+  }, [score, isKilling]);
   const { kills, parts, newLinks, latestLinks, split } = score.value;
   const outcome = outcomeOf(score.value);
   return (

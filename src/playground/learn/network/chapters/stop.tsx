@@ -1,5 +1,4 @@
-import { signal } from '@preact/signals';
-import { useState } from 'preact/hooks';
+import { signal, type Signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { neighboursOf } from '../../../../client/links.js';
 import { t } from '../../../../page/model/format.js';
@@ -15,7 +14,7 @@ import { Acting } from '../acting.jsx';
 import { EclipsePicture } from '../eclipse-picture.jsx';
 import { Eclipse } from '../eclipse.jsx';
 import { canKill, isUpToDate, kill } from '../kill.js';
-import { byLinks, countParts, firstScore, nextScore, outcomeOf, type Score, type View } from '../score.js';
+import { afterKills, byLinks, countParts, firstScore, nextScore, outcomeOf, type Score, type View } from '../score.js';
 import { Scoreboard } from '../scoreboard.jsx';
 import { giveShape } from '../shapes.js';
 import { drawnView, nextView, readView, viewWhen } from '../view.js';
@@ -55,6 +54,7 @@ function play(): Play {
   const nodeIds = labNodes.peek().map(({ nodeId }) => nodeId);
   const [centre = ''] = nodeIds;
   const score = signal(firstScore(drawnView()));
+  const isKilling = signal(false);
   const eclipse = new Eclipse();
   let starParts = 0;
   let doneMs = 0;
@@ -101,20 +101,25 @@ function play(): Play {
         button: t('net.stop.busiest'),
         async act(ended) {
           const view = await nextView(ended);
-          score.value = firstScore(view);
+          score.value = firstScore(view, nodeIds.length - view.running.length);
           const victims = busiestIn(view);
           expectDown([centre, ...victims]);
           return kill(victims);
         },
-        hasHappened: () => isNow(isWhole),
+        // The reader's first kill must be judged by the links that the nodes have made since this one.
+        hasHappened: () =>
+          isNow((view) => {
+            score.value = nextScore(score.peek(), view);
+            return isWhole(view);
+          }),
         waiting: finding,
       },
       {
         text: () => t('net.stop.try'),
         view: () => (
           <>
-            <Scoreboard score={score} />
-            <KillButtons />
+            <Scoreboard score={score} isKilling={isKilling} />
+            <KillButtons score={score} isKilling={isKilling} />
           </>
         ),
         button: t('net.stop.done'),
@@ -169,36 +174,38 @@ function resultOf(score: Score): string {
   });
 }
 
-function KillButtons(): JSX.Element {
-  const { nodeId = '', other } = selection.value ?? {};
-  const view = drawnView();
-  const { running, links } = view;
-  const isChosen = other === undefined && running.includes(nodeId);
-  return (
-    <div class="kill-buttons">
-      <KillButton label={t('net.stop.busiest')} victims={busiestIn(view)} />
-      <KillButton
-        label={isChosen ? t('net.stop.peersOf', { nodeId }) : t('net.stop.peers')}
-        victims={isChosen ? neighboursOf(links, nodeId) : []}
-      />
-    </div>
-  );
+interface KillProps {
+  readonly score: Signal<Score>;
+  readonly isKilling: Signal<boolean>;
 }
 
-function KillButton({ label, victims }: { readonly label: string; readonly victims: readonly string[] }): JSX.Element {
-  const [isBusy, setBusy] = useState(false);
-  const isDisabled = isBusy || !canKill(victims);
-  const act = async (): Promise<void> => {
-    if (isDisabled) return;
-    setBusy(true);
-    clearOutcome();
-    await kill(victims).catch(showFailure);
-    setBusy(false);
+/** The victims come from the score, because the map's links lag behind the nodes. */
+function KillButtons({ score, isKilling }: KillProps): JSX.Element {
+  const { nodeId = '', other } = selection.value ?? {};
+  const { nodeIds: running, links, hasCuts } = score.value;
+  const isChosen = other === undefined && running.includes(nodeId);
+  const button = (label: string, victims: readonly string[]): JSX.Element => {
+    const isDisabled = isKilling.value || !canKill(victims);
+    const act = async (): Promise<void> => {
+      if (isDisabled) return;
+      isKilling.value = true;
+      clearOutcome();
+      await kill(victims).then(() => (score.value = afterKills(score.peek(), victims)), showFailure);
+      isKilling.value = false;
+    };
+    return (
+      // The attribute `disabled` would take the keyboard focus away.
+      <button type="button" aria-disabled={isDisabled} onClick={() => void act()}>
+        <WithBadges text={label} />
+      </button>
+    );
   };
   return (
-    // The attribute `disabled` would take the keyboard focus away.
-    <button type="button" aria-disabled={isDisabled} onClick={() => void act()}>
-      <WithBadges text={label} />
-    </button>
+    <div class="kill-buttons">
+      {button(t('net.stop.busiest'), busiestIn({ running, links, hasCuts }))}
+      {isChosen
+        ? button(t('net.stop.peersOf', { nodeId }), neighboursOf(links, nodeId))
+        : button(t('net.stop.peers'), [])}
+    </div>
   );
 }
