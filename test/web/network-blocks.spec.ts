@@ -67,9 +67,13 @@ it('counts the stale blocks of all nodes with a long and a short delay, and stop
     expect(summary).toMatch(new RegExp(`\\b${percent}\\s%`));
     expect(text).toMatch(/Stale, estimated\s+\d+\s%/);
     expect(text).toMatch(/A block every\s+[\d.,]+\sm?s/);
-    runs.push({ name: text.split(':')[0], stale: stale!, kept: found! - stale! });
+    const excess = Number(/Stale, estimated\s+(\d+)/.exec(text)![1]) - percent!;
+    runs.push({ name: text.split(':')[0], excess, stale: stale!, kept: found! - stale! });
   }
   expect(runs.map(({ name }) => name)).toEqual(['Long delay', 'Short delay']);
+  const { excess } = runs[0]!;
+  const gap = `is ${Math.abs(excess)} points? too ${excess > 0 ? 'high' : 'low'}`;
+  expect(summary).toMatch(new RegExp(`With the long delay, the estimate ${excess === 0 ? 'matches' : gap}`));
   expect(summary).toMatch(/the estimate is 56\s% stale blocks.* only 2\s%/);
 
   const urls = (await tab.lab()).cluster!.nodes.map(({ url }) => url);

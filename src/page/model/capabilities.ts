@@ -12,3 +12,6 @@ export const CAN_NODES_FORWARD: boolean = true;
 
 /** The nodes keep running while the page reloads. */
 export const IS_CHAIN_KEPT_ON_RELOAD: boolean = true;
+
+/** The nodes keep mining while the page's tab is hidden. */
+export const CAN_NODES_MINE_UNSEEN: boolean = true;

@@ -1,6 +1,7 @@
 import { request } from '../../../page/model/rest.js';
 import type { ForkBlock } from '../../../page/model/wire.js';
 import type { LiveNode } from '../world.js';
+import type { Rest } from './rests.js';
 import { tallyOf, type FoundBlock, type Tally } from './stale-share.js';
 
 /** `GET /forks` lists every block of a range that is this short. */
@@ -12,7 +13,12 @@ const PAGE = 5;
  * @param to by default the greatest height.
  * @throws MinichainError
  */
-export async function readTally(nodes: readonly LiveNode[], from: number, to?: number): Promise<Tally> {
+export async function readTally(
+  nodes: readonly LiveNode[],
+  from: number,
+  to?: number,
+  rests?: readonly Rest[],
+): Promise<Tally> {
   const answers = await Promise.all(
     nodes.map(async (node) => ({ node, ...(await request(node.url, 'GET /forks', { query: { from, to } })) })),
   );
@@ -28,7 +34,7 @@ export async function readTally(nodes: readonly LiveNode[], from: number, to?: n
     }
   }
   const chain = best.blocks.flatMap(({ hash, status }) => (status === 'active' ? hash : []));
-  return tallyOf([...found.values()], new Set(chain));
+  return tallyOf([...found.values()], new Set(chain), rests);
 }
 
 async function blocksOfRun({ url }: LiveNode, run: { from: number; to: number }): Promise<ForkBlock[]> {

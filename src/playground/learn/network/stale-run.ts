@@ -8,6 +8,7 @@ import { mineLike } from '../set-up.js';
 import { branchOf, isTie, mineAt } from '../world.js';
 import { answerOf } from './answer-of.js';
 import { readTally } from './read-tally.js';
+import { miningMs, watchRests, type Rest } from './rests.js';
 import { giveShape } from './shapes.js';
 import { estimatedPercent, tallyOf, type Tally } from './stale-share.js';
 
@@ -54,9 +55,10 @@ export class StaleRun {
     this.#isMining.value = true;
     if (!(await this.#hasRing())) await giveShape('ring', LINK_MS[this.delay], ended);
     const from = (await agreedHeight(ended)) + 1;
+    const rests = watchRests(ended);
     try {
       await mineLike({ mode: 'always', seconds: SECONDS_PER_BLOCK });
-      await this.#countUntilEnough(from, ended);
+      await this.#countUntilEnough(from, rests, ended);
     } finally {
       this.#isMining.value = false;
       // Once the reader has left, the next chapter or the end of the lesson decides how the nodes mine.
@@ -66,17 +68,15 @@ export class StaleRun {
     const branches = await Promise.all(labNodes.peek().map(branchOf));
     const to = Math.max(...branches.map(({ height }) => height));
     await agreedHeight(ended);
-    this.#tally.value = await readTally(labNodes.peek(), from, to);
+    this.#tally.value = await readTally(labNodes.peek(), from, to, rests);
   }
 
-  async #countUntilEnough(from: number, ended: AbortSignal): Promise<void> {
-    let endMs = performance.now() + MAX_RUN_MS;
-    while (this.tally.found < RUN_BLOCKS && performance.now() < endMs) {
+  async #countUntilEnough(from: number, rests: readonly Rest[], ended: AbortSignal): Promise<void> {
+    const beganMs = Date.now();
+    while (this.tally.found < RUN_BLOCKS && miningMs(beganMs, Date.now(), rests) < MAX_RUN_MS) {
       await pause(COUNT_EVERY_MS, ended);
-      this.#tally.value = await readTally(labNodes.peek(), from);
+      this.#tally.value = await readTally(labNodes.peek(), from, undefined, rests);
       if (!(await this.#hasRing())) throw new Error(t('net.stale.disturbed'));
-      // The nodes of minichain.html do not mine in a hidden tab.
-      if (document.hidden) endMs = performance.now() + MAX_RUN_MS;
     }
     if (this.tally.intervalMs === undefined) throw new Error(t('learn.late'));
   }

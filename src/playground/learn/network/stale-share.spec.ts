@@ -23,6 +23,16 @@ it('counts a stale block that only its miner has, and times each block from its 
   expect(stalePercent(tally)).toBe(40);
 });
 
+it('leaves the rests between the first and the last block out of the pace', () => {
+  const blocks = [10_000, 11_000, 132_000].map((ms, i) => blockOf(String(i), i, { A: ms }));
+  const rests = [
+    { fromMs: 0, toMs: 9_000 },
+    { fromMs: 11_500, toMs: 131_500 },
+    { fromMs: 133_000, toMs: Infinity },
+  ];
+  expect(tallyOf(blocks, new Set(), rests).intervalMs).toBe(1_000);
+});
+
 it('has no pace and no stale blocks at the start', () => {
   expect(stalePercent(tallyOf([], new Set()))).toBe(0);
   expect(tallyOf([blockOf('first', 1, { A: 5 })], new Set()).intervalMs).toBeUndefined();

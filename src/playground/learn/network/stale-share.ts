@@ -1,4 +1,5 @@
 import type { KnownBlock } from '../../../page/model/block-store.js';
+import { miningMs, type Rest } from './rests.js';
 
 export type FoundBlock = Pick<KnownBlock, 'hash' | 'height' | 'miner' | 'receivedMs'>;
 
@@ -7,7 +8,7 @@ export interface Tally {
   readonly heights: readonly (readonly FoundBlock[])[];
   readonly found: number;
   readonly stale: number;
-  /** The mean time between two blocks, stale or not. Undefined before the second block. */
+  /** The mean mining time between two blocks, stale or not. Undefined before the second block. */
   readonly intervalMs: number | undefined;
 }
 
@@ -15,13 +16,13 @@ export interface Tally {
  * @param blocks those of all nodes. One node alone would miss many, because nodes do not pass stale blocks on.
  * @param chain the hashes of the best chain.
  */
-export function tallyOf(blocks: readonly FoundBlock[], chain: ReadonlySet<string>): Tally {
+export function tallyOf(blocks: readonly FoundBlock[], chain: ReadonlySet<string>, rests: readonly Rest[] = []): Tally {
   const ordered = blocks.toSorted((a, b) => a.height - b.height || +chain.has(b.hash) - +chain.has(a.hash));
   const heights = [...new Set(ordered.map(({ height }) => height))].map((height) =>
     ordered.filter((block) => block.height === height),
   );
   const foundMs = blocks.map(({ receivedMs }) => Math.min(...receivedMs.values()));
-  const spanMs = Math.max(...foundMs) - Math.min(...foundMs);
+  const spanMs = miningMs(Math.min(...foundMs), Math.max(...foundMs), rests);
   return {
     heights,
     found: blocks.length,

@@ -24,6 +24,11 @@ function progressOf({ isMining, tally }: StaleRun): string {
   return t('learn.pace.progress', { n: Math.min(tally.found, RUN_BLOCKS), blocks: RUN_BLOCKS });
 }
 
+/** @param excess by how many percentage points the estimate exceeds the count. */
+function estimateText(excess: number): string {
+  return t(excess > 0 ? 'net.stale.sample.high' : 'net.stale.sample.low', { n: Math.abs(excess) });
+}
+
 function play(): Play {
   const [short, long] = [new StaleRun('short'), new StaleRun('long')];
   const first = signal(short);
@@ -104,7 +109,7 @@ function play(): Play {
     explain: () => [
       t('net.stale.rule'),
       comparison(),
-      t('net.stale.sample'),
+      estimateText((long.estimate ?? 0) - stalePercent(long.tally)),
       t('net.stale.bitcoin', {
         fast: estimatedPercent(BITCOIN_TRAVEL_MS, 10_000),
         slow: estimatedPercent(BITCOIN_TRAVEL_MS, 600_000),
