@@ -7,6 +7,7 @@ import { blocks, home } from '../model/network.js';
 import { nodeRules } from '../model/own-rules.js';
 import { showRejection } from '../model/rejections.js';
 import { replayed } from '../model/replay.js';
+import { spreadOf } from '../model/spread.js';
 import { reasonOf } from '../model/rest.js';
 import { goTo } from '../model/route.js';
 import { useAnswer } from '../ui/use-answer.js';
@@ -224,14 +225,19 @@ export function TreeWindow(): JSX.Element {
               })}
               {hasRules && <BreachNotes boxes={blockBoxes} />}
               {withChips.map((box) => (
-                <ChipBar key={box.key} box={box} delays={blocks.delays(box.key)} isAlone={withChips.length === 1} />
+                <ChipBar
+                  key={box.key}
+                  box={box}
+                  delays={spreadOf(blocks.delays(box.key))}
+                  isAlone={withChips.length === 1}
+                />
               ))}
               {chips.toSorted(byNode).map(({ nodeId, box }) => (
                 <ChipMark
                   key={nodeId}
                   nodeId={nodeId}
                   box={box}
-                  delays={blocks.delays(box.key)}
+                  delays={spreadOf(blocks.delays(box.key))}
                   isAlone={withChips.length === 1}
                 />
               ))}

@@ -12,6 +12,7 @@ import { closeReplay, openReplay, replay, stepTo } from '../model/replay.js';
 import { followed, type Stage } from '../model/follow.js';
 import { excerpt } from '../model/printable.js';
 import { chapterNumber, hrefOf } from '../model/route.js';
+import { spreadOf } from '../model/spread.js';
 import { NodeBadge, NodeName } from './node-badge.jsx';
 
 const MAX_ARRIVALS = 4;
@@ -108,7 +109,10 @@ function NewestBlock(): JSX.Element | null {
   const block = tip === undefined ? undefined : blocks.get(tip.hash);
   if (block === undefined) return null;
   if (block.height === 0) return <p>{t(nodeTips.value.length > 1 ? 'news.genesisOfAll' : 'news.genesis')}</p>;
-  const later = [...blocks.delays(block.hash)].slice(1).filter(([nodeId]) => nodeId !== block.miner);
+  const spread = spreadOf(block.receivedMs);
+  const latecomers = block.receivedMs.size - spread.size;
+  // The page does not follow a miner outside the lab, so the first node need not be the miner.
+  const later = block.receivedMs.size > 1 ? [...spread].filter(([nodeId]) => nodeId !== block.miner) : [];
   const rest = later.splice(MAX_ARRIVALS);
   return (
     <p class="newest">
@@ -119,12 +123,16 @@ function NewestBlock(): JSX.Element | null {
       })}
       {later.map(([nodeId, ms]) => (
         <span key={nodeId} class="arrival">
-          {rich('news.after', { where: <NodeName id={nodeId} />, time: duration(ms) })}
+          {rich(spread.keys().next().value === nodeId ? 'news.first' : 'news.after', {
+            where: <NodeName id={nodeId} />,
+            time: duration(ms),
+          })}
         </span>
       ))}
       {rest.length > 0 && (
         <span class="arrival">{t('news.more', { n: rest.length, time: duration(rest.at(-1)![1]) })}</span>
       )}
+      {latecomers > 0 && <span class="arrival">{t('news.later', { n: latecomers })}</span>}
     </p>
   );
 }
@@ -215,7 +223,7 @@ function Stop({ nodeId, stage, firstMs }: StopProps): JSX.Element {
   const { pendingMs = firstMs, block } = stage ?? {};
   // Once the entry is in a block, show how much later than the first node this node received the block, as the rest of
   // the page does.
-  const delayMs = block === undefined ? pendingMs - firstMs : (blocks.delays(block.hash).get(nodeId) ?? 0);
+  const delayMs = block === undefined ? pendingMs - firstMs : (spreadOf(blocks.delays(block.hash)).get(nodeId) ?? 0);
   const where = stageName(stage);
   return (
     <span key={block?.hash} class={stageClass(stage)}>

@@ -18,9 +18,9 @@ function pathWith(...copies: Copy[]): BlockPath {
 
 const [TO_B, TO_C] = [copyOf('AB', 0, 100, 'first'), copyOf('AC', 0, 110, 'first')];
 
-it('counts needless copies, but ends the time when the last node has the block', () => {
+it('counts hops and needless copies', () => {
   const path = pathWith(TO_B, TO_C, copyOf('BC', 100, 200, 'needless'));
-  expect(journeyOf(path, () => true)).toEqual({ hops: 1, ms: 110, copies: 3, needless: 1 });
+  expect(journeyOf(path, () => true)).toEqual({ hops: 1, copies: 3, needless: 1 });
 });
 
 it('waits for a node that lacks the block', () => {

@@ -5,8 +5,6 @@ import type { BlockPath } from '../../messages/block-path.js';
 export interface Journey {
   /** The most hops that any node needed. */
   readonly hops: number;
-  /** Until the last node had the block. */
-  readonly ms: number;
   readonly copies: number;
   readonly needless: number;
 }
@@ -16,9 +14,9 @@ export interface Journey {
  * @param isLinked whether two nodes still have their link. A copy on a link that has ended will never arrive.
  */
 export function journeyOf(path: BlockPath, isLinked: (one: string, other: string) => boolean): Journey | undefined {
-  const { reachedMs, travelling, arrived } = momentOf(path, 1);
+  const { travelling, arrived } = momentOf(path, 1, new Map());
   const hops = path.nodes.flatMap((node) => node.hops ?? []);
   if (hops.length < path.nodes.length || travelling.some(({ copy }) => isLinked(copy.from, copy.to))) return undefined;
   const needless = arrived.filter(({ outcome }) => outcome === 'needless').length;
-  return { hops: Math.max(...hops), ms: reachedMs, copies: arrived.length, needless };
+  return { hops: Math.max(...hops), copies: arrived.length, needless };
 }

@@ -1,15 +1,13 @@
 // What the map shows at one position of its slider.
+import { spreadOf } from '../../../page/model/spread.js';
 import type { BlockPath, Copy } from '../../messages/block-path.js';
-
-/** A node that fetches the block this long after it has spread is catching up, as a newcomer does. */
-const LATE_MS = 5_000;
 
 export interface Moment {
   /** Since the first copy was sent. */
   readonly atMs: number;
   /** The nodes that have the block, with their hops from the miner if the records show them. */
   readonly holders: ReadonlyMap<string, number | undefined>;
-  /** When the last of the holders got the block, apart from latecomers. Needless copies may arrive later. */
+  /** How long after the first node the last holder stored the block, apart from latecomers. */
   readonly reachedMs: number;
   /** The holders that have fetched the block long after it spread. */
   readonly latecomers: readonly string[];
@@ -22,8 +20,15 @@ export interface Moment {
 const departureOf = ({ sentMs, receivedMs }: Copy): number => sentMs ?? receivedMs ?? 0;
 const arrivalOf = (copy: Copy): number => Math.max(departureOf(copy), copy.receivedMs ?? 0);
 
-/** @param position from 0, before any copy has arrived, to 1, which is all that the nodes have recorded. */
-export function momentOf({ nodes, copies }: BlockPath, position: number): Moment {
+/**
+ * @param position from 0, before any copy has arrived, to 1, which is all that the nodes have recorded.
+ * @param storedMs when each node stored the block. The times come from here, because the records may be incomplete.
+ */
+export function momentOf(
+  { nodes, copies }: BlockPath,
+  position: number,
+  storedMs: ReadonlyMap<string, number>,
+): Moment {
   const atMs = timeAt(copies, position);
   const isPast = (ms: number): boolean => position > 0 && ms <= atMs;
   const sent = copies.filter((copy) => isPast(departureOf(copy)));
@@ -34,26 +39,24 @@ export function momentOf({ nodes, copies }: BlockPath, position: number): Moment
       const [fromMs, toMs] = [departureOf(copy), arrivalOf(copy)];
       return { copy, share: copy.outcome === 'unconfirmed' ? 0.5 : (atMs - fromMs) / (toMs - fromMs) };
     });
-  const holders = nodes.flatMap(({ nodeId, state, first, hops }) => {
-    if (state === 'mined') return { nodeId, hops, sinceMs: 0 };
-    const signsMs =
-      state === 'untraced'
-        ? [
-            ...sent.filter(({ from }) => from === nodeId).map(departureOf),
-            ...arrived.filter(({ to }) => to === nodeId).map(arrivalOf),
-          ]
-        : arrived.filter((copy) => copy === first).map(arrivalOf);
-    return signsMs.length === 0 ? [] : { nodeId, hops, sinceMs: Math.min(...signsMs) };
+  const traced = nodes.filter(({ nodeId, record, state, first }) => {
+    if (state === 'mined') return true;
+    // Without its time, this node would make the spread seem faster than it was.
+    if (record === 'read' && !storedMs.has(nodeId)) return false;
+    if (state !== 'untraced') return arrived.some((copy) => copy === first);
+    return sent.some(({ from }) => from === nodeId) || arrived.some(({ to }) => to === nodeId);
   });
-  const fetchers = new Set(nodes.filter(({ first }) => first?.form === 'fetched').map(({ nodeId }) => nodeId));
-  const lastOf = (some: typeof holders): number => Math.max(0, ...some.map(({ sinceMs }) => sinceMs));
-  const spreadMs = lastOf(holders.filter(({ nodeId }) => !fetchers.has(nodeId)));
-  const late = holders.filter(({ sinceMs }) => sinceMs > spreadMs + LATE_MS);
+  // A node forgets its messages in a restart, but not its blocks.
+  const holders = new Map<string, number | undefined>([
+    ...(position === 1 ? [...storedMs.keys()].map((nodeId) => [nodeId, undefined] as const) : []),
+    ...traced.map(({ nodeId, hops }) => [nodeId, hops] as const),
+  ]);
+  const spread = spreadOf(storedMs);
   return {
     atMs,
-    holders: new Map(holders.map(({ nodeId, hops }) => [nodeId, hops])),
-    reachedMs: lastOf(holders.filter((holder) => !late.includes(holder))),
-    latecomers: late.map(({ nodeId }) => nodeId),
+    holders,
+    reachedMs: Math.max(0, ...[...holders.keys()].map((nodeId) => spread.get(nodeId) ?? 0)),
+    latecomers: [...holders.keys()].filter((nodeId) => storedMs.has(nodeId) && !spread.has(nodeId)),
     travelling,
     arrived,
   };

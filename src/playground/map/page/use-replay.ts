@@ -70,12 +70,9 @@ export function useReplay(isShown: boolean): Replay | undefined {
   const { position, play, stopAt } = usePlayhead(logs === undefined ? undefined : hash);
   if (block === undefined || path === undefined || !fitsShape(path)) return undefined;
 
-  const moment = momentOf(path, position);
-  // A node forgets its messages in a restart, but not its blocks.
-  const stored = position === 1 ? [...block.receivedMs.keys()].map((id) => [id, undefined] as const) : [];
   return {
     block,
-    moment: { ...moment, holders: new Map<string, number | undefined>([...stored, ...moment.holders]) },
+    moment: momentOf(path, position, block.receivedMs),
     position,
     isUnrecorded: logs !== undefined && path.copies.length === 0 && Date.now() - firstSeenMs(block) > RECORDED_MS,
     isOutdated: isHeld && newestHash.value !== hash,

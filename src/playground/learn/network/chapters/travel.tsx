@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { duration, t } from '../../../../page/model/format.js';
 import { nodes } from '../../../../page/model/network.js';
 import { request } from '../../../../page/model/rest.js';
+import { spreadOf } from '../../../../page/model/spread.js';
 import { labNodes } from '../../../lab/page/lab.js';
 import { hideReplay } from '../../../map/page/use-replay.js';
 import { pathOf } from '../../../messages/block-path.js';
@@ -12,6 +13,7 @@ import { Acting } from '../acting.jsx';
 import { answerOf } from '../answer-of.js';
 import { Choice } from '../choice.jsx';
 import { journeyOf, type Journey } from '../journey.js';
+import { readTally } from '../read-tally.js';
 import { giveShape, hasShape } from '../shapes.js';
 import { isLinked, nextView } from '../view.js';
 
@@ -23,6 +25,8 @@ const DELAY_MS = 200;
 
 interface Trial extends Journey {
   readonly shape: Shape;
+  /** Until the last node had the block. */
+  readonly ms: number;
 }
 
 export const travel: Chapter = {
@@ -92,8 +96,11 @@ function play(): Play {
       const isIntact = view.running.length === nodeIds.length && hasShape(view);
       if (miner === undefined || !isIntact) throw new Error(t('net.travel.changed'));
       await mineAt(miner);
-      const journey = await wholeJourney(await branchOf(miner), names.miner, ended);
-      trials.value = [...trials.value, { ...journey, shape: order.value[round]! }];
+      const mined = await branchOf(miner);
+      const journey = await wholeJourney(mined, names.miner, ended);
+      const { heights } = await readTally(labNodes.peek(), mined.height, mined.height);
+      const ms = Math.max(...spreadOf(heights[0]![0]!.receivedMs).values());
+      trials.value = [...trials.value, { ...journey, ms, shape: order.value[round]! }];
     },
     hasHappened: () => true,
   });
