@@ -18,6 +18,7 @@ import { Panel } from '../../../page/ui/panel.jsx';
 import { Action } from './action.jsx';
 import { cutOff, endRace, heal, reset, steady } from './calls.js';
 import { ChainMenu } from './chain-menu.jsx';
+import { cutOffPeers } from './cut-off-peers.js';
 import { addressProblem, hasBans, isRacing, lab, labNodes, labs, labUrl } from './lab.js';
 import { selection, setSelection } from './selection.js';
 import { clearOutcome, commandInstead, labError } from './send-calls.js';
@@ -153,7 +154,12 @@ function labStations(): Station[] {
     const { height, absence } = known.find((station) => station.nodeId === nodeId) ?? {};
     return { nodeId, height, absence: state === 'running' ? absence : t(`lab.state.${state}`) };
   });
-  return [...own, ...known.filter(({ nodeId }) => !own.some((station) => station.nodeId === nodeId))];
+  const cutOffs = cutOffPeers.value.map((nodeId): Station => ({
+    nodeId,
+    height: undefined,
+    absence: t('network.cutOff'),
+  }));
+  return [...own, ...known.filter(({ nodeId }) => !own.some((station) => station.nodeId === nodeId)), ...cutOffs];
 }
 
 function Selected({ nodeId, other }: Selection): JSX.Element | null {

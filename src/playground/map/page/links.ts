@@ -2,6 +2,7 @@ import { computed, effect, signal } from '@preact/signals';
 import { joins, possibleLinks, type Link } from '../../../client/links.js';
 import { nodes, nodeTips } from '../../../page/model/network.js';
 import { connectionOf, type LinkState } from '../../../page/panels/network-picture.jsx';
+import { cutOffPeers, NOTICE_MS } from '../../lab/page/cut-off-peers.js';
 import { hasGroups, lab, labNodes, labs, shapeLinks } from '../../lab/page/lab.js';
 import { linkStateOf } from '../../lab/page/link-controls.jsx';
 
@@ -14,13 +15,13 @@ export interface Wire {
 /** The node that the lab's shape puts in the middle. */
 export const centre = computed(() => (lab.value?.shape?.name === 'star' ? shapeLinks.value?.[0]?.[0] : undefined));
 
-/** The page may learn of a partition this much later than of the links that it has cut. */
-const NOTICE_MS = 3_000;
-
 const keyOf = (link: Link): string => link.toSorted().join('\n');
 
 /** The lab's nodes, and their peers outside the lab. */
-const nodeIds = computed(() => [...new Set([...labNodes.value, ...nodeTips.value].map(({ nodeId }) => nodeId))]);
+const nodeIds = computed(() => [
+  ...new Set([...labNodes.value, ...nodeTips.value].map(({ nodeId }) => nodeId)),
+  ...cutOffPeers.value,
+]);
 
 /** The links that the nodes have had since the partition began. Undefined if the page has not seen it begin. */
 const linksAtPartition = signal<ReadonlySet<string> | undefined>(undefined);
