@@ -63,7 +63,7 @@ it('the tree, the search and the proofs show what all nodes have, during a split
   await setHidden(hidden, true);
 
   for (const other of ['node-2', 'node-3']) await one.post(`/peers/${other}/disconnect`, {});
-  await one.submit('parcel on one side');
+  const parcel = await one.submit('parcel on one side');
   await one.post('/mine', {});
   await three.post('/mine', { blocks: 40 });
   await converged([two, three], ({ length }) => length === 45);
@@ -78,6 +78,14 @@ it('the tree, the search and the proofs show what all nodes have, during a split
   await search.press('Enter');
   await page.locator('.hits').getByText('parcel on the other side').waitFor();
 
+  await page.reload();
+  await page.locator('.hits').waitFor();
+  expect(await search.inputValue()).toBe('parcel');
+
+  await page.goto(`${two.url}/#/entry/${parcel}`);
+  await page.getByRole('button', { name: 'Check it here' }).click();
+  await page.getByText('The current proof from node-1').waitFor();
+
   await search.fill('5');
   await search.press('Enter');
   await page.getByRole('link', { name: 'Block 5, as node-1 sees it' }).click();
@@ -85,7 +93,8 @@ it('the tree, the search and the proofs show what all nodes have, during a split
   await proof.waitFor();
   expect(await page.getByRole('link', { name: 'Edit the past…' }).count()).toBe(0);
   await proof.click();
-  await page.locator('.proof .forms').waitFor();
+  await page.getByRole('button', { name: 'Check it here' }).click();
+  await page.getByText('The current proof from node-1').waitFor();
   await page.context().close();
 
   for (const other of ['node-2', 'node-3']) await one.post(`/peers/${other}/connect`, {});

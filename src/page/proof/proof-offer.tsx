@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { finalBlock, home, homeUrl } from '../model/network.js';
+import { finalBlock } from '../model/network.js';
+import { states } from '../model/node-states.js';
 import { rich, t } from '../model/format.js';
 import { request as askNode, getBytes, MinichainError, reasonOf, send } from '../model/rest.js';
 import { hrefOf } from '../model/route.js';
@@ -26,7 +27,7 @@ const HEADER_JSON_BYTES = 163;
 
 /** Offers an entry's proofs for download. If there is no proof yet, explains how to get one. */
 export function ProofOffer({ source, id, block, isPending, wording, onCheck }: ProofOfferProps): JSX.Element {
-  const { tip, status } = home.value ?? {};
+  const { tip, status } = states.value.get(source) ?? {};
   const of = block === undefined ? '' : `&block=${block}`;
   const url = `${source}/transactions/${encodeURIComponent(id)}/proof`;
   // Find out whether a proof exists by requesting it in the merkleblock format, which is small regardless of the
@@ -36,12 +37,12 @@ export function ProofOffer({ source, id, block, isPending, wording, onCheck }: P
     () => (isPending ? Promise.resolve(PENDING) : probe(`${url}?format=merkleblock${of}`)),
   );
   const anchored = `${url}?format=ots&anchor=bitcoin${of}`;
-  const { value: isInBitcoin = false } = useAnswer(`${id} ${block} ${isPending} ${tip?.hash}`, () =>
+  const { value: isInBitcoin = false } = useAnswer(`${source} ${id} ${block} ${isPending} ${tip?.hash}`, () =>
     isPending ? Promise.resolve(false) : isAnchored(source, anchored),
   );
   if (error !== undefined) return <p class="notice">{error}</p>;
   if (value === undefined) return <p class="notice">{t('proof.asking')}</p>;
-  if (value.kind === 'refused') return <Refused id={id} answer={value} wording={wording} />;
+  if (value.kind === 'refused') return <Refused source={source} id={id} answer={value} wording={wording} />;
   const name = (ending: string): string => `${id}.${status?.network ?? 'minichain'}.${ending}`;
   const hasMembers = finalBlock.value !== undefined;
   const [json, tlog] = [`${url}?format=json${of}`, `${url}?format=tlog${of}`];
@@ -132,17 +133,19 @@ function Form({ href, name, title, children }: FormProps): JSX.Element {
 }
 
 function Refused({
+  source,
   id,
   answer: { code, detail },
   wording,
 }: {
+  readonly source: string;
   readonly id: string;
   readonly answer: Extract<Answer, { kind: 'refused' }>;
   readonly wording: Wording;
 }): JSX.Element {
   switch (code) {
     case 'entry-pending':
-      if (finalBlock.value === undefined) return <Pending wording={wording} />;
+      if (finalBlock.value === undefined) return <Pending source={source} wording={wording} />;
       return (
         <>
           <p>{t('proof.tlog.unsigned')}</p>
@@ -164,13 +167,11 @@ function Refused({
   }
 }
 
-function Pending({ wording }: { readonly wording: Wording }): JSX.Element {
+function Pending({ source, wording }: Pick<ProofOfferProps, 'source' | 'wording'>): JSX.Element {
   const [error, setError] = useState('');
   const mine = async (): Promise<void> => {
     setError('');
-    await send(homeUrl(), 'POST /mine', { body: { blocks: 1 } }).catch((refusal: unknown) =>
-      setError(reasonOf(refusal)),
-    );
+    await send(source, 'POST /mine', { body: { blocks: 1 } }).catch((refusal: unknown) => setError(reasonOf(refusal)));
   };
   return (
     <>
@@ -179,7 +180,7 @@ function Pending({ wording }: { readonly wording: Wording }): JSX.Element {
       </p>
       <p class="row">
         <button type="button" onClick={() => void mine()}>
-          {t('proof.mine', { who: home.value?.nodeId ?? t('proof.thisNode') })}
+          {t('proof.mine', { who: states.value.get(source)?.nodeId ?? t('proof.thisNode') })}
         </button>
       </p>
       {error !== '' && (

@@ -4,7 +4,8 @@ import type { JSX } from 'preact';
 import './proof.css';
 import { loadTexts } from '../language/language.jsx';
 import { rich, t } from '../model/format.js';
-import { finalBlock, home, homeUrl } from '../model/network.js';
+import { finalBlock, homeUrl } from '../model/network.js';
+import { states } from '../model/node-states.js';
 import { excerpt } from '../model/printable.js';
 import { getBytes, reasonOf, request } from '../model/rest.js';
 import { Panel } from '../ui/panel.jsx';
@@ -24,14 +25,15 @@ export interface ProofPanelProps {
   readonly id?: string;
   readonly block?: string;
   readonly isPending?: boolean;
-  /** The URL of the node that has the block. The default is the home node. */
+  /** The URL of the node that makes the proof. The default is the home node. */
   readonly source?: string;
 }
 
 interface Checked {
   readonly subject: Subject;
   readonly name: string;
-  readonly isFromNode: boolean;
+  /** The URL of the node that made the proof. Undefined for a file. */
+  readonly from: string | undefined;
   /** Sequence number of this check within the panel. */
   readonly number: number;
 }
@@ -48,7 +50,7 @@ export function ProofPanel({ id, block, isPending = false, source = homeUrl() }:
   const form = finalBlock.value === undefined ? 'json' : 'tlog';
   const url = `${source}/${path}?format=${form}${block === undefined ? '' : `&block=${block}`}`;
 
-  const check = async (name: string, isFromNode: boolean, read: () => Promise<Uint8Array>): Promise<void> => {
+  const check = async (name: string, from: string | undefined, read: () => Promise<Uint8Array>): Promise<void> => {
     setState('busy');
     running.current.abort();
     const { signal } = (running.current = new AbortController());
@@ -59,7 +61,7 @@ export function ProofPanel({ id, block, isPending = false, source = homeUrl() }:
       if (provesPayment(subject)) await loadTexts('money');
       signal.throwIfAborted();
       made.current += 1;
-      setChecked({ subject, name, isFromNode, number: made.current });
+      setChecked({ subject, name, from, number: made.current });
       setState('idle');
     } catch (error) {
       if (signal.aborted) return;
@@ -68,7 +70,7 @@ export function ProofPanel({ id, block, isPending = false, source = homeUrl() }:
     }
   };
   const onFile = (file: File): void => {
-    void check(file.name, false, async () => {
+    void check(file.name, undefined, async () => {
       if (file.size > MAX_PROOF_BYTES) {
         throw new Error(t('proof.tooLarge', { size: file.size, most: MAX_PROOF_BYTES }));
       }
@@ -88,6 +90,7 @@ export function ProofPanel({ id, block, isPending = false, source = homeUrl() }:
       title={t(id === undefined ? 'proof.check' : 'proof.title')}
       url={id === undefined ? `${homeUrl()}/network` : url}
       class="wide proof"
+      aside={source !== homeUrl() && <span class="faint">{t('entry.seenBy', { node: nodeIdAt(source) })}</span>}
     >
       <DropZone onFile={onFile}>
         {id !== undefined && (
@@ -97,7 +100,7 @@ export function ProofPanel({ id, block, isPending = false, source = homeUrl() }:
             block={block}
             isPending={isPending}
             wording={wording}
-            onCheck={(offered) => void check('', true, () => getBytes(offered))}
+            onCheck={(offered) => void check('', source, () => getBytes(offered))}
           />
         )}
         <FilePicker onFile={onFile} />
@@ -127,12 +130,17 @@ function provesPayment(subject: Subject): boolean {
   return readTransaction(subject.proof.transaction)?.kind === 'payment';
 }
 
-function Outcome({ checked: { subject, name, isFromNode } }: { readonly checked: Checked }): JSX.Element {
+function nodeIdAt(url: string): string {
+  return states.peek().get(url)?.nodeId ?? t('proof.thisNode');
+}
+
+function Outcome({ checked: { subject, name, from } }: { readonly checked: Checked }): JSX.Element {
+  const isFromNode = from !== undefined;
   return (
     <section class="outcome" aria-label={t('proof.outcome')}>
       <p class="faint">
         {isFromNode && !('signed' in subject)
-          ? t('proof.checked.node', { who: home.peek()?.nodeId ?? t('proof.thisNode') })
+          ? t('proof.checked.node', { who: nodeIdAt(from) })
           : rich(`proof.checked.${subject.form}`, {
               name: isFromNode ? '.tlog-proof' : <bdi class="user-text">{excerpt(name, 60)}</bdi>,
             })}
@@ -142,7 +150,7 @@ function Outcome({ checked: { subject, name, isFromNode } }: { readonly checked:
       ) : subject.proof === undefined ? (
         <ConclusionCard conclusion={subject.conclusion} changes="" />
       ) : (
-        <Workshop before={subject.proof} first={subject.conclusion} mayRewrite={isFromNode} />
+        <Workshop before={subject.proof} first={subject.conclusion} mayRewrite={from === homeUrl()} />
       )}
     </section>
   );

@@ -32,6 +32,7 @@ export function TopBar({ Offers }: { readonly Offers: () => JSX.Element }): JSX.
       {t(isPresenting.value ? 'top.allPanels' : 'top.present')}
     </a>
   );
+  const query = route.value.name === 'search' ? route.value.id : '';
   const proofHref = hrefOf({ name: 'proof', id: 'file' });
   // The readers of a members' log come to check proofs, and everyone else comes to learn.
   const isForMembers = opensOnLog.value;
@@ -52,7 +53,7 @@ export function TopBar({ Offers }: { readonly Offers: () => JSX.Element }): JSX.
           {status && <span class="faint">{t('top.network', { name: excerpt(status.network, 24) })}</span>}
         </span>
       )}
-      {!showsLog.value && <SearchForm hint={t('top.searchHint')} />}
+      {!showsLog.value && <SearchForm hint={t('top.searchHint')} query={query} />}
       <nav>
         {route.value.name !== 'overview' && (
           <a class="view" href={hrefOf({ name: 'overview' })}>
