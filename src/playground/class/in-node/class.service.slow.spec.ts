@@ -82,6 +82,25 @@ it('guests of a later lesson on the same chain get new numbers', async () => {
   expect(room.join({ code: 'K7M2', name: 'Cleo' }).number).toBe(3);
 });
 
+it.each([
+  ['was on', true, 'here', 'waiting'],
+  ['was off, but a name was hidden', false, 'hidden', 'waiting'],
+  ['was off, but a guest was removed', false, 'removed', 'waiting'],
+  ['was off', false, 'here', 'here'],
+] as const)('after restarts, names need approval or not if approval %s', async (_, approvesNames, state, expected) => {
+  const rejoin = async (): Promise<Guest['state']> => {
+    await network.stop('a');
+    room = (await network.restart('a')).app.get(ClassService);
+    return room.join({ code: 'K7M2', name: 'Ada' }).state;
+  };
+  room.set({ approvesNames: true });
+  room.change(room.join({ code: 'K7M2', name: 'Ada' }).number, { state });
+  room.set({ approvesNames });
+  expect([await rejoin(), await rejoin()]).toEqual([expected, expected]);
+  room.set({ approvesNames: false });
+  expect(await rejoin()).toBe('here');
+});
+
 it('a guest loses its slot after a long absence but keeps it during a brief disconnection', async () => {
   const small = await network.add('b', { settings: { ...SETTINGS, CLASS_MAX_GUESTS: '1' } });
   room = small.app.get(ClassService);

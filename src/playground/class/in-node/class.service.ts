@@ -6,10 +6,12 @@ import type { Service } from '../../../node/base/common/lifecycle.js';
 import { guestLabel, guestNumber } from '../../../common/guest-label.js';
 import { HttpProblem, tryAgainLater } from '../../../node/base/common/http-problem.js';
 import type { Random } from '../../../node/base/common/random.js';
-import { CLOCK, NODE_CONFIG, RANDOM } from '../../../node/base/common/injection-keys.js';
+import { CLOCK, DATABASE, NODE_CONFIG, RANDOM } from '../../../node/base/common/injection-keys.js';
 import { formatAddress } from '../../../node/base/config/address.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { isGone, readNetwork } from '../../../node/base/config/own-hosts.js';
+import type { Database } from '../../../node/base/storage/database.js';
+import { openStoredText, type StoredText } from '../../../node/base/storage/stored-text.js';
 import { WorkDesk, type SubmitResult } from './desk/work-desk.js';
 import { EventFeed } from '../../../node/api/events/event-feed.js';
 import type { ClassEvent } from '../../../node/api/events/event-schemas.js';
@@ -52,10 +54,13 @@ export class ClassService implements Service {
   readonly #board: BlockBoard;
   readonly #notifier: RoomNotifier;
   readonly #speeds = new WeakMap<Guest, number | undefined>();
+  readonly #storedApproval: StoredText;
   #port: number;
   #messages: Message[] = [];
   #isOpen = true;
-  #approvesNames = false;
+  #approvesNames: boolean;
+  /** Whether the teacher has hidden or removed a name since the node started. */
+  #hasRejectedName = false;
   #isAddressGone = false;
   #addressWatch: Timer | undefined;
   /**
@@ -68,6 +73,7 @@ export class ClassService implements Service {
     @Inject(NODE_CONFIG) config: NodeConfig,
     @Inject(CLOCK) private readonly clock: Clock,
     @Inject(RANDOM) random: Random,
+    @Inject(DATABASE) database: Database,
     private readonly chain: ChainService,
     private readonly mempool: MempoolService,
     private readonly desk: WorkDesk,
@@ -77,6 +83,8 @@ export class ClassService implements Service {
   ) {
     this.#config = config.class;
     this.#port = config.class.port ?? 0;
+    this.#storedApproval = openStoredText(database, 'class_approves_names');
+    this.#approvesNames = this.#storedApproval.load() === 'true';
     this.code = (config.class.code ?? newRoomCode((count) => random.bytes(count))).toUpperCase();
     this.#guests = new Guests(config.class.maxGuests, clock, random, ({ miner }) => {
       if (miner !== undefined) desk.leave(miner);
@@ -247,6 +255,7 @@ export class ClassService implements Service {
       for (const guest of this.#guests.all) this.#notifier.you(guest);
     }
     this.#emit('settings');
+    this.#storeApproval();
   }
 
   /** @throws HttpProblem */
@@ -255,6 +264,8 @@ export class ClassService implements Service {
     if (guest === undefined) throw new HttpProblem(404, 'unknown-guest', `there is no guest ${number} in this class`);
     this.#setState(guest, state);
     this.#notifier.roomSoon();
+    this.#hasRejectedName ||= state === 'hidden' || state === 'removed';
+    this.#storeApproval();
   }
 
   /** @throws HttpProblem if this node is not run by a cluster, because only a cluster can end the lesson. */
@@ -271,6 +282,15 @@ export class ClassService implements Service {
   endStreams(): void {
     this.#isOpen = false;
     this.#notifier.end();
+  }
+
+  /**
+   * Names are never stored, so after a restart only approval can keep a rejected name out. Call this last, so that a
+   * full disk does not keep the teacher from hiding a name.
+   */
+  #storeApproval(): void {
+    const text = String(this.#approvesNames || this.#hasRejectedName);
+    if (text !== (this.#storedApproval.load() ?? 'false')) this.#storedApproval.save(text, 'now');
   }
 
   #noteAddress(): void {
