@@ -79,14 +79,25 @@ describe('the page under everyday conditions', () => {
     server.close();
   });
 
-  it('asks for a reload when the node no longer serves one of its assets', async () => {
+  it('loads a missing part again, and reports an upgrade only if the node serves another page', async () => {
     const { page } = await visit(browser, node);
     await page.getByRole('button', { name: 'Post to node-1' }).waitFor();
-    await page.route('**/assets/**', (route) => route.fulfill({ status: 404 }));
-    for (const route of ['#/proof/file', '#/block/0']) {
-      await page.goto(`${node.url}/${route}`);
+    const openWithoutAssets = async (place: string): Promise<void> => {
+      await page.route('**/assets/**', (route) => route.fulfill({ status: 404 }));
+      await page.goto(`${node.url}/${place}`);
       await page.getByText('This part of the page could not be loaded. Reload the page.').waitFor();
-    }
+    };
+    await openWithoutAssets('#/block/0');
+    await page.unroute('**/assets/**');
+    await page.locator('.block-page').waitFor();
+    await page.waitForFunction(() =>
+      [...document.styleSheets].some(({ href, cssRules }) => href?.includes('block-page') && cssRules.length > 0),
+    );
+    expect(await page.locator('#notice').innerText()).toBe('');
+
+    const body = '<script type="module" src="./assets/index-newer.js"></script>';
+    await page.route(`${node.url}/`, (route) => route.fulfill({ contentType: 'text/html', body }));
+    await openWithoutAssets('#/proof/file');
     await page.getByText('The node was upgraded and has a newer page.').waitFor();
     await page.context().close();
   });

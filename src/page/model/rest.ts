@@ -23,7 +23,7 @@ const LESSON_RETRIES = 3;
 const RETRY_MS = 400;
 
 /** Matches the errors that Chromium, Firefox, Safari and Vite report when a lazy chunk cannot be loaded. */
-const MISSING_PART = /imported module|importing a module|preload CSS/i;
+export const MISSING_PART = /imported module|importing a module|preload CSS/i;
 
 /** The statuses with which proxies ask for a login. A browser reports every redirect as 0. */
 const LOGIN_STATUSES = [0, 401, 403, 407, 511];

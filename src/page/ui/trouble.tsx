@@ -10,6 +10,8 @@ import { areEventsHeld, areStreamsFull } from '../model/node-feed.js';
 import { hasLostWayIn, servingNode, servingUrl } from '../model/node-states.js';
 import { plug } from '../model/plug.js';
 import { canReload } from '../model/reload.js';
+import { whenVisibleAfter } from '../streams/batches.js';
+import { RETRY_MS } from './use-answer.js';
 
 /**
  * Reasons why the page may have stopped working:
@@ -24,21 +26,24 @@ const trouble = signal<Trouble | undefined>(undefined);
 /** Browsers and extensions wrap translated text in this element. The page itself never uses it. */
 const TRANSLATED = 'font';
 
-/**
- * Compares the running page with the page that the node now serves.
- * @param isChunkMissing whether a chunk of the running page has failed to load.
- */
-async function checkVersion(isChunkMissing = false): Promise<void> {
-  if (!IS_SERVED_BY_NODE || servingNode.peek()?.link === 'down') return;
+/** Compares the running page with the page that the node now serves. The script's name changes with any of its chunks. */
+async function checkVersion(): Promise<void> {
+  if (!IS_SERVED_BY_NODE || trouble.peek() === 'outdated' || servingNode.peek()?.link === 'down') return;
   const script = document.querySelector<HTMLScriptElement>('script[type=module][src]')?.getAttribute('src');
   const served = await new Http(servingUrl()).text('/').catch(() => undefined);
-  if (script != null && served?.includes('<script') && (isChunkMissing || !served.includes(script)))
-    trouble.value = 'outdated';
+  if (script != null && served?.includes('<script') && !served.includes(script)) trouble.value = 'outdated';
+}
+
+/** Vite requests each style sheet only once, even if its chunk is imported again. */
+function retryStyleSheet({ target: link }: Event): void {
+  if (!(link instanceof HTMLLinkElement) || link.rel !== 'stylesheet' || trouble.peek() === 'outdated') return;
+  whenVisibleAfter(RETRY_MS, () => link.replaceWith(link.cloneNode()));
 }
 
 export function watchForTrouble(): void {
   // Vite emits this event when a chunk cannot be loaded.
-  addEventListener('vite:preloadError', () => void checkVersion(true));
+  addEventListener('vite:preloadError', () => void checkVersion());
+  addEventListener('error', retryStyleSheet, { capture: true });
   effect(() => {
     if (homeRestarts.value > 0) void checkVersion();
   });

@@ -1,9 +1,9 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { rereader, type Outcome } from '../model/rereader.js';
-import { MinichainError, reasonOf, retryNoticeOf } from '../model/rest.js';
+import { MinichainError, MISSING_PART, reasonOf, retryNoticeOf } from '../model/rest.js';
 import { whenVisible } from '../streams/batches.js';
 
-const RETRY_MS = 1_500;
+export const RETRY_MS = 1_500;
 /** More than one, so that a slow load does not delay the answer for the next key. */
 const MAX_RUNNING = 2;
 
@@ -27,7 +27,8 @@ interface Pace<T> {
 
 /**
  * Returns the result of `load`, and calls `load` again when `key` changes. The previous result is kept until a newer
- * one arrives. If the key changes faster than the node responds, some keys are skipped. Transient errors are retried.
+ * one arrives. If the key changes faster than the node responds, some keys are skipped. Transient errors are retried,
+ * and so is a part of the page that failed to load.
  */
 export function useAnswer<T>(key: string, load: () => Promise<T>, { pauseMs, againMs }: Pace<T> = {}): Answer<T> {
   const [answer, setAnswer] = useState<Answer<T>>({});
@@ -42,7 +43,9 @@ export function useAnswer<T>(key: string, load: () => Promise<T>, { pauseMs, aga
         if (loads.read !== read) return {};
         const isTransient = failure instanceof MinichainError && failure.isTransient;
         const error = isTransient ? retryNoticeOf(failure) : reasonOf(failure);
-        return { show: () => setAnswer({ error }), pauseMs, againMs: isTransient ? RETRY_MS : undefined };
+        // Older browsers remember that an import has failed, so the text for a missing part still advises a reload.
+        const isRetried = isTransient || (failure instanceof Error && MISSING_PART.test(failure.message));
+        return { show: () => setAnswer({ error }), pauseMs, againMs: isRetried ? RETRY_MS : undefined };
       }
     };
     const isFirst = loads.reread === undefined;
