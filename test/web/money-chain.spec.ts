@@ -96,9 +96,21 @@ describe('the lesson about money in a cluster', () => {
     await note.getByRole('button', { name: 'Start again' }).click();
     await note.getByText('Challenge: cheat the shop').waitFor();
     await note.getByText('First cut off a node.').waitFor();
+    await page.getByText('Payments will be deleted with this practice chain.').waitFor();
+    const entry = page.locator('.composer');
+    expect(await entry.textContent()).toContain('It will be deleted with this practice chain.');
+
+    // The node refuses a payment just before the page learns of the next chain, which has no form for payments.
+    await page.route('**/payments', (route) =>
+      route.fulfill({ status: 412, contentType: 'application/problem+json', json: { code: 'other-chain' } }),
+    );
+    await page.getByRole('button', { name: 'Pay via node-1' }).click();
+    await page.locator('.pay-result', { hasText: 'The nodes now run another chain' }).waitFor();
     await page.getByRole('button', { name: 'Back to my chain' }).dblclick();
     await waitUntilBack();
     await note.waitFor({ state: 'detached' });
+    await entry.getByText('Your last request failed.').waitFor();
+    await entry.getByText('Nobody can delete it.').waitFor();
   });
 
   it("asks before it deletes the sandbox's chain, and so does chapter 10, which returns on Close", async () => {

@@ -1,5 +1,5 @@
 import '../../common/english.js';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { mineChain } from '../../../test/support/chain-builders.js';
 import { mistype } from '../../../test/support/mistype.js';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
@@ -11,10 +11,12 @@ import type { Peer } from '../../node/core/peers/peer.js';
 import { Lag } from '../../node/core/peers/sync/lag.js';
 import { readLanguage } from '../language/language-folder.js';
 import { csvOf } from '../../log/page/reader/history-files.js';
+import { noteChange } from '../model/changes.js';
 import * as network from '../model/network.js';
 import type { NodeState } from '../model/network.js';
+import { change, setServingUrl } from '../model/node-states.js';
 import { mine, pay, type Draft } from './pay-form-actions.js';
-import { draft, edit, run } from './pay-form-state.js';
+import { draft, edit, outcome, run } from './pay-form-state.js';
 
 addTexts(readLanguage('en'));
 
@@ -58,6 +60,19 @@ it('a node that is behind is named as the reason for neither paying nor saving a
   vi.spyOn(network, 'homeUrl').mockReturnValueOnce(node.url);
   await expect(csvOf({ key: 'door' }, new AbortController().signal)).rejects.toThrow(reason);
 }, 30_000);
+
+it('a refusal outlasts a restart of the node, and a draft ends with its chain', async () => {
+  setServingUrl(node.url);
+  onTestFinished(() => setServingUrl(''));
+  change(node.url, { ...node, status: { ...node.status!, genesis: 'ab'.repeat(32) } });
+  edit('to', 'shop');
+  await run('mine', node);
+  noteChange('chain');
+  expect(outcome.value?.text).toBe(t('ui.error.otherChain'));
+  expect(draft().to).toBe('shop');
+  change(node.url, node);
+  expect(draft()).toEqual(ORDER);
+});
 
 describe('mining', () => {
   it('gives the reward to the payer', async () => {

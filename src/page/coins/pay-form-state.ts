@@ -4,6 +4,7 @@ import { DEFAULT_FEE_CENTS } from '../../client/payments.js';
 import { amountText } from '../model/amount.js';
 import { chainChanges } from '../model/changes.js';
 import { type NodeState } from '../model/network.js';
+import { beginRequest, onOtherChain } from '../ui/chain-note.jsx';
 import { aboutNode } from '../ui/composer.jsx';
 import { mine, pay, type Action, type Draft, type Field, type Outcome } from './pay-form-actions.js';
 
@@ -38,10 +39,12 @@ export async function run(action: Action, node: NodeState): Promise<Field | unde
   actions.value = { ...actions.peek(), [node.url]: action };
   result.value = undefined;
   const [sent, sentEdits] = [draft(), edits.peek()];
+  const noteFailure = beginRequest();
   const done = await (action === 'pay' ? pay(node, sent, isWarned) : mine(node, sent, isWarned));
   actions.value = { ...actions.peek(), [node.url]: undefined };
   // A warning about an earlier draft must not count as a warning about this one.
   if (done.kind === 'replaced' || (done.kind === 'warning' && edits.peek() !== sentEdits)) return undefined;
+  if (done.kind === 'error' && done.field === undefined && !noteFailure()) return undefined;
   // Without an amount, pressing Enter once more cannot repeat the payment.
   if (done.kind === 'paid' && draft().amount === sent.amount) edit('amount', '');
   result.value = done.kind === 'error' ? { ...done, text: aboutNode(node.nodeId, done.text) } : done;
@@ -50,5 +53,11 @@ export async function run(action: Action, node: NodeState): Promise<Field | unde
 
 effect(() => {
   void chainChanges.value;
+  // The blocks that a success refers to may be gone, but a failure remains true.
+  if (result.peek()?.kind !== 'error') result.value = undefined;
+});
+
+onOtherChain(() => {
+  edits.value = {};
   result.value = undefined;
 });

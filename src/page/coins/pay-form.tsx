@@ -5,10 +5,12 @@ import { DEFAULT_FEE_CENTS } from '../../client/payments.js';
 import { amountText } from '../model/amount.js';
 import { t } from '../model/format.js';
 import { isChainChanging } from '../model/meant-chain.js';
+import { isPracticeChain } from '../model/plug.js';
 import { excerpt } from '../model/printable.js';
 import { hrefOf } from '../model/route.js';
 import { useAloneNote } from '../ui/alone-note.jsx';
-import { ChainChangeNote, chosenNode, NodeChoice } from '../ui/composer.jsx';
+import { ChainNote } from '../ui/chain-note.jsx';
+import { chosenNode, NodeChoice } from '../ui/composer.jsx';
 import { leadNewsWith } from '../ui/news-line.jsx';
 import { DropsNews } from './drops-news.jsx';
 import { practiceNames } from './names.js';
@@ -88,8 +90,11 @@ function Form(): JSX.Element {
         </button>
       </div>
       <Result />
-      {isChainChanging.value ? <ChainChangeNote /> : isAccepted && aloneNote}
-      <p class="faint">{t('money.pay.practice')}</p>
+      <ChainNote />
+      {!isChainChanging.value && isAccepted && aloneNote}
+      <p class="faint">
+        {t('money.pay.practice')} {isPracticeChain.value && t('money.pay.practiceChain')}
+      </p>
     </form>
   );
 }

@@ -8,12 +8,15 @@ import { followEntry } from '../model/follow.js';
 import { t } from '../model/format.js';
 import { isChainChanging, shownGenesis } from '../model/meant-chain.js';
 import { home, homeUrl, nodes } from '../model/network.js';
+import { isPracticeChain } from '../model/plug.js';
 import { curlLine, reasonOf, send } from '../model/rest.js';
 import { useAloneNote } from './alone-note.jsx';
+import { beginRequest, ChainNote, onOtherChain } from './chain-note.jsx';
 import { CurlLine } from './panel.jsx';
 
 /** The text being typed. It is kept outside the component so that it survives a visit to a detail view. */
 const draft = signal<string | undefined>(undefined);
+onOtherChain(() => (draft.value = undefined));
 /** The id of the node that the user has chosen. Its URL changes if another node starts to forward to it. */
 const target = signal<string | undefined>(undefined);
 /** The nodes whose response is awaited. One that is slow must not keep the form from posting to the others. */
@@ -47,6 +50,7 @@ export function Composer({ hasTitle }: { readonly hasTitle: boolean }): JSX.Elem
   }, [shownGenesis.value]);
 
   const post = async (): Promise<void> => {
+    const noteFailure = beginRequest();
     postingTo.add(url);
     setError('');
     setAcceptedBy(undefined);
@@ -55,7 +59,7 @@ export function Composer({ hasTitle }: { readonly hasTitle: boolean }): JSX.Elem
       followEntry(id, text);
       setAcceptedBy(nodeId);
     } catch (refusal) {
-      setError(aboutNode(nodeId, reasonOf(refusal)));
+      if (noteFailure()) setError(aboutNode(nodeId, reasonOf(refusal)));
     }
     postingTo.delete(url);
   };
@@ -66,7 +70,7 @@ export function Composer({ hasTitle }: { readonly hasTitle: boolean }): JSX.Elem
   return (
     <form class="composer" onSubmit={onSubmit} aria-label={t('post.title')}>
       {hasTitle && <h2>{t('post.title')}</h2>}
-      <label for="entry">{t('post.label')}</label>
+      <label for="entry">{t(isPracticeChain.value ? 'post.label.practice' : 'post.label')}</label>
       <div class="row">
         <input
           id="entry"
@@ -87,7 +91,8 @@ export function Composer({ hasTitle }: { readonly hasTitle: boolean }): JSX.Elem
           <NodeChoice />
         </span>
       </div>
-      {isChainChanging.value ? <ChainChangeNote /> : aloneNote}
+      <ChainNote />
+      {!isChainChanging.value && aloneNote}
       {ARE_NODES_REACHABLE && showsDetails.value && (
         <CurlLine line={curlLine('POST', `${url}/blocks`, { data: text })} />
       )}
@@ -98,10 +103,6 @@ export function Composer({ hasTitle }: { readonly hasTitle: boolean }): JSX.Elem
       )}
     </form>
   );
-}
-
-export function ChainChangeNote(): JSX.Element {
-  return <p class="faint">{t('ui.error.changing')}</p>;
 }
 
 export function NodeChoice(): JSX.Element | null {

@@ -207,6 +207,10 @@ async function readNode({ nodeId, url }: LabNode): Promise<boolean> {
 
 export const currentChain = computed(() => lab.value?.chains?.find(({ isCurrent }) => isCurrent));
 
+let lastChain = currentChain.peek();
+/** Like `currentChain`, but keeps its value while the lab is down. The nodes cannot change chains meanwhile. */
+export const lastKnownChain = computed(() => (lastChain = lab.value?.isLabDown ? lastChain : currentChain.value));
+
 /** The links that the lab's shape allows, or undefined if discovery decides. */
 export const shapeLinks = computed(() => {
   const { shape, cluster } = lab.value ?? {};

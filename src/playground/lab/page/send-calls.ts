@@ -26,8 +26,10 @@ export function clearOutcome(): void {
   instead.value = undefined;
 }
 
-// What went wrong on another chain may concern nodes that have ended with it.
-shownGenesis.subscribe(clearOutcome);
+// What went wrong on another chain may concern nodes that have ended with it. The change itself can be the reason too.
+shownGenesis.subscribe(() => {
+  if (failure.peek() === '' || failure.peek() !== t('ui.error.otherChain')) clearOutcome();
+});
 
 // The command has been typed once the lab is back, or all nodes run.
 computed(() => [haltedCount.value === Infinity, haltedCount.value === 0].join()).subscribe(() => {
