@@ -14,7 +14,7 @@ import {
   learnHref,
 } from '../../page/model/route.js';
 import { withinPage } from '../../page/ui/top-bar.jsx';
-import { currentChain } from '../lab/page/lab.js';
+import { currentChain, lastKnownChain } from '../lab/page/lab.js';
 import { isSandbox } from './own-chains.js';
 
 const LESSONS = [
@@ -60,7 +60,7 @@ export function Offers(): JSX.Element {
 
 /** One button leads in and out, so that it keeps the focus. */
 function PlayButton(): JSX.Element {
-  const isInside = isSandbox(currentChain.value) && !isPreparingCoins.value;
+  const isInside = isSandbox(lastKnownChain.value) && !isPreparingCoins.value;
   const isBusy = isPreparingCoins.value || currentChain.value?.isStarting === true;
   const press = async ({ detail }: MouseEvent): Promise<void> => {
     if (isBusy || detail > 1) return;

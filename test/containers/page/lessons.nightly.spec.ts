@@ -17,6 +17,7 @@ describeWithEngine('the page under Compose', () => {
 
     await project.run('docker compose kill lab');
     await page.getByText(/^All 3 nodes agree on block \d+\.$/).waitFor();
+    await page.getByRole('button', { name: 'Back to my chain' }).waitFor();
     await project.run('docker compose restart node3');
     await page.getByText('node-3 is on another chain').waitFor();
     await shown(START_LAB);

@@ -45,16 +45,20 @@ const state = signal<State>({ kind: 'idle' });
 const isPreparing = computed(() => state.value.kind === 'switching' || state.value.kind === 'mining');
 const genesis = computed(() => home.value?.status?.genesis);
 
+/** Shows the command that starts the lab, if that is down. Resolves to false if the reader gives up waiting. */
+async function waitForLab(): Promise<boolean> {
+  await readLab();
+  if (!lab.peek()?.isLabDown) return true;
+  const waiting: State = { kind: 'advice', advice: <Instead command={START_LAB} />, genesis: genesis.peek() };
+  state.value = waiting;
+  await until(() => state.peek() !== waiting || haltedCount.peek() < Infinity, undefined, Infinity);
+  return state.peek() === waiting;
+}
+
 async function enterSandbox(): Promise<void> {
   goTo({ name: 'overview' });
   scrollTo(0, 0);
-  await readLab();
-  if (lab.peek()?.isLabDown) {
-    const waiting: State = { kind: 'advice', advice: <Instead command={START_LAB} />, genesis: genesis.peek() };
-    state.value = waiting;
-    await until(() => state.peek() !== waiting || haltedCount.peek() < Infinity, undefined, Infinity);
-    if (state.peek() !== waiting) return;
-  }
+  if (!(await waitForLab())) return;
   const changesChain = lab.peek()?.cluster != null && !isSandbox(currentChain.peek());
   const losses = [
     ...otherLesson(),
@@ -73,7 +77,8 @@ function openSandbox(): Promise<void> {
   });
 }
 
-function leaveSandbox(): Promise<void> {
+async function leaveSandbox(): Promise<void> {
+  if (lab.peek()?.isLabDown && !(await waitForLab())) return;
   state.value = { kind: 'idle' };
   goTo({ name: 'overview' });
   return leaveChain(isSandbox);
