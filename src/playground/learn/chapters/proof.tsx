@@ -7,6 +7,7 @@ import { request, send } from '../../../page/model/rest.js';
 import { whyOf } from '../../../page/proof/conclusion.js';
 import type { Chapter, Play } from '../chapter.js';
 import { EntryField } from '../entry-field.jsx';
+import { withLastChanged } from '../last-character.js';
 import { checkWithText, ProofPicture, type CheckedProof } from '../proof-picture.jsx';
 import { isMinedEverywhere } from '../world.js';
 import { DownloadLink } from '../../../page/ui/download-link.jsx';
@@ -51,7 +52,7 @@ function play(): Play {
         async act() {
           const taken = await request(homeUrl(), 'GET /transactions/:id/proof', { params: { id: id.peek() } });
           checked.value = await checkWithText(taken, text.peek(), text.peek());
-          forged.value = changed(text.peek());
+          forged.value = withLastChanged(text.peek());
         },
         hasHappened: () => checked.value !== undefined,
       },
@@ -95,10 +96,4 @@ function play(): Play {
       </p>
     ),
   };
-}
-
-/** Returns the text with its last letter changed. */
-function changed(text: string): string {
-  const last = text.at(-1) === 'x' ? 'y' : 'x';
-  return text.slice(0, -1) + last;
 }
