@@ -41,7 +41,7 @@ interface PartProps {
 }
 
 function joinDetails({ url, code }: ClassView): Record<'link' | 'code', JSX.Element> {
-  return { link: <b class="link">{new URL(url).origin}</b>, code: <b class="link">{code}</b> };
+  return { link: <b class="link">{new URL(url).origin}</b>, code: <b class="link code">{code}</b> };
 }
 
 function Joining({ view, guests }: PartProps): JSX.Element {
