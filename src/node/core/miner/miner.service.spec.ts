@@ -863,6 +863,8 @@ describe('metrics', () => {
     rig.miner.limitHashRate(100);
     await rig.pass(20_000);
     expect(Math.abs(rig.miner.status.hashRate - 100)).toBeLessThan(10);
+    rig.miner.limitHashRate(7281.160699999999);
+    expect(rig.logged.at(-1)).toMatchObject({ msg: 'Hash rate limited to 7282 per second' });
     expect(() => rig.miner.limitHashRate(-0.5)).toThrow('must be a number from 0');
   });
 
