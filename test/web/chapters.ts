@@ -46,9 +46,15 @@ const isOver = async (page: Page): Promise<boolean> => (await page.locator('.lea
  * Plays a chapter to its end by answering each question and pressing the primary button.
  * @param answer the index of the answer in the chapter's source, wherever the page shows it.
  * @param onQuestion runs when a question appears, before it is answered.
+ * @param onButton runs before a step's button is pressed.
  * @returns the marks of the guesses, and the chapter's closing summary.
  */
-export async function play(page: Page, answer = 0, onQuestion?: () => Promise<void>): Promise<string> {
+export async function play(
+  page: Page,
+  answer = 0,
+  onQuestion?: () => Promise<void>,
+  onButton?: () => Promise<void>,
+): Promise<string> {
   const learn = page.locator('.learn');
   const marks = new Set<string>();
   const readMark = async (): Promise<void> => {
@@ -71,6 +77,7 @@ export async function play(page: Page, answer = 0, onQuestion?: () => Promise<vo
       if ((await button.count()) === 0) return false;
       const label = await button.innerText();
       await readMark();
+      await onButton?.();
       await button.click();
       await OUTSIDE[label]?.(page);
       return false;

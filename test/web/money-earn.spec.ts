@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MinichainClient } from '../../src/client/minichain-client.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { openBrowser } from './browser.js';
-import { oneLine, openOnPhone, playThrough } from './money-on-phone.js';
+import { hiddenControls, oneLine, openOnPhone, playThrough } from './money-on-phone.js';
 import { MONEY_LESSON } from './summaries.js';
 
 let browser: Browser;
@@ -81,6 +81,13 @@ describe('on the chain of the lesson', () => {
       [2_510],
       [500, 4_490],
     ]);
+
+    // The second step of “Fees” has a slider below a text that fills the panel.
+    await page.locator('.learn .onward .primary').click();
+    await page.locator('input[name=guess]').first().check();
+    await page.locator('.learn .task button.primary').click();
+    await page.locator('.learn .slider').waitFor();
+    expect(await hiddenControls(page)).toEqual([]);
     await page.context().close();
   });
 });

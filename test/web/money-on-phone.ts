@@ -35,6 +35,18 @@ function isAllInView(page: Page): Promise<boolean> {
   });
 }
 
+/** Lists the step's buttons and fields that are out of view or covered while the reader has not scrolled. */
+export function hiddenControls(page: Page): Promise<string[]> {
+  return page.locator('.learn .task :is(button, input:not([name=guess]))').evaluateAll((controls) => {
+    document.querySelector('.learn')!.scrollTo(0, 0);
+    const hidden = controls.filter((control) => {
+      const { x, y, width, height, bottom } = control.getBoundingClientRect();
+      return bottom > innerHeight || !control.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+    });
+    return hidden.map(({ outerHTML }) => outerHTML);
+  });
+}
+
 /** Plays the chapter, and returns its summary and what the stage and the panel said at each question. */
 export async function playThrough({
   page,
@@ -42,11 +54,12 @@ export async function playThrough({
 }: Visit): Promise<{ summary: string; stages: string[]; tasks: string[] }> {
   const stages: string[] = [];
   const tasks: string[] = [];
-  const summary = await play(page, 1, async () => {
+  const onQuestion = async (): Promise<void> => {
     await expect.poll(() => isAllInView(page), { timeout: 20_000 }).toBe(true);
     stages.push(oneLine(await page.locator('.subject').innerText()));
     tasks.push(oneLine(await page.locator('.learn .task').innerText()));
-  });
+  };
+  const summary = await play(page, 1, onQuestion, async () => expect(await hiddenControls(page)).toEqual([]));
   expect([summary, ...stages].join(' ')).not.toMatch(BROKEN_TEXT);
   expect(await seriousFaults(page)).toEqual([]);
   // The browser logs each payment that a node refuses.

@@ -14,7 +14,7 @@ interface PowerSliderProps {
 /** Divides the mining power. It has no position for exactly half, which would decide nothing. */
 export function PowerSlider({ contest: { share }, label }: PowerSliderProps): JSX.Element {
   return (
-    <>
+    <div>
       <Slider
         label={label}
         min={STEP}
@@ -25,6 +25,6 @@ export function PowerSlider({ contest: { share }, label }: PowerSliderProps): JS
         onInput={(percent) => (share.value = percent)}
       />
       <p class="faint">{t('rules.turns', { n: share.value / STEP, round: ROUND })}</p>
-    </>
+    </div>
   );
 }
