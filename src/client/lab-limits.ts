@@ -22,6 +22,8 @@ export const MAX = {
 
 export const MINING_MODES = ['off', 'entries', 'always'] as const;
 
+export const PROCESS_VERBS = ['kill', 'stop', 'start', 'pause', 'resume'] as const;
+
 /** The ways in which the lab can make a block invalid on any network. */
 export const PLAIN_CHEATS = [
   'little-work',

@@ -4,7 +4,7 @@
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { CurrentChain } from '../chain-change.js';
+import type { CurrentChain } from '../cluster.js';
 import type { KeptNode, Overrides } from './keeper-channel.js';
 
 export interface ChainRecord extends CurrentChain {

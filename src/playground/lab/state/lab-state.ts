@@ -2,7 +2,6 @@
 // derives its links, its mining and its limit from nothing else. A restart, a pause or a late start therefore changes
 // nothing.
 import type { ShapeName } from '../../../client/lab-shapes.js';
-import type { OwnRule } from '../../../node/core/chain/branches/own-rule.js';
 import type { LabLimit, MiningMode } from '../in-node/lab-schemas.js';
 import type { Shares } from './share-of.js';
 
@@ -27,9 +26,17 @@ export interface Race {
   readonly hashRate: number;
 }
 
+/** How many transactions the blocks from `fromHeight` to `toHeight` may have. */
+interface SizeRule {
+  readonly fromHeight: number;
+  readonly toHeight?: number;
+  readonly maxTransactions?: number;
+  readonly minTransactions?: number;
+}
+
 export interface Limit {
   readonly view: LabLimit;
-  readonly rules: readonly OwnRule[];
+  readonly rules: readonly SizeRule[];
 }
 
 /** The type of a setting's value, by its subject. Without a setting, the node's configuration decides. */

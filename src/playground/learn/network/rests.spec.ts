@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { miningMs, watchRests } from './rests.js';
 
-vi.mock('../../../page/model/capabilities.js', () => import('../../tab/page/capabilities.js'));
+vi.mock('../../../page/model/capabilities.js', () => ({ CAN_NODES_MINE_UNSEEN: false }));
 
 it('counts only the time in which the tab of minichain.html is visible', () => {
   const tab = Object.assign(new EventTarget(), { hidden: true });
