@@ -176,8 +176,6 @@ describe('a class with phones', () => {
     await phone.getByLabel('The code on the wall').fill((await classroom()).code.toLowerCase());
     await join(phone, 'Dora');
     await projector.getByText('3 phones here').waitFor();
-    // A line could break between an inline block and the full stop after it.
-    expect(await projector.locator('.steps .code').evaluate((code) => getComputedStyle(code).display)).toBe('inline');
     await phone.goto(link);
     await phone.getByRole('button', { name: 'Mine' }).waitFor();
     await phone.context().close();

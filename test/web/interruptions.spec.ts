@@ -30,8 +30,8 @@ async function close(page: Page): Promise<void> {
   await chain.waitUntilBack();
 }
 
-/** Aborts the next read of each kind. */
-async function failEachReadOnce(page: Page): Promise<ReadonlySet<string>> {
+/** Aborts the next read of each kind that the returned set lacks. */
+async function failEachReadOnce(page: Page): Promise<Set<string>> {
   const failed = new Set<string>();
   await page.route(/\/(status|lab|chain|forks|blocks|transactions|wallets|addresses|balances?)\b/, (route) => {
     const request = route.request();
@@ -45,7 +45,7 @@ async function failEachReadOnce(page: Page): Promise<ReadonlySet<string>> {
 
 it.each([
   ['Blocks', 7],
-  ['Money', 11],
+  ['Money', 14],
   ['Rules', 15],
   ['Network', 18],
 ])('a chapter of "%s" survives a second tab, failed reads and a restart, and spares my chain', async (_, number) => {
@@ -60,10 +60,17 @@ it.each([
   await other.getByText(OTHER_LESSON).waitFor();
   await other.close();
 
-  for (const verb of ['kill', 'start']) await chain.cluster.post(1, `/lab/nodes/node-2/${verb}`);
-  await page.waitForResponse(`${chain.cluster.url(2)}/status`);
   const failed = await failEachReadOnce(page);
-  expect(await play(page)).toContain('What just happened');
+  let steps = 0;
+  const interrupt = async (): Promise<void> => {
+    if (++steps === 2) {
+      for (const verb of ['kill', 'start']) await chain.cluster.post(1, `/lab/nodes/node-2/${verb}`);
+      await page.waitForResponse(`${chain.cluster.url(2)}/status`);
+    }
+    failed.clear();
+  };
+  expect(await play(page, 0, undefined, interrupt)).toContain('What just happened');
+  expect(steps).toBeGreaterThan(1);
   expect(failed.size).toBeGreaterThan(0);
   await close(page);
 });

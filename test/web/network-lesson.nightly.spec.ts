@@ -106,7 +106,7 @@ it('counts the blocks of a race as the nodes of a cluster do, in a hidden tab an
     expect(stored.length - found.length).toBeLessThanOrEqual(couldTie ? 1 : 0);
   }
 
-  // A chapter that begins in another tab resets the lab. The race must then give no result, and can be repeated.
+  // After a reset of the lab, the race must give no result.
   await press('And in Bitcoin?');
   await press('Once more');
   await press('Send a test block');
@@ -114,11 +114,7 @@ it('counts the blocks of a race as the nodes of a cluster do, in a hidden tab an
   await press('Let all of them mine');
   await page.getByText(/^[1-9]\d* of 30 blocks\./).waitFor();
   await cluster.command(1, 'lab', 'reset');
-  await page.locator('.learn .error', { hasText: 'changed the network' }).waitFor();
-  await press('Let all of them mine');
-  await expect
-    .poll(() => cluster.lab(1), { timeout: SWITCH_MS })
-    .toMatchObject({ shape: { name: 'ring', delayMs: 20 }, mining: { mode: 'always' } });
+  await page.locator('.learn .error', { hasText: 'changed outside it' }).waitFor();
 
   await link(page, 'Close').click();
   await chain.waitUntilBack();

@@ -4,8 +4,14 @@ import type { JSX } from 'preact';
 import { t } from '../model/format.js';
 import { isChainChanging, shownGenesis } from '../model/meant-chain.js';
 
-/** The chain on which the last request of any form has failed. The form itself may disappear with that chain. */
-const failedOn = signal<string | undefined>(undefined);
+/** The page may learn of another chain this much later than of the failure that the change has caused. */
+const NOTICE_MS = 30_000;
+
+/** When the last request of any form has failed. */
+let failedMs = -Infinity;
+/** Whether that request was for the previous chain. The form itself may disappear with that chain. */
+const hasFailed = signal(false);
+onOtherChain(() => (hasFailed.value = performance.now() - failedMs < NOTICE_MS));
 
 /**
  * Call this when a form sends a request.
@@ -13,10 +19,12 @@ const failedOn = signal<string | undefined>(undefined);
  */
 export function beginRequest(): () => boolean {
   const genesis = shownGenesis.peek();
-  failedOn.value = undefined;
+  failedMs = -Infinity;
+  hasFailed.value = false;
   return () => {
-    failedOn.value = genesis;
-    return genesis === shownGenesis.peek();
+    failedMs = performance.now();
+    hasFailed.value = genesis !== shownGenesis.peek();
+    return !hasFailed.peek();
   };
 }
 
@@ -31,10 +39,9 @@ export function onOtherChain(forget: () => void): void {
 }
 
 export function ChainNote(): JSX.Element {
-  const hasFailed = failedOn.value !== undefined && failedOn.value !== shownGenesis.value;
   return (
     <>
-      {hasFailed && (
+      {hasFailed.value && (
         <p class="error" role="alert">
           {t('post.failedBefore')}
         </p>

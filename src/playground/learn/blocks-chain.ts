@@ -1,15 +1,15 @@
 // Gives the lesson "Blocks" a chain of its own, so that its blocks and Eve's entries do not stay on the reader's.
 import { loadTexts } from '../../page/language/language.jsx';
 import { t } from '../../page/model/format.js';
-import { nodes } from '../../page/model/network.js';
 import { newChain } from '../lab/page/calls.js';
+import { currentChain } from '../lab/page/lab.js';
 import type { CourseChain } from './chapter.js';
-import { canChangeChain, purposeOf } from './own-chains.js';
+import { canChangeChain, canMineFor } from './own-chains.js';
 import { leaveAfterLesson, oneAtATime, startedChain, switchChain } from './switch-chain.js';
 
 export const BLOCKS_CHAIN: CourseChain = {
-  purpose: 'blocks',
   isOptional: true,
+  isInUse,
   async enter(labState, say) {
     if (labState === 'on' && canChangeChain()) await oneAtATime(() => enterInCluster(say));
     return undefined;
@@ -17,11 +17,14 @@ export const BLOCKS_CHAIN: CourseChain = {
   leave: leaveAfterLesson,
 };
 
-async function enterInCluster(say: (text: string) => void): Promise<void> {
-  const chain = await startedChain();
-  const isAhead = nodes.peek().some(({ status }) => status?.chainAhead !== undefined);
+function isInUse(): boolean {
   // The last chapter leaves a chain whose difficulty adjusts.
-  if (purposeOf(chain) === 'blocks' && chain.retargetInterval === 0 && !isAhead) return;
+  return canMineFor('blocks') && currentChain.peek()?.retargetInterval === 0;
+}
+
+async function enterInCluster(say: (text: string) => void): Promise<void> {
+  await startedChain();
+  if (isInUse()) return;
   say(t('learn.startingChain'));
   // These include the text for a chain that fails to start.
   await loadTexts('money');

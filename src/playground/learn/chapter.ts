@@ -1,6 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { Route } from '../../page/model/route.js';
-import type { Purpose } from './own-chains.js';
 
 /**
  * A multiple-choice question that asks the reader to predict a step's outcome. The panel reorders the answers, so none
@@ -82,9 +81,10 @@ export interface Chapter {
 
 /** The chain that a course needs for its chapters with `mining`. */
 export interface CourseChain {
-  readonly purpose: Purpose;
   /** Whether the course uses the reader's chain where the nodes cannot change theirs. */
   readonly isOptional?: true;
+  /** Reports whether the cluster is on such a chain, and `enter` can keep it. */
+  isInUse(): boolean | Promise<boolean>;
   /**
    * Moves the nodes to such a chain if necessary.
    * @param lab `missing` if the chapter needs the lab and the network has none, and `off` if it can do without.

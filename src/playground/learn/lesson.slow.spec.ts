@@ -81,7 +81,7 @@ it('a chapter stops when the nodes run another chain', async () => {
 });
 
 it('closing a stopped lesson leaves the nodes on the chain that somebody else chose', async () => {
-  const chain = { purpose: 'money' as const, enter: async () => undefined, leave: vi.fn<() => Promise<void>>() };
+  const chain = { isInUse: () => true, enter: async () => undefined, leave: vi.fn<() => Promise<void>>() };
   const course = { ...courseOf(chapterOf([step()], { mining: 'off', isLabOptional: true })), chain };
   begin(course, 1);
   await reach('ready');
@@ -246,7 +246,7 @@ describe('a chapter', () => {
     const order: string[] = [];
     const leaving = Promise.withResolvers<void>();
     const chain = {
-      purpose: 'money' as const,
+      isInUse: () => true,
       enter: async () => void order.push('entered'),
       leave: () => leaving.promise.then(() => void order.push('left')),
     };

@@ -2,7 +2,7 @@ import { signal, type ReadonlySignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { START_LAB } from '../../common/without-cluster.js';
 import { homeRestarts } from '../../page/model/changes.js';
-import { addressProblem, currentChain, haltedCount, lab, labNodes, readLab } from '../lab/page/lab.js';
+import { addressProblem, currentChain, haltedCount, lab, labNodes, lastKnownChain, readLab } from '../lab/page/lab.js';
 import { otherLease } from '../lab/page/lease.js';
 import { hasLookedForNodes } from '../lab/page/reach-nodes.js';
 import { commandFor } from '../lab/page/send-calls.js';
@@ -17,7 +17,7 @@ import { goTo, type Route } from '../../page/model/route.js';
 import { followTip, isFollowing } from '../../page/tree/camera.js';
 import type { Chapter, Course, Play } from './chapter.js';
 import { addedNodes, changedSettings, haltedNodes, otherLesson, outsideNodes, sandboxChain } from './losses.js';
-import { canChangeChain, isOfLesson, purposeOf } from './own-chains.js';
+import { canChangeChain, isOfLesson } from './own-chains.js';
 import { releaseLab, takeLab, tolerateChanges, upset } from './ownership.js';
 import { hasLimits, setUp } from './set-up.js';
 import { until, type Condition } from './until.js';
@@ -143,12 +143,11 @@ hasLeftPinnedChain.subscribe((hasLeft) => {
 });
 
 upset.subscribe((reason) => {
-  const isOver = lesson.peek()?.phase === 'over';
-  // The reader may play with the lab after a chapter, and its conclusion still holds.
-  if (reason === undefined || (isOver && reason === 'changed')) return;
+  if (reason === undefined) return;
   permission = reason === 'changed' ? 'unasked' : 'withheld';
-  if (isOver) void inTurn(releaseLab);
-  else stop(t(`learn.${reason}`));
+  // The reader may play with the lab after a chapter, and its conclusion still holds.
+  if (lesson.peek()?.phase !== 'over') stop(t(`learn.${reason}`));
+  else if (reason === 'takenOver') void inTurn(releaseLab);
 });
 
 /** Stops the chapter without a conclusion, and with it its miners and its faults. */
@@ -227,7 +226,7 @@ async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal):
       if (ended.aborted) return;
       pin(ended);
       const notes = await setUp(mining, ended);
-      const stays = course.chain?.isOptional && !isOfLesson(currentChain.peek()) ? [t('learn.blocksStay')] : [];
+      const stays = course.chain?.isOptional && !isOfLesson(lastKnownChain.peek()) ? [t('learn.blocksStay')] : [];
       if (!ended.aborted) change({ setUp: [...stays, ...notes], isLate: false });
     }
     if (ended.aborted) return;
@@ -274,15 +273,15 @@ async function askFirst(course: Course, chapter: Chapter, ended: AbortSignal): P
   if (lab.peek()?.cluster != null && !canChangeChain() && needsChain(course, chapter))
     throw new Error(t('lab.classRunning'));
   const hasOwnChain = course.chain !== undefined && canChangeChain();
-  const current = currentChain.peek();
+  const willSwitch = hasOwnChain && !(await course.chain.isInUse());
   // Another tab may have taken the nodes back to the reader's chain, and begun an experiment there.
-  if (permission === 'unasked' || (hasOwnChain && !isOfLesson(current))) permission = 'withheld';
+  if (permission === 'unasked' || (hasOwnChain && !isOfLesson(currentChain.peek()))) permission = 'withheld';
   await agreeTo(
     () => [
       ...otherLesson(),
       ...(permission === 'withheld' ? [...changedSettings(), ...haltedNodes()] : []),
       ...(hasOwnChain ? [...addedNodes(), ...sandboxChain()] : []),
-      ...(hasOwnChain && purposeOf(current) !== course.chain?.purpose ? outsideNodes() : []),
+      ...(willSwitch ? outsideNodes() : []),
     ],
     ended,
   );

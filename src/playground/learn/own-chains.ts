@@ -2,7 +2,7 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
 import type { LabView } from '../../client/answers.js';
 import { nodes } from '../../page/model/network.js';
-import { lab } from '../lab/page/lab.js';
+import { currentChain, lab } from '../lab/page/lab.js';
 
 /** Bitcoin's interval, so that the rewards outlast any visit. It also tells the sandbox's chain from the lesson's. */
 export const SANDBOX_HALVING_INTERVAL = 210_000;
@@ -25,6 +25,12 @@ export function isSandbox(chain: Chain | undefined): boolean {
 
 export function isOfLesson(chain: Chain | undefined): boolean {
   return chain?.lesson !== undefined && !isSandbox(chain);
+}
+
+/** Reports whether the nodes are on a chain for this purpose, and their clocks allow another block. */
+export function canMineFor(purpose: Purpose): boolean {
+  const isAhead = nodes.peek().some(({ status }) => status?.chainAhead !== undefined);
+  return purposeOf(currentChain.peek()) === purpose && !isAhead;
 }
 
 /** A class would lose its students' names and scores. */

@@ -17,9 +17,11 @@ const claim = signal<Claim | undefined>(undefined);
 /** Why the chapter cannot go on. */
 export const upset = computed<'takenOver' | 'changed' | undefined>(() => {
   const { atMs = Infinity, isInCluster, isStrict } = claim.value ?? {};
-  const owners = [...labs.value.values()]
+  const views = [...labs.value.values()];
+  const isLabDown = views.every((view) => view.isLabDown);
+  const owners = views
     // A starting node may not have heard from its cluster yet.
-    .filter(({ readAtMs, cluster, isLabDown }) => readAtMs > atMs && (!isInCluster || cluster !== null || isLabDown))
+    .filter(({ readAtMs, cluster }) => readAtMs > atMs && (!isInCluster || cluster !== null || isLabDown))
     .map(({ owner }) => owner);
   if (owners.some((owner) => owner !== undefined && owner.lease !== LEASE)) return 'takenOver';
   return isStrict && owners.some((owner) => owner?.isDisturbed !== false) ? 'changed' : undefined;

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { play } from '../../web/chapters.js';
+import { firstStep, play } from '../../web/chapters.js';
+import { killAllPeers } from '../../web/split-network.js';
 import { describeWithEngine } from '../cluster.js';
 import { browserForTest, openPage, startWithLab } from './page-project.js';
 
@@ -38,6 +39,26 @@ describeWithEngine('the page under Compose', () => {
     await shown('docker compose up -d node2');
     await project.run('docker compose up -d node2');
     await page.locator('.learn .task').waitFor();
+  });
+
+  it('credits the split that "Kill all peers" makes, in 20 of 20 runs', { timeout: 1_800_000 }, async () => {
+    const project = await startWithLab('split');
+    const page = await openPage(await browserForTest(), project.url('node1'), '?learn=20');
+    page.setDefaultTimeout(120_000);
+    const button = (name: string) => page.locator('.learn .task').getByRole('button', { name, exact: true });
+    for (let run = 1; run <= 20; run += 1) {
+      await firstStep(page);
+      await button('Build a star').click();
+      for (const name of ['Kill node-1', 'Let the nodes choose', 'Kill the node with the most links']) {
+        await button(name).waitFor();
+        if (name.startsWith('Kill')) await page.locator('input[name=guess]').first().check();
+        await button(name).click();
+      }
+      await button('I am done').waitFor();
+      await killAllPeers(page);
+      await page.getByText(/^You split it with \d+ kills/).waitFor({ timeout: 15_000 });
+      await page.reload();
+    }
   });
 
   it.each([

@@ -56,13 +56,15 @@ export function LinkControls({ nodeId, other }: { readonly nodeId: string; reado
       <span class="node-name">
         <NodeBadge id={nodeId} />–<NodeBadge id={other} />
       </span>
-      {button('cut', { cut: true }, linkStateOf(nodeId, other) === 'cut')}
-      {button(
-        'slow',
-        { delayMs: SLOW_MS },
-        faulty.some(({ fault }) => fault?.delayMs === SLOW_MS),
-      )}
-      {button('restore', {}, faulty.length === 0)}
+      <span class="settings">
+        {button('cut', { cut: true }, linkStateOf(nodeId, other) === 'cut')}
+        {button(
+          'slow',
+          { delayMs: SLOW_MS },
+          faulty.some(({ fault }) => fault?.delayMs === SLOW_MS),
+        )}
+        {button('restore', {}, faulty.length === 0)}
+      </span>
     </>
   );
 }

@@ -31,8 +31,10 @@ export function NodeControls({ node, isAlone }: { readonly node: LabNode; readon
       <NodeName id={nodeId} />
       {!isUp && <span class="tag">{t(`lab.state.${state}`)}</span>}
       {isUp && <Action {...wordsOf('mine', nodeId)} calls={() => mineOne(node)} />}
-      {isUp && view && <MiningControls node={node} mining={view.mining} />}
-      {isUp && !isAlone && <Action {...wordsOf('cut', nodeId)} calls={() => cutOff(nodeId)} />}
+      <span class="settings">
+        {isUp && view && <MiningControls node={node} mining={view.mining} />}
+        {isUp && !isAlone && <Action {...wordsOf('cut', nodeId)} calls={() => cutOff(nodeId)} />}
+      </span>
       {(lab.value?.cluster ?? lab.value?.startedBy) != null && <ProcessButton node={node} />}
       {isUp && view && (
         <div class="limit">

@@ -13,6 +13,9 @@ import { endLease, leased, otherLease, withLeasedKills } from './lease.js';
 /** How long a button stays busy for the new state. Reading it takes longer while a node is paused. */
 const REFRESH_MS = 1_000;
 
+/** A lesson in another tab can go on after these. */
+const HARMLESS: ReadonlySet<LabCall['route']> = new Set(['POST /mine', 'POST /lab/add', 'POST /lab/nodes/:id/:verb']);
+
 const failure = signal('');
 const instead = signal<{ readonly command: string | undefined } | undefined>(undefined);
 
@@ -49,7 +52,7 @@ export function showFailure(error: unknown): void {
 export async function run(done: string, calls: readonly LabCall[]): Promise<void> {
   clearOutcome();
   try {
-    if (!(await endOtherLesson())) return;
+    if (calls.some(({ route }) => !HARMLESS.has(route)) && !(await endOtherLesson())) return;
     const { missed } = await sendAll(withLeasedKills(calls));
     // An absent node has already delayed the button, and would delay this read too.
     await Promise.race([readLab(), pause(missed.length === 0 ? REFRESH_MS : 0, undefined)]);

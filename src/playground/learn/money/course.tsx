@@ -5,7 +5,7 @@ import type { Course } from '../chapter.js';
 import { loadSandbox } from '../offers.jsx';
 import { leaveAfterLesson } from '../switch-chain.js';
 import { CHAPTERS } from './chapters.js';
-import { enterChain } from './lesson-chain.jsx';
+import { enterChain, isInUse } from './lesson-chain.jsx';
 
 let isSandboxNext = false;
 
@@ -29,7 +29,7 @@ export const MONEY_COURSE: Course = {
     { label: () => t('top.blocks'), number: 1 },
     { label: () => t('top.rules'), number: FIRST_RULES_CHAPTER },
   ],
-  chain: { purpose: 'money', enter: enterChain, leave },
+  chain: { isInUse, enter: enterChain, leave },
   further: () => (
     <>
       <li>{rich('learn.further.rules', { link: <RulesLink /> })}</li>

@@ -4,13 +4,13 @@ import type { JSX } from 'preact';
 import { supplyAt, type CoinRules } from '../../../consensus/coins/money.js';
 import { t } from '../../../page/model/format.js';
 import { loadNetwork } from '../../../page/model/network-params.js';
-import { homeUrl, nodes } from '../../../page/model/network.js';
+import { homeUrl } from '../../../page/model/network.js';
 import { request } from '../../../page/model/rest.js';
 import { Instead } from '../../lab/page/instead.jsx';
 import { newChain } from '../../lab/page/calls.js';
 import { lab } from '../../lab/page/lab.js';
 import type { CourseChain } from '../chapter.js';
-import { purposeOf } from '../own-chains.js';
+import { canMineFor, purposeOf } from '../own-chains.js';
 import { oneAtATime, startedChain, switchChain } from '../switch-chain.js';
 
 const START_WITH_COINS = 'npm start -- --coins';
@@ -30,10 +30,13 @@ export const enterChain: CourseChain['enter'] = async (labState, say) => {
   return obstacle === undefined ? undefined : adviceFor(t(`money.lesson.${obstacle}`));
 };
 
+export async function isInUse(): Promise<boolean> {
+  return canMineFor('money') && (await obstacleOfCoins()) === undefined;
+}
+
 async function enterInCluster(say: (text: string) => void): Promise<void> {
   const isOwn = purposeOf(await startedChain()) === 'money';
-  const isAhead = nodes.peek().some(({ status }) => status?.chainAhead !== undefined);
-  if (isOwn && !isAhead && (await obstacleOfCoins()) === undefined) return;
+  if (await isInUse()) return;
   say(t(isOwn ? 'money.lesson.replacing' : 'money.lesson.starting'));
   // The chapters mine many blocks at once, which would raise an adjusting difficulty.
   await switchChain(newChain({ ...RULES, retargetInterval: 0, forLesson: true }));

@@ -2,12 +2,11 @@
 // chain changes again.
 import { MAX } from '../../../client/lab-limits.js';
 import { t } from '../../../page/model/format.js';
-import { nodes } from '../../../page/model/network.js';
 import { newChain } from '../../lab/page/calls.js';
 import { lab, labNodes, labUrl } from '../../lab/page/lab.js';
 import { perform } from '../../lab/page/send-calls.js';
 import type { CourseChain } from '../chapter.js';
-import { purposeOf } from '../own-chains.js';
+import { canMineFor, purposeOf } from '../own-chains.js';
 import { leaveAfterLesson, oneAtATime, startedChain, switchChain } from '../switch-chain.js';
 import { PlayInTab } from './play-in-tab.jsx';
 
@@ -20,11 +19,9 @@ const NEWCOMERS = 2;
 const MAX_NEWCOMERS = 4;
 
 export const NETWORK_CHAIN: CourseChain = {
-  purpose: 'network',
+  isInUse,
   async enter(labState, say) {
-    const cluster = labState === 'on' ? lab.peek()?.cluster : undefined;
-    const ownNodes = cluster?.nodes.filter(({ isAdded }) => !isAdded).length ?? 0;
-    if (cluster?.canAdd !== true || ownNodes + NEWCOMERS > MAX.nodes) {
+    if (labState !== 'on' || lab.peek()?.cluster?.canAdd !== true || networkSize() + NEWCOMERS > MAX.nodes) {
       return (
         <>
           <p>{t('net.chain.cannotAdd')}</p>
@@ -32,21 +29,29 @@ export const NETWORK_CHAIN: CourseChain = {
         </>
       );
     }
-    await oneAtATime(() => enterInCluster(Math.max(NODES, ownNodes), say));
+    await oneAtATime(() => enterInCluster(say));
     return undefined;
   },
   leave: leaveAfterLesson,
 };
 
+function networkSize(): number {
+  return Math.max(NODES, lab.peek()?.cluster?.nodes.filter(({ isAdded }) => !isAdded).length ?? 0);
+}
+
+function isInUse(): boolean {
+  const isCrowded = labNodes.peek().length > Math.min(networkSize() + MAX_NEWCOMERS, MAX.nodes - NEWCOMERS);
+  return canMineFor('network') && !isCrowded;
+}
+
 /** Does only what is missing, so that it also completes an entry that a reload has interrupted. */
-async function enterInCluster(size: number, say: (text: string) => void): Promise<void> {
+async function enterInCluster(say: (text: string) => void): Promise<void> {
   const isOwn = purposeOf(await startedChain()) === 'network';
-  const isCrowded = labNodes.peek().length > Math.min(size + MAX_NEWCOMERS, MAX.nodes - NEWCOMERS);
-  const isAhead = nodes.peek().some(({ status }) => status?.chainAhead !== undefined);
-  if (!isOwn || isCrowded || isAhead) {
+  if (!isInUse()) {
     say(t(isOwn ? 'net.chain.replacing' : 'net.chain.starting'));
     await switchChain(newChain(RULES));
   }
+  const size = networkSize();
   const count = size - labNodes.peek().length;
   if (count <= 0) return;
   say(t('net.chain.adding', { size }));

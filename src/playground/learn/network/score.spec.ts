@@ -3,9 +3,9 @@ import type { Link } from '../../../client/links.js';
 import { afterKills, byLinks, firstScore, nextScore, outcomeOf, type Score, type View } from './score.js';
 
 /** Each letter is a node, and each pair of letters a link. */
-function view(running: string, links: string, hasCuts = false): View {
+function view(running: string, links: string): View {
   const pairs = links.match(/\w\w/g) ?? [];
-  return { running: running.split(''), links: pairs.map((pair): Link => [pair[0]!, pair[1]!]), hasCuts };
+  return { running: running.split(''), links: pairs.map((pair): Link => [pair[0]!, pair[1]!]) };
 }
 
 const RING = view('abcde', 'ab bc cd de ea');
@@ -41,12 +41,6 @@ it('does not take a node that is starting for a part, and counts its second deat
   const restarted = [view('bcde', 'bc cd de'), view('abcde', 'bc cd de')];
   expect(after(...restarted)).toMatchObject({ parts: 1, split: undefined });
   expect(after(...restarted, RING, view('bcde', 'bc cd de')).kills).toBe(2);
-});
-
-it('does not credit the kills with a split that cuts have made', () => {
-  expect(outcomeOf(after(view('bcde', 'bc de', true)))).toBe('cut');
-  const healed = [view('bde', 'de'), view('bde', 'de bd')];
-  expect(outcomeOf(after(...healed, view('bde', 'de', true)))).toBe('cut');
 });
 
 it('has an outcome for the last node', () => {

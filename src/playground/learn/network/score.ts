@@ -8,8 +8,6 @@ export interface View {
   readonly running: readonly string[];
   /** Each link once. */
   readonly links: readonly Link[];
-  /** Whether the lab keeps some nodes apart. */
-  readonly hasCuts: boolean;
 }
 
 export interface Score {
@@ -18,36 +16,35 @@ export interface Score {
   readonly links: readonly Link[];
   readonly kills: number;
   readonly parts: number;
-  readonly hasCuts: boolean;
   readonly newLinks: number;
   /** The latest of the new links, newest first. */
   readonly latestLinks: readonly Link[];
   /** The first moment at which the network had several parts. */
-  readonly split: { readonly kills: number; readonly parts: number; readonly hasCuts: boolean } | undefined;
+  readonly split: { readonly kills: number; readonly parts: number } | undefined;
 }
 
-export type Outcome = 'alone' | 'whole' | 'cut' | 'healed' | 'apart';
+export type Outcome = 'alone' | 'whole' | 'healed' | 'apart';
 
 /** @param kills the nodes that the reader has killed before this view. */
-export function firstScore({ running, links, hasCuts }: View, kills = 0): Score {
+export function firstScore({ running, links }: View, kills = 0): Score {
   const parts = countParts(running, links);
-  return { nodeIds: running, links, kills, parts, hasCuts, newLinks: 0, latestLinks: [], split: undefined };
+  return { nodeIds: running, links, kills, parts, newLinks: 0, latestLinks: [], split: undefined };
 }
 
 /** A split may heal between two views, so the nodes that have died are first taken out of the earlier view. */
 export function nextScore(score: Score, view: View): Score {
   const dead = score.nodeIds.filter((nodeId) => !view.running.includes(nodeId));
-  return withView(afterKills({ ...score, hasCuts: score.hasCuts || view.hasCuts }, dead), view);
+  return withView(afterKills(score, dead), view);
 }
 
 /** Returns the score at the moment at which these nodes die, before any survivor has found a new peer. */
 export function afterKills(score: Score, dead: readonly string[]): Score {
   const isAlive = (nodeId: string): boolean => !dead.includes(nodeId);
   const links = score.links.filter((ends) => ends.every(isAlive));
-  return withView(score, { running: score.nodeIds.filter(isAlive), links, hasCuts: score.hasCuts });
+  return withView(score, { running: score.nodeIds.filter(isAlive), links });
 }
 
-function withView(score: Score, { running, links, hasCuts }: View): Score {
+function withView(score: Score, { running, links }: View): Score {
   const nodeIds = running.filter((nodeId) => score.nodeIds.includes(nodeId) || neighboursOf(links, nodeId).length > 0);
   const kills = score.kills + score.nodeIds.filter((nodeId) => !running.includes(nodeId)).length;
   const parts = countParts(nodeIds, links);
@@ -57,17 +54,15 @@ function withView(score: Score, { running, links, hasCuts }: View): Score {
     links,
     kills,
     parts,
-    hasCuts,
     newLinks: score.newLinks + added.length,
     latestLinks: [...added, ...score.latestLinks].slice(0, MAX_NEW_LINKS),
-    split: score.split ?? (parts > 1 ? { kills, parts, hasCuts } : undefined),
+    split: score.split ?? (parts > 1 ? { kills, parts } : undefined),
   };
 }
 
-export function outcomeOf({ nodeIds, parts, hasCuts, split }: Score): Outcome {
+export function outcomeOf({ nodeIds, parts, split }: Score): Outcome {
   if (nodeIds.length === 1) return 'alone';
   if (split === undefined) return 'whole';
-  if (split.hasCuts || (hasCuts && parts > 1)) return 'cut';
   return parts === 1 ? 'healed' : 'apart';
 }
 

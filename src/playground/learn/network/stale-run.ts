@@ -2,7 +2,7 @@
 import { signal } from '@preact/signals';
 import { pause } from '../../../client/retry.js';
 import { t } from '../../../page/model/format.js';
-import { askAnyLab, labNodes } from '../../lab/page/lab.js';
+import { labNodes } from '../../lab/page/lab.js';
 import { hideReplay } from '../../map/page/use-replay.js';
 import { mineLike } from '../set-up.js';
 import { branchOf, isTie, mineAt } from '../world.js';
@@ -48,12 +48,11 @@ export class StaleRun {
 
   /**
    * Lets all nodes mine until there are enough blocks, and counts those when the nodes agree on one chain.
-   * @throws MinichainError, or an Error if the nodes do not mine, do not agree, or leave the ring.
+   * @throws MinichainError, or an Error if the nodes do not mine or do not agree.
    */
   async race(ended: AbortSignal): Promise<void> {
     this.#tally.value = NO_BLOCKS;
     this.#isMining.value = true;
-    if (!(await this.#hasRing())) await giveShape('ring', LINK_MS[this.delay], ended);
     const from = (await agreedHeight(ended)) + 1;
     const rests = watchRests(ended);
     try {
@@ -76,15 +75,8 @@ export class StaleRun {
     while (this.tally.found < RUN_BLOCKS && miningMs(beganMs, Date.now(), rests) < MAX_RUN_MS) {
       await pause(COUNT_EVERY_MS, ended);
       this.#tally.value = await readTally(labNodes.peek(), from, undefined, rests);
-      if (!(await this.#hasRing())) throw new Error(t('net.stale.disturbed'));
     }
     if (this.tally.intervalMs === undefined) throw new Error(t('learn.late'));
-  }
-
-  /** A chapter that begins in another tab removes the ring. Blocks would then say nothing about this delay. */
-  async #hasRing(): Promise<boolean> {
-    const { shape } = await askAnyLab();
-    return shape?.name === 'ring' && shape.delayMs === LINK_MS[this.delay];
   }
 
   get isMining(): boolean {

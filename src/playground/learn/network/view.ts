@@ -4,7 +4,7 @@ import { possibleLinks } from '../../../client/links.js';
 import { connectedIds } from '../../../common/disagreement.js';
 import { connectionOf } from '../../../page/panels/network-picture.jsx';
 import { request } from '../../../page/model/rest.js';
-import { askAnyLab, hasGroups, labNodes, labs, readLab, runningNodes, shapeLinks } from '../../lab/page/lab.js';
+import { askAnyLab, labNodes, readLab, runningNodes } from '../../lab/page/lab.js';
 import { namesOf } from '../world.js';
 import { answerOf } from './answer-of.js';
 import type { View } from './score.js';
@@ -50,10 +50,5 @@ export function viewWhen(isWanted: (view: View) => boolean, ended: AbortSignal):
 export const nextView = (ended: AbortSignal): Promise<View> => viewWhen(() => true, ended);
 
 function viewOf(running: readonly string[], hasLink: (one: string, other: string) => boolean): View {
-  const hasCutLink = running.some((nodeId) => labs.value.get(nodeId)?.links.some(({ cut }) => cut));
-  return {
-    running,
-    links: possibleLinks(running).filter(([one, other]) => hasLink(one, other)),
-    hasCuts: hasCutLink || hasGroups.value || shapeLinks.value !== undefined,
-  };
+  return { running, links: possibleLinks(running).filter(([one, other]) => hasLink(one, other)) };
 }

@@ -182,7 +182,7 @@ interface KillProps {
 /** The victims come from the score, because the map's links lag behind the nodes. */
 function KillButtons({ score, isKilling }: KillProps): JSX.Element {
   const { nodeId = '', other } = selection.value ?? {};
-  const { nodeIds: running, links, hasCuts } = score.value;
+  const { nodeIds: running, links } = score.value;
   const isChosen = other === undefined && running.includes(nodeId);
   const button = (label: string, victims: readonly string[]): JSX.Element => {
     const isDisabled = isKilling.value || !canKill(victims);
@@ -202,7 +202,7 @@ function KillButtons({ score, isKilling }: KillProps): JSX.Element {
   };
   return (
     <div class="kill-buttons">
-      {button(t('net.stop.busiest'), busiestIn({ running, links, hasCuts }))}
+      {button(t('net.stop.busiest'), busiestIn({ running, links }))}
       {isChosen
         ? button(t('net.stop.peersOf', { nodeId }), neighboursOf(links, nodeId))
         : button(t('net.stop.peers'), [])}
