@@ -2,7 +2,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { seriousFaults } from './axe.js';
 import { openBrowser } from './browser.js';
-import { play } from './chapters.js';
+import { firstStep, play } from './chapters.js';
 import { begins } from './own-chain.js';
 import { Tab } from './tab.js';
 import { POLL } from './wallets.js';
@@ -53,6 +53,7 @@ it('compares how a block travels in three shapes, in the order that the reader c
 it('counts the stale blocks of all nodes with a long and a short delay, and stops the mining', async () => {
   const { page } = tab;
   await tab.openChapter(21, /Why ten minutes/);
+  await firstStep(page);
   await page.getByRole('radio', { name: /^Long delay/ }).check();
   const [home] = tab.nodes;
   const start = (await home.status()).height;

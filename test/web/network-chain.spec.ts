@@ -61,7 +61,10 @@ it("runs twelve nodes, and gives the reader's nodes and chain back when the less
   await cluster.post(1, '/lab/shares', { seconds: 5 });
   await cluster.post(1, '/lab/nodes/node-2/kill');
 
+  await page.getByText('changed outside it').waitFor();
   await link(page, 'Close').click();
+  // Those changes are the reader's, so they last until the reader leaves the chain.
+  await page.locator('.chain-notice').getByRole('button', { name: 'Back to my chain' }).click();
   const isBack = async (): Promise<boolean | undefined> =>
     (await cluster.lab(1)).chains?.some(({ isFirst, isCurrent, isStarting }) => isFirst && isCurrent && !isStarting);
   await waitFor("the nodes are on the reader's chain", isBack, SWITCH_MS);

@@ -139,6 +139,8 @@ it('edits the past, saves a proof and starts a lesson without its node', async (
   await button(page, 'End it and go on').click();
   await page.getByText('Started node-1, which had not been running.').waitFor();
   await page.locator('.learn .task').waitFor();
+  await page.getByRole('link', { name: 'Close' }).click();
+  await headline(page, new RegExp(`^All 3 nodes agree on block ${height}`));
 });
 
 it('says that it has lost its way in if it can reach only one port', async () => {

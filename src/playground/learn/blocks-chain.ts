@@ -1,5 +1,4 @@
 // Gives the lesson "Blocks" a chain of its own, so that its blocks and Eve's entries do not stay on the reader's.
-import { loadTexts } from '../../page/language/language.jsx';
 import { t } from '../../page/model/format.js';
 import { newChain } from '../lab/page/calls.js';
 import { currentChain } from '../lab/page/lab.js';
@@ -26,7 +25,5 @@ async function enterInCluster(say: (text: string) => void): Promise<void> {
   await startedChain();
   if (isInUse()) return;
   say(t('learn.startingChain'));
-  // These include the text for a chain that fails to start.
-  await loadTexts('money');
   await switchChain(newChain({ coins: false, retargetInterval: 0, forLesson: true }));
 }

@@ -17,7 +17,7 @@ const place = document.createElement('div');
 
 /** Adds the notice above the page, unless it is there already. */
 export async function mount(): Promise<void> {
-  await loadTexts('money');
+  await Promise.all([loadTexts('later'), loadTexts('money')]);
   if (place.isConnected) return;
   document.getElementById('page')?.before(place);
   render(<ChainNotice />, place);

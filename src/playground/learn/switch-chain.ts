@@ -63,7 +63,7 @@ export function switchChain(calls: readonly LabCall[]): Promise<void> {
     if (purposeOf(currentChain.peek()) === 'network') await startOwnNodes();
     for (const call of calls) {
       const wanted = currentOf((await send(call.node, call.route, inputOf(call))) as LabView)?.name ?? '';
-      if ((await startedChain()).name !== wanted) throw new Error(t('money.lesson.failed', { chain: wanted }));
+      if ((await startedChain()).name !== wanted) throw new Error(t('learn.chainFailed', { chain: wanted }));
     }
   });
 }

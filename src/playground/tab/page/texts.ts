@@ -7,7 +7,7 @@ import * as original from '../../../common/texts.js';
 const SUBSTITUTES: Partial<Record<original.TextName, original.TextName>> = {
   'learn.further.assignment': 'tab.further.assignment',
   'learn.further.ownNode': 'tab.further.ownNode',
-  'money.lesson.failed': 'tab.chainFailed',
+  'learn.chainFailed': 'tab.chainFailed',
   'search.older': 'tab.searchOlder',
   'top.detailsHint': 'tab.detailsHint',
   'ui.reload': 'tab.reload',
