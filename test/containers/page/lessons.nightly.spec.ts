@@ -57,6 +57,8 @@ describeWithEngine('the page under Compose', () => {
       await button('I am done').waitFor();
       await killAllPeers(page);
       await page.getByText(/^You split it with \d+ kills/).waitFor({ timeout: 15_000 });
+      for (const name of ['I am done', 'Start all nodes again']) await button(name).click();
+      await page.locator('fieldset:enabled input[name=guess]').first().waitFor();
       await page.reload();
     }
   });
