@@ -162,8 +162,13 @@ const BODIES = {
   'POST /class/end': ['chain'],
 } as const;
 
-/** The body fields of routes that `ask` does not support. */
-const OTHER_BODIES = { 'POST /lab/pardon': ['outsider'] } as const;
+/** The body fields that `ask` does not support. */
+const OTHER_BODIES = {
+  'POST /lab/pardon': ['outsider'],
+  'POST /lab/heal': ['lease'],
+  'POST /lab/reset': ['lease'],
+  'DELETE /lab/links/:id': ['lease'],
+} as const;
 
 /** Query parameters that only dedicated client methods set. */
 const METHOD_PARAMETERS: Record<string, readonly string[]> = {

@@ -12,8 +12,9 @@ it.runIf(process.platform === 'linux')("the image's user can read the files of a
     mkdirSync(dirname(join(clone, file)), { recursive: true, mode: 0o750 });
     writeFileSync(join(clone, file), '{ "files": [] }', { mode: 0o640 });
   }
-  const script = 'sh scripts/copy-native.sh "$1" "$2" && cp --parents -r scripts/copy-* scripts/licences "$2"';
-  execFileSync('sh', ['-c', `${script} && chmod -R o= "$2"`, 'sh', `linux-${process.arch}`, clone]);
+  const script =
+    'sh scripts/copy-native.sh "$1" "$2" && cp --parents -r scripts/{copy-*,export.sh,licences,node/package.json} .npmrc package-lock.json "$2"';
+  execFileSync('bash', ['-c', `${script} && chmod -R o= "$2"`, 'sh', `linux-${process.arch}`, clone]);
   const step = /^RUN (node scripts\/copy-package.*)$/m.exec(
     readFileSync('Dockerfile', 'utf8').replaceAll('\\\n', ''),
   )![1]!;

@@ -137,11 +137,11 @@ describe('a step', () => {
     expect(finished).not.toHaveBeenCalled();
   });
 
-  it('without a button shows why its action has failed', async () => {
+  it('without a button stops the chapter, and shows why its action has failed', async () => {
     const failing = watchedStep({ text: () => 'Watch.' }, () => Promise.reject(new Error('No luck.')));
     await open(step(), failing);
     await press();
-    expect(lesson.value).toMatchObject({ phase: 'ready', at: 1, error: 'No luck.' });
+    expect(lesson.value).toMatchObject({ phase: 'stopped', error: 'No luck.' });
   });
 
   it('whose node has gone says so', async () => {
