@@ -5,13 +5,19 @@ import { describeContents, splitTotal } from '../common/contents.js';
 import { loadConfig } from '../node/base/config/load-config.js';
 import type { NodeConfig } from '../node/base/config/node-config.js';
 import { CliError, EXIT } from './exit.js';
-import { plural, printable } from './output/format.js';
+import { plural } from './output/format.js';
 import type { Terminal } from './output/terminal.js';
 
 export interface DatabaseOptions {
   readonly config?: string;
   readonly dataDir?: string;
   readonly compose?: boolean;
+  readonly chain?: string;
+}
+
+export interface Located {
+  readonly config: NodeConfig;
+  readonly dataDir: string;
 }
 
 export function databaseCommand(name: string, summary: string): Command {
@@ -21,10 +27,14 @@ export function databaseCommand(name: string, summary: string): Command {
     .option('--data-dir <directory>', 'data directory, instead of the configured one');
 }
 
-/** Like `databaseCommand`, for a command that also reaches the volumes of Compose's nodes. */
+/** Like `databaseCommand`, for a command that also reaches the volumes of Compose's nodes, and the lab's chains. */
 export function nodeDataCommand(name: string, summary: string): Command {
   const help = "use Compose's node, if the clone's config/nodeN.toml could also mean that of `npm start`";
-  return databaseCommand(name, summary).addOption(new Option('--compose', help).conflicts('dataDir'));
+  return databaseCommand(name, summary)
+    .addOption(new Option('--compose', help).conflicts('dataDir'))
+    .addOption(
+      new Option('--chain <name>', "one of a cluster's chains, which `lab chains` lists").conflicts('dataDir'),
+    );
 }
 
 /**
@@ -34,9 +44,9 @@ export function nodeDataCommand(name: string, summary: string): Command {
  */
 export function locateDatabase(
   options: DatabaseOptions,
-  { env, stderr }: Terminal,
+  { env }: Terminal,
   { needsMembers = false }: { readonly needsMembers?: boolean } = {},
-): { readonly config: NodeConfig; readonly dataDir: string } {
+): Located {
   const config = loadConfig({ path: options.config, env, needsTls: false, needsMembers });
   const given = options.dataDir ?? config.node.dataDir;
   if (given === ':memory:') {
@@ -48,11 +58,6 @@ export function locateDatabase(
   const dataDir = resolve(given);
   if (options.dataDir === undefined && env['MINICHAIN_NODE_DATA_DIR'] === undefined) {
     checkRelativeDataDir(given, dataDir, options.config);
-  }
-  // The nodes of a lab may be running on another chain, whose data is elsewhere.
-  if (options.dataDir === undefined && config.lab.nodes.length > 0) {
-    const chain = `${config.node.nodeId}'s first chain, "${printable(config.network.name)}"`;
-    stderr.write(`Using ${chain}, and no chain that the lab has made.\n`);
   }
   return { config, dataDir };
 }

@@ -21,6 +21,12 @@ describeWithEngine("a command for a node's data", () => {
     expect(await clone.succeed(restore)).toContain('Restored /data from node-2.backup');
     expect(await clone.succeed('./minichain check-data --config config/node2.toml')).toContain('are valid');
 
+    await clone.succeed('./minichain lab new-chain');
+    const { code, text } = await clone.run(`${backup.trim()} --force`);
+    expect([code, text]).toEqual([2, expect.stringContaining('add --chain minichain')]);
+    const [option] = /--chain lab-\S+/.exec(text)!;
+    expect(await clone.succeed(`./minichain check-data --config config/node2.toml ${option}`)).toContain('/lab/data/');
+
     const { port } = new URL(clone.project.url('node3'));
     const ended = new RegExp(`ended.* http://localhost:${port}$`, 'm');
     expect(await clone.succeed('./minichain cluster kill node-3')).toMatch(ended);

@@ -4,7 +4,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { shellWord } from '../../common/shell-quote.js';
 import { loadConfig } from '../../node/base/config/load-config.js';
-import { LOCK_FILE } from '../../node/base/storage/data-files.js';
+import { isAnyNodeIn } from '../choose-chain.js';
 import type { DatabaseOptions } from '../database-command.js';
 import { CliError, EXIT } from '../exit.js';
 import { isNamedFile } from '../files/files.js';
@@ -109,11 +109,8 @@ async function findNode(file: CloneFile, terminal: Terminal): Promise<{ node: Co
 }
 
 async function stateOfFolder(folder: string): Promise<State> {
-  if (!existsSync(folder)) return 'empty';
-  const file = join(folder, LOCK_FILE);
-  if (!existsSync(file)) return 'has-data';
-  const { tryLock } = await import('../../node/base/storage/file-lock.js');
-  const lock = tryLock(file);
-  lock?.close();
-  return lock === undefined ? 'running' : 'has-data';
+  // The cluster may be on another of its chains, which are beside the folder.
+  const isRunning = (await isAnyNodeIn(folder)) || (await isAnyNodeIn(dirname(folder), '{coins,{,coins/}chains/*}/*'));
+  if (isRunning) return 'running';
+  return existsSync(folder) ? 'has-data' : 'empty';
 }

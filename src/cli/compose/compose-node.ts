@@ -18,6 +18,13 @@ interface Result {
   readonly output: string;
 }
 
+/** The options that the command in the container gets too. */
+interface PassedOptions {
+  readonly json?: boolean;
+  readonly chain?: string;
+  readonly withoutPrivate?: boolean;
+}
+
 export class ComposeNode {
   readonly #name = `minichain-command-${randomUUID()}`;
 
@@ -36,13 +43,8 @@ export class ComposeNode {
    * Runs a command, on a copy of `file` if one is given.
    * @throws ReportedError
    */
-  async run(
-    command: string,
-    { json }: { readonly json?: boolean },
-    { stdout }: Terminal,
-    file?: string,
-  ): Promise<void> {
-    const args = json ? [command, '--json'] : [command];
+  async run(command: string, options: PassedOptions, { stdout }: Terminal, file?: string): Promise<void> {
+    const args = [command, ...flagsOf(options)];
     const input = file === undefined ? undefined : openSync(file, 'r');
     const line =
       file === undefined
@@ -58,9 +60,10 @@ export class ComposeNode {
    * Runs `minichain backup --json`, and copies its file to `target`.
    * @throws ReportedError or CliError, in which case no backup was written.
    */
-  backUp(flags: readonly string[], target: string): Promise<Result> {
+  backUp(options: PassedOptions, target: string): Promise<Result> {
     return this.#withContainer(async (signal) => {
-      const result = await this.#start(['minichain', 'backup', '--json', ...flags, 'node.backup'], signal);
+      const flags = flagsOf({ ...options, json: true });
+      const result = await this.#start(['minichain', 'backup', ...flags, 'node.backup'], signal);
       // With EXIT.skipped, the backup exists but lacks the private records.
       if (result.code !== EXIT.ok && result.code !== EXIT.skipped) throw new ReportedError(result.code);
       await writeOutParts(target, contentOf(`${this.#name}:${FOLDER}/node.backup`));
@@ -95,6 +98,11 @@ export class ComposeNode {
     const variables = { ...settings, ...(image && { MINICHAIN_IMAGE: image }) };
     return this.docker.run(args.flat(), { variables, signal, input });
   }
+}
+
+function flagsOf({ json, chain, withoutPrivate }: PassedOptions): string[] {
+  const flags = [json && '--json', chain !== undefined && `--chain=${chain}`, withoutPrivate && '--without-private'];
+  return flags.filter((flag) => typeof flag === 'string');
 }
 
 /** Returns what a container was created with. The overlays and variables of this shell may be others. */
