@@ -3,9 +3,7 @@ import { CliError, EXIT } from '../exit.js';
 import { count, plural, printable } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
 import type { NodeClient } from './node-client.js';
-import { newestEntries } from './search-texts.js';
-
-const MAX_SEARCHED_BLOCKS = 2_000;
+import { newestEntries, newestSideBlocks, SEARCHED_BLOCKS, sideEntries } from './search-texts.js';
 
 const KINDS = {
   entry: "give an entry's id (64 hex digits) or its first digits",
@@ -14,7 +12,7 @@ const KINDS = {
 
 /**
  * Resolves a full hash, a prefix, or a hash as tables shorten it ("00008e01…0548") to the full hash. Partial hashes are
- * searched for in the mempool and the newest 2,000 blocks of the active chain.
+ * searched for in the mempool and the newest 2,000 blocks of the active chain, and then in the side blocks at those heights.
  * @throws CliError if the text is not a hash, or does not match exactly one hash.
  */
 export async function resolveHash(client: NodeClient, given: string, kind: keyof typeof KINDS): Promise<string> {
@@ -27,10 +25,15 @@ export async function resolveHash(client: NodeClient, given: string, kind: keyof
   };
   let blocksRead = 0;
   const pending = kind === 'entry' ? [{ prefix: part.start }] : [];
-  for await (const { entries, blocks } of newestEntries(client, MAX_SEARCHED_BLOCKS, pending)) {
+  for await (const { entries, blocks } of newestEntries(client, SEARCHED_BLOCKS, pending)) {
     if (kind === 'entry') for (const { entry } of entries) collect(entry.id);
     else for (const { hash } of blocks) collect(hash);
     blocksRead += blocks.length;
+  }
+  if (found.size === 0) {
+    const sides = await newestSideBlocks(client);
+    if (kind === 'entry') for await (const { entry } of sideEntries(client, sides)) collect(entry.id);
+    else for (const { hash } of sides) collect(hash);
   }
   const [only, other] = [...found];
   if (only === undefined) {

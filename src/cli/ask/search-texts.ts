@@ -1,8 +1,12 @@
-import type { BlockView, TransactionView } from '../../client/answers.js';
-import { mempoolCandidates, type MempoolFilter } from '../../common/search.js';
+import type { BlockView, Forks, TransactionView } from '../../client/answers.js';
+import { hasContents, mempoolCandidates, sideBlocksFrom, type MempoolFilter } from '../../common/search.js';
 import type { NodeClient } from './node-client.js';
 
 const PAGE_BLOCKS = 500;
+/** How many of the newest blocks a search covers by default. */
+export const SEARCHED_BLOCKS = 2_000;
+
+type SideBlock = Forks['blocks'][number];
 
 /** An entry and the block that contains it. `block` is null for an entry in the mempool. */
 interface FoundEntry {
@@ -49,5 +53,24 @@ export async function* newestEntries(
     left -= blocks.length;
     end = page.from - 1;
     if (end < 0 || blocks.length === 0) return;
+  }
+}
+
+/** Lists the side blocks at the heights of the newest `maxBlocks` blocks, newest first. */
+export async function newestSideBlocks(client: NodeClient, maxBlocks = SEARCHED_BLOCKS): Promise<SideBlock[]> {
+  if (maxBlocks === 0) return [];
+  const { height } = (await client.ask('GET /status', {})).body;
+  const from = Math.max(0, height - maxBlocks + 1);
+  return sideBlocksFrom(async (query) => (await client.ask('GET /forks', { query })).body, from);
+}
+
+/** Reads the entries of these blocks. An entry may also be pending, or on the active chain. */
+export async function* sideEntries(
+  client: NodeClient,
+  blocks: readonly SideBlock[],
+): AsyncGenerator<{ readonly entry: TransactionView; readonly block: BlockView }> {
+  for (const { hash } of blocks.filter(hasContents)) {
+    const { body: block } = await client.ask('GET /blocks/:id', { params: { id: hash } });
+    for (const entry of block.transactions.slice(1)) yield { entry, block };
   }
 }

@@ -1,8 +1,8 @@
 import { createHash, generateKeyPairSync } from 'node:crypto';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { run } from '../../../test/support/cli-rig.js';
 import { changedHeader } from '../../../test/support/damage.js';
-import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
+import { copyBlocks, startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { MinichainClient } from '../../client/minichain-client.js';
 import { prepareEntry } from '../../client/prepare-entry.js';
 import { signEntry } from '../../client/sign-entry.js';
@@ -25,6 +25,26 @@ const search = (...args: string[]) => run(['search', ...args, '--url', url]);
 const stamp = () => new MinichainClient(url).submit(prepareEntry('a stamp', { salt: DIGEST }));
 
 describe('search', () => {
+  it('finds an entry that only a side block has, as `tx` does, and says that it does not count', async () => {
+    const other = await startRestApp();
+    onTestFinished(() => other.close());
+    const { id } = await new MinichainClient(`http://127.0.0.1:${other.port}`).submit('left entry');
+    await other.post('/mine', { blocks: 1 });
+    await rest.post('/mine', { blocks: 2 });
+    await copyBlocks(other, rest, 1, 1);
+    for (const what of ['left entry', id]) {
+      expect(await search(what)).toMatchObject({ code: 0, out: expect.stringMatching(/1 \(side\).*do not count/s) });
+    }
+    expect(JSON.parse((await search('left', '--json')).out).hits).toMatchObject([{ id, status: 'side', height: 1 }]);
+    expect((await search('left', '--blocks', '1')).code).toBe(1);
+    for (const given of [id, id.slice(0, 10)]) {
+      const { code, out } = await run(['tx', given, '--url', url]);
+      expect([code, out]).toEqual([0, expect.stringMatching(/only in a side block.*left entry/s)]);
+    }
+    const { out } = await run(['tx', id, '--json', '--url', url]);
+    expect(JSON.parse(out)).toMatchObject({ status: 'side', confirmations: 0, block: { index: 1 } });
+  });
+
   it('finds a stamped file by its SHA-256 as tools print it', async () => {
     await stamp();
     await rest.post('/mine', { blocks: 1 });

@@ -16,11 +16,10 @@ import { CliError, EXIT } from '../exit.js';
 import { count, nodeName, plural, printable, table } from '../output/format.js';
 import { isTokenRefusal } from '../../client/minichain-error.js';
 import { NodeBusyError, type NodeClient } from '../ask/node-client.js';
-import { newestEntries } from '../ask/search-texts.js';
+import { newestEntries, newestSideBlocks, SEARCHED_BLOCKS, sideEntries } from '../ask/search-texts.js';
 import { shownText } from '../output/shown-text.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
-const DEFAULT_BLOCKS = 2_000;
 const DEFAULT_HITS = 50;
 const MAX_NUMBER = 1_000_000;
 const MAX_ABOUT = 200;
@@ -32,7 +31,7 @@ interface SearchOptions extends ClientOptions, StaleOptions {
 
 interface Hit extends Pick<TransactionView, 'payer' | 'outputs'> {
   readonly kind: 'block' | 'entry' | 'payment' | 'reward';
-  /** A block is `active` or `side`, as in `forks`. */
+  /** A block is `active` or `side`, as in `forks`. So is an entry that only a side block has. */
   readonly status: 'pending' | 'confirmed' | 'dropped' | 'active' | 'side';
   /** A block's hash or an entry's id. */
   readonly id: string;
@@ -67,13 +66,13 @@ export function searchCommand(terminal: Terminal): Command {
       '--blocks <n>',
       'how many of the newest blocks to search for texts and stamped files',
       wholeNumberArgument(0, MAX_NUMBER),
-      DEFAULT_BLOCKS,
+      SEARCHED_BLOCKS,
     )
     .option('--limit <n>', 'maximum number of hits', wholeNumberArgument(1, MAX_NUMBER), DEFAULT_HITS)
     .addOption(staleOption())
     .addHelpText(
       'after',
-      '\nTexts and stamped files are searched in the mempool and the newest blocks.\nFor a wallet, rewards and payments of any age are added.\nExit code 1: nothing was found.\n\n' +
+      '\nTexts and stamped files are searched in the mempool and the newest blocks, including side blocks.\nFor a wallet, rewards and payments of any age are added.\nExit code 1: nothing was found.\n\n' +
         'Examples:\n  minichain search contract\n  minichain search 812\n  minichain search 00008e01e0b92fd2 --blocks 100000\n' +
         "  minichain search hello --json | jq -r '.hits[].id'",
     )
@@ -82,7 +81,9 @@ export function searchCommand(terminal: Terminal): Command {
       const client = clientOf(options, terminal);
       const wallet = await findWalletOn(client, what.trim());
       const find = (): Promise<Found> => search(client, what, wallet?.key, options);
-      await checkCurrent(client, options, terminal, async () => (await find()).hits.length > 0);
+      await checkCurrent(client, options, terminal, async () =>
+        (await find()).hits.some(({ status }) => status !== 'side'),
+      );
       const found = await find();
       const nameOf = await namesIn(client, options.json ? [] : found.hits, wallet?.isPractice ? [wallet.text] : []);
       const { stdout } = terminal;
@@ -91,6 +92,9 @@ export function searchCommand(terminal: Terminal): Command {
       if (found.hits.length === 0) {
         const nothing = `nothing found in the mempool and ${plural(found.blocks, 'block')}`;
         throw new CliError(omission === undefined ? nothing : `${nothing}; ${omission}`, EXIT.failed);
+      }
+      if (!options.json && found.hits.some(({ status }) => status === 'side')) {
+        stdout.write('A side block is not on the active chain, so its entries do not count.\n');
       }
       if (omission !== undefined) terminal.stderr.write(`minichain: ${omission}\n`);
       // The table may shorten an id, and `tx` finds a dropped payment only by the whole one.
@@ -145,6 +149,15 @@ async function search(
     read += blocks.length;
     hasReadAll = isLast;
     if (hits.size >= limit) break;
+  }
+  const sides = hits.size < limit ? await newestSideBlocks(client, maxBlocks) : [];
+  for (const { hash, height: at, miner } of sides.filter((side) => matchesHash(side.hash))) {
+    add({ kind: 'block', status: 'side', id: hash, height: at, data: null, miner: miner ?? '' });
+  }
+  for await (const { entry, block } of sideEntries(client, sides)) {
+    if (hasMoreHits) break;
+    if (hits.has(entry.id) || !matchesEntry(entry)) continue;
+    add((await findEntry(client, entry.id)) ?? hitOf(entry, 'side', block.index));
   }
   // One item more than the limit shows whether the list is complete.
   const activity = wallet === undefined ? [] : await activityOf(client, wallet, limit + 1);
@@ -225,6 +238,7 @@ function show({ hits, blocks, stoppedBy, wallet }: Found, nameOf: NameOf, width:
 }
 
 function placeOf({ status, height }: Hit): string {
+  if (status === 'side') return `${count(height ?? 0)} (side)`;
   return status === 'pending' || status === 'dropped' ? describeState({ status }).label : count(height ?? 0);
 }
 
