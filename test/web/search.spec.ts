@@ -44,7 +44,9 @@ it.each([
 
 it('the search finds an entry that only a side block has, and says that it does not count', async () => {
   const settings = { BLOCKCHAIN_DIFFICULTY: '0', BLOCKCHAIN_AUTO_MINE: 'false' };
-  const [left, right] = await Promise.all(['a', 'b'].map((name) => NodeProcess.create(name, directory.path, settings)));
+  const [left, right] = await Promise.all(
+    ['a', 'b'].map((name) => NodeProcess.create(name, join(directory.path, name), settings)),
+  );
   onTestFinished(async () => void (await Promise.all([left!.kill('SIGKILL'), right!.kill('SIGKILL')])));
   for (const one of [left!, right!]) one.spawn([]);
   for (const one of [left!, right!]) await one.ready(90_000);

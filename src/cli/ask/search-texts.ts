@@ -59,9 +59,10 @@ export async function* newestEntries(
 /** Lists the side blocks at the heights of the newest `maxBlocks` blocks, newest first. */
 export async function newestSideBlocks(client: NodeClient, maxBlocks = SEARCHED_BLOCKS): Promise<SideBlock[]> {
   if (maxBlocks === 0) return [];
-  const { height } = (await client.ask('GET /status', {})).body;
-  const from = Math.max(0, height - maxBlocks + 1);
-  return sideBlocksFrom(async (query) => (await client.ask('GET /forks', { query })).body, from);
+  const read = async (query: { from?: number; limit?: number }): Promise<Forks> =>
+    (await client.ask('GET /forks', { query })).body;
+  const { tip } = await read({ limit: 1 });
+  return sideBlocksFrom(read, Math.max(0, tip.height - maxBlocks + 1));
 }
 
 /** Reads the entries of these blocks. An entry may also be pending, or on the active chain. */

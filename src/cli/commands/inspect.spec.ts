@@ -15,6 +15,7 @@ const ENTRY = {
   final: null,
 };
 const OTHER = `cd${'0'.repeat(62)}`;
+const NO_FORKS = { tip: { height: 12, hash: HASH }, from: 0, to: 12, runs: [], blocks: [] };
 const MEMPOOL = {
   transactions: 1,
   bytes: 30,
@@ -26,6 +27,8 @@ const PAGE = { length: 13, tip: HASH, from: 0, blocks: [BLOCK] };
 const routes = (more: Record<string, Route> = {}): Record<string, Route> => ({
   'GET /mempool?limit=1000&prefix=*': () => ({ body: MEMPOOL }),
   'GET /mempool?limit=1000&search=*': () => ({ body: MEMPOOL }),
+  'GET /forks?limit=1': () => ({ body: NO_FORKS }),
+  'GET /forks?from=0': () => ({ body: NO_FORKS }),
   'GET /chain?limit=500': () => ({ body: PAGE }),
   [`GET /transactions/${ID}`]: () => ({ body: ENTRY }),
   [`GET /blocks/${HASH}`]: () => ({ body: BLOCK }),
