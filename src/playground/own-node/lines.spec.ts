@@ -33,6 +33,8 @@ it('reads null as absent, a missing list as empty, and hex in either case', () =
 it.each([
   ['a note', 'got a ping', /standard error/],
   ['a note in brackets', '[debug] got a ping', /standard error/],
+  ['a printed Python dict', "{'tip': 1}", /broken JSON.*standard error/],
+  ['the first line of indented JSON', '[', /each on one line.*standard error/],
   ['an empty line', '', /an empty line/],
   ['a hash without quotes', `[{"get_headers":{"locator":[9${HASH}]}}]`, /broken JSON.*\[9 <HERE> abab/],
   ['a last comma', '[{"dial":"bob:9091"},]', /broken JSON/],

@@ -5,6 +5,7 @@ import { Mistake } from './mistake.js';
 
 const EXCERPT_CHARS = 40;
 const FORM = 'A message must have exactly the fields that the handout shows.';
+const NOTES = 'Standard output is only for answers, each on one line, so print your own notes to standard error.';
 /** Advice for a wrong value, by the name of its field. */
 const ADVICE: Readonly<Record<string, string>> = {
   length: 'The length of a chain counts the genesis too.',
@@ -47,7 +48,7 @@ function brokenJson(line: string, message: string): Mistake {
   return new Mistake({
     expected: 'valid JSON on one line',
     got: `broken JSON. ${got}`,
-    rule: 'Put each name and each text in double quotes, also a hash. Put a comma between items, but none after the last.',
+    rule: `${NOTES} In an answer, put each name and each text in double quotes, also a hash. Put a comma between items, but none after the last.`,
   });
 }
 
@@ -55,7 +56,7 @@ function strayText(line: string): Mistake {
   return new Mistake({
     expected: 'a JSON list on one line, such as []',
     got: line.slice(0, 2 * EXCERPT_CHARS) || 'an empty line',
-    rule: 'Standard output is only for answers, so print your own notes to standard error.',
+    rule: NOTES,
   });
 }
 
