@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
-import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { run } from '../support/cli-rig.js';
 import { LAUNCHER } from '../support/launcher.js';
@@ -78,6 +78,72 @@ describe.skipIf(isolation.isMissing)(`marking a class${isolation.note}`, () => {
       expect.stringMatching(/^"once",5,no,.*accepted 1 block from it, and 3 are needed/),
     ]);
   });
+
+  /** Marks a class, and returns the exit code, the output and the rows of marks.csv. */
+  async function markAll(name: string, files: Record<string, string>, ...args: string[]) {
+    const home = temporaryDirectory();
+    for (const [path, content] of Object.entries(files)) {
+      mkdirSync(dirname(join(home, 'class', path)), { recursive: true });
+      writeFileSync(join(home, 'class', path), content);
+    }
+    const result = await assignment(home, name, '--mark-all', 'class', ...args);
+    return { ...result, rows: readFileSync(join(home, 'marks.csv'), 'utf8').trim().split('\r\n').slice(1) };
+  }
+
+  it.each([
+    ['mine-your-name', 'mine.py'],
+    ['selfish-miner', 'selfish.py'],
+    ['own-node', 'my_node.py'],
+  ])('does not mark a program for %s that gives no valid answer', async (name, file) => {
+    const { code, rows } = await markAll(name, { [`ada/${file}`]: 'import absent', [`bob/${file}`]: 'print("Hi")' });
+    expect([code, ...rows]).toEqual([
+      1,
+      expect.stringMatching(/^"ada",,,"not marked: it gave no valid answer.*No module named 'absent'/),
+      expect.stringMatching(/^"bob",,,"not marked: it gave no valid answer/),
+    ]);
+  });
+
+  it('gives 0 points to programs that answer once, from a subfolder or through a script', async () => {
+    const once = 'input(); print(\'{"action": "keep"}\'); input()';
+    const { code, rows } = await markAll('selfish-miner', {
+      'ada/src/selfish.py': 'exec(open("../lib/once.txt").read())',
+      'ada/lib/once.txt': once,
+      'bob/run.sh': 'files=(main.py)\r\npython3 "${files[0]}"\r\n',
+      'bob/main.py': once,
+    });
+    expect([code, ...rows]).toEqual([
+      0,
+      ...['ada', 'bob'].map((name) => expect.stringMatching(`^"${name}",0,no,"At block 2`)),
+    ]);
+  });
+
+  it("gives the selfish miner's share and the formula's as numbers", async () => {
+    const folder = await solve('selfish-miner', '$&');
+    const files = { 'ada/selfish.py': readFileSync(join(folder, 'selfish.py'), 'utf8') };
+    const { text } = await markAll('selfish-miner', files, '--json', '--seed', '1', '--seconds', '110');
+    expect(JSON.parse(text.split('\n')[0]!)).toMatchObject({
+      status: 'marked',
+      alpha: 0.4,
+      share: expect.closeTo(0.4, 1),
+      formulaShare: expect.closeTo(0.4837, 4),
+    });
+  });
+
+  const java = needOf('java', 'javac');
+  it.skipIf(java.isMissing)(`runs Java in both ways that the handout advises${java.note}`, async () => {
+    const node = (answer: string): string => `public class MyNode {
+      public static void main(String[] args) {
+        for (var in = new java.util.Scanner(System.in); in.hasNextLine(); in.nextLine()) System.out.println(${answer});
+      }
+    }`;
+    const { code, rows } = await markAll('own-node', {
+      'ada/MyNode.java': `class Start { static String text = "["; }\n${node('Start.text + End.text')}`,
+      'ada/End.java': 'class End { static String text = "]"; }',
+      'bob/MyNode.java': `package course;\n${node('"[]"')}`,
+    });
+    const ran = expect.stringContaining(',0,no,"stage 1 failed: expected ""pong""');
+    expect([code, ...rows]).toEqual([0, ran, ran]);
+  });
 });
 
 describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
@@ -115,7 +181,7 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
   const failures: [string, string, number, RegExp][] = [
     ['does not start', 'no-such-program', 60, /it did not start: .*no-such-program/],
     ['never responds', 'sleep 600', 1, /it did nothing for 20 seconds.*line\s+break.*flush/s],
-    ['prints nonsense', 'echo hello; sleep 600', 60, /it printed `hello`, not \{"action"/],
+    ['prints nonsense', 'echo hello; sleep 600', 60, /it printed `hello`, not \{"action".*standard\s+error/s],
   ];
   const costlyFailures: typeof failures = [
     ['prints endlessly', 'cat /dev/zero', 1, /1 second of CPU time/],

@@ -39,7 +39,10 @@ function pathWith(name: string, script: string): string {
 it("marks nothing without isolation, and prints the container's command for this class", async () => {
   const home = temporaryDirectory();
   const ran = join(home, 'ran');
-  put(join(home, 'class/ada/run.sh'), `echo "$GRADEBOOK" >${shellQuote(ran)}`);
+  put(
+    join(home, 'class/ada/run.sh'),
+    `echo "$GRADEBOOK" >${shellQuote(ran)}; echo '{"action": "keep"}'; read a; read b`,
+  );
   const env = { PATH: pathWith('bwrap', 'echo no namespaces >&2; exit 1'), GRADEBOOK: 'secret' };
   const { code, text } = await markAll(home, env, '--mark', 'sh run.sh');
   expect([code, readdirSync(home)]).toEqual([1, ['class']]);
@@ -82,7 +85,7 @@ sys.exit("<%s: %s>" % (os.path.basename(sys.prefix), " ".join(name for name in a
     );
     const env = { PATH: `${python}/bin:${process.env['PATH']}`, GRADEBOOK: 'secret' };
     const name = python.split('/').at(-1);
-    expect(await markAll(home, env)).toEqual({ code: 0, text: expect.stringContaining(`<${name}: own-folder>`) });
+    expect(await markAll(home, env)).toEqual({ code: 1, text: expect.stringContaining(`<${name}: own-folder>`) });
     expect((await markAll(home, env, '--trust-programs')).text).toContain(
       `<${name}: zoe marks notes install variable network process descriptor own-folder>`,
     );

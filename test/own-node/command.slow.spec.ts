@@ -92,6 +92,16 @@ describe.skipIf(need.isMissing)(`checking a node${need.note}`, () => {
     expect([code, existsSync(join(folder, 'in.txt'))]).toEqual([1, false]);
   });
 
+  it('keeps the points of a program that fails like a missing command in a later stage', async () => {
+    const home = temporaryDirectory();
+    mkdirSync(join(home, 'class/ada'), { recursive: true });
+    const script = `mkdir '${join(home, 'once')}' || exit 127; exec node pong.mjs`;
+    writeFileSync(join(home, 'class/ada/run.sh'), script);
+    writeFileSync(join(home, 'class/ada/pong.mjs'), PONG);
+    const { code, text } = await course(home, ['--mark-all', 'class', '--trust-programs']);
+    expect([code, text]).toEqual([0, expect.stringContaining('ada: 1 of 15 points')]);
+  });
+
   it('marks a class in several languages', async () => {
     const home = temporaryDirectory();
     const submissions = {

@@ -9,6 +9,8 @@ import { printable } from '../../cli/output/format.js';
 export interface Starter {
   readonly file: string;
   readonly command: string;
+  /** Replaces `command` under --mark-all, if the handout advises several ways to run the program. */
+  readonly gradedCommand?: string;
 }
 
 interface Assignment {
@@ -22,6 +24,15 @@ const python = (file: string): Starter => ({
   file,
   command: `${process.platform === 'win32' ? 'py' : 'python3'} ${file}`,
 });
+
+/**
+ * Only the compiler finds other source files, and a main class that is not the first. Only `java MyNode.java` accepts a
+ * package or a renamed class. Class files in the submission may be outdated, so new ones go into a folder of their own.
+ */
+const JAVA =
+  process.platform === 'win32'
+    ? 'javac -Xprefer:source MyNode.java && java MyNode'
+    : 'if javac -Xprefer:source -d .compiled MyNode.java && [ -f .compiled/MyNode.class ]; then java -cp .compiled:. MyNode; else java MyNode.java; fi';
 
 export const ASSIGNMENTS = {
   'mine-your-name': {
@@ -39,7 +50,7 @@ export const ASSIGNMENTS = {
     starters: [
       python('my_node.py'),
       { file: 'my_node.mjs', command: 'node my_node.mjs' },
-      { file: 'MyNode.java', command: 'java MyNode.java' },
+      { file: 'MyNode.java', command: 'java MyNode.java', gradedCommand: JAVA },
     ],
     options: ['stage', 'seed', 'verbose', 'save', 'join', 'name', 'peer', 'url', 'token', 'ca'],
   },

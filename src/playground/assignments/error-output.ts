@@ -5,6 +5,7 @@ import { printable } from '../../cli/output/format.js';
  */
 const KEPT_LINES = 50;
 const LINE_CHARS = 400;
+const QUOTED_CHARS = 200;
 
 /** Collects a program's standard error. It keeps a bounded number of lines and makes them safe to print. */
 export class ErrorOutput {
@@ -45,6 +46,17 @@ export class ErrorOutput {
     if (this.#unfinished !== '') this.onLine?.(safeLine(this.#unfinished));
     for (const line of this.lines.slice(this.#first.length)) this.show(line);
   }
+}
+
+export function lastErrorOf(lines: readonly string[]): string | undefined {
+  return lines.findLast((line) => line.trim() !== '')?.slice(0, QUOTED_CHARS);
+}
+
+/** Adds the last line of standard error to a reason, and the first error, because Node.js and Java end with others. */
+export function withErrorLines(reason: string, lines: readonly string[]): string {
+  const firstError = lines.find((line) => /^[\w.]*(Error|Exception)\b|: error: /.test(line))?.slice(0, QUOTED_CHARS);
+  const quotes = [...new Set([firstError, lastErrorOf(lines)])].filter((line) => line && !reason.includes(line));
+  return quotes.length === 0 ? reason : `${reason}. Standard error: ${quotes.join(' ... ')}`;
 }
 
 function safeLine(line: string): string {

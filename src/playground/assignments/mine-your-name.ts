@@ -85,7 +85,7 @@ async function markOn(stage: Stage, attempt: LiveAttempt, record: RunRecord): Pr
         throw error instanceof NodeBusyError ? nodesFailed(error.reason) : error;
       });
       answeredMs = performance.now();
-      solution.hasStarted = guest !== undefined;
+      record.hasValidAnswer = guest !== undefined;
       return hasEnded || (guest?.blocks ?? 0) >= BLOCKS;
     });
     return solution.fault;

@@ -1,20 +1,22 @@
 import { dirname, resolve } from 'node:path';
 import { makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
 import { printable } from '../../cli/output/format.js';
-import type { Attempt, Mark, RunRecord } from './solution.js';
+import { withErrorLines } from './error-output.js';
+import { NotMarkedError, type Attempt, type Mark, type RunRecord } from './solution.js';
 
 const LINE_CHARS = 1_000;
 
 /**
  * Grades an attempt by calling `mark`, which also fills in the RunRecord for the log. Writes the log to `logPath` even
  * if `mark` throws.
+ * @throws NotMarkedError if a graded program has earned no point and given no valid answer.
  */
 export async function withLog(
   attempt: Attempt & { readonly seed?: number },
   mark: (record: RunRecord) => Promise<Mark[]>,
 ): Promise<Mark[]> {
-  const { command, folder, seconds, seed, logPath, signal } = attempt;
-  const record: RunRecord = { errorLines: [] };
+  const { command, folder, seconds, seed, logPath, signal, isGraded } = attempt;
+  const record: RunRecord = { hasValidAnswer: false, errorLines: [] };
   const started = new Date().toISOString();
   const write = (result: readonly string[]): void => {
     if (logPath === undefined) return;
@@ -22,7 +24,7 @@ export async function withLog(
       value === undefined ? 'not measured' : `${value.toFixed(2)} s`;
     const lines = [
       `Command: ${command}`,
-      `Folder: ${resolve(folder)}`,
+      `Folder: ${resolve(folder, attempt.subfolder ?? '.')}`,
       `Started: ${started}`,
       ...(seed === undefined ? [] : [`Seed: ${seed}`]),
       `CPU time: ${time(record.cpuSeconds)} (limit: ${seconds} s)`,
@@ -38,11 +40,20 @@ export async function withLog(
     writeOut(logPath, lines.map((line) => `${printable(line, LINE_CHARS)}\n`).join(''));
   };
   const stopped = ['Not marked: stopped before the end'];
-  const marks = await mark(record).catch((error: Error): never => {
-    write(signal.aborted ? stopped : [`Not marked: ${error.message}`]);
-    throw error;
-  });
-  const lines = marks.map(({ points, isEarned, reason }) => `${isEarned ? points : 0}/${points}  ${reason}`);
-  write(signal.aborted ? stopped : lines);
-  return marks;
+  try {
+    const marks = await mark(record);
+    if (isGraded && !record.hasValidAnswer && !marks.some(({ isEarned }) => isEarned))
+      throw new NotMarkedError(
+        `it gave no valid answer: ${[...new Set(marks.map(({ reason }) => reason))].join('. ')}`,
+      );
+    const lines = marks.map(({ points, isEarned, reason }) => `${isEarned ? points : 0}/${points}  ${reason}`);
+    write(signal.aborted ? stopped : lines);
+    return marks;
+  } catch (error) {
+    const { message } = error as Error;
+    write(signal.aborted ? stopped : [`Not marked: ${message}`]);
+    throw isGraded && error instanceof NotMarkedError
+      ? new NotMarkedError(withErrorLines(message, record.errorLines))
+      : error;
+  }
 }

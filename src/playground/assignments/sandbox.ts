@@ -37,6 +37,7 @@ export class NoSandboxError extends Error {}
 export interface Launch {
   readonly command: string;
   /** The only folder of this computer that the program can change. */
+  readonly folder: string;
   readonly cwd: string;
   readonly variables: Environment;
   /** A port of 127.0.0.1 that the program can reach. */
@@ -66,13 +67,14 @@ export class Sandbox {
     for (const command of [[process.execPath, '--version'], ...this.#software.checks]) this.#check(command);
   }
 
-  spawn({ command, cwd, variables, port, onReady }: Launch): ChildProcessWithoutNullStreams {
+  spawn({ command, folder, cwd, variables, port, onReady }: Launch): ChildProcessWithoutNullStreams {
     if (isRoot())
-      for (const name of ['.', ...readdirSync(cwd, { recursive: true, encoding: 'utf8' })])
-        lchownSync(join(cwd, name), NOBODY, NOBODY);
+      for (const name of ['.', ...readdirSync(folder, { recursive: true, encoding: 'utf8' })])
+        lchownSync(join(folder, name), NOBODY, NOBODY);
     const start = ['sh', '-c', START, 'sh', process.execPath, REPORT_READY, String(port ?? 0), command];
-    const child = spawn(this.#bwrap, this.#argumentsOf([...parentOf(cwd), '--bind', cwd, cwd, '--chdir', cwd], start), {
-      env: { ...this.#software.env, HOME: cwd, ...variables },
+    const mounts = [...parentOf(folder), '--bind', folder, folder, '--chdir', cwd];
+    const child = spawn(this.#bwrap, this.#argumentsOf(mounts, start), {
+      env: { ...this.#software.env, HOME: folder, ...variables },
       stdio: ['pipe', 'pipe', 'pipe', 'ipc', ...replacingInherited()],
       // This also starts a session without a terminal, so the program cannot type into the teacher's.
       detached: true,

@@ -12,6 +12,7 @@ const settings = { MINICHAIN_BLOCKCHAIN_DIFFICULTY: '3', MINICHAIN_BLOCKCHAIN_AU
 const PAUSE_MS = 700;
 /** Timeout for the nodes to converge. It is generous because the machine may be busy. */
 const AGREE_MS = 120_000;
+const NOTES_ADVICE = 'answer on one line, and print your own notes to standard error';
 const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
 
 export function selfishMiner(attempt: Attempt & Odds & { readonly live?: boolean }): Promise<Mark[]> {
@@ -23,11 +24,15 @@ function markRace(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
   return withSolution(attempt, record, { variables: { ALPHA: `${alpha}`, GAMMA: `${gamma}` } }, async (solution) => {
     const race = new Race(attempt);
     while (race.found < RACE_BLOCKS) {
-      const action = await actionOf(solution, race.next());
-      if (!action) return [{ points: 10, isEarned: false, reason: `At block ${count(race.found)} ${solution.fault}` }];
+      const action = await actionOf(solution, record, race.next());
+      if (!action) {
+        const advice = solution.failure?.cause === 'talkative' ? `; ${NOTES_ADVICE}` : '';
+        return [{ points: 10, isEarned: false, reason: `At block ${count(race.found)} ${solution.fault}${advice}` }];
+      }
       race.decide(action);
     }
-    const minShare = selfishShare(attempt) - marginOf(alpha);
+    const formulaShare = selfishShare(attempt);
+    const minShare = formulaShare - marginOf(alpha);
     // The share that is needed to count as beating honest mining. It is capped at `minShare`, because a miner with
     // little hash power gains nothing from selfish mining.
     const ahead = Math.min(minShare, alpha + marginOf(alpha));
@@ -43,21 +48,28 @@ function markRace(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
         alpha,
         ahead,
       ),
-      against(5, 'the formula gives', selfishShare(attempt), minShare),
+      {
+        ...against(5, 'the formula gives', formulaShare, minShare),
+        figures: { alpha, gamma, share: race.share, formulaShare },
+      },
     ];
   });
 }
 
 /** Sends an event to the program and returns its action, or undefined after a fault. */
-async function actionOf(solution: Solution, event: RaceEvent): Promise<Action | undefined> {
+async function actionOf(solution: Solution, record: RunRecord, event: RaceEvent): Promise<Action | undefined> {
   const line = await solution.ask(JSON.stringify(event));
   try {
     const { action } = JSON.parse(line ?? '') as { action: Action };
-    if (ACTIONS.includes(action)) return action;
+    if (ACTIONS.includes(action)) {
+      record.hasValidAnswer = true;
+      return action;
+    }
   } catch {
     // The fault is reported below.
   }
-  solution.fault ??= `it printed \`${line?.slice(0, 60)}\`, not {"action": "keep"}, "publish" or "give-up"`;
+  const expected = '{"action": "keep"}, "publish" or "give-up"';
+  solution.reject(`it printed \`${line?.slice(0, 60)}\`, not ${expected}; ${NOTES_ADVICE}`);
   return undefined;
 }
 
@@ -87,9 +99,9 @@ function playLive(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
       const endMs = performance.now() + attempt.seconds * 1000 - PAUSE_MS;
       while (performance.now() < endMs) {
         const event = race.next();
-        const action = await actionOf(solution, event);
+        const action = await actionOf(solution, record, event);
         if (action === 'give-up' && race.own >= race.others)
-          solution.fault = 'it gave up a branch that is not shorter, which no real node does';
+          solution.reject('it gave up a branch that is not shorter, which no real node does');
         if (solution.fault !== undefined) return [{ points: 0, isEarned: false, reason: solution.fault }];
         const [miner, score] = [
           nodeIds[event.found === 'you' ? 0 : 1 + (race.found % 2)]!,

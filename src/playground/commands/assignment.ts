@@ -8,14 +8,14 @@ import { untilStopped } from '../../cli/live/until-stopped.js';
 import { endWithNpm } from '../../cli/npm-parent.js';
 import { pairs, printable, wrapped } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
-import { ASSIGNMENTS, handOut, handoutOf, type Name } from '../assignments/catalogue.js';
+import { ASSIGNMENTS, handOut, handoutOf, type Name, type Starter } from '../assignments/catalogue.js';
 import type { Odds } from '../assignments/race.js';
 import type { Sandbox } from '../assignments/sandbox.js';
 import type { Attempt, Mark } from '../assignments/solution.js';
 import { sandboxFor } from '../marking/isolation.js';
 import { markClass } from '../marking/mark-class.js';
 import { wantedBy, type Wanted } from '../marking/program.js';
-import { isPassed, pointsOf, totalOf } from '../marking/row.js';
+import { isPassed, resultOf, totalOf } from '../marking/row.js';
 import type { CheckOptions } from '../own-node/check/check-stages.js';
 import type { JoinOptions } from '../own-node/join/join-network.js';
 
@@ -195,8 +195,17 @@ async function run(
     prepare() {
       if (!options.trustPrograms) sandbox = sandboxFor({ path: markAll, out, words: [name, ...given] }, terminal);
     },
-    run: (folder, logPath, command) =>
-      runner({ ...attempt, command, sandbox, folder, showsStderr: false, ...(logPath && { logPath }) }),
+    run: (folder, logPath, { command, subfolder }) =>
+      runner({
+        ...attempt,
+        command,
+        sandbox,
+        folder,
+        subfolder,
+        isGraded: true,
+        showsStderr: false,
+        ...(logPath && { logPath }),
+      }),
   });
 }
 
@@ -213,7 +222,10 @@ function wantedFor(name: Name, command: string | undefined): Wanted[] {
     const { file } = starters.find((starter) => command.includes(starter.file)) ?? starters[0];
     return [wantedBy(command, handoutOf(name, file), false)];
   }
-  const ofStarters = starters.map((starter) => wantedBy(starter.command, handoutOf(name, starter.file), true));
+  const ofStarters = starters.map(({ file, command: checked, gradedCommand = checked }: Starter) => ({
+    ...wantedBy(checked, handoutOf(name, file), true),
+    command: gradedCommand,
+  }));
   return [...ofStarters, wantedBy('sh run.sh', Buffer.alloc(0), true)];
 }
 
@@ -230,7 +242,7 @@ async function markOne(
   if (signal.aborted) throw new CliError('stopped before the end', EXIT.failed);
   const passed = isPassed(marks);
   if (json) {
-    stdout.write(`${JSON.stringify({ folder: '.', points: pointsOf(marks), passed, marks })}\n`);
+    stdout.write(`${JSON.stringify({ folder: '.', ...resultOf(marks) })}\n`);
   } else if (!isShown) {
     for (const { isEarned, points, reason } of marks) {
       const label = live ? 'Result' : `${isEarned ? points : 0}/${points}`;

@@ -58,9 +58,10 @@ async function mark(home: string, options: Partial<Marking> = {}, file = 'mine.p
     isJson: true,
     terminal,
     signal: new AbortController().signal,
-    async run(folder, logPath) {
+    async run(folder, logPath, { subfolder }) {
       writeFileSync(logPath!, 'log');
-      return [{ points: 10, isEarned: readFileSync(join(folder, file), 'utf8').startsWith('right'), reason: 'ran' }];
+      const isEarned = readFileSync(join(folder, subfolder, file), 'utf8').startsWith('right');
+      return [{ points: 10, isEarned, reason: 'ran' }];
     },
     ...options,
   }).catch((failure: unknown) => failure);
@@ -176,6 +177,54 @@ it.each([
 ])('finds the folder for %s', async (command, file, files) => {
   const { points, error } = await mark(homeWith(files), { wanted: [wantedBy(command, STARTER, false)] }, file);
   expect([points, error]).toEqual([{ ada: 10 }, undefined]);
+});
+
+it.each([
+  ['../lib/strategy.py', { 'ada/src/mine.py': 'x', 'ada/lib/strategy.py': 'right' }],
+  ['mine_v2.py', { 'ada/mine_v2.py': 'right' }],
+  ['sha-256.py', { 'ada_1_11_mine.py': 'import "./sha-256.py"', 'ada_1_12_sha-256.py': 'right' }],
+  ['util.py', { 'ada_1_11_mine-1.py': 'import util', 'ada_1_12_util-1.py': 'right' }],
+  ['sha-256.py', { 'ada_1_11_mine.py': 'import "./sha-256.py"', 'ada_1_12_sha-256-2.py': 'right' }],
+])('lets the program read %s in %j', async (file, files) => {
+  expect(Object.values((await mark(homeWith(files), {}, file)).points)).toEqual([10]);
+});
+
+describe('files whose names look like those of one student in Canvas', () => {
+  const ada = { 'lab_3_1001_mine.py': 'right, says the miner' };
+
+  it.each<[string, Files]>([
+    ['a similar name', { ...ada, 'lab_3_1002_mine_bob.py': '# See mine.py' }],
+    ['a name that the other program mentions', { ...ada, 'lab_3_1002_miner.py': 'x' }],
+    ['identical programs', { ...ada, 'lab_3_1002_mine.py': ada['lab_3_1001_mine.py'] }],
+    ['another language', { ...ada, 'lab_3_1002_mine.c': 'x' }],
+    ['a broken zip file', { ...ada, 'lab_3_1002_work.zip': 'x' }],
+    ['an untouched starter', { 'lab_3_1001_mine.py': STARTER, 'lab_3_1002_bob.py': 'right' }],
+    ['a shared helper', { 'a_3_1001_mine.py': 'import b', 'a_3_1001_b.py': 'x', 'a_3_1002_c.py': 'import b' }],
+    ["a course's number", { 'cs_101_1001_mine.py': 'right', 'cs_101_1002_bob.py': 'x' }],
+  ])('are named and not marked: %s', async (_, files) => {
+    const { rows, error } = await mark(homeWith(files));
+    expect([rows, error]).toMatchObject([[{ points: null }], { exitCode: 1 }]);
+    for (const name of Object.keys(files)) expect(rows[0]?.reason).toContain(name);
+  });
+
+  it.each<[string, Files]>([
+    ['documents and litter', { 'ada_101_12_a.pdf': 'x', 'ada_101_13_.DS_Store': 'x', 'ada_101_14_a.pyc': 'x' }],
+    ['a test of the program', { 'ada_101_12_check.py': 'from mine import *' }],
+    ['any file, among other students', { 'ada_101_12_plot.py': 'x', 'bob_102_21_mine.py': 'right' }],
+  ])('are marked with %s', async (_, files) => {
+    const { points, error } = await mark(homeWith({ 'ada_101_11_mine.py': 'right', ...files }));
+    expect([points['ada_101'], error]).toEqual([10, undefined]);
+  });
+});
+
+it("does not take a folder of several students' files for one student", async () => {
+  const files = { 'a/lab_3_1001_mine.py': 'right', 'a/lab_3_1002_bob.py': 'right', 'cy/mine.py': 'x' };
+  expect((await mark(homeWith(files))).points).toEqual({ a: null, cy: 0 });
+});
+
+it('does not take a Canvas export with a document for one student', async () => {
+  const files = { 'a/ada_1_11_mine.py': 'right', 'a/bob_2_21_x.py': 'right', 'a/list.csv': 'x', 'cy/mine.py': 'x' };
+  expect((await mark(homeWith(files))).points).toMatchObject({ 'a/ada_1': 10, 'a/bob_2': 10, cy: 0 });
 });
 
 it('does not give 0 points to a program that cannot be started', async () => {

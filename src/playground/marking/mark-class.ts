@@ -7,6 +7,7 @@ import type { Terminal } from '../../cli/output/terminal.js';
 import { plural } from '../../common/words.js';
 import type { Mark } from '../assignments/solution.js';
 import { MarksFile } from './marks-file.js';
+import { checkOneAuthor } from './one-author.js';
 import { findProgram, type Program, type Wanted } from './program.js';
 import { jsonOf, lineOf, pointsOf, type Outcome, type Row } from './row.js';
 import { findSubmissions, type Submission } from './submissions.js';
@@ -25,7 +26,7 @@ export interface Marking {
   readonly signal: AbortSignal;
   /** Called after the submissions are found and before anything is written. It throws to refuse the marking. */
   prepare?(): void;
-  run(folder: string, logPath: string | undefined, command: string): Promise<Mark[]>;
+  run(folder: string, logPath: string | undefined, program: Pick<Program, 'command' | 'subfolder'>): Promise<Mark[]>;
 }
 
 /**
@@ -89,7 +90,9 @@ async function inspect(
   for (const submission of submissions) {
     const row: Row = { folder: submission.name, outcome: NOT_REACHED, identical: [], notes: [] };
     try {
-      const { path, notes, isStarter, fingerprint } = findProgram(await unpack(submission.items), wanted);
+      const unpacked = await unpack(submission.items);
+      await checkOneAuthor(submission.uploads, wanted);
+      const { path, notes, isStarter, fingerprint } = findProgram(unpacked, wanted);
       if (isStarter) found.push({ submission, row: { ...row, program: path, identical: ['the untouched starter'] } });
       else found.push({ submission, row: { ...row, program: path, notes }, fingerprint });
     } catch (error) {
@@ -109,14 +112,16 @@ async function outcomeOf(submission: Submission, log: string | undefined, markin
   // Replace the temporary path, which means nothing to the reader, with the submission's name.
   const shown = (reason: string): string => reason.replaceAll(folder, () => submission.name);
   process.once('exit', remove);
+  let doubt: string | undefined;
   try {
-    const { command, files, doubt }: Program = findProgram(await unpack(submission.items), marking.wanted);
-    writeFiles(files, folder);
-    const marks = (await marking.run(folder, log, command)).map((mark) => ({ ...mark, reason: shown(mark.reason) }));
+    const program = findProgram(await unpack(submission.items), marking.wanted);
+    doubt = program.doubt;
+    writeFiles(program.files, folder);
+    const marks = (await marking.run(folder, log, program)).map((mark) => ({ ...mark, reason: shown(mark.reason) }));
     if (doubt === undefined || pointsOf(marks) > 0) return { status: 'marked', marks };
     return { status: 'not marked', reason: [doubt, ...marks.map(({ reason }) => reason)].join('. ') };
   } catch (error) {
-    return { status: 'not marked', reason: shown((error as Error).message) };
+    return { status: 'not marked', reason: [doubt, shown((error as Error).message)].filter(Boolean).join('. ') };
   } finally {
     process.off('exit', remove);
     remove();

@@ -31,6 +31,24 @@ export function platformNameOf({ kind, name }: Item): PlatformName | undefined {
   return { platform: 'canvas', student: `${login}_${id}`, rowName: `${login}_${id}`, ownName: file };
 }
 
+/**
+ * Reports whether an export has shown that this student's name and id are a person's. The number of a task is short, and
+ * the name or number of a course is the same for the whole class.
+ */
+export function isCanvasStudent(student: string, all: readonly string[]): boolean {
+  const partsOf = (key: string): string[] => /^(.*)_(\d{3,})$/.exec(key.toLowerCase())?.slice(1) ?? [];
+  const [name, id] = partsOf(student);
+  const others = all.filter((other) => other !== student).map(partsOf);
+  const isDistinct = ([otherName, otherId]: string[]): boolean =>
+    otherId !== undefined && otherName !== name && otherId !== id;
+  return id !== undefined && others.filter(isDistinct).length > others.length / 2;
+}
+
+/** Removes the number that Canvas appends to a resubmitted file. The same number may also be the student's own. */
+export function withoutCanvasSuffix(name: string): string {
+  return name.replace(/-\d+(?=(\.[^.]+)?$)/, '');
+}
+
 /** Removes what browsers, file managers and Canvas add to a repeated name: `mine (1).py`, `mine copy.py`, `mine-1.py`. */
 export function withoutCopySuffix(name: string): string {
   return name.replace(/(?: ?\(\d+\)|-\d+|(?: -)? copy(?: \d+)?| \d+)+(?=\.[^.]+$)/i, '');

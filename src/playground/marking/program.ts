@@ -2,16 +2,18 @@ import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { NotMarkedError } from '../assignments/solution.js';
 import { withoutCopySuffix } from './platform-names.js';
+import { shellOf, withUnixLineEnds } from './shell-scripts.js';
 import type { SubmittedFile, Unpacked } from './unpack.js';
 
-const DOCUMENT = /(\.(pdf|docx?|odt|rtf|md|html?|png|jpe?g|csv|xlsx|ods)|(?<!CMakeLists)\.txt)$/i;
-const NOT_OWN_WORK = /(^|\/)(\.[^/]*|node_modules|site-packages|venv)(\/|$)/;
+const DOCUMENT =
+  /(\.(pdf|docx?|odt|rtf|md|html?|png|jpe?g|csv|xlsx|ods|pptx?|tex|svg)|(?<!CMakeLists)\.txt|\b(README|LICEN[CS]E))$/i;
+export const NOT_OWN_WORK = /(^|\/)(\.[^/]*|node_modules|site-packages|venv)(\/|$)/;
 const RELATIVE_FILE = /^(?![-/~]|\.\.)[^$*=:]+\.[a-z]\w*$/i;
 /**
  * Matches launcher scripts. A launcher is likely to be the same for the whole class. If the program is one, the
  * fingerprint that detects identical submissions therefore covers all source files too.
  */
-const LAUNCHER = /\.(sh|bat|cmd|ps1)$/i;
+export const LAUNCHER = /\.(sh|bat|cmd|ps1)$/i;
 const MAX_LISTED = 3;
 
 /** What the marking command needs from a submission. */
@@ -28,8 +30,10 @@ export interface Program {
   readonly command: string;
   /** Path of the program's file or folder within the submission. */
   readonly path: string;
-  /** Contents of the folder in which the command runs. */
+  /** The whole submission. */
   readonly files: readonly SubmittedFile[];
+  /** The part of the submission in which the command starts. */
+  readonly subfolder: string;
   /** A reason why this may not be the student's solution. If set, a result of 0 points is reported as not marked. */
   readonly doubt: string | undefined;
   readonly notes: readonly string[];
@@ -58,11 +62,40 @@ export function isProgramName(name: string, files: readonly string[]): boolean {
  * command for each, and the student's changes show which one applies.
  * @throws NotMarkedError if there is no program or more than one.
  */
-export function findProgram(unpacked: Unpacked, choices: readonly Wanted[]): Program {
+export function findProgram({ files, problems }: Unpacked, choices: readonly Wanted[]): Program {
+  const unpacked = {
+    files: files.map(withUnixLineEnds),
+    problems: [...problems, ...misplacedLaunchers(files, choices)],
+  };
   const [first = choices[0]!, ...others] = likeliestOf(choices, unpacked);
   if (others.length === 0) return programFor(unpacked, first);
   const paths = [first, ...others].map((wanted) => programFor(unpacked, wanted).path);
   throw new NotMarkedError(`several files could be the program: ${listed(paths)}`);
+}
+
+function isDefaultLauncher({ files, isDefaultCommand }: Wanted): boolean {
+  return isDefaultCommand && files.some((name) => LAUNCHER.test(name));
+}
+
+/**
+ * Returns the files that may be the wanted program. A script in a subfolder usually has another purpose, so a launcher
+ * must be at the top. The top is the innermost folder or zip file that holds everything except documents.
+ */
+function eligibleFor(wanted: Wanted, files: readonly SubmittedFile[]): SubmittedFile[] {
+  const own = files.filter(({ path }) => !NOT_OWN_WORK.test(path));
+  if (!isDefaultLauncher(wanted)) return own;
+  const top = commonFolder(own.filter(({ path }) => !isDocument(path)));
+  return own.filter(({ path }) => folderOf(path) === top);
+}
+
+/** Describes the launchers in subfolders, unless there is one at the top too. */
+function misplacedLaunchers(files: readonly SubmittedFile[], choices: readonly Wanted[]): string[] {
+  return choices.filter(isDefaultLauncher).flatMap((wanted) => {
+    const isLauncher = ({ path }: SubmittedFile): boolean =>
+      !NOT_OWN_WORK.test(path) && isProgramName(path, wanted.files);
+    if (eligibleFor(wanted, files).some(isLauncher)) return [];
+    return files.filter(isLauncher).map(({ path }) => `${path} is not run, because it is in a subfolder`);
+  });
 }
 
 /** Students also hand in scripts for other purposes, so a launcher goes first only if it has the wanted name. */
@@ -70,9 +103,11 @@ function likeliestOf(choices: readonly Wanted[], { files }: Unpacked): Wanted[] 
   const own = files.filter(({ path }) => !NOT_OWN_WORK.test(path));
   const hasChanged = (wanted: Wanted, matches: (path: string, name: string) => boolean): boolean =>
     wanted.files.some((name) =>
-      own.some((file) => hasTypeOf(file.path, name) && matches(file.path, name) && !isStarterOf(wanted, file)),
+      eligibleFor(wanted, files).some(
+        (file) => hasTypeOf(file.path, name) && matches(file.path, name) && !isStarterOf(wanted, file),
+      ),
     );
-  const launchers = choices.filter((wanted) => wanted.files.some((name) => LAUNCHER.test(name)));
+  const launchers = choices.filter(isDefaultLauncher);
   const starters = choices.filter((wanted) => !launchers.includes(wanted));
   const tiers = [
     launchers.filter((wanted) => hasChanged(wanted, isVersionOf)),
@@ -85,7 +120,7 @@ function likeliestOf(choices: readonly Wanted[], { files }: Unpacked): Wanted[] 
   return tiers.find((tier) => tier.length > 0) ?? [];
 }
 
-function isStarterOf({ starter }: Wanted, { content }: SubmittedFile): boolean {
+export function isStarterOf({ starter }: Wanted, { content }: SubmittedFile): boolean {
   return digestOf(content) === digestOf(starter);
 }
 
@@ -95,17 +130,17 @@ function programFor({ files, problems }: Unpacked, wanted: Wanted): Program {
   const isStarter = (file: SubmittedFile): boolean => isStarterOf(wanted, file);
   const leftOut = problems.length > 0 ? listed(problems) : undefined;
   const name = wanted.files.find((file) => own.some(({ path }) => isVersionOf(path, file))) ?? wanted.files[0];
-  const candidates = name === undefined ? [] : candidatesFor(name, own, isStarter);
+  const candidates = name === undefined ? [] : candidatesFor(name, eligibleFor(wanted, files), isStarter);
 
   if (name === undefined || candidates.length === 0) {
     const sources = own.filter(({ path }) => !isDocument(path));
     const missing = `no ${name ?? 'program'} was found: ${leftOut ?? describe(own)}`;
     if (wanted.isDefaultCommand || sources.length === 0) throw new NotMarkedError(missing);
-    const folder = startFolder(commonFolder(sources), wanted);
+    const subfolder = startFolder(commonFolder(sources), wanted);
     const doubt = name === undefined ? leftOut : missing;
     const notes = leftOut === undefined ? [] : [leftOut];
     const fingerprint = fingerprintOf(sources);
-    return { command, path: folder || '.', files: below(folder, files), doubt, notes, isStarter: false, fingerprint };
+    return { command, path: subfolder || '.', files, subfolder, doubt, notes, isStarter: false, fingerprint };
   }
 
   const file = choose(candidates, name);
@@ -119,14 +154,15 @@ function programFor({ files, problems }: Unpacked, wanted: Wanted): Program {
   const base = hasWantedFolder ? home.slice(0, home.length - folderOf(name).length) : home;
   const renamed = { path: base + name, content: file.content, isExecutable: true };
   // Compare case-insensitively, because names that differ only in case are the same file on macOS and Windows.
-  const rest = files.filter(({ path }) => path.toLowerCase() !== renamed.path.toLowerCase() && path !== file.path);
+  const rest = files.filter(({ path }) => path.toLowerCase() !== renamed.path.toLowerCase());
   const isSource = (other: SubmittedFile): boolean =>
     LAUNCHER.test(name) ? !isDocument(other.path) : hasTypeOf(other.path, name) && !isStarter(other);
   const sources = own.filter((other) => other.path.startsWith(base) && isSource(other));
   return {
-    command,
+    command: isDefaultLauncher(wanted) ? `${shellOf(file)} ${name}` : command,
     path: file.path,
-    files: below(startFolder(base, wanted), [...rest, renamed]),
+    files: [...rest, renamed],
+    subfolder: startFolder(base, wanted),
     doubt: notes[0],
     notes,
     isStarter: isStarter(file),
@@ -155,9 +191,8 @@ function candidatesFor(
 }
 
 /**
- * Chooses the program among the candidates: the one in the shallowest folder. If another candidate has different
- * content, the choice is kept only if the chosen file has exactly the wanted name and the other candidate is in a
- * subfolder below it.
+ * Chooses the program among the candidates: the one in the shallowest folder. If it has exactly the wanted name, one
+ * subfolder may have other versions, such as backups. Several such folders may be those of a class.
  * @throws NotMarkedError otherwise.
  */
 function choose(candidates: readonly SubmittedFile[], name: string): SubmittedFile {
@@ -167,8 +202,9 @@ function choose(candidates: readonly SubmittedFile[], name: string): SubmittedFi
     other.path.startsWith(folderOf(file.path));
   const sorted = candidates.toSorted((a, b) => a.path.split('/').length - b.path.split('/').length);
   const [first] = sorted;
-  if (first !== undefined && sorted.every((other) => other.content.equals(first.content) || isAbove(first, other)))
-    return first;
+  const others = sorted.filter(({ content }) => !first?.content.equals(content));
+  const folders = new Set(others.map(({ path }) => folderOf(path)));
+  if (first !== undefined && folders.size <= 1 && others.every((other) => isAbove(first, other))) return first;
   throw new NotMarkedError(`several files could be the program: ${listed(sorted.map(({ path }) => path))}`);
 }
 
@@ -205,12 +241,6 @@ function startFolder(folder: string, { words }: Wanted): string {
     ['cd', '-C', '-cp'].includes(words[index - 1] ?? '') && `/${folder}`.endsWith(posix.join('/', word, '/'));
   const named = words.find((word, index) => word !== '.' && isNamed(word, index));
   return named === undefined ? folder : folder.slice(0, -posix.join(named, '/').length);
-}
-
-function below(folder: string, files: readonly SubmittedFile[]): SubmittedFile[] {
-  return files
-    .filter(({ path }) => path.startsWith(folder))
-    .map((file) => ({ ...file, path: file.path.slice(folder.length) }));
 }
 
 function digestOf(content: Buffer): string {

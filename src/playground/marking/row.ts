@@ -38,5 +38,15 @@ export function lineOf({ folder, outcome, identical }: Row): string {
 export function jsonOf({ folder, outcome, ...details }: Row): object {
   if (outcome.status === 'not marked')
     return { folder, points: null, passed: false, marks: [], ...outcome, ...details };
-  return { folder, points: pointsOf(outcome.marks), passed: isPassed(outcome.marks), ...outcome, ...details };
+  return { folder, status: outcome.status, ...resultOf(outcome.marks), ...details };
+}
+
+/** Returns the marks for the JSON output, with their figures at the top. */
+export function resultOf(marks: readonly Mark[]): object {
+  return {
+    points: pointsOf(marks),
+    passed: isPassed(marks),
+    ...Object.fromEntries(marks.flatMap(({ figures = {} }) => Object.entries(figures))),
+    marks: marks.map(({ points, isEarned, reason }) => ({ points, isEarned, reason })),
+  };
 }

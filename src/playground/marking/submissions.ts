@@ -3,7 +3,8 @@ import { CliError, EXIT } from '../../cli/exit.js';
 import { printable } from '../../cli/output/format.js';
 import { usablePath } from '../../common/usable-path.js';
 import { isClutter, itemOnDisk, unreadable, type Item } from './file-tree.js';
-import { platformNameOf, withoutCopySuffix } from './platform-names.js';
+import type { Upload } from './one-author.js';
+import { isCanvasStudent, platformNameOf, withoutCanvasSuffix } from './platform-names.js';
 import { isDocument, isProgramName } from './program.js';
 import { isZip, openZip } from './zip.js';
 
@@ -13,6 +14,8 @@ const PART_OF_PROJECT = /^(src|lib|tests?|docs?|venv|node_modules|Makefile|mine-
 export interface Submission {
   readonly name: string;
   readonly items: readonly Item[];
+  /** The files with names like Canvas's, unless the export has shown that they are one student's. */
+  readonly uploads: readonly Upload[];
 }
 
 interface Search {
@@ -55,17 +58,18 @@ async function submissionsIn(all: readonly Item[], search: Search, depth: number
   for (const item of all) if (!isClutter(item) && isHidden(item)) search.onSkipped(item.name);
   const isAlone = items.filter(({ name, kind }) => kind !== 'file' || !isDocument(name)).length === 1;
   const byStudent = Map.groupBy(items, (item) => platformNameOf(item)?.student ?? item);
+  const students = [...byStudent.keys()].filter((key) => typeof key === 'string');
   const found: Submission[] = [];
   for (const [key, group] of byStudent) {
     if (typeof key === 'string') {
-      found.push(fromPlatform(group));
+      found.push({ ...fromPlatform(group), uploads: isCanvasStudent(key, students) ? [] : uploadsAmong(group) });
     } else if (await isClass(key, isAlone, search.wanted, depth)) {
       const inside = await submissionsIn(await contentsOf(key), search, depth + 1);
       found.push(
         ...inside.map((one) => (isAlone && hasOwnName(one) ? one : { ...one, name: `${key.name}/${one.name}` })),
       );
     } else {
-      found.push({ name: key.name, items: opened(key) });
+      found.push({ name: key.name, items: opened(key), uploads: uploadsAmong(await contentsOf(key)) });
     }
   }
   return found;
@@ -75,20 +79,32 @@ async function submissionsIn(all: readonly Item[], search: Search, depth: number
  * Combines the files and folders that a learning platform exported for one student into one submission. The files get
  * back the names that the student gave them.
  */
-function fromPlatform(group: readonly Item[]): Submission {
+function fromPlatform(group: readonly Item[]): Omit<Submission, 'uploads'> {
   const named = group.flatMap((item) => {
     const name = platformNameOf(item);
     return name === undefined ? [] : { item, ...name };
   });
   const items = named.flatMap(({ item, platform, ownName }) => {
     if (ownName === '') return opened(item);
-    // Canvas appends a number to every resubmitted file, which would break imports, so restore the original name.
-    const original = withoutCopySuffix(ownName);
-    const isOnlyVersion = named.filter((other) => withoutCopySuffix(other.ownName) === original).length === 1;
-    return { ...item, name: platform === 'canvas' && isOnlyVersion ? original : ownName };
+    // Imports may use either name: `util-1.py` was probably resubmitted, and `sha-256.js` was not.
+    const original = withoutCanvasSuffix(ownName);
+    const isFree = named.every(
+      (other) => other.item === item || ![other.ownName, withoutCanvasSuffix(other.ownName)].includes(original),
+    );
+    if (platform !== 'canvas' || !isFree || isZip(item)) return { ...item, name: ownName };
+    // The name of a Java class has no hyphen, and a second file would break `javac *.java`.
+    const names = new Set(extname(ownName) === '.java' ? [original] : [ownName, original]);
+    return [...names].map((name) => ({ ...item, name }));
   });
   const main = named.find(({ rowName }) => rowName.includes('_assignsubmission_file')) ?? named[0];
   return { name: main?.rowName ?? '', items };
+}
+
+function uploadsAmong(items: readonly Item[]): Upload[] {
+  return items.flatMap((item) => {
+    const name = platformNameOf(item);
+    return name?.platform === 'canvas' ? { exportedName: item.name, item: { ...item, name: name.ownName } } : [];
+  });
 }
 
 /** Reports whether a folder or zip file contains several submissions rather than the work of one student. */
@@ -101,10 +117,12 @@ async function isClass(item: Item, isAlone: boolean, wanted: readonly string[], 
   // Treat this as a Canvas export only if the file names point to several students. One such name is not enough,
   // because a student's own file with a date in its name can look like a name from Canvas.
   const students = new Set(names.map(({ student }) => student)).size;
-  if (students > 1 && (isAlone || names.length === items.length)) return true;
+  const programs = items.filter(({ name, kind }) => kind !== 'file' || !isDocument(name));
+  if (students > 1 && (isAlone || (programs.length > 0 && programs.every((inside) => platformNameOf(inside)))))
+    return true;
   if (all.some(({ name }) => name === '.git')) return false;
   if (items.some(({ name }) => isProgramName(name, wanted))) return false;
-  const [only, second] = items.filter(({ name, kind }) => kind !== 'file' || !isDocument(name));
+  const [only, second] = programs;
   if (only === undefined) return false;
   if (second === undefined) return isClass(only, isAlone, wanted, depth + 1);
   let repositories = 0;

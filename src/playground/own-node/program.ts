@@ -1,5 +1,5 @@
 // Runs one copy of a learner's node, and names the ways in which it can fail to answer.
-import { startSolution, type Attempt, type Failure, type RunRecord } from '../assignments/solution.js';
+import { Solution, type Attempt, type Failure, type RunRecord } from '../assignments/solution.js';
 import { Mistake, type Explanation } from './mistake.js';
 
 /** An answer with 2 MiB of blocks for each of a few peers fits, in hex. */
@@ -27,6 +27,7 @@ const EXPLANATIONS: Readonly<Record<Failure['cause'], (what: string) => Explanat
     got: what,
     rule: `${ONE_LINE} Print your own notes to standard error.`,
   }),
+  machine: (what) => ({ expected: 'an answer', got: what, rule: ONE_LINE }),
   other: (what) => ({ expected: 'an answer', got: what, rule: ONE_LINE }),
 };
 
@@ -53,15 +54,15 @@ export interface Run {
 /** @throws NotMarkedError if the program's folder cannot be copied. */
 export function startProgram(attempt: Attempt, record: RunRecord, { answerSeconds, onNote }: Run): Program {
   const dialogue = { answerSeconds, maxLineChars: MAX_LINE_CHARS, onErrorLine: onNote };
-  const running = startSolution({ ...attempt, showsStderr: false }, record, { variables: {}, dialogue });
+  const solution = new Solution({ ...attempt, showsStderr: false }, record, { variables: {}, dialogue });
   let stopped: Promise<void> | undefined;
   return {
     async exchange(line) {
-      const answer = await running.solution.ask(line);
+      const answer = await solution.ask(line);
       if (answer !== undefined) return answer;
-      const { cause, what } = running.failure()!;
+      const { cause, what } = solution.failure ?? { cause: 'other', what: 'it was stopped' };
       throw new Mistake(EXPLANATIONS[cause](what));
     },
-    stop: () => (stopped ??= running.finish().then(() => running.checkMarkable())),
+    stop: () => (stopped ??= solution.finish().then(() => solution.checkMarkable())),
   };
 }

@@ -81,6 +81,7 @@ async function runStage(
   const bench: Bench = {
     blocks: new Blocks(seed, stage.chain),
     signal,
+    record,
     rigs: [],
     story: [],
     printedChars: 0,

@@ -1,5 +1,6 @@
 // One copy of the learner's program, with its clock, its scripted peers, and a record of what was said.
 import { LIMITS } from '../../../node/core/peers/protocol/wire.js';
+import type { RunRecord } from '../../assignments/solution.js';
 import { readLine, writeLine } from '../lines.js';
 import {
   ANSWER_TO,
@@ -57,6 +58,7 @@ export interface Exchange {
 export interface Bench {
   readonly blocks: Blocks;
   readonly signal: AbortSignal;
+  readonly record: RunRecord;
   readonly rigs: Rig[];
   /** What has happened in a network of copies. */
   readonly story: string[];
@@ -235,6 +237,7 @@ export class Rig {
     const isModest = this.bench.printedChars <= MAX_PRINTED_MB * 1e6;
     check(isModest, `at most ${MAX_PRINTED_MB} MB of output in one stage`, 'more', RULES.volume);
     const outputs = readLine(exchange.output);
+    this.bench.record.hasValidAnswer = true;
     this.#audit.checkLine(
       event,
       outputs.filter((output) => output.kind !== 'dial'),

@@ -8,6 +8,7 @@ import { widthOf, type Terminal } from '../../../cli/output/terminal.js';
 import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
 import { createDataTransaction } from '../../../consensus/data-transaction.js';
 import { isNodeId } from '../../../node/base/config/node-id.js';
+import type { RunRecord } from '../../assignments/solution.js';
 import { readLine, writeLine } from '../lines.js';
 import type { Event, Output } from '../messages.js';
 import { Mistake } from '../mistake.js';
@@ -45,9 +46,10 @@ export async function joinNetwork(
 
   const print = (line: string): void => void stdout.write(`${line}\n`);
   const say = (text: string): void => void stdout.write(wrapped(printable(text), widthOf(stdout)));
+  const record: RunRecord = { hasValidAnswer: false, errorLines: [] };
   const program = startProgram(
     { command, commandOption: '--join', folder: '.', seconds: Infinity, terminal, signal, showsStderr: false },
-    { errorLines: [] },
+    record,
     { answerSeconds: ANSWER_SECONDS, onNote: (line) => print(`| ${line}`) },
   );
   let lastInput = '';
@@ -56,7 +58,9 @@ export async function joinNetwork(
     const output = await program.exchange(lastInput);
     const isIdle = event.kind === 'tick' && output === '[]';
     if (options.verbose && !isIdle) print(`in   ${lastInput}\nout  ${printable(output)}`);
-    return readLine(output);
+    const outputs = readLine(output);
+    record.hasValidAnswer = true;
+    return outputs;
   };
   const failure = new AbortController();
   const ended = AbortSignal.any([signal, failure.signal]);
