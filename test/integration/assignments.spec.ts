@@ -129,7 +129,7 @@ describe.skipIf(isolation.isMissing)(`marking a class${isolation.note}`, () => {
     });
   });
 
-  const java = needOf('java', 'javac');
+  const java = needOf('java');
   it.skipIf(java.isMissing)(`runs Java in both ways that the handout advises${java.note}`, async () => {
     const node = (answer: string): string => `public class MyNode {
       public static void main(String[] args) {

@@ -112,9 +112,13 @@ export async function withSolution<T>(
   use: (solution: Solution) => Promise<T>,
 ): Promise<T> {
   const solution = new Solution(attempt, record, provided);
-  const result = await use(solution).finally(() => solution.finish());
-  solution.checkMarkable();
-  return result;
+  try {
+    const result = await use(solution);
+    solution.checkMarkable();
+    return result;
+  } finally {
+    await solution.finish();
+  }
 }
 
 /** One run of a program, in a copy of its folder. The first failure stops it. */
