@@ -1,9 +1,19 @@
+import { isUtf8 } from 'node:buffer';
 import { BYTE_ORDER_MARK, toByteText, type ByteText } from '../../../common/records/sent-record.js';
 import { markedEncoding } from '../../../../consensus/proofs/plain-text.js';
 
-/** Node.js lacks the extensions of these charsets, and yields control or private-use characters instead of failing. */
-const INCOMPLETE_CHARSETS: ReadonlySet<string> = new Set(['euc-kr', 'euc-jp', 'big5']);
+/** TextDecoder takes these names for windows-1252. ASCII needs no conversion, and has no other bytes. */
+const ASCII = /^((us-)?ascii|ansi_x3\.4-1968)$/i;
+const UNICODE = /^(utf-16|gb18030)/;
+/** For bytes that any other charset lacks, TextDecoder may yield control or private-use characters instead of failing. */
 const GARBLED = /[\x80-\x9f\p{Co}]/u;
+const ESCAPE = 0x1b;
+
+/** JSON is UTF-8, whatever its label (RFC 8259). Only a body that cannot be such JSON is converted. */
+export function jsonTextOf(body: Buffer, charset?: string): ByteText {
+  // UTF-16 and ISO-2022-JP can be valid UTF-8, but then they have control bytes that JSON forbids.
+  return textOf(body, isUtf8(body) && !body.includes(0) && !body.includes(ESCAPE) ? 'utf-8' : charset);
+}
 
 /**
  * Converts a body to UTF-8 by its byte order mark, or else by its declared charset. A body that does not decode keeps
@@ -22,10 +32,10 @@ export function textOf(body: Buffer, charset = 'utf-8'): ByteText {
 function convert(body: Buffer, charset: string): ByteText | undefined {
   try {
     const decoder = new TextDecoder(charset, { fatal: true });
-    if (decoder.encoding === 'utf-8') return undefined;
+    if (decoder.encoding === 'utf-8' || ASCII.test(charset)) return undefined;
     // Without `stream`, some versions of Node.js decode windows-1252 as Latin-1, and lose the euro sign.
     const text = decoder.decode(body, { stream: true }) + decoder.decode();
-    return INCOMPLETE_CHARSETS.has(decoder.encoding) && GARBLED.test(text) ? undefined : toByteText(text);
+    return !UNICODE.test(decoder.encoding) && GARBLED.test(text) ? undefined : toByteText(text);
   } catch {
     return undefined;
   }

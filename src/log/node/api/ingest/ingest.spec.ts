@@ -114,9 +114,31 @@ describe('POST /ingest', () => {
     ['ks_c_5601-1987', Buffer.from('b9e6', 'hex'), ['방']],
     ['utf-32', Buffer.from('fffe0000e4000000', 'hex'), ['//4AAOQAAAA=']],
     ['utf-32', Buffer.from('text'), ['text']],
+    ['US-ASCII', Buffer.from('Köln'), ['Köln']],
+    ['us-ascii', Buffer.of(0xe9), [btoa('\xe9')]],
+    ['windows-1252', Buffer.from('Łódź, Ávila'), ['Łódź, Ávila']],
+    ['iso-8859-2', Buffer.from('Łódź'), ['Łódź']],
+    ['utf-16le', Buffer.from('a\uf8ff', 'utf16le'), ['a\uf8ff']],
     ['unheard-of', Buffer.of(0xe9), [btoa('\xe9')]],
   ])('reads a body with the charset %s', async (charset, body, lines) => {
     expect((await send('/ingest', body, { 'content-type': `text/plain; charset=${charset}` })).lines).toEqual(lines);
+  });
+
+  it.each([
+    ['application/json; charset=ISO-8859-1', Buffer.from('{"a":"Köln"}'), '{"a":"Köln"}'],
+    ['application/x-ndjson; charset=utf-16', Buffer.from('{"a":"Köln"} '), '{"a":"Köln"}'],
+    ['application/cloudevents+json; charset=windows-1251', Buffer.from('{"a":"да"}'), '{"a":"да"}'],
+    ['application/json; charset=ISO-8859-1', Buffer.from('{"a":"Köln"}', 'latin1'), '{"a":"Köln"}'],
+    ['application/json; charset=utf-16le', Buffer.from('{"a":"да"}', 'utf16le'), '{"a":"да"}'],
+    ['application/json; charset=iso-2022-jp', Buffer.from('{"a":"\x1b$BI=\x1b(B"}'), '{"a":"表"}'],
+  ])('converts %s only if it is not JSON in UTF-8 (%#)', async (type, body, line) => {
+    expect((await send('/ingest', body, { 'content-type': type })).lines).toEqual([line]);
+  });
+
+  it('keeps OTLP in UTF-8 that is labelled as Latin-1', async () => {
+    const body = '{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"body":{"stringValue":"Köln"}}]}]}]}';
+    const { lines } = await send('/v1/logs', body, { 'content-type': 'application/json; charset=ISO-8859-1' });
+    expect(lines).toEqual([expect.stringContaining('Köln')]);
   });
 
   it.each([
