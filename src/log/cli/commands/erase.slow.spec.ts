@@ -1,5 +1,7 @@
+import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync, linkSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { deflateSync, gzipSync } from 'node:zlib';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { run } from '../../../../test/support/cli-rig.js';
 import { blanked, storedLine, storedName } from '../../../../test/support/stored-lines.js';
@@ -15,6 +17,8 @@ beforeEach(() => void (folder = temporaryDirectory()));
 
 const erase = (...args: string[]) => run(['erase', '--private', folder, ...args]);
 const hex = (text: string) => Buffer.from(text).toString('hex');
+const noise = (seed: number, outputLength: number) =>
+  createHash('shake256', { outputLength }).update(`${seed}`).digest();
 const listOf = (lines: readonly string[]) => lines.map((line) => `${hashOfLine(line)}\n`).join('');
 const linesOf = (file: string) => readFileSync(file, 'utf8').split('\n');
 function write(lines: readonly string[], name = storedName(), parent = folder): string {
@@ -59,6 +63,26 @@ it.each<[string, string | Buffer]>([
   ['Zoë Lee', `\\x${hex('Zoë Lee')}`],
   ['Zoë Lee', `id${hex('Zoë Lee')}`],
   ['Zoë Lee', `<Buffer ${hex('Zoë Lee').replace(/../g, '$& ')}>`],
+  ['Zoë Müller', 'paid by ZoÃ« MÃ¼ller'],
+  ['Ömer', String.raw`{"name":"\u00c3\u2013mer"}`],
+  ["Sean O'Brien", "$1 = 'Sean O''Brien'"],
+  ["O'Brien", String.raw`sh -c 'echo O'\''Brien'`],
+  ["O'Brien", `sh -c 'echo O'"'"'Brien'`],
+  ['Ada "Al" Lee', '17,"Ada ""Al"" Lee",paid'],
+  ['Lee, Ada', String.raw`CN=Lee\, Ada,OU=staff`],
+  ['Lee, Ada', String.raw`CN=Lee\2C Ada,OU=staff`],
+  ['ann@x.org', JSON.stringify(String.raw`^ann\@x\.org$`)],
+  ['ann', String.raw`C:\Users\ann\.ssh`],
+  ['ann', '/?user=ann&micro=1'],
+  ["Renée O'Lee", 'Ren&amp;eacute;e&nbsp;O&rsquo;Lee'],
+  ['Ada', btoa('user Ada paid')],
+  ['Ada', `GET /v2/u/${btoa('{"name":"Ada","role":"admin"}')}`],
+  [
+    'ada@example.com',
+    `Bearer eyJhbGciOiJIUzI1NiJ9.${Buffer.from('{"sub":"ada@example.com"}').toString('base64url')}.x`,
+  ],
+  ['Ada Lovelace', btoa(`${'so '.repeat(17)}Ada Lovelace`).replace(/.{76}/, '$&\r\n')],
+  ['Ada Lovelace', Buffer.from('echo Ada Lovelace', 'utf16le').toString('base64')],
   ['SHA256', 'SHA256 is in every label'],
 ])('finds %s in %s', async (text, content) => {
   const line = storedLine(content);
@@ -113,6 +137,9 @@ it.each([
   ['Zoe', String.raw`Zoe\u0308`],
   ['Ann', String.raw`Ann\u00e9e`],
   ['Ann', 'Ann\u00ADika'],
+  ['Zo', 'ZoÃ«'],
+  ['Ren', 'Ren&eacute;e'],
+  ["O'Brien", "O''Briens"],
   ['Ja', "Ja'Marr"],
   ['王伟', '用户王伟明登录'],
   ['王伟', '王伟2'],
@@ -164,15 +191,50 @@ it('finishes an erasure that was interrupted between two copies', async () => {
   expect(linesOf(file)).toEqual(copies.map(blanked));
 });
 
-it.each<[string | Buffer, RegExp]>([
-  ['order 416461', /by chance, in 1 record/],
-  [btoa('Ada@example.com'), /Could not fully search 1 record/],
-  [Buffer.from('1f8b0800ff', 'hex'), /Could not fully search 1 record/],
-  ['[31,139,8,0,255]', /Could not fully search 1 record/],
-  [`trace ${'5f'.repeat(16)} of /api/v2/customers/orders/17`, /^Nothing matched. Erased 0 of 1 record.\n$/],
-])('keeps %j, and says whether it may have the text', async (content, report) => {
+it.each<[string, string | Buffer]>([
+  ['binary data', Buffer.from('1f8b0800ff', 'hex')],
+  ['a list of gzip bytes', '[31,139,8,0,255]'],
+  ['gzip in base64', `body=${gzipSync('Ada').toString('base64')}`],
+  ['zlib in base64', `body=${deflateSync('Ada paid').toString('base64')}`],
+  ['more base64 than a token has', noise(0, 10_000).toString('base64')],
+  ['gzip beside a longer word', `Adam ${gzipSync('Ada').toString('base64')}`],
+])('exits with 5 for %s, unless an option accepts or a selector excludes it', async (_, content) => {
+  const lines = [storedLine(content), storedLine('bob', 'other')];
+  const file = write(lines, storedName('2020-01-02'));
+  const search = (...args: string[]) => erase('--containing', 'Ada', '--whole-word', '--yes', ...args);
+  const err = expect.stringMatching(/Could not fully search 1 record.*--keep-unsearchable/s);
+  expect(await search()).toEqual({ code: 5, out: '', err });
+  for (const option of ['--keep-unsearchable', '--key=other', '--before=2020-01-02'])
+    expect((await search(option)).code, option).toBe(0);
+  expect(linesOf(file)).toEqual(lines);
+});
+
+it('exits with 5 for a line that it did not search', async () => {
+  const damaged = `\0${storedLine('Ada').slice(-20)}`;
+  write([damaged]);
+  expect((await erase('--containing', 'Ada', '--key', 'app')).code).toBe(5);
+  const copy = write([storedLine('bob'), damaged], 'copy.jsonl', temporaryDirectory());
+  expect((await run(['erase', '--private', copy, '--containing', 'Ada'])).code).toBe(5);
+});
+
+it.each([
+  ['Ada', 'order 416461', '--whole-word'],
+  ['Zoë', 'ZOÃ‹', '--match-case'],
+  ['Ada', `Adam ${gzipSync('Ada').toString('base64')}`, '--whole-word'],
+])('does not accept a near match of %s as unsearchable (%#)', async (text, content, option) => {
   write([storedLine(content)]);
-  expect(await erase('--containing', 'Ada', '--yes')).toEqual({ code: 0, out: '', err: expect.stringMatching(report) });
+  const args = ['--containing', text, '--keep-unsearchable', '--yes'];
+  expect(await erase(...args)).toEqual({ code: 5, out: '', err: expect.stringContaining(option) });
+  expect(await erase(...args, option)).toMatchObject({ code: 0, out: '' });
+});
+
+it.each(['Ada', 'Ada Lovelace', '王伟'])("has no doubt that a web server's log lacks %s", async (text) => {
+  const request = (at: number) =>
+    `10.0.0.1 "GET /api/v2/Customers/OrderHistory/${at}?sig=${noise(at, 256).toString('base64url')} HTTP/1.1" 200 ` +
+    `"Mozilla/5.0 AppleWebKit/537.36" trace=${noise(at, 16).toString('hex')} sid=${noise(-at, 24).toString('base64')}`;
+  write(Array.from({ length: 500 }, (_, at) => storedLine(request(at))));
+  const err = 'Nothing matched. Erased 0 of 500 records.\n';
+  expect(await erase('--containing', text, '--yes')).toEqual({ code: 0, out: '', err });
 });
 
 it('reads the text from a file or standard input, but not a list of texts', async () => {

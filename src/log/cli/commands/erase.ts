@@ -20,7 +20,7 @@ interface Options extends Omit<Erasure, 'hashes' | 'announce'> {
   readonly private: string;
   readonly containingFile?: string;
   readonly hashes?: string;
-  readonly wholeWord?: boolean;
+  readonly keepUnsearchable?: boolean;
 }
 
 export function eraseCommand(terminal: Terminal): Command {
@@ -46,6 +46,7 @@ export function eraseCommand(terminal: Terminal): Command {
     .addOption(
       new Option('--match-case', 'keep records that have the text in another letter case').conflicts('ignoreCase'),
     )
+    .option('--keep-unsearchable', 'accept that records with compressed, binary or unreadable data are kept')
     .option('--key <key>', 'select records with exactly this key', oneValue)
     .option(
       '--before <date>',
@@ -100,12 +101,19 @@ async function erase(options: Options, terminal: Terminal): Promise<void> {
 }
 
 /** Only the user knows whether a near match is the same person. */
-function undecided({ doubts }: Tally, { wholeWord }: Options): string[] {
+function undecided({ doubts }: Tally, { wholeWord, keepUnsearchable }: Options): string[] {
   const choices = [
     ...(doubts.has('other-case') ? ['--ignore-case or --match-case'] : []),
     ...(doubts.has('longer-word') && !wholeWord ? ['--inside-words or --whole-word'] : []),
   ];
-  return choices.length === 0 ? [] : [`near matches remain: to erase or keep them, add ${choices.join(', and ')}`];
+  const remains =
+    choices.length === 0 ? [] : [`near matches remain: to erase or keep them, add ${choices.join(', and ')}`];
+  const byHand = 'erase them with --key or --hashes';
+  if (doubts.has('chance') && !wholeWord)
+    remains.push(`records remain whose numbers spell the text: ${byHand}, or keep them with --whole-word`);
+  if (doubts.has('unsearchable') && !keepUnsearchable)
+    remains.push(`records remain that could not be searched: ${byHand}, or accept them with --keep-unsearchable`);
+  return remains;
 }
 
 function oneValue(value: string, previous: string | undefined): string {

@@ -13,7 +13,7 @@ const DOUBTS: Readonly<Record<Doubt, (records: string) => string>> = {
   'longer-word': (records) =>
     `The text is only part of a longer word in ${records}, which --inside-words would select.`,
   chance: (records) => `Numbers spell the text, perhaps by chance, in ${records}, which the command keeps.`,
-  encoded: (records) => `Could not fully search ${records} with what looks like base64, compressed or binary data.`,
+  unsearchable: (records) => `Could not fully search ${records} with compressed, binary or unreadable data.`,
 };
 
 /** Counts the records of the first MAX_GROUPS names. Further names count only towards the total. */

@@ -1,13 +1,15 @@
 // Searches a record for a text, however its sender escaped it. Nothing is parsed, because JSON may be cut off.
 import { isUtf8 } from 'node:buffer';
+import { inflateSync } from 'node:zlib';
+import { decodeHTMLAttribute } from 'entities/decode';
 
 /** Bounds the work for a text that was made to unescape into ever new escapes. */
 const MAX_NESTING = 16;
 const JSON_ESCAPE = /\\(?:u[0-9a-fA-F]{4}|["'\\/bfnrt])/g;
 /** Bytes as URLs, C and web servers' logs escape them. */
 const BYTE_ESCAPES = /(?:(?:%|\\x)[0-9a-fA-F]{2}|\\[0-3][0-7]{2}){1,4096}/g;
-const XML_ESCAPE = /&(?:#(\d{1,6}|x[0-9a-fA-F]{1,5})|(amp|apos|gt|lt|quot));/g;
-const XML_NAMES: Readonly<Record<string, string>> = { amp: '&', apos: "'", gt: '>', lt: '<', quot: '"' };
+/** How shells, regular expressions and LDAP escape punctuation. */
+const PUNCTUATION_ESCAPE = /[\\`]([^\p{L}\p{N}])|\\(2[\da-f]|3[a-f])/giu;
 /** How the node writes the byte values of an OTLP record. */
 const OTLP_BYTES = /\{"base64":"([\w+/=-]*)"\}/g;
 // oxlint-disable-next-line no-control-regex
@@ -18,9 +20,14 @@ const HEX = /[\da-f]{2}(?:[ :-][\da-f]{2})+(?![\da-f])|[\da-f]{3}[\da-f]+/gi;
 const MIN_UNMISTAKABLE_BYTES = 7;
 // oxlint-disable-next-line no-control-regex
 const CONTROL = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
-const BASE64 = /(?<![a-z\d+/])[a-z\d+/]{20}[a-z\d+/]*=?/gi;
-/** The first bytes of gzip, zip and Zstandard. */
-const COMPRESSED = /^(1f8b08|504b0304|28b52ffd)/;
+const BASE64 = /(?<![\w+/-])[\w+/-]{8}[\w+/-]*/g;
+const BASE64_LINE_BREAK = /\r?\n(?<=[\w+/]{60}\r?\n)/g;
+/** Random bytes practically never have so many printable characters in a row around the text. */
+const LEGIBLE = /[^\p{C}\uFFFD]{16,4096}/gu;
+/** The first bytes of gzip, zip, Zstandard, bzip2, xz, 7z, PDF, PNG and JPEG. */
+const PACKED = /^(1f8b08[01]|504b0304|28b52ffd|425a683|fd377a58|377abcaf|25504446|89504e47|ffd8ffe)/;
+/** In base64, this is 8 KiB, the longest header that web servers usually accept. */
+const MAX_TOKEN_BYTES = 6 * 1024;
 /** Punctuation between letters belongs to the word, so that an address is one word. A possessive 's does not. */
 const LETTER = String.raw`[\p{L}\p{M}\p{N}_]`;
 const JOINER = String.raw`(?:[.@+·\u00AD\u200C\u200D\u2010\u2011-]{1,2}|['’](?![sS](?!${LETTER})))`;
@@ -33,13 +40,24 @@ const SPACED_START = new RegExp(`(?<=${UNSPACED})${SPACED}`, 'uy');
 const SPACED_END = new RegExp(`(?<=${SPACED})${UNSPACED}`, 'uy');
 /** These characters cannot be found in a record that the node did not convert to UTF-8. */
 const BEYOND_LATIN1 = /[\u0100-\u{10ffff}]/u;
-const latin1 = new TextDecoder('windows-1252');
+/** The bytes from 0x80 to 0x9f. Without `stream`, some versions of Node.js decode them as Latin-1. */
+const WINDOWS_1252 = new TextDecoder('windows-1252').decode(
+  Uint8Array.from({ length: 32 }, (_, at) => 0x80 + at),
+  { stream: true },
+);
+/** A character in UTF-8 that was read as Latin-1 or windows-1252. */
+const FOLLOWING_BYTE = `[\x80-\xbf${WINDOWS_1252}]`;
+const MISLABELLED = new RegExp(
+  `[\xc2-\xdf]${FOLLOWING_BYTE}|[\xe0-\xef]${FOLLOWING_BYTE}{2}|[\xf0-\xf4]${FOLLOWING_BYTE}{3}`,
+  'g',
+);
 
 export interface Search {
   readonly containing: string;
   readonly ignoreCase?: boolean | undefined;
   readonly matchCase?: boolean | undefined;
   readonly insideWords?: boolean | undefined;
+  readonly wholeWord?: boolean | undefined;
 }
 
 export interface Content {
@@ -56,41 +74,50 @@ export interface Match {
 }
 
 /** Why a record that is not selected may still have the text. */
-export type Doubt = 'other-case' | 'longer-word' | 'chance' | 'encoded';
+export type Doubt = 'other-case' | 'longer-word' | 'chance' | 'unsearchable';
 export type Finding = Match | { readonly kind: Doubt | 'none'; readonly words?: readonly string[] };
 
 export function searchText({ text, base64 }: Content, search: Search): Finding {
-  const { containing, ignoreCase, matchCase, insideWords } = search;
+  const { containing, ignoreCase, matchCase, insideWords, wholeWord } = search;
   const encoded = [base64 ?? [], Array.from(text.matchAll(OTLP_BYTES), ([, value = '']) => value)].flat();
   const binaries = encoded.map((value) => Buffer.from(value, 'base64'));
-  // Without its zero bytes, UTF-16 or UTF-32 that the node did not convert is ASCII.
-  const narrowed = text.includes('\0') ? [text.replaceAll('\0', '')] : [];
-  const plain = [text, ...narrowed, ...binaries.flatMap(textsOf)].map(readingsOf);
+  const plain = [...withNarrowed(text), ...binaries.flatMap(textsOf)].map(readingsOf);
   const numbers = plain.flatMap((readings) => spelledBytes(readings.at(-1)!, readings[0]!));
+  const runs = plain.flatMap((readings) => base64Runs(readings.at(-1)!));
   const wantedBytes = Buffer.byteLength(containing);
+  // The sender may have declared its UTF-8 as UTF-16. One or two bytes occur in any such text by chance.
+  const asUtf16 = wantedBytes > 2 && BEYOND_LATIN1.test(text) ? [Buffer.from(text, 'utf16le')] : [];
+  const isLongEnough = (bytes: Buffer): boolean => bytes.length >= containing.length;
   const isTrusted = (bytes: Buffer): boolean => wantedBytes >= MIN_UNMISTAKABLE_BYTES || isText(bytes);
   const spelled = (trusted: boolean): string[][] =>
-    numbers
-      .filter((bytes) => bytes.length >= containing.length && isTrusted(bytes) === trusted)
+    [...numbers, ...asUtf16]
+      .filter((bytes) => isLongEnough(bytes) && isTrusted(bytes) === trusted)
       .flatMap(textsOf)
       .map(readingsOf);
-  const sources = [...plain, ...spelled(true)];
+  const decoded = runs
+    .flat()
+    .filter(isLongEnough)
+    .flatMap((bytes) => (isTrusted(bytes) ? textsOf(bytes) : legibleParts(bytes)));
+  const sources = [...plain, ...spelled(true), ...decoded.map(readingsOf)].flatMap(withPlainPunctuation);
   const isEnough = (found: Match | undefined): boolean =>
     found !== undefined && (insideWords === true || !found.isPartial);
 
   const match = matchIn(sources, containing, ignoreCase);
   if (match !== undefined && isEnough(match)) return match;
   const near = ignoreCase || matchCase ? match : (matchIn(sources, containing, true) ?? match);
-  if (near !== undefined) return { kind: isEnough(near) ? 'other-case' : 'longer-word', words: near.words };
-  if (isEnough(matchIn(spelled(false), containing, ignoreCase))) return { kind: 'chance' };
-  const isUnconverted = narrowed.length > 0 || !binaries.every((bytes) => isUtf8(bytes));
-  const isEncoded =
-    isMislabelled(text, containing) ||
+  if (near !== undefined && isEnough(near)) return { kind: 'other-case', words: near.words };
+  let kept: Finding = { kind: 'none' };
+  if (near !== undefined) kept = { kind: 'longer-word', words: near.words };
+  else if (isEnough(matchIn(spelled(false), containing, ignoreCase))) kept = { kind: 'chance' };
+  // Accepting unsearchable records must not accept a near match, nor the other way round.
+  if (kept.kind !== 'none' && !wholeWord) return kept;
+  const isUnconverted = text.includes('\0') || !binaries.every((bytes) => isUtf8(bytes));
+  const isUnsearchable =
     (BEYOND_LATIN1.test(containing) && isUnconverted) ||
     binaries.some((bytes) => CONTROL.test(bytes.toString('latin1'))) ||
-    numbers.some((bytes) => COMPRESSED.test(bytes.toString('hex', 0, 4))) ||
-    hasBase64(plain[0]!.at(-1)!.replace(OTLP_BYTES, ''));
-  return { kind: isEncoded ? 'encoded' : 'none' };
+    numbers.some((bytes) => isOpaque([bytes])) ||
+    runs.some(isOpaque);
+  return isUnsearchable ? { kind: 'unsearchable' } : kept;
 }
 
 /** @param sources the readings of each text. */
@@ -127,7 +154,7 @@ function readingsOf(text: string): string[] {
   const readings: string[] = [];
   for (let level = 0; level < MAX_NESTING; level++) {
     readings.push(text);
-    const decoded = decodeXml(decodeBytes(text)).replace(COLOUR, '');
+    const decoded = decodeHTMLAttribute(decodeMislabelled(decodeBytes(text))).replace(COLOUR, '');
     const unescaped = text.replace(JSON_ESCAPE, (escape) =>
       escape === "\\'" ? "'" : (JSON.parse(`"${escape}"`) as string),
     );
@@ -136,6 +163,18 @@ function readingsOf(text: string): string[] {
     text = unescaped === text ? decoded : unescaped;
   }
   return readings;
+}
+
+/** Adds the readings without escaped punctuation. They are a source of their own, because `ann\.ssh` has the word ann. */
+function withPlainPunctuation(readings: string[]): string[][] {
+  const plain = readings.map((reading) =>
+    reading
+      .replace(PUNCTUATION_ESCAPE, (_, mark?: string, hex = '') => mark ?? String.fromCharCode(parseInt(hex, 16)))
+      .replace(/'"'"'|''+|’/g, "'")
+      .replace(/""+/g, '"')
+      .replaceAll('\u00A0', ' '),
+  );
+  return plain.every((reading, at) => reading === readings[at]) ? [readings] : [readings, plain];
 }
 
 /** Returns what the lists of byte values and the hex digits stand for. Unescaping can both reveal and spoil them. */
@@ -151,25 +190,52 @@ function spelledBytes(decoded: string, raw: string): Buffer[] {
   ];
 }
 
-/** Reports whether the text has `containing` in the form that results if a sender declares its UTF-8 as another charset. */
-function isMislabelled(text: string, containing: string): boolean {
-  const sent = Buffer.from(containing);
-  const asLatin1 = latin1.decode(sent, { stream: true });
-  if (asLatin1 !== containing && text.includes(asLatin1)) return true;
-  // One or two bytes occur in any UTF-16 text by chance.
-  return sent.length > 2 && Buffer.from(text, 'utf16le').includes(sent);
+/** Decodes each run from its first four characters, because a path or a prefix may precede the base64. */
+function base64Runs(text: string): Buffer[][] {
+  const runs = new Set(text.replace(OTLP_BYTES, '').replace(BASE64_LINE_BREAK, '').match(BASE64));
+  // Most words and paths have a capital only at their start.
+  return [...runs]
+    .filter((run) => /[a-z][^a-zA-Z]?[A-Z]|[A-Z]{2}[a-z]/.test(run))
+    .map((run) => [0, 1, 2, 3].map((start) => Buffer.from(run.slice(start), 'base64')));
+}
+
+/**
+ * Reports whether bytes are packed, or are no text and too many for a token.
+ * @param decodings the possible bytes of one value.
+ */
+function isOpaque(decodings: readonly Buffer[]): boolean {
+  return (
+    decodings.some((bytes) => PACKED.test(bytes.toString('hex', 0, 4)) || isZlib(bytes)) ||
+    decodings.every((bytes) => bytes.length > MAX_TOKEN_BYTES && !isText(bytes))
+  );
+}
+
+/** The header of zlib is so short that ids often begin with it. */
+function isZlib(bytes: Buffer): boolean {
+  if (bytes[0] !== 0x78) return false;
+  try {
+    inflateSync(bytes, { maxOutputLength: MAX_TOKEN_BYTES });
+    return true;
+  } catch (error) {
+    return error instanceof RangeError;
+  }
 }
 
 function textsOf(bytes: Buffer): string[] {
-  return isUtf8(bytes) ? [bytes.toString()] : [bytes.toString(), bytes.toString('latin1')];
+  return isUtf8(bytes) ? withNarrowed(bytes.toString()) : [bytes.toString(), ...withNarrowed(bytes.toString('latin1'))];
+}
+
+/** Without its zero bytes, UTF-16 or UTF-32 that the node did not convert is ASCII. */
+function withNarrowed(text: string): string[] {
+  return text.includes('\0') ? [text, text.replaceAll('\0', '')] : [text];
+}
+
+function legibleParts(bytes: Buffer): string[] {
+  return bytes.toString().replaceAll('\0', '').match(LEGIBLE) ?? [];
 }
 
 function isText(bytes: Buffer): boolean {
   return bytes.length > MIN_UNMISTAKABLE_BYTES && isUtf8(bytes) && !CONTROL.test(bytes.toString());
-}
-
-function hasBase64(text: string): boolean {
-  return text.match(BASE64)?.some((run) => /[A-Z]/.test(run) && /[a-z]/.test(run) && /[\d=]/.test(run)) ?? false;
 }
 
 function decodeForm(text: string): string {
@@ -188,9 +254,10 @@ function decodeBytes(text: string): string {
   });
 }
 
-function decodeXml(text: string): string {
-  return text.replace(
-    XML_ESCAPE,
-    (_, number = '', name = '') => XML_NAMES[name] ?? String.fromCodePoint(Number(`0${number}`)),
-  );
+function decodeMislabelled(text: string): string {
+  const byteOf = (char: string): number => (char > '\xff' ? 0x80 + WINDOWS_1252.indexOf(char) : char.charCodeAt(0));
+  return text.replace(MISLABELLED, (chars) => {
+    const bytes = Buffer.from(Array.from(chars, byteOf));
+    return isUtf8(bytes) ? bytes.toString() : chars;
+  });
 }
