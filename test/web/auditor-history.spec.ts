@@ -101,7 +101,8 @@ it('verify.html is green only if it checked every file, and the lines are in ord
     [{ 'case.sig': forged }, 'bad', 'line 3 of case.sig was changed'],
     [{ 'case.ots': forged.replaceAll('"', '""') }, 'bad', 'not checked: case.ots'],
     [{ 'proof.zip': repacked(proof, { '._a': Buffer.from(forged) }) }, 'bad', 'not checked: proof.zip/._a'],
-    [{ 'proof.zip': repacked(proof, { 'a.txt': Buffer.from('Dear') }) }, 'weak', 'Not checked: proof.zip/a.txt'],
+    [{ 'proof.zip': repacked(proof, { 'a.txt': Buffer.from('Dear') }) }, 'bad', 'not checked: proof.zip/a.txt'],
+    [{ 'proof.zip': repacked(proof, { 'members.txt': Buffer.from(zippedProof().list) }) }, 'good', 'none left out'],
     [{ 'verify.html': readFileSync('dist/auditor/verify.html') }, 'good', 'none left out'],
     [{ '.DS_Store': 'view' }, 'good', 'none left out'],
     [{ 'proof.zip': Buffer.concat([proof, proof]) }, 'bad', 'unpack it yourself, and check the folder'],
@@ -115,6 +116,18 @@ it('verify.html is green only if it checked every file, and the lines are in ord
     expect(await page.locator('section').first().getAttribute('class')).toBe(tone);
     await page.getByRole('button', { name: 'Start again' }).click();
   }
+});
+
+it('verify.html takes a stamped history.jsonl for a history only beside a statement', async () => {
+  const { list, fingerprint } = zippedProof();
+  const page = await openVerifyPage(browser);
+  await page.getByLabel('Fingerprint').fill(fingerprint);
+  await addFile(page, 'members.txt', list);
+  await addFile(page, 'history.jsonl', 'ls');
+  await addFile(page, 'history.jsonl.tlog-proof', proofSignedAt({ acme: 3_000, bolt: 3_000 }, 'ls'));
+  await page.locator('section.good').waitFor();
+  await addFile(page, 'statement.json', '{}');
+  await page.getByText('the history in this file is only stamped').waitFor();
 });
 
 it('verify.html vouches only for what it has checked', async () => {
@@ -132,8 +145,8 @@ it('verify.html vouches only for what it has checked', async () => {
   const added = { 'notary.txt': Buffer.from('No refund.'), '.DS_Store': Buffer.from('view') };
   await addFile(page, 'long.zip', repacked(historyZip(threeParts(), list), added));
   await page
-    .locator('section.weak')
-    .getByText(/Not checked: .*long.zip\/notary.txt/)
+    .locator('section.bad')
+    .getByText(/not checked: .*long.zip\/notary.txt/)
     .waitFor();
   await page.getByRole('listitem').getByText('long.zip/.DS_Store').waitFor();
 });

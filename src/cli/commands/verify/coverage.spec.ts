@@ -1,6 +1,6 @@
 // A conclusion must name the bytes that were checked, and say what was not checked.
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { gzipSync, unzipSync, zipSync } from 'fflate';
 import { describe, expect, it } from 'vitest';
 import { run } from '../../../../test/support/cli-rig.js';
@@ -30,7 +30,10 @@ const stamped = (files: Record<string, Uint8Array>): Files => ({
 async function verify(files: Files, names = ['']): Promise<{ code: number; out: string }> {
   const [folder, listPath] = [temporaryDirectory(), join(temporaryDirectory(), 'auditor.txt')];
   writeFileSync(listPath, list);
-  for (const [name, bytes] of Object.entries(files)) writeFileSync(join(folder, name), bytes);
+  for (const [name, bytes] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), bytes);
+  }
   const words = names.map((name) => (name.startsWith('--') ? name : join(folder, name)));
   const { code, out } = await run(['verify', ...words, '--members', listPath]);
   return { code, out: out.replaceAll(/\s+/g, ' ').replaceAll(`${folder}/`, '') };
@@ -102,7 +105,12 @@ describe('a stamped history', () => {
     ['case.bin', { 'case.bin': zip }],
     ['refused.zip', { 'refused.zip': Buffer.concat([zip, Buffer.from('x')]) }],
     ['cut.zip', { 'cut.zip': zip.subarray(0, zip.indexOf('PK\x01\x02')) }],
-    ['version.zip', { 'version.zip': zipSync({ 'history.jsonl;1': Buffer.from('forged') }) }],
+    [
+      'version.zip',
+      {
+        'version.zip': zipSync({ 'history.jsonl;1': Buffer.from('forged'), 'statement.json': history.subarray(0, 1) }),
+      },
+    ],
     ['nested.zip', { 'nested.zip': zipSync({ 'case.zip': zip }) }],
     ['blank.txt', { 'blank.txt': Buffer.concat([Buffer.from('\r\n\r\n\r\n'), history]) }],
     ['old.tar', { 'old.tar': tarOf('records.txt', history).fill(0, 257, 262).fill('012345\0 ', 148, 156) }],
@@ -118,6 +126,20 @@ describe('a stamped history', () => {
     expect(() => verifyTlogProof(stampOf(file), list, { file })).toThrow(NOT_CHECKED);
   });
 
+  it('is assumed in any history.jsonl only beside a statement.json', async () => {
+    const commands = { 'history.jsonl': Buffer.from('{"command":"ls"}\n') };
+    const statement = unzipSync(zip)['statement.json']!;
+    const codes = async (files: Record<string, Uint8Array>): Promise<number[]> => [
+      (await verify(stamped(files), ['history.jsonl'])).code,
+      (await verify(stamped(files))).code,
+      (await verify(stamped({ 'a.zip': zipSync(files) }))).code,
+    ];
+    expect(await codes(commands)).toEqual([0, 0, 0]);
+    expect(await codes({ ...commands, 'bank/statement.json': statement })).toEqual([0, 0, 0]);
+    expect(await codes({ ...commands, 'statement.json': statement })).toEqual([1, 1, 1]);
+    expect(await codes({ 'statement.json': statement, ...commands })).toEqual([1, 1, 1]);
+  });
+
   it('is not assumed in another zip', async () => {
     const { out } = await verify(stamped({ 'a.zip': zipSync({ 'chat-history.jsonl': Buffer.from('history.jsonl') }) }));
     expect(out).toContain('Every proof is valid: 1 proven.');
@@ -127,20 +149,38 @@ describe('a stamped history', () => {
 describe('a file that comes with a history', () => {
   const text = Buffer.from('No refund was paid.');
 
-  it.each(['part-0009.acme.sig', 'contract.pdf.ots'])('fails it if it is %s, which is not checked', async (name) => {
-    const failed = { code: 1, out: expect.stringContaining(`were not checked: ${name};`) };
-    expect(await verify({ 'a.zip': repacked(longZip, { [name]: text }) }, ['a.zip', '--json'])).toEqual(failed);
-    expect(await verify({ ...unzipSync(longZip), [name]: text }, ['', '--json'])).toEqual(failed);
+  it.each(['part-0009.acme.sig', 'contract.pdf.ots', 'history.csv', 'more/members.txt'])(
+    'fails it if it is %s, which is not checked',
+    async (name) => {
+      const failed = { code: 1, out: expect.stringContaining(`were not checked: ${name};`) };
+      expect(await verify({ 'a.zip': repacked(longZip, { [name]: text }) }, ['a.zip', '--json'])).toEqual(failed);
+      expect(await verify({ ...unzipSync(longZip), [name]: text }, ['', '--json'])).toEqual(failed);
+    },
+  );
+
+  it.each(['history.csv', 'history.csv.ots'])('fails among other proofs too if it is %s', async (name) => {
+    for (const others of [{ 'case/b.zip': longZip }, stamped({ 'contract.txt': Buffer.from('terms') })]) {
+      const folder = { ...unzipSync(zip), ...others };
+      expect((await verify(folder)).code).toBe(0);
+      expect(await verify({ ...folder, [name]: text })).toEqual({ code: 1, out: expect.stringContaining(name) });
+    }
   });
 
-  it('is named if it is a letter, and fails only with --strict or among stamped documents', async () => {
-    const warned = { code: 0, out: expect.stringContaining('Not checked: letter.txt. Its content is not proven.') };
+  it('is only named if the user follows the advice to leave it out', async () => {
     const folder = { ...unzipSync(zip), 'letter.txt': text };
-    expect(await verify({ 'a.zip': repacked(zip, { 'letter.txt': text }) }, ['a.zip'])).toEqual(warned);
-    expect(await verify(folder)).toEqual(warned);
-    expect((await verify(folder, ['', '--strict'])).code).toBe(1);
-    const amongOthers = await verify({ ...folder, ...stamped({ 'contract.txt': Buffer.from('terms') }) });
-    expect(amongOthers).toEqual({ code: 1, out: expect.stringContaining('NO PROOF: letter.txt') });
+    expect((await verify(folder, ['', '--json'])).out).toContain('give only its own files, such as statement.json');
+    const named = { code: 0, out: expect.stringContaining('not checked: letter.txt') };
+    expect(await verify(folder, ['statement.json'])).toEqual(named);
+    expect((await verify(folder, ['statement.json', 'letter.txt'])).code).toBe(1);
+  });
+
+  it('needs no proof if it is litter, a member list, or left by `stamp`', async () => {
+    const extras = { '__MACOSX/._a': text, 'verify.html': text, 'old.txt': Buffer.from(zippedProof(['mallory']).list) };
+    expect((await verify({ 'a.zip': repacked(zip, extras) }, ['a.zip'])).code).toBe(0);
+    const folder = { ...unzipSync(zip), ...extras, 'a.zip': zip };
+    expect((await verify(folder)).code).toBe(0);
+    const stamps = { ...stamped({ 'b.pdf': text }), 'b.pdf.tlog-proof.old1': text, 'b.pdf.minichain.ots': text };
+    expect((await verify({ ...folder, ...stamps })).code).toBe(0);
   });
 
   it('is checked too if it is another history', async () => {
@@ -153,6 +193,6 @@ describe('a file that comes with a history', () => {
     const names = ['.DS_Store', 'unconfirmed-members.txt'];
     expect((await verify(files, ['a.zip'])).out).toContain(`not checked: ${names.join(' and ')}.`);
     const { out } = await verify(files, ['a.zip', '--json']);
-    expect(JSON.parse(out)).toMatchObject({ warnings: [], ignored: [], notChecked: names });
+    expect(JSON.parse(out)).toMatchObject({ warnings: [], notChecked: names });
   });
 });

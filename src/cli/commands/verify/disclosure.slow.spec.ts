@@ -64,13 +64,13 @@ it('warns of private records without a disclosure, also among several histories'
   expect(out).toMatch(/^WARNING[^]*but read the warnings/);
 });
 
-it('warns of a file in the zip, even beside a full disclosure', async () => {
+it('fails with another file in the zip, even beside a full disclosure', async () => {
   const { zip, save } = privateCase();
   const path = save(repacked(readFileSync(zip), { 'case.xlsx': Buffer.from('forged') }), 'more.zip');
-  expect(await warningsOf(path, '--private', save(FULL))).toEqual([expect.stringContaining('Not checked: case.xlsx')]);
+  expect(await reasonOf(path, '--private', save(FULL))).toContain('not checked: case.xlsx');
 });
 
-it('warns of the files in the folder that no option names', async () => {
+it('fails with files in the folder that no option names', async () => {
   const folder = temporaryDirectory();
   const save = (name: string, content: string | Uint8Array): string => {
     const path = join(folder, name);
@@ -83,9 +83,7 @@ it('warns of the files in the folder that no option names', async () => {
   const args = [folder, '--members', save('mine.txt', zippedProof().list), '--private', save('texts/case.jsonl', FULL)];
   expect(await warningsOf(...args)).toEqual([]);
   save('texts/letter.txt', 'Dear auditor');
-  expect(await warningsOf(...args)).toEqual([expect.stringContaining('Not checked: texts')]);
-  save('texts/other.jsonl', FULL);
-  expect(await reasonOf(...args)).toContain('not checked: texts');
+  expect(await reasonOf(...args)).toContain('letter.txt');
 });
 
 it.each(['.DS_Store', '._case', 'verify.html', 'case.ots', 'unconfirmed-members.txt'])(

@@ -1,13 +1,13 @@
 // Looks into a stamped file for what its stamp cannot prove. The content decides, because the sender chooses the name.
 import { Gunzip, Inflate } from 'fflate';
-import { isHistoryPath } from '../../consensus/proofs/history/folder.js';
+import { statementBeside } from '../../consensus/proofs/history/folder.js';
 import { linesOf, readLine } from '../../consensus/proofs/history/history-file.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import type { Unprovable } from '../../consensus/proofs/verdict.js';
 import { concatBytes } from '../../../client/bytes.js';
 import { zipBytesOf, type ZipBytes } from './directory.js';
 import { UNICODE_PATH_FIELD, listZip } from './entries.js';
-import { readPaths, wordsOf } from './names.js';
+import { readPaths } from './names.js';
 import { AmbiguousName } from './zip-error.js';
 
 /** A zip's directory is in this many bytes at its end, or the zip is too large to hold a history. */
@@ -40,9 +40,15 @@ function inspect(file: ZipBytes, budget: Budget, depth: number): Unprovable | un
   const head = file.subarray(0, Math.min(file.length, EDGE_BYTES));
   if (startsWithEntry(head)) return 'history';
   if (depth === MAX_DEPTH) return undefined;
+  const names = new Set<string>();
+  const wanted = new Set<string | undefined>();
   try {
-    for (const { names, content } of packedFiles(file, head, budget)) {
-      const found = names.some(isHistoryPath) ? 'history' : content && inspect(content, budget, depth + 1);
+    for (const { name, content } of packedFiles(file, head, budget)) {
+      const statement = statementBeside(name);
+      if (wanted.has(name.toLowerCase()) || (statement !== undefined && names.has(statement))) return 'history';
+      names.add(name.toLowerCase());
+      wanted.add(statement);
+      const found = content && inspect(content, budget, depth + 1);
       if (found !== undefined) return found;
     }
   } catch (error) {
@@ -59,12 +65,12 @@ function startsWithEntry(head: Buffer): boolean {
 }
 
 interface Packed {
-  readonly names: readonly string[];
+  readonly name: string;
   readonly content?: ZipBytes | undefined;
 }
 
 function* packedFiles(file: ZipBytes, head: Buffer, budget: Budget): Generator<Packed> {
-  if (head[0] === 0x1f && head[1] === 0x8b) yield { names: [], content: inflated(Gunzip, file, budget) };
+  if (head[0] === 0x1f && head[1] === 0x8b) yield { name: '', content: inflated(Gunzip, file, budget) };
   if (head.toString('latin1', 257, 262) === 'ustar' || TAR_CHECKSUM.test(head.toString('latin1', 148, 156)))
     yield* tarFiles(file);
   if (head.toString('latin1', 0, 2) !== 'PK' && !tailOf(file, EDGE_BYTES).includes('PK\x05\x06')) return;
@@ -89,8 +95,7 @@ function* zipFiles(zip: ZipBytes, tail: Buffer, budget: Budget): Generator<Packe
     // Compressed data can contain the magic by chance, but another record follows a real header.
     if (end < tail.length && tail.toString('latin1', end, end + 2) !== 'PK') continue;
     const name = tail.subarray(at + bytes, nameEnd);
-    const path = name.toString();
-    yield { names: wordsOf({ path, plainPath: path }), content: contentOf(zip, tail.subarray(at), budget) };
+    yield { name: name.toString(), content: contentOf(zip, tail.subarray(at), budget) };
     try {
       readPaths(name, unicodeFieldsIn(tail.subarray(nameEnd, extraEnd)));
     } catch (error) {
@@ -124,7 +129,7 @@ function* localNames(zip: Buffer): Generator<Packed> {
   const { magic, bytes } = LOCAL_HEADER;
   for (let at = zip.indexOf(magic); at !== -1 && at + bytes <= zip.length; at = zip.indexOf(magic, at + 1)) {
     const length = Math.min(zip.readUInt16LE(at + 26), MAX_NAME_BYTES);
-    yield { names: zip.toString('latin1', at + bytes, at + bytes + length).split(/[\0;]/, 1) };
+    yield { name: zip.toString('latin1', at + bytes, at + bytes + length).replace(/[\0;].*/s, '') };
   }
 }
 
@@ -144,7 +149,7 @@ function* tarFiles(tar: ZipBytes): Generator<Packed> {
     const header = tar.subarray(at, start);
     const size = Number.parseInt(header.toString('latin1', 124, 136), 8);
     if (!(size >= 0)) return;
-    yield { names: header.toString('utf8', 0, 100).split('\0', 1), content: partOf(tar, start, size) };
+    yield { name: header.toString('utf8', 0, 100).replace(/\0.*/s, ''), content: partOf(tar, start, size) };
     at = start + Math.ceil(size / TAR_BLOCK_BYTES) * TAR_BLOCK_BYTES;
   }
 }

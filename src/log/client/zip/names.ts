@@ -85,7 +85,7 @@ function isEncodingOf(bytes: string, unicode: string): boolean {
 }
 
 /** A name can also hide behind a drive (`C:name`), or before a stream (`name::$DATA`) or a version (`name;1`). */
-export function wordsOf({ path, plainPath }: Paths): string[] {
+function wordsOf({ path, plainPath }: Paths): string[] {
   return `${plainPath}/${path}`.split(/[/:;]/).map(onDisk);
 }
 

@@ -4,8 +4,10 @@ import { listOf, say, textOf, type Sentence } from '../../consensus/proofs/log/s
 import type { HistoryState } from '../../consensus/proofs/history/among-documents.js';
 import { historyConclusionOf, type HistoryConclusion } from '../../consensus/proofs/history/conclusion.js';
 import type { HistorySummary } from '../../consensus/proofs/history/history-proof.js';
+import { CHECKING_PAGE, SYSTEM_FILE } from '../../consensus/proofs/log/pair-files.js';
+import { readSigners } from '../../../consensus/proofs/allowed-signers.js';
 import { markedEncoding } from '../../../consensus/proofs/plain-text.js';
-import { ProofError } from '../../../consensus/proofs/proof-error.js';
+import { ProofError, unlessInvalid } from '../../../consensus/proofs/proof-error.js';
 import { checkStrength, checkWarnings, type VerdictOptions } from '../../consensus/proofs/verdict.js';
 import { identityOf, readPrivateEntry, readPrivateLine, type PrivateRecord } from './private-record.js';
 import { count, plural } from '../../../common/words.js';
@@ -15,6 +17,7 @@ const MAX_LINE_CHARS = 100 * 1024 * 1024;
 const MAX_NAMED = 10;
 /** A larger file of an ignored kind is not searched, and counts as unchecked. */
 export const MAX_IGNORED_BYTES = 4 * 1024 * 1024;
+const JAR_MANIFEST = /(^|[/\\])META-INF[/\\]MANIFEST\.MF$/;
 const ENCODING_ADVICE = 'if a shell or an editor converted the file, ask for one from `minichain disclose --out`';
 
 export interface Disclosed {
@@ -146,12 +149,23 @@ export class DisclosureReader {
 }
 
 /**
- * Reports whether a file that its name would exempt from warnings, such as .DS_Store, seems to have private records in
+ * Reports whether a file that its name would exempt from a proof, such as .DS_Store, seems to have private records in
  * any text format.
  * @param bytes undefined if the file is too large or cannot be read.
  */
 export function mayHideRecords(bytes: Uint8Array | undefined): boolean {
   return bytes === undefined || hasRecords(bytes);
+}
+
+/**
+ * Reports whether a file may come with a history although nothing proves it: litter, or a member list.
+ * @param bytes undefined if the file is too large or cannot be read.
+ */
+export function needsNoProof(path: string, bytes: Uint8Array | undefined): boolean {
+  if (bytes === undefined) return false;
+  const isLitter = [SYSTEM_FILE, CHECKING_PAGE, JAR_MANIFEST].some((pattern) => pattern.test(path));
+  const isList = unlessInvalid(() => readSigners(bytes))?.some(({ fingerprint }) => fingerprint !== undefined) === true;
+  return (isLitter || isList) && !hasRecords(bytes);
 }
 
 /** A letter may mention salts and keys, so the value of a salt is required too. */
@@ -169,13 +183,6 @@ function isPartial({ records, disclosed, missing }: Disclosed): boolean {
   return missing !== undefined && disclosed < records;
 }
 
-/** The files that came with a history, and that no check covers. */
-export interface Enclosures {
-  readonly unchecked: readonly string[];
-  /** The proofs, histories and disclosures among them. */
-  readonly ours: readonly string[];
-}
-
 export interface HistoryVerdict extends HistoryConclusion {
   /** `failed` means a partial disclosure, the only failure for which the findings are still shown. */
   readonly result: HistoryState;
@@ -183,26 +190,27 @@ export interface HistoryVerdict extends HistoryConclusion {
 
 /**
  * Decides whether a valid history proof proves all that came with it. A gap that does not fail it becomes a warning, so
- * that it is read before "The history is complete". No test of content could recognise a disclosure in every form, such
- * as a spreadsheet, so each unchecked file is such a gap.
+ * that it is read before "The history is complete".
+ * @param unchecked the files that came with the history, and that no check covers. No test of content could tell a cover
+ * letter from a forged table of the history, so each of them fails it.
  * @throws ProofError
  */
 export function judgeHistory(
   proof: HistorySummary,
   disclosed: Disclosed,
-  { unchecked, ours }: Enclosures,
+  unchecked: readonly string[],
   options: Omit<VerdictOptions, 'members'>,
 ): HistoryVerdict {
   checkStrength(proof, options);
   checkOrder(disclosed);
-  if (ours.length > 0) {
-    const reason = say`the history came with proofs or private records that were not checked: ${listOfFiles(ours)}; take them out, then verify each proof separately, and add a disclosure with --private or on the page`;
+  if (unchecked.length > 0) {
+    const reason = say`the history came with files that were not checked: ${listOfFiles(unchecked)}; to verify it without them, unpack it if it is a zip, and give only its own files, such as statement.json; add a disclosure with --private or on the page`;
     throw new ProofError('coverage', textOf(reason));
   }
   const conclusion = historyConclusionOf(proof, options.nowSeconds);
   const [headline, ...details] = conclusion.findings;
   const findings = [headline, ...findingsOf(disclosed), ...details] as const;
-  const warnings = [...conclusion.warnings, ...gapWarnings(disclosed), ...fileWarnings(unchecked)];
+  const warnings = [...conclusion.warnings, ...gapWarnings(disclosed)];
   if (isPartial(disclosed)) {
     const limit = say`It does not show whether an undisclosed record was erased, lost or withheld.`;
     return { result: 'failed', warnings, findings, limits: [...conclusion.limits, limit] };
@@ -240,13 +248,6 @@ export function listOfFiles(paths: readonly string[]): Sentence {
   const names = paths.slice(0, MAX_NAMED).map((name): Sentence => [{ name }]);
   if (paths.length > MAX_NAMED) names.push([plural(paths.length - MAX_NAMED, 'more file')]);
   return listOf(names);
-}
-
-function fileWarnings(unchecked: readonly string[]): Sentence[] {
-  if (unchecked.length === 0) return [];
-  return [
-    say`Not checked: ${listOfFiles(unchecked)}. ${unchecked.length === 1 ? 'Its' : 'Their'} content is not proven.`,
-  ];
 }
 
 function checkOrder({ repeated = 0, reordered = 0 }: Disclosed): void {

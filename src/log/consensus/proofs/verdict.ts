@@ -1,7 +1,6 @@
 // Decides whether a valid proof proves what the auditor was handed. `minichain verify`, verify.html and the client
 // share these checks. Every refusal is a ProofError, so it is reported in the same way as a forged signature.
 import type { Entry } from '../../../consensus/transaction.js';
-import { isHistoryPath } from './history/folder.js';
 import { WEAKNESSES, warningsOf } from './log/conclusion.js';
 import type { CosignatureOptions } from './log/cosignatures.js';
 import { textOf, type Sentence } from './log/sentence.js';
@@ -31,7 +30,7 @@ export class WeakProofError extends ProofError {}
 const STAMP_TEXT = /^The salt is the SHA-256 /;
 const UNPROVABLE: Readonly<Record<Unprovable, string>> = {
   history:
-    "the history in this file is only stamped, which does not show that it is true or complete: verify the history's own zip or folder, without the proofs of its stamps",
+    "the history in this file is only stamped, which does not show that it is true or complete: verify the history's own zip or folder, without the proofs of its stamps; any history.jsonl beside a statement.json counts as a history",
   'ambiguous-zip':
     'the names in this zip can be read in two ways, so programs may unpack different files: ask for a new zip, or for a proof of each file',
 };
@@ -88,8 +87,7 @@ export function checkDocument(
   }
   // A file with the stamp's own text matches the entry, but is not the stamped file.
   if (digest !== undefined && fileSha256 === undefined) throw wrongFile(document, digest.toString('hex'));
-  const unprovable = isHistoryPath(document.path ?? '') ? 'history' : document.unprovable;
-  if (unprovable !== undefined) throw new ProofError('coverage', UNPROVABLE[unprovable]);
+  if (document.unprovable !== undefined) throw new ProofError('coverage', UNPROVABLE[document.unprovable]);
 }
 
 /** @throws ProofError `strict`, or `signers` for a weak proof. */

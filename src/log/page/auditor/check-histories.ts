@@ -1,11 +1,5 @@
 // Checks the histories that an auditor has added.
-import {
-  countPrivate,
-  judgeHistory,
-  type Disclosed,
-  type Enclosures,
-  type HistoryVerdict,
-} from '../../common/records/disclosure.js';
+import { countPrivate, judgeHistory, type Disclosed, type HistoryVerdict } from '../../common/records/disclosure.js';
 import type { PrivateRecord } from '../../common/records/private-record.js';
 import { partsIn } from '../../consensus/proofs/history/folder.js';
 import {
@@ -47,10 +41,14 @@ export function checkHistories(
   return [...folders].map(([folder, files]) => ({ folder, ...outcomeOf(files, options) }));
 }
 
-export function withVerdict(checked: CheckedHistory, enclosures: Enclosures, options: VerdictOptions): HistoryResult {
+export function withVerdict(
+  checked: CheckedHistory,
+  unchecked: readonly string[],
+  options: VerdictOptions,
+): HistoryResult {
   if (checked.kind !== 'proven') return checked;
   try {
-    return { ...checked, verdict: judgeHistory(checked.proven, checked.disclosed, enclosures, options) };
+    return { ...checked, verdict: judgeHistory(checked.proven, checked.disclosed, unchecked, options) };
   } catch (error) {
     if (!(error instanceof ProofError)) throw error;
     return { folder: checked.folder, kind: 'failed', error };

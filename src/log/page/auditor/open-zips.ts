@@ -17,11 +17,9 @@ export interface Opened {
   readonly files: GivenFile[];
   /** The zips that could not be opened. */
   readonly failures: HistoryResult[];
-  /** Zipped files that are not checked. They turn a history's result into a warning. */
+  /** Zipped files that are not checked. They fail the histories. */
   readonly ignored: IgnoredFile[];
-  /** The paths of the proofs, histories and disclosures among them. */
-  readonly ours: string[];
-  /** The zips' metadata, which is only named. */
+  /** Zipped files that need no proof, and are only named. */
   readonly harmless: IgnoredFile[];
 }
 
@@ -34,7 +32,7 @@ export async function openZips(added: readonly AddedFile[]): Promise<Opened> {
   const { pairs } = pairFiles(added);
   const stamped = new Set(pairs.flatMap(({ document, proof }) => (proof === undefined ? [] : [document])));
   const zips: AddedFile[] = [];
-  const opened: Opened = { files: [], failures: [], ignored: [], ours: [], harmless: [] };
+  const opened: Opened = { files: [], failures: [], ignored: [], harmless: [] };
   for (const file of added) {
     if (!isZipName(file.path) || stamped.has(file)) opened.files.push(file);
     else {
@@ -59,7 +57,7 @@ export async function openZips(added: readonly AddedFile[]): Promise<Opened> {
   return opened;
 }
 
-async function openInto({ files, ignored, ours, harmless }: Opened, zip: AddedFile): Promise<void> {
+async function openInto({ files, ignored, harmless }: Opened, zip: AddedFile): Promise<void> {
   const history = await historyIn(zip);
   if (history === undefined) return void files.push(zip);
   checkFits([...history.files.values()].reduce((sum, { size }) => sum + size, bytesHeldBy(files)));
@@ -67,8 +65,7 @@ async function openInto({ files, ignored, ours, harmless }: Opened, zip: AddedFi
   const unpacked = [...history.files].map(([name, { unpack }]) => ({ path: `${zip.path}/${name}`, bytes: unpack() }));
   for (const { path, bytes } of unpacked) files.push({ path, sha256: sha256(bytes), bytes });
   for (const path of history.ignored) ignored.push({ path: `${zip.path}/${path}`, reason: NOT_IN_HISTORY });
-  for (const path of history.findOurs()) ours.push(`${zip.path}/${path}`);
-  for (const path of history.harmless) harmless.push({ path: `${zip.path}/${path}`, reason: 'metadata of the zip' });
+  for (const path of history.harmless) harmless.push({ path: `${zip.path}/${path}`, reason: 'not needed' });
 }
 
 async function historyIn(zip: AddedFile): Promise<ZippedHistory | undefined> {

@@ -1,5 +1,6 @@
 // Finds the member list and the histories among the files, and pairs the remaining documents with their proofs.
 import { decodeSignerText, readSigners } from '../../../consensus/proofs/allowed-signers.js';
+import { needsNoProof } from '../../common/records/disclosure.js';
 import { historyFoldersIn } from '../../consensus/proofs/history/among-documents.js';
 import { ENCLOSED_LIST_FILE, isPartOfHistory } from '../../consensus/proofs/history/folder.js';
 import {
@@ -43,7 +44,10 @@ export function sortFiles(files: readonly GivenFile[], chosen: string | undefine
   const isOnlyList = (file: GivenFile): boolean =>
     list?.sha256.equals(file.sha256) === true && !files.some(({ path }) => path === `${file.path}${TLOG_SUFFIX}`);
   // Pair the files again without the member list, so that it is not mistaken for the missing document of a proof.
-  const rest = pairFiles(files.filter((file) => !isOnlyList(file) && !inHistories.has(file)));
+  const rest = pairFiles(
+    files.filter((file) => !isOnlyList(file) && !inHistories.has(file)),
+    ({ path, bytes }) => (histories.size > 0 && needsNoProof(path, bytes) ? 'not needed' : undefined),
+  );
   const unusedLists = [...inHistories]
     .filter((file) => isEnclosedList(file) && file !== list)
     .map(({ path }) => ({ path, reason: 'another list is used' }));
@@ -52,7 +56,8 @@ export function sortFiles(files: readonly GivenFile[], chosen: string | undefine
 
 /** Keeps only a document's hash, so that memory does not grow with the size of the documents. */
 export function withoutDocumentContent(file: GivenFile): GivenFile {
-  const isNeeded = isProof(file) || isPartOfHistory(nameOf(file)) || looksLikeList(file);
+  const isNeeded =
+    needsNoProof(file.path, file.bytes) || isProof(file) || isPartOfHistory(nameOf(file)) || looksLikeList(file);
   return isNeeded ? file : { ...file, bytes: undefined };
 }
 

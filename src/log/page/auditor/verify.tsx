@@ -1,15 +1,14 @@
 // The script of verify.html, where an auditor drags in documents, their proofs and the member list to check them. No
 // node and no network are needed.
 import { render, type JSX } from 'preact';
-import { isOurs } from '../../client/zip/read-history.js';
-import { hasRecords, type Enclosures } from '../../common/records/disclosure.js';
+import { hasRecords } from '../../common/records/disclosure.js';
 import { readFingerprint } from '../../consensus/membership/export.js';
 import { readSignerFile } from '../../../consensus/proofs/allowed-signers.js';
-import { enclosingFolder, overallResultOf } from '../../consensus/proofs/history/among-documents.js';
-import { hasNameOfOurs } from '../../consensus/proofs/history/folder.js';
+import { overallResultOf } from '../../consensus/proofs/history/among-documents.js';
+import { statementBeside } from '../../consensus/proofs/history/folder.js';
 import { reportOf } from '../../consensus/proofs/log/audit-report.js';
 import { auditPair, type Audit, type AuditRow } from '../../consensus/proofs/log/audit.js';
-import type { GivenFile, IgnoredFile } from '../../consensus/proofs/log/pair-files.js';
+import { isStrayProof, type GivenFile, type IgnoredFile, type Pair } from '../../consensus/proofs/log/pair-files.js';
 import { momentInWords, visible } from '../../consensus/proofs/log/sentence.js';
 import { unlessInvalid } from '../../../consensus/proofs/proof-error.js';
 import { WeakProofError } from '../../consensus/proofs/verdict.js';
@@ -22,7 +21,7 @@ import { Ignored, MARKS, Name, Report, toneOf } from './report.js';
 import { sortFiles, withoutDocumentContent, type Sorted } from './sort-files.js';
 
 const files = new Map<string, AddedFile & { readonly isDisclosure: boolean }>();
-let opened: Opened = { files: [], failures: [], ignored: [], ours: [], harmless: [] };
+let opened: Opened = { files: [], failures: [], ignored: [], harmless: [] };
 let sorted: Sorted = sortFiles([], undefined);
 let chosenList: string | undefined;
 let typedFingerprint = '';
@@ -104,28 +103,27 @@ async function check({
   const options = { members: list.bytes!, fingerprint, allowWeak, nowSeconds: Date.now() / 1000 };
   if (!hasProofs && histories.size === 0)
     return ask('Now add the proof, which ends in .tlog-proof, or the zip or folder of a history.');
-  const isEnclosed = (path: string): boolean => enclosingFolder(path, [...histories.keys()], pairs) !== undefined;
   const isUnopened = (path: string): boolean => opened.failures.some(({ folder }) => folder === path);
   const strays: IgnoredFile[] = [];
   const rows: AuditRow[] = [];
   for (const pair of pairs) {
-    if (pair.proof === undefined && (isEnclosed(pair.document!.path) || isUnopened(pair.document!.path))) {
+    if (pair.proof === undefined && isUnopened(pair.document!.path)) {
       strays.push({ path: pair.document!.path, reason: NOT_IN_HISTORY });
       continue;
     }
-    rows.push(await auditPair(pair, options, readAgain));
+    rows.push(
+      await auditPair({ ...pair, document: pair.document && withStatement(pair.document) }, options, readAgain),
+    );
     // Lets the browser draw and scroll during a long check.
     if (rows.length % 20 === 0) await new Promise((resolve) => setTimeout(resolve));
   }
   const skipped = ignored.filter(({ path }) => !disclosed.some((file) => file.path === path));
   const audit = { rows, ignored: [...skipped, ...strays, ...opened.ignored, ...opened.harmless] };
-  const enclosed = [...strays, ...skipped.filter(({ path }) => hasNameOfOurs(path) && isEnclosed(path))];
   const stamped = pairs.flatMap(({ document, proof }) => (proof && document) ?? []);
   const suspects = stamped.filter((file) => !disclosed.some((one) => one === file));
-  const enclosures =
-    histories.size === 0 ? { unchecked: [], ours: [] } : await enclosuresOf(enclosed, skipped, suspects);
+  const unchecked = histories.size === 0 ? [] : await uncheckedFiles(pairs, skipped, suspects);
   const checked = await withDisclosures(checkHistories(histories, options), disclosed);
-  const results = [...opened.failures, ...checked.map((history) => withVerdict(history, enclosures, options))];
+  const results = [...opened.failures, ...checked.map((history) => withVerdict(history, unchecked, options))];
   hasWeakProof =
     rows.some((row) => row.result === 'failed' && row.isWeak) ||
     results.some((result) => result.kind === 'failed' && result.error instanceof WeakProofError);
@@ -134,29 +132,29 @@ async function check({
   return withActions(<Report audit={audit} />, reportLines(audit), options.nowSeconds);
 }
 
+/** Marks a history.jsonl as a history if its statement was added too. */
+function withStatement(document: GivenFile): GivenFile {
+  const statement = statementBeside(document.path);
+  const isHistory = statement !== undefined && [...files.keys()].some((path) => path.toLowerCase() === statement);
+  return isHistory ? { ...document, unprovable: 'history' } : document;
+}
+
 /**
- * @param enclosed the other files in the histories' folders.
  * @param skipped the files that are ignored because of their names.
  * @param stamped the documents with a proof. A stamp does not show that a disclosure matches its history.
  */
-async function enclosuresOf(
-  enclosed: readonly IgnoredFile[],
+async function uncheckedFiles(
+  pairs: readonly Pair[],
   skipped: readonly IgnoredFile[],
   stamped: readonly GivenFile[],
-): Promise<Enclosures> {
+): Promise<string[]> {
   const unchecked = opened.ignored.map(({ path }) => path);
-  const ours = [...opened.ours];
   for (const file of opened.files) {
-    if (enclosed.some(({ path }) => path === file.path)) {
-      unchecked.push(file.path);
-      if (file.unprovable === 'history' || isOurs(file.path, await headOf(file))) ours.push(file.path);
-    } else if (skipped.some(({ path }) => path === file.path) && (await mayHideRecordsIn(file))) {
-      unchecked.push(file.path);
-      if (hasRecords(await headOf(file))) ours.push(file.path);
-    }
+    if (!skipped.some(({ path }) => path === file.path)) continue;
+    if (isStrayProof(file.path, pairs) || (await mayHideRecordsIn(file))) unchecked.push(file.path);
   }
-  for (const file of stamped) if (hasRecords(await headOf(file))) ours.push(file.path);
-  return { unchecked, ours };
+  for (const file of stamped) if (hasRecords(await headOf(file))) unchecked.push(file.path);
+  return unchecked;
 }
 
 function reportLines(audit: Audit, summary?: string): string[] {

@@ -1,12 +1,12 @@
 // Finds and reads the zip or folder that `minichain history --prove` wrote.
 import { closeSync, openSync, readFileSync, readSync, readdirSync, statSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { ZipBytes } from '../../../client/zip/directory.js';
 import { inspectDocument } from '../../../client/zip/inspect-document.js';
-import { isOurs, readHistoryZip } from '../../../client/zip/read-history.js';
+import { readHistoryZip } from '../../../client/zip/read-history.js';
 import { zipError } from '../../../client/zip/zip-error.js';
-import { MAX_IGNORED_BYTES, hasRecords, mayHideRecords } from '../../../common/records/disclosure.js';
+import { MAX_IGNORED_BYTES, hasRecords, mayHideRecords, needsNoProof } from '../../../common/records/disclosure.js';
 import { usablePath } from '../../../../common/usable-path.js';
 import {
   MAX_HISTORY_FILE_BYTES,
@@ -15,6 +15,7 @@ import {
   isPartOfHistory,
   isStatementOrHistory,
   isZipName,
+  statementBeside,
 } from '../../../consensus/proofs/history/folder.js';
 import { textOf } from '../../../consensus/proofs/log/sentence.js';
 import { TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
@@ -28,14 +29,10 @@ const MAX_PIPED_BYTES = 256 * 1024 * 1024;
 
 export interface HistorySource {
   readonly names: readonly string[];
+  /** The other files at any depth, except for `harmless`. */
   readonly ignored: readonly string[];
-  /** A zip's metadata, which is not among `ignored`. */
+  /** The other files that need no proof. */
   readonly harmless: readonly string[];
-  /**
-   * Returns those of `ignored` that are proofs, histories or disclosures, or that are folders with such files.
-   * @param given the absolute paths of the files that are checked by other means.
-   */
-  readonly findOurs: (given: readonly string[]) => string[];
   /** @throws ProofError if the file is missing. */
   readonly read: (name: string) => Promise<Uint8Array>;
 }
@@ -86,7 +83,9 @@ export async function readDocument(path: string, stdin: Readable, keep?: number)
   const isPipe = path === '-' || !isFile(path);
   const { sha256, bytes } = await readDataFile(path, stdin, isPipe ? MAX_PIPED_BYTES : keep);
   const content = bytes === undefined && !isPipe ? bytesOnDemand(path) : Buffer.from(bytes ?? []);
-  return { path, sha256, bytes, unprovable: inspectDocument(content) };
+  const statement = statementBeside(basename(path));
+  const isHistory = statement !== undefined && namesIn(dirname(path)).some((name) => name.toLowerCase() === statement);
+  return { path, sha256, bytes, unprovable: isHistory ? 'history' : inspectDocument(content) };
 }
 
 /** Reports whether a history's folder also has stamps or other histories, which need results of their own. */
@@ -105,14 +104,9 @@ function isUnpackedIn(folder: string, zip: string): boolean {
     isFile(join(folder, name)) && readFileSync(join(folder, name)).equals(bytes);
   const isUnpacked = (): boolean => {
     const history = isUnstampedZip(zip) ? readHistoryZip(bytesOnDemand(zip)) : undefined;
-    return history?.findOurs().length === 0 && [...history.files].every(([name, file]) => isSame(name, file.unpack()));
+    return history?.ignored.length === 0 && [...history.files].every(([name, file]) => isSame(name, file.unpack()));
   };
   return unlessInvalid(isUnpacked) === true;
-}
-
-/** @throws CliError (usage) */
-export function isOursAt(path: string): boolean {
-  return isOurs(path, isFile(path) ? bytesOnDemand(path) : Buffer.alloc(0));
 }
 
 /** @throws CliError (usage) */
@@ -120,12 +114,19 @@ export function hasRecordsAt(path: string): boolean {
   return isFile(path) && hasRecords(bytesOnDemand(path).subarray(0, MAX_IGNORED_BYTES));
 }
 
-/** Applies `mayHideRecords` to a path. A folder can hide anything. */
 export function mayHideRecordsAt(path: string): boolean {
+  return mayHideRecords(smallFileAt(path));
+}
+
+export function needsNoProofAt(path: string): boolean {
+  return needsNoProof(path, smallFileAt(path));
+}
+
+function smallFileAt(path: string): Buffer | undefined {
   try {
-    return !isFile(path) || statSync(path).size > MAX_IGNORED_BYTES || mayHideRecords(readFileSync(path));
+    return isFile(path) && statSync(path).size <= MAX_IGNORED_BYTES ? readFileSync(path) : undefined;
   } catch {
-    return true;
+    return undefined;
   }
 }
 
@@ -146,12 +147,11 @@ export function openHistory(path: string): HistorySource {
   if (isFolder(path)) return openFolder(path);
   const zip = readHistoryZip(bytesOnDemand(path));
   if (zip === undefined) throw zipError('holds no history', 'unpack it, or name its proof if it is a stamped document');
-  const { files, ignored, harmless, findOurs } = zip;
+  const { files, ignored, harmless } = zip;
   return {
     names: [...files.keys()],
     ignored,
     harmless,
-    findOurs,
     read: (name) => Promise.resolve(files.get(name)?.unpack() ?? missing('zip', name)),
   };
 }
@@ -185,17 +185,12 @@ function openProof(path: string): number {
 function openFolder(folder: string): HistorySource {
   const names = namesIn(folder);
   const own = historyNamesIn(names);
-  const ignored = names.filter((name) => !own.has(name));
+  const others = names.filter((name) => !own.has(name)).flatMap((name) => filesAt(join(folder, name)));
+  const harmless = new Set(others.filter((file) => needsNoProofAt(file) || isUnpackedIn(folder, file)));
   return {
     names,
-    ignored,
-    harmless: [],
-    findOurs: (given) =>
-      ignored.filter((name) =>
-        filesAt(join(folder, name)).some(
-          (file) => !given.includes(resolve(file)) && isOursAt(file) && !isUnpackedIn(folder, file),
-        ),
-      ),
+    ignored: others.filter((file) => !harmless.has(file)).map((file) => relative(folder, file)),
+    harmless: [...harmless].map((file) => relative(folder, file)),
     read: (name) => {
       const path = join(folder, name);
       if (!isFile(path)) missing('folder', name);

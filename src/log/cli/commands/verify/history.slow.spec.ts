@@ -30,10 +30,10 @@ it.each([[['']], [['statement.json']], [['history.jsonl']], [['0.sig', 'history.
   'checks the history given as %j',
   async (names) => {
     const { folder, members } = prepare();
-    writeFileSync(join(folder, 'notes.txt'), '');
+    writeFileSync(join(folder, '.DS_Store'), '');
     const { code, out } = await run(['verify', ...names.map((name) => join(folder, name)), ...members]);
     expect(code).toBe(0);
-    expect(out).toMatch(/^This is valid only if[^]*Not checked: notes.txt[^]*exactly 3 entries/);
+    expect(out).toMatch(/^This is valid only if[^]*exactly 3 entries[^]*not checked: .DS_Store/);
   },
 );
 

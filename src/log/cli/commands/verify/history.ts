@@ -1,15 +1,13 @@
 // Checks the zip or folder that `minichain history --prove` wrote.
-import { resolve, sep } from 'node:path';
+import { resolve } from 'node:path';
 import {
   Disclosure,
   DisclosureReader,
   countPrivate,
-  hasRecords,
   judgeHistory,
   listOfFiles,
   mayHideRecords,
   type Disclosed,
-  type Enclosures,
   type HistoryVerdict,
 } from '../../../common/records/disclosure.js';
 import { ENCLOSED_LIST_FILE, partsIn, type PartNames } from '../../../consensus/proofs/history/folder.js';
@@ -19,21 +17,21 @@ import {
   type HistorySummary,
 } from '../../../consensus/proofs/history/history-proof.js';
 import { historySentencesOf } from '../../../consensus/proofs/history/conclusion.js';
-import { SYSTEM_FILE } from '../../../consensus/proofs/log/pair-files.js';
 import { say, textOf, type Sentence } from '../../../consensus/proofs/log/sentence.js';
 import { CliError, EXIT } from '../../../../cli/exit.js';
-import { filesBelow, isFolder, readInputParts } from '../../../../cli/files/files.js';
+import { readInputParts } from '../../../../cli/files/files.js';
 import { count, plural, wrapped } from '../../../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../../../cli/output/terminal.js';
 import { authorsOf, showAuthors, type Author } from '../../../../cli/commands/verify/authors.js';
-import { mayHideRecordsAt, openHistory, type HistorySource } from './history-files.js';
+import { openHistory, type HistorySource } from './history-files.js';
 import type { VerifyOptions } from '../../../../cli/commands/verify/options.js';
 import { framedByList } from './tlog-proof.js';
 
-export interface CheckedHistory extends Enclosures {
+export interface CheckedHistory {
   readonly proof: HistorySummary;
-  readonly ignored: readonly string[];
-  /** The files that are not checked, but get no warning. */
+  /** The files that fail the history, because no check covers them. */
+  readonly unchecked: readonly string[];
+  /** The files that are not checked, and need no proof. */
   readonly skipped: readonly string[];
   readonly authors: Author[] | undefined;
   /** Warnings about an enclosed list. Those about --members are printed when that file is read. */
@@ -47,20 +45,32 @@ export interface JudgedHistory extends CheckedHistory {
 
 /** @throws ProofError */
 export function withVerdict(checked: CheckedHistory, options: VerifyOptions): JudgedHistory {
-  const { proof, disclosed } = checked;
+  const { proof, disclosed, unchecked } = checked;
   return {
     ...checked,
-    verdict: judgeHistory(proof, disclosed, checked, { ...options, nowSeconds: Date.now() / 1000 }),
+    verdict: judgeHistory(proof, disclosed, unchecked, { ...options, nowSeconds: Date.now() / 1000 }),
   };
 }
 
-/** @throws ProofError, CliError (usage, partial) */
-export async function verifyHistory(path: string, options: VerifyOptions, terminal: Terminal): Promise<void> {
+/**
+ * @param scope `own-files` if the user named files of the history, and not the folder that they are in.
+ * @throws ProofError, CliError (usage, partial)
+ */
+export async function verifyHistory(
+  path: string,
+  scope: 'all' | 'own-files',
+  options: VerifyOptions,
+  terminal: Terminal,
+): Promise<void> {
   const { stdout } = terminal;
   const checked = await (options.private === undefined
     ? checkHistory(path, options)
     : checkDisclosed(path, options.private, options, terminal));
-  const judged = withVerdict(checked, options);
+  const { unchecked, skipped } = checked;
+  const judged = withVerdict(
+    scope === 'all' ? checked : { ...checked, unchecked: [], skipped: [...unchecked, ...skipped] },
+    options,
+  );
   await stdout.write(options.json ? `${JSON.stringify(historyView(judged))}\n` : showHistory(judged, widthOf(stdout)));
   if (judged.verdict.result !== 'failed') return;
   const { records, disclosed } = checked.disclosed;
@@ -112,29 +122,15 @@ export async function checkHistory(
   const proof = check.finish();
   const listNotes = list === undefined ? proof.listWarnings : [];
   const given = [...(options.private ?? []), ...(options.listPaths ?? [])].map((file) => resolve(file));
-  const ignored = source.ignored.filter((name) => !isCoveredBy(given, resolve(path, name)));
-  const harmless = new Set(ignored.filter((name) => isHarmless(path, name)));
-  const unchecked = ignored.filter((name) => !harmless.has(name));
-  const ours = source.findOurs(given).filter((name) => unchecked.includes(name));
-  const skipped = [...source.harmless, ...harmless];
-  if (source.names.includes(ENCLOSED_LIST_FILE) && !given.includes(resolve(path, ENCLOSED_LIST_FILE))) {
+  const isLeft = (name: string): boolean => !given.includes(resolve(path, name));
+  const unchecked = source.ignored.filter(isLeft);
+  const skipped = source.harmless.filter(isLeft);
+  if (source.names.includes(ENCLOSED_LIST_FILE) && isLeft(ENCLOSED_LIST_FILE)) {
     const enclosed = await source.read(ENCLOSED_LIST_FILE).catch(() => undefined);
-    if (enclosed !== undefined && hasRecords(enclosed)) ours.push(ENCLOSED_LIST_FILE);
     if (mayHideRecords(enclosed)) unchecked.push(ENCLOSED_LIST_FILE);
     else if (Buffer.compare(enclosed!, members) !== 0) skipped.push(ENCLOSED_LIST_FILE);
   }
-  return { proof, ignored, unchecked, ours, skipped, authors, listNotes, disclosed: { records, disclosed: 0 } };
-}
-
-/** A zip lists its harmless files apart. */
-function isHarmless(path: string, name: string): boolean {
-  return isFolder(path) && (SYSTEM_FILE.test(name) || name === 'verify.html') && !mayHideRecordsAt(resolve(path, name));
-}
-
-/** Reports whether a file, or everything in a subfolder, is among the files that the options name. */
-function isCoveredBy(given: readonly string[], path: string): boolean {
-  const files = given.some((file) => file.startsWith(path + sep)) ? filesBelow(path) : [path];
-  return files.every((file) => given.includes(file));
+  return { proof, unchecked, skipped, authors, listNotes, disclosed: { records, disclosed: 0 } };
 }
 
 function enclosedList({ names, read }: HistorySource, fingerprint: string | undefined): Promise<Uint8Array> {
@@ -157,20 +153,18 @@ async function readPart({ read }: HistorySource, names: PartNames): Promise<Hist
 }
 
 export function historyView(judged: JudgedHistory): object {
-  const { proof, ignored, unchecked, skipped, authors, disclosed, verdict } = judged;
+  const { proof, skipped, authors, disclosed, verdict } = judged;
   const proven = historySentencesOf(proof, verdict).map(textOf);
   const warnings = verdict.warnings.map(textOf);
   const isRelevant = disclosed.records > 0 || disclosed.missing !== undefined;
   const privateRecords = isRelevant ? { complete: disclosed.disclosed === disclosed.records, ...disclosed } : undefined;
-  const notChecked = [...unchecked, ...skipped];
   return {
     holds: verdict.result !== 'failed',
     form: 'history',
     ...proof,
     proven,
     warnings,
-    ignored,
-    notChecked,
+    notChecked: skipped,
     authors,
     private: privateRecords,
   };
@@ -183,7 +177,7 @@ export function showHistory(judged: JudgedHistory, width: number): string {
   // A sentence can quote a history key, which is untrusted text. Indent continuation lines, so that such text cannot
   // imitate a paragraph of the result.
   const item = (sentence: Sentence): string => wrapped(textOf(sentence), width - 2).replaceAll(/\n(?!$)/g, '\n  ');
-  const notes = skipped.length === 0 ? [] : [say`Not needed, and not checked: ${listOfFiles(skipped)}.`];
+  const notes = skipped.length === 0 ? [] : [say`Not part of the proof, and not checked: ${listOfFiles(skipped)}.`];
   const parts = [warnings, [headline], details, limits, notes, listNotes.map((note) => [note])].map((part) =>
     part.map(item).join(''),
   );

@@ -8,7 +8,7 @@ import { WeakProofError } from '../../../consensus/proofs/verdict.js';
 import { CliError } from '../../../../cli/exit.js';
 import { isFolder } from '../../../../cli/files/files.js';
 import { printable, wrapped } from '../../../../cli/output/format.js';
-import { hasRecordsAt, holdsHistory, isOursAt } from './history-files.js';
+import { holdsHistory } from './history-files.js';
 import { checkHistory, historyView, showHistory, withVerdict, type JudgedHistory } from './history.js';
 import type { VerifyOptions } from '../../../../cli/commands/verify/options.js';
 
@@ -20,8 +20,6 @@ export type HistoryResult = { readonly path: string } & (
 interface Found {
   /** The zips and folders of the histories. */
   readonly paths: readonly string[];
-  /** The folders among them, as the paths of their files begin. */
-  readonly folders: readonly string[];
   readonly otherFiles: readonly GivenFile[];
   readonly notes: readonly IgnoredFile[];
 }
@@ -29,7 +27,6 @@ interface Found {
 export async function findHistories(files: readonly GivenFile[]): Promise<Found> {
   const { pairs } = pairFiles(files);
   const histories = historyFoldersIn(pairs);
-  const folders = [...histories.keys()];
   const stamped = new Set(pairs.map(({ document, proof }) => proof && document));
   const notes: IgnoredFile[] = [];
   for (const zip of files.filter((file) => isZipName(file.path) && file.problem === undefined && !stamped.has(file))) {
@@ -39,29 +36,23 @@ export async function findHistories(files: readonly GivenFile[]): Promise<Found>
   }
   const taken = new Set([...histories.values()].flat());
   const paths = [...histories.keys()].map((path) => path || '.').sort();
-  return { paths, folders, otherFiles: files.filter((file) => !taken.has(file)), notes };
+  return { paths, otherFiles: files.filter((file) => !taken.has(file)), notes };
 }
 
-/**
- * @param enclosed the other files in the history's folder that have no result of their own.
- * @param suspects the ignored or stamped files that may hide a disclosure.
- */
+/** @param unchecked the other files that have no result of their own, but need one. */
 export async function auditHistory(
   path: string,
   options: VerifyOptions,
-  enclosed: readonly string[],
-  suspects: readonly string[],
+  unchecked: readonly string[],
 ): Promise<HistoryResult> {
   try {
     const alone = await checkHistory(path, options);
-    // Of a folder's other files, only `enclosed` concern its history.
+    // A folder's other files are judged as documents.
     const own = (names: readonly string[]): readonly string[] =>
       isFolder(path) ? names.filter((name) => name === ENCLOSED_LIST_FILE) : names;
     const files = {
-      ignored: own(alone.ignored),
       skipped: own(alone.skipped),
-      unchecked: [...new Set([...own(alone.unchecked), ...enclosed, ...suspects])],
-      ours: [...new Set([...own(alone.ours), ...enclosed.filter(isOursAt), ...suspects.filter(hasRecordsAt)])],
+      unchecked: [...own(alone.unchecked), ...unchecked],
     };
     const checked = withVerdict({ ...alone, ...files }, options);
     return { path, result: checked.verdict.result === 'proven' ? 'proven' : 'warning', checked };

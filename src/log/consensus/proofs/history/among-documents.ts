@@ -44,17 +44,6 @@ export async function classifyZip(
   }
 }
 
-/**
- * Returns the history's folder that a file without a proof is in, if any. Such a file is only named as not proven. A
- * folder that also has proofs is one of documents, where a missing proof must fail.
- */
-export function enclosingFolder(path: string, folders: readonly string[], pairs: readonly Pair[]): string | undefined {
-  const isIn = (folder: string, file: string): boolean =>
-    file.startsWith(folder) && !/^(\.\.|\w:|)[/\\]/.test(file.slice(folder.length));
-  const [folder] = folders.filter((one) => isIn(one, path)).sort((one, other) => other.length - one.length);
-  return folder === undefined || pairs.some(({ proof }) => proof && isIn(folder, proof.path)) ? undefined : folder;
-}
-
 export type HistoryState = 'proven' | 'warning' | 'failed';
 
 /** Returns one conclusion for all documents and histories. */

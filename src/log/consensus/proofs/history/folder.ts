@@ -76,8 +76,16 @@ export function isStatementOrHistory(name: string): boolean {
   return [STATEMENT_FILE, HISTORY_FILE].includes(name.replace(PART_PREFIX, ''));
 }
 
-export function isHistoryPath(path: string): boolean {
-  return path.split(/[/\\]/).at(-1)!.toLowerCase().replace(PART_PREFIX, '') === HISTORY_FILE;
+/**
+ * Other programs write a history.jsonl too, so that name marks a history only beside a statement.
+ * @returns the path of that statement in lower case, or undefined for a file with another name.
+ */
+export function statementBeside(path: string): string | undefined {
+  const lower = path.toLowerCase();
+  const name = lower.split(/[/\\]/).at(-1)!;
+  return name.replace(PART_PREFIX, '') === HISTORY_FILE
+    ? lower.slice(0, -HISTORY_FILE.length) + STATEMENT_FILE
+    : undefined;
 }
 
 /**
@@ -104,12 +112,6 @@ export function isZipName(path: string): boolean {
 
 export function isPartOfHistory(name: string): boolean {
   return isStatementOrHistory(name) || isSignatureName(name);
-}
-
-/** Reports whether the name is that of a proof in any format, or of a file of a history. */
-export function hasNameOfOurs(path: string): boolean {
-  const name = path.split(/[/\\]/).at(-1)!.toLowerCase();
-  return isPartOfHistory(name) || (!name.startsWith('._') && /\.(tlog-proof|ots|proof\.json|merkleblock)$/.test(name));
 }
 
 /**

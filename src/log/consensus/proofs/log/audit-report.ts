@@ -52,7 +52,9 @@ export function titleOf(row: AuditRow): Sentence {
 
 export function detailsOf(row: AuditRow): Sentence[] {
   if (row.result === 'no-proof')
-    return [say`No proof was given for this document. Ask the sender for its .tlog-proof.`];
+    return [
+      say`No proof was given for this document. Ask the sender for its .tlog-proof, or leave it out to verify the rest.`,
+    ];
   if (row.result === 'no-document') return [say`The document of this proof was not given. Ask the sender for it.`];
   if (row.result === 'failed') {
     const meaning = row.check === 'data' && !row.isUnread ? 'Another document, or it was changed. ' : '';
