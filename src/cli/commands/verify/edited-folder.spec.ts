@@ -1,6 +1,6 @@
 // Whatever one edit does to an honest folder, exit code 0 must not vouch for bytes that nobody has signed.
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, relative, sep } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import * as fc from 'fast-check';
 import { unzipSync } from 'fflate';
 import { expect, it } from 'vitest';
@@ -85,7 +85,7 @@ async function checkPromises(files: Folder): Promise<number> {
     files.get(name)!.toString() === list ||
     proven.includes(name) ||
     places.includes(name) ||
-    (places.includes(dirname(name)) && basename(name) in unzipSync(zip));
+    (places.includes(dirname(name)) && Object.values(unzipSync(zip)).some((own) => files.get(name)!.equals(own)));
   expect([...files.keys()].filter((name) => !isAccountedFor(name))).toEqual([]);
   return code;
 }
