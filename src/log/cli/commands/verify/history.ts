@@ -121,8 +121,8 @@ export async function checkHistory(
   }
   const proof = check.finish();
   const listNotes = list === undefined ? proof.listWarnings : [];
-  const given = [...(options.private ?? []), ...(options.listPaths ?? [])].map((file) => resolve(file));
-  const isLeft = (name: string): boolean => !given.includes(resolve(path, name));
+  const given = new Set([...(options.private ?? []), ...(options.listPaths ?? [])].map((file) => resolve(file)));
+  const isLeft = (name: string): boolean => !given.has(resolve(path, name));
   const unchecked = source.ignored.filter(isLeft);
   const skipped = source.harmless.filter(isLeft);
   if (source.names.includes(ENCLOSED_LIST_FILE) && isLeft(ENCLOSED_LIST_FILE)) {
