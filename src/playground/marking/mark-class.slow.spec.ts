@@ -200,6 +200,7 @@ describe('files whose names look like those of one student in Canvas', () => {
     ['a broken zip file', { ...ada, 'lab_3_1002_work.zip': 'x' }],
     ['an untouched starter', { 'lab_3_1001_mine.py': STARTER, 'lab_3_1002_bob.py': 'right' }],
     ['a shared helper', { 'a_3_1001_mine.py': 'import b', 'a_3_1001_b.py': 'x', 'a_3_1002_c.py': 'import b' }],
+    ['the name of a library', { 'lab_3_1001_mine.py': "import a from 'node:crypto'", 'lab_3_1002_node.py': 'x' }],
     ["a course's number", { 'cs_101_1001_mine.py': 'right', 'cs_101_1002_bob.py': 'x' }],
   ])('are named and not marked: %s', async (_, files) => {
     const { rows, error } = await mark(homeWith(files));
@@ -210,7 +211,10 @@ describe('files whose names look like those of one student in Canvas', () => {
   it.each<[string, Files]>([
     ['documents and litter', { 'ada_101_12_a.pdf': 'x', 'ada_101_13_.DS_Store': 'x', 'ada_101_14_a.pyc': 'x' }],
     ['a test of the program', { 'ada_101_12_check.py': 'from mine import *' }],
-    ['any file, among other students', { 'ada_101_12_plot.py': 'x', 'bob_102_21_mine.py': 'right' }],
+    [
+      'any file, among other students',
+      { 'ada_101_12_plot.py': 'x', 'bob_102_21_mine.py': 'right', 'cy_103_31_mine.py': 'right' },
+    ],
   ])('are marked with %s', async (_, files) => {
     const { points, error } = await mark(homeWith({ 'ada_101_11_mine.py': 'right', ...files }));
     expect([points['ada_101'], error]).toEqual([10, undefined]);
@@ -220,6 +224,29 @@ describe('files whose names look like those of one student in Canvas', () => {
 it("does not take a folder of several students' files for one student", async () => {
   const files = { 'a/lab_3_1001_mine.py': 'right', 'a/lab_3_1002_bob.py': 'right', 'cy/mine.py': 'x' };
   expect((await mark(homeWith(files))).points).toEqual({ a: null, cy: 0 });
+});
+
+it.each<[Files, Record<string, number | null>]>([
+  [
+    { 'cs_101_1001_mine.py': 'right', 'cs_101_1002_bob.py': 'x', 'ada_1234_55_mine.py': 'right' },
+    { cs_101: null, ada_1234: 10 },
+  ],
+  [
+    { 'a/all/lab_3_1001_mine.py': 'right', 'a/all/lab_3_1002_bob.py': 'x', 'cy/mine.py': 'x' },
+    { a: null, cy: 0 },
+  ],
+  [{ 'a/mine.py': 'right', 'a/alpha_0_33_run.out': 'x', 'a/alpha_0_4_run.out': 'y' }, { a: 10 }],
+  [{ 'anon_aB3xZ_41_mine.py': 'right', 'anon_aB3xZ_42_plot.py': 'x' }, { anon_aB3xZ: 10 }],
+])('tells several students from one in %j', async (files, points) => {
+  expect((await mark(homeWith(files))).points).toEqual(points);
+});
+
+it('gives a resubmitted source file of a compiled language only one name', async () => {
+  const run = async (folder: string) => [
+    { points: 10, isEarned: readdirSync(folder).join() === 'mine.c', reason: 'ran' },
+  ];
+  const wanted = [wantedBy('gcc mine.c', STARTER, false)];
+  expect((await mark(homeWith({ 'ada_1_11_mine-1.c': 'x' }), { wanted, run })).points).toEqual({ ada_1: 10 });
 });
 
 it('does not take a Canvas export with a document for one student', async () => {

@@ -30,7 +30,9 @@ export async function checkOneAuthor(uploads: readonly Upload[], choices: readon
   // Canvas gives each file an id of its own, so a repeated id is a student's.
   if (ids.size <= 1 || (ids.size === parts.length && isOneProgram(parts))) return;
   const names = parts.map(({ exportedName }) => exportedName).join(', ');
-  throw new NotMarkedError(`these files may be from several students: ${names}; give each student a folder`);
+  throw new NotMarkedError(
+    `these files may be from several students: ${names}; give each student a folder, and remove the ids from the names`,
+  );
 }
 
 async function partsOf(uploads: readonly Upload[], choices: readonly Wanted[]): Promise<Part[]> {
@@ -67,5 +69,5 @@ function uses({ name, text }: Part, other: Part): boolean {
   const word = `\\b${stem.replaceAll(/\W/g, '.')}\\b`;
   const has = (pattern: string): boolean => new RegExp(pattern, 'm').test(text);
   if (ext === '.java') return has(`${word}(?!\\.java)`) && !has(`(class|record|interface|enum) ${word}`);
-  return has(`(^\\s*(import|from|#include) |\\bfrom ['"]|\\b(require|import)\\().*${word}`);
+  return has(`(^\\s*(import (\\w+, *)*|from \\.?|#include ")|['"]\\./)${word}(?! from)`);
 }

@@ -33,7 +33,8 @@ export function platformNameOf({ kind, name }: Item): PlatformName | undefined {
 
 /**
  * Reports whether an export has shown that this student's name and id are a person's. The number of a task is short, and
- * the name or number of a course is the same for the whole class.
+ * the name or number of a course is the same for most of the class.
+ * @param all the student of each file in the export.
  */
 export function isCanvasStudent(student: string, all: readonly string[]): boolean {
   const partsOf = (key: string): string[] => /^(.*)_(\d{3,})$/.exec(key.toLowerCase())?.slice(1) ?? [];
@@ -41,7 +42,7 @@ export function isCanvasStudent(student: string, all: readonly string[]): boolea
   const others = all.filter((other) => other !== student).map(partsOf);
   const isDistinct = ([otherName, otherId]: string[]): boolean =>
     otherId !== undefined && otherName !== name && otherId !== id;
-  return id !== undefined && others.filter(isDistinct).length > others.length / 2;
+  return /^anon_\w{5}$/.test(student) || (id !== undefined && others.filter(isDistinct).length >= all.length / 2);
 }
 
 /** Removes the number that Canvas appends to a resubmitted file. The same number may also be the student's own. */

@@ -9,6 +9,7 @@ import { isDocument, isProgramName } from './program.js';
 import { isZip, openZip } from './zip.js';
 
 const MAX_WRAPPERS = 5;
+const COMPILED = /\.(java|kt|cs|c|cc|cpp|go)$/;
 const PART_OF_PROJECT = /^(src|lib|tests?|docs?|venv|node_modules|Makefile|mine-your-name|selfish-miner|own-node)$/i;
 
 export interface Submission {
@@ -58,7 +59,7 @@ async function submissionsIn(all: readonly Item[], search: Search, depth: number
   for (const item of all) if (!isClutter(item) && isHidden(item)) search.onSkipped(item.name);
   const isAlone = items.filter(({ name, kind }) => kind !== 'file' || !isDocument(name)).length === 1;
   const byStudent = Map.groupBy(items, (item) => platformNameOf(item)?.student ?? item);
-  const students = [...byStudent.keys()].filter((key) => typeof key === 'string');
+  const students = items.flatMap((item) => platformNameOf(item)?.student ?? []);
   const found: Submission[] = [];
   for (const [key, group] of byStudent) {
     if (typeof key === 'string') {
@@ -69,7 +70,7 @@ async function submissionsIn(all: readonly Item[], search: Search, depth: number
         ...inside.map((one) => (isAlone && hasOwnName(one) ? one : { ...one, name: `${key.name}/${one.name}` })),
       );
     } else {
-      found.push({ name: key.name, items: opened(key), uploads: uploadsAmong(await contentsOf(key)) });
+      found.push({ name: key.name, items: opened(key), uploads: await uploadsIn(key, search.wanted) });
     }
   }
   return found;
@@ -92,8 +93,8 @@ function fromPlatform(group: readonly Item[]): Omit<Submission, 'uploads'> {
       (other) => other.item === item || ![other.ownName, withoutCanvasSuffix(other.ownName)].includes(original),
     );
     if (platform !== 'canvas' || !isFree || isZip(item)) return { ...item, name: ownName };
-    // The name of a Java class has no hyphen, and a second file would break `javac *.java`.
-    const names = new Set(extname(ownName) === '.java' ? [original] : [ownName, original]);
+    // A second file would break a command such as `gcc *.c`.
+    const names = new Set(COMPILED.test(ownName) ? [original] : [ownName, original]);
     return [...names].map((name) => ({ ...item, name }));
   });
   const main = named.find(({ rowName }) => rowName.includes('_assignsubmission_file')) ?? named[0];
@@ -105,6 +106,17 @@ function uploadsAmong(items: readonly Item[]): Upload[] {
     const name = platformNameOf(item);
     return name?.platform === 'canvas' ? { exportedName: item.name, item: { ...item, name: name.ownName } } : [];
   });
+}
+
+/** Finds such files at any depth, except beside the program, where they are probably its results. */
+async function uploadsIn(item: Item, wanted: readonly string[], depth = 0): Promise<Upload[]> {
+  const items = depth < MAX_WRAPPERS ? visible(await contentsOf(item)) : [];
+  if (items.some(({ name }) => isProgramName(name, wanted))) return [];
+  const uploads = uploadsAmong(items);
+  for (const inside of items.filter((one) => platformNameOf(one) === undefined)) {
+    uploads.push(...(await uploadsIn(inside, wanted, depth + 1)));
+  }
+  return uploads;
 }
 
 /** Reports whether a folder or zip file contains several submissions rather than the work of one student. */
