@@ -18,10 +18,10 @@ import type { Terminal } from './output/terminal.js';
 export async function locateChain(options: DatabaseOptions, terminal: Terminal): Promise<Located> {
   const first = locateDatabase(options, terminal);
   const { network, node } = first.config;
-  if (options.dataDir !== undefined || options.chain === network.name) return first;
+  if (options.dataDir !== undefined) return first;
   const files = chainFilesOf(first);
-  if (options.chain === undefined) {
-    await checkIsOnFirst(first, files);
+  if (options.chain === undefined || options.chain === network.name) {
+    await checkIsMeant(first, files, options.chain !== undefined);
     return first;
   }
   const path = files.find((file) => nameOf(file) === options.chain);
@@ -48,22 +48,37 @@ function nameOf(chainFile: string): string {
   return basename(dirname(chainFile));
 }
 
-async function checkIsOnFirst({ config, dataDir }: Located, chainFiles: readonly string[]): Promise<void> {
-  const forFirst = `For the first chain, add --chain ${shellWord(printable(config.network.name))}`;
+/** @throws CliError if the nodes run on other data than the first chain's, and the user may mean that. */
+async function checkIsMeant(
+  { config, dataDir }: Located,
+  chainFiles: readonly string[],
+  isNamed: boolean,
+): Promise<void> {
+  if (await isAnyNodeIn(dataDir)) return;
+  // The node in question may have been stopped for a repair, so the others count too.
   for (const file of chainFiles) {
-    // The node in question may have been stopped for a repair.
     if (!(await isAnyNodeIn(dirname(file), '*'))) continue;
-    const advice = `For that chain, add --chain ${shellWord(printable(nameOf(file)))}`;
-    throw new CliError(`the nodes are on a chain that the lab has made.\n${advice}\n${forFirst}`, EXIT.usage);
+    if (isNamed) return;
+    const [current, first] = [nameOf(file), config.network.name].map((name) => shellWord(printable(name)));
+    const advice = `For that chain, add --chain ${current}\nFor the first chain, add --chain ${first}`;
+    throw new CliError(`the nodes are on a chain that the lab has made.\n${advice}`, EXIT.usage);
   }
-  const { httpHost, httpPort } = config.node;
-  const isServed = config.lab.nodes.length > 0 && (await tryListening(httpHost, httpPort)) === 'EADDRINUSE';
-  const isElsewhere = isServed || (await isAnyNodeIn(dirname(dataDir), 'coins/*'));
-  if (!isElsewhere || (await isAnyNodeIn(dataDir))) return;
-  const advice = 'For their chain, name its folder with --data-dir';
-  throw new CliError(
-    `the nodes seem to run on other data than ${printable(dataDir)}, as with --coins or --fresh.\n${advice}\n${forFirst}`,
-    EXIT.usage,
+  // These options keep the first chain's name, so only the folder can tell the chains apart.
+  const parent = dirname(dataDir);
+  if (
+    (await isAnyNodeIn(parent, 'coins/*')) ||
+    ((await isServed(config.lab.nodes)) && !(await isAnyNodeIn(parent, '*')))
+  ) {
+    const problem = `the nodes run on other data than ${printable(dataDir)}, as with --coins or --fresh`;
+    throw new CliError(`${problem}: name the folder that you mean with --data-dir`, EXIT.usage);
+  }
+}
+
+/** Reports whether a port of these nodes is in use on this computer. */
+async function isServed(urls: readonly string[]): Promise<boolean> {
+  const local = urls.map((url) => new URL(url)).filter(({ hostname }) => hostname === '127.0.0.1');
+  return (await Promise.all(local.map(({ hostname, port }) => tryListening(hostname, Number(port))))).includes(
+    'EADDRINUSE',
   );
 }
 

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Status } from '../../src/client/answers.js';
@@ -30,6 +30,7 @@ it("the commands for a node's data refuse on a chain of the lab, unless --chain 
   expect((await run('backup', file, '--chain', 'minichain')).code).toBe(0);
   expect(readFileSync(file).includes('my only entry')).toBe(false);
   expect((await run('backup', file, '--force', '--chain', network)).code).toBe(0);
+  expect(readFileSync(file).includes('my only entry')).toBe(true);
 
   await cluster.command(1, 'cluster', 'stop', 'node-2');
   for (const line of [['check-data'], ['reindex'], ['restore', file]]) expect(await run(...line)).toEqual(refusal);
@@ -38,7 +39,11 @@ it("the commands for a node's data refuse on a chain of the lab, unless --chain 
   expect((await run('reindex', '--chain', network)).text).toContain('Nothing was lost');
 });
 
-it('backup refuses while the cluster runs with --coins', async () => {
-  const { run, file } = await startCluster(['--coins']);
-  expect(await run('backup', file)).toEqual({ code: 2, text: expect.stringContaining('--coins') });
+it.each(['--coins', '--fresh'])('backup refuses while the cluster runs with %s', async (option) => {
+  const { cluster, run, folder, file } = await startCluster([option]);
+  appendFileSync(join(folder, 'node2.toml'), `[lab]\nnodes = ["${cluster.url(1)}", "${cluster.url(2)}"]\n`);
+  const refusal = { code: 2, text: expect.stringContaining('--data-dir') };
+  expect(await run('backup', file)).toEqual(refusal);
+  await cluster.post(1, '/lab/nodes/node-2/kill');
+  expect(await run('backup', file, '--chain', 'minichain')).toEqual(refusal);
 });
