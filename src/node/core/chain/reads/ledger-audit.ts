@@ -8,7 +8,7 @@ import type { Hash } from '../../../../consensus/codec.js';
 import { outputsOf } from '../../../../consensus/coins/check-coins.js';
 import { sumOf } from '../../../../consensus/coins/money.js';
 import { nameOf, type Outpoint, type Payment } from '../../../../consensus/coins/payment.js';
-import type { RuleError } from '../../../../consensus/rule-error.js';
+import { UnconfirmedRuleError, type RuleError } from '../../../../consensus/rule-error.js';
 import type { Transaction } from '../../../../consensus/transaction.js';
 import { DatabaseDamagedError } from '../../../base/storage/storage-errors.js';
 import type { Place } from '../../coins/coin.store.js';
@@ -35,6 +35,7 @@ export class LedgerAudit {
   /**
    * Call this when Ledger.check() has thrown `error` for a child of `parent`.
    * @throws DatabaseDamagedError or BlockDamagedError if this node's data is at fault.
+   * @throws UnconfirmedRuleError if it may be. That is no fault, because any miner can cause it with an invalid block.
    */
   checkVerdict(block: Block, parent: BlockNode, error: RuleError, draft: Draft): void {
     const payments = block.transactions.filter((item) => item.kind === 'payment');
@@ -45,7 +46,9 @@ export class LedgerAudit {
     this.checkRowsOf(inputs, draft);
     if (error.code !== 'bad-txns-inputs-missingorspent') return;
     const payment = payments.find((item) => item.inputs.some(isSuspect))!;
-    this.#checkNotLost(inputs[0]!, payment, parent, draft);
+    if (this.#searchForLoss(inputs[0]!, payment, parent, draft) === 'not-lost') return;
+    const doubt = 'unless the ledger has lost it, which `minichain check-data` would show';
+    throw new UnconfirmedRuleError(error.code, `${error.message}, ${doubt}`, error.data);
   }
 
   /**
@@ -56,7 +59,7 @@ export class LedgerAudit {
     this.checkRowsOf(payments.flatMap(({ inputs }) => inputs));
     for (const payment of payments) {
       const missing = payment.inputs.find((input) => !isPending(input.id) && this.ledger.output(input) === undefined);
-      if (missing !== undefined) this.#checkNotLost(missing, payment, tip);
+      if (missing !== undefined) this.#searchForLoss(missing, payment, tip);
     }
   }
 
@@ -94,10 +97,11 @@ export class LedgerAudit {
   /**
    * A lost row names no block. The entry index still finds the payment that created the output. Rewards are not in that
    * index, but a lost one is among the payer's outputs under a damaged id, or leaves them short of the payer's balance.
+   * @throws DatabaseDamagedError if the row is lost.
    */
-  #checkNotLost(input: Outpoint, { payer }: Payment, parent: BlockNode, draft?: Draft): void {
+  #searchForLoss(input: Outpoint, { payer }: Payment, parent: BlockNode, draft?: Draft): 'not-lost' | 'unknown' {
     const coins = this.ledger.at(parent);
-    if (coins.spenderOf(input) !== undefined) return;
+    if (coins.spenderOf(input) !== undefined) return 'not-lost';
     const blockIds = new Set(this.ledger.store.outputs(input).map(({ place }) => place.id));
     const unlisted = this.entries.find(input.id, ({ id }) => !blockIds.has(id));
     if (unlisted !== undefined && input.index < outputsOf(unlisted.transaction, unlisted.node.height).length) {
@@ -110,9 +114,11 @@ export class LedgerAudit {
     if (similar.some((output) => this.ledger.output(output) === undefined)) {
       throw this.#damage("the ledger's index by owner lists an output that the ledger lacks");
     }
-    if (next === undefined && sumOf(outputs) !== coins.balanceOf(payer)) {
+    if (next !== undefined) return 'unknown';
+    if (sumOf(outputs) !== coins.balanceOf(payer)) {
       throw this.#damage(`the ledger's outputs of ${payer.toString('hex')} do not add up to its balance`);
     }
+    return 'not-lost';
   }
 
   #damage(what: string): DatabaseDamagedError {

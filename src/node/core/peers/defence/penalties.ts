@@ -46,10 +46,11 @@ export class Penalties {
 
   /**
    * Penalises the peer for breaking a rule, and ends the session if that results in a ban. A block from the future
-   * costs nothing, because our own clock may be wrong.
+   * or with an unconfirmed verdict costs nothing, because our own clock or ledger may be wrong.
    */
   blame(peer: Peer, error: RuleError | WireError): void {
-    if (!(error instanceof RuleError) || error.code !== 'time-too-new') return this.penalise(peer.session, peer, error);
+    if (!(error instanceof RuleError) || error.effect !== 'for-now') return this.penalise(peer.session, peer, error);
+    if (error.code !== 'time-too-new') return;
     const time = Number(error.data['time']);
     this.clockWatch.tooNew(peer, time - nowSeconds(this.clock));
     this.events.emit('futureBlock', time);
