@@ -71,6 +71,7 @@ function requestHeaders({ peer, limits }: HeaderFetch, locator: readonly Hash[])
     'headers',
     limits.timeoutMs,
     () => !limits.othersWait(),
+    limits.isArriving,
   );
   // Avoid an unhandled rejection: the response is never awaited if an earlier header ends the fetch.
   response.catch(() => {});

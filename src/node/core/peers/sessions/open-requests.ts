@@ -65,6 +65,7 @@ export class OpenRequests {
     expected: C,
     timeoutMs: number,
     mayTakeLonger: () => boolean,
+    isArriving: () => boolean,
   ): { readonly id: number; readonly answer: Promise<BodyOf<C>> } {
     const { clock } = this.#deps;
     const id = (this.#lastId = this.#lastId === MAX_ID ? 1 : this.#lastId + 1);
@@ -72,7 +73,7 @@ export class OpenRequests {
     const isComing = this.#watchAnswer(kind);
     const endMs = clock.monotonicMs() + MAX_ANSWER_MS;
     const silenceOver = (): void => {
-      const isSlow = isComing() && clock.monotonicMs() < endMs;
+      const isSlow = (isComing() || isArriving()) && clock.monotonicMs() < endMs;
       if (isSlow && mayTakeLonger()) {
         request.timer = clock.after(timeoutMs, silenceOver);
         return;

@@ -174,6 +174,7 @@ export class Session {
    * @param timeoutMs how long the peer may be silent. The timeout is extended while a large message is arriving, which
    * may be the response or a message ahead of it.
    * @param mayTakeLonger called before each extension. If it returns false, the request fails as `slow`.
+   * @param isArriving extends the timeout too, for a caller that accepts a link below the minimum rate.
    * @throws RequestFailedError, including when the response is not of the kind `expected`.
    * @throws Error if the message requires a protocol feature that the peer lacks. The caller must check that first.
    */
@@ -182,10 +183,11 @@ export class Session {
     expected: C,
     timeoutMs: number,
     mayTakeLonger: () => boolean = () => true,
+    isArriving: () => boolean = () => false,
   ): Promise<BodyOf<C>> {
     this.#checkFeature(body);
     if (this.#closed) return Promise.reject(new RequestFailedError('closed', body.$case));
-    const { id, answer } = this.#requests.add(body.$case, expected, timeoutMs, mayTakeLonger);
+    const { id, answer } = this.#requests.add(body.$case, expected, timeoutMs, mayTakeLonger, isArriving);
     this.#send(id, 0, body);
     return answer;
   }

@@ -32,11 +32,15 @@ export class HeaderLimits {
   #round = 1;
   #repeats = 0;
 
-  /** @param timeoutMs for each response. While other peers wait for their turn, it also limits the whole fetch. */
+  /**
+   * @param timeoutMs for each response. While other peers wait for their turn, it also limits the whole fetch.
+   * @param isArriving reports whether a response is worth waiting for, however slow the link is.
+   */
   constructor(
     private readonly clock: Clock,
     readonly timeoutMs: number,
     readonly othersWait: () => boolean = () => false,
+    readonly isArriving: () => boolean = () => false,
   ) {
     this.#startMs = clock.monotonicMs();
   }

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   acceptBatch,
   mineChain,
@@ -7,7 +7,7 @@ import {
   openChain,
   type TestChain,
 } from '../../../../../test/support/chain-builders.js';
-import { MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import { GOOD_LINK, MemoryNetwork } from '../../../../../test/support/memory-network.js';
 import { linkTo, serving, type PeerLink } from '../../../../../test/support/scripted-peer.js';
 import { SeededRandom } from '../../../../../test/support/seeded-random.js';
 import { wireSync } from '../../../../../test/support/sync-wiring.js';
@@ -16,6 +16,7 @@ import { serveBlocks } from '../block-transfer/serve-blocks.js';
 import { decodeHashes } from '../protocol/wire.js';
 import type { HandlerTable } from '../sessions/session.js';
 import { CatchingUp } from './catching-up.js';
+import { FIRST_SYNC_MS } from './first-sync.js';
 import { ALLOWANCE_MS, RESTORE_MS } from './lag.js';
 import { Sync } from './sync.js';
 
@@ -29,13 +30,14 @@ let theirs: TestChain;
 let links: PeerLink[];
 let sync: Sync;
 let pause: CatchingUp;
+let blamed: string[];
 
 beforeEach(() => {
   clock = new VirtualClock();
   net = new MemoryNetwork(clock, new SeededRandom(1));
-  [ours, theirs, links] = [openChain({ clock }), openChain({ clock }), []];
+  [ours, theirs, links, blamed] = [openChain({ clock }), openChain({ clock }), [], []];
   const peers = (): PeerLink['peer'][] => links.map(({ peer }) => peer).filter(({ session }) => !session.isClosed);
-  const wiring = wireSync({ chain: ours.chain, clock, peers, blame: () => {} });
+  const wiring = wireSync({ chain: ours.chain, clock, peers, blame: (_, { code }) => void blamed.push(code) });
   [sync, pause] = [wiring.get(Sync), wiring.get(CatchingUp)];
 });
 
@@ -163,4 +165,66 @@ it('is not behind valid headers on top of an invalid block', async () => {
   await clock.advance(1_000);
   expect(ours.chain.validator.invalidCode(bad.hash)).toBe('bad-cb-height');
   expect(sync.status).toMatchObject(CURRENT);
+});
+
+describe('on a slow link', () => {
+  const slowDownTo = (kbits: number): void => void (net.conditions = { ...GOOD_LINK, bytesPerSecond: kbits * 125 });
+
+  /** Counts the seconds in which `pay` would fail. A peer that sends headers but no blocks comes every 40. */
+  async function secondsDrippedOn(rounds: number): Promise<number> {
+    grow(theirs, 2_000);
+    slowDownTo(24);
+    let seconds = 0;
+    for (let round = 0; round < rounds; round++) {
+      for (const { peer } of links) peer.session.close('replaced');
+      connect(servingUpTo(() => 0));
+      for (let second = 0; second < 40; second++) {
+        await clock.advance(1_000);
+        if (sync.status.mayBeBehind) seconds += 1;
+      }
+    }
+    return seconds;
+  }
+
+  it.each([
+    [24, 2_000],
+    [80, 8_000],
+  ])('a new node is not in sync at %d kbit/s until it has all %d blocks', async (kbits, blocks) => {
+    grow(theirs, blocks);
+    slowDownTo(kbits);
+    connect(serving(theirs.chain));
+    while (ours.chain.tip.height < blocks) {
+      expect(sync.status.mayBeBehind).toBe(true);
+      if (ours.chain.tip.height === 0) expect(sync.status.state).not.toBe('idle');
+      await clock.advance(1_000);
+    }
+    expect(sync.status).toMatchObject({ state: 'idle', ...CURRENT });
+    expect(blamed).toEqual([]);
+  });
+
+  it('peers that drip valid headers for ever hold up a new node for a fixed time', async () => {
+    const seconds = await secondsDrippedOn(20);
+    expect(seconds).toBeGreaterThanOrEqual(FIRST_SYNC_MS / 1000 - 1);
+    expect(seconds).toBeLessThanOrEqual((FIRST_SYNC_MS + ALLOWANCE_MS) / 1000);
+    expect(sync.status).toMatchObject(CURRENT);
+  });
+
+  it('they get only the allowance once the node has caught up', async () => {
+    grow(theirs, 3);
+    connect(serving(theirs.chain));
+    await clock.advance(2_000);
+    expect(await secondsDrippedOn(20)).toBeLessThanOrEqual(ALLOWANCE_MS / 1000);
+  });
+
+  it('meeting another new node is not catching up', async () => {
+    connect(serving(theirs.chain));
+    expect(await secondsDrippedOn(3)).toBeGreaterThan(ALLOWANCE_MS / 1000);
+  });
+
+  it('the node stops waiting when the sender leaves', async () => {
+    await secondsDrippedOn(1);
+    links[0]!.peer.session.close('left');
+    await clock.advance(1_000);
+    expect(sync.status).toMatchObject({ state: 'idle', ...CURRENT });
+  });
 });

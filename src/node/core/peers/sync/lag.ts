@@ -2,7 +2,8 @@
 // and readiness never depend on it, because a peer can cause it by showing headers and withholding their blocks.
 //
 // For the same reason, the node has only one allowance of time for all peers and branches. The allowance runs down while
-// the node waits for a heavier chain, and only delivered blocks add to it, so new headers or keys do not renew it.
+// the node waits for a heavier chain, and only delivered blocks add to it, so new headers or keys do not renew it. The
+// first sync has a fixed time of its own (first-sync.ts).
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
@@ -41,6 +42,8 @@ export class Lag {
   readonly #branches = new Map<KeyId, ShownBranch>();
   /** Peers whose headers have been requested, and whose claim is believed until those arrive. */
   #claimants: readonly Peer[] = [];
+  /** Peers whose bytes are arriving during the first sync. Waiting for them costs no allowance. */
+  #senders: readonly Peer[] = [];
   #leftMs = ALLOWANCE_MS;
   #restoreAtMs: number | undefined;
   /** Time of the last update, if the node was waiting then. */
@@ -67,8 +70,10 @@ export class Lag {
     return Math.max(this.chain.tip.height, ...Array.from(this.#branches.values(), ({ end }) => end.height));
   }
 
-  setClaimants(peers: readonly Peer[]): void {
+  setClaimants(peers: readonly Peer[], senders: readonly Peer[]): void {
+    this.#update();
     this.#claimants = peers;
+    this.#senders = senders;
     this.#update();
   }
 
@@ -99,7 +104,7 @@ export class Lag {
   /** Charges the time since the last update, and drops the branches that the node has stopped waiting for. */
   #update(): void {
     const nowMs = this.clock.monotonicMs();
-    if (this.#waitingSinceMs !== undefined) {
+    if (this.#waitingSinceMs !== undefined && this.#senders.length === 0) {
       this.#restoreAtMs ??= this.#waitingSinceMs + RESTORE_MS;
       this.#leftMs = Math.max(0, this.#leftMs - (nowMs - this.#waitingSinceMs));
     }
@@ -110,7 +115,8 @@ export class Lag {
       this.#leftMs = Math.max(this.#leftMs, ALLOWANCE_MS);
       this.#restoreAtMs = undefined;
     }
-    const isClaimed = this.#leftMs > 0 && this.#claimants.some(({ tip }) => tip.chainWork > this.chain.tip.chainWork);
+    const believed = this.#leftMs > 0 ? [...this.#claimants, ...this.#senders] : this.#senders;
+    const isClaimed = believed.some(({ tip }) => tip.chainWork > this.chain.tip.chainWork);
     this.#waitingSinceMs = isClaimed || this.#branches.size > 0 ? nowMs : undefined;
   }
 

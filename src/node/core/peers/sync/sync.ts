@@ -17,6 +17,7 @@ import { WireError } from '../protocol/messages.js';
 import { PEERS_LOG } from '../reports/peers-log.js';
 import { failureOf } from '../sessions/failure.js';
 import { CatchingUp } from './catching-up.js';
+import { FirstSync } from './first-sync.js';
 import { HeaderLimits } from './header-limits.js';
 import { Lag, type LagStatus } from './lag.js';
 import { RequestTuner } from './request-tuner.js';
@@ -69,6 +70,7 @@ export class Sync {
   #extraRunTimer: Timer | undefined;
   readonly #queue = new SyncQueue();
   readonly #unbacked: UnbackedClaims;
+  readonly #firstSync: FirstSync;
   readonly #tuner = new RequestTuner();
   #failedRuns = 0;
   #stopped = false;
@@ -87,6 +89,12 @@ export class Sync {
     private readonly lines: LogLimiter,
   ) {
     this.#unbacked = new UnbackedClaims(clock);
+    this.#firstSync = new FirstSync(
+      chain,
+      clock,
+      (peer) => this.#isWorthwhile(peer),
+      () => this.#stateChanged(),
+    );
     // The tip may have lost work, so that a peer which was behind is now ahead.
     chain.events.on('ownRules', () => this.restart());
   }
@@ -115,7 +123,7 @@ export class Sync {
     const height = this.chain.tip.height;
     return {
       state: this.#state,
-      progress: run?.progress ?? 1,
+      progress: run?.progress ?? (this.#state === 'idle' ? 1 : 0),
       height,
       targetHeight: download?.targetHeight ?? this.lag.targetHeight,
       blocksPerSecond: run?.blocksPerSecond ?? this.#lastRate,
@@ -130,6 +138,7 @@ export class Sync {
    * later.
    */
   consider(peer: Peer): void {
+    this.#firstSync.consider(peer);
     if (this.#hasCapacity() && this.#isWaiting(peer)) this.#start(peer);
   }
 
@@ -147,6 +156,7 @@ export class Sync {
 
   stop(): void {
     this.#stopped = true;
+    this.#firstSync.end();
     this.#retry?.cancel();
     this.#extraRunTimer?.cancel();
     for (const run of this.#runs) run.stop();
@@ -203,7 +213,7 @@ export class Sync {
     const run: SyncRun = new SyncRun({
       ...{ peer, catchingUp, chain, clock, extension, lag, lines, log, penalties },
       tuner: this.#tuner,
-      headerLimits: new HeaderLimits(clock, timeoutMs, othersWait),
+      headerLimits: new HeaderLimits(clock, timeoutMs, othersWait, () => this.#firstSync.senders.includes(peer)),
       turns: {
         claimBacked: () => {
           this.#unbacked.clear(peer);
@@ -293,8 +303,12 @@ export class Sync {
 
   #stateChanged(): void {
     const unproven = [...this.#runs].filter((run) => !run.isBacked && this.#unbacked.countAgainst(run.peer) === 0);
-    this.lag.setClaimants(unproven.map(({ peer }) => peer));
-    const running: SyncState = this.#believedRun() === undefined ? 'idle' : 'headers';
+    const { senders } = this.#firstSync;
+    this.lag.setClaimants(
+      unproven.map(({ peer }) => peer),
+      senders,
+    );
+    const running: SyncState = this.#believedRun() === undefined && senders.length === 0 ? 'idle' : 'headers';
     const state = (this.#main ?? this.#background) === undefined ? running : 'blocks';
     if (state === this.#state) return;
     this.#state = state;
