@@ -32,6 +32,7 @@ const OPTIONS = Object.entries<Kind>({
   token: 'a string',
   genesis: 'a string',
   signers: 'a string',
+  idempotencyKey: 'a string',
   salt: 'a Uint8Array',
   fetch: 'a function',
   onRetry: 'a function',

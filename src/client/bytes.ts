@@ -25,3 +25,8 @@ export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   }
   return bytes;
 }
+
+/** Browsers offer crypto.randomUUID only to pages from HTTPS or localhost. */
+export function randomId(): string {
+  return hexOf(crypto.getRandomValues(new Uint8Array(16)));
+}

@@ -62,6 +62,11 @@ export interface RequestOptions {
   readonly timeoutMs?: number | undefined;
 }
 
+export interface KeyOption {
+  /** A unique text, sent as the header Idempotency-Key, by which a node recognises a repeat of this request. */
+  readonly idempotencyKey?: string | undefined;
+}
+
 /** A node's response. */
 export interface Answer<T> {
   readonly body: T;
@@ -97,7 +102,12 @@ export class Http {
   }
 
   /** @throws MinichainError */
-  async json<T>(method: string, path: string, body?: unknown, options: RequestOptions = {}): Promise<Answer<T>> {
+  async json<T>(
+    method: string,
+    path: string,
+    body?: unknown,
+    options: RequestOptions & KeyOption = {},
+  ): Promise<Answer<T>> {
     const { bytes, headers } = await this.#exchange(method, path, body, options);
     const text = new TextDecoder().decode(bytes);
     const parsed = parseJson(text);
@@ -174,13 +184,13 @@ export class Http {
     method: string,
     path: string,
     body: unknown,
-    options: RequestOptions,
+    options: RequestOptions & KeyOption,
   ): Promise<{ bytes: Uint8Array; headers: FetchAnswer['headers'] }> {
     return this.#withTimeout(options, async (signal, onPart) => {
       // If a node finds a corrupt block in the middle of a response, it can only close the connection. So repeat the
       // request once, which is safe for GET: the second response names the corrupt block.
       for (let mayRepeat = method === 'GET'; ; mayRepeat = false) {
-        const answer = await this.#open(method, path, body, signal);
+        const answer = await this.#open(method, path, body, signal, options);
         try {
           return { bytes: await readBytes(answer, onPart), headers: answer.headers };
         } catch (cause) {
@@ -224,8 +234,15 @@ export class Http {
     }
   }
 
-  async #open(method: string, path: string, body: unknown, signal: AbortSignal): Promise<FetchAnswer> {
+  async #open(
+    method: string,
+    path: string,
+    body: unknown,
+    signal: AbortSignal,
+    { idempotencyKey }: KeyOption = {},
+  ): Promise<FetchAnswer> {
     const headers: Record<string, string> = {};
+    if (idempotencyKey !== undefined) headers['idempotency-key'] = idempotencyKey;
     if (body !== undefined) headers['content-type'] = 'application/json';
     if (this.#token !== undefined) headers['authorization'] = `Bearer ${this.#token}`;
     const content = body === undefined ? {} : { body: JSON.stringify(body) };

@@ -1,5 +1,5 @@
 import type { NetworkView } from './answers.js';
-import { Http, type Answer, type HttpOptions, type RequestOptions } from './http.js';
+import { Http, type Answer, type HttpOptions, type KeyOption, type RequestOptions } from './http.js';
 import { MinichainError, type ErrorFacts } from './minichain-error.js';
 import { pause, sharedLimit, timeLeft } from './retry.js';
 import type { PostedEntry, PostedList } from './routes.js';
@@ -29,7 +29,7 @@ export interface ClientOptions extends HttpOptions {
   readonly onWarning?: ((warning: string) => void) | undefined;
 }
 
-export interface FailoverOptions extends RequestOptions {
+export interface FailoverOptions extends RequestOptions, KeyOption {
   /** Receives each node's failure, which failover may hide. `isSent` is false if it preceded the request itself. */
   readonly onFailure?: ((error: MinichainError, isSent: boolean) => void) | undefined;
 }
@@ -75,7 +75,7 @@ export class Nodes {
       (/^\/blocks(\?|$)/.test(path) && hasFixedId(body as PostedEntry | PostedList));
     return this.#send(
       kindOf(path, method),
-      (http, request) => http.json(method, path, body, request),
+      (http, request) => http.json(method, path, body, { ...request, idempotencyKey: options?.idempotencyKey }),
       options,
       isRepeatable,
     );

@@ -32,7 +32,7 @@ export function hasRival({ code, problem }: MinichainError): boolean {
 export function withOutcome(
   cause: MinichainError,
   outcome: PaymentOutcome,
-  payment?: { readonly id: string; readonly body: unknown },
+  payment?: { readonly id: string; readonly body: unknown; readonly idempotencyKey?: string },
 ): MinichainError {
   const { code, advice, status, retryAfterMs } = cause;
   const name = payment === undefined ? 'the payment' : `payment ${payment.id}`;

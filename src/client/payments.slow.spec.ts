@@ -155,6 +155,28 @@ describe('pay', () => {
     expect(await client.balance('bob')).toMatchObject({ pendingCents: 500 });
   });
 
+  it('is uncertain if its request is lost, and another client makes an equal payment before the retry', async () => {
+    const { url, client } = await start();
+    let posts = 0;
+    // The second post arrives, but must not make the third look like the repeat of a successful one.
+    const overtaken: Fetch = async (target, init) => {
+      if (init.method !== 'POST' || ++posts > 2) return fetch(target, init);
+      await (posts === 1 ? client.pay(ORDER) : fetch(target, init));
+      throw new TypeError('fetch failed');
+    };
+    const paying = new MinichainClient(url, { fetch: overtaken }).pay(ORDER);
+    await expect(paying).rejects.toMatchObject({ code: 'payment-known', problem: { outcome: 'uncertain' } });
+    expect(await client.balance('bob')).toMatchObject({ pendingCents: 500 });
+  });
+
+  it('refuses the idempotency key of another payment', async () => {
+    const { client } = await start();
+    const post = async () => client.postPayment({ ...(await client.preparePayment(ORDER)), idempotencyKey: 'k' });
+    await post();
+    await expect(post()).rejects.toMatchObject({ code: 'idempotency-key-reused', problem: { outcome: 'refused' } });
+    expect(await client.balance('bob')).toMatchObject({ pendingCents: 500 });
+  });
+
   it('fails over to another node without a pause', async () => {
     const { url } = await start();
     const client = new MinichainClient([url, `${url}/`], { fetch: losing(1) });

@@ -12,7 +12,12 @@ export async function startPaymentProxy(url: string, onPost: OnPost, path = '/pa
   let posts = 0;
   const server = createServer((request, response) => {
     void text(request).then(async (body) => {
-      const init = body === '' ? {} : { method: 'POST', body, headers: { 'content-type': 'application/json' } };
+      const key = request.headers['idempotency-key'];
+      const headers = {
+        'content-type': 'application/json',
+        ...(typeof key === 'string' && { 'idempotency-key': key }),
+      };
+      const init = body === '' ? {} : { method: 'POST', body, headers };
       const deliver = (): Promise<Response> => fetch(url + request.url, init);
       const answer = await (request.url === path ? onPost(deliver, posts++) : deliver());
       if (answer === undefined) response.destroy();

@@ -1,5 +1,5 @@
-import type { MinichainError } from '../../client/minichain-error.js';
-import { outcomeAfter, type PaymentOutcome } from '../../client/payment-outcome.js';
+import type { KeyOption } from '../../client/http.js';
+import { MinichainError } from '../../client/minichain-error.js';
 import type { PreparedEntry } from '../../client/prepare-entry.js';
 import type { Acknowledgement } from '../../client/answers.js';
 import type { Deadline } from './deadline.js';
@@ -8,9 +8,9 @@ import type { Terminal } from '../output/terminal.js';
 
 const MAX_POST_MS = 30_000;
 
-export interface Submitted extends Answer<Acknowledgement> {
-  /** Whether an earlier attempt got no verdict. `wasKnown` may then be due to that attempt. */
-  readonly wasRepeated: boolean;
+interface Attempts extends KeyOption {
+  /** Receives the error of each attempt, including the last. */
+  readonly onFailure?: (error: MinichainError) => void;
 }
 
 /**
@@ -24,20 +24,24 @@ export async function submitEntry(
   entry: string | PreparedEntry,
   { stderr }: Pick<Terminal, 'stderr'>,
   deadline: Deadline,
-): Promise<Submitted> {
+  { idempotencyKey, onFailure }: Attempts = {},
+): Promise<Answer<Acknowledgement>> {
   let isRepeated = false;
-  let outcome: PaymentOutcome = 'not-sent';
   const onRetry = (error: MinichainError): void => {
-    outcome = outcomeAfter(outcome, error);
+    onFailure?.(error);
     if (isRepeated) return;
     isRepeated = true;
     if (error.code === 'unreachable' && neverArrived(error.cause)) throw toCliError(error);
     stderr.write(`minichain: ${reasonOf(error)}; trying again\n`);
   };
-  return client.call(async (api) => ({
-    ...asAnswer(await api.submit(entry, { onRetry, ...deadline.request(MAX_POST_MS) })),
-    wasRepeated: outcome === 'uncertain',
-  }));
+  return client.call((api) =>
+    api
+      .submit(entry, { idempotencyKey, onRetry, ...deadline.request(MAX_POST_MS) })
+      .then(asAnswer, (error: unknown) => {
+        if (error instanceof MinichainError) onFailure?.(error);
+        throw error;
+      }),
+  );
 }
 
 /**

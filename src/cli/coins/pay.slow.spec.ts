@@ -134,13 +134,22 @@ describe('a post', () => {
     expect(await rig.centsOf('bob')).toBe(500);
   });
 
-  it('succeeds with a note after its own response was lost', async () => {
+  it('succeeds after its own response was lost', async () => {
     const rig = await start();
     const paying = await payThrough(rig, (deliver, earlier) =>
       deliver().then((answer) => (earlier > 0 ? answer : undefined)),
     );
     expect(await paying.code).toBe(EXIT.ok);
-    expect(paying.err).toContain("from this command's earlier post");
+    expect(await rig.centsOf('bob')).toBe(500);
+  });
+
+  it('is uncertain if its request is lost, and another machine makes an equal payment before the retry', async () => {
+    const rig = await start();
+    const paying = await payThrough(rig, (deliver, earlier) =>
+      earlier === 0 ? rig.api.pay(ORDER).then(() => undefined) : deliver(),
+    );
+    expect([await paying.code, paying.out]).toEqual([EXIT.failed, '']);
+    expect(paying.err).toMatch(/uncertain: the node has this payment, but cannot tell.*payment-known/);
     expect(await rig.centsOf('bob')).toBe(500);
   });
 

@@ -37,6 +37,7 @@ async function start(settings: Record<string, string> = {}): Promise<Rig> {
 }
 
 const KNOWN = { code: EXIT.failed, out: '', err: expect.stringContaining('(entry-known)') };
+const uncertain = (reason: string) => ({ ...KNOWN, err: expect.stringMatching(`uncertain: .*${reason}`) });
 const loseFirstResponse: OnPost = (deliver, earlier) => deliver().then((answer) => (earlier > 0 ? answer : undefined));
 
 it('--key succeeds after its own lost response, but not for a text that was there before', async () => {
@@ -44,7 +45,22 @@ it('--key succeeds after its own lost response, but not for a text that was ther
   expect(await submit(loseFirstResponse)).toMatchObject({ code: EXIT.ok });
   expect(await submit()).toEqual(KNOWN);
   await api.mine(1);
-  expect(await submit(loseFirstResponse)).toEqual(KNOWN);
+  expect(await submit(loseFirstResponse)).toEqual(uncertain('entry-known'));
+});
+
+it('--key is uncertain if its request is lost, and an equal entry arrives before the retry', async () => {
+  const { api, signed, submit } = await start();
+  const overtaken: OnPost = (deliver, earlier) =>
+    earlier === 0 ? api.submit(signed).then(() => undefined) : deliver();
+  expect(await submit(overtaken)).toEqual(uncertain('entry-known'));
+});
+
+it('--key is uncertain if a refusal follows a lost response, and only then', async () => {
+  const { submit } = await start();
+  const refuse = (): Promise<Response> => Promise.resolve(Response.json({ code: 'forbidden' }, { status: 403 }));
+  expect((await submit(refuse)).err).toMatch(/^minichain: (?!uncertain).*403/);
+  const refusingRetry: OnPost = (deliver, earlier) => (earlier === 0 ? loseFirstResponse(deliver, 0) : refuse());
+  expect(await submit(refusingRetry)).toEqual(uncertain('403'));
 });
 
 it('--key fails if an equal entry arrives just before its own', async () => {

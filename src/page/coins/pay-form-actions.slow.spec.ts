@@ -201,6 +201,20 @@ describe('paying', () => {
     expect((await pay(node, ORDER, false)).text).toContain(t('money.pay.forbidden'));
   });
 
+  it('is uncertain if the request is lost, and somebody else makes an equal payment before the retry', async () => {
+    const realFetch = fetch;
+    vi.stubGlobal('fetch', async (url: string, init?: RequestInit) => {
+      if (init?.method !== 'POST') return realFetch(url, init);
+      vi.unstubAllGlobals();
+      await realFetch(url, { ...init, headers: { 'content-type': 'application/json' } });
+      throw new TypeError('Failed to fetch');
+    });
+    expect(await pay(node, ORDER, false)).toEqual({ kind: 'error', text: t('money.pay.whose') });
+    expect(await pendingPayments()).toBe(1);
+    expect((await pay(node, ORDER, false)).kind).toBe('paid');
+    expect(await pendingPayments()).toBe(2);
+  });
+
   it('pays only once if the response is lost and the reader sends the order again', async () => {
     const realFetch = fetch;
     vi.useFakeTimers({ toFake: ['performance'] });

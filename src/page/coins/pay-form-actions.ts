@@ -126,9 +126,13 @@ async function post(node: NodeState, order: Order, orderText: string, payment: P
   } catch (error) {
     if (isReplaced(node, orderText)) return REPLACED;
     const isRefusedNow = error instanceof MinichainError && VERDICTS.has(error.status);
-    if (isUncertain(error) && !isRefusedNow) return { kind: 'error', text: t('money.pay.unanswered') };
+    const isKnown = error instanceof MinichainError && error.code === 'payment-known';
+    if (isUncertain(error) && !isRefusedNow && !isKnown) return { kind: 'error', text: t('money.pay.unanswered') };
     unanswered.delete(orderText);
-    return { kind: 'error', text: isUncertain(error) ? t('money.pay.refusedLater') : whyNotPaid(error) };
+    return {
+      kind: 'error',
+      text: isUncertain(error) && isRefusedNow ? t('money.pay.refusedLater') : whyNotPaid(error),
+    };
   }
 }
 

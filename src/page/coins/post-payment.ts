@@ -1,5 +1,6 @@
 // Posts the page's own payments, and says truthfully what became of them.
 import type { PreparedPayment } from '../../client/build-payment.js';
+import { randomId } from '../../client/bytes.js';
 import { hasRival } from '../../client/payment-outcome.js';
 import { Payments, type PayOptions, type Posted } from '../../client/payments.js';
 import { t } from '../model/format.js';
@@ -9,13 +10,16 @@ type Postable = Pick<PreparedPayment, 'id' | 'body'>;
 
 /** The payments that a node may have from this page. An equal payment that was signed separately is not among them. */
 const delivered = new WeakSet<Postable>();
+const idempotencyKeys = new WeakMap<Postable, string>();
 /** A payment appears once for each post that awaits its response. */
 const underWay: Postable[] = [];
 
 /** Sends the client's requests through the page's own functions, which ask the reader for a token if necessary. */
 export function paymentsAt(url: string): Payments {
   return new Payments((route, input, options) =>
-    route.startsWith('GET') ? request(url, route, input, options) : send(url, route, input),
+    route.startsWith('GET')
+      ? request(url, route, input, options)
+      : send(url, route, input, { idempotencyKey: options?.idempotencyKey }),
   );
 }
 
@@ -30,9 +34,11 @@ export function stopIfSilent(error: MinichainError): void {
  */
 export async function postOwn(url: string, payment: Postable, options: PayOptions = {}): Promise<Posted> {
   const mayHaveArrived = delivered.has(payment) || underWay.includes(payment);
+  const idempotencyKey = idempotencyKeys.get(payment) ?? randomId();
+  idempotencyKeys.set(payment, idempotencyKey);
   underWay.push(payment);
   const posted = await paymentsAt(url)
-    .post({ ...payment, mayHaveArrived }, { onRetry: stopIfSilent, ...options })
+    .post({ ...payment, mayHaveArrived, idempotencyKey }, { onRetry: stopIfSilent, ...options })
     .catch((error: unknown) => {
       if (isUncertain(error)) delivered.add(payment);
       throw error;
@@ -50,6 +56,7 @@ export function isUncertain(error: unknown): boolean {
 /** Says whether a failed post was not sent, refused or uncertain, and why. */
 export function whyNotPaid(error: unknown): string {
   if (!(error instanceof MinichainError)) return reasonOf(error);
+  if (error.code === 'payment-known') return t('money.pay.whose');
   // The cause lacks the client's English sentence about the outcome.
   const reason = reasonOf(error.cause instanceof MinichainError ? error.cause : error);
   if (isUncertain(error)) return t('money.pay.uncertain', { reason });

@@ -1,5 +1,5 @@
 import { ARE_NODES_REACHABLE } from './capabilities.js';
-import { Http, type Answer, type RequestOptions } from '../../client/http.js';
+import { Http, type Answer, type KeyOption, type RequestOptions } from '../../client/http.js';
 import { whileResponding } from '../../client/lab-absence.js';
 import { isTokenRefusal, MinichainError } from '../../client/minichain-error.js';
 import { pause } from '../../client/retry.js';
@@ -152,7 +152,7 @@ export async function getJson(url: string): Promise<unknown> {
   return (await read(origin, (http) => http.json('GET', path))).body;
 }
 
-interface SendOptions {
+interface SendOptions extends KeyOption {
   /** For a request that the user has not asked for. It never opens the token dialog, and has a read's time limit. */
   readonly isBackground?: boolean;
   /** How long the node may leave a health check unanswered. */
@@ -171,7 +171,12 @@ export async function send<R extends Route>(
   node: string,
   route: R,
   input: InputOf<R>,
-  { isBackground = false, keepalive = false, absentMs = ARE_NODES_REACHABLE ? SILENCE_MS : STALL_MS }: SendOptions = {},
+  {
+    isBackground = false,
+    keepalive = false,
+    idempotencyKey,
+    absentMs = ARE_NODES_REACHABLE ? SILENCE_MS : STALL_MS,
+  }: SendOptions = {},
 ): Promise<AnswerOf<R>> {
   const { method, path, body } = requestOf(route, input);
   // The chain may change while the token dialog is open.
@@ -180,11 +185,11 @@ export async function send<R extends Route>(
   for (;;) {
     const token = writeTokens.of(node) ?? readTokens.of(node);
     const http = new Http(node, { token, fetch });
-    if (isBackground) return (await http.json<AnswerOf<R>>(method, path, body)).body;
+    if (isBackground) return (await http.json<AnswerOf<R>>(method, path, body, { idempotencyKey })).body;
     try {
       const answer = await whileResponding(
         ({ signal }) => checkHealth(node, http, { signal, timeoutMs: absentMs }),
-        (signal) => http.json<AnswerOf<R>>(method, path, body, { signal, timeoutMs: Infinity }),
+        (signal) => http.json<AnswerOf<R>>(method, path, body, { signal, timeoutMs: Infinity, idempotencyKey }),
       );
       return answer.body;
     } catch (error) {

@@ -24,9 +24,15 @@ it.each<[string, Script, RegExp, number]>([
     500,
   ],
   [
-    'succeeds with a note after its own response was lost',
+    'succeeds after its own response was lost',
     () => (deliver, earlier) => deliver().then((answer) => (earlier > 0 ? answer : undefined)),
-    /^posted the payment alice → bob 5 on node-1, which already had it/,
+    /^posted the payment alice → bob 5 on node-1$/,
+    500,
+  ],
+  [
+    'is uncertain if its request is lost, and somebody else makes an equal payment',
+    (payFirst) => (deliver, earlier) => (earlier === 0 ? payFirst('bob').then(() => undefined) : deliver()),
+    /^failed: .* is uncertain, and may have arrived: the node has this payment/,
     500,
   ],
   [

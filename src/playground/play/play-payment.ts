@@ -45,8 +45,7 @@ async function pay(step: PayStep, api: MinichainClient, stage: PayStage): Promis
   if (wasKnown && !wasRepeated) throw failure(step, `was already on ${on}, so this step added none`);
   stage.postedOn.set(payment.id, on);
   stage.payments.set(paymentName(from.text, to.text), payment.id);
-  const note = wasKnown ? ', which already had it, probably from an attempt that got no response' : '';
-  return `posted ${describe(step)} on ${on}${note}`;
+  return `posted ${describe(step)} on ${on}`;
 }
 
 function whyFailed(error: MinichainError, { on }: PayStep): string {

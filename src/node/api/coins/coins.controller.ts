@@ -1,11 +1,12 @@
 import { Body, Controller, Get, HttpCode, Param, Post, Query, Res } from '@nestjs/common';
-import { ApiAcceptedResponse, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
+import { ApiAcceptedResponse, ApiHeader, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 import { Caller } from '../../base/common/caller-signal.js';
 import { DEFAULT_WAIT_MS, hashText } from '../../base/common/http-input.js';
 import { Reads, Writes } from '../../base/common/operation.js';
 import { timeoutLeft } from '../../base/common/request-time.js';
 import { acknowledgementSchema, type Acknowledgement } from '../../core/mempool/rest/mempool-schemas.js';
+import { IDEMPOTENCY_HEADER, retryOf } from '../entries/idempotency.js';
 import { waitQuerySchema, type WaitQuery } from '../entries/wait-schemas.js';
 import { ActivityQueries } from './activity-queries.js';
 import { activitySchema, walletSchema, type ActivityPage, type WalletView } from './coin-schemas.js';
@@ -39,6 +40,7 @@ export class CoinsController {
     summary: 'Post a signed payment',
     description: `The node responds once the payment is on disk. Posting the same bytes again succeeds, changes nothing, and sets \`wasKnown\`. Posting a dropped payment that is valid again revives it, and sets \`wasDropped\`. A refusal has the broken rule as its code; with 409, \`conflictsWith\` is the payment that spends one of the same outputs, or null. With \`wait\`: 409 \`payment-dropped\` as soon as the payment loses its place. ${NO_COINS}`,
   })
+  @ApiHeader(IDEMPOTENCY_HEADER)
   @ApiAcceptedResponse({
     description: 'In the mempool, or in the chain already. With `wait`: stored, but the wait ended before its goal',
     standardSchema: acknowledgementSchema,
@@ -51,7 +53,8 @@ export class CoinsController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<Acknowledgement> {
     const wait = goal === undefined ? undefined : { goal, timeoutMs: timeoutLeft(reply.request, timeoutMs), caller };
-    const { body, isReached } = await this.poster.post(payment, reply.request.holder, wait);
+    const retry = retryOf(reply.request, () => [payment]);
+    const { body, isReached } = await this.poster.post(payment, reply.request.holder, retry, wait);
     if (isReached) void reply.status(200);
     return body;
   }

@@ -1,9 +1,7 @@
-import { createHash } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
 import type { Hash } from '../../../consensus/codec.js';
 import { SIGNED_OVERHEAD_BYTES } from '../../../consensus/signed-entry.js';
 import type { Entry } from '../../../consensus/transaction.js';
-import { HttpProblem } from '../../base/common/http-problem.js';
 import type { EntryInput } from '../../core/mempool/rest/entry-input.js';
 import type { Acknowledgement, ListAcknowledgement } from '../../core/mempool/rest/mempool-schemas.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
@@ -13,7 +11,8 @@ import { TransactionQueries } from '../../core/mempool/rest/transaction-queries.
 import { QuotasService } from '../tokens/quotas.service.js';
 import { Tokens, type Holder } from '../tokens/tokens.js';
 import type { Retry } from './idempotency.js';
-import { ID_BYTES, IdempotencyStore } from './idempotency.store.js';
+import { ID_BYTES } from './idempotency.store.js';
+import { IdempotentRequests, type KeyUse } from './idempotent-requests.js';
 import { NamedLocks } from './named-locks.js';
 import { WaitingService, type WaitRequest } from './waiting.service.js';
 
@@ -48,13 +47,9 @@ interface Stored {
   readonly added: ReadonlySet<Hash>;
 }
 
-/** Saves a request's idempotency key, with the ids for the response to a repeat. */
-type SaveKey = (ids: readonly Hash[]) => void;
-
 /** Stores the entries of REST requests, and waits for them if the caller asks. */
 @Injectable()
 export class EntryPoster {
-  readonly #keyLocks = new NamedLocks();
   readonly #tokenLocks = new NamedLocks();
 
   constructor(
@@ -63,16 +58,16 @@ export class EntryPoster {
     private readonly waiting: WaitingService,
     private readonly quotas: QuotasService,
     private readonly tokens: Tokens,
-    private readonly keys: IdempotencyStore,
+    private readonly requests: IdempotentRequests,
   ) {}
 
   async post(entry: EntryInput, options: PostOptions): Promise<PostResult> {
     const { caller, wait } = options;
-    // The repeat of a request with an idempotency key adds nothing.
-    let added: ReadonlySet<Hash> = new Set();
+    // Stays undefined for the repeat of a request with an idempotency key.
+    let added: ReadonlySet<Hash> | undefined;
     const store = (): Promise<Hash[]> =>
-      this.#once(options, async (saveKey) => {
-        const stored = await this.#store(entry, options, saveKey);
+      this.#once(options, async (use) => {
+        const stored = await this.#store(entry, options, use);
         added = stored.added;
         return stored.ids;
       });
@@ -101,14 +96,14 @@ export class EntryPoster {
     if (texts.length === 0) return [];
     const { holder, caller } = options;
     return this.#tokenLocks.hold(holder?.name ?? '', (release) =>
-      this.#once(options, async (saveKey) => {
+      this.#once(options, async ({ saveKey }) => {
         caller.throwIfAborted();
         const entries = await this.#entriesOfTexts(texts, attachment?.bytes ?? 0, options);
         const ids = entries.map(({ id }) => id);
         const bytes = usageOf(entries).bytes + (attachment?.bytes ?? 0);
         const stored = this.quotas.chargeFor(holder, bytes, async () => {
           if (attachment !== undefined) await attachment.store();
-          await this.mempool.post(entries, () => saveKey?.(ids));
+          await this.mempool.post(entries, (hasAdded) => saveKey?.(ids, hasAdded));
         });
         // The entries are queued, so the token's next call can share their commit.
         release();
@@ -118,35 +113,26 @@ export class EntryPoster {
     );
   }
 
-  /**
-   * Runs `store`, or returns the ids of the earlier request with the same idempotency key.
-   * @throws HttpProblem 422 `idempotency-key-reused`
-   */
-  #once({ holder, caller, retry }: StoreOptions, store: (saveKey?: SaveKey) => Promise<Hash[]>): Promise<Hash[]> {
-    if (retry === undefined) return store();
-    const name = `${holder?.name ?? ''} ${retry.key}`;
-    const key = createHash('sha256').update(name).digest();
-    return this.#keyLocks.hold(name, async () => {
-      const earlier = this.keys.find(key);
-      if (earlier === undefined) return store((ids) => this.keys.save(key, { digest: retry.digest, ids }));
-      if (!earlier.digest.equals(retry.digest)) {
-        const detail = 'this Idempotency-Key was used for a different request; give each request its own key';
-        throw new HttpProblem(422, 'idempotency-key-reused', detail);
-      }
+  /** Runs `store`, or returns the ids of the earlier request with the same idempotency key. */
+  #once({ holder, caller, retry }: StoreOptions, store: (use: KeyUse) => Promise<Hash[]>): Promise<Hash[]> {
+    return this.requests.run(holder, retry, async (use) => {
+      if (use.earlierIds === undefined) return store(use);
       // The key is readable even if its commit failed to reach the disk. An empty commit fails in that case too.
       await this.mempool.post([]);
-      await this.mempool.maker.preload(earlier.ids, caller);
-      return [...earlier.ids];
+      await this.mempool.maker.preload(use.earlierIds, caller);
+      return [...use.earlierIds];
     });
   }
 
-  async #store(input: EntryInput, { holder, caller }: StoreOptions, saveKey: SaveKey | undefined): Promise<Stored> {
+  async #store(input: EntryInput, { holder, caller }: StoreOptions, { saveKey }: KeyUse): Promise<Stored> {
     const entries = await this.#entriesOf(input, caller);
     const ids = entries.map(({ id }) => id);
-    // Known entries are free, so that a caller can repeat a request. Under a new key, their ids take space again.
-    const leastBytes = saveKey === undefined ? 0 : ids.length * ID_BYTES;
-    const bytes = holder === undefined ? 0 : Math.max(this.mempool.space.newBytesOf(entries), leastBytes);
-    const added = await this.quotas.chargeFor(holder, bytes, () => this.mempool.post(entries, () => saveKey?.(ids)));
+    // Known entries are free, so that a caller can repeat a request. If a key is saved, their ids take space again.
+    const newBytes = holder === undefined ? 0 : this.mempool.space.newBytesOf(entries);
+    const bytes = saveKey === undefined || newBytes === 0 ? newBytes : Math.max(newBytes, ids.length * ID_BYTES);
+    const added = await this.quotas.chargeFor(holder, bytes, () =>
+      this.mempool.post(entries, (hasAdded) => saveKey?.(ids, hasAdded)),
+    );
     return { ids, added };
   }
 
@@ -189,10 +175,14 @@ export class EntryPoster {
 function knownFieldsOf(
   { data, signature }: EntryInput,
   ids: readonly Hash[],
-  added: ReadonlySet<Hash>,
-): Pick<Acknowledgement, 'wasKnown'> & Pick<ListAcknowledgement, 'knownIds'> {
-  if (typeof data === 'string') return signature === undefined || added.size > 0 ? {} : { wasKnown: true };
+  added: ReadonlySet<Hash> | undefined,
+): Pick<Acknowledgement, 'wasKnown' | 'wasRepeated'> & Pick<ListAcknowledgement, 'knownIds'> {
+  if (typeof data === 'string') {
+    if (signature === undefined) return {};
+    if (added === undefined) return { wasKnown: true, wasRepeated: true };
+    return added.size > 0 ? {} : { wasKnown: true };
+  }
   const isSigned = data.map((item) => typeof item !== 'string' && item.signature !== undefined);
-  const knownIds = ids.filter((id, at) => isSigned[at] && !added.has(id));
+  const knownIds = ids.filter((id, at) => isSigned[at] && !added?.has(id));
   return knownIds.length === 0 ? {} : { knownIds };
 }

@@ -60,6 +60,9 @@ export const acknowledgementSchema = z
         description: 'Only for a payment or a signed entry that was already pending or mined before this request.',
       })
       .optional(),
+    wasRepeated: z.literal(true).optional().meta({
+      description: 'Only with `wasKnown`: an earlier request to this node with the same Idempotency-Key has added it.',
+    }),
     wasDropped: z.literal(true).optional().meta({
       description:
         'Only for a payment that this node had dropped. Posting it revives that payment and makes no second one. With `wasKnown`, it had already returned.',

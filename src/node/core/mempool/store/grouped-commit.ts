@@ -18,7 +18,7 @@ export interface Submission {
   /** If true, the transactions are exempt from the window and from the mempool's limits. */
   readonly isUrgent?: boolean;
   /** Writes more rows in the same SQLite transaction, unless anything is turned away. It runs again after a rollback. */
-  readonly alongside?: (() => void) | undefined;
+  readonly alongside?: ((hasAdded: boolean) => void) | undefined;
 }
 
 export interface Request extends Submission {
@@ -74,7 +74,7 @@ export class GroupedCommit {
     });
     this.#outcomes.set(submission, outcomes);
     const hasAll = outcomes.every((outcome) => outcome === 'accepted' || outcome === 'duplicate');
-    if (hasAll && alongside !== undefined) this.alongside.push(alongside);
+    if (hasAll && alongside !== undefined) this.alongside.push(() => alongside(outcomes.includes('accepted')));
     if (!isUrgent && origin === undefined) return;
     const firstRefused = outcomes.indexOf('full');
     for (const { id } of firstRefused < 0 ? transactions : transactions.slice(0, firstRefused))
