@@ -44,25 +44,28 @@ export class FirstSync {
   end(): void {
     this.#leftMs = 0;
     this.#ahead.clear();
-    this.#stopSampling();
+    this.update();
+  }
+
+  /** Forgets the peers that are no longer ahead. */
+  update(): void {
+    for (const peer of this.#ahead.keys()) {
+      if (this.#isAhead(peer)) continue;
+      this.#ahead.delete(peer);
+      this.consider(peer);
+    }
+    if (this.#ahead.size > 0) return;
+    this.#timer?.cancel();
+    this.#timer = undefined;
   }
 
   #sample(): void {
     for (const peer of this.#ahead.keys()) {
-      if (!this.#isAhead(peer)) {
-        this.#ahead.delete(peer);
-        this.consider(peer);
-      } else if (peer.session.isReceiving) this.#ahead.set(peer, this.clock.monotonicMs() + PAUSE_MS);
+      if (peer.session.isReceiving) this.#ahead.set(peer, this.clock.monotonicMs() + PAUSE_MS);
     }
-    if (this.#ahead.size === 0) this.#stopSampling();
     if (this.senders.length > 0) this.#leftMs -= SAMPLE_MS;
     if (this.#leftMs <= 0) this.end();
     this.onSample();
-  }
-
-  #stopSampling(): void {
-    this.#timer?.cancel();
-    this.#timer = undefined;
   }
 
   #isAhead(peer: Peer): boolean {

@@ -303,6 +303,7 @@ export class Sync {
 
   #stateChanged(): void {
     const unproven = [...this.#runs].filter((run) => !run.isBacked && this.#unbacked.countAgainst(run.peer) === 0);
+    this.#firstSync.update();
     const { senders } = this.#firstSync;
     this.lag.setClaimants(
       unproven.map(({ peer }) => peer),
