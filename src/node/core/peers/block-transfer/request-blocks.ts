@@ -24,12 +24,13 @@ export async function requestBlocks(
   session: Session,
   query: BlockQuery,
   timeoutMs = TIMEOUT_MS,
+  isArriving?: () => boolean,
 ): Promise<FetchedBlock[]> {
   const value =
     'hashes' in query
       ? { hashes: encodeHashes(query.hashes), startIndex: 0, limit: 0 }
       : { hashes: [], startIndex: query.height, limit: query.limit };
-  const response = await session.request({ $case: 'getBlocks', value }, 'blocks', timeoutMs);
+  const response = await session.request({ $case: 'getBlocks', value }, 'blocks', timeoutMs, undefined, isArriving);
   checkBlockCount(response.blocks.length);
   const blocks = response.blocks.map(({ raw }) => ({ hash: hash256(raw.subarray(0, HEADER_BYTES)), raw }));
   const stray = 'hashes' in query ? notAmong(query.hashes, blocks) : notInRange(query.limit, blocks);

@@ -40,6 +40,8 @@ export interface BlockDownloadDeps {
   readonly tuner: RequestTuner;
   readonly catchingUp: CatchingUp;
   readonly penalties: Penalties;
+  /** Reports whether the peer's response is worth waiting for, however slow the link is. */
+  readonly isArriving?: (peer: Peer) => boolean;
   /**
    * Returns the peers that may have the blocks, most likely first. Called again after every request, so that new peers
    * are used too.
@@ -148,7 +150,7 @@ export class BlockDownload {
   }
 
   async #fetch(request: BlockRequest, watch: LinkWatch): Promise<void> {
-    const { clock, tuner, penalties } = this.#deps;
+    const { clock, tuner, penalties, isArriving } = this.#deps;
     const { peer, wanted, requestedAtMs } = request;
     const hashes = wanted.map((block) => block.node.hash);
     const timeoutMs = tuner.timeoutMs(peer);
@@ -158,7 +160,7 @@ export class BlockDownload {
       this.#late(request);
     });
     try {
-      const blocks = await requestBlocks(peer.session, { hashes }, timeoutMs);
+      const blocks = await requestBlocks(peer.session, { hashes }, timeoutMs, () => isArriving?.(peer) === true);
       if (this.#isEnded) return;
       const sizes = blocks.map(({ raw }) => raw.length);
       if (sizes.length > 0) tuner.responded(peer, clock.monotonicMs() - requestedAtMs, sizes);

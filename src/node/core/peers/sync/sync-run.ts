@@ -66,6 +66,7 @@ export interface SyncRunDeps {
   readonly penalties: Penalties;
   readonly extension: ExtensionSlot;
   readonly headerLimits: HeaderLimits;
+  readonly isArriving: (peer: Peer) => boolean;
   readonly turns: RunTurns;
 }
 

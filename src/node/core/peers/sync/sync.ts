@@ -210,10 +210,11 @@ export class Sync {
     // Only a run that starts alone may get an extended timeout. Additional runs get the base timeout.
     const timeoutMs = this.#queue.timeoutMs(peer, this.#runs.size > 0);
     const othersWait = (): boolean => this.#runs.size >= MAX_HEADER_RUNS && this.#othersWait(() => false);
+    const isArriving = (sender: Peer): boolean => this.#firstSync.senders.includes(sender);
     const run: SyncRun = new SyncRun({
-      ...{ peer, catchingUp, chain, clock, extension, lag, lines, log, penalties },
+      ...{ peer, catchingUp, chain, clock, extension, isArriving, lag, lines, log, penalties },
       tuner: this.#tuner,
-      headerLimits: new HeaderLimits(clock, timeoutMs, othersWait, () => this.#firstSync.senders.includes(peer)),
+      headerLimits: new HeaderLimits(clock, timeoutMs, othersWait, () => isArriving(peer)),
       turns: {
         claimBacked: () => {
           this.#unbacked.clear(peer);
