@@ -56,7 +56,7 @@ export class Tally {
   readonly words = new Groups();
   readonly keys = new Groups();
   readonly nearWords = new Groups();
-  readonly doubts = new Map<Doubt, { records: number; readonly first: string }>();
+  readonly doubts = new Map<Doubt, { records: number; readonly places: string[] }>();
 
   addMatch({ hash, keys, text }: Legible, { words, isPartial }: Match): void {
     this[hash === undefined ? 'selectedDamaged' : 'selected']++;
@@ -73,7 +73,9 @@ export class Tally {
 
   addDoubt(kind: Doubt, place: string, words: readonly string[] = []): void {
     this.nearWords.add(kind === 'other-case' ? words.map((word) => `${word} (in another letter case)`) : words);
-    const doubt = this.doubts.get(kind) ?? { records: 0, first: place };
+    const doubt = this.doubts.get(kind) ?? { records: 0, places: [] };
+    // No option selects these records, so the user must look at each.
+    if (doubt.places.length < (kind === 'unsearchable' ? MAX_ROWS : 1)) doubt.places.push(place);
     doubt.records++;
     this.doubts.set(kind, doubt);
   }
@@ -101,8 +103,11 @@ export function formatReport(tally: Tally, { yes, before }: { yes?: boolean; bef
   if (interrupted > 0)
     say(`${yes ? 'Finished' : 'Would finish'} an interrupted erasure of ${plural(interrupted, 'record')}.`);
   if (deletedFiles > 0) say(`${yes ? 'Deleted' : 'Would delete'} ${plural(deletedFiles, 'file')}.`);
-  for (const [kind, doubt] of tally.doubts)
-    say(`${DOUBTS[kind](plural(doubt.records, 'record'))} Check the first: ${printable(doubt.first)}`);
+  for (const [kind, doubt] of tally.doubts) {
+    const [first = '', ...others] = doubt.places;
+    say(`${DOUBTS[kind](plural(doubt.records, 'record'))} Check the first: ${printable(first)}`);
+    for (const place of others) say(`Then: ${printable(place)}`);
+  }
   // With --yes, the report may go to a log, which must not get any text.
   const nearWords = yes ? '' : tally.nearWords.format('NEAR MATCH, KEPT', Math.min(width, MAX_WIDTH));
   if (nearWords !== '') report += `${nearWords}\n`;

@@ -17,3 +17,12 @@ it.each([
 it.each(['Ada', 'Zoë', 'Ян', 'B'])('has no doubt that a readable text lacks %s', (containing) => {
   expect(searchText({ text: 'user 方 あ' }, { containing }).kind).toBe('none');
 });
+
+it.each([
+  ['Alessandro', 'Maria D’Alessandro', 'longer-word'],
+  ['Dominik', 'Dominikę Nowak', 'longer-word'],
+  ['Sean O’Brien', "'Sean O''Brien'", 'match'],
+  ["Sean O'Brien", 'Sean\u00A0O’Brien', 'match'],
+])('finds %s in %s as a %s', (containing, text, kind) => {
+  expect(searchText({ text }, { containing }).kind).toBe(kind);
+});

@@ -89,11 +89,11 @@ export function searchText({ text, base64 }: Content, search: Search): Finding {
   const asUtf16 = wantedBytes > 2 && BEYOND_LATIN1.test(text) ? [Buffer.from(text, 'utf16le')] : [];
   const isLongEnough = (bytes: Buffer): boolean => bytes.length >= containing.length;
   const isTrusted = (bytes: Buffer): boolean => wantedBytes >= MIN_UNMISTAKABLE_BYTES || isText(bytes);
-  const spelled = (trusted: boolean): string[][] =>
-    [...numbers, ...asUtf16]
-      .filter((bytes) => isLongEnough(bytes) && isTrusted(bytes) === trusted)
-      .flatMap(textsOf)
-      .map(readingsOf);
+  const spelled = (trusted: boolean): string[][] => {
+    const isWanted = (bytes: Buffer): boolean => isLongEnough(bytes) && isTrusted(bytes) === trusted;
+    // Without its zero bytes, `asUtf16` would be the text itself, with word ends in place of letters such as ę.
+    return [...numbers.filter(isWanted).flatMap(textsOf), ...asUtf16.filter(isWanted).map(String)].map(readingsOf);
+  };
   const decoded = runs
     .flat()
     .filter(isLongEnough)
@@ -122,7 +122,8 @@ export function searchText({ text, base64 }: Content, search: Search): Finding {
 
 /** @param sources the readings of each text. */
 function matchIn(sources: readonly string[][], containing: string, ignoreCase = false): Match | undefined {
-  const fold = (value: string): string => (ignoreCase ? value.toUpperCase() : value).normalize();
+  const fold = (value: string): string =>
+    (ignoreCase ? value.toUpperCase() : value).normalize().replaceAll('’', "'").replaceAll('\u00A0', ' ');
   const wanted = fold(containing);
   const words = new Set<string>();
   for (const readings of sources) {
@@ -170,9 +171,8 @@ function withPlainPunctuation(readings: string[]): string[][] {
   const plain = readings.map((reading) =>
     reading
       .replace(PUNCTUATION_ESCAPE, (_, mark?: string, hex = '') => mark ?? String.fromCharCode(parseInt(hex, 16)))
-      .replace(/'"'"'|''+|’/g, "'")
-      .replace(/""+/g, '"')
-      .replaceAll('\u00A0', ' '),
+      .replace(/'"'"'|''+/g, "'")
+      .replace(/""+/g, '"'),
   );
   return plain.every((reading, at) => reading === readings[at]) ? [readings] : [readings, plain];
 }
