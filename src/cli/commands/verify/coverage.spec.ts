@@ -183,6 +183,12 @@ describe('a file that comes with a history', () => {
     expect((await verify({ ...folder, ...stamps })).code).toBe(0);
   });
 
+  it('fails it if it is a table that parses as a member list', async () => {
+    const table = Buffer.from(`# no refund\n${Buffer.from(zippedProof(['mallory']).list).toString()}`);
+    expect((await verify({ ...unzipSync(zip), 'old.txt': table })).code).toBe(0);
+    expect((await verify({ ...unzipSync(zip), 'history.csv': table })).code).toBe(1);
+  });
+
   it('is checked too if it is another history', async () => {
     const { code, out } = await verify({ ...unzipSync(zip), 'other.zip': zippedProof(['mallory']).zip });
     expect([code, out]).toEqual([1, expect.stringContaining('1 of 2 histories proven')]);

@@ -164,7 +164,10 @@ export function mayHideRecords(bytes: Uint8Array | undefined): boolean {
 export function needsNoProof(path: string, bytes: Uint8Array | undefined): boolean {
   if (bytes === undefined) return false;
   const isLitter = [SYSTEM_FILE, CHECKING_PAGE, JAR_MANIFEST].some((pattern) => pattern.test(path));
-  const isList = unlessInvalid(() => readSigners(bytes))?.some(({ fingerprint }) => fingerprint !== undefined) === true;
+  // A web page or a table can be made to parse as a list.
+  const isList =
+    !/\.(?!(txt|list)$)\w+$/i.test(path) &&
+    unlessInvalid(() => readSigners(bytes))?.some(({ fingerprint }) => fingerprint !== undefined) === true;
   return (isLitter || isList) && !hasRecords(bytes);
 }
 
