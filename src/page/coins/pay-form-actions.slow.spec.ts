@@ -226,6 +226,13 @@ describe('paying', () => {
       throw new TypeError('Failed to fetch');
     });
     expect(await pay(node, ORDER, false)).toEqual({ kind: 'error', text: t('money.pay.unanswered') });
+
+    // A node that has the payment from a peer does not know the post's key.
+    const other = { ...node, url: node.url.replace('127.0.0.1', 'localhost') };
+    vi.stubGlobal('fetch', (url: string, init?: RequestInit) =>
+      realFetch(url.replace(other.url, node.url), { ...init, headers: { 'content-type': 'application/json' } }),
+    );
+    expect(await pay(other, ORDER, false)).toEqual({ kind: 'error', text: t('money.pay.unanswered') });
     vi.unstubAllGlobals();
 
     const outcome = await pay(node, ORDER, false);

@@ -52,7 +52,7 @@ class FieldError extends Error {
  * The payments that have no verdict yet, at most one for each order that was typed. The same order sends these bytes again,
  * so that it cannot pay twice.
  */
-const unanswered = new Map<string, PreparedPayment>();
+const unanswered = new Map<string, { readonly payment: PreparedPayment; readonly firstUrl: string }>();
 /** For each order, the node that was given it last. The reader can turn to another node while the first is silent. */
 const lastNode = new Map<string, string>();
 const REPLACED: Outcome = { kind: 'replaced', text: '' };
@@ -71,7 +71,7 @@ export async function pay(node: NodeState, draft: Draft, isWarned: boolean): Pro
     orderText = JSON.stringify([node.status?.genesis, from.key, to.key, amountCents, feeCents]);
     lastNode.set(orderText, node.url);
     const earlier = unanswered.get(orderText);
-    if (earlier !== undefined) return await post(node, order, orderText, earlier);
+    if (earlier !== undefined) return await post(node, order, orderText, earlier.payment);
     const doubts = [from, to].flatMap((wallet) => doubtAbout(wallet) ?? []);
     if (!isWarned && doubts.length > 0) return warning(order, doubts.join(' '));
     const payment = await paymentsAt(node.url).prepare(
@@ -107,7 +107,8 @@ function warning({ amountCents, feeCents }: Order, aboutWallet = ''): Outcome {
 
 async function post(node: NodeState, order: Order, orderText: string, payment: PreparedPayment): Promise<Outcome> {
   const { from, to, amountCents } = order;
-  unanswered.set(orderText, payment);
+  const { firstUrl = node.url } = unanswered.get(orderText) ?? {};
+  unanswered.set(orderText, { payment, firstUrl });
   try {
     const { wasKnown, wasDropped, isForbidden } = await postOwn(node.url, payment);
     if (isReplaced(node, orderText)) return REPLACED;
@@ -126,7 +127,8 @@ async function post(node: NodeState, order: Order, orderText: string, payment: P
   } catch (error) {
     if (isReplaced(node, orderText)) return REPLACED;
     const isRefusedNow = error instanceof MinichainError && VERDICTS.has(error.status);
-    const isKnown = error instanceof MinichainError && error.code === 'payment-known';
+    // Only the first node can tell whether this page has made the payment.
+    const isKnown = error instanceof MinichainError && error.code === 'payment-known' && node.url === firstUrl;
     if (isUncertain(error) && !isRefusedNow && !isKnown) return { kind: 'error', text: t('money.pay.unanswered') };
     unanswered.delete(orderText);
     return {
