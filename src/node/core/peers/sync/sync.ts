@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
-import { RuleError } from '../../../../consensus/rule-error.js';
+import { RuleError, UnconfirmedRuleError } from '../../../../consensus/rule-error.js';
 import type { Clock, Timer } from '../../../base/common/clock.js';
 import { TransientFault } from '../../../base/common/transient-fault.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
@@ -264,7 +264,7 @@ export class Sync {
 
   #failed(peer: Peer, error: unknown, timeoutMs: number): void {
     const failure = failureOf(error);
-    if (error instanceof RuleError) this.lag.refuted(peer);
+    if (error instanceof RuleError && !(error instanceof UnconfirmedRuleError)) this.lag.refuted(peer);
     if (error instanceof RuleError && error.code === 'checkpoint-mismatch')
       this.chain.reports.conflictWithPinnedBlock(error);
     else if (failure.of === 'peer') this.penalties.blame(peer, failure.error);
