@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Registry } from 'prom-client';
 import { REGISTRY } from '../../src/node/base/common/injection-keys.js';
 import type { Node } from '../../src/node/node.js';
-import { NewerDialect, OlderDialect } from '../support/dialects.js';
+import { NewerDialect, WITHOUT_FEATURES } from '../support/dialects.js';
 import { SimNetwork } from '../support/sim-network.js';
 
 const MINUTE_MS = 60_000;
@@ -11,7 +11,7 @@ const GOSSIP_MS = 2_000;
 /** An entry large enough that its block is announced in compact form to peers that already have the entries. */
 const BIG = 'x'.repeat(16_000);
 
-describe('nodes that speak an older and a newer protocol', () => {
+describe('nodes that have no optional features, or speak a newer protocol', () => {
   let net: SimNetwork;
   beforeEach(() => {
     net = new SimNetwork();
@@ -24,12 +24,17 @@ describe('nodes that speak an older and a newer protocol', () => {
   };
 
   it('share a network with current nodes for an hour without penalties, and converge', async () => {
-    const older = new OlderDialect();
     const newer = new NewerDialect();
     await net.add('today-1');
-    const others = { 'today-2': undefined, 'old-1': older, 'old-2': older, 'new-1': newer, 'new-2': newer };
+    const others = {
+      'today-2': undefined,
+      'plain-1': WITHOUT_FEATURES,
+      'plain-2': WITHOUT_FEATURES,
+      'new-1': newer,
+      'new-2': newer,
+    };
     for (const [name, dialect] of Object.entries(others)) {
-      await net.add(name, { bootstrap: ['today-1', 'old-1', 'new-1'], ...(dialect && { dialect }) });
+      await net.add(name, { bootstrap: ['today-1', 'plain-1', 'new-1'], ...(dialect && { dialect }) });
     }
     await net.meshed();
     const names = net.nodes.map(({ config }) => config.node.nodeId);
@@ -38,7 +43,7 @@ describe('nodes that speak an older and a newer protocol', () => {
       await net.post(name, `minute ${minute}`);
       await net.post(name, BIG);
       await net.pass(GOSSIP_MS);
-      if (minute === 20) net.partition(['today-1', 'old-1', 'new-1'], ['today-2', 'old-2', 'new-2']);
+      if (minute === 20) net.partition(['today-1', 'plain-1', 'new-1'], ['today-2', 'plain-2', 'new-2']);
       if (minute === 30) net.heal();
       await net.mine(name, 1 + (minute % 3));
       await net.pass(MINUTE_MS);
@@ -53,13 +58,10 @@ describe('nodes that speak an older and a newer protocol', () => {
       expect(await total(node, 'minichain_peer_unknown_messages_total')).toBeGreaterThan(100);
     }
     for (const node of net.nodes) {
-      const isOlder = node.config.node.nodeId.startsWith('old');
+      const isPlain = node.config.node.nodeId.startsWith('plain');
       const received = await total(node, 'minichain_compact_blocks_total');
-      expect(received > 0).toBe(!isOlder);
+      expect(received > 0).toBe(!isPlain);
     }
-    // Current nodes send an older node only messages that it knows. The simulated newer nodes send new message types to
-    // everyone.
-    expect([...older.unknownSenders].sort()).toEqual(['new-1', 'new-2']);
     expect(Object.values(newer.sent).every((count) => count > 10)).toBe(true);
     expect(newer.refusals).toBeGreaterThan(newer.sent.requests / 2);
   });

@@ -13,7 +13,6 @@ const MESSAGE = {
   verdict: 20,
   goodbye: 21,
   unsupported: 22,
-  proof: 23,
 } as const;
 const HELLO_FEATURES = 8;
 const VERDICT_RESULT = 1;
@@ -43,29 +42,15 @@ interface Message {
 export interface Dialect {
   /** Returns the messages to send instead of the node's message. */
   outgoing(message: Uint8Array): Uint8Array[];
-  /** Returns the message to deliver instead of one received from `host`, or undefined to drop it. */
-  incoming(message: Uint8Array, host: string): Uint8Array | undefined;
+  /** Returns the message to deliver instead of one received, or undefined to drop it. */
+  incoming(message: Uint8Array): Uint8Array | undefined;
 }
 
-/**
- * Simulates an older node: the current protocol without the feature list in Hello, the Unsupported message or any later
- * addition. The simulation differs from real nodes of that age in one way. Those had no keys, so current nodes reject
- * them (`no-key`) even though their protocol_version is the same.
- */
-export class OlderDialect implements Dialect {
-  /** Hosts that sent a message type that an older node does not know. */
-  readonly unknownSenders = new Set<string>();
-
-  outgoing(bytes: Uint8Array): Uint8Array[] {
-    return [withoutFeatures(bytes)];
-  }
-
-  incoming(bytes: Uint8Array, host: string): Uint8Array {
-    const { kind } = readMessage(bytes);
-    if (kind === 0 || (kind > MESSAGE.goodbye && kind !== MESSAGE.proof)) this.unknownSenders.add(host);
-    return withoutFeatures(bytes);
-  }
-}
+/** A peer that names no optional feature, like a node that a learner has written. */
+export const WITHOUT_FEATURES: Dialect = {
+  outgoing: (bytes) => [withoutFeatures(bytes)],
+  incoming: withoutFeatures,
+};
 
 /**
  * A future protocol version with extra features, extra fields in every message, a new verdict and new message types.
@@ -135,7 +120,7 @@ export class DialectChannel implements Channel {
   open(events: ChannelEvents): void {
     this.channel.open({
       message: (bytes) => {
-        const message = this.dialect.incoming(bytes, this.remoteHost);
+        const message = this.dialect.incoming(bytes);
         if (message !== undefined) events.message(message);
       },
       drained: () => events.drained(),

@@ -38,9 +38,6 @@ export const isChainChanging = computed(() => {
   return departures.value > 0 || isSwitching?.value === true || isChainStarting?.value === true;
 });
 
-/** The URLs of nodes that do not know the header. Across origins, a browser would refuse to send them such a write. */
-const olderNodes = new Set<string>();
-
 const respondedAtMs = new Map<string, number>();
 
 export function hasRespondedSince(node: string, ms: number): boolean {
@@ -50,15 +47,11 @@ export function hasRespondedSince(node: string, ms: number): boolean {
 /** Returns the `fetch` for requests to this node. With `genesis`, its writes name that chain. */
 export function fetchFor(node: string, genesis?: string, keepalive = false): Fetch {
   return async (url, init) => {
-    const isNamed = genesis !== undefined && init.method !== 'GET' && !olderNodes.has(node);
+    const isNamed = genesis !== undefined && init.method !== 'GET';
     const headers = isNamed ? { ...init.headers, [GENESIS_HEADER]: genesis } : init.headers;
     const response = await fetch(url, { ...init, headers, keepalive });
     // A relay responds with an error for a node that is silent.
     if (response.ok) respondedAtMs.set(node, performance.now());
-    if (url === `${node}/status` && response.ok) {
-      if (response.headers.has(GENESIS_HEADER)) olderNodes.delete(node);
-      else olderNodes.add(node);
-    }
     return response;
   };
 }

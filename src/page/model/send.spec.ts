@@ -27,32 +27,19 @@ function refuse(response: ServerResponse): void {
   response.writeHead(401).end('{"code":"unauthorized"}');
 }
 
-describe('the chain that a write names', () => {
-  async function serveEcho(headers: Record<string, string>): Promise<{ url: string; show: (genesis: string) => void }> {
-    const url = await serve((incoming, response) =>
-      response.writeHead(200, headers).end(JSON.stringify({ named: incoming.headers['minichain-genesis'] })),
-    );
-    setServingUrl(url);
-    onTestFinished(() => setServingUrl(''));
-    await request(url, 'GET /status', {});
-    return { url, show: (genesis) => change(url, { status: { genesis } as Status }) };
-  }
-
-  it('is the one that the page shows, unless another is pinned', async () => {
-    const { url, show } = await serveEcho({ 'minichain-genesis': 'first' });
-    show('first');
-    pinChain();
-    show('second');
-    expect(await send(url, 'POST /mine', ONE_BLOCK)).toEqual({ named: 'first' });
-    unpinChain();
-    expect(await send(url, 'POST /mine', ONE_BLOCK)).toEqual({ named: 'second' });
-  });
-
-  it('is left out for a node that does not know the header', async () => {
-    const { url, show } = await serveEcho({});
-    show('first');
-    expect(await send(url, 'POST /mine', ONE_BLOCK)).toEqual({});
-  });
+it('a write names the chain that the page shows, unless another is pinned', async () => {
+  const url = await serve((incoming, response) =>
+    response.end(JSON.stringify({ named: incoming.headers['minichain-genesis'] })),
+  );
+  setServingUrl(url);
+  onTestFinished(() => setServingUrl(''));
+  const show = (genesis: string): void => change(url, { status: { genesis } as Status });
+  show('first');
+  pinChain();
+  show('second');
+  expect(await send(url, 'POST /mine', ONE_BLOCK)).toEqual({ named: 'first' });
+  unpinChain();
+  expect(await send(url, 'POST /mine', ONE_BLOCK)).toEqual({ named: 'second' });
 });
 
 it.each([

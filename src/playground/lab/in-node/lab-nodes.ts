@@ -18,7 +18,7 @@ import type { ClusterNode } from './cluster-port.js';
 import type { ListedNode, MissedNode } from './lab-schemas.js';
 import { unknownNode } from './plan-groups.js';
 
-/** For a node that has just responded. An older one waits 3 s for each absent node before it makes a change. */
+/** For a node that has just responded. It may have to look for absent nodes itself before it makes a change. */
 const TIMEOUT_MS = 5_000;
 /**
  * One command may cause several searches, on several nodes. Only the first waits long for a silent node. For
@@ -170,7 +170,7 @@ export class LabNodes {
 
   /**
    * Posts a change to the other nodes, and returns those that have not applied it.
-   * @param found the result of `find`. A node that has not responded gets nothing, because an older one would apply the
+   * @param found the result of `find`. A node that has not responded gets nothing, because a paused one would apply the
    * change whenever it resumes.
    */
   async passOn(found: readonly ListedNode[], path: string, body: unknown, caller: Caller): Promise<MissedNode[]> {

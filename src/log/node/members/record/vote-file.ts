@@ -27,7 +27,7 @@ const schema = z.object({
   network: hex(64).optional(),
   /** Whether `own` may lack votes. */
   isRecovering: z.boolean().optional(),
-  /** The members of version 0. `isReleased` decides nothing, but minichain 1.1 refuses a record without it. */
+  /** The members of version 0. `isReleased` decides nothing, but a downgrade to 2.0 needs it. */
   zero: z
     .object({ members: z.array(z.object({ name: z.string(), key: hex(64) })), isReleased: z.boolean() })
     .optional(),

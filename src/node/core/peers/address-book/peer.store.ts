@@ -122,7 +122,7 @@ export class PeerStore {
     });
   }
 
-  /** Also deletes the names of bans that an older release has deleted. */
+  /** Also deletes every name that has no ban. */
   deleteExpiredBans(nowMs: number): void {
     this.#write('expired bans', () => {
       this.#run('DELETE FROM bans WHERE until_ms <= ?', nowMs);
