@@ -84,10 +84,6 @@ async function isServed(urls: readonly string[]): Promise<boolean> {
 
 /** Reports whether a node runs in this folder, or in one of its subfolders that match the pattern. */
 export async function isAnyNodeIn(folder: string, pattern = '.'): Promise<boolean> {
-  const { tryLock } = await import('../node/base/storage/file-lock.js');
-  return globSync(`${pattern}/${LOCK_FILE}`, { cwd: folder }).some((file) => {
-    const lock = tryLock(join(folder, file));
-    lock?.close();
-    return lock === undefined;
-  });
+  const { isLocked } = await import('../node/base/storage/file-lock.js');
+  return globSync(`${pattern}/${LOCK_FILE}`, { cwd: folder }).some((file) => isLocked(join(folder, file)));
 }

@@ -22,3 +22,17 @@ export function tryLock(file: string): FileLock | undefined {
     throw error;
   }
 }
+
+/** Reports whether somebody holds the lock. This only reads, so it also works in a folder that is read-only. */
+export function isLocked(file: string): boolean {
+  let reader: Connection | undefined;
+  try {
+    reader = new Connection(file, { readonly: true, timeout: 0 });
+    reader.pragma('schema_version');
+    return false;
+  } catch (error) {
+    return isBusy(error);
+  } finally {
+    reader?.close();
+  }
+}
