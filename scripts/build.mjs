@@ -55,6 +55,7 @@ const TARGETS = {
       'proto',
       'scripts/bundle.mjs',
       'scripts/patch.mjs',
+      'scripts/memory-settings.mjs',
       'scripts/licences.mjs',
       'scripts/licences',
       'nest-cli.json',

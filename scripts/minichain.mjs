@@ -2,18 +2,9 @@
 // The `minichain` command.
 import { isCheckout } from './check-node.mjs';
 import { existsSync } from 'node:fs';
+import { MALLOC_ENV, NODE_FLAGS } from './memory-settings.mjs';
 
 const entry = new URL('../dist/bundle/main.js', import.meta.url);
-/**
- * Limits V8's young generation. A node under load creates mostly short-lived objects, and a larger young generation
- * costs 100 MiB for hardly any speed.
- */
-const LESS_MEMORY = '--max-semi-space-size=4';
-/**
- * Makes glibc return freed buffers of 64 KiB or more to the system. By default glibc raises its mmap threshold when a
- * large buffer is freed, and the process then keeps the memory of its largest backlog.
- */
-const MALLOC_ENV = { MALLOC_MMAP_THRESHOLD_: '65536' };
 /** These commands run under the node's memory limit, and may work through the whole chain or all private records. */
 const LONG_RUNNING = ['start', 'check-data', 'reindex', 'restore', 'erase'];
 /** Matches a path such as /dev/fd/3, which a shell also passes for `<(command)`. */
@@ -35,16 +26,13 @@ function namesDescriptor() {
   return [...process.argv.slice(2), ...settings].some((text) => DESCRIPTOR_PATH.test(text));
 }
 
-/**
- * Re-executes the process with the memory settings, which Node.js and glibc read only at start-up. Windows does not
- * support execve.
- */
+/** Re-executes the process with the memory settings. Windows does not support execve. */
 function saveMemory() {
   const flags = [...process.execArgv, process.env.NODE_OPTIONS ?? ''].join(' ');
   if (process.platform === 'win32' || process.connected || flags.includes('--max-semi-space-size')) return;
   // Inherited descriptors other than the standard three would be closed.
   if (namesDescriptor()) return;
-  const args = [process.execPath, LESS_MEMORY, ...process.execArgv, ...process.argv.slice(1)];
+  const args = [process.execPath, ...NODE_FLAGS, ...process.execArgv, ...process.argv.slice(1)];
   process.execve(process.execPath, args, { ...MALLOC_ENV, ...process.env });
 }
 

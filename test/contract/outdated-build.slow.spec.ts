@@ -24,8 +24,9 @@ describe('a clone', () => {
     for (const file of FILES.split(' ')) write(file, '');
     for (const tool of TOOLS.split(' ')) write(`node_modules/.bin/${tool}`, '#!/bin/sh\n');
     for (const step of STEPS.split(' ')) write(`scripts/${step}.mjs`, '');
-    for (const file of ['package.json', 'scripts/build.mjs', 'scripts/check-node.mjs', 'scripts/minichain.mjs']) {
-      cpSync(file, join(clone, file));
+    cpSync('package.json', join(clone, 'package.json'));
+    for (const script of ['build', 'check-node', 'memory-settings', 'minichain']) {
+      cpSync(`scripts/${script}.mjs`, join(clone, `scripts/${script}.mjs`));
     }
     build();
   });

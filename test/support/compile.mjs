@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 const IGNORED = ['**/*.spec.ts', '**/kernel/assembly/**', '**/page/**', '**/playground/learn/**'];
 const KERNEL = 'src/node/core/miner/kernel/generated';
+const COPIED = ['package.json', 'scripts/memory-settings.mjs', KERNEL, 'src/common/languages'];
 
 /**
  * Compiles src, test/support and `folders` (such as `test/bench`) for programs that run outside vitest.
@@ -17,8 +18,7 @@ export function compile(folders, name) {
   const sources = ['src', 'test/support', 'test/compat/released-program.ts', folders].flat();
   const ignored = IGNORED.flatMap((glob) => ['--ignore', glob]);
   execFileSync('swc', [...sources, '--out-dir', output, '--quiet', ...ignored], { stdio: 'inherit' });
-  cpSync('package.json', `${output}/package.json`);
-  for (const files of [KERNEL, 'src/common/languages']) cpSync(files, `${output}/${files}`, { recursive: true });
+  for (const files of COPIED) cpSync(files, `${output}/${files}`, { recursive: true });
   return output;
 }
 

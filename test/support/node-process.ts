@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { MALLOC_ENV, NODE_FLAGS } from '../../src/playground/cluster/child-node.js';
+import { MALLOC_ENV, NODE_FLAGS } from '../../scripts/memory-settings.mjs';
 import { freePort } from './free-port.js';
 import { LAUNCHER } from './launcher.js';
 import { onOutput } from './on-output.js';

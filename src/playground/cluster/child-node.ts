@@ -2,6 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
+import { MALLOC_ENV, NODE_FLAGS } from '../../../scripts/memory-settings.mjs';
 import type { ToNode } from '../lab/in-node/cluster-port.js';
 import { printable } from '../../cli/output/format.js';
 import type { Output, Terminal } from '../../cli/output/terminal.js';
@@ -16,10 +17,6 @@ export interface ChildEnd {
 }
 
 export const LAUNCHER = join(import.meta.dirname, '../../../scripts/minichain.mjs');
-
-/** The same memory settings that scripts/minichain.mjs uses. */
-export const NODE_FLAGS = ['--max-semi-space-size=4'];
-export const MALLOC_ENV = { MALLOC_MMAP_THRESHOLD_: '65536' };
 
 const IS_WINDOWS = process.platform === 'win32';
 /** A node's hidden console may have an empty title, and Node.js 22 can abort when it reads that. */
