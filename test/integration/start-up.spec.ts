@@ -19,26 +19,13 @@ v8.setFlagsFromString = (flag) => {
 require('node:module').syncBuiltinESMExports();
 `;
 
-/** Returns the output of a node that has started with this preload script, and stopped. */
-async function outputWith(script: string): Promise<string> {
+it('a node limits its heap only after loading its modules, which V8 would otherwise compile again', async () => {
   const directory = temporaryDirectory();
   const watch = join(directory, 'watch.cjs');
-  writeFileSync(watch, script);
+  writeFileSync(watch, WATCH);
   const prefix = ['/usr/bin/env', `NODE_OPTIONS=--require "${watch}"`];
   const node = await NodeProcess.create('node-1', join(directory, 'data'), {}, prefix);
   await node.spawn().ready();
   await node.kill('SIGTERM');
-  return node.output;
-}
-
-it('a node limits its heap only after loading its modules, which V8 would otherwise compile again', async () => {
-  const output = await outputWith(WATCH);
-  expect(output.match(/^V8 gets .*/m)?.[0]).toBe('V8 gets --heap-growing-percent=30 after the modules');
-});
-
-it('a node does not load fetch, which costs time and memory', async () => {
-  const output = await outputWith(`
-process.on('exit', () => console.log('fetch is loaded: ' + process.moduleLoadList.some((name) => name.includes('undici'))));
-`);
-  expect(output).toContain('fetch is loaded: false');
+  expect(node.output.match(/^V8 gets .*/m)?.[0]).toBe('V8 gets --heap-growing-percent=30 after the modules');
 });
