@@ -21,6 +21,12 @@ it('keeps the addresses of a lab that publishes none', () => {
 it('uses a published port only on the computer that has it', () => {
   expect(usablePublicUrl(second.url, 'http://127.0.0.1:8091', lab, {})).toBe('http://localhost:8092');
   expect(usablePublicUrl(second.url, 'http://example.org:8091', lab, {})).toBeUndefined();
-  const inNode = { OPTIONAL_MINICHAIN_LAB_PUBLIC_URLS: 'http://localhost:8091' };
-  expect(usablePublicUrl(second.url, 'http://127.0.0.1:8091', lab, inNode)).toBeUndefined();
 });
+
+it.each(['MINICHAIN_LAB_PUBLIC_URLS', 'OPTIONAL_MINICHAIN_LAB_PUBLIC_URLS'])(
+  "takes %s as the sign of a node's container",
+  (name) => {
+    const inNode = { [name]: 'http://localhost:8091' };
+    expect(usablePublicUrl(second.url, 'http://127.0.0.1:8091', lab, inNode)).toBeUndefined();
+  },
+);

@@ -29,7 +29,7 @@ export function publicUrlOf({ nodeId, url }: ListedNode, lab: LabAddresses): str
 /** Returns the published address of the node at `url`, if a command that has reached the lab at `reached` can use it. */
 export function usablePublicUrl(url: string, reached: string, lab: LabView, env: Terminal['env']): string | undefined {
   // In a node's container, localhost is that container.
-  const isInNode = env['OPTIONAL_MINICHAIN_LAB_PUBLIC_URLS'] !== undefined;
+  const isInNode = (env['MINICHAIN_LAB_PUBLIC_URLS'] ?? env['OPTIONAL_MINICHAIN_LAB_PUBLIC_URLS']) !== undefined;
   return !isInNode && lab.publicUrls?.some((one) => isSameAddress(one, reached)) ? publishedAt(url, lab) : undefined;
 }
 
