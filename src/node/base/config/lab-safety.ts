@@ -1,5 +1,6 @@
 import { isLoopback } from './address.js';
 import type { ValidValues } from './schema.js';
+import { needsToken, type TokenSettings } from './token-file.js';
 
 /** Returns the reasons why the lab must not run on this node without tokens, each with its remedy. */
 export function dangersOfLab({ node, http, lab }: Pick<ValidValues, 'node' | 'http' | 'lab'>): string[] {
@@ -19,15 +20,12 @@ export function dangersOfLab({ node, http, lab }: Pick<ValidValues, 'node' | 'ht
  * Compose and the start scripts are meant for learners, but people also build real deployments on them. Tokens, TLS or
  * members indicate such a deployment.
  */
+export function isDeployment(http: TokenSettings, httpTls: unknown, peerTls: unknown, memberList: unknown): boolean {
+  return needsToken(http) || [httpTls, peerTls, memberList].some((setting) => setting !== undefined);
+}
+
 export function isLabOnByDefault(values: ValidValues): boolean {
   const { http, lab, members } = values;
-  const protections = [
-    http.writeToken,
-    http.writeTokensFile,
-    values['http.tls'].cert,
-    values['network.tls'].cert,
-    members.list,
-  ];
-  const isDeployment = protections.some((setting) => setting !== undefined);
-  return lab.startedBy !== undefined && !isDeployment && dangersOfLab(values).length === 0;
+  if (isDeployment(http, values['http.tls'].cert, values['network.tls'].cert, members.list)) return false;
+  return lab.startedBy !== undefined && dangersOfLab(values).length === 0;
 }

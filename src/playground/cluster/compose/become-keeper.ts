@@ -1,6 +1,6 @@
 import { join } from 'node:path';
+import { isDeployment } from '../../../node/base/config/lab-safety.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
-import { needsToken } from '../../../node/base/config/token-file.js';
 import { ruleVariables } from '../differing-rules.js';
 import type { KeeperTask } from './keeper.js';
 
@@ -13,7 +13,7 @@ const LESS_MEMORY = ['--max-semi-space-size=1', '--v8-pool-size=1'];
  */
 export function becomeKeeper(config: NodeConfig): void {
   const { lab, http, network, members, node } = config;
-  const isProtected = needsToken(http) || [http.tls, network.tls, members.list].some((value) => value !== undefined);
+  const isProtected = isDeployment(http, http.tls, network.tls, members.list);
   // A node with an IPC channel already has a keeper or a cluster.
   if (!lab.enabled || lab.socket === undefined || isProtected || process.connected !== undefined) return;
   const task: KeeperTask = {
