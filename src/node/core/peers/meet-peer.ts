@@ -39,26 +39,17 @@ export class MeetPeer {
   meet(channel: Channel, dialled?: string, onEnd: () => void = () => {}): void {
     const { chain, openings } = this;
     const opening = openings.open(channel, dialled, onEnd);
-    const weDialled = dialled !== undefined;
-
-    if (weDialled) opening.sendHello(chain.tip);
-    opening.onHello((hello) => {
+    opening.shakeHands({
+      tip: () => chain.tip,
       // The node must have our genesis block, speak our protocol, and not be banned.
-      const newcomer = openings.checkHello(opening, hello);
-      if (newcomer === undefined) return;
-      if (!weDialled) {
-        opening.sendHello(chain.tip);
-        opening.sendProof(hello);
-      }
-      opening.onProof((proof) => {
-        opening.handshake.checkProof(hello, proof);
-        if (!openings.findSlot(opening, hello, newcomer)) return;
-        // The dialler's proof comes last, so that a node that it rejects never gets one.
-        if (weDialled) opening.sendProof(hello);
+      checkHello: (hello) => openings.checkHello(opening, hello),
+      // By now it has proved its key.
+      findSlot: (newcomer, hello) => openings.findSlot(opening, hello, newcomer),
+      admit: (newcomer) => {
         const peer = openings.admit(opening, newcomer);
         this.#startExchanging(peer);
         this.heartbeat.reportRetreat(peer, opening.claimedWork);
-      });
+      },
     });
   }
 

@@ -122,7 +122,6 @@ export class Links {
     this.#connections.close();
   }
 
-  /** Takes the same steps as the real node's meet-peer.ts. */
   #meet(channel: Channel, dialled: string | undefined): void {
     const { owner, params } = this;
     const weDialled = dialled !== undefined;
@@ -155,32 +154,30 @@ export class Links {
       session.close('goodbye');
     };
     session.handlers = { goodbye };
-    if (weDialled) {
-      session.handlers = { goodbye, peers: (message) => owner.redirected(message, session.remoteHost) };
-      opening.sendHello(owner.tip());
-    }
-    opening.onHello((hello) => {
-      const outcome = readHello(hello, params, session.remoteHost);
-      if (outcome.kind !== 'accepted') return session.close(outcome.reason);
-      const { key, nodeId, address, features } = outcome.identity;
-      if (features.has('finality')) return session.close(HAS_MEMBERS);
-      if (key === this.#self.key.id) return session.close(OWN_ADDRESS);
-      if (!weDialled) {
-        opening.sendHello(owner.tip());
-        opening.sendProof(hello);
-      }
-      opening.onProof((proof) => {
-        handshake.checkProof(hello, proof);
-        if (!this.#makeRoomFor(key, dialled)) return session.close(DUPLICATE_SESSION);
-        if (weDialled) opening.sendProof(hello);
-        opening.stopWaiting();
+    if (weDialled) session.handlers = { goodbye, peers: (message) => owner.redirected(message, session.remoteHost) };
+    opening.shakeHands({
+      tip: () => owner.tip(),
+      checkHello: (hello) => {
+        const outcome = readHello(hello, params, session.remoteHost);
+        if (outcome.kind !== 'accepted') session.close(outcome.reason);
+        else if (outcome.identity.features.has('finality')) session.close(HAS_MEMBERS);
+        else if (outcome.identity.key === this.#self.key.id) session.close(OWN_ADDRESS);
+        else return outcome.identity;
+        return undefined;
+      },
+      findSlot: ({ key }) => {
+        const hasRoom = this.#makeRoomFor(key, dialled);
+        if (!hasRoom) session.close(DUPLICATE_SESSION);
+        return hasRoom;
+      },
+      admit: ({ key, nodeId, address }, hello) => {
         session.gate = () => true;
         session.handlers = { goodbye };
         const addresses = new Set(weDialled ? [dialled] : []);
         link = { session, nodeId, key, advertised: address, dialled: addresses, tip: hello.tip };
         this.#byKey.set(key, link);
         owner.opened(link);
-      });
+      },
     });
   }
 

@@ -5,7 +5,7 @@ import type { Farewell } from '../protocol/farewell.js';
 import type { Handshake } from '../protocol/handshake.js';
 import type { BodyOf } from '../protocol/messages.js';
 import type { OwnTip } from '../protocol/wire.js';
-import type { Handler, Session } from '../sessions/session.js';
+import type { Session } from '../sessions/session.js';
 
 /**
  * How long to wait for the peer's Hello, which takes two or three round trips to arrive. The same timeout then starts
@@ -15,6 +15,15 @@ const HANDSHAKE_TIMEOUT_MS = 5_000;
 /** Maximum number of unknown messages before the Proof. A newer node may send a few, but has no reason to send many. */
 const MAX_UNKNOWN = 20;
 const MAX_UNKNOWN_BYTES = 64 * 1024;
+
+/** The decisions that a handshake leaves to the node. One that refuses the other node must close the session. */
+interface Decisions<Newcomer> {
+  tip(): OwnTip;
+  /** Returns undefined to refuse. The Hello's key is not proved yet. */
+  checkHello(hello: BodyOf<'hello'>): Newcomer | undefined;
+  findSlot(newcomer: Newcomer, hello: BodyOf<'hello'>): boolean;
+  admit(newcomer: Newcomer, hello: BodyOf<'hello'>): void;
+}
 
 /** A session until its peer is admitted. It accepts only the next message of the handshake, and only in time. */
 export class Opening {
@@ -37,27 +46,43 @@ export class Opening {
   /** @param dialled the address that we dialled; undefined for an inbound channel. */
   constructor(
     readonly session: Session,
-    readonly handshake: Handshake,
+    private readonly handshake: Handshake,
     readonly dialled: string | undefined,
     private readonly clock: Clock,
   ) {
     session.gate = (body, bytes) => body !== undefined || this.#dropUnknown(bytes);
   }
 
-  /** Starts reading from the channel. */
-  onHello(hello: Handler<'hello'>): void {
-    this.session.handlers = { ...this.session.handlers, hello };
+  /** Starts reading from the channel, and exchanges the Hellos and then the Proofs. */
+  shakeHands<Newcomer>(node: Decisions<Newcomer>): void {
+    const { session } = this;
+    const weDialled = this.dialled !== undefined;
+    const onHello = (hello: BodyOf<'hello'>): void => {
+      const newcomer = node.checkHello(hello);
+      if (newcomer === undefined) return;
+      if (!weDialled) {
+        this.#sendHello(node.tip());
+        this.sendProof(hello);
+      }
+      const onProof = (proof: BodyOf<'proof'>): void => {
+        this.handshake.checkProof(hello, proof);
+        if (!node.findSlot(newcomer, hello)) return;
+        // The dialler's proof comes last, so that a node that it rejects never gets one.
+        if (weDialled) this.sendProof(hello);
+        this.stopWaiting();
+        node.admit(newcomer, hello);
+      };
+      const { goodbye } = session.handlers;
+      session.handlers = { ...(goodbye && { goodbye }), proof: onProof };
+      this.#await('Proof');
+    };
+    if (weDialled) this.#sendHello(node.tip());
+    session.handlers = { ...session.handlers, hello: onHello };
     this.#await('Hello');
-    this.session.open();
+    session.open();
   }
 
-  onProof(proof: Handler<'proof'>): void {
-    const { goodbye } = this.session.handlers;
-    this.session.handlers = { ...(goodbye && { goodbye }), proof };
-    this.#await('Proof');
-  }
-
-  sendHello(tip: OwnTip): void {
+  #sendHello(tip: OwnTip): void {
     this.claimedWork = tip.chainWork;
     this.session.notify({ $case: 'hello', value: this.handshake.hello(tip) });
   }
