@@ -1,11 +1,10 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../client/until.js';
 import type { Cluster } from './cluster.js';
 import { ClusterRefusal, clusterStopping } from './cluster-refusal.js';
 import { ownClient } from './own-client.js';
 
 /** How long to wait for a node to start. A node that takes longer is assumed to be loading a long chain. */
 const START_MS = 60_000;
-const POLL_MS = 50;
 const PROBE_MS = 1_000;
 
 /**
@@ -34,17 +33,14 @@ export async function reviveNode(cluster: Cluster, nodeId: string): Promise<void
 
 /** Waits until all the nodes respond or are paused. If a node exits instead, resolves with the reason. */
 export async function whyNotUp(cluster: Cluster, nodeIds: readonly string[]): Promise<string | undefined> {
-  const endMs = performance.now() + START_MS;
   let problem: string | undefined;
-  const watch = async (nodeId: string): Promise<void> => {
-    while (problem === undefined && !cluster.isStopping && performance.now() < endMs) {
-      const state = cluster.stateOf(nodeId);
-      if (state === 'ended') problem = `${nodeId} has ended ${cluster.whyEnded(nodeId)}`;
-      else if (state === 'paused' || (await isUp(cluster, nodeId, PROBE_MS))) return;
-      await sleep(POLL_MS);
-    }
+  const isDecided = async (nodeId: string): Promise<boolean> => {
+    if (problem !== undefined || cluster.isStopping) return true;
+    const state = cluster.stateOf(nodeId);
+    if (state === 'ended') problem = `${nodeId} has ended ${cluster.whyEnded(nodeId)}`;
+    return state === 'ended' || state === 'paused' || isUp(cluster, nodeId, PROBE_MS);
   };
-  await Promise.all(nodeIds.map(watch));
+  await Promise.all(nodeIds.map((nodeId) => until(() => isDecided(nodeId), { timeoutMs: START_MS })));
   return problem;
 }
 

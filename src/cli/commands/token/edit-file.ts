@@ -1,14 +1,13 @@
 import { closeSync, existsSync, fchmodSync, fchownSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../../client/until.js';
 import { renameDurably } from '../../../common/sync-file.js';
 import { readTokenLines, type TokenLine } from '../../../node/base/config/token-file.js';
 import { keepOwner } from '../../../node/base/storage/keep-owner.js';
 import { CliError, EXIT } from '../../exit.js';
 import { regularTarget, unwritable } from '../../files/out-file.js';
 
-const LOCK_ATTEMPTS = 100;
-const LOCK_RETRY_MS = 50;
+const LOCK_WAIT_MS = 5_000;
 
 /** @throws CliError */
 export function loadTokenFile(path: string): TokenLine[] {
@@ -25,7 +24,10 @@ export function loadTokenFile(path: string): TokenLine[] {
 export async function editTokenFile(path: string, edit: (lines: readonly TokenLine[]) => TokenLine[]): Promise<void> {
   const target = regularTarget(path);
   const lock = `${target}.lock`;
-  const handle = await acquire(lock, path);
+  const handle = await until(() => tryLock(lock, path), { timeoutMs: LOCK_WAIT_MS });
+  if (handle === false) {
+    throw new CliError(`another command is editing ${path}; if none is running, delete ${lock}`, EXIT.failed);
+  }
   try {
     try {
       const isNew = !existsSync(target);
@@ -43,16 +45,13 @@ export async function editTokenFile(path: string, edit: (lines: readonly TokenLi
   }
 }
 
-async function acquire(lock: string, path: string): Promise<number> {
-  for (let attempt = 0; attempt < LOCK_ATTEMPTS; attempt++) {
-    try {
-      return openSync(lock, 'wx', 0o600);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw unwritable(path, error);
-      await sleep(LOCK_RETRY_MS);
-    }
+function tryLock(lock: string, path: string): number | false {
+  try {
+    return openSync(lock, 'wx', 0o600);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
+    throw unwritable(path, error);
   }
-  throw new CliError(`another command is editing ${path}; if none is running, delete ${lock}`, EXIT.failed);
 }
 
 /** A node that could not read the new file would keep accepting the old tokens, so a failure here is an error. */

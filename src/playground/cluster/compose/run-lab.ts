@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CliError, EXIT } from '../../../cli/exit.js';
 import type { Terminal } from '../../../cli/output/terminal.js';
+import { until } from '../../../client/until.js';
 import { makeDirectory } from '../../../common/make-directory.js';
 import type { AddedData } from '../added-data.js';
 import { LAUNCHER } from '../child-node.js';
@@ -23,7 +24,6 @@ import { containerIdsOf, planContainers } from './plan-containers.js';
 const GATHER_MS = 2 * HEARTBEAT_MS;
 /** After its own SIGTERM, the lab waits this long to see whether Compose stops the nodes too. */
 const NODES_STOP_MS = 3_000;
-const POLL_MS = 100;
 
 /**
  * Controls the nodes until a signal arrives, and then stops only the added ones. When all the nodes' containers have
@@ -85,7 +85,7 @@ async function newCluster(own: PlannedNode, first: KeptNode, keepers: Keepers, t
 /** Takes control of the running containers, and follows what Compose does to them from now on. */
 async function takeOver(cluster: Cluster, keepers: Keepers, addedData: AddedData): Promise<void> {
   const admit = async (nodeId: string): Promise<void> => {
-    while (cluster.isHeld) await sleep(POLL_MS);
+    await until(() => !cluster.isHeld);
     await reviveNode(cluster, nodeId).catch((error: unknown) => {
       const { code, message } = refusalOf(error);
       // Otherwise the container has ended again, or the node is running already.

@@ -1,6 +1,6 @@
 // `minichain cluster` in the worker: the real Cluster and its lab, whose nodes run in the same thread (child-node.ts).
 import { Readable } from 'node:stream';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../../client/until.js';
 import { openLab } from '../../cluster/cluster-lab.js';
 import { Cluster } from '../../cluster/cluster.js';
 import { ownClient } from '../../cluster/own-client.js';
@@ -10,8 +10,6 @@ import { loadSqlite } from '../replacements/better-sqlite3.js';
 import { setHidden } from '../replacements/child-node.js';
 import type { Host } from '../wire.js';
 import { network, Process } from './process.js';
-
-const POLL_MS = 50;
 
 const post = (message: FromCluster): void => postMessage(message);
 
@@ -39,7 +37,7 @@ function startCluster(): void {
 }
 
 async function report(cluster: Cluster): Promise<void> {
-  const outcome = await outcomeOfStart(cluster);
+  const outcome = await until(() => outcomeOfStart(cluster));
   post(outcome);
   if (outcome.kind === 'failed') return;
   // Only a running node can pass on a request to start another one.
@@ -47,18 +45,15 @@ async function report(cluster: Cluster): Promise<void> {
   post({ kind: 'failed', reason: 'all nodes have ended' });
 }
 
-async function outcomeOfStart(cluster: Cluster): Promise<FromCluster> {
-  for (;;) {
-    const ended = cluster.list().find(({ state }) => state === 'ended');
-    if (ended !== undefined) {
-      const reason = `${ended.nodeId} ${cluster.whyEnded(ended.nodeId)}`;
-      cluster.killAll();
-      return { kind: 'failed', reason };
-    }
-    const areReady = await Promise.all(cluster.plans.map(isReady));
-    if (areReady.every(Boolean)) return { kind: 'up' };
-    await sleep(POLL_MS);
+async function outcomeOfStart(cluster: Cluster): Promise<FromCluster | false> {
+  const ended = cluster.list().find(({ state }) => state === 'ended');
+  if (ended !== undefined) {
+    const reason = `${ended.nodeId} ${cluster.whyEnded(ended.nodeId)}`;
+    cluster.killAll();
+    return { kind: 'failed', reason };
   }
+  const areReady = await Promise.all(cluster.plans.map(isReady));
+  return areReady.every(Boolean) && { kind: 'up' };
 }
 
 function isReady({ config }: PlannedNode): Promise<boolean> {
