@@ -2,13 +2,13 @@ import { createHash } from 'node:crypto';
 import { chmodSync, existsSync, lstatSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { basename, dirname, join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../client/until.js';
 import { makeDirectory } from '../../common/make-directory.js';
 import { z } from 'zod';
 import { CliError, EXIT } from '../../cli/exit.js';
 import type { Cluster, ClusterNodeView } from './cluster.js';
 import { ClusterRefusal, refusalOf } from './cluster-refusal.js';
+import { jsonLine, readJsonLine } from './json-lines.js';
 import { startNode } from './until-up.js';
 
 const IS_WINDOWS = process.platform === 'win32';
@@ -20,7 +20,6 @@ const MAX_REQUEST_BYTES = 4_096;
 const REQUEST_TIMEOUT_MS = 5_000;
 /** Longest socket path that is used directly. Linux allows 107 bytes, macOS 103. */
 const MAX_ADDRESS_BYTES = 100;
-const POLL_MS = 100;
 
 /** A request, which is sent as one line of JSON. */
 const requestSchema = z.union([
@@ -73,34 +72,34 @@ export async function isAbandoned(path: string): Promise<boolean> {
  * @throws CliError if no cluster responds there, or if the cluster rejects the request.
  */
 export async function askCluster(path: string, request: ControlRequest): Promise<ClusterNodeView[]> {
-  let text = '';
+  let response: ControlResponse | undefined;
   try {
     const socket = withAddress(path, (address) => connect(address));
     // Do not half-close the socket: closing a Windows pipe ends both directions.
-    socket.write(`${JSON.stringify(request)}\n`);
-    for await (const chunk of socket.setEncoding('utf8')) text += String(chunk);
+    socket.write(jsonLine(request));
+    response = (await readJsonLine(socket)) as ControlResponse | undefined;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const hint = 'start one with `minichain cluster`, or give the --config-dir and --data-dir that it was started with';
     throw new CliError(`no cluster responds at ${path} (${code}): ${hint}`, EXIT.unreachable);
   }
-  const response = jsonOf(text) as ControlResponse | undefined;
   if (response === undefined) throw new CliError(`the cluster at ${path} exited before it responded`, EXIT.failed);
   if ('message' in response) throw new CliError(`${response.message} (${response.code})`, EXIT.failed);
   return response.nodes;
 }
 
 async function serve(socket: Socket, cluster: Cluster): Promise<void> {
+  let bytes = 0;
+  socket.on('data', (chunk) => (bytes += chunk.length) > MAX_REQUEST_BYTES && socket.destroy());
+  socket.setTimeout(REQUEST_TIMEOUT_MS, () => socket.destroy());
   // A client that has disconnected needs no response.
   socket.on('error', () => socket.destroy());
-  socket.setTimeout(REQUEST_TIMEOUT_MS, () => socket.destroy());
-  const line = await firstLine(socket);
+  const request = requestSchema.safeParse(await readJsonLine(socket).catch(() => undefined));
   socket.setTimeout(0);
-  const request = requestSchema.safeParse(jsonOf(line));
   const response: ControlResponse = request.success
     ? await execute(cluster, request.data)
     : { code: 'bad-request', message: 'a request is {"command": "list"}, or start, stop or kill with a nodeId' };
-  socket.end(`${JSON.stringify(response)}\n`);
+  socket.end(jsonLine(response));
 }
 
 /** Executes a request. Never rejects. */
@@ -122,7 +121,7 @@ async function execute(cluster: Cluster, request: ControlRequest): Promise<Contr
  */
 async function wake(cluster: Cluster): Promise<ClusterNodeView[]> {
   // During a change of chain, all nodes are down for a moment.
-  while (cluster.isHeld) await sleep(POLL_MS);
+  await until(() => !cluster.isHeld);
   const woken: ClusterNodeView[] = [];
   const problems: string[] = [];
   const wakeOne = async (node: ClusterNodeView): Promise<void> => {
@@ -141,16 +140,6 @@ async function wake(cluster: Cluster): Promise<ClusterNodeView[]> {
   await Promise.all(down.map(wakeOne));
   if (problems.length > 0) throw new ClusterRefusal('start-failed', problems.join('; '));
   return woken;
-}
-
-/** Reads the first line from the socket, or returns '' if there is none. */
-async function firstLine(socket: Socket): Promise<string> {
-  const { promise, resolve } = Promise.withResolvers<string>();
-  let bytes = 0;
-  socket.on('data', (chunk) => (bytes += chunk.length) > MAX_REQUEST_BYTES && socket.destroy());
-  createInterface({ input: socket }).once('line', resolve);
-  socket.once('close', () => resolve('')).once('end', () => setImmediate(resolve, ''));
-  return promise;
 }
 
 function listen(server: Server, path: string): Promise<void> {
@@ -189,13 +178,5 @@ function withAddress<T>(path: string, use: (address: string) => T): T {
     return use(basename(path));
   } finally {
     process.chdir(before);
-  }
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
   }
 }

@@ -1,10 +1,10 @@
 // The connection between a keeper and the lab: JSON lines over a socket in the volume that their containers share.
-// The keeper imports this file, so it may import only types from the rest of the program.
+// The keeper imports this file, so it may import only json-lines.ts and types from the rest of the program.
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
-import { createInterface } from 'node:readline';
 import type { ToNode } from '../../lab/in-node/cluster-port.js';
 import type { ChildEnd } from '../child-node.js';
+import { jsonLine, readJsonLines } from '../json-lines.js';
 
 export const HEARTBEAT_MS = 500;
 /** The list of added nodes that Prometheus reads. It is beside the socket. */
@@ -47,9 +47,8 @@ export class KeeperChannel<In, Out> extends EventEmitter<{ message: [In]; silent
     super();
     const timer = setInterval(() => this.#beat(), HEARTBEAT_MS);
     // `close` follows every error.
-    const lines = createInterface({ input: socket }).on('error', () => undefined);
     socket.on('error', () => undefined);
-    lines.on('line', (line) => this.#receive(line));
+    readJsonLines(socket, (value, line) => this.#receive(value, line));
     socket.once('close', () => {
       clearInterval(timer);
       this.emit('close');
@@ -62,7 +61,7 @@ export class KeeperChannel<In, Out> extends EventEmitter<{ message: [In]; silent
 
   /** Returns false if the connection is closed. */
   send(message: Out): boolean {
-    if (this.socket.writable) this.socket.write(`${JSON.stringify(message)}\n`);
+    if (this.socket.writable) this.socket.write(jsonLine(message));
     return this.socket.writable;
   }
 
@@ -77,18 +76,13 @@ export class KeeperChannel<In, Out> extends EventEmitter<{ message: [In]; silent
     if (this.#missedBeats === this.maxMissedBeats) this.emit('silent');
   }
 
-  #receive(line: string): void {
+  #receive(value: unknown, line: string): void {
     const wasSilent = this.isSilent;
     this.#missedBeats = 0;
     if (wasSilent) this.emit('back');
     if (line === '') return;
-    let message: In;
-    try {
-      message = JSON.parse(line) as In;
-    } catch {
-      // A process that is killed may leave half a line.
-      return this.close();
-    }
-    this.emit('message', message);
+    // A process that is killed may leave half a line.
+    if (value === undefined) this.close();
+    else this.emit('message', value as In);
   }
 }
