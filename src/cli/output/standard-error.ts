@@ -2,6 +2,7 @@ import { write } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { exitImmediately } from '../../common/exit.js';
+import { taskQueue } from '../../common/task-queue.js';
 import type { ExitCode } from '../exit.js';
 import type { Output } from './terminal.js';
 
@@ -20,7 +21,7 @@ const writeSome = promisify(write);
  * texts in order on the thread pool, and delays the process's exit only briefly.
  */
 export class StandardError implements Output {
-  #written: Promise<void> = Promise.resolve();
+  readonly #writes = taskQueue();
   #isEnding = false;
 
   constructor(private readonly terminal: Pick<Output, 'isTTY' | 'columns'>) {}
@@ -38,7 +39,7 @@ export class StandardError implements Output {
   /** Resolves when the text has been written or the write has failed. */
   write(text: string): Promise<void> {
     // Ignore failures: there is nowhere to report them, and the command may be a node that must keep running.
-    return (this.#written = this.#written.then(() => writeAll(Buffer.from(text))).catch(() => {}));
+    return this.#writes.run(() => writeAll(Buffer.from(text))).catch(() => {});
   }
 
   /** Writes a last text, and ends the process with `code` once it is written or a second has passed. */

@@ -1,5 +1,6 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
 import { isSameHost } from '../../client/node-url.js';
+import { taskQueue } from '../../common/task-queue.js';
 
 type Purpose = 'read' | 'write';
 
@@ -22,7 +23,7 @@ const ownTokenQuestion = signal<TokenQuestion | undefined>(undefined);
 export const tokenQuestion: ReadonlySignal<TokenQuestion | undefined> = ownTokenQuestion;
 
 /** Only one question is open at a time. */
-let asking: Promise<unknown> = Promise.resolve();
+const questions = taskQueue();
 
 /** The tokens for one purpose, at most one for each node. They are kept in memory only. */
 class Tokens {
@@ -43,9 +44,7 @@ class Tokens {
 
   /** Returns the token to retry with, or undefined if the user cancels. */
   afterRefusal(url: string, refusal: Refusal): Promise<string | undefined> {
-    const result = asking.then(() => this.#replace(new URL(url).origin, refusal));
-    asking = result;
-    return result;
+    return questions.run(() => this.#replace(new URL(url).origin, refusal));
   }
 
   async #replace(origin: string, refusal: Refusal): Promise<string | undefined> {

@@ -2,6 +2,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { printable, wrapped } from '../../cli/output/format.js';
 import { contentsOf, describeContents } from '../../common/contents.js';
+import { taskQueue } from '../../common/task-queue.js';
 import { plural } from '../../common/words.js';
 import { paramsOf } from '../../node/base/config/consensus-params.js';
 import { parseConfig } from '../../node/base/config/load-config.js';
@@ -44,7 +45,7 @@ export class AddedData {
   /** Folders whose handover has failed. They stay locked while this cluster runs, and the next start tries again. */
   readonly #kept: OwnFolder[] = [];
   /** The cluster can be stopped during the handover of a chain change, and must then wait for it. */
-  #retiring: Promise<unknown> = Promise.resolve();
+  readonly #handovers = taskQueue();
 
   constructor(private readonly print: (text: string) => void) {}
 
@@ -75,14 +76,12 @@ export class AddedData {
    * @returns the paths of the folders that had to be kept.
    */
   retire(): Promise<string[]> {
-    const kept = this.#retiring.then(() => this.#retire());
-    this.#retiring = kept;
-    return kept;
+    return this.#handovers.run(() => this.#retire());
   }
 
   /** Deletes the folders in `parent` without a handover, because their chains are about to be deleted too. */
   async discard(parent: string): Promise<void> {
-    await this.#retiring;
+    await this.#handovers.drained();
     const folders = [...this.#folders.splice(0), ...this.#kept];
     for (const folder of folders) if (dirname(folder.path) === parent) await this.#delete(folder);
   }

@@ -1,5 +1,6 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
 import type { JSX } from 'preact';
+import { taskQueue } from '../../common/task-queue.js';
 import { START_LAB } from '../../common/without-cluster.js';
 import { homeRestarts } from '../../page/model/changes.js';
 import { addressProblem, currentChain, haltedCount, lab, labNodes, lastKnownChain, readLab } from '../lab/page/lab.js';
@@ -78,15 +79,8 @@ let pinnedBy: AbortSignal | undefined;
  */
 let permission: 'unasked' | 'withheld' | 'granted' = 'unasked';
 
-/** Resolves when the latest change of the chain, or the tidying up after a lesson, is over. */
-let lastTurn: Promise<unknown> = Promise.resolve();
-
-/** Runs `work` after all earlier work, because a restart of the nodes cannot be cancelled when the reader moves on. */
-function inTurn<T>(work: () => Promise<T>): Promise<T> {
-  const result = lastTurn.then(work);
-  lastTurn = result.catch(() => undefined);
-  return result;
-}
+/** Changes of the chain and the tidying up take turns, because a restart of the nodes cannot be cancelled. */
+const turns = taskQueue();
 
 export function begin(course: Course, number: number): void {
   running.abort();
@@ -119,7 +113,7 @@ export function end({ chain }: Course): void {
   const isAllowed = permission === 'granted' || (permission === 'unasked' && changedSettings().length === 0);
   const mayLeave = isAllowed && otherLease.peek() === undefined;
   permission = 'unasked';
-  const left = inTurn(async () => {
+  const left = turns.run(async () => {
     unpinChain();
     // This comes first, or the lab would start killed nodes only to remove them.
     if (mayLeave) await chain?.leave();
@@ -147,13 +141,13 @@ upset.subscribe((reason) => {
   permission = reason === 'changed' ? 'unasked' : 'withheld';
   // The reader may play with the lab after a chapter, and its conclusion still holds.
   if (lesson.peek()?.phase !== 'over') stop(t(`learn.${reason}`));
-  else if (reason === 'takenOver') void inTurn(releaseLab);
+  else if (reason === 'takenOver') void turns.run(releaseLab);
 });
 
 /** Stops the chapter without a conclusion, and with it its miners and its faults. */
 function stop(error: string): void {
   running.abort();
-  void inTurn(releaseLab);
+  void turns.run(releaseLab);
   change({ phase: 'stopped', play: NOTHING, at: 0, setUp: [], guesses: new Map(), error });
 }
 
@@ -197,9 +191,9 @@ export async function press(): Promise<void> {
 async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal): Promise<void> {
   const { mining } = chapter;
   try {
-    await lastTurn;
+    await turns.drained();
     // This chapter has no set-up that would lift the limits of the one before it.
-    if (mining === undefined && hasLimits()) await inTurn(releaseLab);
+    if (mining === undefined && hasLimits()) await turns.run(releaseLab);
     await waitFor(() => home.peek()?.link === 'live' && home.peek()?.status !== undefined, ended);
     // The chapter may have been opened before the page knew that the network has members.
     if (finalBlock.peek() !== undefined) return;
@@ -317,7 +311,7 @@ async function enterChain(
   if (hasLab && addressProblem.peek() !== '') throw new Error(addressProblem.peek());
   const withoutLab = needsLab(chapter) ? 'missing' : 'off';
   const say = (advice: string): void => (ended.aborted ? undefined : change({ advice }));
-  return inTurn(() => chain.enter(hasLab ? 'on' : withoutLab, say));
+  return turns.run(() => chain.enter(hasLab ? 'on' : withoutLab, say));
 }
 
 /** Waits until the page's node has restarted, and all nodes are back on its chain. */

@@ -2,6 +2,7 @@
 // that any page can return to it.
 import { signal, type ReadonlySignal } from '@preact/signals';
 import type { LabView } from '../../client/answers.js';
+import { taskQueue } from '../../common/task-queue.js';
 import { t } from '../../page/model/format.js';
 import { nodes } from '../../page/model/network.js';
 import { reasonOf, send } from '../../page/model/rest.js';
@@ -21,14 +22,12 @@ export const returningTo: ReadonlySignal<string | undefined> = ownReturningTo;
 const ownReturnError = signal('');
 export const returnError: ReadonlySignal<string> = ownReturnError;
 
-let lastChange: Promise<unknown> = Promise.resolve();
+const changes = taskQueue();
 
 /** Keeps the lessons and the sandbox from changing the chain under each other. */
 export function oneAtATime<T>(change: () => Promise<T>): Promise<T> {
   ownReturnError.value = '';
-  const result = lastChange.then(change);
-  lastChange = result.catch(() => undefined);
-  return result;
+  return changes.run(change);
 }
 
 /** Returns the nodes to the reader's chain, unless another page has moved them off the chain to leave. Never rejects. */

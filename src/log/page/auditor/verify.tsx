@@ -1,6 +1,7 @@
 // The script of verify.html, where an auditor drags in documents, their proofs and the member list to check them. No
 // node and no network are needed.
 import { render, type JSX } from 'preact';
+import { taskQueue } from '../../../common/task-queue.js';
 import { hasRecords } from '../../common/records/disclosure.js';
 import { readFingerprint } from '../../consensus/membership/export.js';
 import { readSignerFile } from '../../../consensus/proofs/allowed-signers.js';
@@ -30,11 +31,11 @@ let hasWeakProof = false;
 /** Paths that occurred twice in a single drop or selection. Only the last file with each path is kept. */
 let duplicates: string[] = [];
 let outcome: JSX.Element | undefined;
-let work = Promise.resolve();
+const updates = taskQueue();
 
 /** Queues a change to the inputs, then checks everything again. The previous result is hidden in the meantime. */
 function update(change: () => void | Promise<void>): void {
-  work = work.then(async () => {
+  void updates.run(async () => {
     show(<p role="status">Reading…</p>);
     try {
       await change();

@@ -1,7 +1,8 @@
 import type { JSX } from 'preact';
-import { useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import type { ShapeView } from '../../../client/answers.js';
 import { SHAPES, type ShapeName } from '../../../client/lab-shapes.js';
+import { taskQueue } from '../../../common/task-queue.js';
 import { t } from '../../../page/model/format.js';
 import { shape } from './calls.js';
 import { lab, labNodes } from './lab.js';
@@ -14,11 +15,11 @@ const FREE: ShapeView = { name: 'free', delayMs: 0 };
 export function ShapeControl(): JSX.Element {
   // Shown until the nodes have responded, so that a quick second choice builds on the first.
   const [wish, setWish] = useState<ShapeView>();
-  const sending = useRef(Promise.resolve());
+  const [sending] = useState(taskQueue);
   const shown = wish ?? lab.value?.shape ?? FREE;
   const choose = (choice: ShapeView): void => {
     setWish(choice);
-    sending.current = sending.current.then(async () => {
+    void sending.run(async () => {
       await run(sentenceOf(choice), shape(choice.name, choice.delayMs));
       setWish((latest) => (latest === choice ? undefined : latest));
     });

@@ -1,6 +1,7 @@
 // Carries messages between a learner's program and real nodes. The program decides whom to dial, whom to drop and which
 // chain to follow.
 import { count } from '../../../cli/output/format.js';
+import { taskQueue } from '../../../common/task-queue.js';
 import { linkHeader } from '../../../consensus/block-tree.js';
 import type { RuleError } from '../../../consensus/rule-error.js';
 import { nowSeconds, systemClock } from '../../../node/base/common/clock.js';
@@ -65,7 +66,7 @@ export class Bridge {
   /** The peers as the program knows them. They lag behind the links by the events in the queue. */
   readonly #peers = new Map<string, Link>();
   /** A peer cannot fill the queue, because its session is held while one of its events waits. */
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #queue = taskQueue();
   /** The program's messages whose answers it has not got yet. */
   #waiting = 0;
   #lastId = 0;
@@ -222,19 +223,17 @@ export class Bridge {
    * @param begin is called at the event's turn. If it returns false, the event is left out.
    */
   #tell(event: Event, begin = (): boolean => true): Promise<Output[]> {
-    const turn = this.#queue
-      .then(async () => {
+    return this.#queue.run(async () => {
+      try {
         const outputs = this.#isStopped || !begin() ? [] : await this.#init.exchange(event);
         if (!this.#isStopped) for (const output of outputs) this.#carryOut(output, event);
         return outputs;
-      })
-      .catch((error: unknown) => {
+      } catch (error) {
         this.#isStopped = true;
         this.#init.fail(error);
         return [];
-      });
-    this.#queue = turn;
-    return turn;
+      }
+    });
   }
 
   // From the program to the peers

@@ -2,6 +2,7 @@
 import { EventEmitter } from 'node:events';
 import { join } from 'node:path';
 import type * as ports from '../../../cli/open/check-ports.js';
+import { taskQueue } from '../../../common/task-queue.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { DATABASE_FILE, NODE_KEY_FILE } from '../../../node/base/storage/data-files.js';
 import { Connection } from '../../../node/base/storage/database-file.js';
@@ -14,7 +15,7 @@ import { findFile, writeOut } from './fs.js';
 const children = new Set<ChildNode>();
 let isHidden = false;
 /** Nodes start one after another, so that the running ones get turns between two starts. */
-let lastStart: Promise<void> = Promise.resolve();
+const starts = taskQueue();
 
 export function setHidden(value: boolean): void {
   isHidden = value;
@@ -60,7 +61,7 @@ export class ChildNode implements Pick<original.ChildNode, keyof original.ChildN
       this.#end({ code: 1, signal: null, errorLine: String(error) });
     };
     children.add(this);
-    lastStart = lastStart.then(() => {
+    void starts.run(() => {
       this.#process.post(() => void this.#start(config));
       return this.#startOver.promise;
     });

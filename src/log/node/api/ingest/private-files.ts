@@ -9,6 +9,7 @@ import { closeSync, constants, fstatSync, openSync, readSync, readdirSync, trunc
 import { open, rm, stat, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Inject, Injectable } from '@nestjs/common';
+import { taskQueue } from '../../../../common/task-queue.js';
 import { PRIVATE_FILE_NAME } from '../../../common/records/private-record.js';
 import { reportSyncFailure, syncEntry } from '../../../../common/sync-file.js';
 import type { Clock } from '../../../../node/base/common/clock.js';
@@ -43,7 +44,7 @@ interface Group {
 export class PrivateFiles implements Service {
   #file: CurrentFile | undefined;
   #waiting: Group | undefined;
-  #lastWrite: Promise<unknown> = Promise.resolve();
+  readonly #writes = taskQueue();
 
   constructor(
     @Inject(NODE_CONFIG) private readonly config: NodeConfig,
@@ -63,7 +64,7 @@ export class PrivateFiles implements Service {
   }
 
   async stop(): Promise<void> {
-    await this.#lastWrite;
+    await this.#writes.drained();
   }
 
   /**
@@ -88,9 +89,7 @@ export class PrivateFiles implements Service {
   append(lines: readonly string[]): Promise<void> {
     if (this.#waiting === undefined) {
       const chunks: Buffer[] = [];
-      const stored = this.#lastWrite.then(() => this.#store(chunks));
-      this.#waiting = { chunks, stored };
-      this.#lastWrite = stored.catch(() => {});
+      this.#waiting = { chunks, stored: this.#writes.run(() => this.#store(chunks)) };
     }
     this.#waiting.chunks.push(Buffer.from([...lines, ''].join('\n')));
     return this.#waiting.stored;

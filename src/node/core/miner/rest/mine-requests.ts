@@ -1,3 +1,4 @@
+import { taskQueue, type TaskQueue } from '../../../../common/task-queue.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Clock } from '../../../base/common/clock.js';
 
@@ -24,7 +25,7 @@ interface Remembered {
    * for that attempt's response.
    */
   stop: AbortController;
-  ended: Promise<unknown>;
+  readonly attempts: TaskQueue;
 }
 
 type Mine = (blocks: number, signal: AbortSignal, found: BlockNode[], to: Buffer | undefined) => Promise<BlockNode[]>;
@@ -51,9 +52,8 @@ export class MineRequests {
     request.stop.abort();
     const payee = to === undefined ? undefined : Buffer.from(to, 'hex');
     const stop = new AbortController();
-    const before = request.ended;
-    const attempt = async (): Promise<void> => {
-      await before;
+    request.stop = stop;
+    await request.attempts.run(async () => {
       const timer = waitMs === undefined ? undefined : this.clock.after(waitMs, () => stop.abort());
       try {
         if (request.mined.length < blocks) {
@@ -62,17 +62,13 @@ export class MineRequests {
       } finally {
         timer?.cancel();
       }
-    };
-    const running = attempt();
-    request.stop = stop;
-    request.ended = running.catch(() => undefined);
-    await running;
+    });
     return request.mined;
   }
 
   #remember(id: string | undefined): Remembered {
     const known = id === undefined ? undefined : this.#remembered.get(id);
-    const request = known ?? { mined: [], stop: new AbortController(), ended: Promise.resolve() };
+    const request = known ?? { mined: [], stop: new AbortController(), attempts: taskQueue() };
     if (id === undefined) return request;
     this.#remembered.delete(id);
     this.#remembered.set(id, request);

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { taskQueue, type TaskQueue } from '../../../../common/task-queue.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { Turns } from '../../../base/common/turns.js';
 import type { Peer } from '../peer.js';
@@ -20,7 +21,7 @@ interface Queue {
   /** Blocks that have entered the queue since it was last empty. */
   entered: number;
   waitingBytes: number;
-  last: Promise<unknown>;
+  readonly tasks: TaskQueue;
 }
 
 /**
@@ -54,19 +55,16 @@ export class BlockOrder {
    * @throws whatever `work` throws.
    */
   async afterEarlier<T>(peer: Peer, bytes: number, work: () => Promise<T>): Promise<T> {
-    const queue = this.#queues.get(peer) ?? { entered: 0, waitingBytes: 0, last: Promise.resolve() };
+    const queue = this.#queues.get(peer) ?? { entered: 0, waitingBytes: 0, tasks: taskQueue() };
     this.#queues.set(peer, queue);
     queue.waitingBytes += bytes;
     queue.entered += 1;
-    const turn = queue.entered % MAX_BLOCKS_AT_ONCE === 0 ? queue.last.then(() => this.turns.next()) : queue.last;
-    const done = turn.then(work);
-    const finished = done.catch(() => {});
-    queue.last = finished;
+    const place = queue.entered;
     try {
-      return await done;
+      return await queue.tasks.run(place % MAX_BLOCKS_AT_ONCE === 0 ? () => this.turns.next().then(work) : work);
     } finally {
       queue.waitingBytes -= bytes;
-      if (queue.last === finished) this.#queues.delete(peer);
+      if (place === queue.entered) this.#queues.delete(peer);
     }
   }
 
