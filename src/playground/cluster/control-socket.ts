@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import { chmodSync, existsSync, lstatSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { basename, dirname, join } from 'node:path';
@@ -142,15 +143,9 @@ async function wake(cluster: Cluster): Promise<ClusterNodeView[]> {
   return woken;
 }
 
-function listen(server: Server, path: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.once('listening', () => {
-      server.off('error', reject);
-      resolve();
-    });
-    withAddress(path, (address) => server.listen(address));
-  });
+async function listen(server: Server, path: string): Promise<void> {
+  withAddress(path, (address) => server.listen(address));
+  await once(server, 'listening');
 }
 
 export function isListening(path: string): Promise<boolean> {
