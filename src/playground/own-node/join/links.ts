@@ -165,11 +165,7 @@ export class Links {
         else return outcome.identity;
         return undefined;
       },
-      findSlot: ({ key }) => {
-        const hasRoom = this.#makeRoomFor(key, dialled);
-        if (!hasRoom) session.close(DUPLICATE_SESSION);
-        return hasRoom;
-      },
+      findSlot: ({ key }) => this.#makeRoomFor(key, opening),
       admit: ({ key, nodeId, address }, hello) => {
         session.gate = () => true;
         session.handlers = { goodbye };
@@ -182,11 +178,13 @@ export class Links {
   }
 
   /** If two nodes dial each other at once, both keep the session that the lower key has dialled. */
-  #makeRoomFor(key: string, dialled: string | undefined): boolean {
+  #makeRoomFor(key: string, { session, dialled }: Opening): boolean {
     const existing = this.#byKey.get(key);
     if (existing === undefined) return true;
     if (dialled !== undefined) existing.dialled.add(dialled);
     else if (key < this.#self.key.id) existing.session.close(DUPLICATE_SESSION);
-    return !this.#byKey.has(key);
+    const hasRoom = !this.#byKey.has(key);
+    if (!hasRoom) session.close(DUPLICATE_SESSION);
+    return hasRoom;
   }
 }
