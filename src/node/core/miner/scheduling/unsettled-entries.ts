@@ -5,7 +5,7 @@ import type { Hash } from '../../../../consensus/codec.js';
 import { SETTLED } from '../../../../consensus/params.js';
 import { isPoolable, type Transaction } from '../../../../consensus/transaction.js';
 
-/** The prefix of witness statements (log/consensus/proofs/witness/statement.ts). */
+/** The prefix of witness statements (consensus/proofs/witness/statement.ts). */
 const STATEMENT = 'minichain witness: block ';
 
 /** Tracks whether the newest entry of the active chain still lacks confirmations. */

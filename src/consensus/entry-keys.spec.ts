@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { keyWarningOf, keysOf } from './keys.js';
+import { keyWarningOf, keysOf } from './entry-keys.js';
 
 const entry = (key: unknown): string => JSON.stringify({ key });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ProofChain } from '../../../../test/support/proof-rig.js';
-import { ProofError } from '../../../consensus/proofs/proof-error.js';
+import { ProofChain } from '../../../test/support/proof-rig.js';
+import { ProofError } from './proof-error.js';
 import { readProofFile } from './formats.js';
 
 const chain = ProofChain.mine(2, (height) => [`entry ${height}`]);

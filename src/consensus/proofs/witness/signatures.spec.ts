@@ -1,17 +1,17 @@
 import { join } from 'node:path';
 import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { needOf } from '../../../../../test/support/programs.js';
-import { ProofChain, failedCheck } from '../../../../../test/support/proof-rig.js';
-import { armourOf, signedEntry, testKey, type TestKey } from '../../../../../test/support/signing.js';
-import { ssh } from '../../../../../test/support/ssh.js';
-import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
-import { fingerprintOf, publicKeyLine } from '../../../../consensus/ssh-signature.js';
-import { readSigners } from '../../../../consensus/proofs/allowed-signers.js';
-import type { JsonProof } from '../../../../consensus/proofs/work/json-proof.js';
+import { needOf } from '../../../../test/support/programs.js';
+import { ProofChain, failedCheck } from '../../../../test/support/proof-rig.js';
+import { armourOf, signedEntry, testKey, type TestKey } from '../../../../test/support/signing.js';
+import { ssh } from '../../../../test/support/ssh.js';
+import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
+import { fingerprintOf, publicKeyLine } from '../../ssh-signature.js';
+import { readSigners } from '../allowed-signers.js';
+import type { JsonProof } from '../work/json-proof.js';
 import { statementOf } from './statement.js';
-import { verifyJsonProof, verifyMerkleBlock, type Proven } from '../../../../consensus/proofs/work/verify-proof.js';
-import { describeProof } from '../../../../consensus/proofs/work/words.js';
+import { verifyJsonProof, verifyMerkleBlock, type Proven } from '../work/verify-proof.js';
+import { describeProof } from '../work/words.js';
 
 const [alice, bob, carol, mallory] = ['alice', 'bob', 'carol', 'mallory'].map(testKey) as [
   ...[TestKey, TestKey, TestKey, TestKey],

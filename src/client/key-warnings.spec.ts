@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { accept, run, serve } from '../../../../test/support/cli-rig.js';
-import { MinichainClient } from '../../../client/minichain-client.js';
+import { accept, run, serve } from '../../test/support/cli-rig.js';
+import { MinichainClient } from './minichain-client.js';
 
 it('warns once for each kind of invalid key, including keys in lists', async () => {
   const url = await serve({ 'POST /blocks': accept });
