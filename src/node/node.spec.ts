@@ -9,6 +9,7 @@ import { connectGrpcPeer } from '../../test/support/grpc-peer.js';
 import { temporaryDirectory } from '../../test/support/temp-dir.js';
 import { waitFor } from '../../test/support/wait.js';
 import { createDataTransaction } from '../consensus/data-transaction.js';
+import { logAdditions } from '../log/node/addition.js';
 import { systemClock } from './base/common/clock.js';
 import { Faults } from './base/common/faults.js';
 import { paramsOf } from './base/config/consensus-params.js';
@@ -41,7 +42,7 @@ describe('createNode', () => {
       env: { ...Object.fromEntries(env), MINICHAIN_NETWORK_BOOTSTRAP_NODES: 'b:1', ...more },
     });
     const quiet = { ...config, blockchain: { ...config.blockchain, autoMine: false, threads: 0 } };
-    const node = await createNode(quiet, { logger: silentLog, ...overrides });
+    const node = await createNode(quiet, { logger: silentLog, additions: logAdditions, ...overrides });
     nodes.push(node);
     await node.listen();
     return node;
@@ -105,7 +106,8 @@ describe('createNode', () => {
             wasOpen = await isOpen(config.node.p2pPort);
           }
         }
-        return [{ module: { module: class ProbeModule {}, providers: [Probe] }, services: [Probe] }];
+        const probe = { module: { module: class ProbeModule {}, providers: [Probe] }, services: [Probe] };
+        return [...(await logAdditions(config)), probe];
       },
     });
     expect([wasOpen, await isOpen(node.config.node.p2pPort)]).toEqual([false, true]);

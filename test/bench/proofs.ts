@@ -7,6 +7,7 @@ import { systemClock } from '../../src/node/base/common/clock.js';
 import { linkHeader, type BlockNode } from '../../src/consensus/block-tree.js';
 import type { Block } from '../../src/consensus/block.js';
 import { createParams } from '../../src/consensus/params.js';
+import { logAdditions } from '../../src/log/node/addition.js';
 import { createNode } from '../../src/node/node.js';
 import { longAnswerTurns } from '../../src/node/base/common/long-answer-turns.js';
 import { BlockHashTree } from '../../src/log/node/work-proofs/anchors/block-hash-tree.js';
@@ -116,7 +117,7 @@ async function serve(dataDir: string, id: string): Promise<Served> {
       MINICHAIN_BLOCKCHAIN_AUTO_MINE: 'false',
     },
   });
-  const node = await createNode(config, { logger: silentLog });
+  const node = await createNode(config, { logger: silentLog, additions: logAdditions });
   await node.listen();
   const url = `http://127.0.0.1:${port}/transactions/${id}/proof`;
   const file = `${dataDir}/proof.json`;

@@ -5,6 +5,7 @@ import { parseConfig } from '../../src/node/base/config/load-config.js';
 import { createParams } from '../../src/consensus/params.js';
 import { decodeBlock } from '../../src/consensus/block.js';
 import { verifyBlock } from '../../src/consensus/verify-block.js';
+import { logAdditions } from '../../src/log/node/addition.js';
 import { createNode } from '../../src/node/node.js';
 import { DATABASE_FILE } from '../../src/node/base/storage/data-files.js';
 import { genesisNode, mineOn, silentLog } from '../support/chain-builders.js';
@@ -41,7 +42,7 @@ export async function run(): Promise<Report> {
       MINICHAIN_MEMPOOL_MAX_BYTES: '1000000000',
     },
   });
-  const node = await createNode(config, { logger: silentLog });
+  const node = await createNode(config, { logger: silentLog, additions: logAdditions });
   await node.listen();
   const data: ClientData = {
     httpPort,

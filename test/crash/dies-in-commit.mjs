@@ -8,11 +8,12 @@ import { pathToFileURL } from 'node:url';
 enableCompileCache();
 const [root, dataDir, blocksFile, trigger] = process.argv.slice(2);
 const load = (path) => import(pathToFileURL(`${root}/dist/${path}`).href);
-const [{ createNode }, { parseConfig }, { decodeBlock }, { DATABASE }] = await Promise.all([
+const [{ createNode }, { parseConfig }, { decodeBlock }, { DATABASE }, { logAdditions }] = await Promise.all([
   load('node/node.js'),
   load('node/base/config/load-config.js'),
   load('consensus/block.js'),
   load('node/base/common/injection-keys.js'),
+  load('log/node/addition.js'),
 ]);
 const env = {
   MINICHAIN_NODE_NODE_ID: 'dying',
@@ -22,7 +23,7 @@ const env = {
   MINICHAIN_NODE_LOG_LEVEL: 'silent',
   MINICHAIN_BLOCKCHAIN_DIFFICULTY: '0',
 };
-const node = await createNode(parseConfig({ env }));
+const node = await createNode(parseConfig({ env }), { additions: logAdditions });
 const blocks = JSON.parse(readFileSync(blocksFile, 'utf8')).map((raw) => decodeBlock(Buffer.from(raw, 'hex')));
 const die = () => process.kill(process.pid, 'SIGKILL');
 const database = node.app.get(DATABASE);

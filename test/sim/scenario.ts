@@ -88,15 +88,14 @@ export async function playScenario(
  * node raises an alarm.
  */
 async function awaitConvergence(net: SimNetwork): Promise<void> {
-  const members = (): MembersService[] => net.nodes.map(({ app }) => app.get(MembersService));
   try {
     await net.converged(undefined, CONVERGENCE_MS);
-    if (members().some(({ membership }) => membership === undefined)) return;
+    if (net.nodes.some(({ config }) => config.members.list === undefined)) return;
     await net.final(undefined, CONVERGENCE_MS);
     await net.signed(CONVERGENCE_MS);
   } catch (error) {
     if (net.contradictions.length === 0) throw error;
-    if (!members().every(({ alarms }) => alarms.length > 0)) throw error;
+    if (!net.nodes.every(({ app }) => app.get(MembersService).alarms.length > 0)) throw error;
   }
 }
 

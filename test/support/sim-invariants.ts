@@ -2,7 +2,7 @@ import type { Registry } from 'prom-client';
 import type { ChainService } from '../../src/node/core/chain/chain.service.js';
 import { ORPHAN_LIMITS } from '../../src/node/core/chain/orphan-pool.js';
 import { DATABASE, REGISTRY } from '../../src/node/base/common/injection-keys.js';
-import { MembersService } from '../../src/log/node/members/members.service.js';
+import { MemberStatus } from '../../src/node/api/optional/member-status.js';
 import type { Node } from '../../src/node/node.js';
 import { PeerStore } from '../../src/node/core/peers/address-book/peer.store.js';
 import { activeBlocks } from './chain-builders.js';
@@ -69,14 +69,14 @@ export function* noViolations({ violations }: SimNetwork): Iterable<string> {
 function* honestMembers({ nodes, equivocators: liars, contradictions }: SimNetwork): Iterable<string> {
   const provenEquivocators = new Set<string>();
   for (const node of nodes) {
-    for (const { name, evidence } of node.app.get(MembersService).members()) {
+    for (const { name, evidence } of node.app.get(MemberStatus).members()) {
       if (evidence === null) continue;
       provenEquivocators.add(name);
       if (!liars.has(name))
         yield `${nameOf(node)} has evidence against the honest member ${name}: ${JSON.stringify(evidence)}`;
     }
   }
-  const canBeSplit = nodes[0]?.app.get(MembersService).memberNames.length === 3;
+  const canBeSplit = nodes[0]?.app.get(MemberStatus).memberNames.length === 3;
   if (provenEquivocators.size === 0 || !canBeSplit) yield* contradictions;
 }
 

@@ -7,7 +7,7 @@ import type { Entry } from '../../src/consensus/transaction.js';
 import { useLibsodium } from '../../src/node/base/signatures/libsodium.js';
 import { MAX_MINE_BLOCKS } from '../../src/node/core/miner/scheduling/mine-queue.js';
 import { reindex, type ReindexSummary } from '../../src/node/maintenance/reindex.js';
-import { MembersService } from '../../src/log/node/members/members.service.js';
+import { MemberStatus } from '../../src/node/api/optional/member-status.js';
 import type { Node } from '../../src/node/node.js';
 import type { Channel } from '../../src/node/core/peers/sessions/channel.js';
 import { DialectChannel } from './dialects.js';
@@ -380,7 +380,7 @@ export class SimNetwork {
     const isFinal = ({ app, chain, mempool }: Node): boolean =>
       chain.tip.hash === nodes[0]!.chain.tip.hash &&
       mempool.size === 0 &&
-      app.get(MembersService).finalBlock === chain.tip;
+      app.get(MemberStatus).finalBlock === chain.tip;
     await this.until('all entries are final', () => nodes.every(isFinal), limitMs);
   }
 
@@ -440,7 +440,7 @@ export class SimNetwork {
         logger: this.#loggerOf(name),
       },
     );
-    if (node.app.get(MembersService).finalBlock === undefined) this.#watchWork(name, member, node);
+    if (node.app.get(MemberStatus).finalBlock === undefined) this.#watchWork(name, member, node);
     else this.#watchFinal(name, member, node);
     member.node = node;
     this.net.machines.get(name)?.chargeEntriesOf(node);
@@ -482,7 +482,7 @@ export class SimNetwork {
   }
 
   #watchFinal(name: string, member: Member, { app, chain }: Node): void {
-    const members = app.get(MembersService);
+    const members = app.get(MemberStatus);
     const check = (): void => {
       const { final } = member;
       const node = final && chain.node(final.hash);
@@ -539,7 +539,7 @@ export class SimNetwork {
 
 function stateOf({ app, chain, mempool, peers }: Node): string {
   const { height, hash } = chain.tip;
-  const { finalBlock, listSummary, summary } = app.get(MembersService);
+  const { finalBlock, listSummary, summary } = app.get(MemberStatus);
   const final =
     finalBlock === undefined ? '' : `final ${finalBlock.height} (${summary}), list ${JSON.stringify(listSummary)}, `;
   const connected = peers.list().flatMap((peer) => (peer.connected ? peer.id : []));

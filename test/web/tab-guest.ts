@@ -4,6 +4,7 @@ import { pino } from 'pino';
 import type { Page } from 'playwright-core';
 import { MinichainClient } from '../../src/client/minichain-client.js';
 import { parseConfig } from '../../src/node/base/config/load-config.js';
+import { logAdditions } from '../../src/log/node/addition.js';
 import { createNode } from '../../src/node/node.js';
 import { channelOn } from '../../src/playground/tab/channel.js';
 import type { FromCluster } from '../../src/playground/tab/cluster-messages.js';
@@ -82,6 +83,7 @@ export async function joinAsGuest(page: Page, settings: Readonly<Record<string, 
     {
       logger: pino({ level: 'error' }, { write: (line) => void faults.push(line) }),
       grpcServer: false,
+      additions: logAdditions,
       dialer: { dial: (address) => channelOn(endpoint.connect(Number(address.split(':').at(-1)))) },
     },
   );

@@ -1,4 +1,4 @@
-// Reads what envelope.ts writes. This file also runs in browsers.
+// Reads what the log's envelope.ts writes. This file also runs in browsers.
 
 export interface Envelope {
   readonly keys: readonly string[];

@@ -4,6 +4,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Registry } from 'prom-client';
 import { expect, it, onTestFinished } from 'vitest';
 import { silentLog } from '../../../test/support/chain-builders.js';
+import { logAdditions } from '../../log/node/addition.js';
 import { systemClock } from '../base/common/clock.js';
 import { Faults } from '../base/common/faults.js';
 import * as keys from '../base/common/injection-keys.js';
@@ -69,7 +70,7 @@ async function startCore(peer: string) {
 }
 
 it('runs a node on base and core alone, which syncs with a full node and mines for it', async () => {
-  const full = await createNode(configOf('full'), { logger: silentLog });
+  const full = await createNode(configOf('full'), { logger: silentLog, additions: logAdditions });
   onTestFinished(() => full.close());
   await full.listen();
   await full.miner.mine(30);
