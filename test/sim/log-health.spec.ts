@@ -6,7 +6,7 @@ import { membersOf } from './proposer/network.js';
 
 let net: SimNetwork;
 
-const health = (name: string): LogHealth => membersOf(net.node(name)).health!;
+const health = (name: string): LogHealth => membersOf(net.node(name)).health;
 
 async function start(names = ['acme', 'bolt', 'corp'], autoMine = true): Promise<void> {
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
@@ -65,10 +65,10 @@ it('the log is stalled although new blocks keep taking the waiting entry and rep
   const final = chain.tip;
   // With the proposer rule on, the node would change its branch only once.
   for (const node of net.nodes) {
-    vi.spyOn(membersOf(node).membership!.ruleSwitch, 'isOn', 'get').mockReturnValue(false);
+    vi.spyOn(membersOf(node).membership.ruleSwitch, 'isOn', 'get').mockReturnValue(false);
     node.miner.setSettings({ autoMine: false, mineEmptyBlocks: 'never' });
   }
-  const gates = net.nodes.map((node) => vi.spyOn(membersOf(node).membership!.gate, 'vote').mockReturnValue([]));
+  const gates = net.nodes.map((node) => vi.spyOn(membersOf(node).membership.gate, 'vote').mockReturnValue([]));
   await net.post('acme', 'waiting');
   await net.mine('acme', 1);
   await net.pass(1_000);
@@ -103,7 +103,7 @@ it('a busy log stays healthy, although presence messages carry old heights', asy
 
 it('a member does not count while its final height stays behind', async () => {
   await start();
-  const membership = membersOf(net.node('bolt')).membership!;
+  const membership = membersOf(net.node('bolt')).membership;
   const stuck = vi.spyOn(membership, 'ownState', 'get');
   stuck.mockReturnValue(membership.ownState);
   await net.post('acme', 'news');

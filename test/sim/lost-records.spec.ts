@@ -87,7 +87,7 @@ it('one of three members sits out an open round, and mines a block to close it i
   await found(['ann', 'bob', 'cyd']);
   await makeFinal('ann', 'bob', 'cyd');
   const { height } = net.node('bob').chain.tip;
-  const { certifiedRound } = members('bob').membership!.voting;
+  const { certifiedRound } = members('bob').membership.voting;
   // A prepare that was overtaken by the commits of the round before stays open. The simulator rarely produces one.
   vi.spyOn(Finality.prototype, 'othersRound', 'get').mockReturnValue(certifiedRound + 1);
   await loseRecords(['ann']);

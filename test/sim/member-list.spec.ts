@@ -20,7 +20,7 @@ const lines = (...keys: readonly string[]): string => keys.map((key) => line(key
 const ended = (key: string): string => line(key, 'valid-before="20260101Z" ');
 const fileOf = (node: string): string => join(net.directory, `${node}.txt`);
 const members = (node: string): MembersService => net.node(node).app.get(MembersService);
-const versionOf = (node: string): number => members(node).listSummary!.version;
+const versionOf = (node: string): number => members(node).listSummary.version;
 const give = (text: string, ...nodes: readonly string[]): void =>
   nodes.forEach((node) => writeFileSync(fileOf(node), text));
 
@@ -76,7 +76,7 @@ it('a chain that began without members becomes final as a whole, and then gets a
   // The proposer rule would not accept blocks that are this old.
   net.clock.jumpWall(3_600_000);
   for (const name of THREE) await add(name, lines(...THREE), THREE);
-  await net.until('the rule is on', () => THREE.every((name) => members(name).proposerRule!.isOn));
+  await net.until('the rule is on', () => THREE.every((name) => members(name).proposerRule.isOn));
   await postUntilFinal(...THREE);
   for (const { chain } of net.nodes) expect(chain.isFinal(chain.node(hash)!)).toBe(true);
 });
@@ -85,7 +85,7 @@ it('a change waits for a quorum and for every new key, lists the missing approva
   await found(THREE);
   give(lines(...THREE, 'dora'), 'acme', 'bolt');
   await net.pass(10_000);
-  expect(members('corp').listSummary!.pending).toEqual([
+  expect(members('corp').listSummary.pending).toEqual([
     'version 2 adds dora; approved by acme and bolt, not yet by corp and dora',
   ]);
   await postUntilFinal(...THREE);
@@ -118,10 +118,10 @@ it('one change swaps a member, replaces a key and declares the old one stolen, a
   await net.inVersion(2);
   expect(members('acme').export()).toMatch(/^# stolen bolt /m);
   for (const node of ['bolt-2', 'dora']) await net.stop(node);
-  const { height } = members('acme').finalBlock!;
+  const { height } = members('acme').finalBlock;
   await net.post('acme', 'only two members and two retired keys');
   await net.pass(60_000);
-  expect(members('acme').finalBlock!.height).toBe(height);
+  expect(members('acme').finalBlock.height).toBe(height);
   expect(members('bolt').warnings.join()).toContain('it is not in the list');
 });
 
@@ -185,20 +185,20 @@ async function addWithoutCorp(newcomer: string): Promise<void> {
   await add(newcomer, lines(...names), ['acme', 'bolt']);
   give(lines(...names), ...others);
   await net.inVersion(next, others);
-  const { version, versions } = members('acme').membership!;
-  const endorsements = others.flatMap((node) => members(node).membership!.endorse());
-  members('corp').membership!.acceptOffer(version.id, versions.slice(1).map(versionText), endorsements, () => {});
+  const { version, versions } = members('acme').membership;
+  const endorsements = others.flatMap((node) => members(node).membership.endorse());
+  members('corp').membership.acceptOffer(version.id, versions.slice(1).map(versionText), endorsements, () => {});
   expect(versionOf('corp')).toBe(next);
 }
 
 async function expectFinalBlockKeptWhenAdding(newcomer: string): Promise<void> {
-  const { height } = members('corp').finalBlock!;
+  const { height } = members('corp').finalBlock;
   await addWithoutCorp(newcomer);
-  expect(members('corp').finalBlock!.height).toBe(height);
+  expect(members('corp').finalBlock.height).toBe(height);
   await net.kill('corp');
   await net.restart('corp');
   expect(membershipOf(net.node('corp')).voting.missingFinalBlock).toBeDefined();
-  expect(members('corp').finalBlock!.height).toBe(height);
+  expect(members('corp').finalBlock.height).toBe(height);
   net.heal();
   await postUntilFinal(...THREE);
 }
@@ -249,7 +249,7 @@ it('a member keeps the version in force when it loses its database, or its folde
 it('approvals by unknown keys and malformed approvals have no effect', async () => {
   await found(THREE);
   const { chain, mempool } = net.node('acme');
-  const { wish } = members('acme').membership!;
+  const { wish } = members('acme').membership;
   if (wish.kind === 'stale') throw new Error(wish.reason);
   const post = (data: string, key: string): Promise<unknown> =>
     net.clock.during('a post', mempool.submit(data, { signed: signedEntry(data, chain.genesis.hash, testKey(key)) }));
@@ -295,7 +295,7 @@ it('approvals are remembered across a restart and a long chain', async () => {
   await net.final(['acme', 'bolt']);
   net.heal();
   await net.final();
-  expect(members('corp').finalBlock!.height).toBeGreaterThan(700);
+  expect(members('corp').finalBlock.height).toBeGreaterThan(700);
   for (const node of THREE) await net.stop(node);
   give(file, 'bolt');
   for (const node of THREE) await net.restart(node);
@@ -333,8 +333,8 @@ it.each([
     for (const node of added) await add(node, file, [...founders, ...added]);
     await net.post('acme', 'an entry');
     await net.pass(70_000);
-    const known = members('acme').membership!.versions.map(({ id }) => id);
-    for (const node of added) expect(known).toContain(members(node).membership!.version.id);
+    const known = members('acme').membership.versions.map(({ id }) => id);
+    for (const node of added) expect(known).toContain(members(node).membership.version.id);
 
     // Given the current list, the new nodes adopt its versions, and then the change takes effect.
     give(members('acme').export(), ...added);

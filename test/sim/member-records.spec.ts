@@ -30,7 +30,7 @@ async function final(...names: readonly string[]): Promise<void> {
   await net.until(`an entry is final for ${names.join(', ')}`, () =>
     names.every((name) => {
       const { finalBlock } = members(name);
-      return finalBlock!.height > height && finalBlock === net.node(name).chain.tip;
+      return finalBlock.height > height && finalBlock === net.node(name).chain.tip;
     }),
   );
 }
@@ -46,7 +46,7 @@ it('a member without its vote record does not vote until both other members have
   expect(members('carol').problem).toBe(
     'carol does not vote: its vote record is missing or old. It waits for bob to respond (see docs/log/recovery.md)',
   );
-  expect(members('alice').finalBlock!.height).toBe(start + 1);
+  expect(members('alice').finalBlock.height).toBe(start + 1);
   expect(members('alice').summary).toMatch(
     /^block \d is not final: bob cannot be reached since \d\d:\d\d UTC; carol has not voted$/,
   );
@@ -96,7 +96,7 @@ it('members that have all lost a final block report it, and resume only when all
   for (const path of paths) cpSync(path, `${path}.old`, { recursive: true });
   for (const name of MEMBERS) await net.restart(name);
   await final(...MEMBERS);
-  const { hash } = members('alice').finalBlock!;
+  const { hash } = members('alice').finalBlock;
   for (const name of MEMBERS) await net.stop(name);
   for (const path of paths) {
     rmSync(path, { recursive: true });

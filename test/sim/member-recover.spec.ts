@@ -134,7 +134,7 @@ it('a signer with a later version and a higher final block amends the plan, whic
 
 it('keeps the lists of a losing branch, whose node fetches the chosen one although it has less work', async () => {
   await found(THREE);
-  const fork = members('acme').finalBlock!.height;
+  const fork = members('acme').finalBlock.height;
   await stop('bolt');
   cpSync(pathOf('bolt'), pathOf('twin'), { recursive: true });
   cpSync(pathOf('keys/bolt'), pathOf('keys/twin'), { recursive: true });
@@ -149,8 +149,8 @@ it('keeps the lists of a losing branch, whose node fetches the chosen one althou
   const dropped = await net.post('corp', 'losing');
   await net.mine('corp', 10);
   await net.final(['corp', 'twin']);
-  const losingHeight = members('corp').finalBlock!.height;
-  const at = members('acme').finalBlock!.hash;
+  const losingHeight = members('corp').finalBlock.height;
+  const at = members('acme').finalBlock.hash;
   await stop(...THREE, 'twin');
   net.heal();
   const { losses } = await reviewRecovery(configOf('corp'), await signed({ at, without: ['bolt'] }, 'acme'));

@@ -12,7 +12,7 @@ let start: number;
 
 const members = (name: string): MembersService => net.node(name).app.get(MembersService);
 /** Returns the final height relative to `start`. */
-const finalHeight = (name: string): number => members(name).finalBlock!.height - start;
+const finalHeight = (name: string): number => members(name).finalBlock.height - start;
 
 beforeEach(async () => {
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
@@ -170,5 +170,5 @@ it('a member that lost its votes stays on its chain until others respond, even i
   net.partition(['alice'], ['bob', 'carol']);
   await net.restart('alice');
   await net.pass(5_000);
-  expect([net.node('alice').chain.tip.hash, members('alice').finalBlock!.hash]).toEqual([hash, hash]);
+  expect([net.node('alice').chain.tip.hash, members('alice').finalBlock.hash]).toEqual([hash, hash]);
 });

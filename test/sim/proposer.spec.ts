@@ -97,7 +97,7 @@ describe('the proposer of three members', () => {
     const { proposer } = network;
     await net.kill(proposer);
     await net.pass(8_000);
-    const { summary } = membersOf(net.node('follower')).proposerRule!;
+    const { summary } = membersOf(net.node('follower')).proposerRule;
     expect(summary).toBe(`${proposer}, which loses the role with the next entry`);
   });
 
@@ -175,7 +175,7 @@ describe('the proposer of three members', () => {
     node.chain.events.on('tip', ({ tip }) => heights.push(tip.height - height));
     await storeFollowerBranch([1, 1, 1], [network.proposer]);
     // A busy machine can take longer to mine the block than the interval between reviews.
-    membersOf(node).membership!.voting.review();
+    membersOf(node).membership.voting.review();
     await net.until('the entries are final', () => heights.length > 2 && node.chain.isFinal(node.chain.tip) === true);
     expect(heights).toEqual([3, 0, 1]);
   });

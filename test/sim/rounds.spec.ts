@@ -74,7 +74,7 @@ async function tryToMakeFinal(): Promise<number> {
     await net.post('ann', `at ${net.clock.nowMs()}`);
     await net.pass(10_000);
   }
-  return members('ann').finalBlock!.height;
+  return members('ann').finalBlock.height;
 }
 
 function declareUnusedKeyStolen(): void {
@@ -87,7 +87,7 @@ async function expectRestartedRounds(): Promise<void> {
   await net.signed();
   for (const name of NAMES) {
     expect(members(name).memberNames).toEqual(NAMES);
-    expect(members(name).round).toBeLessThan(10);
+    expect(members(name).membership.voting.round).toBeLessThan(10);
     expect(problemsOf(name)).toEqual([]);
     expect(concernsOf(name)).toBeUndefined();
     expect(await metricOf(name, 'minichain_faults_total')).toMatch(/ 0$/);
@@ -117,7 +117,7 @@ it('members keep the last rounds for a handover, which makes the waiting entries
   await net.restart('cyd');
   expect(await tryToMakeFinal()).toBe(height);
   for (const name of NAMES) {
-    expect([members(name).round, reasonsOf(name)]).toEqual([FIRST_RESERVED, ['rounds']]);
+    expect([members(name).membership.voting.round, reasonsOf(name)]).toEqual([FIRST_RESERVED, ['rounds']]);
     expect(members(name).problem).toContain('reserved for a new version of the member list');
     expect(concernsOf(name)).toEqual(['members-warning', 'tip-held-up']);
   }
@@ -133,7 +133,7 @@ it('the last round is enough for a handover', async () => {
 
 it('after the last round nothing fails, even with a lost vote record, and a recovery restarts the rounds', async () => {
   await foundInRound(MAX_ROUND);
-  const { height } = members('ann').finalBlock!;
+  const { height } = members('ann').finalBlock;
   await net.kill('cyd');
   rmSync(configs[2]!.members.votesPath!);
   await net.restart('cyd');
@@ -143,7 +143,7 @@ it('after the last round nothing fails, even with a lost vote record, and a reco
   await net.restart('cyd');
   await net.pass(10_000);
   for (const name of NAMES) {
-    expect(members(name).membership?.scan.handover).toBeDefined();
+    expect(members(name).membership.scan.handover).toBeDefined();
     expect(reasonsOf(name)).toEqual(['rounds']);
     expect(members(name).problem).toContain('`minichain member recover`');
     expect(await metricOf(name, 'minichain_faults_total')).toMatch(/ 0$/);

@@ -29,7 +29,7 @@ afterEach(() => net.close());
 async function proven(name: string, id: string): Promise<TlogProven> {
   await net.pass(10_000);
   const { app, chain } = net.node(name);
-  return verifyTlogProof(app.get(LogQueries).proof(chain.entries.find(id)!), readFileSync(net.listPath, 'utf8'));
+  return verifyTlogProof(app.get(LogQueries).prover()(chain.entries.find(id)!), readFileSync(net.listPath, 'utf8'));
 }
 
 it('checkpoints keep advancing during steady posts, with skewed clocks and blocks that arrive faster than votes', async () => {
@@ -49,7 +49,7 @@ it("the proof of an entry backdated by a week shows the members' time, which lat
   for (const name of ['bolt', 'corp']) net.jumpClock(name, WEEK_MS);
   await net.pass(30_000);
   // Members prepare a backdated block only while the proposer rule is off.
-  for (const { app } of net.nodes) app.get(MembersService).membership!.presence.live = () => [];
+  for (const { app } of net.nodes) app.get(MembersService).membership.presence.live = () => [];
   await net.pass(2_000);
   const now = Math.floor((net.clock.nowMs() + WEEK_MS) / 1000);
   const id = await net.post('acme', 'backdated');

@@ -23,7 +23,7 @@ let disk: SimDisk;
 
 const members = (name: string): MembersService => net.node(name).app.get(MembersService);
 /** Returns the final height relative to `start`. */
-const finalHeight = (name: string): number => members(name).finalBlock!.height - start;
+const finalHeight = (name: string): number => members(name).finalBlock.height - start;
 const reasons = (name: string): string[] => membershipOf(net.node(name)).obstacles.all.map(({ reason }) => reason);
 const warnings = (name: string): string => net.node(name).app.get(HealthService).warnings().join('\n');
 
@@ -100,14 +100,14 @@ it.each([
   const record = readFileSync(path, 'utf8');
   await net.post('acme', 'pay 100 to X');
   await net.final();
-  const { hash } = members('bolt').finalBlock!;
+  const { hash } = members('bolt').finalBlock;
   for (const name of ['acme', 'bolt']) await net.stop(name);
   writeFileSync(path, edit(record));
   await net.restart('corp');
   await net.mine('corp', 3);
   await net.restart('bolt');
   await net.pass(60_000);
-  expect([members('bolt').finalBlock!.hash, reasons('bolt')]).toEqual([hash, ['record']]);
+  expect([members('bolt').finalBlock.hash, reasons('bolt')]).toEqual([hash, ['record']]);
   await net.restart('acme');
   await net.post('corp', 'later');
   await net.final();

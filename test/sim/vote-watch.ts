@@ -30,7 +30,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean, faulty: ReadonlySe
   const committed = new Set<string>();
   net.startWatchers.push((node) => {
     const members = node.app.get(MembersService);
-    const membership = members.membership!;
+    const membership = members.membership;
     const name = node.config.node.nodeId;
     const { key, member } = membership.gate;
     const hasCommits = (hash: string): boolean =>
@@ -98,7 +98,7 @@ function storedVersionOf({ app, chain, config }: Node): Version | undefined {
 function* faultsOf(node: Node, { member, round, hash }: Vote): Generator<string, undefined> {
   const { app, chain } = node;
   const members = app.get(MembersService);
-  const near = members.membership!.voting.view.filter((vote) => vote.round >= round - 1);
+  const near = members.membership.voting.view.filter((vote) => vote.round >= round - 1);
   // New members skip the rounds in which an earlier key may have voted.
   const { forgotten } = recordOf(node);
   const others = near.filter((vote) => vote.kind === 'prepare' && vote.round === round && vote.member !== member);
@@ -107,7 +107,7 @@ function* faultsOf(node: Node, { member, round, hash }: Vote): Generator<string,
   const certified = certifiedOf(node);
   if (certified === undefined) return;
   if (!chain.contains(chain.node(hash)!, certified)) yield 'prepared a block that does not extend the certified block';
-  if (members.membership!.ruleSwitch.isOn) {
+  if (members.membership.ruleSwitch.isOn) {
     if (hash === certified.hash) return;
     if (chain.node(hash)!.parent?.hash !== certified.hash) yield 'prepared more than one block';
     const proposer = members.memberNames.toSorted().at((round - certified.height) % members.memberNames.length);
@@ -129,12 +129,12 @@ function recordOf({ config, chain }: Node): KeptVotes {
 /** While a vote record has two lists, a quorum of either counts. */
 function isQuorum({ membership }: MembersService, votes: readonly Vote[]): boolean {
   const hasVoted = (name: string): boolean => votes.some(({ member }) => member === name);
-  return membership!.voting.state.lists.some((list) => list.filter(hasVoted).length >= QUORUMS[list.length]!);
+  return membership.voting.state.lists.some((list) => list.filter(hasVoted).length >= QUORUMS[list.length]!);
 }
 
 /** Returns one vote from each quorum that the node knows, highest round first. */
 function agreed(members: MembersService): Vote[] {
-  const groups = Map.groupBy(members.membership!.voting.view, ({ kind, round, hash }) => `${kind} ${round} ${hash}`);
+  const groups = Map.groupBy(members.membership.voting.view, ({ kind, round, hash }) => `${kind} ${round} ${hash}`);
   const quorums = [...groups.values()].filter((votes) => isQuorum(members, votes));
   return quorums.map(([vote]) => vote!).sort((one, other) => other.round - one.round);
 }
@@ -142,6 +142,6 @@ function agreed(members: MembersService): Vote[] {
 /** Returns the certified block, or undefined while the node is still fetching it. */
 function certifiedOf({ app, chain }: Node): BlockNode | undefined {
   const members = app.get(MembersService);
-  const { version, voting } = members.membership!;
+  const { version, voting } = members.membership;
   return voting.missingBlock === undefined ? chain.node(agreed(members)[0]?.hash ?? version.block) : undefined;
 }

@@ -41,5 +41,5 @@ export function asReleasedRecord(record: object): string {
 }
 
 /** Accessors for the internals of a node that has a member list. */
-export const membershipOf = ({ app }: Node): Membership => app.get(MembersService).membership!;
-export const signedLogOf = ({ app }: Node): SignedLog => app.get(LogService).signedLog!;
+export const membershipOf = ({ app }: Node): Membership => app.get(MembersService).membership;
+export const signedLogOf = ({ app }: Node): SignedLog => app.get(LogService).signedLog;

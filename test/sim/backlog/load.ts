@@ -27,7 +27,7 @@ export class Load {
   ) {
     const { net } = network;
     const node = net.node(observer);
-    const { losses } = membersOf(node).membership!;
+    const { losses } = membersOf(node).membership;
     const note = losses.note.bind(losses);
     losses.note = (member, reason) => {
       if (reason !== 'no-heartbeat') this.#failedRounds++;

@@ -39,7 +39,7 @@ export class Auditor {
     const found = chain.entries.find(id);
     if (found === undefined) return false;
     try {
-      const proof = app.get(LogQueries).proof(found);
+      const proof = app.get(LogQueries).prover()(found);
       const note = proof.slice(proof.indexOf('\n\n'));
       const versionId = this.companies.membershipOf(node).version.id;
       if (!this.#served.has(note)) this.#served.set(note, { proof, node, versionId });

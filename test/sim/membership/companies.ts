@@ -36,7 +36,7 @@ export class Companies {
     readonly dice: SeededRandom,
   ) {
     net.startWatchers.push(({ app, config }) => {
-      this.#memberships.set(config.node.nodeId, app.get(MembersService).membership!);
+      this.#memberships.set(config.node.nodeId, app.get(MembersService).membership);
       this.#configs.set(config.node.nodeId, config);
     });
   }

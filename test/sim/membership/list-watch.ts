@@ -20,8 +20,8 @@ export class ListWatch {
       const name = config.node.nodeId;
       if (faulty.has(name)) return;
       const { events, membership } = app.get(MembersService);
-      this.#check(name, membership!.versions);
-      events.on('version', () => this.#check(name, membership!.versions));
+      this.#check(name, membership.versions);
+      events.on('version', () => this.#check(name, membership.versions));
       events.on('alarm', (text) => {
         if (faulty.has(name) || this.#hasCause(name, text)) return;
         net.violations.push(`${name} raised an alarm without cause: ${text}`);

@@ -64,7 +64,7 @@ export const CASES = {
       [1, 2, 2, 2, 1],
     );
     assert.ok(
-      net.nodes.every((node) => membersOf(node).proposerRule!.isOn),
+      net.nodes.every((node) => membersOf(node).proposerRule.isOn),
       'the rule is off',
     );
     for (const name of line) await network.write(name, DIRECT_MS);
@@ -285,7 +285,7 @@ export const CASES = {
     // The proposer needs 4 s for these blocks, and reports a backlog meanwhile.
     await net.mine(proposer, 20);
     const newcomer = await network.add('newcomer');
-    await net.until('the rule is on', () => membersOf(newcomer).proposerRule!.isOn, 2_500);
+    await net.until('the rule is on', () => membersOf(newcomer).proposerRule.isOn, 2_500);
   },
 
   async 'a node that was cut off catches up at full speed'(network) {

@@ -55,7 +55,7 @@ export class SimMemberMesh {
 
   /** The proposer according to the follower. */
   get proposer(): string {
-    return membersOf(this.net.node(this.follower)).proposerRule!.proposer!;
+    return membersOf(this.net.node(this.follower)).proposerRule.proposer!;
   }
 
   /** The members other than the proposer, in the order in which they would get the role. */
@@ -78,7 +78,7 @@ export class SimMemberMesh {
 
   /** Waits until the rule has this state at these nodes (by default all). */
   ruleIs(state: string, nodes = this.net.nodes): Promise<void> {
-    const isThere = (node: Node): boolean => membersOf(node).membership!.ruleSwitch.state === state;
+    const isThere = (node: Node): boolean => membersOf(node).membership.ruleSwitch.state === state;
     return this.net.until(`the state of the proposer rule is ${state}`, () => nodes.every(isThere), 20_000);
   }
 

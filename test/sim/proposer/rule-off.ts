@@ -7,7 +7,7 @@ export const withRuleOff = (scenario: Scenario): Scenario => ({
   ...scenario,
   run(stage) {
     stage.net.startWatchers.push((node) => {
-      const { ruleSwitch } = membersOf(node).membership!;
+      const { ruleSwitch } = membersOf(node).membership;
       const update: RuleSwitch['update'] = ruleSwitch.update.bind(ruleSwitch);
       ruleSwitch.update = (version, live) => update({ ...version, number: 0 }, live);
     });

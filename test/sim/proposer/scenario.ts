@@ -141,7 +141,7 @@ async function checkNode(node: Node): Promise<void> {
   let sideBlocks = -chain.finalBlock!.height;
   for (let height = 1; height <= chain.state.tree.topHeight; height++) sideBlocks += chain.state.tree.at(height).length;
   assert.ok(sideBlocks <= MAX_SIDE_BLOCKS, `${nameOf(node)} stores ${sideBlocks} blocks that are not final`);
-  assert.ok(membersOf(node).proposerRule!.isOn, `the rule is off at ${nameOf(node)}`);
+  assert.ok(membersOf(node).proposerRule.isOn, `the rule is off at ${nameOf(node)}`);
   await checkNoPenalty(node);
 }
 

@@ -38,7 +38,6 @@ export class CoreExtensions implements Service {
     const { chain, clock, mempool, miner, peers, random } = this;
     const { events, membership } = this.members;
     const { signedLog } = this.logService;
-    if (membership === undefined || signedLog === undefined) return;
     const plan = (): Plan => membership.voting.plan;
     this.poolStorage.mayDeferPeerEntries = true;
     mempool.space.hasExtraShareForPeers = true;
@@ -51,7 +50,8 @@ export class CoreExtensions implements Service {
     peers.useExtension(
       (host) => new MemberExtension({ ...host, chain, clock, events, membership, nodeKey, plan, random, signedLog }),
     );
-    peers.judgeLagBy(() => ({ isBehind: this.members.isBehind, mayBeBehind: this.members.lacksFinalBlock }));
+    const lacksFinalBlock = (): boolean => membership.voting.missingFinalBlock !== undefined;
+    peers.judgeLagBy(() => ({ isBehind: this.members.isBehind, mayBeBehind: lacksFinalBlock() }));
     peers.events.on('futureBlock', (time) => membership.obstacles.noteFutureBlock(time));
     events.on('needsBlock', () => void this.#mineBlock());
   }

@@ -9,15 +9,13 @@ import { MembersService } from './members.service.js';
 /** A sample without a value is left out. */
 type Sample = readonly [labels: Record<string, string>, value: number | boolean | null | undefined];
 
-/** Exports metrics about members and finality. A network without members has none of these series. */
+/** Exports metrics about members and finality. */
 @Injectable()
 export class MembersMetrics {
   constructor(@Inject(REGISTRY) registry: Registry, members: MembersService) {
     const { membership } = members;
-    if (membership === undefined) return;
-    const finalHeight = (): number => membership.voting.finalBlock.height;
     const gauge = (name: string, help: string, read: () => number): void => mirrorGauge(registry, name, help, read);
-    gauge('minichain_final_height', 'Height of the highest final block.', finalHeight);
+    gauge('minichain_final_height', 'Height of the highest final block.', () => members.finalBlock.height);
     gauge(
       'minichain_not_final_seconds',
       'Age of the oldest block that is not final; 0 if all are.',
@@ -32,7 +30,7 @@ export class MembersMetrics {
     const ruleOn = "1 while members prepare only the proposer's block; 0 while chain work decides what they vote for.";
     gauge('minichain_proposer_rule_on', ruleOn, () => Number(membership.ruleSwitch.isOn));
     const margin = 'How many more members may fail before the log stops; negative without a quorum.';
-    gauge('minichain_members_margin', margin, () => members.health!.margin);
+    gauge('minichain_members_margin', margin, () => members.health.margin);
 
     const labelled = (name: string, help: string, labelNames: string[], read: () => Sample[]): void => {
       new Gauge({
@@ -48,7 +46,7 @@ export class MembersMetrics {
     };
     labelled('minichain_log_state', '1 for the state of the log, as this node sees it.', ['state'], () => {
       const { health } = members;
-      return LOG_STATES.map((state) => [{ state }, state === health?.state]);
+      return LOG_STATES.map((state) => [{ state }, state === health.state]);
     });
     const obstacle =
       '1 while this reason keeps blocks from becoming final here, or the member of this node from voting.';

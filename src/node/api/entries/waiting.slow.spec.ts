@@ -182,7 +182,7 @@ it('a contradiction ends the waits for final entries, and names the entries', as
   await untilWaiting(rest, 1);
   const members = rest.node.app.get(MembersService);
   Object.defineProperty(members, 'isSplit', { value: true });
-  members.membership?.alarms.raiseContradiction('ab'.repeat(32));
+  members.membership.alarms.raiseContradiction('ab'.repeat(32));
   expect(await post).toMatchObject({ status: 409, json: { code: 'log-split', ids: [expect.any(String)] } });
   expect((await rest.post('/blocks?wait=proof', { data: 'more' })).json.code).toBe('log-split');
 });

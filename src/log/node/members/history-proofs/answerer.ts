@@ -67,7 +67,6 @@ export class Answerer implements Service {
 
   start(): void {
     const { membership, events } = this.members;
-    if (membership === undefined) return;
     this.#startHeight = membership.voting.finalBlock.height;
     const wake = (): void => void this.#run(membership);
     for (const event of ['final', 'recordComplete', 'version'] as const) events.on(event, wake);

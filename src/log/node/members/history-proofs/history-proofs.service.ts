@@ -87,7 +87,7 @@ export class HistoryProofsService {
   #whyNotFinal(id: Hash): string {
     const backlog = this.mempool.order.backlogWith(id);
     const where = backlog === undefined ? '' : `: it ${waitsInBacklog(backlog)}`;
-    return `the request is not final yet${where}. ${this.members.summary ?? ''}`.trim();
+    return `the request is not final yet${where}. ${this.members.summary}`;
   }
 
   async #waitFor(id: Hash, deadlineMs: number, caller: AbortSignal): Promise<ProofOutcome> {

@@ -10,13 +10,9 @@ export type Prover = Pick<Membership, 'gate' | 'version' | 'versions' | 'voting'
 
 export const RETRY_AFTER_SECONDS = 5;
 
-/** @throws HttpProblem 409 `no-members`, `log-split`, `not-migrated` */
+/** @throws HttpProblem 409 `log-split`, `not-migrated` */
 export function provingMembership(members: MembersService): Prover {
   const { membership } = members;
-  if (membership === undefined) {
-    const detail = 'this node has no member list (members.list), so nobody can sign that a history is complete';
-    throw new HttpProblem(409, 'no-members', detail);
-  }
   members.checkNotSplit();
   if (membership.version.number === 0) {
     const detail =

@@ -6,11 +6,10 @@ import { CLOCK, REGISTRY } from '../../../../node/base/common/injection-keys.js'
 import { LogService } from './log.service.js';
 import type { SignedTime } from './log.store.js';
 
-/** Exports metrics about signed checkpoints. A network without members has none of these series. */
+/** Exports metrics about signed checkpoints. */
 @Injectable()
 export class LogMetrics {
   constructor(@Inject(REGISTRY) registry: Registry, @Inject(CLOCK) clock: Clock, { signedLog }: LogService) {
-    if (signedLog === undefined) return;
     const { log } = signedLog;
     const newest = (): SignedTime | undefined => log.store.signedTimeUpTo(log.size);
     const height = 'Height of the last block in the newest checkpoint that a quorum has signed; 0 if there is none.';

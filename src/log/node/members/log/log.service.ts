@@ -13,8 +13,7 @@ import { SignedLog } from './signed-log.js';
 /** Starts and stops the signed log. */
 @Injectable()
 export class LogService implements Service {
-  /** The signed log, or undefined in a network without members. */
-  readonly signedLog: SignedLog | undefined;
+  readonly signedLog: SignedLog;
 
   constructor(
     @Inject(DATABASE) database: Database,
@@ -23,14 +22,12 @@ export class LogService implements Service {
     chain: ChainService,
     private readonly members: MembersService,
   ) {
-    const { membership } = members;
-    this.signedLog =
-      membership && new SignedLog(new ChainLog(chain, openLogStore(database)), clock, faults, chain, membership);
+    const log = new ChainLog(chain, openLogStore(database));
+    this.signedLog = new SignedLog(log, clock, faults, chain, members.membership);
   }
 
   start(): void {
     const { signedLog } = this;
-    if (signedLog === undefined) return;
     this.members.events.on('final', () => signedLog.schedule.noteFinal());
     for (const event of ['final', 'overdue', 'recordComplete'] as const)
       this.members.events.on(event, () => signedLog.wake());
@@ -39,6 +36,6 @@ export class LogService implements Service {
   }
 
   stop(): void {
-    this.signedLog?.stop();
+    this.signedLog.stop();
   }
 }

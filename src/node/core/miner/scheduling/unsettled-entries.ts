@@ -3,10 +3,8 @@ import type { ChainService } from '../../chain/chain.service.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { SETTLED } from '../../../../consensus/params.js';
+import { STATEMENT_BEGINNING } from '../../../../consensus/proofs/witness/statement.js';
 import { isPoolable, type Transaction } from '../../../../consensus/transaction.js';
-
-/** The prefix of witness statements (consensus/proofs/witness/statement.ts). */
-const STATEMENT = 'minichain witness: block ';
 
 /** Tracks whether the newest entry of the active chain still lacks confirmations. */
 export class UnsettledEntries {
@@ -55,5 +53,5 @@ export class UnsettledEntries {
  */
 function isToBeSettled(transaction: Transaction): boolean {
   if (!isPoolable(transaction)) return false;
-  return transaction.kind !== 'signed' || !transaction.data.startsWith(STATEMENT);
+  return transaction.kind !== 'signed' || !transaction.data.startsWith(STATEMENT_BEGINNING);
 }
