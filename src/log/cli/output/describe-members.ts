@@ -9,6 +9,7 @@ type MemberState = NonNullable<Status['memberStates']>[number];
 const MIN_CLOCK_DIFFERENCE_SECONDS = 2;
 const MAX_RELEASE_CHARS = 32;
 const MAX_SENTENCE_CHARS = 250;
+const MAX_REPORT_CHARS = 1_000;
 
 const STATES: Record<MemberState['state'], string> = {
   voting: 'votes',
@@ -23,7 +24,45 @@ const STATES: Record<MemberState['state'], string> = {
 export const THREE_MEMBERS =
   'Four members are better than three: with three, one dishonest member can make two conflicting blocks final while the other two are cut off from each other';
 
-export function describeVoters(names: readonly string[]): string {
+/** The members' part of `minichain status`. */
+export const MEMBERS_IN_STATUS = { rows: statusRows, arrange: arrangeStatus };
+
+function statusRows(status: Status): [string, string][] {
+  const { members, voters, proposerRule, memberList } = status;
+  const rows: [string, string][] = [];
+  if (members !== undefined) rows.push(['final', finalText(status)]);
+  if (voters) rows.push(['members', describeVoters(voters)]);
+  if (proposerRule) rows.push(['proposer', printable(proposerRule.summary, MAX_REPORT_CHARS)]);
+  if (memberList) rows.push(['list', printable(`version ${memberList.version}, ${memberList.fingerprint}`)]);
+  return rows;
+}
+
+function arrangeStatus(status: Status, overview: string, problems: readonly string[], width: number): string[] {
+  const { members, voters, health, proposerRule, memberList, memberStates = [] } = status;
+  const paragraph = (text: string): string => wrapped(text, width);
+  const proposer = proposerRule && printable(proposerRule.summary, MAX_REPORT_CHARS);
+  const changes = describeChanges(memberList?.pending ?? [], memberList?.notes ?? []);
+  return [
+    health && paragraph(printable(health.text, MAX_REPORT_CHARS)),
+    overview,
+    memberStates.length > 0 && memberTable(memberStates, width),
+    [...describeComplaints(memberStates), ...describeRoleLosses(memberStates)].map(paragraph).join(''),
+    // A narrow table cuts off the reasons why a block is not final or the rule is off, so repeat them below it.
+    members !== undefined && !overview.includes(finalText(status)) && paragraph(`Final: ${finalText(status)}`),
+    proposer !== undefined && !overview.includes(`  ${proposer}\n`) && paragraph(`Proposer: ${proposer}`),
+    ...problems,
+    ...changes.map((change) => paragraph(printable(change, MAX_REPORT_CHARS))),
+    voters?.length === 3 && paragraph(THREE_MEMBERS),
+  ].flatMap((text) => text || []);
+}
+
+/** Formats the node's summary of finality. If the tip is not final, appends the height of the last final block. */
+function finalText({ final, height, members = '' }: Status): string {
+  const isBehind = final !== null && final.height < height;
+  return `${printable(members, MAX_REPORT_CHARS)}${isBehind ? `; the last final block is ${count(final.height)}` : ''}`;
+}
+
+function describeVoters(names: readonly string[]): string {
   return `${list(names.map((name) => printable(name)))}; a final block needs ${quorumOf(names.length)}`;
 }
 
@@ -36,7 +75,7 @@ export function describeChanges(pending: readonly string[], notes: readonly stri
 }
 
 /** Formats one row for each member, as the asked node sees it. */
-export function memberTable(members: readonly MemberState[], width: number): string {
+function memberTable(members: readonly MemberState[], width: number): string {
   const rows = members.map((member) => [
     nodeName(member.name) + (member.isOwn ? ' (this node)' : ''),
     stateOf(member),
@@ -50,7 +89,7 @@ export function memberTable(members: readonly MemberState[], width: number): str
 }
 
 /** Returns one escaped sentence for each member that has lost the proposer's role, the latest first. */
-export function describeRoleLosses(members: readonly MemberState[]): string[] {
+function describeRoleLosses(members: readonly MemberState[]): string[] {
   return members
     .flatMap(({ lostRole }) => lostRole ?? [])
     .sort((one, other) => other.at.localeCompare(one.at))
