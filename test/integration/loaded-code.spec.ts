@@ -43,7 +43,7 @@ it("a node without members loads the members' routes, but not the code behind th
     'members-schemas.js',
     'members.controller.js',
     'route-keys.js',
-    'without-members.module.js',
+    'routes.module.js',
   ]);
 });
 
