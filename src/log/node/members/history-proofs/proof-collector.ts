@@ -1,4 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
+import { taskQueue } from '../../../../common/task-queue.js';
 import { list } from '../../../../common/words.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
@@ -36,11 +37,8 @@ export type Statements = Map<string, SignedStatement>;
 /** Reads a request and its statements from the chain, and assembles the proof. */
 @Injectable()
 export class ProofCollector {
-  /**
-   * The most recently queued assembly. Each assembly waits for the previous one, so that only one history is being
-   * built in memory at a time.
-   */
-  #lastAssembly: Promise<unknown> = Promise.resolve();
+  /** Only one history is built in memory at a time. */
+  readonly #assemblies = taskQueue();
 
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
@@ -97,12 +95,7 @@ export class ProofCollector {
 
   /** @throws HttpProblem 409 `history-disputed` */
   assemble(request: FinalRequest, tally: Tally, statements: Statements, caller: AbortSignal): Promise<HistoryProof> {
-    const assembly = this.#lastAssembly.then(() => this.#assemble(request, tally, statements, caller));
-    this.#lastAssembly = assembly.then(
-      () => undefined,
-      () => undefined,
-    );
-    return assembly;
+    return this.#assemblies.run(() => this.#assemble(request, tally, statements, caller));
   }
 
   /**
