@@ -36,6 +36,8 @@ export const STATUS: Status = {
     blocksPerSecond: 0,
     etaSeconds: null,
     peer: null,
+    isBehind: false,
+    mayBeBehind: false,
   },
   class: false,
   version: '0.1.0',

@@ -42,8 +42,8 @@ interface Message {
 export interface Dialect {
   /** Returns the messages to send instead of the node's message. */
   outgoing(message: Uint8Array): Uint8Array[];
-  /** Returns the message to deliver instead of one received, or undefined to drop it. */
-  incoming(message: Uint8Array): Uint8Array | undefined;
+  /** Returns the message to deliver instead of one received from `host`, or undefined to drop it. */
+  incoming(message: Uint8Array, host: string): Uint8Array | undefined;
 }
 
 /** A peer that names no optional feature, like a node that a learner has written. */
@@ -120,7 +120,7 @@ export class DialectChannel implements Channel {
   open(events: ChannelEvents): void {
     this.channel.open({
       message: (bytes) => {
-        const message = this.dialect.incoming(bytes);
+        const message = this.dialect.incoming(bytes, this.remoteHost);
         if (message !== undefined) events.message(message);
       },
       drained: () => events.drained(),

@@ -16,6 +16,8 @@ describe('status --wait', () => {
           blocksPerSecond: 820.4,
           etaSeconds: 7,
           peer: 'node-2',
+          isBehind: true,
+          mayBeBehind: true,
         },
       },
       STATUS,

@@ -36,6 +36,8 @@ const sync = {
   blocksPerSecond: 0,
   etaSeconds: null,
   peer: null,
+  isBehind: false,
+  mayBeBehind: false,
 } as const;
 
 const CASES: readonly [string, FeedEvent][] = [

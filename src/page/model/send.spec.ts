@@ -8,7 +8,7 @@ import { addTexts } from '../../common/texts.js';
 import { readLanguage } from '../language/language-folder.js';
 import { pinChain, unpinChain } from './meant-chain.js';
 import { change, setServingUrl } from './node-states.js';
-import { MinichainError, reasonOf, request, send } from './rest.js';
+import { MinichainError, reasonOf, send } from './rest.js';
 import { tokenQuestion } from './tokens.js';
 
 addTexts(readLanguage('en'));
