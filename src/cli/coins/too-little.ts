@@ -5,7 +5,7 @@ import { shellWord } from '../../common/shell-quote.js';
 import { formatAmount } from '../../consensus/coins/amount.js';
 import { rewardAt, type CoinRules } from '../../consensus/coins/money.js';
 import { MAX_INPUTS } from '../../consensus/coins/payment.js';
-import { MAX_MINED_BLOCKS } from '../commands/mine.js';
+import { MAX_MINED_BLOCKS } from '../../client/mine.js';
 import { plural, printable } from '../output/format.js';
 import type { TypedWallet } from './wallet-argument.js';
 
