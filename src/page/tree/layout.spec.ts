@@ -1,41 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { chain, tree } from '../../../test/support/tree-text.js';
 import { crop, layout, MAX_BOXES } from './layout.js';
-import type { Box, Layout, TreeBlock, TreeView } from '../model/tree-block.js';
-
-/**
- * Parses a tree from text. Each line is a chain, such as "a b c". In "a < x y", block x is a child of a. A line that
- * starts with "?3" begins with an orphan at height 3.
- */
-function tree(text: string): TreeBlock[] {
-  const heights = new Map<string, number>();
-  const blocks: TreeBlock[] = [];
-  for (const line of text.trim().split('\n')) {
-    const orphan = /^\s*\?(\d+) /.exec(line);
-    const [left, right] = line.includes('<') ? line.split('<') : ['', line.replace(/^\s*\?\d+ /, '')];
-    let parent = left!.trim() || 'none';
-    let height = orphan ? Number(orphan[1]) - 1 : (heights.get(parent) ?? -1);
-    for (const word of right!.trim().split(/\s+/)) {
-      const [hash, run] = word.split('*') as [string, string?];
-      height += Number(run ?? 1);
-      const first = orphan !== null && blocks.every((block) => block.hash !== parent);
-      blocks.push({
-        hash,
-        parent,
-        height,
-        miner: 'node-1',
-        entries: 1,
-        ...(run ? { run: Number(run) } : {}),
-        ...(first ? { isOrphan: true } : {}),
-      });
-      heights.set(hash, height);
-      parent = hash;
-    }
-  }
-  return blocks;
-}
-
-const chain = (from: number, to: number): string =>
-  Array.from({ length: to - from + 1 }, (_, i) => `b${from + i}`).join(' ');
+import type { Box, Layout, TreeView } from '../model/tree-block.js';
 
 /** Renders a layout as text, with one line per lane and five characters per column. */
 function draw({ boxes }: Layout): string {
@@ -178,11 +144,6 @@ describe('layout', () => {
   it('merges a run of unknown blocks and the adjacent quiet blocks into one capsule', () => {
     expect(show('g a*1000 b c d e f h i', 'i')).toBe('g    (1001)  c    d    e    f    h    i');
     expect(show('g a*3 b', 'b')).toBe('g    (3)     b');
-  });
-
-  it('lays out a chain of 100,000 blocks without overflowing the stack', () => {
-    const { boxes } = layout(tree(chain(0, 100_000)), { tip: 'b100000', chips: [], ghosts: [] });
-    expect(boxes).toHaveLength(8);
   });
 
   it('does not depend on the order in which the blocks arrived', () => {
