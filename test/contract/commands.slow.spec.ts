@@ -26,7 +26,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/10\.0\.0\.|acme|bolt|dora|^chown |unused\.txt|\/etc\/minichain/, 'members-guide.slow.spec.ts runs these'],
   [/minichain reindex/, 'needs a stopped node: members-guide.slow.spec.ts runs these'],
   [/--tls|minichain start/, 'starts its own node or cluster: test/integration and src/cli run these'],
-  [/\.cookie/, 'needs a node with JSON-RPC: opentimestamps.spec.ts and rpc-server.spec.ts run these'],
+  [/\.cookie/, 'needs a node with JSON-RPC: opentimestamps.spec.ts and rpc-server.slow.spec.ts run these'],
   [/cluster --members|--wait final/, 'needs members: shared-log.slow.spec.ts runs these'],
   [/--members (members|auditor)/, 'needs members: test/integration/tlog.spec.ts runs these'],
   [/^go build/, 'needs members and Go: test/integration/tlog.spec.ts runs this'],

@@ -1,3 +1,4 @@
+import { verify } from '../../src/consensus/browser/crypto.js';
 import { readVectorText } from './bitcoin.js';
 
 export interface SignatureCase {
@@ -7,6 +8,8 @@ export interface SignatureCase {
 }
 
 export type Verify = (message: Buffer, key: Buffer, signature: Buffer) => boolean;
+
+export const inBrowser: Verify = (message, key, signature) => verify(null, message, { key }, signature);
 
 /** Reads the 914 Ed25519 test vectors of CCTV, the C2SP project's collection of cryptography test vectors. */
 export function readCctv(): (SignatureCase & { readonly flags: readonly string[] })[] {

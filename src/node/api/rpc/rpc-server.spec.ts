@@ -1,36 +1,10 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
-import { connect } from 'node:net';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { removableDirectory } from '../../../../test/support/removable-directory.js';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RpcClient } from '../../../../test/support/rpc-client.js';
+import { USER, portOf, useRpcNodes } from '../../../../test/support/rpc-rig.js';
 import { accept, genesisNode, mineOn } from '../../../../test/support/chain-builders.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
-import { waitFor } from '../../../../test/support/wait.js';
-import type { Node } from '../../node.js';
 
-const USER = { MINICHAIN_RPC_PORT: '0', MINICHAIN_RPC_USER: 'alice', MINICHAIN_RPC_PASSWORD: 'se:cret' };
-
-const closing: { close(): unknown }[] = [];
-
-afterEach(async () => {
-  for (const each of closing.splice(0).reverse()) await each.close();
-});
-
-async function start(env: Record<string, string> = USER): Promise<RestApp> {
-  const rest = await startRestApp(env);
-  closing.push(rest);
-  return rest;
-}
-
-function portOf({ logged }: RestApp): number {
-  const line = logged.map(({ msg }) => String(msg)).find((text) => text.startsWith('JSON-RPC listens on'));
-  return Number(line?.split(':').at(-1));
-}
-
-async function client(env?: Record<string, string>): Promise<RpcClient & { node: Node; rest: RestApp }> {
-  const rest = await start(env);
-  return Object.assign(new RpcClient(portOf(rest), 'alice:se:cret'), { node: rest.node, rest });
-}
+const { start, client } = useRpcNodes();
 
 describe('JSON-RPC is off', () => {
   it('unless rpc.port is set', async () => {
@@ -190,40 +164,6 @@ describe('a fault of the node', () => {
   });
 });
 
-describe('credentials', () => {
-  it('are requested with 401, an empty body and a Basic challenge if they are missing or wrong', async () => {
-    const rpc = await client();
-    for (const auth of [null, 'alice:', 'alice:wrong', 'bob:se:cret', ':']) {
-      const { status, headers, text } = await rpc.post({ method: 'getblockcount' }, { auth });
-      expect([auth, status, headers['www-authenticate'], text]).toEqual([auth, 401, 'Basic realm="jsonrpc"', '']);
-    }
-    const bearer = await rpc.post({ method: 'x' }, { auth: null, headers: { authorization: 'Bearer se:cret' } });
-    expect(bearer.status).toBe(401);
-    expect(rpc.rest.logged.filter(({ msg }) => String(msg).startsWith('Wrong credentials'))).not.toEqual([]);
-    expect(JSON.stringify(rpc.rest.logged)).not.toContain('se:cret');
-  });
-
-  it('are in a .cookie file that is created at each start and removed at shutdown, if no user is configured', async () => {
-    const directory = removableDirectory();
-    const { path } = directory;
-    closing.push({ close: () => directory.remove() });
-    const cookies: string[] = [];
-    for (let n = 0; n < 2; n++) {
-      const rest = await startRestApp({ MINICHAIN_RPC_PORT: '0', MINICHAIN_NODE_DATA_DIR: path });
-      const cookie = readFileSync(`${path}/.cookie`, 'utf8');
-      expect([cookie, statSync(`${path}/.cookie`).mode & 0o777]).toEqual([
-        expect.stringMatching(/^__cookie__:[0-9a-f]{64}$/),
-        0o600,
-      ]);
-      expect((await new RpcClient(portOf(rest), cookie).call('getblockcount')).json.result).toBe(0);
-      cookies.push(cookie);
-      await rest.close();
-      expect(existsSync(`${path}/.cookie`)).toBe(false);
-    }
-    expect(new Set(cookies).size).toBe(2);
-  });
-});
-
 describe('getblockheader', () => {
   it('shows the headers of active and side blocks as Bitcoin Core does', async () => {
     const rpc = await client();
@@ -277,22 +217,5 @@ describe('a node with JSON-RPC', () => {
         .toSorted(),
     ).toEqual(['getblockcount answered 1', 'getblockhash refused 1', 'unknown refused 2']);
     expect(text).toMatch(/minichain_open_connections\{server="rpc"/);
-  });
-
-  it('shuts down promptly despite stalled clients', async () => {
-    const rest = await startRestApp(USER);
-    const basic = Buffer.from('alice:se:cret').toString('base64');
-    for (const text of [
-      '',
-      'POST / HT',
-      `POST / HTTP/1.1\r\nHost: x\r\nAuthorization: Basic ${basic}\r\nContent-Length: 9\r\n\r\n{`,
-    ]) {
-      const socket = connect(portOf(rest), '127.0.0.1', () => socket.write(text)).on('error', () => {});
-      closing.push({ close: () => socket.destroy() });
-    }
-    const { open } = rest.node.rpc!.connections;
-    await waitFor('all are connected', () => open.size === 3 && open.isBusy);
-    await rest.close();
-    await waitFor('all are closed', () => open.size === 0);
   });
 });

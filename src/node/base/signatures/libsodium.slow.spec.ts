@@ -4,10 +4,9 @@ import { bytesToNumberLE, numberToBytesLE } from '@noble/curves/utils.js';
 import sodium from 'sodium-native';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { vectors } from '../../../../test/support/bitcoin.js';
-import { readCctv, readSpeccheck, validOf } from '../../../../test/support/ed25519-vectors.js';
+import { inBrowser, readCctv, readSpeccheck, validOf } from '../../../../test/support/ed25519-vectors.js';
 import type { SignatureCase, Verify } from '../../../../test/support/ed25519-vectors.js';
 import { brokenRule } from '../../../../test/support/rule-code.js';
-import { verify as verifyInBrowser } from '../../../consensus/browser/crypto.js';
 import { checkPublicKey, checkSignatureEncoding, isSignedBy } from '../../../consensus/ed25519.js';
 import { sha512 } from '../../../consensus/hash.js';
 import { useLibsodium } from './libsodium.js';
@@ -27,7 +26,6 @@ const inRelease: Verify = (message, key, signature) => {
   const der = Buffer.concat([Buffer.from('302a300506032b6570032100', 'hex'), key]);
   return verify(null, message, createPublicKey({ key: der, format: 'der', type: 'spki' }), signature);
 };
-const inBrowser: Verify = (message, key, signature) => verifyInBrowser(null, message, { key }, signature);
 
 /** An encoded point, and the multiple of the base point in it. */
 interface Known {
