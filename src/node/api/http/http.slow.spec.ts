@@ -213,7 +213,7 @@ describe('faults', () => {
       url: '/blocks',
       err: { message: 'secret /etc/path' },
     });
-    expect(line).toMatchObject({ err: { stack: expect.stringContaining('http.spec') } });
+    expect(line).toMatchObject({ err: { stack: expect.stringContaining('http.slow.spec') } });
     expect(rest.health.reasons()).toEqual([]);
   });
 

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { chooseSeed } from '../../../../test/support/seeded-random.js';
 import { BoundedMap } from './bounded-map.js';
 
 describe('BoundedMap', () => {
@@ -11,6 +10,4 @@ describe('BoundedMap', () => {
     map.set('c', 4);
     expect([map.get('a'), map.has('b'), map.get('c'), map.size]).toEqual([3, false, 4, 2]);
   });
-
-  const seed = chooseSeed();
 });
