@@ -24,7 +24,7 @@ const POLICY = [
   "frame-ancestors 'none'",
 ].join('; ');
 
-/** @type {import('../src/playground/cluster/dev-page.js').FirstNode | undefined} */
+/** @type {import('../src/playground/cluster/processes/dev-page.js').FirstNode | undefined} */
 let firstNode;
 process.on('message', (message) => (firstNode = message));
 process.on('disconnect', () => process.exit(0));

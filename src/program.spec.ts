@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { run } from '../test/support/cli-rig.js';
 import { problemsOf } from '../test/support/pasting.js';
-import { EXIT } from './cli/exit.js';
+import { EXIT } from './cli/kit/exit.js';
 import { createProgram } from './run-cli.js';
 
 const output = { write: (): void => undefined };

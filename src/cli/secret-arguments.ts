@@ -1,4 +1,4 @@
-import { hideSecrets } from '../common/hide-secrets.js';
+import { hideSecrets } from '../common/text/hide-secrets.js';
 
 /** Matches --token, also after an editor has turned its hyphens into a dash. */
 const TOKEN_OPTION = /^[-–—]+token(?:=(.*))?$/is;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { MinichainClient, prepareEntry, type Fetch } from './client.js';
-import { pause } from './retry.js';
+import { pause } from './http/retry.js';
 
 const ONE = 'http://one';
 const BOTH = [ONE, 'http://two'];

@@ -53,7 +53,7 @@ import type {
 } from './answers.js';
 import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
 import { checkArgument } from './arguments.js';
-import type { WaitQuery } from './held-requests.js';
+import type { WaitQuery } from './http/held-requests.js';
 import { MinichainError } from './minichain-error.js';
 
 /** The request body of POST /blocks. */

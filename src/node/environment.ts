@@ -4,10 +4,10 @@ import type { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Registry } from 'prom-client';
 import { ADDITIONS, type Addition } from './addition.js';
 import { loadingLog, type LoadingReport } from './core/chain/loading/load-incrementally.js';
-import { systemClock, type Clock } from './base/common/clock.js';
+import { systemClock, type Clock } from './base/common/time/clock.js';
 import { Faults } from './base/common/faults.js';
-import { createLogger, type LogOutput, type Logger } from './base/common/logger.js';
-import { NodeClock } from './base/common/node-clock.js';
+import { createLogger, type LogOutput, type Logger } from './base/common/logging/logger.js';
+import { NodeClock } from './node-clock.js';
 import { systemRandom, type Random } from './base/common/random.js';
 import {
   CLOCK,
@@ -21,8 +21,8 @@ import {
   REGISTRY,
   TREE_SIZES_KEY,
 } from './base/common/injection-keys.js';
-import { WaitingRequests } from './base/common/waiting-requests.js';
-import { Warnings } from './base/common/warnings.js';
+import { WaitingRequests } from './base/common/limits/waiting-requests.js';
+import { Warnings } from './base/common/logging/warnings.js';
 import { paramsOf } from './base/config/consensus-params.js';
 import type { NodeConfig } from './base/config/node-config.js';
 import type { Database } from './base/storage/database.js';

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { ADDITIONS, type AddedServer, type Addition } from './addition.js';
-import type { Logger } from './base/common/logger.js';
+import type { Logger } from './base/common/logging/logger.js';
 import { LOGGER } from './base/common/injection-keys.js';
 import { RestServer } from './api/http/rest-server.js';
 import { HealthService } from './api/ops/health.service.js';

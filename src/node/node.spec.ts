@@ -10,7 +10,7 @@ import { temporaryDirectory } from '../../test/support/temp-dir.js';
 import { waitFor } from '../../test/support/wait.js';
 import { createDataTransaction } from '../consensus/data-transaction.js';
 import { logAdditions } from '../log/node/addition.js';
-import { systemClock } from './base/common/clock.js';
+import { systemClock } from './base/common/time/clock.js';
 import { Faults } from './base/common/faults.js';
 import { paramsOf } from './base/config/consensus-params.js';
 import { parseConfig } from './base/config/load-config.js';

@@ -52,7 +52,7 @@ describe('log lines that unknown clients cause through REST', () => {
     }
     const lines = (): string[] => victim.output.split('\n');
     expect(lines().filter((line) => /request failed/.test(line))).toHaveLength(20);
-    // The short run cannot wait a minute for the summary; src/node/base/common/log-limiter.spec.ts covers it on a virtual
+    // The short run cannot wait a minute for the summary; src/node/base/common/logging/log-limiter.spec.ts covers it on a virtual
     // clock.
     if (!IS_LONG) return;
     for (const from of hosts) {

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock, type Clock } from '../../src/node/base/common/clock.js';
+import { systemClock, type Clock } from '../../src/node/base/common/time/clock.js';
 import type { Block } from '../../src/consensus/block.js';
 import { accept, acceptBatch, genesisNode, mineChain, openChain } from '../support/chain-builders.js';
 import { median, type Report } from './report.js';

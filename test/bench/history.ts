@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { createParams } from '../../src/consensus/params.js';
-import { systemClock } from '../../src/node/base/common/clock.js';
+import { systemClock } from '../../src/node/base/common/time/clock.js';
 import { HistoryIndex } from '../../src/log/node/history/history-index.js';
 import { HistoryPages } from '../../src/log/node/history/history-pages.js';
 import { HistoryQueries } from '../../src/log/node/history/history-queries.js';

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { systemClock } from '../../src/node/base/common/clock.js';
+import { systemClock } from '../../src/node/base/common/time/clock.js';
 import { linkHeader } from '../../src/consensus/block-tree.js';
 import { createParams } from '../../src/consensus/params.js';
 import { acceptBatch, mineChain, openChain } from '../support/chain-builders.js';

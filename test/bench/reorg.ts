@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '../../src/node/base/common/clock.js';
+import { systemClock } from '../../src/node/base/common/time/clock.js';
 import { MAX_BLOCK_TRANSACTIONS, type Block } from '../../src/consensus/block.js';
 import type { VerifiedBlock } from '../../src/consensus/verify-block.js';
 import { genesisNode, mineChain, mineOn, openChain, type TestChain } from '../support/chain-builders.js';

@@ -2,7 +2,7 @@ import { execFile, type ExecFileException } from 'node:child_process';
 import { globSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { shellQuote } from '../../src/common/shell-quote.js';
+import { shellQuote } from '../../src/common/text/shell-quote.js';
 import { checkExample } from '../support/check-example.js';
 import { startChild } from '../support/child.js';
 import { ClusterProcess } from '../support/cluster-process.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { isForeignHost } from '../../src/node/api/http/guards.js';
 import type { NodeConfig } from '../../src/node/base/config/node-config.js';
-import { planCluster, withLab } from '../../src/playground/cluster/plan-cluster.js';
+import { planCluster, withLab } from '../../src/playground/cluster/plan/plan-cluster.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
 const container = JSON.parse(readFileSync('.devcontainer/devcontainer.json', 'utf8')) as {

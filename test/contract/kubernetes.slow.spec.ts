@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { writeCerts } from '../../src/cli/certs/write-certs.js';
+import { writeCerts } from '../../src/cli/kit/certs/write-certs.js';
 import { memberLine } from '../../src/log/cli/files/member-folder.js';
 import { parseAddress } from '../../src/node/base/config/address.js';
 import { parseConfig } from '../../src/node/base/config/load-config.js';

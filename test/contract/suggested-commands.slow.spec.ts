@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { commandName } from '../../src/cli/npm-parent.js';
+import { commandName } from '../../src/cli/kit/npm-parent.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
 /** A package runner or installer that is given the bare name, which on npmjs.com belongs to an unrelated program. */

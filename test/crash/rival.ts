@@ -1,5 +1,5 @@
 import { earliestBlockTime } from '../../src/consensus/check-header.js';
-import { systemClock } from '../../src/node/base/common/clock.js';
+import { systemClock } from '../../src/node/base/common/time/clock.js';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
 import { decodeBlock, type Block } from '../../src/consensus/block.js';
 import { hashHeader, decodeHeader } from '../../src/consensus/header.js';

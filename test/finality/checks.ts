@@ -1,5 +1,5 @@
 // Pure functions over the recording of a run. Each returns one sentence per violation.
-import { verifyTlogProof } from '../../src/client/verify.js';
+import { verifyTlogProof } from '../../src/client/proofs/verify.js';
 import { readCheckpoint, type Checkpoint } from '../../src/log/consensus/proofs/log/checkpoint.js';
 import { checkCosignatures } from '../../src/log/consensus/proofs/log/cosignatures.js';
 import { ProofError } from '../../src/consensus/proofs/proof-error.js';

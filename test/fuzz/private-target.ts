@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
-import { ProgressLine } from '../../src/cli/output/progress-line.js';
+import { ProgressLine } from '../../src/cli/kit/output/progress-line.js';
 import { recordOf, scanLines } from '../../src/log/cli/private/scan-files.js';
 import { legiblePart, select } from '../../src/log/cli/private/select-lines.js';
 import { privateEntryText, readPrivateEntry } from '../../src/log/common/records/private-record.js';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Peers, RecordedMessages } from '../../src/client/answers.js';
-import { neighboursIn } from '../../src/client/lab-shapes.js';
+import { neighboursIn } from '../../src/client/lab/lab-shapes.js';
 import { pathOf, type BlockPath } from '../../src/playground/messages/block-path.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { removableDirectory } from '../support/removable-directory.js';

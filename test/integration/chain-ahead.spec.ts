@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { begin, run } from '../support/cli-rig.js';
 import { startRestApp } from '../support/rest-app.js';
 import { waitFor } from '../support/wait.js';
-import { systemClock } from '../../src/node/base/common/clock.js';
+import { systemClock } from '../../src/node/base/common/time/clock.js';
 
 const HOUR_MS = 3_600_000;
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { guestNumber } from '../../src/common/guest-label.js';
+import { guestNumber } from '../../src/common/chain-words/guest-label.js';
 import type { ClassView } from '../../src/playground/class/in-node/class-schemas.js';
 import type { NetworkView } from '../../src/node/core/chain/rest/chain-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import Database from 'better-sqlite3';
 import { expect, it, onTestFinished } from 'vitest';
-import { shellWord } from '../../src/common/shell-quote.js';
+import { shellWord } from '../../src/common/text/shell-quote.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { ClusterProcess, runCommand } from '../support/cluster-process.js';
 import { LAUNCHER } from '../support/launcher.js';

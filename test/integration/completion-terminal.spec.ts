@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, it } from 'vitest';
-import { shellQuote } from '../../src/common/shell-quote.js';
+import { shellQuote } from '../../src/common/text/shell-quote.js';
 import { LIKE_MACOS, prepareHome, scriptOf } from '../support/completion.js';
 import { needOf } from '../support/programs.js';
 import { removableDirectory } from '../support/removable-directory.js';

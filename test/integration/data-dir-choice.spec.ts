@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { loadChain } from '../../src/node/core/chain/loading/load-chain.js';
-import { createLogger } from '../../src/node/base/common/logger.js';
+import { createLogger } from '../../src/node/base/common/logging/logger.js';
 import { paramsOf } from '../../src/node/base/config/consensus-params.js';
 import { parseConfig } from '../../src/node/base/config/load-config.js';
 import { openDatabase } from '../../src/node/base/storage/database.js';

@@ -1,8 +1,8 @@
 // One lab has a dead node, a paused node and a node without the lab. Each command runs through node-1, to which they
 // are other nodes, and once for each of them as the addressed node. test/upgrade has the same table for an older node.
 import { beforeAll, describe, expect, it } from 'vitest';
-import { findNode } from '../../src/cli/ask/find-node.js';
-import { NodeClient } from '../../src/cli/ask/node-client.js';
+import { findNode } from '../../src/cli/kit/ask/find-node.js';
+import { NodeClient } from '../../src/cli/kit/ask/node-client.js';
 import type { Bans, LabView } from '../../src/client/answers.js';
 import { runLab, startLab } from '../support/lab-of.js';
 import type { NodeProcess } from '../support/node-process.js';

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 
 import { createServer, type AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { shellQuote } from '../../src/common/shell-quote.js';
+import { shellQuote } from '../../src/common/text/shell-quote.js';
 import { LAUNCHER } from '../support/launcher.js';
 import { needOf } from '../support/programs.js';
 import { temporaryDirectory } from '../support/temp-dir.js';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { filesBelow } from '../../src/cli/files/files.js';
+import { filesBelow } from '../../src/cli/kit/files/files.js';
 import { readPrivateLine } from '../../src/log/common/records/private-record.js';
 import { MemberNetwork } from '../bench/contenders/member-network.js';
 import { startChild } from '../support/child.js';

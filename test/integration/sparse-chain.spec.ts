@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { LabView, Peers, Status } from '../../src/client/answers.js';
-import { partsOf } from '../../src/common/parts.js';
+import { partsOf } from '../../src/common/text/parts.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';

@@ -1,7 +1,7 @@
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { PLAIN_CHEATS } from '../../src/client/lab-limits.js';
+import type { PLAIN_CHEATS } from '../../src/client/lab/lab-limits.js';
 import { createBlock, type Block } from '../../src/consensus/block.js';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
 import { createCoinbase } from '../../src/consensus/coinbase.js';

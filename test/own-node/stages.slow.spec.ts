@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Terminal } from '../../src/cli/output/terminal.js';
+import type { Terminal } from '../../src/cli/kit/output/terminal.js';
 import { checkStages, type CheckOptions } from '../../src/playground/own-node/check/check-stages.js';
 import { needOf } from '../support/programs.js';
 import { IS_LONG, scaled } from '../support/scale.js';

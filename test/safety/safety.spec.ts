@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { count } from '../../src/common/words.js';
+import { count } from '../../src/common/text/words.js';
 import { scaled } from '../support/scale.js';
 import { KNOWN_LIMITS, REMOVED_RULES, SAFE, SAFE_AND_LARGE } from './cases.js';
 import { loadRules, type Edit } from './rules.js';

@@ -1,4 +1,4 @@
-import { plural } from '../../src/common/words.js';
+import { plural } from '../../src/common/text/words.js';
 import type { Block } from './blocks.js';
 
 /** The bounds of one search. */

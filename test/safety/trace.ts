@@ -1,4 +1,4 @@
-import { list, plural } from '../../src/common/words.js';
+import { list, plural } from '../../src/common/text/words.js';
 import type { Ballot } from './ballots.js';
 import { KINDS, type Model, type SavedRecord } from './model.js';
 import type { Action, Step } from './network.js';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { verifyHistoryProof } from '../../src/client/verify.js';
+import { verifyHistoryProof } from '../../src/client/proofs/verify.js';
 import { readStatement, requestText, statementText } from '../../src/log/consensus/history/statement.js';
 import { fingerprintOfKey } from '../../src/log/consensus/membership/version.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellQuote } from '../../src/common/shell-quote.js';
+import { shellQuote } from '../../src/common/text/shell-quote.js';
 import { appendBlocks } from '../bench/growth/append-blocks.js';
 import { NODES, type Members, type NodeName } from './members.js';
 

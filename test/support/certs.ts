@@ -9,7 +9,7 @@ import {
   issueNodeCertificate,
   type Issued,
   type Validity,
-} from '../../src/cli/certs/issue.js';
+} from '../../src/cli/kit/certs/issue.js';
 import type { TlsSection } from '../../src/node/base/config/node-config.js';
 import { pemOfKey } from '../../src/node/base/config/x509.js';
 

@@ -6,7 +6,7 @@ import { ChainService, type BatchResult } from '../../src/node/core/chain/chain.
 import type { TreeSizes } from '../../src/node/core/chain/tree/tree-sizes.js';
 import { loadChain } from '../../src/node/core/chain/loading/load-chain.js';
 import { openLedger } from '../../src/node/core/coins/ledger.js';
-import type { Clock } from '../../src/node/base/common/clock.js';
+import type { Clock } from '../../src/node/base/common/time/clock.js';
 import { Faults } from '../../src/node/base/common/faults.js';
 import { CLOCK, DATABASE, LOGGER, NODE_CONFIG, RANDOM, REGISTRY } from '../../src/node/base/common/injection-keys.js';
 import type { Random } from '../../src/node/base/common/random.js';

@@ -6,7 +6,7 @@ import { onTestFinished } from 'vitest';
 import type { StoredBlock } from '../../src/node/core/chain/rest/chain-schemas.js';
 import { runCli } from '../../src/run-cli.js';
 import { encodeDataTransaction } from '../../src/consensus/data-transaction.js';
-import type { Terminal } from '../../src/cli/output/terminal.js';
+import type { Terminal } from '../../src/cli/kit/output/terminal.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 
 export const HASH = 'ab'.repeat(32);

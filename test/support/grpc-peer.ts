@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { systemClock } from '../../src/node/base/common/clock.js';
+import { systemClock } from '../../src/node/base/common/time/clock.js';
 import { linkHeader } from '../../src/consensus/block-tree.js';
 import type { TlsSection } from '../../src/node/base/config/node-config.js';
 import type { ConsensusParams } from '../../src/consensus/params.js';

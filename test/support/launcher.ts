@@ -1,6 +1,6 @@
 // @build program
 import { resolve } from 'node:path';
-import { shellQuote } from '../../src/common/shell-quote.js';
+import { shellQuote } from '../../src/common/text/shell-quote.js';
 
 /** The `minichain` program of this checkout. */
 export const LAUNCHER = resolve('scripts/minichain.mjs');

@@ -1,5 +1,5 @@
 import type { NetworkInterfaceInfo } from 'node:os';
-import type { Machine } from '../../src/cli/open/reachability.js';
+import type { Machine } from '../../src/cli/kit/open/reachability.js';
 
 /** Returns a machine with loopback and these addresses, keyed by interface. */
 export function machineWith(

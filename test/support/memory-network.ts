@@ -1,4 +1,4 @@
-import type { Timer } from '../../src/node/base/common/clock.js';
+import type { Timer } from '../../src/node/base/common/time/clock.js';
 import type { Channel, ChannelEvents, Dialer } from '../../src/node/core/peers/sessions/channel.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { SimMachine } from './sim-machine.js';

@@ -1,4 +1,4 @@
-import { parseWallet } from '../../src/client/wallets.js';
+import { parseWallet } from '../../src/client/payments/wallets.js';
 
 /** Changes one digit of a key so that it is still a valid key. */
 export function mistype(key: string): string {

@@ -2,7 +2,7 @@ import { Faults } from '../../src/node/base/common/faults.js';
 import { CLOCK, DATABASE, LOGGER, NODE_CONFIG, RANDOM, REGISTRY } from '../../src/node/base/common/injection-keys.js';
 import { ChainService } from '../../src/node/core/chain/chain.service.js';
 import { MempoolService } from '../../src/node/core/mempool/mempool.service.js';
-import type { Logger } from '../../src/node/base/common/logger.js';
+import type { Logger } from '../../src/node/base/common/logging/logger.js';
 import type { NodeConfig } from '../../src/node/base/config/node-config.js';
 import { defaultOutbound } from '../../src/node/base/config/outbound-limit.js';
 import { PRIVATE_RANGES } from '../../src/node/base/config/schema.js';

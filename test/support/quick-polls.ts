@@ -1,4 +1,4 @@
-import { systemClock, type Clock } from '../../src/node/base/common/clock.js';
+import { systemClock, type Clock } from '../../src/node/base/common/time/clock.js';
 
 /** The interval at which a node polls its files for changes. It reloads a file at the second poll after a change. */
 const POLL_MS = 1_000;

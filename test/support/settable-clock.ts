@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../src/node/base/common/clock.js';
+import type { Clock, Timer } from '../../src/node/base/common/time/clock.js';
 
 /** A clock whose wall time is skewed by an offset that can be changed at any time. */
 export class SettableClock implements Clock {

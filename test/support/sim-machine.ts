@@ -10,7 +10,7 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import Sqlite from 'better-sqlite3';
-import type { Clock, Timer } from '../../src/node/base/common/clock.js';
+import type { Clock, Timer } from '../../src/node/base/common/time/clock.js';
 import { Connection } from '../../src/node/base/storage/database-file.js';
 import type { Database } from '../../src/node/base/storage/database.js';
 import type { Node } from '../../src/node/node.js';

@@ -1,7 +1,7 @@
-import type { Clock } from '../../src/node/base/common/clock.js';
+import type { Clock } from '../../src/node/base/common/time/clock.js';
 import { Faults } from '../../src/node/base/common/faults.js';
 import { CLOCK, LOGGER } from '../../src/node/base/common/injection-keys.js';
-import type { Logger } from '../../src/node/base/common/logger.js';
+import type { Logger } from '../../src/node/base/common/logging/logger.js';
 import { ChainService } from '../../src/node/core/chain/chain.service.js';
 import { Penalties } from '../../src/node/core/peers/defence/penalties.js';
 import { PeerTable } from '../../src/node/core/peers/peer-table.js';

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../src/node/base/common/clock.js';
+import type { Clock, Timer } from '../../src/node/base/common/time/clock.js';
 
 interface Task {
   readonly atMs: number;

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { beforeEach, expect } from 'vitest';
-import { verifyTlogProof } from '../../src/client/verify.js';
+import { verifyTlogProof } from '../../src/client/proofs/verify.js';
 import type { MixedNetwork } from './mixed-network.js';
 import type { Proof, SteadyWriter } from './steady-writer.js';
 

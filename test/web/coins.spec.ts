@@ -1,7 +1,7 @@
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { MinichainClient } from '../../src/client/minichain-client.js';
-import { walletKeyOf } from '../../src/client/wallets.js';
+import { walletKeyOf } from '../../src/client/payments/wallets.js';
 import { converged } from '../support/node-process.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, verdicts, visit } from './browser.js';

@@ -1,8 +1,8 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StoredBlock, TransactionStatus } from '../../src/client/answers.js';
-import { Http } from '../../src/client/http.js';
-import { ABSENT_MS } from '../../src/client/lab-absence.js';
+import { Http } from '../../src/client/http/http.js';
+import { ABSENT_MS } from '../../src/client/lab/lab-absence.js';
 import { fingerprintOf } from '../../src/consensus/ssh-signature.js';
 import { memberFolder, writeMembers } from '../support/members.js';
 import { converged, type NodeProcess } from '../support/node-process.js';

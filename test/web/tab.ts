@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Browser, Page, Worker } from 'playwright-core';
 import type { LabView } from '../../src/client/answers.js';
-import type { FetchInit } from '../../src/client/http.js';
+import type { FetchInit } from '../../src/client/http/http.js';
 import { MinichainClient } from '../../src/client/minichain-client.js';
 import type { NewChainInput } from '../../src/playground/lab/in-node/lab-schemas.js';
 import { waitFor } from '../support/wait.js';

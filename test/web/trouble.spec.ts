@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, type TestContext } from 'vitest';
-import { systemClock } from '../../src/node/base/common/clock.js';
+import { systemClock } from '../../src/node/base/common/time/clock.js';
 import type { ClassView } from '../../src/playground/class/in-node/class-schemas.js';
 import { startRestApp, type RestApp } from '../support/rest-app.js';
 import { openBrowser, visit, type VisitOptions } from './browser.js';

@@ -9,9 +9,9 @@ import { makeKey } from '../../../test/support/ssh.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { isolateWalletTurns } from '../../../test/support/wallet-turns.js';
 import type { MempoolPage } from '../../client/answers.js';
-import { walletKeyOf } from '../../client/wallets.js';
+import { walletKeyOf } from '../../client/payments/wallets.js';
 import { DEFAULT_COIN_RULES } from '../../consensus/coins/money.js';
-import { EXIT } from '../exit.js';
+import { EXIT } from '../kit/exit.js';
 
 isolateWalletTurns();
 

@@ -1,14 +1,14 @@
 // Keeps `pay` and `mine --to` from making a mistake that they can recognise.
 import { readdir } from 'node:fs/promises';
-import { doubtAboutRecipient, practiceWallets, type NamedWallet } from '../../client/mistakes.js';
-import type { NodeClient } from '../ask/node-client.js';
-import { CliError, EXIT } from '../exit.js';
-import { isFile } from '../files/files.js';
-import { printable, wrapped } from '../output/format.js';
-import { ask, isInteractive } from '../output/prompt.js';
-import { widthOf, type Terminal } from '../output/terminal.js';
-import type { CoinNetwork } from './coin-network.js';
-import { doubtAboutKeyFile, findWallet, type TypedWallet } from './wallet-argument.js';
+import { doubtAboutRecipient, practiceWallets, type NamedWallet } from '../../client/payments/mistakes.js';
+import type { NodeClient } from '../kit/ask/node-client.js';
+import { CliError, EXIT } from '../kit/exit.js';
+import { isFile } from '../kit/files/files.js';
+import { printable, wrapped } from '../kit/output/format.js';
+import { ask, isInteractive } from '../kit/output/prompt.js';
+import { widthOf, type Terminal } from '../kit/output/terminal.js';
+import type { CoinNetwork } from '../kit/wallets/coin-network.js';
+import { doubtAboutKeyFile, findWallet, type TypedWallet } from '../kit/wallets/wallet-argument.js';
 
 const RECENT_BLOCKS = 50;
 

@@ -3,7 +3,7 @@ import { run } from '../../../test/support/cli-rig.js';
 import { copyBlocks, startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { isolateWalletTurns } from '../../../test/support/wallet-turns.js';
 import { ChainService } from '../../node/core/chain/chain.service.js';
-import { EXIT } from '../exit.js';
+import { EXIT } from '../kit/exit.js';
 
 isolateWalletTurns();
 

@@ -14,12 +14,12 @@ import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { isolateWalletTurns } from '../../../test/support/wallet-turns.js';
 import { MinichainClient } from '../../client/minichain-client.js';
-import { walletKeyOf } from '../../client/wallets.js';
+import { walletKeyOf } from '../../client/payments/wallets.js';
 import { publicKeyOf } from '../../consensus/ed25519.js';
 import { publicKeyLine } from '../../consensus/ssh-signature.js';
 import { ChainService } from '../../node/core/chain/chain.service.js';
 import { MinerService } from '../../node/core/miner/miner.service.js';
-import { EXIT } from '../exit.js';
+import { EXIT } from '../kit/exit.js';
 
 const ORDER = { from: 'alice', to: 'bob', amountCents: 500 };
 

@@ -1,16 +1,16 @@
-import type { CheckedOrder } from '../../client/build-payment.js';
+import type { CheckedOrder } from '../../client/payments/build-payment.js';
 import { hexOf } from '../../client/bytes.js';
-import { keyOfLine } from '../../client/signing-key.js';
-import { parseWallet } from '../../client/wallets.js';
+import { keyOfLine } from '../../client/entries/signing-key.js';
+import { parseWallet } from '../../client/payments/wallets.js';
 import { practiceWallet } from '../../consensus/coins/wallet.js';
 import { bytesToSign, decodeArmour } from '../../consensus/ssh-signature.js';
-import { CliError, EXIT } from '../exit.js';
-import { pathExists } from '../files/files.js';
-import { printable } from '../output/format.js';
-import type { Terminal } from '../output/terminal.js';
-import { loadKey, unusableKey, signMessage, type LoadedKey } from '../sign/sign-entry.js';
-import type { CoinNetwork } from './coin-network.js';
-import { readWallet, type TypedWallet } from './wallet-argument.js';
+import { CliError, EXIT } from '../kit/exit.js';
+import { pathExists } from '../kit/files/files.js';
+import { printable } from '../kit/output/format.js';
+import type { Terminal } from '../kit/output/terminal.js';
+import { loadKey, unusableKey, signMessage, type LoadedKey } from '../kit/sign/sign-entry.js';
+import type { CoinNetwork } from '../kit/wallets/coin-network.js';
+import { readWallet, type TypedWallet } from '../kit/wallets/wallet-argument.js';
 
 /** An Ed25519 public key in SSH's wire format, as hex digits. */
 const WIRE_KEY = /0000000b7373682d6564323535313900000020([0-9a-f]{64})/;

@@ -1,8 +1,8 @@
 import type { ActivityItem } from '../../client/answers.js';
 import '../../common/english.js';
-import { describeState } from '../../common/payment-state.js';
-import { count, printable, shortHash, wrapped } from '../output/format.js';
-import type { NameOf } from './coin-network.js';
+import { describeState } from '../../common/chain-words/payment-state.js';
+import { count, printable, shortHash, wrapped } from '../kit/output/format.js';
+import type { NameOf } from '../kit/wallets/coin-network.js';
 import type { Activity } from './fetch-wallet.js';
 import { amountTable } from './show-coins.js';
 

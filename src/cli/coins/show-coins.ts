@@ -1,8 +1,8 @@
 import type { TransactionView, WalletOutput, WalletView } from '../../client/answers.js';
 import { CENTS_PER_COIN, formatAmount } from '../../consensus/coins/amount.js';
-import { fitColumns, joinCells, type Fit } from '../output/fit-columns.js';
-import { count, plural, printable, shortHash } from '../output/format.js';
-import type { NameOf } from './coin-network.js';
+import { fitColumns, joinCells, type Fit } from '../kit/output/fit-columns.js';
+import { count, plural, printable, shortHash } from '../kit/output/format.js';
+import type { NameOf } from '../kit/wallets/coin-network.js';
 
 /** A number is an amount in cents, and null is an unknown amount. */
 type Cell = string | number | null;

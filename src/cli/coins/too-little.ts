@@ -1,13 +1,13 @@
-import { canPay, maxAmountOf, type Funds } from '../../client/choose-inputs.js';
-import { DEFAULT_FEE_CENTS } from '../../client/payments.js';
+import { canPay, maxAmountOf, type Funds } from '../../client/payments/choose-inputs.js';
+import { DEFAULT_FEE_CENTS } from '../../client/payments/payments.js';
 import type { MinichainError } from '../../client/minichain-error.js';
-import { shellWord } from '../../common/shell-quote.js';
+import { shellWord } from '../../common/text/shell-quote.js';
 import { formatAmount } from '../../consensus/coins/amount.js';
 import { rewardAt, type CoinRules } from '../../consensus/coins/money.js';
 import { MAX_INPUTS } from '../../consensus/coins/payment.js';
-import { MAX_MINED_BLOCKS } from '../../client/mine.js';
-import { plural, printable } from '../output/format.js';
-import type { TypedWallet } from './wallet-argument.js';
+import { MAX_MINED_BLOCKS } from '../../client/entries/mine.js';
+import { plural, printable } from '../kit/output/format.js';
+import type { TypedWallet } from '../kit/wallets/wallet-argument.js';
 
 interface Shortage {
   /** `insufficient-funds` or `too-many-inputs`. */

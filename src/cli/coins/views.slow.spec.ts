@@ -6,7 +6,7 @@ import { run } from '../../../test/support/cli-rig.js';
 import { copyBlocks, startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { isolateWalletTurns } from '../../../test/support/wallet-turns.js';
-import { walletKeyOf } from '../../client/wallets.js';
+import { walletKeyOf } from '../../client/payments/wallets.js';
 
 isolateWalletTurns();
 

@@ -2,13 +2,13 @@
 // payment only if it asks the same node, or if the payment has already been relayed to the node that it asks.
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { pause } from '../../client/retry.js';
-import { privateFolder } from '../../common/private-folder.js';
+import { pause } from '../../client/http/retry.js';
+import { privateFolder } from '../../common/files/private-folder.js';
 import type { FileLock } from '../../node/base/storage/file-lock.js';
-import type { Deadline } from '../ask/deadline.js';
-import { CliError, EXIT } from '../exit.js';
-import { duration, wrapped } from '../output/format.js';
-import { widthOf, type Terminal } from '../output/terminal.js';
+import type { Deadline } from '../kit/ask/deadline.js';
+import { CliError, EXIT } from '../kit/exit.js';
+import { duration, wrapped } from '../kit/output/format.js';
+import { widthOf, type Terminal } from '../kit/output/terminal.js';
 
 const MAX_POLL_MS = 40;
 const QUIET_MS = 2_000;

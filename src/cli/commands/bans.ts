@@ -1,9 +1,9 @@
 import { Command } from 'commander';
 import type { BanView, Bans, LiftedBans } from '../../client/answers.js';
-import { clientCommand, clientOf, print, type ClientOptions } from '../ask/client-command.js';
-import { moment, nodeName, plural, printable, table, wrapped } from '../output/format.js';
-import { resolveName } from '../ask/resolve-hash.js';
-import { widthOf, type Terminal } from '../output/terminal.js';
+import { clientCommand, clientOf, print, type ClientOptions } from '../kit/ask/client-command.js';
+import { moment, nodeName, plural, printable, table, wrapped } from '../kit/output/format.js';
+import { resolveName } from '../kit/ask/resolve-hash.js';
+import { widthOf, type Terminal } from '../kit/output/terminal.js';
 
 /** Wide enough for a key with its type prefix, which takes 69 characters. */
 const SUBJECT_WIDTH = 80;

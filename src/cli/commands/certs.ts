@@ -1,11 +1,11 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { isListenHost, isWildcardHost } from '../../node/base/config/address.js';
 import { isName } from '../../node/base/config/node-id.js';
-import { directoryArgument, wholeNumberArgument } from '../ask/client-command.js';
-import type { WrittenCerts } from '../certs/write-certs.js';
-import { CliError, EXIT } from '../exit.js';
-import { plural } from '../output/format.js';
-import type { Terminal } from '../output/terminal.js';
+import { directoryArgument, wholeNumberArgument } from '../kit/ask/client-command.js';
+import type { WrittenCerts } from '../kit/certs/write-certs.js';
+import { CliError, EXIT } from '../kit/exit.js';
+import { plural } from '../kit/output/format.js';
+import type { Terminal } from '../kit/output/terminal.js';
 
 const MAX_DAYS = 36_500;
 /** macOS and iOS reject server certificates that are valid for over 825 days, and ours are backdated by one. */
@@ -49,7 +49,7 @@ export function certsCommand(terminal: Terminal): Command {
     .action(async (options: Options) => {
       checkOptions(options);
       const { out, nodes = [], https, days, host, renew, json } = options;
-      const { renewCerts, writeCerts } = await import('../certs/write-certs.js');
+      const { renewCerts, writeCerts } = await import('../kit/certs/write-certs.js');
       const request = { directory: out, nodeIds: nodes, hosts: host, httpsHosts: https, days, nowMs: Date.now() };
       const written = await (renew ? renewCerts(request) : writeCerts(request));
       if (json) {

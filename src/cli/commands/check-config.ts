@@ -18,9 +18,9 @@ import { needsToken, readTokenFile } from '../../node/base/config/token-file.js'
 import { keyAccessWarning } from '../../node/base/config/token-key.js';
 import { DATABASE_FILE } from '../../node/base/storage/data-files.js';
 import { NodeTls } from '../../node/base/tls/live-tls.js';
-import { fileNotes } from '../open/network-file.js';
-import { pairs, plural, printable } from '../output/format.js';
-import type { Terminal } from '../output/terminal.js';
+import { fileNotes } from '../kit/open/network-file.js';
+import { pairs, plural, printable } from '../kit/output/format.js';
+import type { Terminal } from '../kit/output/terminal.js';
 
 interface Options {
   readonly config?: string;

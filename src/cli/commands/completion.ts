@@ -3,7 +3,7 @@ import { bashCompletion } from '../completion/bash.js';
 import { commandTree } from '../completion/command-tree.js';
 import { fishCompletion } from '../completion/fish.js';
 import { zshCompletion } from '../completion/zsh.js';
-import type { Terminal } from '../output/terminal.js';
+import type { Terminal } from '../kit/output/terminal.js';
 
 const SHELLS = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion } as const;
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { shellWord } from '../../common/shell-quote.js';
+import { shellWord } from '../../common/text/shell-quote.js';
 import { encodeSignedTransaction } from '../../consensus/signed-entry.js';
 import {
   allowedSignersLine,
@@ -10,14 +10,14 @@ import {
   type KeyAndSignature,
 } from '../../consensus/ssh-signature.js';
 import type { TransactionStatus } from '../../client/answers.js';
-import { checkCurrent, staleOption, type StaleOptions } from '../ask/check-current.js';
-import { clientOf, directoryArgument, nodeCommand, type ClientOptions } from '../ask/client-command.js';
-import { CliError, EXIT } from '../exit.js';
-import { makeOutDirectory, writeOut } from '../files/out-file.js';
-import { replaceProof } from '../files/replace-proof.js';
-import { checkSigned } from '../sign/sign-entry.js';
-import { isInBlock, resolveHash } from '../ask/resolve-hash.js';
-import type { Terminal } from '../output/terminal.js';
+import { checkCurrent, staleOption, type StaleOptions } from '../kit/ask/check-current.js';
+import { clientOf, directoryArgument, nodeCommand, type ClientOptions } from '../kit/ask/client-command.js';
+import { CliError, EXIT } from '../kit/exit.js';
+import { makeOutDirectory, writeOut } from '../kit/files/out-file.js';
+import { replaceProof } from '../kit/files/replace-proof.js';
+import { checkSigned } from '../kit/sign/sign-entry.js';
+import { isInBlock, resolveHash } from '../kit/ask/resolve-hash.js';
+import type { Terminal } from '../kit/output/terminal.js';
 
 interface ExportOptions extends ClientOptions, StaleOptions {
   readonly out: string;

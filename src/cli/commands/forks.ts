@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
 import type { Forks, TreeBlock } from '../../client/answers.js';
-import { describeContents, type Contents } from '../../common/contents.js';
-import { warnIfBehind } from '../ask/check-current.js';
-import { clientCommand, clientOf, print, wholeNumberArgument, type ClientOptions } from '../ask/client-command.js';
-import { cellsOf, cutEnd, padEnd } from '../output/cells.js';
-import { fitColumns, joinCells } from '../output/fit-columns.js';
-import { forkGraph } from '../output/fork-graph.js';
-import { count, moment, plural, printable, wrapped } from '../output/format.js';
-import { widthOf, type Terminal } from '../output/terminal.js';
+import { describeContents, type Contents } from '../../common/chain-words/contents.js';
+import { warnIfBehind } from '../kit/ask/check-current.js';
+import { clientCommand, clientOf, print, wholeNumberArgument, type ClientOptions } from '../kit/ask/client-command.js';
+import { cellsOf, cutEnd, padEnd } from '../kit/output/cells.js';
+import { fitColumns, joinCells } from '../kit/output/fit-columns.js';
+import { forkGraph } from './fork-graph.js';
+import { count, moment, plural, printable, wrapped } from '../kit/output/format.js';
+import { widthOf, type Terminal } from '../kit/output/terminal.js';
 
 const MAX_MINER = 24;
 const MAX_REASON = 300;

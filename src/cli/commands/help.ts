@@ -1,9 +1,9 @@
 import { Command, Help, type HelpConfiguration } from 'commander';
-import { CliError, EXIT } from '../exit.js';
-import { commandName } from '../npm-parent.js';
-import { printable } from '../output/format.js';
-import type { Terminal } from '../output/terminal.js';
-import { PACKAGE_FILES_HELP } from '../package-files.js';
+import { CliError, EXIT } from '../kit/exit.js';
+import { commandName } from '../kit/npm-parent.js';
+import { printable } from '../kit/output/format.js';
+import type { Terminal } from '../kit/output/terminal.js';
+import { PACKAGE_FILES_HELP } from './package-files.js';
 
 const MAX_SHOWN = 60;
 

@@ -1,18 +1,18 @@
 import { randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { shellWord } from '../../common/shell-quote.js';
+import { shellWord } from '../../common/text/shell-quote.js';
 import { parseConfig } from '../../node/base/config/load-config.js';
 import { SECTIONS, MEMBER_DIFFICULTY } from '../../node/base/config/schema.js';
 import { isName } from '../../node/base/config/node-id.js';
-import { CliError, EXIT } from '../exit.js';
-import { unwritable } from '../files/out-file.js';
-import { INIT_FILE, networkFile } from '../open/network-file.js';
-import { commandName } from '../npm-parent.js';
-import { wrapped } from '../output/format.js';
-import { widthOf, type Terminal } from '../output/terminal.js';
-import { settingArgument } from '../setting-argument.js';
-import { checkUnused } from '../unused-input.js';
+import { CliError, EXIT } from '../kit/exit.js';
+import { unwritable } from '../kit/files/out-file.js';
+import { INIT_FILE, networkFile } from '../kit/open/network-file.js';
+import { commandName } from '../kit/npm-parent.js';
+import { wrapped } from '../kit/output/format.js';
+import { widthOf, type Terminal } from '../kit/output/terminal.js';
+import { settingArgument } from '../kit/setting-argument.js';
+import { checkUnused } from '../kit/unused-input.js';
 
 /** At this difficulty one core mines a block in 0.2 s. See docs/log/shared-log.md. */
 const DIFFICULTY = 5;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { BLOCK, HASH, STATUS, ID, run, serve, type Route } from '../../../test/support/cli-rig.js';
-import { cellsOf } from '../output/cells.js';
+import { cellsOf } from '../kit/output/cells.js';
 
 const TEXT = 'Two\nlines\u001b[2J \u202e<b>';
 const ENTRY = {

@@ -6,7 +6,7 @@ import { isolateWalletTurns } from '../../../test/support/wallet-turns.js';
 import { MinichainClient } from '../../client/minichain-client.js';
 import type { Transaction } from '../../consensus/transaction.js';
 import { ChainService } from '../../node/core/chain/chain.service.js';
-import { EXIT } from '../exit.js';
+import { EXIT } from '../kit/exit.js';
 
 isolateWalletTurns();
 

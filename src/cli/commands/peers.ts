@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import type { PeerLink, Peers } from '../../client/answers.js';
-import { clientCommand, clientOf, print, type ClientOptions } from '../ask/client-command.js';
-import { count, moment, nodeName, plural, printable, table, wrapped } from '../output/format.js';
+import { clientCommand, clientOf, print, type ClientOptions } from '../kit/ask/client-command.js';
+import { count, moment, nodeName, plural, printable, table, wrapped } from '../kit/output/format.js';
 import { showAnswer, withWatch, type WatchOptions } from '../live/watch-answer.js';
-import { resolveName } from '../ask/resolve-hash.js';
-import type { Terminal } from '../output/terminal.js';
+import { resolveName } from '../kit/ask/resolve-hash.js';
+import type { Terminal } from '../kit/output/terminal.js';
 
 const ADDRESS_WIDTH = 48;
 const PROBLEM_WIDTH = 600;

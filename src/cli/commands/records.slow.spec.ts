@@ -4,7 +4,7 @@ import { partText } from '../../../test/support/history-rows.js';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import type { HistoryItem, HistoryOptions } from '../../log/client/history/history.js';
 import { MinichainClient } from '../../client/minichain-client.js';
-import { prepareEntry } from '../../client/prepare-entry.js';
+import { prepareEntry } from '../../client/entries/prepare-entry.js';
 
 let rest: RestApp;
 let url: string;

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
-import { clientOf, nodeCommand, type ClientOptions } from '../ask/client-command.js';
-import { DATA_HELP, FILE_HELP, entryText } from '../files/entry-text.js';
-import { writeOut } from '../files/out-file.js';
-import { fullHashOf } from '../ask/resolve-hash.js';
-import { signEntry } from '../sign/sign-entry.js';
-import type { Terminal } from '../output/terminal.js';
-import { singleInput } from '../unused-input.js';
+import { clientOf, nodeCommand, type ClientOptions } from '../kit/ask/client-command.js';
+import { DATA_HELP, FILE_HELP, entryText } from '../kit/files/entry-text.js';
+import { writeOut } from '../kit/files/out-file.js';
+import { fullHashOf } from '../kit/ask/resolve-hash.js';
+import { signEntry } from '../kit/sign/sign-entry.js';
+import type { Terminal } from '../kit/output/terminal.js';
+import { singleInput } from '../kit/unused-input.js';
 
 interface SignOptions extends ClientOptions {
   readonly key: string;

@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { MinichainClient, prepareEntries, signEntry, type PreparedEntry } from '../../client/client.js';
 import { publicKeyOf, signerOf } from '../../consensus/ed25519.js';
 import { privateKeyFile } from '../../consensus/ssh-signature.js';
-import { EXIT } from '../exit.js';
+import { EXIT } from '../kit/exit.js';
 
 const SEED = Buffer.alloc(32, 7);
 const TEXT = 'door 3 opened';

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import type { FeedEvent } from '../../client/answers.js';
-import { urlCommand, type ClientOptions } from '../ask/client-command.js';
-import { CliError } from '../exit.js';
-import { padEnd } from '../output/cells.js';
-import { moment, nodeName } from '../output/format.js';
+import { urlCommand, type ClientOptions } from '../kit/ask/client-command.js';
+import { CliError } from '../kit/exit.js';
+import { padEnd } from '../kit/output/cells.js';
+import { moment, nodeName } from '../kit/output/format.js';
 import { describeEvent } from '../live/describe-event.js';
 import { followEvents } from '../live/event-stream.js';
 import { lettersOf } from '../live/letters.js';
@@ -13,10 +13,10 @@ import { NodeFeed } from '../live/node-feed.js';
 import { noPaint, paintWithColours } from '../live/paint.js';
 import { Redraw } from '../live/redraw.js';
 import { renderNetwork } from '../live/render-network.js';
-import { untilStopped } from '../live/until-stopped.js';
+import { untilStopped } from '../kit/until-stopped.js';
 import { isBareName, watchedNodes, type WatchedNode } from '../live/watched-nodes.js';
-import { hasColours, type Terminal } from '../output/terminal.js';
-import { checkUnused } from '../unused-input.js';
+import { hasColours, type Terminal } from '../kit/output/terminal.js';
+import { checkUnused } from '../kit/unused-input.js';
 
 const NAME_CELLS = 10;
 

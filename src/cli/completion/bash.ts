@@ -1,4 +1,4 @@
-import { shellQuote as quote } from '../../common/shell-quote.js';
+import { shellQuote as quote } from '../../common/text/shell-quote.js';
 import { allCommands, type CommandNode, type Value } from './command-tree.js';
 
 /** Generates a completion script to source in bash 3.2 (as on macOS) or newer. */

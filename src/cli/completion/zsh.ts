@@ -1,4 +1,4 @@
-import { shellQuote as quote } from '../../common/shell-quote.js';
+import { shellQuote as quote } from '../../common/text/shell-quote.js';
 import { allCommands, type CommandNode, type OptionNode, type Value } from './command-tree.js';
 
 /** Generates a completion script to source in zsh, or to save as _minichain in a directory on $fpath. */

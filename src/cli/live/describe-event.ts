@@ -1,9 +1,9 @@
 import type { FeedEvent } from '../../client/answers.js';
-import { describeContents, splitTotal, totalOf } from '../../common/contents.js';
+import { describeContents, splitTotal, totalOf } from '../../common/chain-words/contents.js';
 import '../../common/english.js';
-import { describeState } from '../../common/payment-state.js';
-import { describeSyncState } from '../output/describe-sync.js';
-import { count, nodeName, plural, printable } from '../output/format.js';
+import { describeState } from '../../common/chain-words/payment-state.js';
+import { describeSyncState } from '../kit/output/describe-sync.js';
+import { count, nodeName, plural, printable } from '../kit/output/format.js';
 
 const MAX_TEXT = 200;
 

@@ -1,7 +1,7 @@
-import { connectionReason } from '../../client/connection-reason.js';
+import { connectionReason } from '../../client/http/connection-reason.js';
 import { MinichainError, SilentNodeError } from '../../client/minichain-error.js';
-import { CliError } from '../exit.js';
-import { printable } from '../output/format.js';
+import { CliError } from '../kit/exit.js';
+import { printable } from '../kit/output/format.js';
 
 const MAX_REASON = 200;
 

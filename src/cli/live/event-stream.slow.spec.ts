@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { EventServer } from '../../../test/support/event-server.js';
 import { waitFor } from '../../../test/support/wait.js';
 import type { FeedEvent } from '../../client/answers.js';
-import { NodeClient } from '../ask/node-client.js';
+import { NodeClient } from '../kit/ask/node-client.js';
 import { followEvents } from './event-stream.js';
 
 let server: EventServer;

@@ -1,6 +1,6 @@
 import type { FeedEvent } from '../../client/answers.js';
 import { isTokenRefusal } from '../../client/minichain-error.js';
-import type { NodeClient } from '../ask/node-client.js';
+import type { NodeClient } from '../kit/ask/node-client.js';
 import { downReason } from './down-reason.js';
 
 interface StreamListener {

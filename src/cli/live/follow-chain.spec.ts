@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { BLOCK } from '../../../test/support/cli-rig.js';
 import type { BlockView } from '../../client/answers.js';
-import { NodeClient } from '../ask/node-client.js';
+import { NodeClient } from '../kit/ask/node-client.js';
 import { ChainFollower } from './follow-chain.js';
 
 const block = (name: string, parent: string): BlockView => ({

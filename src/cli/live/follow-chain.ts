@@ -1,5 +1,5 @@
 import type { BlockView } from '../../client/answers.js';
-import type { NodeClient } from '../ask/node-client.js';
+import type { NodeClient } from '../kit/ask/node-client.js';
 
 const PAGE_BLOCKS = 500;
 /**

@@ -1,4 +1,4 @@
-import { nodeName } from '../output/format.js';
+import { nodeName } from '../kit/output/format.js';
 import type { NetworkView } from './network-view.js';
 import { NODE_STYLES, type Style } from './paint.js';
 

@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs';
 import type { Readable } from 'node:stream';
-import type { Output, Terminal } from '../output/terminal.js';
+import type { Output, Terminal } from '../kit/output/terminal.js';
 
 const ESCAPE = '\x1b[';
 /** Switches to the alternate screen, hides the cursor and disables line wrapping. */

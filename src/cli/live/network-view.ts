@@ -1,9 +1,9 @@
 import type { FeedEvent, Forks, Peers, Status, TreeBlock } from '../../client/answers.js';
 import '../../common/english.js';
-import { connectedIds } from '../../common/disagreement.js';
-import { NodeLetters } from '../../common/words.js';
-import { sentence, type Sentence, type NodeTip } from '../../common/network-sentence.js';
-import { nodeName, shortHash } from '../output/format.js';
+import { connectedIds } from '../../common/chain-words/disagreement.js';
+import { NodeLetters } from '../../common/text/words.js';
+import { sentence, type Sentence, type NodeTip } from '../../common/chain-words/network-sentence.js';
+import { nodeName, shortHash } from '../kit/output/format.js';
 import { BlockTree } from './block-tree.js';
 import { describeEvent, isNotable } from './describe-event.js';
 import type { Figures } from './node-feed.js';

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { STATUS } from '../../../test/support/cli-rig.js';
 import { EventServer } from '../../../test/support/event-server.js';
 import { waitFor } from '../../../test/support/wait.js';
-import { NodeClient } from '../ask/node-client.js';
+import { NodeClient } from '../kit/ask/node-client.js';
 import { NodeFeed } from './node-feed.js';
 
 it('keeps the tip of an event that overtakes the response to a poll', async () => {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FeedEvent, Forks, Peers, Status } from '../../client/answers.js';
-import type { Answer, NodeClient } from '../ask/node-client.js';
+import type { Answer, NodeClient } from '../kit/ask/node-client.js';
 import { downReason } from './down-reason.js';
 import { followEvents } from './event-stream.js';
 

@@ -3,7 +3,7 @@ import { changedHeader } from '../../../test/support/damage.js';
 import { startRestApp } from '../../../test/support/rest-app.js';
 import { DATABASE } from '../../node/base/common/injection-keys.js';
 import type { Database } from '../../node/base/storage/database.js';
-import { NodeClient } from '../ask/node-client.js';
+import { NodeClient } from '../kit/ask/node-client.js';
 import { onChange } from './on-change.js';
 
 it('reports a corrupt block once while it waits for the repair', async () => {

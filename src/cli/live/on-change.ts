@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FeedEvent } from '../../client/answers.js';
-import { NodeBusyError, type NodeClient } from '../ask/node-client.js';
-import { EXIT } from '../exit.js';
-import type { Terminal } from '../output/terminal.js';
+import { NodeBusyError, type NodeClient } from '../kit/ask/node-client.js';
+import { EXIT } from '../kit/exit.js';
+import type { Terminal } from '../kit/output/terminal.js';
 import { followEvents } from './event-stream.js';
 
 const RETRY_MS = 1_000;

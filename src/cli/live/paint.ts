@@ -1,4 +1,4 @@
-import { colour } from '../output/terminal.js';
+import { colour } from '../kit/output/terminal.js';
 
 /** Terminal styles. They only add emphasis: the text must give the same information without colour. */
 const STYLES = {

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { STATUS } from '../../../test/support/cli-rig.js';
 import type { FeedEvent, Forks, Peers, TreeBlock } from '../../client/answers.js';
-import { cellsOf } from '../output/cells.js';
+import { cellsOf } from '../kit/output/cells.js';
 import { lettersOf } from './letters.js';
 import { NetworkView } from './network-view.js';
 import type { Figures } from './node-feed.js';

@@ -1,7 +1,7 @@
 import type { TreeBlock } from '../../client/answers.js';
-import type { Mood } from '../../common/network-sentence.js';
-import { cellsOf, cutEnd, padEnd } from '../output/cells.js';
-import { fitColumns, joinCells, type Fit } from '../output/fit-columns.js';
+import type { Mood } from '../../common/chain-words/network-sentence.js';
+import { cellsOf, cutEnd, padEnd } from '../kit/output/cells.js';
+import { fitColumns, joinCells, type Fit } from '../kit/output/fit-columns.js';
 import {
   clockTime,
   count,
@@ -12,7 +12,7 @@ import {
   plural,
   printable,
   shortHash,
-} from '../output/format.js';
+} from '../kit/output/format.js';
 import type { KnownChain } from './block-tree.js';
 import { letterOf, type Letters } from './letters.js';
 import type { NetworkView, NodeState } from './network-view.js';

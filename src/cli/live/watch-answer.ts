@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
-import { clientOf, print, type ClientOptions } from '../ask/client-command.js';
-import { cutEnd, padEnd } from '../output/cells.js';
-import { clockTime } from '../output/format.js';
-import type { Answer, NodeClient } from '../ask/node-client.js';
-import { widthOf, type Terminal } from '../output/terminal.js';
+import { clientOf, print, type ClientOptions } from '../kit/ask/client-command.js';
+import { cutEnd, padEnd } from '../kit/output/cells.js';
+import { clockTime } from '../kit/output/format.js';
+import type { Answer, NodeClient } from '../kit/ask/node-client.js';
+import { widthOf, type Terminal } from '../kit/output/terminal.js';
 import { LiveScreen } from './live-screen.js';
 import { onChange } from './on-change.js';
-import { untilStopped } from './until-stopped.js';
+import { untilStopped } from '../kit/until-stopped.js';
 
 const PAUSE_MS = 500;
 /** Poll interval, because latencies and hash rates change without an event. */

@@ -1,7 +1,7 @@
-import type { HeldRequests } from '../../client/held-requests.js';
-import type { Http, RequestOptions } from '../../client/http.js';
+import type { HeldRequests } from '../../client/http/held-requests.js';
+import type { Http, RequestOptions } from '../../client/http/http.js';
 import { MinichainError } from '../../client/minichain-error.js';
-import { LAST_REQUEST_MS, retry, sharedLimit } from '../../client/retry.js';
+import { LAST_REQUEST_MS, retry, sharedLimit } from '../../client/http/retry.js';
 import { queryText } from '../../client/routes.js';
 
 /** A node may hold even a plain read for a second, so a timeout in a shorter attempt is no sign of a failure. */

@@ -5,7 +5,7 @@ import { Registry } from 'prom-client';
 import { expect, it, onTestFinished } from 'vitest';
 import { silentLog } from '../../../test/support/chain-builders.js';
 import { logAdditions } from '../../log/node/addition.js';
-import { systemClock } from '../base/common/clock.js';
+import { systemClock } from '../base/common/time/clock.js';
 import { Faults } from '../base/common/faults.js';
 import * as keys from '../base/common/injection-keys.js';
 import { Lifecycle } from '../base/common/lifecycle.js';

@@ -1,8 +1,8 @@
 import { Registry } from 'prom-client';
 import type { ConsensusParams } from '../../consensus/params.js';
-import { systemClock } from '../base/common/clock.js';
+import { systemClock } from '../base/common/time/clock.js';
 import { Faults } from '../base/common/faults.js';
-import type { Logger } from '../base/common/logger.js';
+import type { Logger } from '../base/common/logging/logger.js';
 import { useLibsodium } from '../base/signatures/libsodium.js';
 import type { Database } from '../base/storage/database.js';
 import { ChainMetrics } from '../core/chain/reports/chain.metrics.js';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Logger } from '../base/common/logger.js';
+import type { Logger } from '../base/common/logging/logger.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';
 import { hasDatabase } from '../base/storage/database-file.js';
 import { openDatabase, type Database } from '../base/storage/database.js';

@@ -7,7 +7,7 @@ import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Unspent } from '../../consensus/coins/check-coins.js';
 import type { Payment } from '../../consensus/coins/payment.js';
 import { verifyJsonProof } from '../../consensus/proofs/work/verify-proof.js';
-import { Turns } from '../base/common/turns.js';
+import { Turns } from '../base/common/time/turns.js';
 import { AnchorQueries } from '../../log/node/work-proofs/anchors/anchor-queries.js';
 import { AnchorStore } from '../../log/node/work-proofs/anchors/anchors.store.js';
 import { BlockHashTree } from '../../log/node/work-proofs/anchors/block-hash-tree.js';

@@ -10,10 +10,10 @@ import {
   nodeOf,
   type TestChain,
 } from '../../../test/support/chain-builders.js';
-import { callerLeft } from '../base/common/caller-signal.js';
+import { callerLeft } from '../base/common/http/caller-signal.js';
 import { LinkedNode } from '../../consensus/block-tree.js';
 import { createParams } from '../../consensus/params.js';
-import { Turns } from '../base/common/turns.js';
+import { Turns } from '../base/common/time/turns.js';
 import { AnchorQueries } from '../../log/node/work-proofs/anchors/anchor-queries.js';
 import { AnchorStore } from '../../log/node/work-proofs/anchors/anchors.store.js';
 import { BlockHashTree } from '../../log/node/work-proofs/anchors/block-hash-tree.js';

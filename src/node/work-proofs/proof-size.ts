@@ -1,7 +1,7 @@
-import { count } from '../../common/words.js';
+import { count } from '../../common/text/words.js';
 import { HEADER_BYTES } from '../../consensus/header.js';
 import { MAX_PROOF_BYTES, type JsonProofHead } from '../../consensus/proofs/work/json-proof.js';
-import { HttpProblem } from '../base/common/http-problem.js';
+import { HttpProblem } from '../base/common/http/http-problem.js';
 
 /** A header in hex, with its quotes and a comma. */
 const HEADER_TEXT_BYTES = 2 * HEADER_BYTES + 3;

@@ -1,7 +1,7 @@
 // Nodes know only keys. The page recognises the cast, the nodes' ids, and the names that were typed in this browser.
 import { computed, signal } from '@preact/signals';
 import { hexOf } from '../../client/bytes.js';
-import { shortKey, walletKeyOf } from '../../client/wallets.js';
+import { shortKey, walletKeyOf } from '../../client/payments/wallets.js';
 import { CAST, isWalletName, practiceWallet } from '../../consensus/coins/wallet.js';
 import { keep, recall } from '../language/kept.js';
 import { nodeTips } from '../model/network.js';

@@ -1,9 +1,9 @@
 // What the buttons of the payment form do. Payments are signed here, and a node receives only the result.
-import type { PreparedPayment } from '../../client/build-payment.js';
-import { mineBlocks } from '../../client/mine.js';
-import { findSimilarWallet, isHighFee, isShortenedKey } from '../../client/mistakes.js';
-import { DEFAULT_FEE_CENTS } from '../../client/payments.js';
-import { parseWallet, shortKey, type WalletReading } from '../../client/wallets.js';
+import type { PreparedPayment } from '../../client/payments/build-payment.js';
+import { mineBlocks } from '../../client/entries/mine.js';
+import { findSimilarWallet, isHighFee, isShortenedKey } from '../../client/payments/mistakes.js';
+import { DEFAULT_FEE_CENTS } from '../../client/payments/payments.js';
+import { parseWallet, shortKey, type WalletReading } from '../../client/payments/wallets.js';
 import { amountText } from '../model/amount.js';
 import { t } from '../model/format.js';
 import type { NodeState } from '../model/network.js';

@@ -1,6 +1,6 @@
 // The state of the payment form. It is kept outside the component so that it survives a visit to a detail view.
 import { effect, signal, type ReadonlySignal } from '@preact/signals';
-import { DEFAULT_FEE_CENTS } from '../../client/payments.js';
+import { DEFAULT_FEE_CENTS } from '../../client/payments/payments.js';
 import { amountText } from '../model/amount.js';
 import { chainChanges } from '../model/changes.js';
 import { type NodeState } from '../model/network.js';

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { useRef } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { DEFAULT_FEE_CENTS } from '../../client/payments.js';
+import { DEFAULT_FEE_CENTS } from '../../client/payments/payments.js';
 import { amountText } from '../model/amount.js';
 import { t } from '../model/format.js';
 import { isChainChanging } from '../model/meant-chain.js';

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { EntrySafety, TransactionStatus } from '../../client/answers.js';
-import { describeState } from '../../common/payment-state.js';
+import { describeState } from '../../common/chain-words/payment-state.js';
 import { t } from '../model/format.js';
 import { hrefOf } from '../model/route.js';
 import { findTransaction } from '../model/transaction-lookup.js';

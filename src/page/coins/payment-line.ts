@@ -1,5 +1,5 @@
 import type { TransactionView } from '../../client/answers.js';
-import { partiesOf } from '../../client/decoded-payment.js';
+import { partiesOf } from '../../client/payments/decoded-payment.js';
 import { amountText } from '../model/amount.js';
 import { rewardAt, type CoinRules } from '../../consensus/coins/money.js';
 import type { Payment } from '../../consensus/coins/payment.js';

@@ -1,8 +1,8 @@
 // Posts the page's own payments, and says truthfully what became of them.
-import type { PreparedPayment } from '../../client/build-payment.js';
+import type { PreparedPayment } from '../../client/payments/build-payment.js';
 import { randomId } from '../../client/bytes.js';
-import { hasRival } from '../../client/payment-outcome.js';
-import { Payments, type PayOptions, type Posted } from '../../client/payments.js';
+import { hasRival } from '../../client/payments/payment-outcome.js';
+import { Payments, type PayOptions, type Posted } from '../../client/payments/payments.js';
 import { t } from '../model/format.js';
 import { MinichainError, reasonOf, request, send } from '../model/rest.js';
 

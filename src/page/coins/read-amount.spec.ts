@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { addTexts, t } from '../../common/texts.js';
+import { addTexts, t } from '../../common/text/texts.js';
 import { readLanguage } from '../language/language-folder.js';
 import { readAmount } from './read-amount.js';
 

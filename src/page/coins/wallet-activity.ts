@@ -1,6 +1,6 @@
 import type { ActivityItem } from '../../client/answers.js';
-import { parseWallet } from '../../client/wallets.js';
-import { newestActivity } from '../../common/search.js';
+import { parseWallet } from '../../client/payments/wallets.js';
+import { newestActivity } from '../../common/text/search.js';
 import { homeUrl } from '../model/network.js';
 import { request } from '../model/rest.js';
 import { namedWallets, nodeIds, rememberName } from './names.js';

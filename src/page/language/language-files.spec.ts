@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { afterEach, expect, it } from 'vitest';
 import { IS_LONG } from '../../../test/support/scale.js';
-import { addTexts, t } from '../../common/texts.js';
+import { addTexts, t } from '../../common/text/texts.js';
 import { CODES, faultOf, textsOf } from './language-files.js';
 import { readLanguage } from './language-folder.js';
 

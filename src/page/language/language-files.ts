@@ -1,5 +1,5 @@
 import { normalizePath, type Plugin } from 'vite';
-import { FORM, PLACEHOLDER } from '../../common/texts.js';
+import { FORM, PLACEHOLDER } from '../../common/text/texts.js';
 import { FOLDER, listLanguages, readLanguage, type Texts } from './language-folder.js';
 
 export const CODES = listLanguages().codes;

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import languages from 'virtual:languages';
 import { IS_CHAIN_KEPT_ON_RELOAD } from '../model/capabilities.js';
-import { addTexts, t } from '../../common/texts.js';
+import { addTexts, t } from '../../common/text/texts.js';
 import { bestLanguage } from './best-language.js';
 import { keep, recall } from './kept.js';
 

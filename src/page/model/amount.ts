@@ -1,4 +1,4 @@
-import { locale } from '../../common/texts.js';
+import { locale } from '../../common/text/texts.js';
 import { formatAmount } from '../../consensus/coins/amount.js';
 
 /** Writes cents as "2.50", or "2,50" in German. Thousands are not grouped, so that the pay form accepts the result. */

@@ -1,6 +1,6 @@
-import { locale } from '../../common/texts.js';
+import { locale } from '../../common/text/texts.js';
 
-export { count, list, rich, t } from '../../common/texts.js';
+export { count, list, rich, t } from '../../common/text/texts.js';
 
 /** Formats a number for the current locale: "1.2", or "1,2" in German. */
 function decimal(value: number, digits = 1): string {

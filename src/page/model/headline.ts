@@ -1,7 +1,7 @@
 import { computed } from '@preact/signals';
-import type { Disagreement } from '../../common/disagreement.js';
-import { sentence, type Sentence } from '../../common/network-sentence.js';
-import { capital } from '../../common/words.js';
+import type { Disagreement } from '../../common/chain-words/disagreement.js';
+import { sentence, type Sentence } from '../../common/chain-words/network-sentence.js';
+import { capital } from '../../common/text/words.js';
 import { needsLogin } from './connection.js';
 import { t } from './format.js';
 import { blocks, finalBlock, home, isCut, nodes, nodeTips } from './network.js';

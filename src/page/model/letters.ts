@@ -1,6 +1,6 @@
 import { computed } from '@preact/signals';
-import { guestColour, guestNumber } from '../../common/guest-label.js';
-import { NodeLetters } from '../../common/words.js';
+import { guestColour, guestNumber } from '../../common/chain-words/guest-label.js';
+import { NodeLetters } from '../../common/text/words.js';
 import { nodes, nodeTips } from './network.js';
 
 /**

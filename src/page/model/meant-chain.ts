@@ -1,6 +1,6 @@
 // Every write of the page names the chain that it is meant for, and a node that runs another chain refuses it.
 import { computed, signal } from '@preact/signals';
-import type { Fetch } from '../../client/http.js';
+import type { Fetch } from '../../client/http/http.js';
 import { GENESIS_HEADER } from '../../common/genesis-header.js';
 import { home } from './node-states.js';
 import { plug } from './plug.js';

@@ -1,4 +1,4 @@
-import { guestNumber } from '../../common/guest-label.js';
+import { guestNumber } from '../../common/chain-words/guest-label.js';
 import { t } from './format.js';
 import { guests } from './plug.js';
 

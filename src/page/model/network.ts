@@ -1,8 +1,8 @@
 // What the page knows about the network as a whole. follow-nodes.ts keeps it up to date.
 import { computed } from '@preact/signals';
 import type { Status } from '../../client/answers.js';
-import { connectedIds } from '../../common/disagreement.js';
-import type { NodeTip } from '../../common/network-sentence.js';
+import { connectedIds } from '../../common/chain-words/disagreement.js';
+import type { NodeTip } from '../../common/chain-words/network-sentence.js';
 import { BlockStore } from './block-store.js';
 import { byName, home, nodes } from './node-states.js';
 import { nodeRules } from './own-rules.js';

@@ -1,5 +1,5 @@
 import { computed, signal } from '@preact/signals';
-import type { TextName } from '../../common/texts.js';
+import type { TextName } from '../../common/text/texts.js';
 import type { Rejection } from './tree-block.js';
 import { announce } from './announce.js';
 import { t } from './format.js';

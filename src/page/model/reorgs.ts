@@ -1,5 +1,5 @@
 import { computed, signal, type ReadonlySignal } from '@preact/signals';
-import { contentsText } from '../../common/contents-text.js';
+import { contentsText } from '../../common/chain-words/contents-text.js';
 import { announce } from './announce.js';
 import type { KnownBlock } from './block-store.js';
 import { t } from './format.js';

@@ -1,11 +1,11 @@
 import { ARE_NODES_REACHABLE } from './capabilities.js';
-import { Http, type Answer, type KeyOption, type RequestOptions } from '../../client/http.js';
-import { whileResponding } from '../../client/lab-absence.js';
+import { Http, type Answer, type KeyOption, type RequestOptions } from '../../client/http/http.js';
+import { whileResponding } from '../../client/lab/lab-absence.js';
 import { isTokenRefusal, MinichainError } from '../../client/minichain-error.js';
-import { pause } from '../../client/retry.js';
+import { pause } from '../../client/http/retry.js';
 import { requestOf, type AnswerOf, type InputOf, type Route } from '../../client/routes.js';
-import { shellWord } from '../../common/shell-quote.js';
-import { locale, type TextName } from '../../common/texts.js';
+import { shellWord } from '../../common/text/shell-quote.js';
+import { locale, type TextName } from '../../common/text/texts.js';
 import { noteWrite } from './double-click.js';
 import { t } from './format.js';
 import { fetchFor, hasRespondedSince, meantGenesis } from './meant-chain.js';

@@ -1,6 +1,6 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
 import { IS_SERVED_BY_NODE } from './capabilities.js';
-import { readPastedHash } from '../../common/pasted.js';
+import { readPastedHash } from '../../common/text/pasted.js';
 
 /** Selects the view. In a network with members, `overview` is the log and `blocks` is the tree with its panels. */
 export type Route =

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Status } from '../../client/answers.js';
-import { addTexts } from '../../common/texts.js';
+import { addTexts } from '../../common/text/texts.js';
 import { readLanguage } from '../language/language-folder.js';
 import { pinChain, unpinChain } from './meant-chain.js';
 import { change, setServingUrl } from './node-states.js';

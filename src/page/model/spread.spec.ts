@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MAX } from '../../client/lab-limits.js';
+import { MAX } from '../../client/lab/lab-limits.js';
 import { spreadOf } from './spread.js';
 
 const spread = (storedMs: Record<string, number>): unknown => [...spreadOf(new Map(Object.entries(storedMs)))].flat();

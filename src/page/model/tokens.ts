@@ -1,5 +1,5 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
-import { isSameHost } from '../../client/node-url.js';
+import { isSameHost } from '../../client/http/node-url.js';
 import { taskQueue } from '../../common/task-queue.js';
 
 type Purpose = 'read' | 'write';

@@ -1,4 +1,4 @@
-import type { NodeTip } from '../../common/network-sentence.js';
+import type { NodeTip } from '../../common/chain-words/network-sentence.js';
 import type { BlockStore, KnownBlock } from './block-store.js';
 
 /**

@@ -1,5 +1,5 @@
 import type { JSX, SVGAttributes } from 'preact';
-import { possibleLinks, type Link } from '../../client/links.js';
+import { possibleLinks, type Link } from '../../client/lab/links.js';
 import { count, t } from '../model/format.js';
 import { badgeOf } from '../model/letters.js';
 import { nodes, nodeTips } from '../model/network.js';

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { Pace } from '../../client/answers.js';
-import { describePace, longestShown } from '../../common/block-times.js';
+import { describePace, longestShown } from '../../common/chain-words/block-times.js';
 import { duration, t } from '../model/format.js';
 import { home, homeUrl } from '../model/network.js';
 import { request } from '../model/rest.js';

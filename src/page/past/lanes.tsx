@@ -2,7 +2,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { ComponentChildren, JSX } from 'preact';
 import type { Block } from '../../consensus/block.js';
-import { contentsText } from '../../common/contents-text.js';
+import { contentsText } from '../../common/chain-words/contents-text.js';
 import { count, t } from '../model/format.js';
 import { blocks as knownBlocks } from '../model/network.js';
 import { excerpt } from '../model/printable.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { addTexts, type TextName } from '../../common/texts.js';
+import { addTexts, type TextName } from '../../common/text/texts.js';
 import { readLanguage } from '../language/language-folder.js';
 import { aboutPayment } from './wording.js';
 

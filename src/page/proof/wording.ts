@@ -1,4 +1,4 @@
-import type { TextName } from '../../common/texts.js';
+import type { TextName } from '../../common/text/texts.js';
 import { t } from '../model/format.js';
 
 /** Returns a text about a proof, in the words for what it proves. For an entry, this is `t`. */

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { EventServer } from '../../../test/support/event-server.js';
 import { waitFor } from '../../../test/support/wait.js';
-import { readEvents } from '../../client/events.js';
-import { Http } from '../../client/http.js';
+import { readEvents } from '../../client/follow/events.js';
+import { Http } from '../../client/http/http.js';
 import type { FeedEvent } from '../../client/answers.js';
 import { EventHub } from './event-hub.js';
 import type { HubMessage, TabMessage } from './messages.js';

@@ -1,4 +1,4 @@
-import type { ReadOptions, ReceivedEvent } from '../../client/events.js';
+import type { ReadOptions, ReceivedEvent } from '../../client/follow/events.js';
 import type { HubMessage, Source, TabMessage } from './messages.js';
 
 /** The end of a MessageChannel that leads to a tab. */

@@ -1,5 +1,5 @@
-import { readEvents } from '../../client/events.js';
-import { Http } from '../../client/http.js';
+import { readEvents } from '../../client/follow/events.js';
+import { Http } from '../../client/http/http.js';
 import { EventHub } from './event-hub.js';
 
 const SWEEP_MS = 10_000;

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
-import { guestNumber } from '../../common/guest-label.js';
+import { guestNumber } from '../../common/chain-words/guest-label.js';
 import { minerName } from '../model/miner-name.js';
-import { contentsText } from '../../common/contents-text.js';
-import { totalOf } from '../../common/contents.js';
+import { contentsText } from '../../common/chain-words/contents-text.js';
+import { totalOf } from '../../common/chain-words/contents.js';
 import { t } from '../model/format.js';
 import { badgeOf } from '../model/letters.js';
 import { finalBlock } from '../model/network.js';

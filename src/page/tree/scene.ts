@@ -1,5 +1,5 @@
 import { computed, effect, signal, untracked, type ReadonlySignal } from '@preact/signals';
-import { forkHeight } from '../../common/network-sentence.js';
+import { forkHeight } from '../../common/chain-words/network-sentence.js';
 import { chainChanges } from '../model/changes.js';
 import { t } from '../model/format.js';
 import { fullSummary, summary } from '../model/headline.js';

@@ -1,7 +1,7 @@
 import { effect } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { totalOf } from '../../common/contents.js';
+import { totalOf } from '../../common/chain-words/contents.js';
 import { t } from '../model/format.js';
 import { blocks, home } from '../model/network.js';
 import { nodeRules } from '../model/own-rules.js';

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { isAlone } from '../../client/is-alone.js';
-import { connectedIds } from '../../common/disagreement.js';
+import { isAlone } from '../../client/entries/is-alone.js';
+import { connectedIds } from '../../common/chain-words/disagreement.js';
 import { t } from '../model/format.js';
 import { nodes } from '../model/network.js';
 

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import type { FunctionComponent, JSX } from 'preact';
-import { contentsText } from '../../common/contents-text.js';
+import { contentsText } from '../../common/chain-words/contents-text.js';
 import { duration, rich, t } from '../model/format.js';
 import { fullSummary, summary } from '../model/headline.js';
 import { blocks, home, isCut, nodeTips, nodes } from '../model/network.js';

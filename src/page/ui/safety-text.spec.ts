@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { EntrySafety } from '../../client/answers.js';
-import { addTexts } from '../../common/texts.js';
+import { addTexts } from '../../common/text/texts.js';
 import { readLanguage } from '../language/language-folder.js';
 import { paymentSafetyText } from '../coins/payment-safety.js';
 import { safetyText } from './safety-text.js';

@@ -1,5 +1,5 @@
 import type { EntrySafety } from '../../client/answers.js';
-import { locale } from '../../common/texts.js';
+import { locale } from '../../common/text/texts.js';
 import { duration, t } from '../model/format.js';
 
 /** Smaller probabilities are displayed as zero. */

@@ -1,7 +1,7 @@
 import { effect, signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { IS_SERVED_BY_NODE } from '../model/capabilities.js';
-import { Http } from '../../client/http.js';
+import { Http } from '../../client/http/http.js';
 import { homeRestarts } from '../model/changes.js';
 import { needsLogin } from '../model/connection.js';
 import { duration, t } from '../model/format.js';

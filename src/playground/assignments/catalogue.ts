@@ -1,10 +1,10 @@
 // The assignments, and the folders that hand them out.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CliError, EXIT } from '../../cli/exit.js';
-import { pathExists } from '../../cli/files/files.js';
-import { makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
-import { printable } from '../../cli/output/format.js';
+import { CliError, EXIT } from '../../cli/kit/exit.js';
+import { pathExists } from '../../cli/kit/files/files.js';
+import { makeOutDirectory, writeOut } from '../../cli/kit/files/out-file.js';
+import { printable } from '../../cli/kit/output/format.js';
 
 export interface Starter {
   readonly file: string;

@@ -1,4 +1,4 @@
-import { printable } from '../../cli/output/format.js';
+import { printable } from '../../cli/kit/output/format.js';
 
 /**
  * Number of lines kept from the start of the output. The same number is kept from the end, where a stack trace appears.

@@ -1,7 +1,7 @@
-import { NodeBusyError } from '../../cli/ask/node-client.js';
-import { CliError } from '../../cli/exit.js';
-import { guestLabel } from '../../common/guest-label.js';
-import { plural } from '../../common/words.js';
+import { NodeBusyError } from '../../cli/kit/ask/node-client.js';
+import { CliError } from '../../cli/kit/exit.js';
+import { guestLabel } from '../../common/chain-words/guest-label.js';
+import { plural } from '../../common/text/words.js';
 import type { ClassView } from '../class/in-node/class-schemas.js';
 import { begin, onStage } from '../play/play-scenario.js';
 import type { Stage } from '../play/stage.js';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { privateFolder } from '../../common/private-folder.js';
+import { privateFolder } from '../../common/files/private-folder.js';
 import { ignoringErrors } from './processes.js';
 import type { Environment } from './software.js';
 

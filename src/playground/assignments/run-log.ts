@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
-import { makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
-import { printable } from '../../cli/output/format.js';
+import { makeOutDirectory, writeOut } from '../../cli/kit/files/out-file.js';
+import { printable } from '../../cli/kit/output/format.js';
 import { withErrorLines } from './error-output.js';
 import { NotMarkedError, type Attempt, type Mark, type RunRecord } from './solution.js';
 

@@ -1,6 +1,6 @@
-import { CliError, EXIT } from '../../cli/exit.js';
-import { pause } from '../../client/retry.js';
-import { count } from '../../common/words.js';
+import { CliError, EXIT } from '../../cli/kit/exit.js';
+import { pause } from '../../client/http/retry.js';
+import { count } from '../../common/text/words.js';
 import { begin, onStage } from '../play/play-scenario.js';
 import { ACTIONS, RACE_BLOCKS, Race, marginOf, selfishShare, type Action, type Odds, type RaceEvent } from './race.js';
 import { withLog } from './run-log.js';

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { needOf } from '../../../test/support/programs.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
-import { shellQuote } from '../../common/shell-quote.js';
+import { shellQuote } from '../../common/text/shell-quote.js';
 import { selfishMiner } from './selfish-miner.js';
 import { NotMarkedError } from './solution.js';
 

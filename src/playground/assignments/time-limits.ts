@@ -1,4 +1,4 @@
-import { plural } from '../../common/words.js';
+import { plural } from '../../common/text/words.js';
 import type { Usage } from './processes.js';
 
 export const CHECK_EVERY_MS = 250;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { CheatVerdict } from '../../client/answers.js';
 import '../../common/english.js';
-import { t } from '../../common/texts.js';
+import { t } from '../../common/text/texts.js';
 import { checkProofOfWork } from '../../consensus/check-header.js';
 import type { BlockHeader } from '../../consensus/header.js';
 import { createParams } from '../../consensus/params.js';

@@ -1,6 +1,6 @@
 // Explains a receiver's verdict. Everything here follows from what the receiver has reported.
 import type { CheatVerdict } from '../../client/answers.js';
-import { t } from '../../common/texts.js';
+import { t } from '../../common/text/texts.js';
 import type { RuleCode } from '../../consensus/rule-error.js';
 
 /** The file in src that checks each rule. */

@@ -1,7 +1,7 @@
-import { CliError, EXIT } from '../../cli/exit.js';
+import { CliError, EXIT } from '../../cli/kit/exit.js';
 import { ownHosts, readNetwork, type OwnNetwork } from '../../node/base/config/own-hosts.js';
-import type { Terminal } from '../../cli/output/terminal.js';
-import { ask, isInteractive } from '../../cli/output/prompt.js';
+import type { Terminal } from '../../cli/kit/output/terminal.js';
+import { ask, isInteractive } from '../../cli/kit/output/prompt.js';
 
 /**
  * Returns the address at which phones reach this machine. If there are several, the user is asked to choose.

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, rmSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { userFilesIn } from '../../cli/files/system-files.js';
+import { userFilesIn } from '../../cli/kit/files/system-files.js';
 import { loadConfig } from '../../node/base/config/load-config.js';
-import { CliError, EXIT } from '../../cli/exit.js';
-import { makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
+import { CliError, EXIT } from '../../cli/kit/exit.js';
+import { makeOutDirectory, writeOut } from '../../cli/kit/files/out-file.js';
 import { newRoomCode } from './in-node/room-code.js';
 
 /** The presence of this file marks a directory as belonging to a class. */

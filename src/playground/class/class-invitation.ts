@@ -1,6 +1,6 @@
 import { renderUnicodeCompact } from 'uqr';
-import { wrapped } from '../../cli/output/format.js';
-import { colour, hasColours, widthOf, type Terminal } from '../../cli/output/terminal.js';
+import { wrapped } from '../../cli/kit/output/format.js';
+import { colour, hasColours, widthOf, type Terminal } from '../../cli/kit/output/terminal.js';
 
 const MAX_COLUMNS = 80;
 

@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
-import type { Terminal } from '../../cli/output/terminal.js';
-import type { ChildEnd } from './child-node.js';
+import type { Terminal } from '../../cli/kit/output/terminal.js';
+import type { ChildEnd } from './processes/child-node.js';
 import { Cluster, type Containers } from './cluster.js';
-import { planCluster } from './plan-cluster.js';
+import { planCluster } from './plan/plan-cluster.js';
 
 /** Starts a cluster of one container, whose node ends only at `end`. */
 function start() {

@@ -3,14 +3,14 @@ import { once } from 'node:events';
 import { chmodSync, existsSync, lstatSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { basename, dirname, join } from 'node:path';
-import { until } from '../../client/until.js';
-import { makeDirectory } from '../../common/make-directory.js';
+import { until } from '../../client/http/until.js';
+import { makeDirectory } from '../../common/files/make-directory.js';
 import { z } from 'zod';
-import { CliError, EXIT } from '../../cli/exit.js';
+import { CliError, EXIT } from '../../cli/kit/exit.js';
 import type { Cluster, ClusterNodeView } from './cluster.js';
 import { ClusterRefusal, refusalOf } from './cluster-refusal.js';
 import { jsonLine, readJsonLine } from './json-lines.js';
-import { startNode } from './until-up.js';
+import { startNode } from './processes/until-up.js';
 
 const IS_WINDOWS = process.platform === 'win32';
 /**

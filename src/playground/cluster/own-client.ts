@@ -1,5 +1,5 @@
-import { NodeClient } from '../../cli/ask/node-client.js';
-import { trustOwnNode } from '../../cli/ask/trust.js';
+import { NodeClient } from '../../cli/kit/ask/node-client.js';
+import { trustOwnNode } from '../../cli/kit/ask/trust.js';
 import { urlOf } from '../../node/base/config/local-url.js';
 import type { NodeConfig } from '../../node/base/config/node-config.js';
 

@@ -7,8 +7,8 @@ import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { freePort } from '../../../test/support/free-port.js';
-import type { Terminal } from '../../cli/output/terminal.js';
-import { planCluster, type PlannedNode } from './plan-cluster.js';
+import type { Terminal } from '../../cli/kit/output/terminal.js';
+import { planCluster, type PlannedNode } from './plan/plan-cluster.js';
 import { askCluster } from './control-socket.js';
 import { runCluster, type ClusterOptions } from './run-cluster.js';
 

@@ -1,13 +1,13 @@
 import { Argument, type Command } from 'commander';
 import type { Cheat, CheatKind, CheatVerdict } from '../../client/answers.js';
-import { whileResponding } from '../../client/lab-absence.js';
-import { CHEATS, COIN_CHEATS, PLAIN_CHEATS } from '../../client/lab-limits.js';
-import { clientCommand, print, type ClientOptions } from '../../cli/ask/client-command.js';
-import { commandName } from '../../cli/npm-parent.js';
-import { pairs, printable, wrapped } from '../../cli/output/format.js';
-import { widthOf, type Terminal } from '../../cli/output/terminal.js';
+import { whileResponding } from '../../client/lab/lab-absence.js';
+import { CHEATS, COIN_CHEATS, PLAIN_CHEATS } from '../../client/lab/lab-limits.js';
+import { clientCommand, print, type ClientOptions } from '../../cli/kit/ask/client-command.js';
+import { commandName } from '../../cli/kit/npm-parent.js';
+import { pairs, printable, wrapped } from '../../cli/kit/output/format.js';
+import { widthOf, type Terminal } from '../../cli/kit/output/terminal.js';
 import '../../common/english.js';
-import { t } from '../../common/texts.js';
+import { t } from '../../common/text/texts.js';
 import { outcomeText, penaltyText, reasonText, sourceOf } from '../cheats/rules.js';
 import { namingNode, reachLab } from './lab-network.js';
 

@@ -1,7 +1,7 @@
-import { causeOf } from '../../cli/ask/find-node.js';
-import { printable, wrapped } from '../../cli/output/format.js';
-import { widthOf, type Terminal } from '../../cli/output/terminal.js';
-import { ABSENT_MS } from '../../client/lab-absence.js';
+import { causeOf } from '../../cli/kit/ask/find-node.js';
+import { printable, wrapped } from '../../cli/kit/output/format.js';
+import { widthOf, type Terminal } from '../../cli/kit/output/terminal.js';
+import { ABSENT_MS } from '../../client/lab/lab-absence.js';
 import { isPresent, type LabNode, type PresentNode } from './lab-network.js';
 
 const MAX_NAMED = 10;

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
 import '../../common/english.js';
-import { describePace } from '../../common/block-times.js';
-import { clientCommand, print, wholeNumberArgument, type ClientOptions } from '../../cli/ask/client-command.js';
-import { reachNode } from '../../cli/ask/reach-node.js';
-import { duration, wrapped } from '../../cli/output/format.js';
-import { paceChart } from '../../cli/output/pace-chart.js';
-import { widthOf, type Terminal } from '../../cli/output/terminal.js';
+import { describePace } from '../../common/chain-words/block-times.js';
+import { clientCommand, print, wholeNumberArgument, type ClientOptions } from '../../cli/kit/ask/client-command.js';
+import { reachNode } from '../../cli/kit/ask/reach-node.js';
+import { duration, wrapped } from '../../cli/kit/output/format.js';
+import { paceChart } from './pace-chart.js';
+import { widthOf, type Terminal } from '../../cli/kit/output/terminal.js';
 
 const MAX_BLOCKS = 10_000;
 

@@ -1,10 +1,10 @@
 // `lab messages --tree`: finds a block, reads each node's messages about it, and prints its path.
-import { ABSENT_MS } from '../../client/lab-absence.js';
-import type { ClientOptions } from '../../cli/ask/client-command.js';
-import type { NodeClient } from '../../cli/ask/node-client.js';
-import { resolveHash } from '../../cli/ask/resolve-hash.js';
-import { CliError, EXIT } from '../../cli/exit.js';
-import { widthOf, type Terminal } from '../../cli/output/terminal.js';
+import { ABSENT_MS } from '../../client/lab/lab-absence.js';
+import type { ClientOptions } from '../../cli/kit/ask/client-command.js';
+import type { NodeClient } from '../../cli/kit/ask/node-client.js';
+import { resolveHash } from '../../cli/kit/ask/resolve-hash.js';
+import { CliError, EXIT } from '../../cli/kit/exit.js';
+import { widthOf, type Terminal } from '../../cli/kit/output/terminal.js';
 import { pathOf, type PathLog } from '../messages/block-path.js';
 import { absenceOf, errorOf, isPresent, nodeNamed, survey, warn, type LabNode } from './lab-network.js';
 import { MAX_LIMIT, noteOf } from './message-reader.js';

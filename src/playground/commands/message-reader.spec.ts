@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { serve, stopServing } from '../../../test/support/cli-rig.js';
-import { NodeClient } from '../../cli/ask/node-client.js';
+import { NodeClient } from '../../cli/kit/ask/node-client.js';
 import type { LabView, RecordedMessage } from '../../client/answers.js';
 import { MessageReader } from './message-reader.js';
 import { lineOf, mermaidOf } from './message-texts.js';

@@ -5,11 +5,11 @@
 // silent one does not hold up the others.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RecordedMessage } from '../../client/answers.js';
-import { ABSENT_MS } from '../../client/lab-absence.js';
-import { MAX } from '../../client/lab-limits.js';
+import { ABSENT_MS } from '../../client/lab/lab-absence.js';
+import { MAX } from '../../client/lab/lab-limits.js';
 import type { InputOf } from '../../client/routes.js';
-import type { NodeClient } from '../../cli/ask/node-client.js';
-import { count, printable } from '../../cli/output/format.js';
+import type { NodeClient } from '../../cli/kit/ask/node-client.js';
+import { count, printable } from '../../cli/kit/output/format.js';
 import { conversationOf, timeOf, type Arrow } from '../messages/conversation.js';
 import { absenceOf, namingNode, type Absence } from './lab-network.js';
 

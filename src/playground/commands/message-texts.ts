@@ -1,7 +1,7 @@
-import { cutEnd, padEnd } from '../../cli/output/cells.js';
-import { bytes, clockTime, count, duration, printable } from '../../cli/output/format.js';
+import { cutEnd, padEnd } from '../../cli/kit/output/cells.js';
+import { bytes, clockTime, count, duration, printable } from '../../cli/kit/output/format.js';
 import '../../common/english.js';
-import { t } from '../../common/texts.js';
+import { t } from '../../common/text/texts.js';
 import { delayOf, participantsOf, timeOf } from '../messages/conversation.js';
 import { isFold, type Fold, type Row } from '../messages/fold.js';
 import { foldLabelOf, labelOf } from '../messages/labels.js';

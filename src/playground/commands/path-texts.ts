@@ -1,4 +1,4 @@
-import { count, duration, plural, printable, shortHash, table, wrapped } from '../../cli/output/format.js';
+import { count, duration, plural, printable, shortHash, table, wrapped } from '../../cli/kit/output/format.js';
 import type { BlockPath, Copy, PathBlock, PathNode } from '../messages/block-path.js';
 
 const NAME_CELLS = 20;

@@ -1,12 +1,12 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Command } from 'commander';
-import { CliError, EXIT } from '../../cli/exit.js';
-import { pathExists, readInput } from '../../cli/files/files.js';
-import { commandName, endWithNpm } from '../../cli/npm-parent.js';
-import { printable, table } from '../../cli/output/format.js';
-import { widthOf, type Terminal } from '../../cli/output/terminal.js';
-import { checkUnused } from '../../cli/unused-input.js';
+import { CliError, EXIT } from '../../cli/kit/exit.js';
+import { pathExists, readInput } from '../../cli/kit/files/files.js';
+import { commandName, endWithNpm } from '../../cli/kit/npm-parent.js';
+import { printable, table } from '../../cli/kit/output/format.js';
+import { widthOf, type Terminal } from '../../cli/kit/output/terminal.js';
+import { checkUnused } from '../../cli/kit/unused-input.js';
 import { MAX_TOML_BYTES } from '../../node/base/config/read-settings.js';
 import { suggest } from '../play/kinds.js';
 import { playScenario } from '../play/play-scenario.js';

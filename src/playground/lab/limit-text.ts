@@ -1,4 +1,4 @@
-import { plural } from '../../common/words.js';
+import { plural } from '../../common/text/words.js';
 import type { Limit } from './plan-limit.js';
 
 /** Describes a node's limit for the commands and the scenarios. */

@@ -1,5 +1,5 @@
 import type { LabView } from '../../client/answers.js';
-import { plural } from '../../common/words.js';
+import { plural } from '../../common/text/words.js';
 
 /** Describes a node's mining settings. With mining off, a limit is still named, because it applies to `mine`. */
 export function miningText({ mode, hashRate, share, maxPayments }: LabView['mining']): string {

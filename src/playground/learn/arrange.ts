@@ -1,4 +1,4 @@
-import { MAX } from '../../client/lab-limits.js';
+import { MAX } from '../../client/lab/lab-limits.js';
 import type { LabCall } from '../lab/page/calls.js';
 import { perform } from '../lab/page/send-calls.js';
 

@@ -1,6 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { FunctionComponent, JSX } from 'preact';
-import { locale } from '../../common/texts.js';
+import { locale } from '../../common/text/texts.js';
 import { Action } from '../lab/page/action.jsx';
 import { Instead } from '../lab/page/instead.jsx';
 import { newChain } from '../lab/page/calls.js';

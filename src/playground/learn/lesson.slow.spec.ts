@@ -2,7 +2,7 @@ import '../../common/english.js';
 import { h } from 'preact';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
-import { addTexts } from '../../common/texts.js';
+import { addTexts } from '../../common/text/texts.js';
 import { readLanguage } from '../../page/language/language-folder.js';
 import { announcement } from '../../page/model/announce.js';
 import { news, showNews } from '../../page/model/news.js';

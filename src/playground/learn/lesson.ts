@@ -1,7 +1,7 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { taskQueue } from '../../common/task-queue.js';
-import { START_LAB } from '../../common/without-cluster.js';
+import { START_LAB } from '../../common/chain-words/without-cluster.js';
 import { homeRestarts } from '../../page/model/changes.js';
 import { addressProblem, currentChain, haltedCount, lab, labNodes, lastKnownChain, readLab } from '../lab/page/lab.js';
 import { otherLease } from '../lab/page/lease.js';

@@ -1,4 +1,4 @@
-import { processCommand } from '../../common/without-cluster.js';
+import { processCommand } from '../../common/chain-words/without-cluster.js';
 import { t } from '../../page/model/format.js';
 import { isCut, triesPerBlock } from '../../page/model/network.js';
 import { heal, reset, setMining, steady } from '../lab/page/calls.js';

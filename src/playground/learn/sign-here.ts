@@ -1,5 +1,5 @@
-import { signEntry } from '../../client/sign-entry.js';
-import type { PreparedEntry } from '../../client/prepare-entry.js';
+import { signEntry } from '../../client/entries/sign-entry.js';
+import type { PreparedEntry } from '../../client/entries/prepare-entry.js';
 import { publicKeyOf, signWith } from '../../consensus/ed25519.js';
 
 /** Generates a key, signs this text with it, and discards the key. */

@@ -1,4 +1,4 @@
-import { pause } from '../../client/retry.js';
+import { pause } from '../../client/http/retry.js';
 import { t } from '../../page/model/format.js';
 import { isTransient } from '../../page/model/rest.js';
 

@@ -1,5 +1,5 @@
 import type { Acknowledgement } from '../../client/answers.js';
-import type { NodeTip } from '../../common/network-sentence.js';
+import type { NodeTip } from '../../common/chain-words/network-sentence.js';
 import { t } from '../../page/model/format.js';
 import { home, nodes, nodeTips } from '../../page/model/network.js';
 import { watchEntry } from '../../page/model/follow.js';

@@ -2,10 +2,10 @@
 import { readdirSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, posix, relative, resolve, sep } from 'node:path';
-import { CliError, EXIT } from '../../cli/exit.js';
-import { printable, wrapped } from '../../cli/output/format.js';
-import { widthOf, type Terminal } from '../../cli/output/terminal.js';
-import { shellWord } from '../../common/shell-quote.js';
+import { CliError, EXIT } from '../../cli/kit/exit.js';
+import { printable, wrapped } from '../../cli/kit/output/format.js';
+import { widthOf, type Terminal } from '../../cli/kit/output/terminal.js';
+import { shellWord } from '../../common/text/shell-quote.js';
 import { IS_WINDOWS, ignoringErrors } from '../assignments/processes.js';
 import { NoSandboxError, Sandbox } from '../assignments/sandbox.js';
 

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { needOf } from '../../../test/support/programs.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
-import type { Terminal } from '../../cli/output/terminal.js';
+import type { Terminal } from '../../cli/kit/output/terminal.js';
 import { NotMarkedError } from '../assignments/solution.js';
 import { markClass, type Marking } from './mark-class.js';
 import { wantedBy } from './program.js';

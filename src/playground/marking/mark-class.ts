@@ -1,10 +1,10 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { CliError, EXIT } from '../../cli/exit.js';
-import { makeTemporaryDirectory } from '../../cli/files/out-file.js';
-import { printable } from '../../cli/output/format.js';
-import type { Terminal } from '../../cli/output/terminal.js';
-import { plural } from '../../common/words.js';
+import { CliError, EXIT } from '../../cli/kit/exit.js';
+import { makeTemporaryDirectory } from '../../cli/kit/files/out-file.js';
+import { printable } from '../../cli/kit/output/format.js';
+import type { Terminal } from '../../cli/kit/output/terminal.js';
+import { plural } from '../../common/text/words.js';
 import type { Mark } from '../assignments/solution.js';
 import { MarksFile } from './marks-file.js';
 import { checkOneAuthor } from './one-author.js';

@@ -1,8 +1,8 @@
 import { constants, copyFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join, parse, relative, resolve } from 'node:path';
-import { checkOut, regularTarget, unwritable, writeOut } from '../../cli/files/out-file.js';
-import { CSV_START, csvCell } from '../../common/csv.js';
-import { printable } from '../../cli/output/format.js';
+import { checkOut, regularTarget, unwritable, writeOut } from '../../cli/kit/files/out-file.js';
+import { CSV_START, csvCell } from '../../common/text/csv.js';
+import { printable } from '../../cli/kit/output/format.js';
 import { pointsOf, isPassed, type Row } from './row.js';
 
 const COLUMNS = ['folder', 'points', 'passed', 'reasons', 'status', 'identical', 'program', 'notes', 'log'];

@@ -1,7 +1,7 @@
 import { basename, extname } from 'node:path';
-import { CliError, EXIT } from '../../cli/exit.js';
-import { printable } from '../../cli/output/format.js';
-import { usablePath } from '../../common/usable-path.js';
+import { CliError, EXIT } from '../../cli/kit/exit.js';
+import { printable } from '../../cli/kit/output/format.js';
+import { usablePath } from '../../common/files/usable-path.js';
 import { isClutter, itemOnDisk, unreadable, type Item } from './file-tree.js';
 import type { Upload } from './one-author.js';
 import { isCanvasStudent, platformNameOf, withoutCanvasSuffix } from './platform-names.js';

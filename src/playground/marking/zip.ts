@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { buffer } from 'node:stream/consumers';
 import { crc32 } from 'node:zlib';
 import { fromBufferPromise, getFileNameLowLevel, type Entry, type ZipFile } from 'yauzl';
-import { count } from '../../common/words.js';
+import { count } from '../../common/text/words.js';
 import { LINK_REASON, type File, type Folder, type Item } from './file-tree.js';
 
 const MAX_ZIP_BYTES = 1e9;

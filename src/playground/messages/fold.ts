@@ -2,7 +2,7 @@
 //
 // Two things fold: the routine of a new connection, and a burst of new entries. Whatever tells the reader something
 // stays an arrow: a ban, a refusal, the end of a session that was in use, and a query whose response carries something.
-import type { Link } from '../../client/links.js';
+import type { Link } from '../../client/lab/links.js';
 import { timeOf, type Arrow } from './conversation.js';
 
 /** The reason in the goodbye of two nodes that have dialled each other. They keep their other session. */

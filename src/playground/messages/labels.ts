@@ -1,7 +1,7 @@
 import type { RecordedMessage } from '../../client/answers.js';
-import { contentsText } from '../../common/contents-text.js';
-import { splitTotal } from '../../common/contents.js';
-import { t } from '../../common/texts.js';
+import { contentsText } from '../../common/chain-words/contents-text.js';
+import { splitTotal } from '../../common/chain-words/contents.js';
+import { t } from '../../common/text/texts.js';
 import { ruleText } from '../cheats/rules.js';
 import { sortedNames } from './conversation.js';
 import { linksOf, type Fold } from './fold.js';

@@ -1,5 +1,5 @@
 import type { ChainPage } from '../../client/answers.js';
-import { forkHeight } from '../../common/network-sentence.js';
+import { forkHeight } from '../../common/chain-words/network-sentence.js';
 
 /**
  * Number of blocks in the first page that a poll requests. It is small, because most polls find only a few new blocks.

@@ -2,11 +2,11 @@ import { z } from 'zod';
 import type { CheatVerdict, TransactionStatus, TreeBlock } from '../../client/answers.js';
 import { MinichainError } from '../../client/minichain-error.js';
 import '../../common/english.js';
-import { partsOf } from '../../common/parts.js';
-import { describeState } from '../../common/payment-state.js';
-import { list } from '../../common/words.js';
+import { partsOf } from '../../common/text/parts.js';
+import { describeState } from '../../common/chain-words/payment-state.js';
+import { list } from '../../common/text/words.js';
 import { formatAmount } from '../../consensus/coins/amount.js';
-import { plural, printable, shortHash } from '../../cli/output/format.js';
+import { plural, printable, shortHash } from '../../cli/kit/output/format.js';
 import { outcomeText, penaltyText, RULE_FILES } from '../cheats/rules.js';
 import type { SeenBlock } from './chains.js';
 import {

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { list } from '../../common/words.js';
+import { list } from '../../common/text/words.js';
 import { shown } from '../../node/base/config/shown.js';
 import { closest } from '../../node/base/config/closest.js';
-import { prepareEntry } from '../../client/prepare-entry.js';
+import { prepareEntry } from '../../client/entries/prepare-entry.js';
 import { MinichainError } from '../../client/minichain-error.js';
-import { parseWallet, walletNamer } from '../../client/wallets.js';
+import { parseWallet, walletNamer } from '../../client/payments/wallets.js';
 import { parseAmount } from '../../consensus/coins/amount.js';
 import { sumOf } from '../lab/state/share-of.js';
 

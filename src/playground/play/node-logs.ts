@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import type { Output, Terminal } from '../../cli/output/terminal.js';
+import type { Output, Terminal } from '../../cli/kit/output/terminal.js';
 
 const KEPT_LINES = 500;
 const SHOWN_LINES = 5;

@@ -1,8 +1,8 @@
-import { reasonOf } from '../../cli/ask/node-client.js';
-import { CliError, EXIT } from '../../cli/exit.js';
+import { reasonOf } from '../../cli/kit/ask/node-client.js';
+import { CliError, EXIT } from '../../cli/kit/exit.js';
 import type { MinichainClient } from '../../client/minichain-client.js';
 import { MinichainError } from '../../client/minichain-error.js';
-import { hasRival } from '../../client/payment-outcome.js';
+import { hasRival } from '../../client/payments/payment-outcome.js';
 import { formatAmount } from '../../consensus/coins/amount.js';
 import { paymentName, type StepWallet } from './kinds.js';
 import type { Stage } from './stage.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { walletKeyOf } from '../../client/wallets.js';
+import { walletKeyOf } from '../../client/payments/wallets.js';
 import { ConfigError } from '../../node/base/config/node-config.js';
 import { readScenario } from './read-scenario.js';
 

@@ -6,7 +6,7 @@ import { SECTIONS } from '../../node/base/config/schema.js';
 import { isName } from '../../node/base/config/node-id.js';
 import { isTable, shown } from '../../node/base/config/shown.js';
 import { plainText } from '../../consensus/proofs/plain-text.js';
-import type { Terminal } from '../../cli/output/terminal.js';
+import type { Terminal } from '../../cli/kit/output/terminal.js';
 import { paymentName, readKeys, suggest, type Problem } from './kinds.js';
 import { TomlLines, type Path } from './toml-lines.js';
 import { VERBS, type StepAction } from './verbs.js';

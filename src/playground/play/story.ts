@@ -1,6 +1,6 @@
-import { list } from '../../common/words.js';
-import { plural, printable, wrapped } from '../../cli/output/format.js';
-import { colour, hasColours, widthOf, type Terminal } from '../../cli/output/terminal.js';
+import { list } from '../../common/text/words.js';
+import { plural, printable, wrapped } from '../../cli/kit/output/format.js';
+import { colour, hasColours, widthOf, type Terminal } from '../../cli/kit/output/terminal.js';
 import { jsonOf, lineOf } from '../commands/message-texts.js';
 import type { Arrow } from '../messages/conversation.js';
 import type { Scenario, Step } from './read-scenario.js';

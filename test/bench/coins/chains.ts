@@ -3,7 +3,7 @@ import type { BlockNode } from '../../../src/consensus/block-tree.js';
 import { MAX_BLOCK_WEIGHT, outputsOf, weightOf, type Unspent } from '../../../src/consensus/coins/check-coins.js';
 import { MAX_OUTPUTS, signPayment, type Payment } from '../../../src/consensus/coins/payment.js';
 import { createParams } from '../../../src/consensus/params.js';
-import { systemClock } from '../../../src/node/base/common/clock.js';
+import { systemClock } from '../../../src/node/base/common/time/clock.js';
 import { acceptBatch, genesisNode, nodeOf, openChain } from '../../support/chain-builders.js';
 import { COIN_RULES, minePaying, walletOf } from '../../support/coins.js';
 

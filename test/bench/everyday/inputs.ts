@@ -1,7 +1,7 @@
 import { cpSync } from 'node:fs';
 import type { Block } from '../../../src/consensus/block.js';
 import { createParams } from '../../../src/consensus/params.js';
-import { systemClock } from '../../../src/node/base/common/clock.js';
+import { systemClock } from '../../../src/node/base/common/time/clock.js';
 import { acceptBatch, genesisNode, mineOn, nodeOf, openChain } from '../../support/chain-builders.js';
 import { SeededRandom } from '../../support/seeded-random.js';
 import { waitFor } from '../../support/wait.js';

@@ -1,10 +1,10 @@
-import { verifyTlogProof } from '../../../src/client/verify.js';
+import { verifyTlogProof } from '../../../src/client/proofs/verify.js';
 import { quorumOf } from '../../../src/log/consensus/membership/finality.js';
 import { writeExport } from '../../../src/log/consensus/membership/export.js';
 import { everyoneIn, hasKey, stolenIn, type ListVersions } from '../../../src/log/consensus/membership/version.js';
 import { ProofError } from '../../../src/consensus/proofs/proof-error.js';
 import { readTlogProof } from '../../../src/log/consensus/proofs/log/tlog-proof.js';
-import { HttpProblem } from '../../../src/node/base/common/http-problem.js';
+import { HttpProblem } from '../../../src/node/base/common/http/http-problem.js';
 import { Cosigners } from '../../../src/log/node/members/log/cosigners.js';
 import { LogQueries } from '../../../src/log/node/members/log/log-queries.js';
 import type { Companies } from './companies.js';

@@ -4,7 +4,7 @@ import type { Hash } from '../../../src/consensus/codec.js';
 import { createDataTransaction } from '../../../src/consensus/data-transaction.js';
 import { isHashBelowTarget } from '../../../src/consensus/target.js';
 import { isEntry, type Entry } from '../../../src/consensus/transaction.js';
-import { every, type Timer } from '../../../src/node/base/common/clock.js';
+import { every, type Timer } from '../../../src/node/base/common/time/clock.js';
 import { buildTemplate, sealTemplate } from '../../../src/node/core/miner/block-template.js';
 import type { Body } from '../../../src/node/core/peers/protocol/messages.js';
 import type { Node } from '../../../src/node/node.js';

@@ -1,8 +1,8 @@
-import { isOutage } from '../../ask/node-client.js';
-import { CliError, EXIT, type ExitCode } from '../../exit.js';
-import { plural, printable } from '../../output/format.js';
-import type { Terminal } from '../../output/terminal.js';
-import { toCliError } from '../../plain-errors.js';
+import { isOutage } from '../../kit/ask/node-client.js';
+import { CliError, EXIT, type ExitCode } from '../../kit/exit.js';
+import { plural, printable } from '../../kit/output/format.js';
+import type { Terminal } from '../../kit/output/terminal.js';
+import { toCliError } from '../../kit/plain-errors.js';
 
 /**
  * Posts the entry that stamps a file.

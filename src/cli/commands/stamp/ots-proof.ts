@@ -1,6 +1,6 @@
 // Waits for the block of a stamp, and writes its OpenTimestamps proof.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { PreparedEntry } from '../../../client/prepare-entry.js';
+import type { PreparedEntry } from '../../../client/entries/prepare-entry.js';
 import { otsOfRoute, routeOfStampedFile, type BitcoinTime } from '../../../consensus/proofs/bitcoin/ots-proof.js';
 import { ProofError, unlessInvalid } from '../../../consensus/proofs/proof-error.js';
 import { parseHeaderFile } from '../../../consensus/proofs/work/header-file.js';
@@ -14,16 +14,16 @@ import {
 } from '../../../consensus/proofs/work/trusted-headers.js';
 import { verifyJsonProof, verifyOtsProof, type Proven } from '../../../consensus/proofs/work/verify-proof.js';
 import { anchoredProof, bitcoinTimeIn } from '../../../log/cli/ask/anchored-proof.js';
-import type { Deadline } from '../../ask/deadline.js';
-import type { NodeClient } from '../../ask/node-client.js';
-import { waitForEntry } from '../../ask/wait-for-entry.js';
-import { CliError, EXIT } from '../../exit.js';
-import type { DataFile } from '../../files/files.js';
-import { writeOut } from '../../files/out-file.js';
-import { replaceProof } from '../../files/replace-proof.js';
-import { count, plural, printable } from '../../output/format.js';
-import { ProgressLine } from '../../output/progress-line.js';
-import type { Terminal } from '../../output/terminal.js';
+import type { Deadline } from '../../kit/ask/deadline.js';
+import type { NodeClient } from '../../kit/ask/node-client.js';
+import { waitForEntry } from '../../kit/ask/wait-for-entry.js';
+import { CliError, EXIT } from '../../kit/exit.js';
+import type { DataFile } from '../../kit/files/files.js';
+import { writeOut } from '../../kit/files/out-file.js';
+import { replaceProof } from '../../kit/files/replace-proof.js';
+import { count, plural, printable } from '../../kit/output/format.js';
+import { ProgressLine } from '../../kit/output/progress-line.js';
+import type { Terminal } from '../../kit/output/terminal.js';
 
 /** Maximum number of proof requests. A request can fail if a reorganisation undoes the entry's block. */
 const MAX_ATTEMPTS = 20;

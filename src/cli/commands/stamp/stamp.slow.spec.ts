@@ -8,7 +8,7 @@ import { startRestApp } from '../../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { MinichainClient } from '../../../client/minichain-client.js';
 import { MinichainError } from '../../../client/minichain-error.js';
-import { Deadline } from '../../ask/deadline.js';
+import { Deadline } from '../../kit/ask/deadline.js';
 
 /** Starts the node of the only member, which mines only on request, and returns its URL. */
 async function startMember(): Promise<string> {

@@ -1,11 +1,11 @@
 import { closeSync, existsSync, fchmodSync, fchownSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { until } from '../../../client/until.js';
-import { renameDurably } from '../../../common/sync-file.js';
+import { until } from '../../../client/http/until.js';
+import { renameDurably } from '../../../common/files/sync-file.js';
 import { readTokenLines, type TokenLine } from '../../../node/base/config/token-file.js';
 import { keepOwner } from '../../../node/base/storage/keep-owner.js';
-import { CliError, EXIT } from '../../exit.js';
-import { regularTarget, unwritable } from '../../files/out-file.js';
+import { CliError, EXIT } from '../../kit/exit.js';
+import { regularTarget, unwritable } from '../../kit/files/out-file.js';
 
 const LOCK_WAIT_MS = 5_000;
 

@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { dirname, isAbsolute, relative, resolve } from 'node:path';
-import { replacePrivateFile } from '../../../common/sync-file.js';
+import { replacePrivateFile } from '../../../common/files/sync-file.js';
 import { publicKeyOf } from '../../../consensus/ed25519.js';
 import { fingerprintOf, privateKeyFile, publicKeyLine } from '../../../consensus/ssh-signature.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { missingFolderWarnings } from '../../../node/base/config/private-dir.js';
 import { readTokenKey } from '../../../node/base/config/token-key.js';
 import { keepOwner } from '../../../node/base/storage/keep-owner.js';
-import { isPresent } from '../../files/files.js';
-import { unwritable } from '../../files/out-file.js';
+import { isPresent } from '../../kit/files/files.js';
+import { unwritable } from '../../kit/files/out-file.js';
 import { loadTokenFile } from './edit-file.js';
 
 const SEED_BYTES = 32;

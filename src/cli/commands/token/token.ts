@@ -6,9 +6,9 @@ import { loadConfig } from '../../../node/base/config/load-config.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { readTokenWords, type NamedToken } from '../../../node/base/config/token-file.js';
 import { keyAccessWarning, memberKeysIn, tokenKeyProblem } from '../../../node/base/config/token-key.js';
-import { CliError, EXIT } from '../../exit.js';
-import { plural, printable, table } from '../../output/format.js';
-import type { Terminal } from '../../output/terminal.js';
+import { CliError, EXIT } from '../../kit/exit.js';
+import { plural, printable, table } from '../../kit/output/format.js';
+import type { Terminal } from '../../kit/output/terminal.js';
 import { editTokenFile, loadTokenFile } from './edit-file.js';
 import { privateTokenNotes, provideSigningKey } from './private-token.js';
 

@@ -8,7 +8,7 @@ import { threeParts } from '../../../../test/support/history-proof.js';
 import { historyZip, repacked, zippedProof } from '../../../../test/support/history-zip.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { proofSignedAt } from '../../../../test/support/tlog.js';
-import { verifyTlogProof } from '../../../client/verify.js';
+import { verifyTlogProof } from '../../../client/proofs/verify.js';
 import { encodeDataTransaction } from '../../../consensus/data-transaction.js';
 import { sha256 } from '../../../consensus/hash.js';
 

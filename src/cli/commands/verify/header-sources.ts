@@ -13,14 +13,14 @@ import {
   type SourceStart,
   type TrustedHeaders,
 } from '../../../consensus/proofs/work/trusted-headers.js';
-import { hideSecrets } from '../../../common/hide-secrets.js';
-import { clientOfOther, type ClientOptions } from '../../ask/client-command.js';
-import { CliError, EXIT } from '../../exit.js';
-import { isNamedFile, pathExists } from '../../files/files.js';
-import { readPacked } from '../../files/packed-headers.js';
-import { count, printable } from '../../output/format.js';
-import type { ProgressLine } from '../../output/progress-line.js';
-import type { Terminal } from '../../output/terminal.js';
+import { hideSecrets } from '../../../common/text/hide-secrets.js';
+import { clientOfOther, type ClientOptions } from '../../kit/ask/client-command.js';
+import { CliError, EXIT } from '../../kit/exit.js';
+import { isNamedFile, pathExists } from '../../kit/files/files.js';
+import { readPacked } from '../../kit/files/packed-headers.js';
+import { count, printable } from '../../kit/output/format.js';
+import type { ProgressLine } from '../../kit/output/progress-line.js';
+import type { Terminal } from '../../kit/output/terminal.js';
 
 type Access = Pick<ClientOptions, 'token' | 'ca'>;
 

@@ -9,8 +9,8 @@ import { createParams } from '../../../consensus/params.js';
 import { HeaderTree } from '../../../consensus/proofs/work/header-tree.js';
 import { verifyJsonProof } from '../../../consensus/proofs/work/verify-proof.js';
 import { workOf } from '../../../consensus/target.js';
-import { writeOutParts } from '../../files/out-file.js';
-import { readPacked } from '../../files/packed-headers.js';
+import { writeOutParts } from '../../kit/files/out-file.js';
+import { readPacked } from '../../kit/files/packed-headers.js';
 
 const [LENGTH, HEIGHT] = [7_000, 100];
 const params = createParams({ network: 'long', difficulty: 0 });

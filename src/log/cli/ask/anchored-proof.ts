@@ -1,9 +1,9 @@
 import { MinichainError } from '../../../client/minichain-error.js';
 import { readOtsProof, type BitcoinTime } from '../../../consensus/proofs/bitcoin/ots-proof.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
-import { CliError, EXIT } from '../../../cli/exit.js';
-import type { Deadline } from '../../../cli/ask/deadline.js';
-import type { NodeClient } from '../../../cli/ask/node-client.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
+import type { Deadline } from '../../../cli/kit/ask/deadline.js';
+import type { NodeClient } from '../../../cli/kit/ask/node-client.js';
 
 /**
  * Checks that the node can anchor its chain in Bitcoin. Call this before posting an entry, because a posted entry

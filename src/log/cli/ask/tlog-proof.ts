@@ -1,11 +1,11 @@
 import { MinichainError } from '../../../client/minichain-error.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import { readTlogProof } from '../../consensus/proofs/log/tlog-proof.js';
-import { isNamedFile } from '../../../cli/files/files.js';
-import { replaceProof } from '../../../cli/files/replace-proof.js';
-import { printable } from '../../../cli/output/format.js';
-import type { Terminal } from '../../../cli/output/terminal.js';
-import type { NodeClient } from '../../../cli/ask/node-client.js';
+import { isNamedFile } from '../../../cli/kit/files/files.js';
+import { replaceProof } from '../../../cli/kit/files/replace-proof.js';
+import { printable } from '../../../cli/kit/output/format.js';
+import type { Terminal } from '../../../cli/kit/output/terminal.js';
+import type { NodeClient } from '../../../cli/kit/ask/node-client.js';
 
 /**
  * Returns the path of the member-signed .tlog-proof file that belongs next to the proof file `out`. Returns undefined

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import type { AnchorView } from '../../../client/answers.js';
 import { bitcoinInWords } from '../../../consensus/proofs/work/words.js';
-import { clientCommand, clientOf, print, type ClientOptions } from '../../../cli/ask/client-command.js';
-import { asAnswer } from '../../../cli/ask/node-client.js';
-import { count, printable } from '../../../cli/output/format.js';
-import type { Terminal } from '../../../cli/output/terminal.js';
+import { clientCommand, clientOf, print, type ClientOptions } from '../../../cli/kit/ask/client-command.js';
+import { asAnswer } from '../../../cli/kit/ask/node-client.js';
+import { count, printable } from '../../../cli/kit/output/format.js';
+import type { Terminal } from '../../../cli/kit/output/terminal.js';
 
 export function anchorCommand(terminal: Terminal): Command {
   return clientCommand('anchor', "anchor the chain in Bitcoin now, through the node's calendars")

@@ -9,11 +9,11 @@ import { checkContinues, checkLast } from '../../consensus/proofs/history/parts.
 import { queryInWords } from '../../consensus/proofs/history/conclusion.js';
 import { textOf } from '../../consensus/proofs/log/sentence.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
-import { CliError, EXIT } from '../../../cli/exit.js';
-import { checkNewFile, writeNewFile } from '../../../cli/files/new-file.js';
-import { count, plural, printable, wrapped } from '../../../cli/output/format.js';
-import { ProgressLine, QUIET_MS } from '../../../cli/output/progress-line.js';
-import { widthOf, type Output, type Terminal } from '../../../cli/output/terminal.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
+import { checkNewFile, writeNewFile } from '../../../cli/kit/files/new-file.js';
+import { count, plural, printable, wrapped } from '../../../cli/kit/output/format.js';
+import { ProgressLine, QUIET_MS } from '../../../cli/kit/output/progress-line.js';
+import { widthOf, type Output, type Terminal } from '../../../cli/kit/output/terminal.js';
 import { StoredRecords, listChanged, privatePaths, whereElse } from '../private/stored-records.js';
 import { historyPathOf, openHistory, type HistorySource } from './verify/history-files.js';
 

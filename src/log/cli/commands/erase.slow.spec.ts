@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { keysOfCopies } from '../../common/records/envelope.js';
 import { hashOfLine, privateEntryText, privateLine, readPrivateLine } from '../../common/records/private-record.js';
 import { historyLine } from '../../consensus/history/line.js';
-import { ProgressLine } from '../../../cli/output/progress-line.js';
+import { ProgressLine } from '../../../cli/kit/output/progress-line.js';
 import { eraseLines } from '../private/erase-lines.js';
 
 let folder: string;

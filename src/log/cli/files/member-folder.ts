@@ -1,17 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeDirectory } from '../../../common/make-directory.js';
-import { syncFile } from '../../../common/sync-file.js';
+import { makeDirectory } from '../../../common/files/make-directory.js';
+import { syncFile } from '../../../common/files/sync-file.js';
 import { publicKeyOf } from '../../../consensus/ed25519.js';
 import { readOwnKey } from '../../../consensus/private-key.js';
 import { privateKeyFile, publicKeyLine } from '../../../consensus/ssh-signature.js';
 import { EMPTY_VOTES, MEMBER_KEY, MEMBER_VOTES } from '../../../node/base/config/member-files.js';
 import { keepOwner } from '../../../node/base/storage/keep-owner.js';
-import { CliError, EXIT } from '../../../cli/exit.js';
-import { printable } from '../../../cli/output/format.js';
-import { unusedOldPath } from '../../../cli/files/files.js';
-import { unwritable } from '../../../cli/files/out-file.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
+import { printable } from '../../../cli/kit/output/format.js';
+import { unusedOldPath } from '../../../cli/kit/files/files.js';
+import { unwritable } from '../../../cli/kit/files/out-file.js';
 
 /**
  * Returns a member's line for members.txt. If the folder has no key, creates a key and an empty vote record. A folder

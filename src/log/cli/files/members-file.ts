@@ -7,12 +7,12 @@ import {
   type SignerLine,
 } from '../../../consensus/proofs/allowed-signers.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
-import { CliError, EXIT } from '../../../cli/exit.js';
-import { printable } from '../../../cli/output/format.js';
-import type { Output } from '../../../cli/output/terminal.js';
-import { readInput } from '../../../cli/files/files.js';
-import { writeOut } from '../../../cli/files/out-file.js';
-import { warnAboutList } from '../../../cli/files/signers-file.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
+import { printable } from '../../../cli/kit/output/format.js';
+import type { Output } from '../../../cli/kit/output/terminal.js';
+import { readInput } from '../../../cli/kit/files/files.js';
+import { writeOut } from '../../../cli/kit/files/out-file.js';
+import { warnAboutList } from '../../../cli/kit/files/signers-file.js';
 
 const STOLEN_MARK = '# stolen ';
 /**

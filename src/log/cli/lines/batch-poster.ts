@@ -1,6 +1,6 @@
 import { MinichainError } from '../../../client/minichain-error.js';
-import { reasonOf } from '../../../cli/ask/node-client.js';
-import { neverArrived } from '../../../cli/ask/submit-entry.js';
+import { reasonOf } from '../../../cli/kit/ask/node-client.js';
+import { neverArrived } from '../../../cli/kit/ask/submit-entry.js';
 import { keepTrying } from './keep-trying.js';
 import type { LineReport } from './line-report.js';
 

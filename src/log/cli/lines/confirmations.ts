@@ -1,8 +1,8 @@
 import { closeSync, fstatSync, ftruncateSync, openSync, readFileSync, writeFileSync } from 'node:fs';
-import type { Line } from '../../../common/line-splitter.js';
-import { CliError, EXIT } from '../../../cli/exit.js';
-import { printable } from '../../../cli/output/format.js';
-import type { Output } from '../../../cli/output/terminal.js';
+import type { Line } from '../../../common/files/line-splitter.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
+import { printable } from '../../../cli/kit/output/format.js';
+import type { Output } from '../../../cli/kit/output/terminal.js';
 
 /** Half of omprog's default confirmTimeout. Each dot restarts that timeout. */
 const KEEP_ALIVE_MS = 5_000;

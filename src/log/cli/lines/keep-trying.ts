@@ -1,7 +1,7 @@
 import type { MinichainError } from '../../../client/minichain-error.js';
-import { retry } from '../../../client/retry.js';
-import { reasonOf } from '../../../cli/ask/node-client.js';
-import { duration } from '../../../cli/output/format.js';
+import { retry } from '../../../client/http/retry.js';
+import { reasonOf } from '../../../cli/kit/ask/node-client.js';
+import { duration } from '../../../cli/kit/output/format.js';
 import type { LineReport } from './line-report.js';
 
 /**

@@ -1,5 +1,5 @@
-import { printable } from '../../../cli/output/format.js';
-import type { Output } from '../../../cli/output/terminal.js';
+import { printable } from '../../../cli/kit/output/format.js';
+import type { Output } from '../../../cli/kit/output/terminal.js';
 
 export class LineReport {
   posted = 0;

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { MinichainError } from '../../../client/minichain-error.js';
-import type { Line } from '../../../common/line-splitter.js';
-import type { NodeClient } from '../../../cli/ask/node-client.js';
-import { CliError, EXIT } from '../../../cli/exit.js';
+import type { Line } from '../../../common/files/line-splitter.js';
+import type { NodeClient } from '../../../cli/kit/ask/node-client.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
 import { BatchPoster, MAX_BATCH_CHARS, MAX_BATCH_ENTRIES, REQUEST_MS } from './batch-poster.js';
 import { keepTrying } from './keep-trying.js';
 import { SKIP_REASONS, type Filing } from './line-entries.js';

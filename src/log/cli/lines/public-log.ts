@@ -1,8 +1,8 @@
 import type { MinichainClient } from '../../../client/minichain-client.js';
 import { MinichainError } from '../../../client/minichain-error.js';
-import type { NoBlocks } from '../../../client/no-blocks.js';
-import { reasonOf } from '../../../cli/ask/node-client.js';
-import { printable } from '../../../cli/output/format.js';
+import type { NoBlocks } from '../../../client/entries/no-blocks.js';
+import { reasonOf } from '../../../cli/kit/ask/node-client.js';
+import { printable } from '../../../cli/kit/output/format.js';
 import { REQUEST_MS, type Destination } from './batch-poster.js';
 import { keepTrying } from './keep-trying.js';
 import type { LineEntry } from './line-entries.js';

@@ -1,9 +1,9 @@
 import { ReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { setImmediate, setTimeout } from 'node:timers/promises';
-import { LineSplitter, type Line } from '../../../common/line-splitter.js';
-import { CliError, EXIT } from '../../../cli/exit.js';
-import { printable } from '../../../cli/output/format.js';
+import { LineSplitter, type Line } from '../../../common/files/line-splitter.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
+import { printable } from '../../../cli/kit/output/format.js';
 
 /** After a stop, the time allowed for input that waits in the operating system to reach the stream. */
 const LAST_READ_MS = 50;

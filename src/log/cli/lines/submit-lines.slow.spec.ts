@@ -6,7 +6,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { begin, run, serve, type Reply } from '../../../../test/support/cli-rig.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { waitFor } from '../../../../test/support/wait.js';
-import { prepareEntry } from '../../../client/prepare-entry.js';
+import { prepareEntry } from '../../../client/entries/prepare-entry.js';
 import { keysOf } from '../../../consensus/entry-keys.js';
 import { MempoolSpace } from '../../../node/core/mempool/intake/capacity.js';
 import { MempoolFullError } from '../../../node/core/mempool/mempool.events.js';

@@ -1,7 +1,7 @@
 import type { Status } from '../../../client/answers.js';
 import { quorumOf } from '../../consensus/membership/finality.js';
-import { list } from '../../../common/words.js';
-import { count, duration, moment, nodeName, printable, table, wrapped } from '../../../cli/output/format.js';
+import { list } from '../../../common/text/words.js';
+import { count, duration, moment, nodeName, printable, table, wrapped } from '../../../cli/kit/output/format.js';
 
 type MemberState = NonNullable<Status['memberStates']>[number];
 

@@ -8,11 +8,11 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, realpathSync, rmSync } f
 import { writeFile } from 'node:fs/promises';
 import { basename, dirname, join, sep } from 'node:path';
 import { PRIVATE_FILE_NAME, PRIVATE_MARKER_NAME } from '../../common/records/private-record.js';
-import { renameDurably, syncEntry } from '../../../common/sync-file.js';
-import { CliError, EXIT } from '../../../cli/exit.js';
-import { unwritable } from '../../../cli/files/out-file.js';
-import { printable } from '../../../cli/output/format.js';
-import type { ProgressLine } from '../../../cli/output/progress-line.js';
+import { renameDurably, syncEntry } from '../../../common/files/sync-file.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
+import { unwritable } from '../../../cli/kit/files/out-file.js';
+import { printable } from '../../../cli/kit/output/format.js';
+import type { ProgressLine } from '../../../cli/kit/output/progress-line.js';
 import { isErased, listPrivateFiles, recordOf, scanLines } from './scan-files.js';
 
 /** `erase` warns about a name with ".jsonl", should a crash leave this file behind. */

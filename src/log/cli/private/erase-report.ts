@@ -1,5 +1,5 @@
 // Counts what `erase` finds, in memory that does not grow with the number of records, and reports it.
-import { count, plural, printable, table, wrapped } from '../../../cli/output/format.js';
+import { count, plural, printable, table, wrapped } from '../../../cli/kit/output/format.js';
 import type { Doubt, Match } from './search-text.js';
 import type { Legible } from './select-lines.js';
 

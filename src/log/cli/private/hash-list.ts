@@ -1,8 +1,8 @@
 // Reads the list of `erase --hashes`, whatever its separators, quotes, further columns and encoding are.
-import { CliError, EXIT } from '../../../cli/exit.js';
-import { readInputParts } from '../../../cli/files/files.js';
-import { plural, wrapped } from '../../../cli/output/format.js';
-import { widthOf, type Terminal } from '../../../cli/output/terminal.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
+import { readInputParts } from '../../../cli/kit/files/files.js';
+import { plural, wrapped } from '../../../cli/kit/output/format.js';
+import { widthOf, type Terminal } from '../../../cli/kit/output/terminal.js';
 
 const MAX_LIST_BYTES = 512 * 1024 * 1024;
 const MAX_WORD_LENGTH = 65_536;

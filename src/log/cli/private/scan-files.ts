@@ -8,9 +8,9 @@ import {
   readPrivateLine,
   type PrivateRecord,
 } from '../../common/records/private-record.js';
-import { CliError, EXIT } from '../../../cli/exit.js';
-import { bytes as byteSize, percent, printable } from '../../../cli/output/format.js';
-import type { ProgressLine } from '../../../cli/output/progress-line.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
+import { bytes as byteSize, percent, printable } from '../../../cli/kit/output/format.js';
+import type { ProgressLine } from '../../../cli/kit/output/progress-line.js';
 
 const LINE_FEED = 0x0a;
 export const SPACE = 0x20;

@@ -7,18 +7,18 @@ import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
-import { FORMAT_ADVICE, startsLikeUtf16 } from '../../../common/line-splitter.js';
+import { FORMAT_ADVICE, startsLikeUtf16 } from '../../../common/files/line-splitter.js';
 import {
   identityOf,
   PRIVATE_FILE_NAME,
   type PrivateEntry,
   type PrivateRecord,
 } from '../../common/records/private-record.js';
-import { CliError, EXIT } from '../../../cli/exit.js';
-import { isFile, pathExists } from '../../../cli/files/files.js';
-import { plural, printable } from '../../../cli/output/format.js';
-import { ProgressLine, QUIET_MS } from '../../../cli/output/progress-line.js';
-import type { Terminal } from '../../../cli/output/terminal.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
+import { isFile, pathExists } from '../../../cli/kit/files/files.js';
+import { plural, printable } from '../../../cli/kit/output/format.js';
+import { ProgressLine, QUIET_MS } from '../../../cli/kit/output/progress-line.js';
+import type { Terminal } from '../../../cli/kit/output/terminal.js';
 import { LineIndex, type Place } from './line-index.js';
 import { isErased, listPrivateFiles, recordOf, scanLines, type StoredLine } from './scan-files.js';
 

@@ -1,5 +1,5 @@
 // A history as CSV that is safe to open in a spreadsheet, for the command line and the page.
-import { csvCell } from '../../../common/csv.js';
+import { csvCell } from '../../../common/text/csv.js';
 import { keysOfRow, type JoinedRow } from './joiner.js';
 
 /** Control characters to escape in a cell. Tabs and line breaks are kept. */

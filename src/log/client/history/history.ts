@@ -1,9 +1,9 @@
 import type { HistoryQuery } from '../../consensus/history/query.js';
 import type { HistoryPage } from '../../../client/answers.js';
-import type { Http } from '../../../client/http.js';
+import type { Http } from '../../../client/http/http.js';
 import type { JoinedRow } from './joiner.js';
 import { MinichainError, noMembers } from '../../../client/minichain-error.js';
-import { pause, pollDelay, retry, type RetryOptions } from '../../../client/retry.js';
+import { pause, pollDelay, retry, type RetryOptions } from '../../../client/http/retry.js';
 import { queryText } from '../../../client/routes.js';
 
 const MAX_BACK_OFF_MS = 1_000;

@@ -2,7 +2,7 @@
 import type { HistoryQuery } from '../../consensus/history/query.js';
 import type { HistoryRow } from '../../../client/answers.js';
 import { START_CURSOR, readHistory, type HistoryItem, type HistoryOptions } from './history.js';
-import type { Http } from '../../../client/http.js';
+import type { Http } from '../../../client/http/http.js';
 import { Joiner, type JoinedRow } from './joiner.js';
 
 export interface JoinOptions {

@@ -5,9 +5,9 @@ import { isStatedHistory, linesOf, readLine } from '../../consensus/proofs/histo
 import { checkContinues, checkLast } from '../../consensus/proofs/history/parts.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import type { HistoryProof, PendingHistoryProof } from '../../../client/answers.js';
-import type { RequestOptions } from '../../../client/http.js';
+import type { RequestOptions } from '../../../client/http/http.js';
 import { MinichainError } from '../../../client/minichain-error.js';
-import { pause, retry, timeLeft, type RetryOptions } from '../../../client/retry.js';
+import { pause, retry, timeLeft, type RetryOptions } from '../../../client/http/retry.js';
 import type { QueryOf } from '../../../client/routes.js';
 
 const PROOF_TIMEOUT_MS = 60_000;

@@ -10,7 +10,7 @@ import { markedEncoding } from '../../../consensus/proofs/plain-text.js';
 import { ProofError, unlessInvalid } from '../../../consensus/proofs/proof-error.js';
 import { checkStrength, checkWarnings, type VerdictOptions } from '../../consensus/proofs/verdict.js';
 import { identityOf, readPrivateEntry, readPrivateLine, type PrivateRecord } from './private-record.js';
-import { count, plural } from '../../../common/words.js';
+import { count, plural } from '../../../common/text/words.js';
 
 /** Exceeds the largest request with every byte escaped. */
 const MAX_LINE_CHARS = 100 * 1024 * 1024;

@@ -1,9 +1,9 @@
 import { Controller, Get, Query, type StreamableFile } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import type { z } from 'zod';
-import { Caller } from '../../../node/base/common/caller-signal.js';
-import { Reads } from '../../../node/base/common/operation.js';
-import { answerJson, textWithList, textsOf } from '../../../node/base/common/write-json.js';
+import { Caller } from '../../../node/base/common/http/caller-signal.js';
+import { Reads } from '../../../node/base/common/http/operation.js';
+import { answerJson, textWithList, textsOf } from '../../../node/base/common/http/write-json.js';
 import { HistoryPages } from './history-pages.js';
 import { DEFAULT_LIMIT, historyPageSchema, historyQuerySchema } from './history-schemas.js';
 

@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { CoreModule } from '../../../node/core/core.module.js';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
-import type { Clock } from '../../../node/base/common/clock.js';
+import type { Clock } from '../../../node/base/common/time/clock.js';
 import { Faults } from '../../../node/base/common/faults.js';
 import { CLOCK, DATABASE } from '../../../node/base/common/injection-keys.js';
 import type { Database } from '../../../node/base/storage/database.js';

@@ -1,5 +1,5 @@
 import type { Hash } from '../../../consensus/codec.js';
-import type { Logger } from '../../../node/base/common/logger.js';
+import type { Logger } from '../../../node/base/common/logging/logger.js';
 import type { MembersEvents } from './members.events.js';
 
 /** Conditions that need an operator. Each is logged and emitted once, and stays listed until the node stops. */

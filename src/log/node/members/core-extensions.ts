@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { Clock } from '../../../node/base/common/clock.js';
+import type { Clock } from '../../../node/base/common/time/clock.js';
 import { CLOCK, RANDOM } from '../../../node/base/common/injection-keys.js';
 import type { Service } from '../../../node/base/common/lifecycle.js';
 import type { Random } from '../../../node/base/common/random.js';

@@ -1,9 +1,9 @@
 import type { ChainService } from '../../../node/core/chain/chain.service.js';
 import type { MempoolService } from '../../../node/core/mempool/mempool.service.js';
 import type { MinerService } from '../../../node/core/miner/miner.service.js';
-import type { Clock } from '../../../node/base/common/clock.js';
+import type { Clock } from '../../../node/base/common/time/clock.js';
 import type { Faults } from '../../../node/base/common/faults.js';
-import type { Logger } from '../../../node/base/common/logger.js';
+import type { Logger } from '../../../node/base/common/logging/logger.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import type { Database } from '../../../node/base/storage/database.js';
 import type { MembersEvents } from './members.events.js';

@@ -1,6 +1,6 @@
 import { Global, Module } from '@nestjs/common';
 import { noSignedLog } from '../../../node/api/optional/member-signatures.js';
-import { HttpProblem } from '../../../node/base/common/http-problem.js';
+import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
 import { HistoryProofsController } from './history-proofs/history-proofs.controller.js';
 import { LogController } from './log/log.controller.js';
 import type { Members } from './members-schemas.js';

@@ -1,5 +1,5 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
-import { foldText } from '../../../common/pasted.js';
+import { foldText } from '../../../common/text/pasted.js';
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { nameAt, type AuthorKey, type AuthorName } from '../../../consensus/proofs/author-names.js';

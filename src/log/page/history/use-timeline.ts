@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { JoinedRow } from '../../client/history/joiner.js';
-import { pause } from '../../../client/retry.js';
+import { pause } from '../../../client/http/retry.js';
 import { problemOfQuery } from '../../consensus/history/query.js';
 import { t } from '../../../page/model/format.js';
 import { finalBlock, home } from '../../../page/model/network.js';

@@ -1,6 +1,6 @@
-import { inLargestUnit } from '../../../common/words.js';
+import { inLargestUnit } from '../../../common/text/words.js';
 import type { LogHealth, Members } from '../../../client/answers.js';
-import { locale } from '../../../common/texts.js';
+import { locale } from '../../../common/text/texts.js';
 import { list, t } from '../../../page/model/format.js';
 import { printable } from '../../../page/model/printable.js';
 

@@ -4,7 +4,7 @@ import { readHistory } from '../../client/history/history.js';
 import { joinAll } from '../../client/history/joiner.js';
 import { requestHistoryParts, type ProofRoutes } from '../../client/history/prove-history.js';
 import { HistoryZip } from '../../client/zip/write-history.js';
-import { CSV_START } from '../../../common/csv.js';
+import { CSV_START } from '../../../common/text/csv.js';
 import { authorLabel } from '../../../consensus/proofs/author-names.js';
 import { MAX_BROWSER_HISTORY_BYTES, filesOfProof } from '../../consensus/proofs/history/folder.js';
 import type { Selection } from '../history/read-newest.js';

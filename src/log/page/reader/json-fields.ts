@@ -1,4 +1,4 @@
-import { isJson } from '../../../common/json-text.js';
+import { isJson } from '../../../common/text/json-text.js';
 
 export interface Field {
   readonly name: string;

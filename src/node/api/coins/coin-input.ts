@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { bodyError, expected, integerText } from '../../base/common/http-input.js';
+import { bodyError, expected, integerText } from '../../base/common/http/http-input.js';
 import { readActivityCursor, readCursor } from './wallet-cursor.js';
 
 const MAX_PAGE_LIMIT = 1_000;

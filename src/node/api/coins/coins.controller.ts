@@ -1,10 +1,10 @@
 import { Body, Controller, Get, HttpCode, Param, Post, Query, Res } from '@nestjs/common';
 import { ApiAcceptedResponse, ApiHeader, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
-import { Caller } from '../../base/common/caller-signal.js';
-import { DEFAULT_WAIT_MS, hashText } from '../../base/common/http-input.js';
-import { Reads, Writes } from '../../base/common/operation.js';
-import { timeoutLeft } from '../../base/common/request-time.js';
+import { Caller } from '../../base/common/http/caller-signal.js';
+import { DEFAULT_WAIT_MS, hashText } from '../../base/common/http/http-input.js';
+import { Reads, Writes } from '../../base/common/http/operation.js';
+import { timeoutLeft } from '../../base/common/http/request-time.js';
 import { acknowledgementSchema, type Acknowledgement } from '../../core/mempool/rest/mempool-schemas.js';
 import { IDEMPOTENCY_HEADER, retryOf } from '../entries/idempotency.js';
 import { waitQuerySchema, type WaitQuery } from '../entries/wait-schemas.js';

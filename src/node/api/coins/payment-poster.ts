@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import type { Payment } from '../../../consensus/coins/payment.js';
 import { decodeTransaction } from '../../../consensus/transaction.js';
-import { HttpProblem } from '../../base/common/http-problem.js';
-import { statusOfRule } from '../../base/common/rule-status.js';
+import { HttpProblem } from '../../base/common/http/http-problem.js';
+import { statusOfRule } from '../../base/common/http/rule-status.js';
 import { noCoins } from '../../core/coins/no-coins.js';
 import type { Refusal } from '../../core/coins/pending-payments.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';

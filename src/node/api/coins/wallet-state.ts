@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../consensus/block-tree.js';
-import type { Clock } from '../../base/common/clock.js';
-import { tryAgainLater } from '../../base/common/http-problem.js';
+import type { Clock } from '../../base/common/time/clock.js';
+import { tryAgainLater } from '../../base/common/http/http-problem.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import type { Ledger } from '../../core/coins/ledger.js';

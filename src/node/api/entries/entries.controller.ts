@@ -3,12 +3,12 @@ import { ApiAcceptedResponse, ApiHeader, ApiOkResponse, ApiOperation, ApiTags } 
 import type { FastifyReply } from 'fastify';
 import type { z } from 'zod';
 import type { Hash } from '../../../consensus/codec.js';
-import { Caller, callerSignal } from '../../base/common/caller-signal.js';
-import { hashText, DEFAULT_WAIT_MS } from '../../base/common/http-input.js';
-import { HttpProblem } from '../../base/common/http-problem.js';
-import { Reads, Writes } from '../../base/common/operation.js';
-import { answerBytes, answerText, otherContent } from '../../base/common/raw-format.js';
-import { timeoutLeft } from '../../base/common/request-time.js';
+import { Caller, callerSignal } from '../../base/common/http/caller-signal.js';
+import { hashText, DEFAULT_WAIT_MS } from '../../base/common/http/http-input.js';
+import { HttpProblem } from '../../base/common/http/http-problem.js';
+import { Reads, Writes } from '../../base/common/http/operation.js';
+import { answerBytes, answerText, otherContent } from '../../base/common/http/raw-format.js';
+import { timeoutLeft } from '../../base/common/http/request-time.js';
 import { entrySchema, type EntryInput } from '../../core/mempool/rest/entry-input.js';
 import {
   anyAcknowledgementSchema,

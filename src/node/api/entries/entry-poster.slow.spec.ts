@@ -6,7 +6,7 @@ import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { waitFor } from '../../../../test/support/wait.js';
 import { checkSignature } from '../../../consensus/transaction.js';
-import { systemClock } from '../../base/common/clock.js';
+import { systemClock } from '../../base/common/time/clock.js';
 import { DATABASE } from '../../base/common/injection-keys.js';
 import type { Database } from '../../base/storage/database.js';
 import { Tokens, digestOf } from '../tokens/tokens.js';

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { hashFromBytes, hashToBytes, type Hash } from '../../../consensus/codec.js';
-import type { Clock } from '../../base/common/clock.js';
+import type { Clock } from '../../base/common/time/clock.js';
 import { CLOCK, DATABASE } from '../../base/common/injection-keys.js';
 import type { Database } from '../../base/storage/database.js';
 import { translatingCorruption } from '../../base/storage/storage-errors.js';

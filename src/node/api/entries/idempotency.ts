@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { FastifyRequest } from 'fastify';
-import { HttpProblem } from '../../base/common/http-problem.js';
+import { HttpProblem } from '../../base/common/http/http-problem.js';
 
 const MAX_KEY_LENGTH = 255;
 const QUOTED = /^"((?:[^"\\]|\\["\\])*)"$/;

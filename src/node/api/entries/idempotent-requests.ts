@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
 import type { Hash } from '../../../consensus/codec.js';
-import { HttpProblem } from '../../base/common/http-problem.js';
+import { HttpProblem } from '../../base/common/http/http-problem.js';
 import type { Holder } from '../tokens/tokens.js';
 import type { Retry } from './idempotency.js';
 import { IdempotencyStore } from './idempotency.store.js';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { expected, timeoutText } from '../../base/common/http-input.js';
+import { expected, timeoutText } from '../../base/common/http/http-input.js';
 
 /** What a request waits for: a number of confirmations, a final block, or the members' signatures. */
 export type Goal = number | 'final' | 'proof';

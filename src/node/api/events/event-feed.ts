@@ -1,8 +1,8 @@
 import type { Writable } from 'node:stream';
 import { Inject, Injectable } from '@nestjs/common';
-import type { Clock } from '../../base/common/clock.js';
+import type { Clock } from '../../base/common/time/clock.js';
 import type { Service } from '../../base/common/lifecycle.js';
-import { tryAgainLater } from '../../base/common/http-problem.js';
+import { tryAgainLater } from '../../base/common/http/http-problem.js';
 import type { Random } from '../../base/common/random.js';
 import { CLOCK, RANDOM } from '../../base/common/injection-keys.js';
 import { EventRing, textOf } from './event-ring.js';

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers';
 import type { Writable } from 'node:stream';
-import { every, type Clock, type Timer } from '../../base/common/clock.js';
+import { every, type Clock, type Timer } from '../../base/common/time/clock.js';
 import type { EventRing } from './event-ring.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/common/clock.js';
+import type { Clock } from '../../base/common/time/clock.js';
 import type { MinerEventMap, SearchStarted } from '../../core/miner/miner.events.js';
 import type { MinerService } from '../../core/miner/miner.service.js';
 import type { EmittedEvent } from './event-feed.js';

@@ -1,5 +1,5 @@
 import { viewWork } from '../../core/chain/rest/block-view.js';
-import type { Clock, Timer } from '../../base/common/clock.js';
+import type { Clock, Timer } from '../../base/common/time/clock.js';
 import type { PeersEventMap } from '../../core/peers/peers.events.js';
 import type { PeersService } from '../../core/peers/peers.service.js';
 import type { EmittedEvent } from './event-feed.js';

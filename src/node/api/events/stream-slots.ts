@@ -1,7 +1,7 @@
 import type { Writable } from 'node:stream';
 import type { FastifyRequest } from 'fastify';
-import { Slots } from '../../base/common/client-slots.js';
-import { tryAgainLater } from '../../base/common/http-problem.js';
+import { Slots } from '../../base/common/limits/client-slots.js';
+import { tryAgainLater } from '../../base/common/http/http-problem.js';
 import { clientOf } from '../../base/config/client-address.js';
 
 export const MAX_STREAMS = 100;

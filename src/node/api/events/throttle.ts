@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../base/common/clock.js';
+import type { Clock, Timer } from '../../base/common/time/clock.js';
 
 /**
  * Runs a task on request, with at least `periodMs` between runs. Requests made during that period are merged into one

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { Clock } from '../../base/common/clock.js';
-import { HttpProblem, tryAgainLater } from '../../base/common/http-problem.js';
-import { isWrite, operationOf, type Operation } from '../../base/common/operation.js';
+import type { Clock } from '../../base/common/time/clock.js';
+import { HttpProblem, tryAgainLater } from '../../base/common/http/http-problem.js';
+import { isWrite, operationOf, type Operation } from '../../base/common/http/operation.js';
 import { includesScope, type Scope } from '../../../common/scope.js';
 import { clientOf } from '../../base/config/client-address.js';
 import type { NodeConfig } from '../../base/config/node-config.js';

@@ -2,8 +2,8 @@ import type { IncomingMessage } from 'node:http';
 import { finished } from 'node:stream/promises';
 import type { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { FastifyRequest } from 'fastify';
-import { HttpProblem } from '../../base/common/http-problem.js';
-import { isForShippers, operationOf } from '../../base/common/operation.js';
+import { HttpProblem } from '../../base/common/http/http-problem.js';
+import { isForShippers, operationOf } from '../../base/common/http/operation.js';
 import { isNdjson, parseNdjson } from './ndjson.js';
 import type { RequestQueue } from './request-queue.js';
 

@@ -1,7 +1,7 @@
 import fastify, { type FastifyInstance } from 'fastify';
 import { afterEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
-import type { Operation } from '../../base/common/operation.js';
+import type { Operation } from '../../base/common/http/operation.js';
 import { Tokens } from '../tokens/tokens.js';
 import { limitRate, refuseOtherOrigins } from './guards.js';
 import { refuseUnknownParameters } from './validation.js';

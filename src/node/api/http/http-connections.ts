@@ -4,9 +4,9 @@ import { createServer as createTcpServer, isIPv6, type AddressInfo, type Socket 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
 import type { FastifyInstance } from 'fastify';
-import { tryAgainLater } from '../../base/common/http-problem.js';
-import { OpenConnections, type ConnectionLimits } from '../../base/common/open-connections.js';
-import { TcpSockets } from '../../base/common/tcp-sockets.js';
+import { tryAgainLater } from '../../base/common/http/http-problem.js';
+import { OpenConnections, type ConnectionLimits } from '../../base/common/limits/open-connections.js';
+import { TcpSockets } from '../../base/common/limits/tcp-sockets.js';
 import { clientOf } from '../../base/config/client-address.js';
 import type { TlsIdentity } from '../../base/config/node-config.js';
 import { pemOfKey } from '../../base/config/x509.js';

@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { startRestApp, type Answer, type RestApp } from '../../../../test/support/rest-app.js';
 import { entryText } from '../../../../test/support/entry-text.js';
-import { isWrite } from '../../base/common/operation.js';
+import { isWrite } from '../../base/common/http/operation.js';
 
 let rest: RestApp;
 

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import os from 'node:os';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify';
-import type { Clock } from '../../base/common/clock.js';
+import type { Clock } from '../../base/common/time/clock.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import type { NodeTls } from '../../base/tls/live-tls.js';
 import type { SlotReadings } from '../ops/ops.metrics.js';

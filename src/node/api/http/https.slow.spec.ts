@@ -8,7 +8,7 @@ import { TestAuthority } from '../../../../test/support/certs.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { waitFor } from '../../../../test/support/wait.js';
-import type { OpenConnections } from '../../base/common/open-connections.js';
+import type { OpenConnections } from '../../base/common/limits/open-connections.js';
 import { urlOf } from '../../base/config/local-url.js';
 import { RestServer } from './rest-server.js';
 

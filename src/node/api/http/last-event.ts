@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { isWrite, operationOf } from '../../base/common/operation.js';
+import { isWrite, operationOf } from '../../base/common/http/operation.js';
 import type { EventFeed } from '../events/event-feed.js';
 
 export const LAST_EVENT_HEADER = 'X-Event-Id';

@@ -4,7 +4,7 @@ import fastify, { type FastifyInstance } from 'fastify';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import { waitFor } from '../../../../test/support/wait.js';
-import type { Slots } from '../../base/common/client-slots.js';
+import type { Slots } from '../../base/common/limits/client-slots.js';
 import { boundLongAnswers, createLongAnswerSlots, type LongAnswer } from './long-answers.js';
 
 /** Larger than the operating system's buffers for a connection. */

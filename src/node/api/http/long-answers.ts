@@ -1,10 +1,10 @@
 import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import type { FastifyInstance, FastifyReply } from 'fastify';
-import type { Clock } from '../../base/common/clock.js';
-import { tryAgainLater } from '../../base/common/http-problem.js';
-import type { LogLimiter } from '../../base/common/log-limiter.js';
-import { Slots } from '../../base/common/client-slots.js';
+import type { Clock } from '../../base/common/time/clock.js';
+import { tryAgainLater } from '../../base/common/http/http-problem.js';
+import type { LogLimiter } from '../../base/common/logging/log-limiter.js';
+import { Slots } from '../../base/common/limits/client-slots.js';
 import { clientOf } from '../../base/config/client-address.js';
 import { mustGetThrough } from './work-limiter.js';
 

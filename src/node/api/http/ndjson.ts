@@ -1,10 +1,10 @@
 import type { FastifyRequest } from 'fastify';
-import { isSeveralObjects } from '../../../common/json-text.js';
-import { FORMAT_ADVICE, splitLines } from '../../../common/line-splitter.js';
+import { isSeveralObjects } from '../../../common/text/json-text.js';
+import { FORMAT_ADVICE, splitLines } from '../../../common/files/line-splitter.js';
 import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
-import { HttpProblem } from '../../base/common/http-problem.js';
-import { mediaTypeOf } from '../../base/common/media-type.js';
-import { operationOf } from '../../base/common/operation.js';
+import { HttpProblem } from '../../base/common/http/http-problem.js';
+import { mediaTypeOf } from '../../base/common/http/media-type.js';
+import { operationOf } from '../../base/common/http/operation.js';
 import { MAX_POSTED_ENTRIES } from '../../core/mempool/rest/entry-input.js';
 
 export const NDJSON_MEDIA_TYPE = 'application/x-ndjson';

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
-import { HttpProblem } from '../../base/common/http-problem.js';
-import { isWrite, operationOf } from '../../base/common/operation.js';
+import { HttpProblem } from '../../base/common/http/http-problem.js';
+import { isWrite, operationOf } from '../../base/common/http/operation.js';
 import { GENESIS_HEADER } from '../../../common/genesis-header.js';
 
 /**

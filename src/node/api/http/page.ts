@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import fastifyStatic from '@fastify/static';
 import type { FastifyInstance, FastifyReply } from 'fastify';
-import { PLAIN_READ } from '../../base/common/operation.js';
+import { PLAIN_READ } from '../../base/common/http/operation.js';
 
 /** The build's output directory for the page. The path resolves the same way from src/ and from dist/. */
 export const PAGE_DIRECTORY = fileURLToPath(new URL('../../../../dist/page/', import.meta.url));

@@ -4,7 +4,7 @@ import Sqlite from 'better-sqlite3';
 import pino from 'pino';
 import { describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
-import { LogLimiter } from '../../base/common/log-limiter.js';
+import { LogLimiter } from '../../base/common/logging/log-limiter.js';
 import { BlockDamagedError } from '../../core/chain/store/block-damaged-error.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { RULE_CODES, RuleError } from '../../../consensus/rule-error.js';

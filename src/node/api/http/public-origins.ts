@@ -7,7 +7,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { IncomingHttpHeaders } from 'node:http';
 import { dirname, join } from 'node:path';
-import { makeDirectory } from '../../../common/make-directory.js';
+import { makeDirectory } from '../../../common/files/make-directory.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { needsToken } from '../../base/config/token-file.js';
 import { withLoopbackNames } from './origins.js';

@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import { Counter, type Registry } from 'prom-client';
-import type { LogLimiter } from '../../base/common/log-limiter.js';
-import { isForShippers, operationOf } from '../../base/common/operation.js';
+import type { LogLimiter } from '../../base/common/logging/log-limiter.js';
+import { isForShippers, operationOf } from '../../base/common/http/operation.js';
 import { clientOf } from '../../base/config/client-address.js';
 import type { ProblemFacts } from './problem.js';
 

@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { PLAIN_READ, type Operation } from '../../base/common/operation.js';
+import { PLAIN_READ, type Operation } from '../../base/common/http/operation.js';
 
 /** Routes that libraries register without declaring an operation: CORS preflights and the files of Swagger UI. */
 const LIBRARY_ROUTES = [/^OPTIONS /, /^(GET|HEAD) \/docs(\/|-|$)/];

@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { callerLeft } from '../../base/common/caller-signal.js';
-import type { HttpProblem } from '../../base/common/http-problem.js';
-import { operationOf } from '../../base/common/operation.js';
-import { noteArrival } from '../../base/common/request-time.js';
-import { Slice } from '../../base/common/turns.js';
+import { callerLeft } from '../../base/common/http/caller-signal.js';
+import type { HttpProblem } from '../../base/common/http/http-problem.js';
+import { operationOf } from '../../base/common/http/operation.js';
+import { noteArrival } from '../../base/common/http/request-time.js';
+import { Slice } from '../../base/common/time/turns.js';
 
 /**
  * Starts requests in order, and only as many per event-loop iteration as fit in one time slice. Without the queue, all

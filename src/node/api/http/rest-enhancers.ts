@@ -1,9 +1,9 @@
 import type { Provider } from '@nestjs/common';
 import { APP_FILTER, APP_PIPE } from '@nestjs/core';
 import type { Registry } from 'prom-client';
-import type { Clock } from '../../base/common/clock.js';
-import { LogLimiter } from '../../base/common/log-limiter.js';
-import type { Logger } from '../../base/common/logger.js';
+import type { Clock } from '../../base/common/time/clock.js';
+import { LogLimiter } from '../../base/common/logging/log-limiter.js';
+import type { Logger } from '../../base/common/logging/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG, REGISTRY } from '../../base/common/injection-keys.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { HealthService } from '../ops/health.service.js';

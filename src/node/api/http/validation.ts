@@ -1,8 +1,8 @@
 import { StandardSchemaValidationPipe } from '@nestjs/common';
 import type { FastifyInstance } from 'fastify';
-import { listNames } from '../../base/common/http-input.js';
-import { HttpProblem } from '../../base/common/http-problem.js';
-import { operationOf } from '../../base/common/operation.js';
+import { listNames } from '../../base/common/http/http-input.js';
+import { HttpProblem } from '../../base/common/http/http-problem.js';
+import { operationOf } from '../../base/common/http/operation.js';
 
 interface Issue {
   readonly message: string;

@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { callerLeft } from '../../base/common/caller-signal.js';
-import { isWrite, operationOf } from '../../base/common/operation.js';
+import { callerLeft } from '../../base/common/http/caller-signal.js';
+import { isWrite, operationOf } from '../../base/common/http/operation.js';
 import { clientOf } from '../../base/config/client-address.js';
 import type { RequestQueue } from './request-queue.js';
 

@@ -1,7 +1,7 @@
 import { statSync, statfsSync, type StatsFs } from 'node:fs';
 import { Inject, Injectable } from '@nestjs/common';
 import { Gauge, type Registry } from 'prom-client';
-import type { Clock } from '../../base/common/clock.js';
+import type { Clock } from '../../base/common/time/clock.js';
 import { CLOCK, NODE_CONFIG, REGISTRY } from '../../base/common/injection-keys.js';
 import { mirrorGauge } from '../../base/common/mirror-metrics.js';
 import type { NodeConfig } from '../../base/config/node-config.js';

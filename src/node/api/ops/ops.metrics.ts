@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import type { LogOutput } from '../../base/common/logger.js';
+import type { LogOutput } from '../../base/common/logging/logger.js';
 import { mirrorCounter, mirrorGauge } from '../../base/common/mirror-metrics.js';
 import { LOG_OUTPUT, REGISTRY } from '../../base/common/injection-keys.js';
 import { VERSION } from '../../../common/version.js';

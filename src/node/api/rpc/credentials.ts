@@ -1,7 +1,7 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { replacePrivateFile } from '../../../common/sync-file.js';
+import { replacePrivateFile } from '../../../common/files/sync-file.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 
 const COOKIE_USER = '__cookie__';

@@ -1,4 +1,4 @@
-import { Slice, type Turns } from '../../base/common/turns.js';
+import { Slice, type Turns } from '../../base/common/time/turns.js';
 import { valuesOf, type RpcCall } from './call-table.js';
 import { RPC_CODES, RpcError } from './rpc-error.js';
 

@@ -1,9 +1,9 @@
 import type { FactoryProvider } from '@nestjs/common';
 import type { Registry } from 'prom-client';
 import { ChainService } from '../../core/chain/chain.service.js';
-import type { Clock } from '../../base/common/clock.js';
+import type { Clock } from '../../base/common/time/clock.js';
 import { Faults } from '../../base/common/faults.js';
-import type { Logger } from '../../base/common/logger.js';
+import type { Logger } from '../../base/common/logging/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG, REGISTRY } from '../../base/common/injection-keys.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import type { RpcServer } from './rpc-server.js';

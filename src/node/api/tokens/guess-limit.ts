@@ -1,6 +1,6 @@
-import { BoundedMap } from '../../base/common/bounded-map.js';
-import type { Clock } from '../../base/common/clock.js';
-import { TokenBucket, type Rate } from '../../base/common/token-bucket.js';
+import { BoundedMap } from '../../base/common/limits/bounded-map.js';
+import type { Clock } from '../../base/common/time/clock.js';
+import { TokenBucket, type Rate } from '../../base/common/limits/token-bucket.js';
 
 const WRONG_TOKENS: Rate = { perSecond: 1, burst: 20 };
 const MAX_CLIENTS = 10_000;

@@ -1,10 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Counter, Gauge, type Registry } from 'prom-client';
-import { every, type Clock, type Timer } from '../../base/common/clock.js';
+import { every, type Clock, type Timer } from '../../base/common/time/clock.js';
 import type { Service } from '../../base/common/lifecycle.js';
 import { Faults } from '../../base/common/faults.js';
-import { HttpProblem } from '../../base/common/http-problem.js';
-import type { Logger } from '../../base/common/logger.js';
+import { HttpProblem } from '../../base/common/http/http-problem.js';
+import type { Logger } from '../../base/common/logging/logger.js';
 import { CLOCK, DATABASE, LOGGER, NODE_CONFIG, REGISTRY } from '../../base/common/injection-keys.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { needsToken } from '../../base/config/token-file.js';

@@ -5,7 +5,7 @@ import { quickPolls } from '../../../../test/support/quick-polls.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { waitFor } from '../../../../test/support/wait.js';
-import { systemClock } from '../../base/common/clock.js';
+import { systemClock } from '../../base/common/time/clock.js';
 
 const [BILLING, SHOP, UNNAMED] = ['a1'.repeat(16), 'b2'.repeat(16), 'unnamed'];
 const HOUR_MS = 3_600_000;

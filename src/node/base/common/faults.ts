@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Counter, type Registry } from 'prom-client';
-import { systemClock } from './clock.js';
+import { systemClock } from './time/clock.js';
 import { EventHub } from './event-hub.js';
-import type { Logger } from './logger.js';
+import type { Logger } from './logging/logger.js';
 import { LOGGER, REGISTRY } from './injection-keys.js';
 import { TransientFault } from './transient-fault.js';
 

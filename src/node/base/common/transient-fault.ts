@@ -1,4 +1,4 @@
-import { EXPLANATION } from './readable-log.js';
+import { EXPLANATION } from './logging/readable-log.js';
 
 /**
  * A fault with a cause outside this process. The node cannot repair it, and it ends when the cause does. No data is

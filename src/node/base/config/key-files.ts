@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { whyOpenToOthers } from '../../../common/private-file.js';
+import { whyOpenToOthers } from '../../../common/files/private-file.js';
 import { readOwnKey, type OwnKey } from '../../../consensus/private-key.js';
 import { DEFAULT_NETWORK } from './schema.js';
 import { whyUnreadable } from './wording.js';

@@ -1,4 +1,4 @@
-import { hideSecrets } from '../../../common/hide-secrets.js';
+import { hideSecrets } from '../../../common/text/hide-secrets.js';
 
 const MAX_SHOWN_CHARS = 80;
 /** Control and format characters, and every kind of space except the ordinary space and the tab. */

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { shellWord } from '../../../common/shell-quote.js';
-import { whyOpenToOthers } from '../../../common/private-file.js';
+import { shellWord } from '../../../common/text/shell-quote.js';
+import { whyOpenToOthers } from '../../../common/files/private-file.js';
 import { readOwnKey, type OwnKey } from '../../../consensus/private-key.js';
 import { plainText } from '../../../consensus/proofs/plain-text.js';
 import { fingerprintOf } from '../../../consensus/ssh-signature.js';

@@ -1,4 +1,4 @@
-import { processUser } from '../../../common/process-user.js';
+import { processUser } from '../../../common/process/process-user.js';
 import { closest } from './closest.js';
 import { SECTIONS, SETTINGS, TOP_SECTIONS, type Setting } from './schema.js';
 import { shownKey, codePointOf, firstInvisible } from './shown.js';

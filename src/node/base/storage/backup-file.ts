@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { processUser } from '../../../common/process-user.js';
+import { processUser } from '../../../common/process/process-user.js';
 import type { Hash } from '../../../consensus/codec.js';
 import type { CoinRules } from '../../../consensus/coins/money.js';
 import { paymentKind } from '../../../consensus/coins/payment.js';

@@ -13,7 +13,7 @@ import { describe, expect, it } from 'vitest';
 import { easyParams, silentLog } from '../../../../test/support/chain-builders.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { loadChain } from '../../core/chain/loading/load-chain.js';
-import { systemClock } from '../common/clock.js';
+import { systemClock } from '../common/time/clock.js';
 import { reindex } from '../../maintenance/reindex.js';
 import { backUp } from './backup.js';
 import { DATABASE_FILE, NODE_KEY_FILE } from './data-files.js';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import type { Logger } from '../common/logger.js';
-import { renameDurably } from '../../../common/sync-file.js';
+import type { Logger } from '../common/logging/logger.js';
+import { renameDurably } from '../../../common/files/sync-file.js';
 import { Connection, createDatabaseFile, hasContent, hasDatabase, removeDatabaseFile } from './database-file.js';
 import { DatabaseDamagedError, ONLY_COPY } from './storage-errors.js';
 

@@ -5,7 +5,7 @@ import { easyParams, silentLog } from '../../../../test/support/chain-builders.j
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { waitFor } from '../../../../test/support/wait.js';
 import { loadChain } from '../../core/chain/loading/load-chain.js';
-import { systemClock } from '../common/clock.js';
+import { systemClock } from '../common/time/clock.js';
 import { reindex } from '../../maintenance/reindex.js';
 import { backUp } from './backup.js';
 import { FULL_SYNC } from './database-file.js';

@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs';
 import { join, resolve, basename } from 'node:path';
 import type Sqlite from 'better-sqlite3';
-import { SyncFailedError } from '../../../common/sync-file.js';
-import type { Logger } from '../common/logger.js';
+import { SyncFailedError } from '../../../common/files/sync-file.js';
+import type { Logger } from '../common/logging/logger.js';
 import { prepareDataDir } from './data-dir.js';
 import { DATABASE_FILE, LOCK_FILE, NODE_KEY_FILE, DATA_FILES } from './data-files.js';
 import { Connection } from './database-file.js';

@@ -5,7 +5,7 @@ import { pino } from 'pino';
 import { expect, it, onTestFinished } from 'vitest';
 import { failCheckpoints } from '../../../../test/support/fail-checkpoints.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
-import { SyncFailedError } from '../../../common/sync-file.js';
+import { SyncFailedError } from '../../../common/files/sync-file.js';
 import { DATABASE_FILE } from './data-files.js';
 import { openDatabase, type Database } from './database.js';
 import { openStoredText } from './stored-text.js';

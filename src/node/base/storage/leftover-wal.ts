@@ -1,7 +1,7 @@
 // SQLite removes the WAL when the last connection closes. A WAL that is left over may stem from a process whose sync
 // failed. The page cache then shows commits that are not on disk, and nothing may be built on them until they are.
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
-import { rewriteInPlace, syncFile } from '../../../common/sync-file.js';
+import { rewriteInPlace, syncFile } from '../../../common/files/sync-file.js';
 import { Connection, hasContent } from './database-file.js';
 import {
   DatabaseBusyError,

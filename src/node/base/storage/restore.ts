@@ -1,7 +1,7 @@
 import { accessSync, constants, createReadStream, createWriteStream, existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { renameDurably } from '../../../common/sync-file.js';
+import { renameDurably } from '../../../common/files/sync-file.js';
 import { VERSION } from '../../../common/version.js';
 import { RULE_SET, ruleSetOf, type ConsensusParams, differsOnlyInFastBlocks } from '../../../consensus/params.js';
 import { BackupError, checkBackupFile, plainError, type BackupSummary } from './backup-file.js';

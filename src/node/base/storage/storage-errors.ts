@@ -1,6 +1,6 @@
 import Sqlite from 'better-sqlite3';
 import { TransientFault } from '../common/transient-fault.js';
-import { EXPLANATION } from '../common/readable-log.js';
+import { EXPLANATION } from '../common/logging/readable-log.js';
 import { COIN_SCHEMA, FIRST_SCHEMA, SCHEMA } from './migrations.js';
 
 export class DataDirInUseError extends Error {

@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { every, type Clock, type Timer } from '../common/clock.js';
+import { every, type Clock, type Timer } from '../common/time/clock.js';
 import type { Service } from '../common/lifecycle.js';
 import { Faults } from '../common/faults.js';
-import type { Logger } from '../common/logger.js';
+import type { Logger } from '../common/logging/logger.js';
 import { CLOCK, DATABASE, LOGGER } from '../common/injection-keys.js';
 import { WalCheckpointer } from './wal-checkpointer.js';
 import { checkFiles, walSyncOf, type Database } from './database.js';

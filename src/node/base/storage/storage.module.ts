@@ -1,5 +1,5 @@
 import { Global, Inject, Module, type OnApplicationShutdown } from '@nestjs/common';
-import type { Logger } from '../common/logger.js';
+import type { Logger } from '../common/logging/logger.js';
 import { DATABASE, GIVEN_DATABASE, LOGGER, NODE_CONFIG } from '../common/injection-keys.js';
 import type { NodeConfig } from '../config/node-config.js';
 import { adoptDatabase, openDatabase, type Database } from './database.js';

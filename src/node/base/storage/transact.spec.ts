@@ -2,10 +2,10 @@ import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { pino } from 'pino';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { openDatabase, type Database } from './database.js';
-import { syncOpenFile } from '../../../common/sync-file.js';
+import { syncOpenFile } from '../../../common/files/sync-file.js';
 import { createReadTogether, createTransact, type Transact } from './transact.js';
 
-vi.mock('../../../common/sync-file.js', { spy: true });
+vi.mock('../../../common/files/sync-file.js', { spy: true });
 
 let database: Database;
 let transact: Transact;

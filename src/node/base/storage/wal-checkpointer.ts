@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import type { Clock } from '../common/clock.js';
+import type { Clock } from '../common/time/clock.js';
 import { FULL_SYNC } from './database-file.js';
 import { WAL_LIMIT_BYTES, type Database } from './database.js';
 import type { WalSync } from './wal-sync.js';

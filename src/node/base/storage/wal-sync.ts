@@ -1,6 +1,6 @@
 import { closeSync, openSync } from 'node:fs';
 import Sqlite from 'better-sqlite3';
-import { SyncFailedError, reportSyncFailure, syncFile, syncOpenFile } from '../../../common/sync-file.js';
+import { SyncFailedError, reportSyncFailure, syncFile, syncOpenFile } from '../../../common/files/sync-file.js';
 
 /**
  * Syncs the WAL of an open database, and remembers whether any sync of that database has failed. SQLite itself would

@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { every, type Clock, type Timer } from '../common/clock.js';
+import { every, type Clock, type Timer } from '../common/time/clock.js';
 import { CLOCK, LOGGER } from '../common/injection-keys.js';
 import type { Service } from '../common/lifecycle.js';
-import type { Logger } from '../common/logger.js';
-import { Warnings } from '../common/warnings.js';
+import type { Logger } from '../common/logging/logger.js';
+import { Warnings } from '../common/logging/warnings.js';
 import { NodeTls, type LiveTls } from './live-tls.js';
 import type { TlsValues } from './validity.js';
 

@@ -1,4 +1,4 @@
-import { FileWatch } from '../common/file-watch.js';
+import { FileWatch } from '../common/time/file-watch.js';
 import type { NodeConfig, TlsIdentity, TlsSection } from '../config/node-config.js';
 import { readHttpTls, readPeerTls, type TlsSource } from '../config/tls-files.js';
 import { whyRejected } from './trial-handshake.js';

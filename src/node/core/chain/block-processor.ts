@@ -1,6 +1,6 @@
 // Decides what becomes of a new block: it extends the chain, waits on a side branch, causes a reorganisation, waits for
 // its parent as an orphan, or is rejected. This runs inside the database transaction of ChainService.acceptBatch.
-import type { Clock } from '../../base/common/clock.js';
+import type { Clock } from '../../base/common/time/clock.js';
 import { linkHeader, type BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { planReorg } from '../../../consensus/fork-choice.js';

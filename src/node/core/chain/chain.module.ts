@@ -1,7 +1,7 @@
 // The chain module stores blocks and decides which branch is the active chain. Nest loads the stored chain from SQLite
 // before it creates ChainService. The queries and the controller serve the REST routes.
 import { Module } from '@nestjs/common';
-import type { Clock } from '../../base/common/clock.js';
+import type { Clock } from '../../base/common/time/clock.js';
 import { CLOCK, CONSENSUS_PARAMS, DATABASE, LOADING_REPORT, TREE_SIZES_KEY } from '../../base/common/injection-keys.js';
 import type { ConsensusParams } from '../../../consensus/params.js';
 import type { Database } from '../../base/storage/database.js';

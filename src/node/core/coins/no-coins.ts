@@ -1,4 +1,4 @@
-import { HttpProblem } from '../../base/common/http-problem.js';
+import { HttpProblem } from '../../base/common/http/http-problem.js';
 
 /** A node does not know the user's other chains, so this names no command that always opens an empty one. */
 export const WAYS_TO_COINS =

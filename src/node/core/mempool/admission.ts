@@ -8,7 +8,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { Hash } from '../../../consensus/codec.js';
 import type { Poolable, Transaction } from '../../../consensus/transaction.js';
-import type { Clock } from '../../base/common/clock.js';
+import type { Clock } from '../../base/common/time/clock.js';
 import { Faults } from '../../base/common/faults.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
 import { ChainService } from '../chain/chain.service.js';

@@ -7,7 +7,7 @@
  */
 import { Injectable } from '@nestjs/common';
 import type { Hash } from '../../../consensus/codec.js';
-import type { SteppedJob } from '../../base/common/stepped-job.js';
+import type { SteppedJob } from '../../base/common/time/stepped-job.js';
 import type { TipChange } from '../chain/chain.events.js';
 import { ChainService } from '../chain/chain.service.js';
 import { MempoolEvents } from './mempool.events.js';

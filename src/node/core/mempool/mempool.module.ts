@@ -1,6 +1,6 @@
 /* The mempool holds the entries that wait for a block. Start at MempoolService.submit, then Admission.#admit. */
 import { Module } from '@nestjs/common';
-import { turnsProvider } from '../../base/common/turns.js';
+import { turnsProvider } from '../../base/common/time/turns.js';
 import { ChainModule } from '../chain/chain.module.js';
 import { Admission } from './admission.js';
 import { ChainFollower } from './follow-chain.js';

@@ -2,7 +2,7 @@
 // same rules as a block from a peer. It is stale, and its work is lost, if another block has become the tip first.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ChainService } from '../chain/chain.service.js';
-import type { Clock } from '../../base/common/clock.js';
+import type { Clock } from '../../base/common/time/clock.js';
 import type { Block } from '../../../consensus/block.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';

@@ -1,5 +1,5 @@
 // What the miner tells the rest of the node. The peers listen to `sealed`, to announce a new block.
-import { contentsOf } from '../../../common/contents.js';
+import { contentsOf } from '../../../common/chain-words/contents.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Transaction } from '../../../consensus/transaction.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';

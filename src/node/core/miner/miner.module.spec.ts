@@ -5,7 +5,7 @@ import { Registry } from 'prom-client';
 import { describe, expect, it } from 'vitest';
 import { silentLog } from '../../../../test/support/chain-builders.js';
 import { ChainService } from '../chain/chain.service.js';
-import { systemClock } from '../../base/common/clock.js';
+import { systemClock } from '../../base/common/time/clock.js';
 import { Faults } from '../../base/common/faults.js';
 import { Lifecycle } from '../../base/common/lifecycle.js';
 import { systemRandom } from '../../base/common/random.js';

@@ -4,7 +4,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { HEADER_BYTES, decodeHeader, hashHeader } from '../../../consensus/header.js';
 import { RuleError } from '../../../consensus/rule-error.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';
-import type { Clock } from '../../base/common/clock.js';
+import type { Clock } from '../../base/common/time/clock.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
 import type { AcceptOutcome } from '../chain/chain.events.js';
 import { ChainService } from '../chain/chain.service.js';

@@ -4,7 +4,7 @@
 // room for another attempt (a "run").
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../consensus/block-tree.js';
-import type { Clock } from '../../base/common/clock.js';
+import type { Clock } from '../../base/common/time/clock.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
 import { ChainService } from '../chain/chain.service.js';
 import { trailsFar } from './defence/far-behind.js';

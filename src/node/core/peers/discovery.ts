@@ -2,7 +2,7 @@
 // they know. The addresses go into the PeerBook, and Dialling connects to some of them, chosen at random.
 import { Inject, Injectable } from '@nestjs/common';
 import { RANDOM } from '../../base/common/injection-keys.js';
-import type { Logger } from '../../base/common/logger.js';
+import type { Logger } from '../../base/common/logging/logger.js';
 import type { Random } from '../../base/common/random.js';
 import { PeerBook } from './address-book/peer-book.js';
 import { OwnIdentity } from './connections/own-identity.js';

@@ -4,9 +4,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { RuleError } from '../../../consensus/rule-error.js';
 import type { Poolable, Transaction } from '../../../consensus/transaction.js';
-import type { Clock } from '../../base/common/clock.js';
+import type { Clock } from '../../base/common/time/clock.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
-import { Turns } from '../../base/common/turns.js';
+import { Turns } from '../../base/common/time/turns.js';
 import { ChainService } from '../chain/chain.service.js';
 import { MempoolService } from '../mempool/mempool.service.js';
 import { costOf } from './defence/budget.js';

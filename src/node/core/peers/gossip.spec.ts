@@ -17,7 +17,7 @@ import { greet, type PeersHost } from '../../../../test/support/peers-host.js';
 import { serving, type ScriptedPeer } from '../../../../test/support/scripted-peer.js';
 import { identityOf } from '../../../../test/support/test-identity.js';
 import type { VirtualClock } from '../../../../test/support/virtual-clock.js';
-import { nowSeconds } from '../../base/common/clock.js';
+import { nowSeconds } from '../../base/common/time/clock.js';
 import { decodeBlock, type Block } from '../../../consensus/block.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { hashFromBytes } from '../../../consensus/codec.js';

@@ -5,7 +5,7 @@ import { linkHeader, type BlockNode } from '../../../consensus/block-tree.js';
 import { checkHeaderContext, checkProofOfWork } from '../../../consensus/check-header.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { RuleError } from '../../../consensus/rule-error.js';
-import { nowSeconds, type Clock } from '../../base/common/clock.js';
+import { nowSeconds, type Clock } from '../../base/common/time/clock.js';
 import type { ChainService } from '../chain/chain.service.js';
 import type { Peer } from './peer.js';
 import { WireError, type BodyOf } from './protocol/messages.js';

@@ -1,6 +1,6 @@
 // The peer-to-peer network: finding and meeting other nodes, passing on blocks and entries, and catching up.
 import { Module } from '@nestjs/common';
-import { turnsProvider } from '../../base/common/turns.js';
+import { turnsProvider } from '../../base/common/time/turns.js';
 import { ChainModule } from '../chain/chain.module.js';
 import { MempoolModule } from '../mempool/mempool.module.js';
 import { hostRangesProvider } from './address-book/host-ranges.js';

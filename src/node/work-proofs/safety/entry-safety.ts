@@ -1,6 +1,6 @@
 import type { ChainService } from '../../core/chain/chain.service.js';
-import { howOften, undoChance } from '../../../common/undo-chance.js';
-import { count, forbiddenByOwnRule, plural } from '../../../common/words.js';
+import { howOften, undoChance } from './undo-chance.js';
+import { count, forbiddenByOwnRule, plural } from '../../../common/text/words.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
 import type { MempoolService } from '../../core/mempool/mempool.service.js';

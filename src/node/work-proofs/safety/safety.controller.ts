@@ -1,7 +1,7 @@
 import { Controller, Get, Param } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
-import { hashText } from '../../base/common/http-input.js';
-import { Reads } from '../../base/common/operation.js';
+import { hashText } from '../../base/common/http/http-input.js';
+import { Reads } from '../../base/common/http/operation.js';
 import { transactionNotFound } from '../../core/mempool/rest/transaction-not-found.js';
 import { SafetyQueries } from './entry-safety.js';
 import { entrySafetySchema, type EntrySafety } from '../../core/miner/rest/miner-schemas.js';

@@ -12,7 +12,7 @@ import { encodeSignedTransaction } from '../../../consensus/signed-entry.js';
 import { bytesToSign, signatureNamespace } from '../../../consensus/ssh-signature.js';
 import { bitsOfDifficulty, encodeBits, isHashBelowTarget, targetOf } from '../../../consensus/target.js';
 import { isEntry, type Entry } from '../../../consensus/transaction.js';
-import { HttpProblem } from '../../../node/base/common/http-problem.js';
+import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
 import type { ChainService } from '../../../node/core/chain/chain.service.js';
 import { buildTemplate, type BlockTemplate } from '../../../node/core/miner/block-template.js';
 import { largeReward, spendTwice, steal } from './bad-payments.js';

@@ -4,7 +4,7 @@ import { isMature, type Unspent } from '../../../consensus/coins/check-coins.js'
 import { rewardAt, type CoinRules, type Output } from '../../../consensus/coins/money.js';
 import { signPayment, type Payment } from '../../../consensus/coins/payment.js';
 import { CAST, practiceWallet, type Wallet } from '../../../consensus/coins/wallet.js';
-import { HttpProblem } from '../../../node/base/common/http-problem.js';
+import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
 import type { ChainService } from '../../../node/core/chain/chain.service.js';
 import { WAYS_TO_COINS } from '../../../node/core/coins/no-coins.js';
 

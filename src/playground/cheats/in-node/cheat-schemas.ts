@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { CHEATS, COIN_CHEATS } from '../../../client/lab-limits.js';
-import { bodyError, expected } from '../../../node/base/common/http-input.js';
+import { CHEATS, COIN_CHEATS } from '../../../client/lab/lab-limits.js';
+import { bodyError, expected } from '../../../node/base/common/http/http-input.js';
 
 const MAX_ID_CHARS = 200;
 const idError = expected('a node id');

@@ -1,12 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { hash256 } from '../../../consensus/hash.js';
 import { encodeHeader, HEADER_BYTES, type BlockHeader } from '../../../consensus/header.js';
-import type { Clock } from '../../../node/base/common/clock.js';
-import { HttpProblem } from '../../../node/base/common/http-problem.js';
+import type { Clock } from '../../../node/base/common/time/clock.js';
+import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
 import type { Service } from '../../../node/base/common/lifecycle.js';
-import type { Logger } from '../../../node/base/common/logger.js';
-import { READABLE_LEVEL } from '../../../node/base/common/readable-log.js';
+import type { Logger } from '../../../node/base/common/logging/logger.js';
+import { READABLE_LEVEL } from '../../../node/base/common/logging/readable-log.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
 import { encodeTarget, NEW_HASHER, type NewHasher } from '../../../node/core/miner/hashing/hasher.js';

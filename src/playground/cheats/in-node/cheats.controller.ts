@@ -1,7 +1,7 @@
 import { Body, Controller, Get, HttpCode, Post, Query, Req } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import type { FastifyRequest } from 'fastify';
-import { Administers, Reads } from '../../../node/base/common/operation.js';
+import { Administers, Reads } from '../../../node/base/common/http/operation.js';
 import {
   cheatRequestSchema,
   cheatSchema,

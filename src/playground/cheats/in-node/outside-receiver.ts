@@ -1,5 +1,5 @@
 // Decides which peer is meant when a cheat names a node outside the lab. Any peer can claim any id.
-import { HttpProblem } from '../../../node/base/common/http-problem.js';
+import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
 import type { PeerView } from '../../../node/core/peers/rest/peer-view.js';
 import type { ListedNode } from '../../lab/in-node/lab-schemas.js';
 

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import type { Cheat, CheatKind } from '../../../client/answers.js';
-import { CHEATS, PLAIN_CHEATS } from '../../../client/lab-limits.js';
+import { CHEATS, PLAIN_CHEATS } from '../../../client/lab/lab-limits.js';
 import { t } from '../../../page/model/format.js';
 import { loadNetwork } from '../../../page/model/network-params.js';
 import { home, homeUrl } from '../../../page/model/network.js';

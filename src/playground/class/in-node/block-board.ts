@@ -1,6 +1,6 @@
 import type { ChainService } from '../../../node/core/chain/chain.service.js';
 import type { TipChange } from '../../../node/core/chain/chain.events.js';
-import { guestNumber } from '../../../common/guest-label.js';
+import { guestNumber } from '../../../common/chain-words/guest-label.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 
 const SHOWN = 8;

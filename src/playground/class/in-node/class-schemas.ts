@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { bodyError, expected, integerText } from '../../../node/base/common/http-input.js';
+import { bodyError, expected, integerText } from '../../../node/base/common/http/http-input.js';
 import { GUEST_STATES } from './guests.js';
 
 const MODES = ['all', 'fastest'] as const;

@@ -2,7 +2,7 @@ import { Body, Controller, Get, Header, HttpCode, Param, Post, Req, Res } from '
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { renderSVG } from 'uqr';
-import { Administers, Reads } from '../../../node/base/common/operation.js';
+import { Administers, Reads } from '../../../node/base/common/http/operation.js';
 import {
   classEndSchema,
   classSchema,

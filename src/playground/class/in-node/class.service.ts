@@ -1,10 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
 import type { TipChange } from '../../../node/core/chain/chain.events.js';
-import { every, type Clock, type Timer } from '../../../node/base/common/clock.js';
+import { every, type Clock, type Timer } from '../../../node/base/common/time/clock.js';
 import type { Service } from '../../../node/base/common/lifecycle.js';
-import { guestLabel, guestNumber } from '../../../common/guest-label.js';
-import { HttpProblem, tryAgainLater } from '../../../node/base/common/http-problem.js';
+import { guestLabel, guestNumber } from '../../../common/chain-words/guest-label.js';
+import { HttpProblem, tryAgainLater } from '../../../node/base/common/http/http-problem.js';
 import type { Random } from '../../../node/base/common/random.js';
 import { CLOCK, DATABASE, NODE_CONFIG, RANDOM } from '../../../node/base/common/injection-keys.js';
 import { formatAddress } from '../../../node/base/config/address.js';

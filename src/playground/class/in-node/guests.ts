@@ -1,7 +1,7 @@
-import type { Clock } from '../../../node/base/common/clock.js';
-import { HttpProblem } from '../../../node/base/common/http-problem.js';
+import type { Clock } from '../../../node/base/common/time/clock.js';
+import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
 import type { Random } from '../../../node/base/common/random.js';
-import { TokenBucket } from '../../../node/base/common/token-bucket.js';
+import { TokenBucket } from '../../../node/base/common/limits/token-bucket.js';
 import type { Miner } from './desk/work-desk.js';
 import { nameOf } from './names.js';
 import { wrongType } from './wrong-type.js';

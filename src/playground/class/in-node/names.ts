@@ -1,4 +1,4 @@
-import { guestNumber } from '../../../common/guest-label.js';
+import { guestNumber } from '../../../common/chain-words/guest-label.js';
 import { charactersOf, plainLine } from './plain-line.js';
 
 const MAX_CHARACTERS = 20;

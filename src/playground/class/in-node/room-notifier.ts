@@ -1,5 +1,5 @@
-import type { Clock, Timer } from '../../../node/base/common/clock.js';
-import { guestNumber } from '../../../common/guest-label.js';
+import type { Clock, Timer } from '../../../node/base/common/time/clock.js';
+import { guestNumber } from '../../../common/chain-words/guest-label.js';
 import { encodeHeader } from '../../../consensus/header.js';
 import type { WorkDesk } from './desk/work-desk.js';
 import { targetBytes, type Work } from './desk/work.js';

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import type { ClassView } from '../../../client/answers.js';
-import { guestLabel } from '../../../common/guest-label.js';
+import { guestLabel } from '../../../common/chain-words/guest-label.js';
 import { minerName } from '../../../page/model/miner-name.js';
 import { rich, t } from '../../../page/model/format.js';
 import { lastMiners } from '../../../page/model/last-miners.js';

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { ComponentChildren, JSX } from 'preact';
 import type { ClassView } from '../../../client/answers.js';
-import { guestLabel } from '../../../common/guest-label.js';
+import { guestLabel } from '../../../common/chain-words/guest-label.js';
 import { clockTime, hashRate, rich, t } from '../../../page/model/format.js';
 import { servingUrl } from '../../../page/model/node-states.js';
 import { excerpt } from '../../../page/model/printable.js';

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { ARE_NODES_REACHABLE } from '../../../page/model/capabilities.js';
-import { t } from '../../../common/texts.js';
+import { t } from '../../../common/text/texts.js';
 import { LanguageSwitch } from '../../../page/language/language.jsx';
 import { canReload } from '../../../page/model/reload.js';
 import './lesson-sheet.css';

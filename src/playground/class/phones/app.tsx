@@ -1,7 +1,7 @@
 import { render, type JSX } from 'preact';
 import '../../../page/styles/colours.css';
 import './app.css';
-import { t } from '../../../common/texts.js';
+import { t } from '../../../common/text/texts.js';
 import { JoinForm } from './join-form.jsx';
 import { MinePage } from './mine-page.jsx';
 import { follow, isElsewhere, isOver, leave, me, textsLoaded } from './room.js';

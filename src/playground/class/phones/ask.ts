@@ -1,4 +1,4 @@
-import { t } from '../../../common/texts.js';
+import { t } from '../../../common/text/texts.js';
 
 /** Request timeout. It is much longer than a request takes on a classroom network. */
 const TIMEOUT_MS = 10_000;

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { t } from '../../../common/texts.js';
+import { t } from '../../../common/text/texts.js';
 import { showNotice, write } from './room.js';
 
 export function Composer(): JSX.Element {

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { t } from '../../../common/texts.js';
+import { t } from '../../../common/text/texts.js';
 import { LanguageSwitch } from '../../../page/language/language.jsx';
 import { Refusal } from './ask.js';
 import { triesPerSecond } from './miner.js';

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
-import { guestColour, guestNumber } from '../../../common/guest-label.js';
-import { rich, t } from '../../../common/texts.js';
+import { guestColour, guestNumber } from '../../../common/chain-words/guest-label.js';
+import { rich, t } from '../../../common/text/texts.js';
 import { LanguageSwitch } from '../../../page/language/language.jsx';
 import { Composer } from './composer.jsx';
 import type { Work } from './messages.js';

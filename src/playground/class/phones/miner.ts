@@ -1,5 +1,5 @@
 import { computed, effect, signal, type ReadonlySignal } from '@preact/signals';
-import { t } from '../../../common/texts.js';
+import { t } from '../../../common/text/texts.js';
 import { keepAwake, letSleep } from './keep-awake.js';
 import { keep, recall } from '../../../page/language/kept.js';
 import type { FromMiner, ToMiner } from './messages.js';

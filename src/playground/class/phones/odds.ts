@@ -1,4 +1,4 @@
-import { count, locale, t } from '../../../common/texts.js';
+import { count, locale, t } from '../../../common/text/texts.js';
 
 /** Probabilities above this value are described as "almost certain". */
 const ALMOST_CERTAIN = 0.95;

@@ -1,5 +1,5 @@
 import { batch, signal, type ReadonlySignal } from '@preact/signals';
-import { t } from '../../../common/texts.js';
+import { t } from '../../../common/text/texts.js';
 import { loadTexts } from '../../../page/language/language.jsx';
 import { post, Refusal, refusalOf } from './ask.js';
 import { keep, recall } from '../../../page/language/kept.js';

@@ -1,7 +1,7 @@
-import { Docker } from '../../../cli/compose/docker.js';
-import { projectOfCopy } from '../../../cli/compose/project.js';
-import { CliError, EXIT, ReportedError } from '../../../cli/exit.js';
-import type { Terminal } from '../../../cli/output/terminal.js';
+import { Docker } from '../../../cli/kit/compose/docker.js';
+import { projectOfCopy } from '../../../cli/kit/compose/project.js';
+import { CliError, EXIT, ReportedError } from '../../../cli/kit/exit.js';
+import type { Terminal } from '../../../cli/kit/output/terminal.js';
 import type { ClusterNodeView } from '../cluster.js';
 import type { ControlRequest } from '../control-socket.js';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { isDeployment } from '../../../node/base/config/lab-safety.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
-import { ruleVariables } from '../differing-rules.js';
+import { ruleVariables } from '../plan/differing-rules.js';
 import type { KeeperTask } from './keeper.js';
 
 const KEEPER = join(import.meta.dirname, 'keeper.js');

@@ -3,7 +3,7 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import type { ToNode } from '../../lab/in-node/cluster-port.js';
-import type { ChildEnd } from '../child-node.js';
+import type { ChildEnd } from '../processes/child-node.js';
 import { jsonLine, readJsonLines } from '../json-lines.js';
 
 export const HEARTBEAT_MS = 500;

@@ -9,7 +9,7 @@ import { constants } from 'node:os';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { ToNode, ToParent } from '../../lab/in-node/cluster-port.js';
-import type { ChildEnd } from '../child-node.js';
+import type { ChildEnd } from '../processes/child-node.js';
 import { deleteRecord, readRecord } from './chain-record.js';
 import {
   HEARTBEAT_MS,

@@ -2,11 +2,11 @@ import { EventEmitter } from 'node:events';
 import { chmodSync, rmSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
-import { processCommand } from '../../../common/without-cluster.js';
-import type { ChildEnd } from '../child-node.js';
+import { processCommand } from '../../../common/chain-words/without-cluster.js';
+import type { ChildEnd } from '../processes/child-node.js';
 import { ClusterRefusal } from '../cluster-refusal.js';
 import { CONTAINER_ENDED, type Containers, type CurrentChain, type NodeProcess } from '../cluster.js';
-import type { PlannedNode } from '../plan-cluster.js';
+import type { PlannedNode } from '../plan/plan-cluster.js';
 import { deleteRecord, readRecord, writeRecord } from './chain-record.js';
 import { KeeperChannel, type FromKeeper, type KeptNode, type Overrides, type ToKeeper } from './keeper-channel.js';
 

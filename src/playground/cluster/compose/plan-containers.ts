@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { parseAddress } from '../../../node/base/config/address.js';
-import { planNode, type PlannedNode } from '../plan-cluster.js';
+import { planNode, type PlannedNode } from '../plan/plan-cluster.js';
 import type { KeptNode } from './keeper-channel.js';
 
 /** docker-compose.yml mounts the volume of node-1 at /nodes/node-1/data, for the handover from added nodes. */

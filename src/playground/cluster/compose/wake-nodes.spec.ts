@@ -4,12 +4,12 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { removableDirectory } from '../../../../test/support/removable-directory.js';
-import type { Terminal } from '../../../cli/output/terminal.js';
-import type { ChildEnd } from '../child-node.js';
+import type { Terminal } from '../../../cli/kit/output/terminal.js';
+import type { ChildEnd } from '../processes/child-node.js';
 import { ClusterRefusal } from '../cluster-refusal.js';
 import { Cluster, type Containers } from '../cluster.js';
 import { openControl } from '../control-socket.js';
-import { planCluster } from '../plan-cluster.js';
+import { planCluster } from '../plan/plan-cluster.js';
 import { wakeNodes } from './wake-nodes.js';
 
 const terminal = { stdout: { write: () => {} }, stderr: { write: () => {} }, env: {} } as unknown as Terminal;

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Terminal } from '../../../cli/output/terminal.js';
+import type { Terminal } from '../../../cli/kit/output/terminal.js';
 import { askCluster, isListening } from '../control-socket.js';
 
 /** The interval of the image's health check, and the time that one check may need. */

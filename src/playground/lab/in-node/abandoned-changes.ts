@@ -6,8 +6,8 @@ import type { IncomingMessage } from 'node:http';
 import { setImmediate } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
 import { HTTP_SERVER, type HttpServer } from '../../../node/api/http/http.js';
-import { HttpProblem } from '../../../node/base/common/http-problem.js';
-import { isWrite, operationOf } from '../../../node/base/common/operation.js';
+import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
+import { isWrite, operationOf } from '../../../node/base/common/http/operation.js';
 
 /** Refuses abandoned requests to the lab's routes, before this node serves or forwards them. */
 @Injectable()

@@ -1,11 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { isTrusted } from '../../../node/api/http/guards.js';
-import { HttpProblem } from '../../../node/base/common/http-problem.js';
+import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
 import { NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
 import { formatJoin } from '../../../node/base/config/join-text.js';
 import { dialAddressOf } from '../../../node/base/config/local-url.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
-import { processCommand, START_LAB } from '../../../common/without-cluster.js';
+import { processCommand, START_LAB } from '../../../common/chain-words/without-cluster.js';
 import { MIN_RETARGET_SECONDS } from '../../../consensus/params.js';
 import { ClusterPort, type AddedNode, type ClusterChain, type ProcessVerb } from './cluster-port.js';
 import { LabNodes, type Caller } from './lab-nodes.js';

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../../node/base/common/clock.js';
+import type { Clock, Timer } from '../../../node/base/common/time/clock.js';
 import type { Channel, ChannelEvents } from '../../../node/core/peers/sessions/channel.js';
 
 /** Maximum bytes queued in each direction. Beyond this, the sender has to wait. */

@@ -5,7 +5,7 @@ import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
-import { systemClock } from '../../../node/base/common/clock.js';
+import { systemClock } from '../../../node/base/common/time/clock.js';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
 import { ClusterPort, type ToNode } from './cluster-port.js';
 

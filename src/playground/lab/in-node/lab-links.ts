@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { neighboursIn } from '../../../client/lab-shapes.js';
+import { neighboursIn } from '../../../client/lab/lab-shapes.js';
 import type { PeersService } from '../../../node/core/peers/peers.service.js';
 import { LAB_REFUSALS } from '../refusals.js';
 import { allOf, valueOf, type Groups, type LinkFault, type Setting } from '../state/lab-state.js';

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { Peers } from '../../../client/answers.js';
-import { ABSENT_MS } from '../../../client/lab-absence.js';
-import { HttpProblem } from '../../../node/base/common/http-problem.js';
+import { ABSENT_MS } from '../../../client/lab/lab-absence.js';
+import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
 import { NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { PeersService } from '../../../node/core/peers/peers.service.js';

@@ -1,4 +1,4 @@
-import { plural } from '../../../common/words.js';
+import { plural } from '../../../common/text/words.js';
 import type { LabEvent } from '../../../node/api/events/event-schemas.js';
 import { miningText } from '../mining-text.js';
 import { shapeText } from '../shape-text.js';

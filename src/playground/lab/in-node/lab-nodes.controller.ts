@@ -1,7 +1,7 @@
 import { Controller, Get, HttpCode, Post, Req, Res } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiProduces, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { Administers, Reads } from '../../../node/base/common/operation.js';
+import { Administers, Reads } from '../../../node/base/common/http/operation.js';
 import { LabEvents } from './lab-events.js';
 import { LabNodes } from './lab-nodes.js';
 import { combinedEventSchema, labSchema, listedNodesSchema, type LabView, type ListedNodes } from './lab-schemas.js';

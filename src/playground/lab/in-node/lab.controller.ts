@@ -1,7 +1,7 @@
 import { Body, Controller, Delete, Get, HttpCode, Param, Post, Req, Res } from '@nestjs/common';
 import { ApiBody, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { Administers, Reads } from '../../../node/base/common/operation.js';
+import { Administers, Reads } from '../../../node/base/common/http/operation.js';
 import { ClusterControls } from './cluster-controls.js';
 import type { ProcessVerb } from './cluster-port.js';
 import { LabNetwork } from './lab-network.js';

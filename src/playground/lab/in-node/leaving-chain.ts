@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { GENESIS_HEADER } from '../../../common/genesis-header.js';
 import { HTTP_SERVER, type HttpServer } from '../../../node/api/http/http.js';
-import { HttpProblem } from '../../../node/base/common/http-problem.js';
+import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
 import { NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
-import { isWrite, operationOf } from '../../../node/base/common/operation.js';
+import { isWrite, operationOf } from '../../../node/base/common/http/operation.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { ClusterPort } from './cluster-port.js';
 

@@ -1,10 +1,10 @@
 // Runs a rule from my-rule.ts. That code is a learner's, and `npm run start:dev` does not check its types.
 import { inspect } from 'node:util';
-import { list } from '../../../common/words.js';
+import { list } from '../../../common/text/words.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { isPoolable, type Poolable, type Transaction } from '../../../consensus/transaction.js';
-import { BoundedMap } from '../../../node/base/common/bounded-map.js';
-import type { Logger } from '../../../node/base/common/logger.js';
+import { BoundedMap } from '../../../node/base/common/limits/bounded-map.js';
+import type { Logger } from '../../../node/base/common/logging/logger.js';
 import type { OwnRule } from '../../../node/core/chain/branches/own-rule.js';
 import { MY_RULES, type MyRule, type RuleInput } from './my-rule.js';
 

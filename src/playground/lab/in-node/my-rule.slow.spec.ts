@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { copyBlocks, startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { createCoinbase } from '../../../consensus/coinbase.js';
 import type { Transaction } from '../../../consensus/transaction.js';
-import type { Logger } from '../../../node/base/common/logger.js';
+import type { Logger } from '../../../node/base/common/logging/logger.js';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
 import { loadMyRule, warnOfUnknownIds } from './my-rule-runner.js';
 import { MY_RULES, type MyRule } from './my-rule.js';

@@ -1,5 +1,5 @@
 import { DEFAULT_COIN_RULES, checkCoinRules, type CoinRules } from '../../../consensus/coins/money.js';
-import { HttpProblem } from '../../../node/base/common/http-problem.js';
+import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
 import type { NewChainRequest } from './lab-schemas.js';
 
 /**

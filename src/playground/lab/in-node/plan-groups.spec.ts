@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { HttpProblem } from '../../../node/base/common/http-problem.js';
+import type { HttpProblem } from '../../../node/base/common/http/http-problem.js';
 import { planGroups } from './plan-groups.js';
 
 const KNOWN = new Set(['a', 'b', 'c']);

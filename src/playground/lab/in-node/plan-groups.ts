@@ -1,4 +1,4 @@
-import { HttpProblem } from '../../../node/base/common/http-problem.js';
+import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
 import type { Groups } from '../state/lab-state.js';
 
 /** @throws HttpProblem 404 if the node id is unknown. */

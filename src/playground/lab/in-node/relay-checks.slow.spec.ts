@@ -8,7 +8,7 @@ import { serve } from '../../../../test/support/cli-rig.js';
 import { freePort } from '../../../../test/support/free-port.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { waitFor } from '../../../../test/support/wait.js';
-import { readMessages } from '../../../client/server-sent.js';
+import { readMessages } from '../../../client/follow/server-sent.js';
 import { MAX_STREAMS_PER_HOST, STREAM_HOST_HEADER } from '../../../node/api/events/stream-slots.js';
 import { MAX_BODY_BYTES } from '../../../log/node/api/ingest/limits.js';
 import { PeersService } from '../../../node/core/peers/peers.service.js';

@@ -4,7 +4,7 @@ import { NodeProcess } from '../../../../test/support/node-process.js';
 import { removableDirectory } from '../../../../test/support/removable-directory.js';
 import { startRestApp } from '../../../../test/support/rest-app.js';
 import { waitFor } from '../../../../test/support/wait.js';
-import { readMessages } from '../../../client/server-sent.js';
+import { readMessages } from '../../../client/follow/server-sent.js';
 
 const ADMIN = 'a'.repeat(32);
 const directory = removableDirectory();

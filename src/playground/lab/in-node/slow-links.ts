@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { Clock } from '../../../node/base/common/clock.js';
+import type { Clock } from '../../../node/base/common/time/clock.js';
 import { CLOCK, RANDOM } from '../../../node/base/common/injection-keys.js';
 import { between, type Random } from '../../../node/base/common/random.js';
 import type { Channel } from '../../../node/core/peers/sessions/channel.js';

@@ -1,6 +1,6 @@
 // Builds the lab's requests without sending them, so that a button can also show them as curl commands.
 import type { LinkInput, MiningRequest } from '../../../client/answers.js';
-import { labCalls, type LabRoute } from '../../../client/lab-calls.js';
+import { labCalls, type LabRoute } from '../../../client/lab/lab-calls.js';
 import { requestOf, type InputOf } from '../../../client/routes.js';
 import { curlLine } from '../../../page/model/rest.js';
 import { labNodes, labs, labUrl, nodesWithLab, type LabNode } from './lab.js';

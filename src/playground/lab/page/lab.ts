@@ -1,8 +1,8 @@
 // The lab's state, and how the page reads it.
 import { batch, computed, effect, signal, untracked, type ReadonlySignal } from '@preact/signals';
 import type { LabView } from '../../../client/answers.js';
-import { relayUrl } from '../../../client/lab-calls.js';
-import { linksOfShape } from '../../../client/lab-shapes.js';
+import { relayUrl } from '../../../client/lab/lab-calls.js';
+import { linksOfShape } from '../../../client/lab/lab-shapes.js';
 import { loadTexts } from '../../../page/language/language.jsx';
 import { labChanges } from '../../../page/model/changes.js';
 import { t } from '../../../page/model/format.js';

@@ -3,7 +3,7 @@
 // Content-Security-Policy does not name, and to every node behind a forwarded port or a proxy.
 import { computed, signal, type ReadonlySignal } from '@preact/signals';
 import type { LabView, ListedNode } from '../../../client/answers.js';
-import { isInsideLab, relayUrl } from '../../../client/lab-calls.js';
+import { isInsideLab, relayUrl } from '../../../client/lab/lab-calls.js';
 import { CAN_NODES_FORWARD } from '../../../page/model/capabilities.js';
 import { follow, refollow, unfollow } from '../../../page/model/follow-nodes.js';
 import { homeUrl, nodes as followed } from '../../../page/model/network.js';

@@ -1,6 +1,6 @@
 import { computed, signal, type ReadonlySignal } from '@preact/signals';
-import { ABSENT_MS, whyAbsent } from '../../../client/lab-absence.js';
-import { pause } from '../../../client/retry.js';
+import { ABSENT_MS, whyAbsent } from '../../../client/lab/lab-absence.js';
+import { pause } from '../../../client/http/retry.js';
 import { announce } from '../../../page/model/announce.js';
 import { t } from '../../../page/model/format.js';
 import { shownGenesis } from '../../../page/model/meant-chain.js';

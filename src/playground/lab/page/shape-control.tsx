@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ShapeView } from '../../../client/answers.js';
-import { SHAPES, type ShapeName } from '../../../client/lab-shapes.js';
+import { SHAPES, type ShapeName } from '../../../client/lab/lab-shapes.js';
 import { taskQueue } from '../../../common/task-queue.js';
 import { t } from '../../../page/model/format.js';
 import { shape } from './calls.js';

@@ -1,7 +1,7 @@
 // The lab's state is one list of settings, which LabBook owns. After every change, a node gets all its settings, and
 // derives its links, its mining and its limit from nothing else. A restart, a pause or a late start therefore changes
 // nothing.
-import type { ShapeName } from '../../../client/lab-shapes.js';
+import type { ShapeName } from '../../../client/lab/lab-shapes.js';
 import type { LabLimit, MiningMode } from '../in-node/lab-schemas.js';
 import type { Shares } from './share-of.js';
 

@@ -1,4 +1,4 @@
-import { every, type Clock, type Timer } from '../../../node/base/common/clock.js';
+import { every, type Clock, type Timer } from '../../../node/base/common/time/clock.js';
 
 /**
  * Number of timer ticks after which an unrenewed lease expires. Ticks are counted instead of elapsed time, so that a

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../../node/base/common/clock.js';
+import type { Clock, Timer } from '../../../node/base/common/time/clock.js';
 import type { Setting } from './lab-state.js';
 import { Leases } from './leases.js';
 

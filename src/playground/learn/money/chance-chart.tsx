@@ -1,6 +1,6 @@
 import type { Signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { locale } from '../../../common/texts.js';
+import { locale } from '../../../common/text/texts.js';
 import { t } from '../../../page/model/format.js';
 import { overtakeChance } from '../overtake-chance.js';
 import { Slider } from '../slider.jsx';

@@ -1,6 +1,6 @@
 // The payment to the shop, while the reader chooses its amount and its fee.
 import type { WalletOutput, WalletView } from '../../../client/answers.js';
-import { chooseInputs } from '../../../client/choose-inputs.js';
+import { chooseInputs } from '../../../client/payments/choose-inputs.js';
 import { sumOf } from '../../../consensus/coins/money.js';
 
 /** As many as fit into the picture on a phone. */

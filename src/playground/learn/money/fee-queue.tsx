@@ -1,8 +1,8 @@
 import { useEffect } from 'preact/hooks';
 import type { JSX } from 'preact';
 import type { TransactionView } from '../../../client/answers.js';
-import { describePayment } from '../../../client/wallets.js';
-import { paymentBytes } from '../../../common/payment-size.js';
+import { describePayment } from '../../../client/payments/wallets.js';
+import { paymentBytes } from '../../../common/chain-words/payment-size.js';
 import { amountText } from '../../../page/model/amount.js';
 import { nameOf } from '../../../page/coins/names.js';
 import { count, rich, t } from '../../../page/model/format.js';

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { ActivityItem, TransactionView } from '../../../client/answers.js';
 import { hexOf } from '../../../client/bytes.js';
-import { shortKey } from '../../../client/wallets.js';
+import { shortKey } from '../../../client/payments/wallets.js';
 import { sumOf } from '../../../consensus/coins/money.js';
 import type { Payment } from '../../../consensus/coins/payment.js';
 import { nameOf } from '../../../page/coins/names.js';

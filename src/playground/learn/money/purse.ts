@@ -1,9 +1,9 @@
 // What the chapters about money do with coins. Payments are signed in the browser, and every answer comes from a node.
 import type { TransactionStatus, WalletOutput, WalletView } from '../../../client/answers.js';
-import type { PreparedPayment } from '../../../client/build-payment.js';
+import type { PreparedPayment } from '../../../client/payments/build-payment.js';
 import { hexOf } from '../../../client/bytes.js';
-import { chooseInputs } from '../../../client/choose-inputs.js';
-import { mineBlocks } from '../../../client/mine.js';
+import { chooseInputs } from '../../../client/payments/choose-inputs.js';
+import { mineBlocks } from '../../../client/entries/mine.js';
 import { rewardAt, type CoinRules } from '../../../consensus/coins/money.js';
 import { signPayment, type Payment, type UnsignedPayment } from '../../../consensus/coins/payment.js';
 import { practiceWallet, type Wallet } from '../../../consensus/coins/wallet.js';

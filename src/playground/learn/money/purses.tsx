@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { WalletOutput } from '../../../client/answers.js';
-import { shortKey } from '../../../client/wallets.js';
+import { shortKey } from '../../../client/payments/wallets.js';
 import { useSides } from '../../../page/coins/wallet-sides.js';
 import { amountText } from '../../../page/model/amount.js';
 import { t } from '../../../page/model/format.js';

@@ -5,7 +5,7 @@ import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { DEFAULT_COIN_RULES } from '../../../consensus/coins/money.js';
 import { announce } from '../../../page/model/announce.js';
-import { START_LAB } from '../../../common/without-cluster.js';
+import { START_LAB } from '../../../common/chain-words/without-cluster.js';
 import { t } from '../../../page/model/format.js';
 import { chainAhead, home } from '../../../page/model/network.js';
 import { reasonOf } from '../../../page/model/rest.js';

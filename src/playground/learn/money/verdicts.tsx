@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { TextName } from '../../../common/texts.js';
+import type { TextName } from '../../../common/text/texts.js';
 import { t } from '../../../page/model/format.js';
 import { NodeName } from '../../../page/ui/node-badge.jsx';
 import { liveNodes } from '../world.js';

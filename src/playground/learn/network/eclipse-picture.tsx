@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Link } from '../../../client/links.js';
+import type { Link } from '../../../client/lab/links.js';
 import { count, t } from '../../../page/model/format.js';
 import { badgeOf } from '../../../page/model/letters.js';
 import { curveOf, evenSeats, layoutOf, pathAlong, type Point } from '../../../page/panels/network-layout.js';

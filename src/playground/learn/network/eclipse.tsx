@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import { neighboursOf, type Link } from '../../../client/links.js';
+import { neighboursOf, type Link } from '../../../client/lab/links.js';
 import { t } from '../../../page/model/format.js';
 import { labUrl, runningNodes } from '../../lab/page/lab.js';
 import { setSelection } from '../../lab/page/selection.js';

@@ -1,6 +1,6 @@
 // Gives the lesson a sparse network of twelve nodes on a separate chain. The cluster removes the added nodes when the
 // chain changes again.
-import { MAX } from '../../../client/lab-limits.js';
+import { MAX } from '../../../client/lab/lab-limits.js';
 import { t } from '../../../page/model/format.js';
 import { newChain } from '../../lab/page/calls.js';
 import { lab, labNodes, labUrl } from '../../lab/page/lab.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Link } from '../../../client/links.js';
+import type { Link } from '../../../client/lab/links.js';
 import { afterKills, byLinks, firstScore, nextScore, outcomeOf, type Score, type View } from './score.js';
 
 /** Each letter is a node, and each pair of letters a link. */

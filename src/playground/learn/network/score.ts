@@ -1,6 +1,6 @@
 // Keeps the score while the reader tries to break a network, from successive views of its nodes and links.
-import { neighboursOf, type Link } from '../../../client/links.js';
-import { partsOf } from '../../../common/parts.js';
+import { neighboursOf, type Link } from '../../../client/lab/links.js';
+import { partsOf } from '../../../common/text/parts.js';
 
 const MAX_NEW_LINKS = 3;
 

@@ -1,5 +1,5 @@
-import type { ShapeName } from '../../../client/lab-shapes.js';
-import { neighboursOf } from '../../../client/links.js';
+import type { ShapeName } from '../../../client/lab/lab-shapes.js';
+import { neighboursOf } from '../../../client/lab/links.js';
 import { shape } from '../../lab/page/calls.js';
 import { shapeLinks } from '../../lab/page/lab.js';
 import { arrange } from '../arrange.js';

@@ -1,6 +1,6 @@
 // One experiment: a ring with one delay, a test block that measures that delay, and then a race of all nodes.
 import { signal } from '@preact/signals';
-import { pause } from '../../../client/retry.js';
+import { pause } from '../../../client/http/retry.js';
 import { t } from '../../../page/model/format.js';
 import { labNodes } from '../../lab/page/lab.js';
 import { hideReplay } from '../../map/page/use-replay.js';

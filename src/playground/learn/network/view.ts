@@ -1,7 +1,7 @@
 // The running nodes and their links. The page's own peer lists lag behind the nodes, and stand still in a hidden tab, so
 // whatever a chapter counts is read from the nodes.
-import { possibleLinks } from '../../../client/links.js';
-import { connectedIds } from '../../../common/disagreement.js';
+import { possibleLinks } from '../../../client/lab/links.js';
+import { connectedIds } from '../../../common/chain-words/disagreement.js';
 import { connectionOf } from '../../../page/panels/network-picture.jsx';
 import { request } from '../../../page/model/rest.js';
 import { askAnyLab, labNodes, readLab, runningNodes } from '../../lab/page/lab.js';

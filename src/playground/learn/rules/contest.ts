@@ -1,6 +1,6 @@
 // Two sides with different rules. The lesson decides who mines each block, and the nodes decide what to follow.
 import { signal } from '@preact/signals';
-import { pause } from '../../../client/retry.js';
+import { pause } from '../../../client/http/retry.js';
 import { t } from '../../../page/model/format.js';
 import { blocks } from '../../../page/model/network.js';
 import { request, send } from '../../../page/model/rest.js';

@@ -1,5 +1,5 @@
 import { computed, effect, signal } from '@preact/signals';
-import { joins, possibleLinks, type Link } from '../../../client/links.js';
+import { joins, possibleLinks, type Link } from '../../../client/lab/links.js';
 import { nodes, nodeTips } from '../../../page/model/network.js';
 import { connectionOf, type LinkState } from '../../../page/panels/network-picture.jsx';
 import { cutOffPeers, NOTICE_MS } from '../../lab/page/cut-off-peers.js';

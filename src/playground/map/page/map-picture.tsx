@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { joins } from '../../../client/links.js';
+import { joins } from '../../../client/lab/links.js';
 import { t } from '../../../page/model/format.js';
 import { badgeOf } from '../../../page/model/letters.js';
 import { excerpt } from '../../../page/model/printable.js';

@@ -1,7 +1,7 @@
 // The map of a network: its nodes and links, and how the newest block has spread over them.
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { JSX, RefObject } from 'preact';
-import { joins, neighboursOf, type Link } from '../../../client/links.js';
+import { joins, neighboursOf, type Link } from '../../../client/lab/links.js';
 import { duration, t } from '../../../page/model/format.js';
 import { minerName } from '../../../page/model/miner-name.js';
 import { nodes } from '../../../page/model/network.js';

@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { joins } from '../../../client/links.js';
+import { joins } from '../../../client/lab/links.js';
 import type { KnownBlock } from '../../../page/model/block-store.js';
 import { blocks, nodeTips } from '../../../page/model/network.js';
 import { labNodes, shapeLinks } from '../../lab/page/lab.js';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { entry } from '../../../../test/support/chain-builders.js';
 import { paymentOf } from '../../../../test/support/coins.js';
-import { walletNamer } from '../../../client/wallets.js';
+import { walletNamer } from '../../../client/payments/wallets.js';
 import '../../../common/english.js';
 import { decodeMessage, encodeMessage, type BodyOf } from '../../../node/core/peers/protocol/messages.js';
 import { labelOf } from '../labels.js';

@@ -1,5 +1,5 @@
 // Turns a decoded message into what a reader sees. A peer may have sent anything, so nothing here assumes valid content.
-import { describeDecodedPayment } from '../../../client/decoded-payment.js';
+import { describeDecodedPayment } from '../../../client/payments/decoded-payment.js';
 import { openBlock } from '../../../consensus/block.js';
 import { hashFromBytes, type Hash } from '../../../consensus/codec.js';
 import { paymentKind } from '../../../consensus/coins/payment.js';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { expected } from '../../../node/base/common/http-input.js';
+import { expected } from '../../../node/base/common/http/http-input.js';
 import { MESSAGE_KINDS } from '../kinds.js';
 
 const DEFAULT_LIMIT = 200;

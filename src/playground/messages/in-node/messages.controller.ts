@@ -1,6 +1,6 @@
 import { Controller, Get, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
-import { Reads } from '../../../node/base/common/operation.js';
+import { Reads } from '../../../node/base/common/http/operation.js';
 import { messagesQuerySchema, messagesSchema, type MessagesQuery, type RecordedMessages } from './message-schemas.js';
 import { MessagesService } from './messages.service.js';
 

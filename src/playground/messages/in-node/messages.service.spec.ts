@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import type { EventFeed } from '../../../node/api/events/event-feed.js';
-import { systemClock } from '../../../node/base/common/clock.js';
+import { systemClock } from '../../../node/base/common/time/clock.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import type { ChainService } from '../../../node/core/chain/chain.service.js';
 import { encodeMessage, type Body } from '../../../node/core/peers/protocol/messages.js';

@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
-import { walletNamer } from '../../../client/wallets.js';
+import { walletNamer } from '../../../client/payments/wallets.js';
 import { EventFeed } from '../../../node/api/events/event-feed.js';
-import type { Clock } from '../../../node/base/common/clock.js';
+import type { Clock } from '../../../node/base/common/time/clock.js';
 import { CLOCK, NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
-import { Slice } from '../../../node/base/common/turns.js';
+import { Slice } from '../../../node/base/common/time/turns.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
 import { decodeMessage, WireError, type Body } from '../../../node/core/peers/protocol/messages.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { systemClock } from '../../../node/base/common/clock.js';
+import { systemClock } from '../../../node/base/common/time/clock.js';
 import type { Channel, ChannelEvents } from '../../../node/core/peers/sessions/channel.js';
 import { MAX_RECORDED_BYTES, Recorder } from './recorder.js';
 

@@ -4,7 +4,7 @@
 // watches pays for one copy of each message. Readers take what is in the ring, and the node never waits for them.
 import { randomUUID } from 'node:crypto';
 import { Inject, Injectable } from '@nestjs/common';
-import type { Clock } from '../../../node/base/common/clock.js';
+import type { Clock } from '../../../node/base/common/time/clock.js';
 import { CLOCK } from '../../../node/base/common/injection-keys.js';
 import { isNodeId } from '../../../node/base/config/node-id.js';
 import type { Channel, ChannelEvents } from '../../../node/core/peers/sessions/channel.js';

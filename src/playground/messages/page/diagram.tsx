@@ -1,7 +1,7 @@
 import { computed } from '@preact/signals';
 import { useId, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { locale } from '../../../common/texts.js';
+import { locale } from '../../../common/text/texts.js';
 import { clockTime, duration, t } from '../../../page/model/format.js';
 import { printable } from '../../../page/model/printable.js';
 import { nodeColour, NodeName } from '../../../page/ui/node-badge.jsx';

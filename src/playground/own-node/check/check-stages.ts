@@ -1,10 +1,10 @@
 // Checks a learner's node, stage by stage, and stops at the first stage that fails.
 import { readFileSync, statSync } from 'node:fs';
-import { CliError, EXIT } from '../../../cli/exit.js';
-import { checkOut, writeOut } from '../../../cli/files/out-file.js';
-import { commandName } from '../../../cli/npm-parent.js';
-import { printable } from '../../../cli/output/format.js';
-import { shellWord } from '../../../common/shell-quote.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
+import { checkOut, writeOut } from '../../../cli/kit/files/out-file.js';
+import { commandName } from '../../../cli/kit/npm-parent.js';
+import { printable } from '../../../cli/kit/output/format.js';
+import { shellWord } from '../../../common/text/shell-quote.js';
 import { withLog } from '../../assignments/run-log.js';
 import type { Attempt, Mark, RunRecord } from '../../assignments/solution.js';
 import { Mistake } from '../mistake.js';

@@ -1,5 +1,5 @@
 // Describes the result of a stage to the learner.
-import { printable, wrapped } from '../../../cli/output/format.js';
+import { printable, wrapped } from '../../../cli/kit/output/format.js';
 import { medianTimePast } from '../../../consensus/block-tree.js';
 import { merkleRootOf } from '../../../consensus/merkle.js';
 import { nextBits } from '../../../consensus/retarget.js';

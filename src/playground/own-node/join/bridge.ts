@@ -1,10 +1,10 @@
 // Carries messages between a learner's program and real nodes. The program decides whom to dial, whom to drop and which
 // chain to follow.
-import { count } from '../../../cli/output/format.js';
+import { count } from '../../../cli/kit/output/format.js';
 import { taskQueue } from '../../../common/task-queue.js';
 import { linkHeader } from '../../../consensus/block-tree.js';
 import type { RuleError } from '../../../consensus/rule-error.js';
-import { nowSeconds, systemClock } from '../../../node/base/common/clock.js';
+import { nowSeconds, systemClock } from '../../../node/base/common/time/clock.js';
 import { isLoopback } from '../../../node/base/config/address.js';
 import { hostOf, isDialableFrom } from '../../../node/core/peers/protocol/address.js';
 import { REJECTED } from '../../../node/core/peers/protocol/announcement.js';

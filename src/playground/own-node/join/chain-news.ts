@@ -1,5 +1,5 @@
 // Says what happens to the program's chain and to its own blocks, from the blocks and the tips in its messages.
-import { count, shortHash } from '../../../cli/output/format.js';
+import { count, shortHash } from '../../../cli/kit/output/format.js';
 import type { Hash } from '../../../consensus/codec.js';
 import { HEADER_BYTES, decodeHeader, hashHeader } from '../../../consensus/header.js';
 import type { OwnTip } from '../../../node/core/peers/protocol/wire.js';

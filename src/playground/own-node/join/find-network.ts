@@ -1,10 +1,10 @@
 // Finds the network's rules and the first address, and refuses a network that the course does not cover.
-import { candidatesOf, type ClientOptions } from '../../../cli/ask/client-command.js';
-import { causeOf, firstResponding } from '../../../cli/ask/find-node.js';
-import { CliError, EXIT } from '../../../cli/exit.js';
-import { printable } from '../../../cli/output/format.js';
-import type { Terminal } from '../../../cli/output/terminal.js';
-import { isLabOff } from '../../../client/lab-absence.js';
+import { candidatesOf, type ClientOptions } from '../../../cli/kit/ask/client-command.js';
+import { causeOf, firstResponding } from '../../../cli/kit/ask/find-node.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
+import { printable } from '../../../cli/kit/output/format.js';
+import type { Terminal } from '../../../cli/kit/output/terminal.js';
+import { isLabOff } from '../../../client/lab/lab-absence.js';
 import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
 import { RULE_SET, paramsOfRules, type ConsensusParams } from '../../../consensus/params.js';
 import { withoutBrackets } from '../../../node/base/config/address.js';

@@ -2,9 +2,9 @@
 import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CliError, EXIT } from '../../../cli/exit.js';
-import { count, printable, wrapped } from '../../../cli/output/format.js';
-import { widthOf, type Terminal } from '../../../cli/output/terminal.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
+import { count, printable, wrapped } from '../../../cli/kit/output/format.js';
+import { widthOf, type Terminal } from '../../../cli/kit/output/terminal.js';
 import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
 import { createDataTransaction } from '../../../consensus/data-transaction.js';
 import { isNodeId } from '../../../node/base/config/node-id.js';

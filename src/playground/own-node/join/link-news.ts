@@ -1,6 +1,6 @@
 // Says what happens to the node's connections. A program redials every few seconds, so each fact is said only once.
-import { CliError, EXIT } from '../../../cli/exit.js';
-import { BoundedMap } from '../../../node/base/common/bounded-map.js';
+import { CliError, EXIT } from '../../../cli/kit/exit.js';
+import { BoundedMap } from '../../../node/base/common/limits/bounded-map.js';
 import { isLoopback } from '../../../node/base/config/address.js';
 import { SPEAKS_TLS } from '../../../node/core/peers/grpc/dial-failure.js';
 import { hostOf } from '../../../node/core/peers/protocol/address.js';

@@ -7,7 +7,7 @@ import { VERSION } from '../../../common/version.js';
 import { linkHeader } from '../../../consensus/block-tree.js';
 import { sha256 } from '../../../consensus/hash.js';
 import type { ConsensusParams } from '../../../consensus/params.js';
-import { systemClock as clock } from '../../../node/base/common/clock.js';
+import { systemClock as clock } from '../../../node/base/common/time/clock.js';
 import { Opening } from '../../../node/core/peers/connections/opening.js';
 import { GrpcConnections, MAX_STREAMS_PER_CONNECTION } from '../../../node/core/peers/grpc-server/grpc-connections.js';
 import { listenOnHost } from '../../../node/core/peers/grpc-server/tcp-listeners.js';

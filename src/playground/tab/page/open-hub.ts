@@ -1,6 +1,6 @@
 // Replaces src/page/streams/open-hub.ts. The hub runs in the page, because a worker's `fetch` does not reach the nodes.
-import { readEvents } from '../../../client/events.js';
-import { Http } from '../../../client/http.js';
+import { readEvents } from '../../../client/follow/events.js';
+import { Http } from '../../../client/http/http.js';
 import { EventHub } from '../../../page/streams/event-hub.js';
 import type * as original from '../../../page/streams/open-hub.js';
 

@@ -1,7 +1,7 @@
-// Replaces src/common/texts.ts. The ordinary page changes its language with a reload, which would forget the chain here.
+// Replaces src/common/text/texts.ts. The ordinary page changes its language with a reload, which would forget the chain here.
 // So each of these functions reads a signal, and every component or computed value that has used a text is updated.
 import { signal } from '@preact/signals';
-import * as original from '../../../common/texts.js';
+import * as original from '../../../common/text/texts.js';
 
 /** The texts that would point to a terminal, curl or a server, or not mention the loss of the chain, and their substitutes. */
 const SUBSTITUTES: Partial<Record<original.TextName, original.TextName>> = {

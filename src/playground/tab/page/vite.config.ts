@@ -9,7 +9,7 @@ import pageConfig, { bufferFirst } from '../../../page/vite.config.js';
 const here = (path: string): string => normalizePath(fileURLToPath(new URL(path, import.meta.url)));
 
 const REPLACEMENTS = new Map([
-  [here('../../../common/texts.ts'), here('texts.ts')],
+  [here('../../../common/text/texts.ts'), here('texts.ts')],
   [here('../../../page/model/capabilities.ts'), here('capabilities.ts')],
   [here('../../../page/streams/open-hub.ts'), here('open-hub.ts')],
 ]);

@@ -1,13 +1,13 @@
-// Replaces cluster/child-node.ts with a node in this worker, and cli/open/check-ports.ts.
+// Replaces cluster/child-node.ts with a node in this worker, and cli/kit/open/check-ports.ts.
 import { EventEmitter } from 'node:events';
 import { join } from 'node:path';
-import type * as ports from '../../../cli/open/check-ports.js';
+import type * as ports from '../../../cli/kit/open/check-ports.js';
 import { taskQueue } from '../../../common/task-queue.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { DATABASE_FILE, NODE_KEY_FILE } from '../../../node/base/storage/data-files.js';
 import { Connection } from '../../../node/base/storage/database-file.js';
 import type { Node } from '../../../node/node.js';
-import type * as original from '../../cluster/child-node.js';
+import type * as original from '../../cluster/processes/child-node.js';
 import { Process } from '../workers/process.js';
 import { runNode } from '../workers/run-node.js';
 import { findFile, writeOut } from './fs.js';

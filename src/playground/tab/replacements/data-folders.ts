@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { DATABASE_FILE } from '../../../node/base/storage/data-files.js';
 import { adoptDatabase } from '../../../node/base/storage/database.js';
 import type * as existing from '../../../node/maintenance/open-existing.js';
-import type * as original from '../../cluster/data-folders.js';
+import type * as original from '../../cluster/folders/data-folders.js';
 import { KeptDatabase } from './child-node.js';
 import { existsSync, rmSync } from './fs.js';
 

@@ -1,8 +1,8 @@
-// Replaces node:fs, cli/files/out-file.ts and common/read-first-bytes.ts with files in memory. The cluster keeps the
+// Replaces node:fs, cli/kit/files/out-file.ts and node/base/config/read-first-bytes.ts with files in memory. The cluster keeps the
 // lab's chains here, and the key and the database of each node between two of its runs.
 import type * as fs from 'node:fs';
 import { basename, resolve } from 'node:path';
-import type * as outFile from '../../../cli/files/out-file.js';
+import type * as outFile from '../../../cli/kit/files/out-file.js';
 
 /** The files that the program reads beside its own modules, by name and in Base64. The build sets this constant. */
 declare const PROGRAM_FILES: Readonly<Record<string, string>>;

@@ -2,7 +2,7 @@
 // timer that would stop for all nodes when the node that started it is paused or killed.
 import { setImmediate } from 'node:timers';
 import type * as metrics from '../../../node/api/ops/process-metrics.js';
-import { Turns } from '../../../node/base/common/turns.js';
+import { Turns } from '../../../node/base/common/time/turns.js';
 
 /** The responses need no queue, because each immediate has a turn of its own here. */
 export const longAnswerTurns: Pick<Turns, keyof Turns> = {

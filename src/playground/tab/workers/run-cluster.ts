@@ -1,10 +1,10 @@
 // `minichain cluster` in the worker: the real Cluster and its lab, whose nodes run in the same thread (child-node.ts).
 import { Readable } from 'node:stream';
-import { until } from '../../../client/until.js';
+import { until } from '../../../client/http/until.js';
 import { openLab } from '../../cluster/cluster-lab.js';
 import { Cluster } from '../../cluster/cluster.js';
 import { ownClient } from '../../cluster/own-client.js';
-import { planCluster, withLab, type PlannedNode } from '../../cluster/plan-cluster.js';
+import { planCluster, withLab, type PlannedNode } from '../../cluster/plan/plan-cluster.js';
 import type { FromCluster, StartCluster, ToCluster } from '../cluster-messages.js';
 import { loadSqlite } from '../replacements/better-sqlite3.js';
 import { setHidden } from '../replacements/child-node.js';

@@ -1,7 +1,7 @@
 // One real node in the worker. This file does what src/node/run-node.ts does for a process.
 import { Logger } from '@nestjs/common';
 import { pino } from 'pino';
-import { systemClock, type Clock } from '../../../node/base/common/clock.js';
+import { systemClock, type Clock } from '../../../node/base/common/time/clock.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import type { Database } from '../../../node/base/storage/database.js';
 import { InlineHasher } from '../../../node/core/miner/hashing/inline-hasher.js';

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import type { Readable } from 'node:stream';
 import type { HistoryRow } from '../../../../client/answers.js';
-import type { RequestOptions } from '../../../../client/http.js';
+import type { RequestOptions } from '../../../../client/http/http.js';
 import type { AuthorName, AuthorNames } from '../../../../consensus/proofs/author-names.js';
-import type { NodeClient } from '../../../../cli/ask/node-client.js';
-import { CliError, EXIT } from '../../../../cli/exit.js';
-import { isFile, readInput } from '../../../../cli/files/files.js';
-import { printable } from '../../../../cli/output/format.js';
+import type { NodeClient } from '../../../../cli/kit/ask/node-client.js';
+import { CliError, EXIT } from '../../../../cli/kit/exit.js';
+import { isFile, readInput } from '../../../../cli/kit/files/files.js';
+import { printable } from '../../../../cli/kit/output/format.js';
 
 const MAX_KEY_FILE_BYTES = 16_384;
 const PUBLIC_KEY = /^ssh-ed25519 (AAAA[A-Za-z0-9+/]+=*)(?:\s|$)/;

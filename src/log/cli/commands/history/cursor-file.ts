@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { replacePrivateFile } from '../../../../common/sync-file.js';
+import { replacePrivateFile } from '../../../../common/files/sync-file.js';
 import { canonicalQuery, type HistoryQuery } from '../../../consensus/history/query.js';
 import { plainText } from '../../../../consensus/proofs/plain-text.js';
-import { CliError, EXIT } from '../../../../cli/exit.js';
-import { isFile, readInput } from '../../../../cli/files/files.js';
-import { checkOut, regularTarget, unwritable } from '../../../../cli/files/out-file.js';
-import { printable } from '../../../../cli/output/format.js';
+import { CliError, EXIT } from '../../../../cli/kit/exit.js';
+import { isFile, readInput } from '../../../../cli/kit/files/files.js';
+import { checkOut, regularTarget, unwritable } from '../../../../cli/kit/files/out-file.js';
+import { printable } from '../../../../cli/kit/output/format.js';
 import { MAX_HELD_CHARS, type JoinerState } from '../../../client/history/joiner.js';
 
 /** A held character takes at most three bytes. The rest is for the other fields. */

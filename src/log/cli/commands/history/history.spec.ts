@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { HASH, ID, STATUS, run, serve, type Reply, type Route } from '../../../../../test/support/cli-rig.js';
 import { partText } from '../../../../../test/support/history-rows.js';
-import { cellsOf } from '../../../../cli/output/cells.js';
+import { cellsOf } from '../../../../cli/kit/output/cells.js';
 
 const ACME = `SHA256:${'a'.repeat(43)}`;
 const OLD_ACME = `SHA256:${'b'.repeat(43)}`;

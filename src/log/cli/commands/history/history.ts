@@ -1,23 +1,23 @@
 import { Option, type Command } from 'commander';
 import { canonicalQuery, problemOfQuery, type HistoryQuery } from '../../../consensus/history/query.js';
 import { AuthorNames } from '../../../../consensus/proofs/author-names.js';
-import { checkCurrent, staleOption, warnIfBehind, type StaleOptions } from '../../../../cli/ask/check-current.js';
+import { checkCurrent, staleOption, warnIfBehind, type StaleOptions } from '../../../../cli/kit/ask/check-current.js';
 import {
   clientCommand,
   clientOf,
   wholeNumberArgument,
   type ClientOptions,
   directoryArgument,
-} from '../../../../cli/ask/client-command.js';
-import { Deadline } from '../../../../cli/ask/deadline.js';
-import type { NodeClient } from '../../../../cli/ask/node-client.js';
-import { activityCommand, findWalletOn } from '../../../../cli/coins/find-wallet.js';
-import { CliError, EXIT } from '../../../../cli/exit.js';
-import { NAMES_HELP, readListFile } from '../../../../cli/files/signers-file.js';
-import { untilStopped } from '../../../../cli/live/until-stopped.js';
-import type { Terminal } from '../../../../cli/output/terminal.js';
+} from '../../../../cli/kit/ask/client-command.js';
+import { Deadline } from '../../../../cli/kit/ask/deadline.js';
+import type { NodeClient } from '../../../../cli/kit/ask/node-client.js';
+import { activityCommand, findWalletOn } from '../../../../cli/kit/wallets/find-wallet.js';
+import { CliError, EXIT } from '../../../../cli/kit/exit.js';
+import { NAMES_HELP, readListFile } from '../../../../cli/kit/files/signers-file.js';
+import { untilStopped } from '../../../../cli/kit/until-stopped.js';
+import type { Terminal } from '../../../../cli/kit/output/terminal.js';
 import { StoredRecords, privatePaths } from '../../private/stored-records.js';
-import { singleInput } from '../../../../cli/unused-input.js';
+import { singleInput } from '../../../../cli/kit/unused-input.js';
 import { fingerprintsOf, memberKeys, type KnownAuthors } from './authors.js';
 import { openCursorFile } from './cursor-file.js';
 import { csvFormat, jsonLinesFormat, tableFormat, type Format } from './formats.js';

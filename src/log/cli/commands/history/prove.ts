@@ -1,8 +1,8 @@
 // `minichain history --prove`: asks one node for a complete history, and writes it with the members' signatures.
 import type { HistoryProof } from '../../../../client/answers.js';
 import type { MinichainClient } from '../../../../client/minichain-client.js';
-import { sharedLimit } from '../../../../client/retry.js';
-import { historyFilesOf } from '../../../../client/verify.js';
+import { sharedLimit } from '../../../../client/http/retry.js';
+import { historyFilesOf } from '../../../../client/proofs/verify.js';
 import { HistoryZip } from '../../../client/zip/write-history.js';
 import type { HistoryQuery } from '../../../consensus/history/query.js';
 import { ENCLOSED_LIST_FILE, filesOfProof, isZipName } from '../../../consensus/proofs/history/folder.js';
@@ -10,12 +10,12 @@ import { HistoryCheck, type HistorySummary } from '../../../consensus/proofs/his
 import { historyConclusionOf, whoSigned } from '../../../consensus/proofs/history/conclusion.js';
 import { listOf, say, textOf, type Sentence } from '../../../consensus/proofs/log/sentence.js';
 import { ProofError } from '../../../../consensus/proofs/proof-error.js';
-import type { NodeClient } from '../../../../cli/ask/node-client.js';
-import { CliError, EXIT } from '../../../../cli/exit.js';
-import { checkNewFile, writeNewFile } from '../../../../cli/files/new-file.js';
-import { checkNewFolder, writeNewFolder, type AddFile } from '../../../../cli/files/new-folder.js';
-import { printable, wrapped } from '../../../../cli/output/format.js';
-import { widthOf, type Output, type Terminal } from '../../../../cli/output/terminal.js';
+import type { NodeClient } from '../../../../cli/kit/ask/node-client.js';
+import { CliError, EXIT } from '../../../../cli/kit/exit.js';
+import { checkNewFile, writeNewFile } from '../../../../cli/kit/files/new-file.js';
+import { checkNewFolder, writeNewFolder, type AddFile } from '../../files/new-folder.js';
+import { printable, wrapped } from '../../../../cli/kit/output/format.js';
+import { widthOf, type Output, type Terminal } from '../../../../cli/kit/output/terminal.js';
 
 export interface ProveOptions {
   readonly json?: boolean | undefined;

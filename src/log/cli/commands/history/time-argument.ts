@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from 'commander';
-import { isCompactDate } from '../../../../common/compact-date.js';
+import { isCompactDate } from '../../../../common/text/compact-date.js';
 
 const DAY_SECONDS = 86_400;
 const UNIT_SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: DAY_SECONDS, w: 7 * DAY_SECONDS };

@@ -1,5 +1,5 @@
 // The explanation that an operator reads before signing a recovery.
-import { capital, count, list, plural } from '../../../../common/words.js';
+import { capital, count, list, plural } from '../../../../common/text/words.js';
 import { quorumOf } from '../../../consensus/membership/finality.js';
 import { missingSigners, planId, recoveredVersion } from '../../../consensus/membership/recovery-plan.js';
 import type { RecoveryPlan, RecoveryStart } from '../../../consensus/membership/recovery-plan.js';
@@ -8,7 +8,7 @@ import { everyoneIn, hasKey, inForce, fingerprintOfKey } from '../../../consensu
 import type { DatedMember, ListedMember, Version } from '../../../consensus/membership/version.js';
 import type { Losses } from '../../../node/maintenance/recover/losses.js';
 import type { Review } from '../../../node/maintenance/recover/recover-members.js';
-import { printable, wrapped } from '../../../../cli/output/format.js';
+import { printable, wrapped } from '../../../../cli/kit/output/format.js';
 
 const AMENDMENTS: Readonly<Record<Amendment, string>> = {
   'later-versions': 'later versions of the member list',

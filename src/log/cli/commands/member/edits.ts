@@ -1,8 +1,8 @@
 // The edits that `member add` and `member remove` make to the lines of members.txt.
-import { CliError, EXIT } from '../../../../cli/exit.js';
+import { CliError, EXIT } from '../../../../cli/kit/exit.js';
 import { asEnded, asRestored, asStarted, asStolen, hasVote, nameOf } from '../../files/members-file.js';
 import type { FileLine, KeyLine } from '../../files/members-file.js';
-import { printable } from '../../../../cli/output/format.js';
+import { printable } from '../../../../cli/kit/output/format.js';
 import { includesKey, type ListInForce } from './list-in-force.js';
 
 const NEW_KEY = 'The member needs a new key, which `minichain member key` makes in an empty folder';

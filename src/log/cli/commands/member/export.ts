@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { PROPOSAL_PREFIX } from '../../../consensus/membership/version.js';
-import { clientOf, nodeCommand, type ClientOptions } from '../../../../cli/ask/client-command.js';
-import { CliError, EXIT } from '../../../../cli/exit.js';
-import { writeOut } from '../../../../cli/files/out-file.js';
+import { clientOf, nodeCommand, type ClientOptions } from '../../../../cli/kit/ask/client-command.js';
+import { CliError, EXIT } from '../../../../cli/kit/exit.js';
+import { writeOut } from '../../../../cli/kit/files/out-file.js';
 import { paragraphs } from '../../output/describe-members.js';
-import { widthOf, type Terminal } from '../../../../cli/output/terminal.js';
+import { widthOf, type Terminal } from '../../../../cli/kit/output/terminal.js';
 import { fetchVersions } from './fetch-versions.js';
 
 interface ExportOptions extends ClientOptions {

@@ -1,6 +1,6 @@
 import type { Members } from '../../../../client/answers.js';
-import type { NodeClient } from '../../../../cli/ask/node-client.js';
-import { CliError, EXIT } from '../../../../cli/exit.js';
+import type { NodeClient } from '../../../../cli/kit/ask/node-client.js';
+import { CliError, EXIT } from '../../../../cli/kit/exit.js';
 
 /** @throws CliError if the node has none. */
 export async function fetchVersions(client: NodeClient): Promise<NonNullable<Members['versions']>> {

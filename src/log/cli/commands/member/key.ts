@@ -2,8 +2,8 @@ import { hostname } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
 import { isName } from '../../../../node/base/config/node-id.js';
 import { memberLine } from '../../files/member-folder.js';
-import { printable } from '../../../../cli/output/format.js';
-import type { Terminal } from '../../../../cli/output/terminal.js';
+import { printable } from '../../../../cli/kit/output/format.js';
+import type { Terminal } from '../../../../cli/kit/output/terminal.js';
 
 interface KeyOptions {
   readonly folder: string;

@@ -1,7 +1,7 @@
 // A member may be asked to confirm that a member list file is genuine. This module compares such a file with the lists
 // that the member's own node knows.
 import type { Members } from '../../../../client/answers.js';
-import { list } from '../../../../common/words.js';
+import { list } from '../../../../common/text/words.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { fingerprintOfFile, fingerprintOfVersions, readExport } from '../../../consensus/membership/export.js';
 import { fileKeysOf } from '../../../consensus/membership/member-file.js';

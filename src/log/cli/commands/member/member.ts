@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import type { Terminal } from '../../../../cli/output/terminal.js';
+import type { Terminal } from '../../../../cli/kit/output/terminal.js';
 import { addCommand, removeCommand } from './change.js';
 import { exportCommand } from './export.js';
 import { keyCommand } from './key.js';

@@ -1,6 +1,6 @@
 // Warnings about changes to members.txt that may not take effect, or that weaken the log.
-import { shellWord } from '../../../../common/shell-quote.js';
-import { list, plural } from '../../../../common/words.js';
+import { shellWord } from '../../../../common/text/shell-quote.js';
+import { list, plural } from '../../../../common/text/words.js';
 import { quorumOf, toleratedDishonest } from '../../../consensus/membership/finality.js';
 import { hasVote, nameOf, type KeyLine } from '../../files/members-file.js';
 import { includesKey, type ListInForce, type Voter } from './list-in-force.js';

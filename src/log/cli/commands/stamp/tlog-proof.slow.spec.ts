@@ -10,8 +10,8 @@ import { proofSignedAt } from '../../../../../test/support/tlog.js';
 import type { MinichainClient } from '../../../../client/minichain-client.js';
 import { sha256 } from '../../../../consensus/hash.js';
 import { writeExport } from '../../../consensus/membership/export.js';
-import { Deadline } from '../../../../cli/ask/deadline.js';
-import type { Terminal } from '../../../../cli/output/terminal.js';
+import { Deadline } from '../../../../cli/kit/ask/deadline.js';
+import type { Terminal } from '../../../../cli/kit/output/terminal.js';
 import { TlogProofs } from './tlog-proof.js';
 
 it('fails if the members cannot sign, and still reports the .ots file', async () => {

@@ -8,12 +8,12 @@ import { WEAKNESSES } from '../../../consensus/proofs/log/conclusion.js';
 import { checkData, type ProofData } from '../../../../consensus/proofs/proof-data.js';
 import { ProofError } from '../../../../consensus/proofs/proof-error.js';
 import { publicKeyLine } from '../../../../consensus/ssh-signature.js';
-import type { Deadline } from '../../../../cli/ask/deadline.js';
-import { CliError, EXIT } from '../../../../cli/exit.js';
-import { isFile, readInput } from '../../../../cli/files/files.js';
-import { replaceProof } from '../../../../cli/files/replace-proof.js';
-import { printable } from '../../../../cli/output/format.js';
-import type { Terminal } from '../../../../cli/output/terminal.js';
+import type { Deadline } from '../../../../cli/kit/ask/deadline.js';
+import { CliError, EXIT } from '../../../../cli/kit/exit.js';
+import { isFile, readInput } from '../../../../cli/kit/files/files.js';
+import { replaceProof } from '../../../../cli/kit/files/replace-proof.js';
+import { printable } from '../../../../cli/kit/output/format.js';
+import type { Terminal } from '../../../../cli/kit/output/terminal.js';
 
 /**
  * Total time to wait for signatures beyond the quorum. All files of one run share this budget. A member that missed a

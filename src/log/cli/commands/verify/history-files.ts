@@ -7,7 +7,7 @@ import { inspectDocument } from '../../../client/zip/inspect-document.js';
 import { readHistoryZip } from '../../../client/zip/read-history.js';
 import { zipError } from '../../../client/zip/zip-error.js';
 import { MAX_IGNORED_BYTES, hasRecords, mayHideRecords, needsNoProof } from '../../../common/records/disclosure.js';
-import { usablePath } from '../../../../common/usable-path.js';
+import { usablePath } from '../../../../common/files/usable-path.js';
 import {
   MAX_HISTORY_FILE_BYTES,
   historyNamesIn,
@@ -21,9 +21,9 @@ import { textOf } from '../../../consensus/proofs/log/sentence.js';
 import { TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
 import { ProofError, unlessInvalid } from '../../../../consensus/proofs/proof-error.js';
 import type { Document } from '../../../consensus/proofs/verdict.js';
-import { CliError, EXIT } from '../../../../cli/exit.js';
-import { filesBelow, isFile, isFolder, readDataFile, readInput } from '../../../../cli/files/files.js';
-import { printable } from '../../../../cli/output/format.js';
+import { CliError, EXIT } from '../../../../cli/kit/exit.js';
+import { filesBelow, isFile, isFolder, readDataFile, readInput } from '../../../../cli/kit/files/files.js';
+import { printable } from '../../../../cli/kit/output/format.js';
 
 const MAX_PIPED_BYTES = 256 * 1024 * 1024;
 

@@ -15,7 +15,7 @@ import { historyZip, repacked, zippedProof } from '../../../../../test/support/h
 import { versionsOf } from '../../../../../test/support/member-versions.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
 import { proofSignedAt } from '../../../../../test/support/tlog.js';
-import { verifyHistoryProof } from '../../../../client/verify.js';
+import { verifyHistoryProof } from '../../../../client/proofs/verify.js';
 import { sha256 } from '../../../../consensus/hash.js';
 import { writeExport } from '../../../consensus/membership/export.js';
 

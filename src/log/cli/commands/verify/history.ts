@@ -18,13 +18,13 @@ import {
 } from '../../../consensus/proofs/history/history-proof.js';
 import { historySentencesOf } from '../../../consensus/proofs/history/conclusion.js';
 import { say, textOf, type Sentence } from '../../../consensus/proofs/log/sentence.js';
-import { CliError, EXIT } from '../../../../cli/exit.js';
-import { readInputParts } from '../../../../cli/files/files.js';
-import { count, plural, wrapped } from '../../../../cli/output/format.js';
-import { widthOf, type Terminal } from '../../../../cli/output/terminal.js';
-import { authorsOf, showAuthors, type Author } from '../../../../cli/commands/verify/authors.js';
+import { CliError, EXIT } from '../../../../cli/kit/exit.js';
+import { readInputParts } from '../../../../cli/kit/files/files.js';
+import { count, plural, wrapped } from '../../../../cli/kit/output/format.js';
+import { widthOf, type Terminal } from '../../../../cli/kit/output/terminal.js';
+import { authorsOf, showAuthors, type Author } from '../../../../cli/kit/verify/authors.js';
 import { openHistory, type HistorySource } from './history-files.js';
-import type { VerifyOptions } from '../../../../cli/commands/verify/options.js';
+import type { VerifyOptions } from '../../../../cli/kit/verify/options.js';
 import { framedByList } from './tlog-proof.js';
 
 export interface CheckedHistory {

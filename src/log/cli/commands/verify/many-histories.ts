@@ -5,12 +5,12 @@ import { pairFiles, type GivenFile, type IgnoredFile } from '../../../consensus/
 import { textOf } from '../../../consensus/proofs/log/sentence.js';
 import { ProofError, type ProofCheck } from '../../../../consensus/proofs/proof-error.js';
 import { WeakProofError } from '../../../consensus/proofs/verdict.js';
-import { CliError } from '../../../../cli/exit.js';
-import { isFolder } from '../../../../cli/files/files.js';
-import { printable, wrapped } from '../../../../cli/output/format.js';
+import { CliError } from '../../../../cli/kit/exit.js';
+import { isFolder } from '../../../../cli/kit/files/files.js';
+import { printable, wrapped } from '../../../../cli/kit/output/format.js';
 import { holdsHistory } from './history-files.js';
 import { checkHistory, historyView, showHistory, withVerdict, type JudgedHistory } from './history.js';
-import type { VerifyOptions } from '../../../../cli/commands/verify/options.js';
+import type { VerifyOptions } from '../../../../cli/kit/verify/options.js';
 
 export type HistoryResult = { readonly path: string } & (
   | { readonly result: 'proven' | 'warning'; readonly checked: JudgedHistory }

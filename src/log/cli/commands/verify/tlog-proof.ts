@@ -3,12 +3,12 @@ import { textOf } from '../../../consensus/proofs/log/sentence.js';
 import type { TlogProven } from '../../../consensus/proofs/log/tlog-proof.js';
 import { ASK_MEMBERS, findingsOf, conclusionOf, warningsOf } from '../../../consensus/proofs/log/conclusion.js';
 import { judgeTlogProof, type VerdictOptions } from '../../../consensus/proofs/verdict.js';
-import { CliError, EXIT } from '../../../../cli/exit.js';
-import { wrapped } from '../../../../cli/output/format.js';
-import { widthOf, type Terminal } from '../../../../cli/output/terminal.js';
-import { authorsOfTlog, showAuthors } from '../../../../cli/commands/verify/authors.js';
+import { CliError, EXIT } from '../../../../cli/kit/exit.js';
+import { wrapped } from '../../../../cli/kit/output/format.js';
+import { widthOf, type Terminal } from '../../../../cli/kit/output/terminal.js';
+import { authorsOfTlog, showAuthors } from '../../../../cli/kit/verify/authors.js';
 import { readDocument } from './history-files.js';
-import type { VerifyOptions } from '../../../../cli/commands/verify/options.js';
+import type { VerifyOptions } from '../../../../cli/kit/verify/options.js';
 
 /** @throws CliError (usage) unless the options are valid for a .tlog-proof. */
 export function tlogOptionsOf(options: VerifyOptions): VerdictOptions {

@@ -1,6 +1,6 @@
 import { Controller, Get } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
-import { Reads } from '../../../../node/base/common/operation.js';
+import { Reads } from '../../../../node/base/common/http/operation.js';
 import { authorsSchema, type Authors } from './authors-schemas.js';
 import { AuthorsService } from './authors.service.js';
 

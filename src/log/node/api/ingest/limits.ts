@@ -1,4 +1,4 @@
-import { HttpProblem } from '../../../../node/base/common/http-problem.js';
+import { HttpProblem } from '../../../../node/base/common/http/http-problem.js';
 
 /** Applies before and after decompression. Vector's default batches have 10 MB. */
 export const MAX_BODY_BYTES = 16 * 1024 * 1024;

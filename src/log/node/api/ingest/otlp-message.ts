@@ -1,7 +1,7 @@
 // The form to which both encodings of an OTLP logs request are decoded. Generated code would replace bytes that are not
 // UTF-8, drop unknown fields, and not limit the number of objects that it creates.
 import { WireType, type BinaryReader } from '@bufbuild/protobuf/wire';
-import { HttpProblem } from '../../../../node/base/common/http-problem.js';
+import { HttpProblem } from '../../../../node/base/common/http/http-problem.js';
 import { MAX_VALUES, tooLarge } from './limits.js';
 import type { ByteText } from '../../../common/records/sent-record.js';
 

@@ -1,6 +1,6 @@
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 import { MAX_DEPTH } from '../../../common/records/json-scan.js';
-import { HttpProblem } from '../../../../node/base/common/http-problem.js';
+import { HttpProblem } from '../../../../node/base/common/http/http-problem.js';
 import { checkRecordCount } from './limits.js';
 import { MESSAGES, invalidOtlp, valueCounter, type Message, type MessageName } from './otlp-message.js';
 

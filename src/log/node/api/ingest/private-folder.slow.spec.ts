@@ -17,7 +17,7 @@ import { namesBesideMarker } from '../../../../../test/support/private-files.js'
 import { startRestApp } from '../../../../../test/support/rest-app.js';
 import { keyFileOf, testKey } from '../../../../../test/support/signing.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
-import { systemClock, type Clock } from '../../../../node/base/common/clock.js';
+import { systemClock, type Clock } from '../../../../node/base/common/time/clock.js';
 import { CHECK_PERIOD_MS } from './private-folder.js';
 
 const TOKENS = { app: 'a'.repeat(32), admin: 'b'.repeat(32) };

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { count, percent } from '../../../../common/words.js';
+import { count, percent } from '../../../../common/text/words.js';
 import { ancestorAt, locatorHeights, type BlockNode } from '../../../../consensus/block-tree.js';
 import { decodeBlock } from '../../../../consensus/block.js';
 import type { Hash } from '../../../../consensus/codec.js';

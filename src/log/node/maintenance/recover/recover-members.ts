@@ -1,6 +1,6 @@
 // The steps of `minichain member recover`. Each step works on a stopped node, and only `installRecovery` modifies the
 // node.
-import { list } from '../../../../common/words.js';
+import { list } from '../../../../common/text/words.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { RecoveryError, checkSignatures, missingSigners } from '../../../consensus/membership/recovery-plan.js';
 import {
@@ -18,7 +18,7 @@ import {
 } from '../../../consensus/membership/recovery-review.js';
 import { hasKey, inForce, lastRecoveryTime } from '../../../consensus/membership/version.js';
 import type { ListedMember, Version } from '../../../consensus/membership/version.js';
-import { nowSeconds, systemClock } from '../../../../node/base/common/clock.js';
+import { nowSeconds, systemClock } from '../../../../node/base/common/time/clock.js';
 import type { NodeConfig } from '../../../../node/base/config/node-config.js';
 import type { LoadingReport } from '../../../../node/core/chain/loading/load-incrementally.js';
 import { lossesOf, type Losses } from './losses.js';

@@ -6,7 +6,7 @@ import type { NodeKnowledge } from '../../../consensus/membership/recovery-revie
 import { inForce, versionZero, type ListVersions, type MemberKey } from '../../../consensus/membership/version.js';
 import type { ChainService } from '../../../../node/core/chain/chain.service.js';
 import type { LoadingReport } from '../../../../node/core/chain/loading/load-incrementally.js';
-import { createLogger } from '../../../../node/base/common/logger.js';
+import { createLogger } from '../../../../node/base/common/logging/logger.js';
 import { paramsOf } from '../../../../node/base/config/consensus-params.js';
 import type { MembersSection, NodeConfig } from '../../../../node/base/config/node-config.js';
 import { VERSIONS_FILE, VersionKeeper } from '../../members/list/version-keeper.js';

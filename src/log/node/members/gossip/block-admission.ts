@@ -1,8 +1,8 @@
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { BlockHeader } from '../../../../consensus/header.js';
-import { BoundedMap } from '../../../../node/base/common/bounded-map.js';
-import type { Clock } from '../../../../node/base/common/clock.js';
+import { BoundedMap } from '../../../../node/base/common/limits/bounded-map.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
 import type { ChainService } from '../../../../node/core/chain/chain.service.js';
 import type { BlockPolicy } from '../../../../node/core/peers/extension/block-policy.js';
 import type { KeyId } from '../../../../node/core/peers/protocol/node-key.js';

@@ -1,7 +1,7 @@
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
-import { BoundedMap } from '../../../../node/base/common/bounded-map.js';
-import type { Clock } from '../../../../node/base/common/clock.js';
+import { BoundedMap } from '../../../../node/base/common/limits/bounded-map.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
 import type { Allowances } from '../../../../node/core/peers/defence/allowances.js';
 import type { Peer } from '../../../../node/core/peers/peer.js';
 

@@ -1,5 +1,5 @@
 import type { Hash } from '../../../../consensus/codec.js';
-import type { Clock, Timer } from '../../../../node/base/common/clock.js';
+import type { Clock, Timer } from '../../../../node/base/common/time/clock.js';
 import type { ChainService } from '../../../../node/core/chain/chain.service.js';
 import type { Peer } from '../../../../node/core/peers/peer.js';
 import type { EntryPolicy } from '../../../../node/core/peers/extension/entry-policy.js';

@@ -1,4 +1,4 @@
-import { every, type Clock, type Timer } from '../../../../node/base/common/clock.js';
+import { every, type Clock, type Timer } from '../../../../node/base/common/time/clock.js';
 import type { EventSource } from '../../../../node/base/common/event-hub.js';
 import type { Random } from '../../../../node/base/common/random.js';
 import type { ChainService } from '../../../../node/core/chain/chain.service.js';

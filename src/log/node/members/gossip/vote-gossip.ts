@@ -11,11 +11,11 @@ import {
   isGenuine,
   type SignedVote,
 } from '../../../consensus/membership/vote.js';
-import { BoundedMap } from '../../../../node/base/common/bounded-map.js';
-import type { Clock } from '../../../../node/base/common/clock.js';
+import { BoundedMap } from '../../../../node/base/common/limits/bounded-map.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
 import type { EventSource } from '../../../../node/base/common/event-hub.js';
 import type { Random } from '../../../../node/base/common/random.js';
-import { RateLimiter } from '../../../../node/base/common/token-bucket.js';
+import { RateLimiter } from '../../../../node/base/common/limits/token-bucket.js';
 import type { SignedLog } from '../log/signed-log.js';
 import type { MembersEventMap } from '../members.events.js';
 import type { Membership } from '../membership/membership.js';

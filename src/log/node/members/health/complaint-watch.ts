@@ -1,6 +1,6 @@
-import type { Clock } from '../../../../node/base/common/clock.js';
-import { LogLimiter } from '../../../../node/base/common/log-limiter.js';
-import type { Logger } from '../../../../node/base/common/logger.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
+import { LogLimiter } from '../../../../node/base/common/logging/log-limiter.js';
+import type { Logger } from '../../../../node/base/common/logging/logger.js';
 import type { Complaint } from '../members-schemas.js';
 import type { LiveMember } from '../proposer/presence.js';
 

@@ -1,4 +1,4 @@
-import { inLargestUnit, list, plural } from '../../../../common/words.js';
+import { inLargestUnit, list, plural } from '../../../../common/text/words.js';
 import type { LogHealth, MemberCondition, MemberView } from '../members-schemas.js';
 
 export type DescribedMember = Pick<MemberView, 'name' | 'isOwn' | 'lastSeen' | 'state' | 'missingSeconds'>;

@@ -1,5 +1,5 @@
 import type { BlockNode } from '../../../../consensus/block-tree.js';
-import { every, type Timer } from '../../../../node/base/common/clock.js';
+import { every, type Timer } from '../../../../node/base/common/time/clock.js';
 import type { MemberDeps } from '../member-deps.js';
 
 const POLL_MS = 1_000;

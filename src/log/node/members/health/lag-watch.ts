@@ -1,5 +1,5 @@
 import type { Hash } from '../../../../consensus/codec.js';
-import { every, type Clock, type Timer } from '../../../../node/base/common/clock.js';
+import { every, type Clock, type Timer } from '../../../../node/base/common/time/clock.js';
 
 const POLL_MS = 1_000;
 /** Votes often overtake their block, so a block may be missing for this long before the node counts as behind. */

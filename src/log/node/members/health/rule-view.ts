@@ -1,4 +1,4 @@
-import { list } from '../../../../common/words.js';
+import { list } from '../../../../common/text/words.js';
 import { quorumOf } from '../../../consensus/membership/finality.js';
 import type { MemberView, ProposerRuleView } from '../members-schemas.js';
 import type { Membership } from '../membership/membership.js';

@@ -8,12 +8,12 @@ import {
   type MemberKey,
 } from '../../../consensus/membership/version.js';
 import { ChainService } from '../../../../node/core/chain/chain.service.js';
-import type { Clock, Timer } from '../../../../node/base/common/clock.js';
+import type { Clock, Timer } from '../../../../node/base/common/time/clock.js';
 import type { Service } from '../../../../node/base/common/lifecycle.js';
 import { Faults } from '../../../../node/base/common/faults.js';
-import type { Logger } from '../../../../node/base/common/logger.js';
+import type { Logger } from '../../../../node/base/common/logging/logger.js';
 import { CLOCK, LOGGER } from '../../../../node/base/common/injection-keys.js';
-import { RateLimiter } from '../../../../node/base/common/token-bucket.js';
+import { RateLimiter } from '../../../../node/base/common/limits/token-bucket.js';
 import { HistoryQueries } from '../../history/history-queries.js';
 import { MembersService } from '../members.service.js';
 import type { Prover } from './refusals.js';

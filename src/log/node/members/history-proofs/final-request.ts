@@ -4,7 +4,7 @@ import { LOG_START, type HistoryRequest, type HistoryStatement } from '../../../
 import { stolenIn, type ListVersions, type ListedMember, type Version } from '../../../consensus/membership/version.js';
 import { CLOCK_TOLERANCE_SECONDS } from '../../../consensus/proofs/log/conclusion.js';
 import type { ChainService } from '../../../../node/core/chain/chain.service.js';
-import { nowSeconds, type Clock } from '../../../../node/base/common/clock.js';
+import { nowSeconds, type Clock } from '../../../../node/base/common/time/clock.js';
 import type { HistoryDigest } from './history-reader.js';
 
 export type WantedHistory = Omit<HistoryRequest, 'nonce'>;

@@ -2,8 +2,8 @@ import { z } from 'zod';
 import type { Position } from '../../../consensus/history/line.js';
 import { problemOfQuery } from '../../../consensus/history/query.js';
 import { isWantedPart, type WantedPart } from '../../../consensus/history/statement.js';
-import { bodyError, expected, timeoutText } from '../../../../node/base/common/http-input.js';
-import { isCompactDate } from '../../../../common/compact-date.js';
+import { bodyError, expected, timeoutText } from '../../../../node/base/common/http/http-input.js';
+import { isCompactDate } from '../../../../common/text/compact-date.js';
 import { parsedText } from '../../history/history-schemas.js';
 
 const isoTime = z.union([z.iso.datetime({ offset: true }), z.iso.date()]);

@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { waitsInBacklog } from '../../../../common/words.js';
+import { waitsInBacklog } from '../../../../common/text/words.js';
 import type { Hash } from '../../../../consensus/codec.js';
-import type { Clock } from '../../../../node/base/common/clock.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
 import { CLOCK } from '../../../../node/base/common/injection-keys.js';
-import { WaitingRequests } from '../../../../node/base/common/waiting-requests.js';
+import { WaitingRequests } from '../../../../node/base/common/limits/waiting-requests.js';
 import { MempoolService } from '../../../../node/core/mempool/mempool.service.js';
 import { HistoryQueries } from '../../history/history-queries.js';
 import { MembersService } from '../members.service.js';

@@ -4,11 +4,11 @@ import { MAX_BLOCK_TRANSACTIONS } from '../../../../consensus/block.js';
 import { historyLine, type HistoryEntry, type Position } from '../../../consensus/history/line.js';
 import type { HistoryQuery } from '../../../consensus/history/query.js';
 import type { WantedPart } from '../../../consensus/history/statement.js';
-import type { Clock } from '../../../../node/base/common/clock.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
 import type { Service } from '../../../../node/base/common/lifecycle.js';
-import { HttpProblem } from '../../../../node/base/common/http-problem.js';
+import { HttpProblem } from '../../../../node/base/common/http/http-problem.js';
 import { CLOCK } from '../../../../node/base/common/injection-keys.js';
-import { Turns } from '../../../../node/base/common/turns.js';
+import { Turns } from '../../../../node/base/common/time/turns.js';
 import { HistoryQueries, type HistoryRange } from '../../history/history-queries.js';
 import { MAX_HISTORY_ENTRIES, MAX_HISTORY_MIB } from './limits.js';
 

@@ -1,6 +1,6 @@
 // The limits of completeness proofs (src/log/consensus/history/README.md). None of them uses block time, which is only
 // the miner's claim.
-import type { Rate } from '../../../../node/base/common/token-bucket.js';
+import type { Rate } from '../../../../node/base/common/limits/token-bucket.js';
 
 /** The size of a part. Members must end a part at the same entry, so these two values never change. */
 export const MAX_HISTORY_ENTRIES = 10_000;

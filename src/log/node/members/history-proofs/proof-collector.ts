@@ -1,14 +1,14 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { taskQueue } from '../../../../common/task-queue.js';
-import { list } from '../../../../common/words.js';
+import { list } from '../../../../common/text/words.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { readRequest, statementKeyOf, statementText } from '../../../consensus/history/statement.js';
 import { fingerprintOfKey, hasKey, type ListVersions } from '../../../consensus/membership/version.js';
 import { encodeArmour, signatureNamespace } from '../../../../consensus/ssh-signature.js';
 import { ChainService } from '../../../../node/core/chain/chain.service.js';
-import type { Clock } from '../../../../node/base/common/clock.js';
-import { HttpProblem } from '../../../../node/base/common/http-problem.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
+import { HttpProblem } from '../../../../node/base/common/http/http-problem.js';
 import { CLOCK } from '../../../../node/base/common/injection-keys.js';
 import { RangeUndoneError } from '../../history/history-queries.js';
 import { MempoolService } from '../../../../node/core/mempool/mempool.service.js';

@@ -1,6 +1,6 @@
-import { count } from '../../../../common/words.js';
+import { count } from '../../../../common/text/words.js';
 import { momentInWords } from '../../../consensus/proofs/log/sentence.js';
-import { HttpProblem, tryAgainLater } from '../../../../node/base/common/http-problem.js';
+import { HttpProblem, tryAgainLater } from '../../../../node/base/common/http/http-problem.js';
 import type { MembersService } from '../members.service.js';
 import type { Membership } from '../membership/membership.js';
 import { MAX_HISTORY_ENTRIES, MAX_HISTORY_MIB } from './limits.js';

@@ -1,13 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { list } from '../../../../common/words.js';
+import { list } from '../../../../common/text/words.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { canonicalQuery } from '../../../consensus/history/query.js';
 import { requestText } from '../../../consensus/history/statement.js';
 import { ChainService } from '../../../../node/core/chain/chain.service.js';
-import type { Clock } from '../../../../node/base/common/clock.js';
-import { HttpProblem, tryAgainLater } from '../../../../node/base/common/http-problem.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
+import { HttpProblem, tryAgainLater } from '../../../../node/base/common/http/http-problem.js';
 import type { Random } from '../../../../node/base/common/random.js';
-import { TokenBucket } from '../../../../node/base/common/token-bucket.js';
+import { TokenBucket } from '../../../../node/base/common/limits/token-bucket.js';
 import { CLOCK, RANDOM } from '../../../../node/base/common/injection-keys.js';
 import { MembersService } from '../members.service.js';
 import { MempoolService } from '../../../../node/core/mempool/mempool.service.js';

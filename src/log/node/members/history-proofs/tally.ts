@@ -1,4 +1,4 @@
-import { list } from '../../../../common/words.js';
+import { list } from '../../../../common/text/words.js';
 import { quorumOf } from '../../../consensus/membership/finality.js';
 import type { ListedMember } from '../../../consensus/membership/version.js';
 

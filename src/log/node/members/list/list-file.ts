@@ -3,7 +3,7 @@ import { fingerprintOfFile } from '../../../consensus/membership/export.js';
 import { fileKeysOf, votersIn, type FileKey } from '../../../consensus/membership/member-file.js';
 import { isWellFormed } from '../../../consensus/membership/version.js';
 import type { SignerFile } from '../../../../consensus/proofs/allowed-signers.js';
-import { FileWatch } from '../../../../node/base/common/file-watch.js';
+import { FileWatch } from '../../../../node/base/common/time/file-watch.js';
 import { readMemberList } from '../../../../node/base/config/member-files.js';
 import { ConfigError } from '../../../../node/base/config/node-config.js';
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import { replacePrivateFile } from '../../../../common/sync-file.js';
+import { replacePrivateFile } from '../../../../common/files/sync-file.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import {
   lastRecoveryTime,

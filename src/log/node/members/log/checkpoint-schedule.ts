@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../../../node/base/common/clock.js';
+import type { Clock, Timer } from '../../../../node/base/common/time/clock.js';
 
 /** Blocks that become final within this time of the last signature form a burst, which ends when the time is up. */
 export const SIGNING_INTERVAL_MS = 500;

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Gauge, type Registry } from 'prom-client';
-import type { Clock } from '../../../../node/base/common/clock.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
 import { mirrorGauge } from '../../../../node/base/common/mirror-metrics.js';
 import { CLOCK, REGISTRY } from '../../../../node/base/common/injection-keys.js';
 import { LogService } from './log.service.js';

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { ChainService } from '../../../../node/core/chain/chain.service.js';
-import type { Clock } from '../../../../node/base/common/clock.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
 import type { Service } from '../../../../node/base/common/lifecycle.js';
 import { Faults } from '../../../../node/base/common/faults.js';
 import { CLOCK, DATABASE } from '../../../../node/base/common/injection-keys.js';

@@ -10,8 +10,8 @@ import {
 } from '../../../consensus/membership/version.js';
 import { encodeSignedTransaction } from '../../../../consensus/signed-entry.js';
 import type { ChainService } from '../../../../node/core/chain/chain.service.js';
-import type { Clock } from '../../../../node/base/common/clock.js';
-import type { Logger } from '../../../../node/base/common/logger.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
+import type { Logger } from '../../../../node/base/common/logging/logger.js';
 import type { MempoolService } from '../../../../node/core/mempool/mempool.service.js';
 import type { Membership } from './membership.js';
 

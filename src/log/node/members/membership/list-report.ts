@@ -1,4 +1,4 @@
-import { list } from '../../../../common/words.js';
+import { list } from '../../../../common/text/words.js';
 import { changeOf, pendingChanges, type PendingChange } from '../../../consensus/membership/approvals.js';
 import { confirmersOf } from '../../../consensus/membership/endorsement.js';
 import { fingerprintOfFile, fingerprintOfVersions } from '../../../consensus/membership/export.js';

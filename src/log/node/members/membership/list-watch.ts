@@ -1,4 +1,4 @@
-import { every, type Timer } from '../../../../node/base/common/clock.js';
+import { every, type Timer } from '../../../../node/base/common/time/clock.js';
 import type { MembersSection } from '../../../../node/base/config/node-config.js';
 import { Approver } from './approver.js';
 import type { MemberDeps } from '../member-deps.js';

@@ -22,7 +22,7 @@ import { versionOf, versionZero } from '../../../consensus/membership/version.js
 import type { ListVersions, MemberKey, Version } from '../../../consensus/membership/version.js';
 import type { SignedVote } from '../../../consensus/membership/vote.js';
 import { openStoredText } from '../../../../node/base/storage/stored-text.js';
-import { WriteBatch } from '../../../../node/base/storage/write-batch.js';
+import { WriteBatch } from '../record/write-batch.js';
 import { Alarms } from '../alarms.js';
 import { ApprovalScan } from '../list/approval-scan.js';
 import { Endorsements } from '../list/endorsements.js';

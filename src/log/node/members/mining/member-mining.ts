@@ -1,8 +1,8 @@
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { TipChange } from '../../../../node/core/chain/chain.events.js';
 import type { ChainService } from '../../../../node/core/chain/chain.service.js';
-import type { Clock, Timer } from '../../../../node/base/common/clock.js';
-import { Deadline } from '../../../../node/base/common/deadline.js';
+import type { Clock, Timer } from '../../../../node/base/common/time/clock.js';
+import { Deadline } from '../../../../node/base/common/time/deadline.js';
 import type { MempoolService } from '../../../../node/core/mempool/mempool.service.js';
 import { forcedBlockTimeMs, spacingMs } from './block-spacing.js';
 import { UncertifiedBytes } from './uncertified-bytes.js';

@@ -1,7 +1,7 @@
-import { list } from '../../../../common/words.js';
+import { list } from '../../../../common/text/words.js';
 import type { MemberKey } from '../../../consensus/membership/version.js';
 import type { ListStatus } from '../../../consensus/membership/vote.js';
-import type { Clock } from '../../../../node/base/common/clock.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
 import type { MemberView, Obstacle } from '../members-schemas.js';
 import type { SigningGate } from '../record/signing-gate.js';
 import { Voters } from '../list/voters.js';

@@ -1,6 +1,6 @@
-import type { Clock } from '../../../../node/base/common/clock.js';
-import type { Logger } from '../../../../node/base/common/logger.js';
-import { LogLimiter } from '../../../../node/base/common/log-limiter.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
+import type { Logger } from '../../../../node/base/common/logging/logger.js';
+import { LogLimiter } from '../../../../node/base/common/logging/log-limiter.js';
 import type { LossReason, RoleLoss } from '../members-schemas.js';
 
 const REASONS: Readonly<Record<LossReason, string>> = {

@@ -1,6 +1,6 @@
 import { quorumOf } from '../../../consensus/membership/finality.js';
 import type { Version } from '../../../consensus/membership/version.js';
-import type { Clock } from '../../../../node/base/common/clock.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
 import { PRESENCE_LIFE_MS, type LiveMember } from './presence.js';
 
 /** The rule is on only if the clocks of some quorum are at most this far apart. */

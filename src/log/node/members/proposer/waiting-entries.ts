@@ -1,7 +1,7 @@
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { ByteReader, type Hash } from '../../../../consensus/codec.js';
 import { HEADER_BYTES } from '../../../../consensus/header.js';
-import { BoundedMap } from '../../../../node/base/common/bounded-map.js';
+import { BoundedMap } from '../../../../node/base/common/limits/bounded-map.js';
 import { BlockDamagedError } from '../../../../node/core/chain/store/block-damaged-error.js';
 import type { MemberDeps } from '../member-deps.js';
 import type { Presence } from './presence.js';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { ListVersions } from '../../../consensus/membership/version.js';
 import { ConfigError, type NodeConfig } from '../../../../node/base/config/node-config.js';
-import type { WriteSoon } from '../../../../node/base/storage/write-batch.js';
+import type { WriteSoon } from './write-batch.js';
 import type { MemberDeps } from '../member-deps.js';
 import { openPastVotes } from './past-votes.store.js';
 import { RecordKeeper } from './record-keeper.js';

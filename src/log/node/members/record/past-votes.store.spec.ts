@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { silentLog } from '../../../../../test/support/chain-builders.js';
 import type { SignedVote } from '../../../consensus/membership/vote.js';
 import { openDatabase } from '../../../../node/base/storage/database.js';
-import type { WriteSoon } from '../../../../node/base/storage/write-batch.js';
+import type { WriteSoon } from './write-batch.js';
 import { openPastVotes, type PastVotes } from './past-votes.store.js';
 
 const GENESIS = '0'.repeat(64);

@@ -3,7 +3,7 @@ import type { Certificate } from '../../../consensus/membership/finality.js';
 import type { SignedVote } from '../../../consensus/membership/vote.js';
 import type { Database } from '../../../../node/base/storage/database.js';
 import { openStoredText } from '../../../../node/base/storage/stored-text.js';
-import { unbatched, type WriteSoon } from '../../../../node/base/storage/write-batch.js';
+import { unbatched, type WriteSoon } from './write-batch.js';
 
 /** Number of rounds whose certificates are kept, which takes about 15 MB with three members. */
 const KEPT_ROUNDS = 10_000;

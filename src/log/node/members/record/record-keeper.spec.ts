@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { mineOn, openChain, silentLog } from '../../../../../test/support/chain-builders.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
-import * as syncFile from '../../../../common/sync-file.js';
+import * as syncFile from '../../../../common/files/sync-file.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { ConfigError } from '../../../../node/base/config/node-config.js';
 import type { Durability } from '../../../../node/base/storage/transact.js';

@@ -1,6 +1,6 @@
-import { SyncFailedError, rewriteInPlace } from '../../../../common/sync-file.js';
+import { SyncFailedError, rewriteInPlace } from '../../../../common/files/sync-file.js';
 import type { ChainService } from '../../../../node/core/chain/chain.service.js';
-import type { Logger } from '../../../../node/base/common/logger.js';
+import type { Logger } from '../../../../node/base/common/logging/logger.js';
 import { ConfigError } from '../../../../node/base/config/node-config.js';
 import type { SaveCounter } from './save-counter.store.js';
 import type { KeptVotes, VoteFile } from './vote-file.js';

@@ -1,6 +1,6 @@
 import { checkFiles, walSyncOf, type Database } from '../../../../node/base/storage/database.js';
 import { SET_META, type MetaKey } from '../../../../node/base/storage/tables.js';
-import { unbatched, type WriteSoon } from '../../../../node/base/storage/write-batch.js';
+import { unbatched, type WriteSoon } from './write-batch.js';
 
 /** The database's copy of the vote record's save counter. A record with a lower count is an old copy. */
 export interface SaveCounter {

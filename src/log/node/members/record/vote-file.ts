@@ -1,6 +1,6 @@
 import { closeSync, fdatasyncSync, openSync, readFileSync, statSync, writeSync } from 'node:fs';
 import { z } from 'zod';
-import { checkSync, replacePrivateFile } from '../../../../common/sync-file.js';
+import { checkSync, replacePrivateFile } from '../../../../common/files/sync-file.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { MAX_ROUND, type VoteRecord } from '../../../consensus/membership/finality.js';
 import type { SignedVote } from '../../../consensus/membership/vote.js';

@@ -5,7 +5,7 @@ import { startRestApp, type RestApp } from '../../../../../test/support/rest-app
 import { SettableClock } from '../../../../../test/support/settable-clock.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
 import { waitFor } from '../../../../../test/support/wait.js';
-import { systemClock } from '../../../../node/base/common/clock.js';
+import { systemClock } from '../../../../node/base/common/time/clock.js';
 
 const clock = new SettableClock(systemClock);
 afterEach(() => (clock.offsetMs = 0));

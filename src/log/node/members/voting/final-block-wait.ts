@@ -1,5 +1,5 @@
 import type { Hash } from '../../../../consensus/codec.js';
-import type { Clock } from '../../../../node/base/common/clock.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
 
 /**
  * Measures how long this node has been waiting for a block that a certificate shows to be final. That is its evidence of

@@ -1,6 +1,6 @@
-import { count, list } from '../../../../common/words.js';
+import { count, list } from '../../../../common/text/words.js';
 import type { ChainService } from '../../../../node/core/chain/chain.service.js';
-import { nowSeconds, type Clock } from '../../../../node/base/common/clock.js';
+import { nowSeconds, type Clock } from '../../../../node/base/common/time/clock.js';
 import type { Obstacle } from '../members-schemas.js';
 import type { RecordRebuild } from '../record/record-rebuild.js';
 import type { Presence } from '../proposer/presence.js';

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../../../node/base/common/clock.js';
+import type { Clock, Timer } from '../../../../node/base/common/time/clock.js';
 
 /** A round times out after this long. Each further timeout is longer, until the timeout is reset. */
 export const FIRST_TIMEOUT_MS = 2_000;

@@ -18,8 +18,8 @@ import { Finality, type Turn, type Vote } from '../../../consensus/membership/fi
 import type { ForkRule } from '../../../../consensus/fork-choice.js';
 import type { ListVersions } from '../../../consensus/membership/version.js';
 import type { SignedVote } from '../../../consensus/membership/vote.js';
-import type { Timer } from '../../../../node/base/common/clock.js';
-import { Deadline } from '../../../../node/base/common/deadline.js';
+import type { Timer } from '../../../../node/base/common/time/clock.js';
+import { Deadline } from '../../../../node/base/common/time/deadline.js';
 import type { Alarms } from '../alarms.js';
 import type { ApprovalScan } from '../list/approval-scan.js';
 import type { Voters } from '../list/voters.js';

@@ -1,6 +1,6 @@
 import { activeAncestor } from '../../../../node/core/chain/rest/active-ancestor.js';
 import type { ChainService } from '../../../../node/core/chain/chain.service.js';
-import { HttpProblem } from '../../../../node/base/common/http-problem.js';
+import { HttpProblem } from '../../../../node/base/common/http/http-problem.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { bitcoinTimeOf, stepsToBlock } from '../../../../consensus/proofs/bitcoin/ots-proof.js';
 import type { KnownPath } from '../../../../consensus/proofs/bitcoin/ots-file.js';

@@ -1,11 +1,11 @@
 import { activeAncestor } from '../../../../node/core/chain/rest/active-ancestor.js';
 import type { ChainService } from '../../../../node/core/chain/chain.service.js';
-import type { Clock, Timer } from '../../../../node/base/common/clock.js';
+import type { Clock, Timer } from '../../../../node/base/common/time/clock.js';
 import type { Service } from '../../../../node/base/common/lifecycle.js';
 import type { Faults } from '../../../../node/base/common/faults.js';
-import { HttpProblem } from '../../../../node/base/common/http-problem.js';
-import type { Logger } from '../../../../node/base/common/logger.js';
-import type { Turns } from '../../../../node/base/common/turns.js';
+import { HttpProblem } from '../../../../node/base/common/http/http-problem.js';
+import type { Logger } from '../../../../node/base/common/logging/logger.js';
+import type { Turns } from '../../../../node/base/common/time/turns.js';
 import { hasNewEntries } from '../has-new-entries.js';
 import type { KnownPath } from '../../../../consensus/proofs/bitcoin/ots-file.js';
 import { bitcoinTimeOf } from '../../../../consensus/proofs/bitcoin/ots-proof.js';

@@ -1,6 +1,6 @@
 import { Controller, Get, HttpCode, Post } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
-import { Administers, Reads } from '../../../../node/base/common/operation.js';
+import { Administers, Reads } from '../../../../node/base/common/http/operation.js';
 import { AnchorQueries } from './anchor-queries.js';
 import { anchorSchema, anchorsSchema, type AnchorView, type Anchors } from './anchor-schemas.js';
 import { AnchorService } from './anchor.service.js';

@@ -1,11 +1,11 @@
 import { Module } from '@nestjs/common';
 import { CoreModule } from '../../../../node/core/core.module.js';
 import { ChainService } from '../../../../node/core/chain/chain.service.js';
-import type { Clock } from '../../../../node/base/common/clock.js';
+import type { Clock } from '../../../../node/base/common/time/clock.js';
 import { Faults } from '../../../../node/base/common/faults.js';
-import type { Logger } from '../../../../node/base/common/logger.js';
+import type { Logger } from '../../../../node/base/common/logging/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../../../../node/base/common/injection-keys.js';
-import { longAnswerTurns } from '../../../../node/base/common/long-answer-turns.js';
+import { longAnswerTurns } from '../../../../node/base/common/http/long-answer-turns.js';
 import type { NodeConfig } from '../../../../node/base/config/node-config.js';
 import { AnchorQueries } from './anchor-queries.js';
 import { AnchorService } from './anchor.service.js';

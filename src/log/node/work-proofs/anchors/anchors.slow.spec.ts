@@ -4,7 +4,7 @@ import { removableDirectory } from '../../../../../test/support/removable-direct
 import { startRestApp, type RestApp } from '../../../../../test/support/rest-app.js';
 import { SettableClock } from '../../../../../test/support/settable-clock.js';
 import { TimeServers } from '../../../../../test/support/time-servers.js';
-import { systemClock } from '../../../../node/base/common/clock.js';
+import { systemClock } from '../../../../node/base/common/time/clock.js';
 import { sha256 } from '../../../../consensus/hash.js';
 import { trustHeaders } from '../../../../consensus/proofs/work/trusted-headers.js';
 import { verifyOtsProof, type Proven } from '../../../../consensus/proofs/work/verify-proof.js';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Turns } from '../../../../node/base/common/turns.js';
+import { Turns } from '../../../../node/base/common/time/turns.js';
 import { linkHeader, type BlockNode } from '../../../../consensus/block-tree.js';
 import { hashToBytes } from '../../../../consensus/codec.js';
 import { sha256 } from '../../../../consensus/hash.js';

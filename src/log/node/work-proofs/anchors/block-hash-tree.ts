@@ -1,6 +1,6 @@
 import type { ChainService } from '../../../../node/core/chain/chain.service.js';
-import { Slice, type Turns } from '../../../../node/base/common/turns.js';
-import { BoundedMap } from '../../../../node/base/common/bounded-map.js';
+import { Slice, type Turns } from '../../../../node/base/common/time/turns.js';
+import { BoundedMap } from '../../../../node/base/common/limits/bounded-map.js';
 import { blocksOfBranch } from '../../../../node/core/chain/rest/active-ancestor.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { hashToBytes } from '../../../../consensus/codec.js';

@@ -1,5 +1,5 @@
 import type { ChainService } from '../../../../node/core/chain/chain.service.js';
-import type { Turns } from '../../../../node/base/common/turns.js';
+import type { Turns } from '../../../../node/base/common/time/turns.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { KeyAndSignature } from '../../../../consensus/ssh-signature.js';
 import type { MempoolService } from '../../../../node/core/mempool/mempool.service.js';

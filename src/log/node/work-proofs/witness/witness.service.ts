@@ -1,9 +1,9 @@
 import type { TipChange } from '../../../../node/core/chain/chain.events.js';
 import type { ChainService } from '../../../../node/core/chain/chain.service.js';
-import type { Clock, Timer } from '../../../../node/base/common/clock.js';
+import type { Clock, Timer } from '../../../../node/base/common/time/clock.js';
 import type { Service } from '../../../../node/base/common/lifecycle.js';
 import type { Faults } from '../../../../node/base/common/faults.js';
-import type { Logger } from '../../../../node/base/common/logger.js';
+import type { Logger } from '../../../../node/base/common/logging/logger.js';
 import type { OwnKey } from '../../../../consensus/private-key.js';
 import { EventHub } from '../../../../node/base/common/event-hub.js';
 import { MempoolFullError } from '../../../../node/core/mempool/mempool.events.js';

@@ -1,7 +1,7 @@
 import { Controller, Get, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
-import { Reads } from '../../../../node/base/common/operation.js';
+import { Reads } from '../../../../node/base/common/http/operation.js';
 import { authorText } from '../../../../node/core/mempool/rest/signature-input.js';
 import { WitnessQueries } from './witness-queries.js';
 import { witnessesSchema, type Witnesses } from './witness-schemas.js';

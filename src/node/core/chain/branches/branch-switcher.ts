@@ -1,5 +1,5 @@
-import { nowSeconds, type Clock } from '../../../base/common/clock.js';
-import { runToEnd } from '../../../base/common/run-to-end.js';
+import { nowSeconds, type Clock } from '../../../base/common/time/clock.js';
+import { runToEnd } from '../../../base/common/time/run-to-end.js';
 import { ancestorAt, type BlockNode } from '../../../../consensus/block-tree.js';
 import { WORK_DECIDES, type ForkRule } from '../../../../consensus/fork-choice.js';
 import type { ConsensusParams } from '../../../../consensus/params.js';

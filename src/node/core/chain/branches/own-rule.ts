@@ -3,13 +3,13 @@
 // block nor any block on top of it, however much work they have. Since only the active chain is mined on, announced and
 // served as headers, a refused branch goes no further. No result is written to disk, so the rule can change at any
 // time: BranchSwitcher.useOwnRules then chooses the tip again among the stored blocks.
-import { plural } from '../../../../common/words.js';
+import { plural } from '../../../../common/text/words.js';
 import { openBlock, type Block } from '../../../../consensus/block.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { Transaction } from '../../../../consensus/transaction.js';
-import { BoundedMap } from '../../../base/common/bounded-map.js';
-import { runToEnd } from '../../../base/common/run-to-end.js';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
+import { runToEnd } from '../../../base/common/time/run-to-end.js';
 import type { BlockReader } from '../reads/block-reader.js';
 import type { ChainReporter } from '../reports/chain-reporter.js';
 import { BlockDamagedError } from '../store/block-damaged-error.js';

@@ -3,11 +3,11 @@
 // Without a rule of its own, the node compares only the tips that have at least as much work. With one, it must read
 // old blocks, and does that in steps. Meanwhile it responds to requests, but does not mine and has no peers.
 import { Inject, Injectable } from '@nestjs/common';
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { Faults } from '../../../base/common/faults.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
 import type { Service } from '../../../base/common/lifecycle.js';
-import { SteppedJob } from '../../../base/common/stepped-job.js';
+import { SteppedJob } from '../../../base/common/time/stepped-job.js';
 import { ChainService } from '../chain.service.js';
 import type { OwnRule } from './own-rule.js';
 

@@ -4,7 +4,7 @@ import type { CoinRules } from '../../../../consensus/coins/money.js';
 import { RULE_SET, ruleSetOf, type ConsensusParams, differsOnlyInFastBlocks } from '../../../../consensus/params.js';
 import { difficultyOf } from '../../../../consensus/target.js';
 import { VERSION } from '../../../../common/version.js';
-import { runToEnd } from '../../../base/common/run-to-end.js';
+import { runToEnd } from '../../../base/common/time/run-to-end.js';
 import { createCoinTables, describeCoinDifference, loadCoinRules } from '../../../base/storage/coin-schema.js';
 import type { Database } from '../../../base/storage/database.js';
 import { DatabaseDamagedError, isStorageFull, ONLY_COPY } from '../../../base/storage/storage-errors.js';

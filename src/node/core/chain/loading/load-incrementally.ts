@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Logger } from '../../../base/common/logger.js';
-import { count, percent } from '../../../../common/words.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
+import { count, percent } from '../../../../common/text/words.js';
 import type { ConsensusParams } from '../../../../consensus/params.js';
 import type { Database } from '../../../base/storage/database.js';
 import { translatingCorruption, translatingDiskErrors } from '../../../base/storage/storage-errors.js';

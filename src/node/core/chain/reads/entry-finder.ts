@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../base/common/bounded-map.js';
-import type { Turns } from '../../../base/common/turns.js';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
+import type { Turns } from '../../../base/common/time/turns.js';
 import type { Block } from '../../../../consensus/block.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';

@@ -1,8 +1,8 @@
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import type { Faults } from '../../../base/common/faults.js';
-import { LogLimiter, type LimitedLine } from '../../../base/common/log-limiter.js';
-import type { Logger } from '../../../base/common/logger.js';
-import { plural } from '../../../../common/words.js';
+import { LogLimiter, type LimitedLine } from '../../../base/common/logging/log-limiter.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
+import { plural } from '../../../../common/text/words.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { RuleError } from '../../../../consensus/rule-error.js';

@@ -1,11 +1,11 @@
 import { Controller, Get, Param, Query, type StreamableFile } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
-import { expected, hashText, integerText } from '../../../base/common/http-input.js';
-import { answerBytes, formatQuerySchema, otherContent } from '../../../base/common/raw-format.js';
-import { HttpProblem } from '../../../base/common/http-problem.js';
-import { Reads } from '../../../base/common/operation.js';
-import { answerJson, textWithList, textsOf } from '../../../base/common/write-json.js';
+import { expected, hashText, integerText } from '../../../base/common/http/http-input.js';
+import { answerBytes, formatQuerySchema, otherContent } from '../../../base/common/http/raw-format.js';
+import { HttpProblem } from '../../../base/common/http/http-problem.js';
+import { Reads } from '../../../base/common/http/operation.js';
+import { answerJson, textWithList, textsOf } from '../../../base/common/http/write-json.js';
 import type { LazyBlockView } from './block-view.js';
 import { ChainQueries, type LazyChainPage } from './chain-queries.js';
 import {

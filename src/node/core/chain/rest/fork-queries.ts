@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { openBlock, type Block } from '../../../../consensus/block.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Transaction } from '../../../../consensus/transaction.js';
-import { BoundedMap } from '../../../base/common/bounded-map.js';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
 import { viewWork } from './block-view.js';
 import { BlockDamagedError } from '../store/block-damaged-error.js';
 import { ChainService } from '../chain.service.js';

@@ -1,5 +1,5 @@
 import type { BlockNode } from '../../../../consensus/block-tree.js';
-import { EXPLANATION } from '../../../base/common/readable-log.js';
+import { EXPLANATION } from '../../../base/common/logging/readable-log.js';
 
 /**
  * A stored block is corrupt: its bytes changed on disk or cannot be read. The REST API reports this as `block-damaged`.

@@ -7,7 +7,7 @@ import { hash256 } from '../../../../consensus/hash.js';
 import { HEADER_BYTES, type BlockHeader } from '../../../../consensus/header.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
 import { readTransaction, type Transaction } from '../../../../consensus/transaction.js';
-import { BoundedMap } from '../../../base/common/bounded-map.js';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
 import type { Database } from '../../../base/storage/database.js';
 import { DatabaseDamagedError, translatingCorruption } from '../../../base/storage/storage-errors.js';
 import {

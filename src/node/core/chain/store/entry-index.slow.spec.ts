@@ -13,7 +13,7 @@ import {
 import { SeededRandom, chooseSeed } from '../../../../../test/support/seeded-random.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
-import type { Timer } from '../../../base/common/clock.js';
+import type { Timer } from '../../../base/common/time/clock.js';
 import type { Block } from '../../../../consensus/block.js';
 import { finishNow, type Steps } from '../../../../consensus/steps.js';
 import { isEntry, type Entry } from '../../../../consensus/transaction.js';

@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../base/common/bounded-map.js';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
 import type { SignatureThread } from '../../../base/signatures/signature-thread.js';
 import { MAX_BLOCK_TRANSACTIONS } from '../../../../consensus/block.js';
 import type { Hash } from '../../../../consensus/codec.js';

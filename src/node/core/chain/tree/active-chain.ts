@@ -1,6 +1,6 @@
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { finishNow } from '../../../../consensus/steps.js';
-import { BoundedMap } from '../../../base/common/bounded-map.js';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
 import type { Database } from '../../../base/storage/database.js';
 import type { ChainStore } from '../store/chain.store.js';
 import { MarkStore } from './active-marks.store.js';

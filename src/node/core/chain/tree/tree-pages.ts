@@ -1,5 +1,5 @@
 import { isHashBelowTarget } from '../../../../consensus/target.js';
-import { BoundedMap } from '../../../base/common/bounded-map.js';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
 import type { Database } from '../../../base/storage/database.js';
 import { DatabaseDamagedError } from '../../../base/storage/storage-errors.js';
 import type { ChainStore } from '../store/chain.store.js';

@@ -21,7 +21,7 @@ import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
 import type { Block } from '../../../../consensus/block.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { Faults } from '../../../base/common/faults.js';
-import { readableLogger } from '../../../base/common/logger.js';
+import { readableLogger } from '../../../base/common/logging/logger.js';
 import { DATABASE_FILE } from '../../../base/storage/data-files.js';
 import { BlockDamagedError } from '../store/block-damaged-error.js';
 

@@ -1,5 +1,5 @@
-import type { Clock, Timer } from '../../../base/common/clock.js';
-import { SteppedJob } from '../../../base/common/stepped-job.js';
+import type { Clock, Timer } from '../../../base/common/time/clock.js';
+import { SteppedJob } from '../../../base/common/time/stepped-job.js';
 import type { ChainReporter } from '../reports/chain-reporter.js';
 import type { ChainStore } from '../store/chain.store.js';
 import { MAX_INDEX_ROWS } from '../store/entry-index.store.js';

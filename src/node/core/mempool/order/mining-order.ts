@@ -12,7 +12,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { Poolable } from '../../../../consensus/transaction.js';
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
 import { MempoolEvents } from '../mempool.events.js';
 

@@ -4,13 +4,13 @@
  * mempool. Only the payment is stored. The reason is derived on each request, because it changes with the tip.
  */
 import { Inject, Injectable } from '@nestjs/common';
-import { count } from '../../../../common/words.js';
+import { count } from '../../../../common/text/words.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { Payment } from '../../../../consensus/coins/payment.js';
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { CLOCK, LOGGER } from '../../../base/common/injection-keys.js';
-import type { Logger } from '../../../base/common/logger.js';
-import { shortHashes } from '../../../base/common/readable-log.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
+import { shortHashes } from '../../../base/common/logging/readable-log.js';
 import { ChainService } from '../../chain/chain.service.js';
 import { PendingPayments, type Refusal } from '../../coins/pending-payments.js';
 import { Pool } from '../pool.js';

@@ -3,7 +3,7 @@
  * the payments that spend their outputs look invalid. This class tells the sweep how long to hold such payments.
  */
 import { Inject, Injectable } from '@nestjs/common';
-import type { Clock, Timer } from '../../../base/common/clock.js';
+import type { Clock, Timer } from '../../../base/common/time/clock.js';
 import { CLOCK, DATABASE } from '../../../base/common/injection-keys.js';
 import type { Database } from '../../../base/storage/database.js';
 import { deleteLostTip, loadLostTip, type LostTip } from '../../../base/storage/lost-tip.js';

@@ -4,14 +4,14 @@
  * In a network without coins, it does nothing.
  */
 import { Inject, Injectable } from '@nestjs/common';
-import { count } from '../../../../common/words.js';
+import { count } from '../../../../common/text/words.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { Payment } from '../../../../consensus/coins/payment.js';
 import type { Transaction } from '../../../../consensus/transaction.js';
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { Faults } from '../../../base/common/faults.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
-import { SteppedJob } from '../../../base/common/stepped-job.js';
+import { SteppedJob } from '../../../base/common/time/stepped-job.js';
 import { ChainService } from '../../chain/chain.service.js';
 import type { LedgerAudit } from '../../chain/reads/ledger-audit.js';
 import { BlockDamagedError } from '../../chain/store/block-damaged-error.js';

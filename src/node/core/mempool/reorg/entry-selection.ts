@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { ChainService } from '../../chain/chain.service.js';
-import { Turns } from '../../../base/common/turns.js';
+import { Turns } from '../../../base/common/time/turns.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { Poolable } from '../../../../consensus/transaction.js';

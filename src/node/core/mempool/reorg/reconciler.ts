@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { Faults } from '../../../base/common/faults.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
-import { SteppedJob } from '../../../base/common/stepped-job.js';
+import { SteppedJob } from '../../../base/common/time/stepped-job.js';
 import type { TipChange } from '../../chain/chain.events.js';
 import { ChainService } from '../../chain/chain.service.js';
 import { BlockDamagedError } from '../../chain/store/block-damaged-error.js';

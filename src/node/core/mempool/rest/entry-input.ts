@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { bodyError, expected } from '../../../base/common/http-input.js';
+import { bodyError, expected } from '../../../base/common/http/http-input.js';
 import { MAX_SALT_BYTES } from '../../../../consensus/data-transaction.js';
 import { MAX_DATA_BYTES } from '../../../../consensus/data-field.js';
 import { armourSchema } from './signature-input.js';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { expected } from '../../../base/common/http-input.js';
+import { expected } from '../../../base/common/http/http-input.js';
 import {
   blockReferenceSchema,
   hashSchema,

@@ -1,10 +1,10 @@
 import { Controller, Get, Query, type StreamableFile } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
-import { Caller } from '../../../base/common/caller-signal.js';
-import { expected, integerText } from '../../../base/common/http-input.js';
-import { Reads } from '../../../base/common/operation.js';
-import { answerJson, textWithList, textsOf } from '../../../base/common/write-json.js';
+import { Caller } from '../../../base/common/http/caller-signal.js';
+import { expected, integerText } from '../../../base/common/http/http-input.js';
+import { Reads } from '../../../base/common/http/operation.js';
+import { answerJson, textWithList, textsOf } from '../../../base/common/http/write-json.js';
 import { authorPageSchema, mempoolPageSchema } from './mempool-schemas.js';
 import { authorText, requiredAuthorText } from './signature-input.js';
 import { TransactionQueries } from './transaction-queries.js';

@@ -1,7 +1,7 @@
-import { candidatesOf } from '../../../../common/search.js';
+import { candidatesOf } from '../../../../common/text/search.js';
 import type { Poolable } from '../../../../consensus/transaction.js';
-import { longAnswerTurns } from '../../../base/common/long-answer-turns.js';
-import { Slice } from '../../../base/common/turns.js';
+import { longAnswerTurns } from '../../../base/common/http/long-answer-turns.js';
+import { Slice } from '../../../base/common/time/turns.js';
 import { viewTransaction } from '../../chain/rest/block-view.js';
 
 /** `offset` and `limit` count the matches. */

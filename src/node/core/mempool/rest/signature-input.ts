@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { expected } from '../../../base/common/http-input.js';
-import { HttpProblem } from '../../../base/common/http-problem.js';
+import { expected } from '../../../base/common/http/http-input.js';
+import { HttpProblem } from '../../../base/common/http/http-problem.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { decodeArmour, signatureNamespace, type KeyAndSignature } from '../../../../consensus/ssh-signature.js';
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { isCompactTimestamp } from '../../../../common/compact-date.js';
+import { isCompactTimestamp } from '../../../../common/text/compact-date.js';
 import { MAX_TIMESTAMP_MS } from '../../../../consensus/data-transaction.js';
-import { expected } from '../../../base/common/http-input.js';
+import { expected } from '../../../base/common/http/http-input.js';
 
 const WHAT_TIMESTAMP =
   `a time such as "2026-01-01T00:00:00.000Z", or whole milliseconds since 1970, ` +

@@ -1,4 +1,4 @@
-import { HttpProblem } from '../../../base/common/http-problem.js';
+import { HttpProblem } from '../../../base/common/http/http-problem.js';
 
 /** @param where describes where the node searched, such as "in the mempool". */
 export function transactionNotFound(id: string, where: string): HttpProblem {

@@ -8,7 +8,7 @@ import { placeInLine } from '../../coins/fee-order.js';
 import { encodeArmour, signatureNamespace } from '../../../../consensus/ssh-signature.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { Poolable, Transaction } from '../../../../consensus/transaction.js';
-import { heldBack } from '../../../base/common/write-json.js';
+import { heldBack } from '../../../base/common/http/write-json.js';
 import { textOfAuthorSearch, type AuthorSearch } from './author-search.js';
 import type { Acknowledgement, MempoolPage, Progress, TransactionStatus } from './mempool-schemas.js';
 import { searchPending, type PendingSearch } from './pending-search.js';

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../../base/common/clock.js';
+import type { Clock, Timer } from '../../../base/common/time/clock.js';
 import type { Faults } from '../../../base/common/faults.js';
 import { DatabaseBusyError } from '../../../base/storage/storage-errors.js';
 import { usageOf } from '../intake/capacity.js';

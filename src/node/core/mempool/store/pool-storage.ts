@@ -7,11 +7,11 @@
  * before it.
  */
 import { Inject, Injectable } from '@nestjs/common';
-import { contentsOf, describeContents } from '../../../../common/contents.js';
-import { count, plural } from '../../../../common/words.js';
+import { contentsOf, describeContents } from '../../../../common/chain-words/contents.js';
+import { count, plural } from '../../../../common/text/words.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { LOGGER } from '../../../base/common/injection-keys.js';
-import type { Logger } from '../../../base/common/logger.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import { ChainService } from '../../chain/chain.service.js';
 import { BlockDamagedError } from '../../chain/store/block-damaged-error.js';
 import { MiningOrder } from '../order/mining-order.js';

@@ -7,9 +7,9 @@ import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { encodeDataTransaction } from '../../../../consensus/data-transaction.js';
 import { DATABASE_FILE } from '../../../base/storage/data-files.js';
-import { syncOpenFile } from '../../../../common/sync-file.js';
+import { syncOpenFile } from '../../../../common/files/sync-file.js';
 
-vi.mock('../../../../common/sync-file.js', { spy: true });
+vi.mock('../../../../common/files/sync-file.js', { spy: true });
 
 const LOG = `${DATABASE_FILE}-wal`;
 const choices = { timestampMs: 1_780_000_000_000, salt: Buffer.alloc(16, 7) };

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../../base/common/clock.js';
+import type { Clock, Timer } from '../../../base/common/time/clock.js';
 import { encodeHeader } from '../../../../consensus/header.js';
 import type { Poolable } from '../../../../consensus/transaction.js';
 import type { BlockTemplate } from '../block-template.js';

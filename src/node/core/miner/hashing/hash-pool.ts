@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import type { Logger } from '../../../base/common/logger.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import { NONCE_COUNT } from '../nonce-loop.js';
 import type { Hasher, SearchResult } from './hasher.js';
 import { createKernel, loadKernel, type Kernel, type KernelKind, type KernelSource } from '../kernel/kernel.js';

@@ -1,4 +1,4 @@
-import { systemClock, type Clock, type Timer } from '../../../base/common/clock.js';
+import { systemClock, type Clock, type Timer } from '../../../base/common/time/clock.js';
 import { NONCE_COUNT } from '../nonce-loop.js';
 import { HashThrottle } from './hash-throttle.js';
 import type { Hasher, SearchResult } from './hasher.js';

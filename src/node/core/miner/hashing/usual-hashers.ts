@@ -1,5 +1,5 @@
-import type { Clock } from '../../../base/common/clock.js';
-import type { Logger } from '../../../base/common/logger.js';
+import type { Clock } from '../../../base/common/time/clock.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import { HashPool } from './hash-pool.js';
 import type { NewHasher } from './hasher.js';
 import { InlineHasher } from './inline-hasher.js';

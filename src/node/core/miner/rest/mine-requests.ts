@@ -1,6 +1,6 @@
 import { taskQueue, type TaskQueue } from '../../../../common/task-queue.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 
 /** Number of request ids to remember, far more than can wait at a time. */
 const MAX_REMEMBERED = 256;

@@ -1,10 +1,10 @@
 import { Body, Controller, HttpCode, Inject, Post } from '@nestjs/common';
 import { ApiBody, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
-import { Caller } from '../../../base/common/caller-signal.js';
-import type { Clock } from '../../../base/common/clock.js';
-import { bodyError, expected } from '../../../base/common/http-input.js';
-import { Administers } from '../../../base/common/operation.js';
+import { Caller } from '../../../base/common/http/caller-signal.js';
+import type { Clock } from '../../../base/common/time/clock.js';
+import { bodyError, expected } from '../../../base/common/http/http-input.js';
+import { Administers } from '../../../base/common/http/operation.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
 import { ChainService } from '../../chain/chain.service.js';
 import { noCoins } from '../../coins/no-coins.js';

@@ -1,6 +1,6 @@
-import type { Clock, Timer } from '../../../base/common/clock.js';
+import type { Clock, Timer } from '../../../base/common/time/clock.js';
 import { TransientFault } from '../../../base/common/transient-fault.js';
-import type { Logger } from '../../../base/common/logger.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
 
 const MIN_WAIT_MS = 1000;

@@ -1,4 +1,4 @@
-import { plural } from '../../../../common/words.js';
+import { plural } from '../../../../common/text/words.js';
 import type { BlockTemplate } from '../block-template.js';
 
 /** Mining was requested, but this node's own rule demands a larger block than the mempool can fill. */

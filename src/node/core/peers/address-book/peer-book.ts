@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { CLOCK, NODE_CONFIG, RANDOM } from '../../../base/common/injection-keys.js';
 import { between, shuffled, type Random } from '../../../base/common/random.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';

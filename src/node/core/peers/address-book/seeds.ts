@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { isIP } from 'node:net';
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { CLOCK, NODE_CONFIG, RANDOM } from '../../../base/common/injection-keys.js';
-import type { Logger } from '../../../base/common/logger.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import type { Random } from '../../../base/common/random.js';
 import { formatAddress, isLoopback, parseAddress } from '../../../base/config/address.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
-import type { Clock } from '../../../base/common/clock.js';
-import { Deadline } from '../../../base/common/deadline.js';
+import type { Clock } from '../../../base/common/time/clock.js';
+import { Deadline } from '../../../base/common/time/deadline.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
 import { Heartbeat } from '../connections/heartbeat.js';
 import { ExtensionSlot } from '../extension/peer-extension.js';

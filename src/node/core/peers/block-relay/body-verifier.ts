@@ -5,7 +5,7 @@ import { DEFAULT_MAX_BLOCK_BYTES } from '../../../../consensus/params.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
 import { IterationBudget, SteppedWork, type Steps } from '../../../../consensus/steps.js';
 import type { VerifiedBlock } from '../../../../consensus/verify-block.js';
-import { Turns } from '../../../base/common/turns.js';
+import { Turns } from '../../../base/common/time/turns.js';
 import type { AcceptOutcome } from '../../chain/chain.events.js';
 import { ChainService } from '../../chain/chain.service.js';
 import { BlockOrder } from '../block-transfer/block-order.js';

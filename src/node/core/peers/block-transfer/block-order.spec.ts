@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Turns } from '../../../base/common/turns.js';
+import { Turns } from '../../../base/common/time/turns.js';
 import type { Peer } from '../peer.js';
 import { BlockOrder, MAX_BLOCKS_AT_ONCE } from './block-order.js';
 

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { taskQueue, type TaskQueue } from '../../../../common/task-queue.js';
 import type { Hash } from '../../../../consensus/codec.js';
-import { Turns } from '../../../base/common/turns.js';
+import { Turns } from '../../../base/common/time/turns.js';
 import type { Peer } from '../peer.js';
 
 /**

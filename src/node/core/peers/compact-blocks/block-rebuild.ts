@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { hashToBytes, type Hash } from '../../../../consensus/codec.js';
-import { Turns } from '../../../base/common/turns.js';
+import { Turns } from '../../../base/common/time/turns.js';
 import { costOf } from '../defence/budget.js';
 import { EntryRelay } from '../entry-relay.js';
 import type { Peer } from '../peer.js';

@@ -3,7 +3,7 @@ import type { Block } from '../../../../consensus/block.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { HEADER_BYTES } from '../../../../consensus/header.js';
 import type { Transaction } from '../../../../consensus/transaction.js';
-import { BoundedMap } from '../../../base/common/bounded-map.js';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
 import { MempoolService } from '../../mempool/mempool.service.js';
 import { KNOWN_ITEMS, type Peer } from '../peer.js';
 import type { BodyOf } from '../protocol/messages.js';

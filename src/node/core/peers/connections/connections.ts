@@ -1,10 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { BoundedMap } from '../../../base/common/bounded-map.js';
-import type { Clock } from '../../../base/common/clock.js';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { CLOCK, NODE_CONFIG } from '../../../base/common/injection-keys.js';
-import { LogLimiter } from '../../../base/common/log-limiter.js';
-import type { Logger } from '../../../base/common/logger.js';
-import { READABLE_DETAILS, READABLE_LEVEL } from '../../../base/common/readable-log.js';
+import { LogLimiter } from '../../../base/common/logging/log-limiter.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
+import { READABLE_DETAILS, READABLE_LEVEL } from '../../../base/common/logging/readable-log.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 import { PeerBook } from '../address-book/peer-book.js';
 import { AllowanceBook } from '../defence/allowances.js';

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { every, type Clock, type Timer } from '../../../base/common/clock.js';
+import { every, type Clock, type Timer } from '../../../base/common/time/clock.js';
 import { CLOCK, RANDOM } from '../../../base/common/injection-keys.js';
 import type { Random } from '../../../base/common/random.js';
 import { ChainService } from '../../chain/chain.service.js';

@@ -6,7 +6,7 @@ import { numberIn, tableOf } from '../../../../../test/support/protocol-page.js'
 import { ScriptedPeer, serving } from '../../../../../test/support/scripted-peer.js';
 import { acceptBatch, entry, mineOn } from '../../../../../test/support/chain-builders.js';
 import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
-import { every } from '../../../base/common/clock.js';
+import { every } from '../../../base/common/time/clock.js';
 import { encodeMessage, type Body } from '../protocol/messages.js';
 import { encodeHashes, encodeTip } from '../protocol/wire.js';
 import type { Channel } from '../sessions/channel.js';

@@ -6,8 +6,8 @@ import type { MemoryNetwork } from '../../../../../test/support/memory-network.j
 import { ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
 import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { createParams } from '../../../../consensus/params.js';
-import { LogLimiter } from '../../../base/common/log-limiter.js';
-import { readableLogger } from '../../../base/common/logger.js';
+import { LogLimiter } from '../../../base/common/logging/log-limiter.js';
+import { readableLogger } from '../../../base/common/logging/logger.js';
 import { describeBan } from '../defence/ban-texts.js';
 import type { Session } from '../sessions/session.js';
 import { OpeningReports } from './opening-reports.js';

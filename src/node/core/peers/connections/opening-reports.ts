@@ -1,8 +1,8 @@
-import { BoundedMap } from '../../../base/common/bounded-map.js';
-import type { Clock } from '../../../base/common/clock.js';
-import type { LimitedLine, LogLimiter } from '../../../base/common/log-limiter.js';
-import type { Logger } from '../../../base/common/logger.js';
-import { READABLE_DETAILS } from '../../../base/common/readable-log.js';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
+import type { Clock } from '../../../base/common/time/clock.js';
+import type { LimitedLine, LogLimiter } from '../../../base/common/logging/log-limiter.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
+import { READABLE_DETAILS } from '../../../base/common/logging/readable-log.js';
 import { KEY_IN_USE, SAME_NODE, reasonForLog } from './acceptance.js';
 import { describeBan, summariseBan, termsOf } from '../defence/ban-texts.js';
 import type { Ban } from '../defence/scoring.js';

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../../base/common/clock.js';
+import type { Clock, Timer } from '../../../base/common/time/clock.js';
 import type { Ban } from '../defence/scoring.js';
 import type { Peer } from '../peer.js';
 import type { Farewell } from '../protocol/farewell.js';

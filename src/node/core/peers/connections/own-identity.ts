@@ -1,7 +1,7 @@
 import { Inject, Injectable, Optional } from '@nestjs/common';
 import { VERSION } from '../../../../common/version.js';
 import { NODE_CONFIG, RANDOM } from '../../../base/common/injection-keys.js';
-import type { Logger } from '../../../base/common/logger.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import type { Random } from '../../../base/common/random.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 import { ChainService } from '../../chain/chain.service.js';

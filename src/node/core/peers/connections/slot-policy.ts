@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { CLOCK, NODE_CONFIG } from '../../../base/common/injection-keys.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 import { HostRanges } from '../address-book/host-ranges.js';

@@ -5,7 +5,7 @@ import { greet, type PeersHost } from '../../../../../test/support/peers-host.js
 import { ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
 import { keyOf } from '../../../../../test/support/test-identity.js';
 import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
-import { readableLogger, type Logger } from '../../../base/common/logger.js';
+import { readableLogger, type Logger } from '../../../base/common/logging/logger.js';
 import { PRIVATE_RANGES } from '../../../base/config/schema.js';
 
 const MINUTE_MS = 60_000;

@@ -1,5 +1,5 @@
-import type { Clock } from '../../../base/common/clock.js';
-import { TokenBucket, type Rate } from '../../../base/common/token-bucket.js';
+import type { Clock } from '../../../base/common/time/clock.js';
+import { TokenBucket, type Rate } from '../../../base/common/limits/token-bucket.js';
 
 /**
  * Rate limit for messages that honest nodes rarely send (`isRare`). The burst is large enough for all such messages

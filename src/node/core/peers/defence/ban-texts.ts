@@ -1,6 +1,6 @@
 // The words for a ban. Both nodes show the same ones, so that either operator learns its cause, its end and how to lift it.
 import { isIP } from 'node:net';
-import { inLargestUnit, plural } from '../../../../common/words.js';
+import { inLargestUnit, plural } from '../../../../common/text/words.js';
 import type { KnownAddress } from '../address-book/book-entry.js';
 import { hostOf } from '../protocol/address.js';
 import { isKeyId } from '../protocol/node-key.js';

@@ -1,5 +1,5 @@
-import type { Clock } from '../../../base/common/clock.js';
-import type { Rate } from '../../../base/common/token-bucket.js';
+import type { Clock } from '../../../base/common/time/clock.js';
+import type { Rate } from '../../../base/common/limits/token-bucket.js';
 import { clientOf } from '../../../base/config/client-address.js';
 
 const MIB = 1024 * 1024;

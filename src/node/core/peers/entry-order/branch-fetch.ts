@@ -1,7 +1,7 @@
 import type { Hash } from '../../../../consensus/codec.js';
 import { SteppedWork } from '../../../../consensus/steps.js';
 import { isEntry } from '../../../../consensus/transaction.js';
-import type { Turns } from '../../../base/common/turns.js';
+import type { Turns } from '../../../base/common/time/turns.js';
 import type { ChainService } from '../../chain/chain.service.js';
 import { requestBlocks } from '../block-transfer/request-blocks.js';
 import { intactBlock } from '../block-transfer/serve-blocks.js';

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { Hash } from '../../../../consensus/codec.js';
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
 import { ChainService } from '../../chain/chain.service.js';
 import { BlockOrder } from '../block-transfer/block-order.js';

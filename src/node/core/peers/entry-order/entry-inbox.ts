@@ -1,4 +1,4 @@
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { costOf } from '../defence/budget.js';
 import type { Penalties } from '../defence/penalties.js';
 import type { Peer } from '../peer.js';

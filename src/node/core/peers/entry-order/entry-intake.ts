@@ -1,7 +1,7 @@
 import type { Hash } from '../../../../consensus/codec.js';
 import type { NetworkKinds, Transaction } from '../../../../consensus/transaction.js';
-import type { Clock } from '../../../base/common/clock.js';
-import type { Turns } from '../../../base/common/turns.js';
+import type { Clock } from '../../../base/common/time/clock.js';
+import type { Turns } from '../../../base/common/time/turns.js';
 import type { ChainService } from '../../chain/chain.service.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
 import type { Peer } from '../peer.js';

@@ -1,6 +1,6 @@
 import type { Hash } from '../../../../consensus/codec.js';
 import type { NetworkKinds, Transaction } from '../../../../consensus/transaction.js';
-import type { Turns } from '../../../base/common/turns.js';
+import type { Turns } from '../../../base/common/time/turns.js';
 import { WireError, type BodyOf } from '../protocol/messages.js';
 import type { Peer } from '../peer.js';
 import { LIMITS, decodeHashes, decodeTransactions, encodeHashes } from '../protocol/wire.js';

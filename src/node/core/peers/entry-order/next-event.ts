@@ -1,4 +1,4 @@
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import type { EventSource } from '../../../base/common/event-hub.js';
 
 /** Waits for the next event of this name. Resolves to false if none is emitted within the timeout. */

@@ -1,5 +1,5 @@
 import type { BlockNode } from '../../../../consensus/block-tree.js';
-import type { Clock, Timer } from '../../../base/common/clock.js';
+import type { Clock, Timer } from '../../../base/common/time/clock.js';
 import type { ChainService } from '../../chain/chain.service.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
 

@@ -1,8 +1,8 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
-import { every, type Clock, type Timer } from '../../../base/common/clock.js';
-import { OpenConnections } from '../../../base/common/open-connections.js';
-import { TcpSockets } from '../../../base/common/tcp-sockets.js';
+import { every, type Clock, type Timer } from '../../../base/common/time/clock.js';
+import { OpenConnections } from '../../../base/common/limits/open-connections.js';
+import { TcpSockets } from '../../../base/common/limits/tcp-sockets.js';
 import { unmapAddress } from '../../../base/config/address.js';
 import { clientOf } from '../../../base/config/client-address.js';
 import { PEER_SERVICE } from '../grpc/grpc-definition.js';

@@ -1,8 +1,8 @@
 import type { Socket, Server as TcpServer } from 'node:net';
 import type { ConnectionInjector, Server } from '@grpc/grpc-js';
 import { Inject, Injectable, type INestApplication } from '@nestjs/common';
-import type { Clock } from '../../../base/common/clock.js';
-import type { Logger } from '../../../base/common/logger.js';
+import type { Clock } from '../../../base/common/time/clock.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../../../base/common/injection-keys.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 import { GrpcConnections, MAX_STREAMS_PER_CONNECTION } from './grpc-connections.js';

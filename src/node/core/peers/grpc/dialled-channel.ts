@@ -1,5 +1,5 @@
 import type { ClientDuplexStream } from '@grpc/grpc-js';
-import { systemClock } from '../../../base/common/clock.js';
+import { systemClock } from '../../../base/common/time/clock.js';
 import type { ChannelEvents } from '../sessions/channel.js';
 import type { DialledSockets } from './dialled-sockets.js';
 import { GrpcChannel } from './grpc-channel.js';

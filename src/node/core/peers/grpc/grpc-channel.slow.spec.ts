@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { waitFor } from '../../../../../test/support/wait.js';
-import { systemClock } from '../../../base/common/clock.js';
+import { systemClock } from '../../../base/common/time/clock.js';
 import type { Channel } from '../sessions/channel.js';
 import { GrpcChannel, MAX_MESSAGES_AT_ONCE } from './grpc-channel.js';
 import { PEER_SERVICE_DEFINITION } from './grpc-definition.js';

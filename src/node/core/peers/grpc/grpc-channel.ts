@@ -1,5 +1,5 @@
 import type { ClientDuplexStream, ServerDuplexStream } from '@grpc/grpc-js';
-import { systemClock } from '../../../base/common/clock.js';
+import { systemClock } from '../../../base/common/time/clock.js';
 import { unmapAddress } from '../../../base/config/address.js';
 import { certifiedNodeId } from './certificate.js';
 import type { Channel, ChannelEvents } from '../sessions/channel.js';

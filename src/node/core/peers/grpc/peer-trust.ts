@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { PeerCertificate } from 'node:tls';
-import type { Logger } from '../../../base/common/logger.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import type { TlsSection } from '../../../base/config/node-config.js';
 import { isIssuedBy, parseCertificates } from '../../../base/config/x509.js';
 import type { LiveTls } from '../../../base/tls/live-tls.js';

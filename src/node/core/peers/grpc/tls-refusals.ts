@@ -1,6 +1,6 @@
-import type { Clock } from '../../../base/common/clock.js';
-import { LogLimiter } from '../../../base/common/log-limiter.js';
-import type { Logger } from '../../../base/common/logger.js';
+import type { Clock } from '../../../base/common/time/clock.js';
+import { LogLimiter } from '../../../base/common/logging/log-limiter.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 
 /** Maps the error codes of OpenSSL and Node to reasons for operators. In the reasons, "it" is the peer. */
 const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [

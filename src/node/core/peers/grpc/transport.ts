@@ -1,5 +1,5 @@
 import type { FactoryProvider } from '@nestjs/common';
-import type { Logger } from '../../../base/common/logger.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import { LOGGER } from '../../../base/common/injection-keys.js';
 import { NodeTls } from '../../../base/tls/live-tls.js';
 import { DIALER, type Dialer } from '../sessions/channel.js';

@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { every, type Clock, type Timer } from '../../../base/common/clock.js';
+import { every, type Clock, type Timer } from '../../../base/common/time/clock.js';
 import { CLOCK, NODE_CONFIG } from '../../../base/common/injection-keys.js';
-import type { Logger } from '../../../base/common/logger.js';
-import { READABLE_LEVEL } from '../../../base/common/readable-log.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
+import { READABLE_LEVEL } from '../../../base/common/logging/readable-log.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 import { isLoopback } from '../../../base/config/address.js';
 import { PeerBook } from '../address-book/peer-book.js';

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { every, type Clock, type Timer } from '../../../base/common/clock.js';
+import { every, type Clock, type Timer } from '../../../base/common/time/clock.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
-import type { Logger } from '../../../base/common/logger.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import { ChainService } from '../../chain/chain.service.js';
 import { PeerStore } from '../address-book/peer.store.js';
 import { BlockAnnouncer } from '../block-announcer.js';

@@ -1,5 +1,5 @@
-import { every, type Clock, type Timer } from '../../../base/common/clock.js';
-import type { Logger } from '../../../base/common/logger.js';
+import { every, type Clock, type Timer } from '../../../base/common/time/clock.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 
 const POLL_INTERVAL_MS = 1_000;
 /** Minimum gap that counts as a suspension. A busy event loop delays timers by less than this. */

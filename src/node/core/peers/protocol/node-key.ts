@@ -2,9 +2,9 @@ import { createPrivateKey, sign as signEd25519, type KeyObject } from 'node:cryp
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parsedPrivateKey, publicKeyOfParsed } from '../../../../consensus/ed25519.js';
-import type { Logger } from '../../../base/common/logger.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import type { Random } from '../../../base/common/random.js';
-import { replacePrivateFile } from '../../../../common/sync-file.js';
+import { replacePrivateFile } from '../../../../common/files/sync-file.js';
 import { NODE_KEY_FILE } from '../../../base/storage/data-files.js';
 
 const SEED_BYTES = 32;

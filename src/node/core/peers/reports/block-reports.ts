@@ -1,12 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { HEADER_BYTES, decodeHeader, hashHeader } from '../../../../consensus/header.js';
-import { BlockLog } from '../../../base/common/block-log.js';
-import type { Clock } from '../../../base/common/clock.js';
+import { BlockLog } from '../../../base/common/logging/block-log.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
-import { LogLimiter } from '../../../base/common/log-limiter.js';
-import type { Logger } from '../../../base/common/logger.js';
-import { shortHashes } from '../../../base/common/readable-log.js';
+import { LogLimiter } from '../../../base/common/logging/log-limiter.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
+import { shortHashes } from '../../../base/common/logging/readable-log.js';
 import type { AcceptOutcome } from '../../chain/chain.events.js';
 import { Verdict_Result } from '../generated/minichain/v1/peer.js';
 import type { Peer } from '../peer.js';

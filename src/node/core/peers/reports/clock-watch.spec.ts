@@ -1,9 +1,9 @@
 import { pino } from 'pino';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
-import { nowSeconds } from '../../../base/common/clock.js';
+import { nowSeconds } from '../../../base/common/time/clock.js';
 import type { PeerTable } from '../peer-table.js';
-import { LogLimiter } from '../../../base/common/log-limiter.js';
+import { LogLimiter } from '../../../base/common/logging/log-limiter.js';
 import { ClockWatch } from './clock-watch.js';
 import type { Peer } from '../peer.js';
 

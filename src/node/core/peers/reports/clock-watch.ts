@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { nowSeconds, type Clock } from '../../../base/common/clock.js';
+import { nowSeconds, type Clock } from '../../../base/common/time/clock.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
-import { LogLimiter } from '../../../base/common/log-limiter.js';
-import type { Logger } from '../../../base/common/logger.js';
+import { LogLimiter } from '../../../base/common/logging/log-limiter.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import { PeerTable } from '../peer-table.js';
 import type { Peer } from '../peer.js';
 import { PEERS_LOG } from './peers-log.js';

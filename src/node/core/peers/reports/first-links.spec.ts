@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
 import { greet, type PeersHost } from '../../../../../test/support/peers-host.js';
-import { readableLogger } from '../../../base/common/logger.js';
+import { readableLogger } from '../../../base/common/logging/logger.js';
 
 describe('The readable log of a node that has just met six peers', () => {
   let network: HostNetwork;

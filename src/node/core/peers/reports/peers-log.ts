@@ -1,8 +1,8 @@
 import type { Provider } from '@nestjs/common';
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { CLOCK, LOGGER } from '../../../base/common/injection-keys.js';
-import { LogLimiter } from '../../../base/common/log-limiter.js';
-import type { Logger } from '../../../base/common/logger.js';
+import { LogLimiter } from '../../../base/common/logging/log-limiter.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 
 /** The key of the logger whose lines have `module: 'peers'`. */
 export const PEERS_LOG = Symbol('PeersLog');

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { NODE_CONFIG } from '../../../base/common/injection-keys.js';
-import type { Logger } from '../../../base/common/logger.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 import { PeerBook } from '../address-book/peer-book.js';
 import { PeerStore } from '../address-book/peer.store.js';

@@ -1,8 +1,8 @@
 import { Controller, Delete, Get, HttpCode, Param, Post } from '@nestjs/common';
 import { ApiAcceptedResponse, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
-import { HttpProblem } from '../../../base/common/http-problem.js';
-import { Administers, Reads } from '../../../base/common/operation.js';
+import { HttpProblem } from '../../../base/common/http/http-problem.js';
+import { Administers, Reads } from '../../../base/common/http/operation.js';
 import {
   bansSchema,
   liftedBansSchema,

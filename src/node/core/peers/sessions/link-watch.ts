@@ -1,4 +1,4 @@
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import type { Channel } from './channel.js';
 
 /** A link that carries less than this (64 kbit/s) counts as silent. */

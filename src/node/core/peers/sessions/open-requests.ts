@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../../base/common/clock.js';
+import type { Clock, Timer } from '../../../base/common/time/clock.js';
 import type { Incoming } from './link-watch.js';
 import { LinkWatch, MAX_ANSWER_MS } from './link-watch.js';
 import { WireError, type Body, type BodyCase, type BodyOf } from '../protocol/messages.js';

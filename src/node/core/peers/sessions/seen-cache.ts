@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../base/common/bounded-map.js';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
 
 /** A bounded set that drops its oldest entry when it is full. Remembers what a peer already has. */
 export class SeenCache {

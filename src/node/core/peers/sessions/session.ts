@@ -1,4 +1,4 @@
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
 import type { Channel } from './channel.js';
 import {

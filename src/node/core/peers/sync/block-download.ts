@@ -1,5 +1,5 @@
 import type { BlockNode } from '../../../../consensus/block-tree.js';
-import { every, type Clock } from '../../../base/common/clock.js';
+import { every, type Clock } from '../../../base/common/time/clock.js';
 import type { ChainService } from '../../chain/chain.service.js';
 import { requestBlocks, type FetchedBlock } from '../block-transfer/request-blocks.js';
 import type { Penalties } from '../defence/penalties.js';

@@ -1,10 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { SteppedWork } from '../../../../consensus/steps.js';
-import type { Clock, Timer } from '../../../base/common/clock.js';
+import type { Clock, Timer } from '../../../base/common/time/clock.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
-import type { Logger } from '../../../base/common/logger.js';
-import { Turns } from '../../../base/common/turns.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
+import { Turns } from '../../../base/common/time/turns.js';
 import { ChainService } from '../../chain/chain.service.js';
 import { requestBlocks } from '../block-transfer/request-blocks.js';
 import { Penalties } from '../defence/penalties.js';

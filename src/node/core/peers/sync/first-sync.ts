@@ -1,7 +1,7 @@
 // A node that has just started may lack the whole chain, and on a slow link its headers take minutes. Until the node has
 // caught up once, arriving bytes therefore count as a reason to wait, although they prove nothing yet. That ends after a
 // fixed total time for all peers, because bytes and headers are cheap, and nobody can pay through a node that waits.
-import { every, type Clock, type Timer } from '../../../base/common/clock.js';
+import { every, type Clock, type Timer } from '../../../base/common/time/clock.js';
 import type { ChainService } from '../../chain/chain.service.js';
 import type { Peer } from '../peer.js';
 

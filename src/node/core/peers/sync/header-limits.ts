@@ -1,5 +1,5 @@
 import type { Hash } from '../../../../consensus/codec.js';
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { WireError } from '../protocol/messages.js';
 import { LIMITS, type HashedHeader } from '../protocol/wire.js';
 

@@ -7,7 +7,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
-import type { Clock } from '../../../base/common/clock.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
 import { ChainService } from '../../chain/chain.service.js';
 import type { Peer } from '../peer.js';

@@ -1,9 +1,9 @@
-import { plural } from '../../../../common/words.js';
+import { plural } from '../../../../common/text/words.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
-import { every, type Clock } from '../../../base/common/clock.js';
-import type { LogLimiter } from '../../../base/common/log-limiter.js';
-import type { Logger } from '../../../base/common/logger.js';
+import { every, type Clock } from '../../../base/common/time/clock.js';
+import type { LogLimiter } from '../../../base/common/logging/log-limiter.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import type { ChainService } from '../../chain/chain.service.js';
 import type { Penalties } from '../defence/penalties.js';
 import type { ExtensionSlot } from '../extension/peer-extension.js';

@@ -1,11 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { RuleError, UnconfirmedRuleError } from '../../../../consensus/rule-error.js';
-import type { Clock, Timer } from '../../../base/common/clock.js';
+import type { Clock, Timer } from '../../../base/common/time/clock.js';
 import { TransientFault } from '../../../base/common/transient-fault.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
-import { LogLimiter } from '../../../base/common/log-limiter.js';
-import type { Logger } from '../../../base/common/logger.js';
+import { LogLimiter } from '../../../base/common/logging/log-limiter.js';
+import type { Logger } from '../../../base/common/logging/logger.js';
 import { ChainService } from '../../chain/chain.service.js';
 import { CatchUp } from '../catch-up.js';
 import { Penalties } from '../defence/penalties.js';

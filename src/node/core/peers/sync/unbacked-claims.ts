@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../base/common/bounded-map.js';
-import type { Clock } from '../../../base/common/clock.js';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
+import type { Clock } from '../../../base/common/time/clock.js';
 import { clientOf } from '../../../base/config/client-address.js';
 import type { Peer } from '../peer.js';
 

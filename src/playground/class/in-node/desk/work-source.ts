@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../../node/base/common/bounded-map.js';
-import type { Clock, Timer } from '../../../../node/base/common/clock.js';
+import { BoundedMap } from '../../../../node/base/common/limits/bounded-map.js';
+import type { Clock, Timer } from '../../../../node/base/common/time/clock.js';
 import type { TemplateSource } from '../../../../node/core/miner/block-template.js';
 import { workOfTemplate, type Work } from './work.js';
 

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { paymentBytes } from '../../../../common/payment-size.js';
+import { paymentBytes } from '../../../../common/chain-words/payment-size.js';
 import { amountText } from '../../../../page/model/amount.js';
 import { t } from '../../../../page/model/format.js';
 import { rereader } from '../../../../page/model/rereader.js';

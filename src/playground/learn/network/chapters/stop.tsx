@@ -1,6 +1,6 @@
 import { signal, type Signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { neighboursOf } from '../../../../client/links.js';
+import { neighboursOf } from '../../../../client/lab/links.js';
 import { t } from '../../../../page/model/format.js';
 import { heal, process, shape } from '../../../lab/page/calls.js';
 import { labNodes } from '../../../lab/page/lab.js';

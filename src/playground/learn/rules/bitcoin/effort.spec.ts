@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { readLanguage } from '../../../../page/language/language-folder.js';
-import { addTexts } from '../../../../common/texts.js';
+import { addTexts } from '../../../../common/text/texts.js';
 import { judgeHeader } from './check.js';
 import { effortOf } from './effort.js';
 import { HEADER_170 } from './real-blocks.js';

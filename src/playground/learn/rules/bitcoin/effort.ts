@@ -1,4 +1,4 @@
-import { locale } from '../../../../common/texts.js';
+import { locale } from '../../../../common/text/texts.js';
 import type { BlockHeader } from '../../../../consensus/header.js';
 import { workOf } from '../../../../consensus/target.js';
 import { t } from '../../../../page/model/format.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { addTexts } from '../../../../common/texts.js';
+import { addTexts } from '../../../../common/text/texts.js';
 import { encodeHeader } from '../../../../consensus/header.js';
 import { readLanguage } from '../../../../page/language/language-folder.js';
 import { headerSegments } from '../../../../page/proof/proof-bytes.js';

@@ -1,6 +1,6 @@
 import type { Signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { locale } from '../../../../common/texts.js';
+import { locale } from '../../../../common/text/texts.js';
 import { targetOf } from '../../../../consensus/target.js';
 import { t } from '../../../../page/model/format.js';
 import { HexField, SegmentNames } from '../../../../page/proof/hex-field.jsx';
