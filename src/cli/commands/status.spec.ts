@@ -16,7 +16,7 @@ describe('status --wait', () => {
           blocksPerSecond: 820.4,
           etaSeconds: 7,
           peer: 'node-2',
-          isBehind: true,
+          isBehind: false,
           mayBeBehind: true,
         },
       },
