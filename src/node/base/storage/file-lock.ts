@@ -1,5 +1,5 @@
 import { Connection } from './database-file.js';
-import { isBusy } from './storage-errors.js';
+import { isBusy, translatingDiskErrors, unlessCorrupt } from './storage-errors.js';
 
 export interface FileLock {
   close(): void;
@@ -23,15 +23,23 @@ export function tryLock(file: string): FileLock | undefined {
   }
 }
 
-/** Reports whether somebody holds the lock. This only reads, so it also works in a folder that is read-only. */
+/**
+ * Reports whether somebody holds the lock. This only reads, so it also works in a folder that is read-only.
+ * @throws DatabaseUnusableError if the file cannot be read, and the answer is therefore unknown.
+ */
 export function isLocked(file: string): boolean {
+  return translatingDiskErrors(file, () => unlessCorrupt(() => isReadBlocked(file))) ?? false;
+}
+
+function isReadBlocked(file: string): boolean {
   let reader: Connection | undefined;
   try {
     reader = new Connection(file, { readonly: true, timeout: 0 });
     reader.pragma('schema_version');
     return false;
   } catch (error) {
-    return isBusy(error);
+    if (isBusy(error)) return true;
+    throw error;
   } finally {
     reader?.close();
   }
