@@ -44,8 +44,8 @@ describe('log lines that unknown peers cause on the peer port', () => {
       .filter((line) => pattern.test(line));
 
   /**
-   * Waits for the summary of suppressed lines. The short run cannot wait a minute; src/node/base/common/logging/log-limiter.spec.ts
-   * covers the summary on a virtual clock.
+   * Waits for the summary of suppressed lines. The short run cannot wait a minute;
+   * src/node/base/common/logging/log-limiter.spec.ts covers the summary on a virtual clock.
    */
   const expectSummary = async (honest: HonestPair, kind: string): Promise<void> => {
     if (!IS_LONG) return;

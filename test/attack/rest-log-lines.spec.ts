@@ -52,8 +52,8 @@ describe('log lines that unknown clients cause through REST', () => {
     }
     const lines = (): string[] => victim.output.split('\n');
     expect(lines().filter((line) => /request failed/.test(line))).toHaveLength(20);
-    // The short run cannot wait a minute for the summary; src/node/base/common/logging/log-limiter.spec.ts covers it on a virtual
-    // clock.
+    // The short run cannot wait a minute for the summary; src/node/base/common/logging/log-limiter.spec.ts covers it on
+    // a virtual clock.
     if (!IS_LONG) return;
     for (const from of hosts) {
       const summary = `Suppressed ${(requests - 10).toLocaleString('en')} more lines about failed requests from ${from}`;

@@ -1,5 +1,6 @@
-// Replaces src/common/text/texts.ts. The ordinary page changes its language with a reload, which would forget the chain here.
-// So each of these functions reads a signal, and every component or computed value that has used a text is updated.
+// Replaces src/common/text/texts.ts. The ordinary page changes its language with a reload, which would forget the chain
+// here. So each of these functions reads a signal, and every component or computed value that has used a text is
+// updated.
 import { signal } from '@preact/signals';
 import * as original from '../../../common/text/texts.js';
 

@@ -1,4 +1,4 @@
-// Replaces cluster/child-node.ts with a node in this worker, and cli/kit/open/check-ports.ts.
+// Replaces cluster/processes/child-node.ts with a node in this worker, and cli/kit/open/check-ports.ts.
 import { EventEmitter } from 'node:events';
 import { join } from 'node:path';
 import type * as ports from '../../../cli/kit/open/check-ports.js';

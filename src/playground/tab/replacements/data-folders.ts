@@ -1,5 +1,5 @@
-// Replaces cluster/data-folders.ts and node/maintenance/open-existing.ts. The tab has one cluster, and none of its files
-// outlasts it.
+// Replaces cluster/folders/data-folders.ts and node/maintenance/open-existing.ts. The tab has one cluster, and none of
+// its files outlasts it.
 import { join } from 'node:path';
 import { DATABASE_FILE } from '../../../node/base/storage/data-files.js';
 import { adoptDatabase } from '../../../node/base/storage/database.js';

@@ -1,5 +1,5 @@
-// Replaces node:fs, cli/kit/files/out-file.ts and node/base/config/read-first-bytes.ts with files in memory. The cluster keeps the
-// lab's chains here, and the key and the database of each node between two of its runs.
+// Replaces node:fs, cli/kit/files/out-file.ts and node/base/config/read-first-bytes.ts with files in memory. The
+// cluster keeps the lab's chains here, and the key and the database of each node between two of its runs.
 import type * as fs from 'node:fs';
 import { basename, resolve } from 'node:path';
 import type * as outFile from '../../../cli/kit/files/out-file.js';
