@@ -1,13 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { Counter, Gauge, type Registry } from 'prom-client';
+import { Counter, type Registry } from 'prom-client';
 import { quorumOf } from '../../consensus/membership/finality.js';
-import { mirrorGauge } from '../../../node/base/common/mirror-metrics.js';
+import { mirrorGauge, mirrorGauges, type Sample } from '../../../node/base/common/mirror-metrics.js';
 import { REGISTRY } from '../../../node/base/common/injection-keys.js';
 import { LOG_STATES, MEMBER_CONDITIONS, OBSTACLE_REASONS, type MemberView } from './members-schemas.js';
 import { MembersService } from './members.service.js';
-
-/** A sample without a value is left out. */
-type Sample = readonly [labels: Record<string, string>, value: number | boolean | null | undefined];
 
 /** Exports metrics about members and finality. */
 @Injectable()
@@ -32,18 +29,8 @@ export class MembersMetrics {
     const margin = 'How many more members may fail before the log stops; negative without a quorum.';
     gauge('minichain_members_margin', margin, () => members.health.margin);
 
-    const labelled = (name: string, help: string, labelNames: string[], read: () => Sample[]): void => {
-      new Gauge({
-        name,
-        help,
-        labelNames,
-        registers: [registry],
-        collect() {
-          this.reset();
-          for (const [labels, value = null] of read()) if (value !== null) this.set(labels, Number(value));
-        },
-      });
-    };
+    const labelled = (name: string, help: string, labelNames: string[], read: () => Sample[]): void =>
+      mirrorGauges(registry, name, help, labelNames, read);
     labelled('minichain_log_state', '1 for the state of the log, as this node sees it.', ['state'], () => {
       const { health } = members;
       return LOG_STATES.map((state) => [{ state }, state === health.state]);

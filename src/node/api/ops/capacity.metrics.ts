@@ -1,9 +1,9 @@
 import { statSync, statfsSync, type StatsFs } from 'node:fs';
 import { Inject, Injectable } from '@nestjs/common';
-import { Gauge, type Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
 import type { Clock } from '../../base/common/time/clock.js';
 import { CLOCK, NODE_CONFIG, REGISTRY } from '../../base/common/injection-keys.js';
-import { mirrorGauge } from '../../base/common/mirror-metrics.js';
+import { mirrorGauge, mirrorGauges, type Sample } from '../../base/common/mirror-metrics.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { DiskForecast } from './disk-forecast.js';
 import { readMemoryUse } from './memory-limit.js';
@@ -33,21 +33,15 @@ export class CapacityMetrics {
       volumes.push({ directory: node.privateDir, labels: { volume: 'private' }, forecast: new DiskForecast() });
     }
     const diskGauge = (name: string, help: string, read: (space: DiskSpace, volume: Volume) => number): void => {
-      new Gauge({
-        name,
-        help: `${help} With volume="private", the same for node.private_dir if it is on another file system.`,
-        labelNames: ['volume'],
-        registers: [registry],
-        collect() {
-          this.reset();
-          for (const volume of volumes) {
-            // One disk must not raise each alert twice.
-            if (volume !== data && isSameDevice(volume.directory, data.directory)) continue;
-            const space = readDiskSpace(volume.directory);
-            if (space !== undefined) this.set(volume.labels, read(space, volume));
-          }
-        },
-      });
+      const fullHelp = `${help} With volume="private", the same for node.private_dir if it is on another file system.`;
+      mirrorGauges(registry, name, fullHelp, ['volume'], () =>
+        volumes.flatMap((volume): Sample[] => {
+          // One disk must not raise each alert twice.
+          if (volume !== data && isSameDevice(volume.directory, data.directory)) return [];
+          const space = readDiskSpace(volume.directory);
+          return [[volume.labels, space && read(space, volume)]];
+        }),
+      );
     };
     diskGauge(
       'minichain_disk_size_bytes',

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { LogOutput } from '../../base/common/logging/logger.js';
-import { mirrorCounter, mirrorGauge } from '../../base/common/mirror-metrics.js';
+import { mirrorCounter, mirrorGauge, mirrorGauges } from '../../base/common/mirror-metrics.js';
 import { LOG_OUTPUT, REGISTRY } from '../../base/common/injection-keys.js';
 import { VERSION } from '../../../common/version.js';
 import { HealthService } from './health.service.js';
@@ -88,35 +88,25 @@ export class OpsMetrics {
 
   #registerConnections(registry: Registry): void {
     const all = (): [string, SlotReadings][] => Object.entries(this.#connections);
-    new Gauge({
-      name: 'minichain_open_connections',
-      help: 'Open TCP connections, by server: rest, rpc, room (the phones of a class), or peers (gRPC).',
-      labelNames: ['server'],
-      registers: [registry],
-      collect() {
-        for (const [server, { size }] of all()) this.set({ server }, size);
-      },
-    });
-    new Counter({
-      name: 'minichain_connections_evicted_total',
-      help: 'Idle or stalled connections that were closed to admit a new one, by server.',
-      labelNames: ['server'],
-      registers: [registry],
-      collect() {
-        this.reset();
-        for (const [server, { evicted }] of all()) this.inc({ server }, evicted);
-      },
-    });
-    new Counter({
-      name: 'minichain_connections_refused_total',
-      help: 'New connections refused because of the connection limits, by server.',
-      labelNames: ['server'],
-      registers: [registry],
-      collect() {
-        this.reset();
-        for (const [server, { refused }] of all()) this.inc({ server }, refused);
-      },
-    });
+    const open = 'Open TCP connections, by server: rest, rpc, room (the phones of a class), or peers (gRPC).';
+    mirrorGauges(registry, 'minichain_open_connections', open, ['server'], () =>
+      all().map(([server, { size }]) => [{ server }, size]),
+    );
+    const total = (field: 'evicted' | 'refused', name: string, help: string): Counter =>
+      new Counter({
+        name,
+        help,
+        labelNames: ['server'],
+        registers: [registry],
+        collect() {
+          this.reset();
+          for (const [server, readings] of all()) this.inc({ server }, readings[field]);
+        },
+      });
+    const evicted = 'Idle or stalled connections that were closed to admit a new one, by server.';
+    total('evicted', 'minichain_connections_evicted_total', evicted);
+    const refused = 'New connections refused because of the connection limits, by server.';
+    total('refused', 'minichain_connections_refused_total', refused);
   }
 
   /**

@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { Counter, Gauge, type Registry } from 'prom-client';
+import { Counter, type Registry } from 'prom-client';
+import { mirrorGauges } from '../../base/common/mirror-metrics.js';
 import { every, type Clock, type Timer } from '../../base/common/time/clock.js';
 import type { Service } from '../../base/common/lifecycle.js';
 import { Faults } from '../../base/common/faults.js';
@@ -42,20 +43,10 @@ export class QuotasService implements Service {
     this.#log = logger.child({ module: 'http' });
     this.#store = openTokenUsage(database);
     this.#usage = this.#store.load() ?? { day: 0, bytes: new Map() };
-    const gauge = (name: string, help: string, read: (holder: Holder) => number | undefined): Gauge =>
-      new Gauge({
-        name,
-        help,
-        labelNames: ['token'],
-        registers: [registry],
-        collect() {
-          this.reset();
-          for (const holder of tokens.holders) {
-            const value = read(holder);
-            if (value !== undefined) this.set({ token: holder.name }, value);
-          }
-        },
-      });
+    const gauge = (name: string, help: string, read: (holder: Holder) => number | undefined): void =>
+      mirrorGauges(registry, name, help, ['token'], () =>
+        tokens.holders.map((holder) => [{ token: holder.name }, read(holder)]),
+      );
     const used = 'Bytes that a write token has stored through this node today (UTC).';
     gauge('minichain_token_used_bytes', used, ({ name }) => this.#today.bytes.get(name) ?? 0);
     gauge('minichain_token_quota_bytes', 'The daily quota of a write token.', ({ dailyBytes }) => dailyBytes);

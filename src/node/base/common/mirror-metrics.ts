@@ -24,3 +24,26 @@ export function mirrorCounter(registry: Registry, name: string, help: string, re
     },
   });
 }
+
+/** One series of a labelled metric. A sample without a value is left out. */
+export type Sample = readonly [labels: Record<string, string | number>, value: number | boolean | null | undefined];
+
+/** Registers a labelled gauge that has exactly the series that `read` returns at each scrape. */
+export function mirrorGauges(
+  registry: Registry,
+  name: string,
+  help: string,
+  labelNames: string[],
+  read: () => Sample[],
+): void {
+  new Gauge({
+    name,
+    help,
+    labelNames,
+    registers: [registry],
+    collect() {
+      this.reset();
+      for (const [labels, value = null] of read()) if (value !== null) this.set(labels, Number(value));
+    },
+  });
+}

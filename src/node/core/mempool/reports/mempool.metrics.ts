@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
-import { mirrorGauge } from '../../../base/common/mirror-metrics.js';
+import { Counter, Histogram, type Registry } from 'prom-client';
+import { mirrorGauge, mirrorGauges } from '../../../base/common/mirror-metrics.js';
 import { NODE_CONFIG, REGISTRY } from '../../../base/common/injection-keys.js';
 import type { ConsensusParams } from '../../../../consensus/params.js';
 import { ruleCodesOf } from '../../../../consensus/rule-error.js';
@@ -75,16 +75,12 @@ export class MempoolMetrics {
     });
     for (const source of ['post', 'peer', 'reorg']) this.added.inc({ source }, 0);
     for (const reason of refusalsOf(chain.params)) this.refused.inc({ reason }, 0);
-    new Gauge({
-      name: 'minichain_mempool_transactions',
-      help: 'Waiting transactions: acknowledged (posted here, or mined before a reorg) or gossiped (known from peers only).',
-      labelNames: ['kind'],
-      registers,
-      collect() {
-        this.set({ kind: 'acknowledged' }, pool.acknowledged.transactions);
-        this.set({ kind: 'gossiped' }, pool.gossiped.transactions);
-      },
-    });
+    const waiting =
+      'Waiting transactions: acknowledged (posted here, or mined before a reorg) or gossiped (known from peers only).';
+    mirrorGauges(registry, 'minichain_mempool_transactions', waiting, ['kind'], () => [
+      [{ kind: 'acknowledged' }, pool.acknowledged.transactions],
+      [{ kind: 'gossiped' }, pool.gossiped.transactions],
+    ]);
     const mirror = (name: string, help: string, read: () => number): void => mirrorGauge(registry, name, help, read);
     mirror('minichain_mempool_bytes', 'Encoded bytes of all waiting transactions.', () => pool.bytes);
     mirror(

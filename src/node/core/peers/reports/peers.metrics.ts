@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import { Counter, Histogram, type Registry } from 'prom-client';
 import { RULES, ruleCodesOf } from '../../../../consensus/rule-error.js';
 import { REGISTRY } from '../../../base/common/injection-keys.js';
-import { mirrorCounter, mirrorGauge } from '../../../base/common/mirror-metrics.js';
+import { mirrorCounter, mirrorGauge, mirrorGauges } from '../../../base/common/mirror-metrics.js';
 import { ChainService } from '../../chain/chain.service.js';
 import type { Peer } from '../peer.js';
 import type { SyncState } from '../peers.events.js';
@@ -148,31 +148,18 @@ export class PeersMetrics implements TrafficMeter {
 
   /** Registers the gauges whose values are read from `source` at each scrape. */
   observe(source: PeersMetricsSource): void {
-    const registers = [this.registry];
-    new Gauge({
-      name: 'minichain_peers_connected',
-      help: 'Open sessions by direction.',
-      labelNames: ['direction'],
-      registers,
-      collect() {
-        const peers = source.peers();
-        for (const direction of ['inbound', 'outbound']) {
-          this.set({ direction }, peers.filter((peer) => peer.direction === direction).length);
-        }
-      },
+    const sessions = 'Open sessions by direction.';
+    mirrorGauges(this.registry, 'minichain_peers_connected', sessions, ['direction'], () => {
+      const peers = source.peers();
+      return ['inbound', 'outbound'].map((direction) => [
+        { direction },
+        peers.filter((peer) => peer.direction === direction).length,
+      ]);
     });
-    new Gauge({
-      name: 'minichain_peer_latency_seconds',
-      help: 'Round trip of the last heartbeat, by peer.',
-      labelNames: ['peer'],
-      registers,
-      collect() {
-        this.reset();
-        for (const { nodeId, latencyMs } of source.peers()) {
-          if (latencyMs !== undefined) this.set({ peer: nodeId }, latencyMs / 1000);
-        }
-      },
-    });
+    const latency = 'Round trip of the last heartbeat, by peer.';
+    mirrorGauges(this.registry, 'minichain_peer_latency_seconds', latency, ['peer'], () =>
+      source.peers().map(({ nodeId, latencyMs }) => [{ peer: nodeId }, latencyMs && latencyMs / 1000]),
+    );
     const mirror = (name: string, help: string, read: () => number): void =>
       mirrorGauge(this.registry, name, help, read);
     const total = (read: (peer: Peer) => number): number => source.peers().reduce((sum, peer) => sum + read(peer), 0);
