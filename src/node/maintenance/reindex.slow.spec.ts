@@ -32,7 +32,7 @@ import { createParams, type ConsensusParams } from '../../consensus/params.js';
 import { AnchorStore, type Anchor } from '../../log/node/work-proofs/anchors/anchors.store.js';
 import { reindex, type ReindexProgress, type ReindexSummary } from './reindex.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';
-import { DataDirInUseError, DatabaseDamagedError, DatabaseTooNewError } from '../base/storage/storage-errors.js';
+import { DataDirInUseError, DatabaseDamagedError, DatabaseUnusableError } from '../base/storage/storage-errors.js';
 import { tableNames } from '../base/storage/table-schema.js';
 
 const PAGE_BYTES = 4096;
@@ -373,7 +373,7 @@ describe('reindex', () => {
     expect(readFileSync(file)).toEqual(bytes);
     reopened(dataDir, (node) => expect(imageOf(node)).toEqual(image));
     tamper(file, 'PRAGMA user_version = 1000');
-    await expect(rebuild(dataDir)).rejects.toThrow(DatabaseTooNewError);
+    await expect(rebuild(dataDir)).rejects.toThrow(DatabaseUnusableError);
     await expect(rebuild(temporaryDirectory())).rejects.toThrow(/there is no database/);
   });
 

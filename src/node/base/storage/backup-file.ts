@@ -37,7 +37,7 @@ export interface BackupSummary {
  * Checks a whole backup for corruption. Also takes it out of WAL mode, so that it is a single file that can be read
  * from a read-only disk.
  * @param name the name to use for the file in messages.
- * @throws BackupError if the file is corrupt or not a node's backup; DatabaseTooOldError, DatabaseTooNewError.
+ * @throws BackupError if the file is corrupt or not a node's backup; DatabaseUnusableError.
  */
 export function checkBackupFile(file: string, name: string): BackupSummary {
   try {

@@ -31,7 +31,7 @@ import { DATABASE_FILE } from './data-files.js';
 import { openDatabase } from './database.js';
 import { SCHEMA } from './migrations.js';
 import { restore } from './restore.js';
-import { DataDirInUseError, DatabaseTooNewError } from './storage-errors.js';
+import { DataDirInUseError, DatabaseUnusableError } from './storage-errors.js';
 
 const BLOCKS = 60;
 
@@ -364,7 +364,7 @@ describe('backup and restore', () => {
     ])('refuses a file that %s', async (_what, spoil, expected) => {
       spoil();
       const error = await attempt();
-      expect(error).toSatisfy((one) => one instanceof BackupError || one instanceof DatabaseTooNewError);
+      expect(error).toSatisfy((one) => one instanceof BackupError || one instanceof DatabaseUnusableError);
       expect(String(error)).toMatch(expected);
       expect(String(error)).not.toContain('\n');
     });

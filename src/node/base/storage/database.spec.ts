@@ -22,7 +22,7 @@ import { DATABASE_FILE, LOCK_FILE } from './data-files.js';
 import { checkFiles, openDatabase, type Database } from './database.js';
 import { DataDirUnusableError } from './data-dir.js';
 import { SCHEMA } from './migrations.js';
-import { DataDirInUseError, DatabaseDamagedError, DatabaseTooNewError, DatabaseTooOldError } from './storage-errors.js';
+import { DataDirInUseError, DatabaseDamagedError, DatabaseUnusableError } from './storage-errors.js';
 
 let dataDir: string;
 let opened: Database[];
@@ -79,7 +79,7 @@ describe('openDatabase', () => {
     open().pragma('user_version = 1');
     opened.pop()!.close();
     for (let time = 0; time < 2; time++) {
-      expect(() => open()).toThrow(DatabaseTooOldError);
+      expect(() => open()).toThrow(DatabaseUnusableError);
       expect(() => open()).toThrow(/^database .*node\.db was written by an earlier minichain .*move the file away/);
     }
   });
@@ -93,7 +93,7 @@ describe('openDatabase', () => {
   it('rejects a database from a newer minichain, and leaves it unchanged', () => {
     open().pragma('user_version = 1000');
     opened.pop()!.close();
-    expect(() => open()).toThrow(DatabaseTooNewError);
+    expect(() => open()).toThrow(DatabaseUnusableError);
     expect(() => open()).toThrow(/schema 1000, this minichain knows \d+/);
   });
 });

@@ -117,8 +117,7 @@ class LockedDatabase extends Connection {
  * Opens the node's database in `dataDir`, which is created if missing. Pass ':memory:' for an in-memory database. The
  * directory is locked against other processes until close() is called or the process dies. The schema is migrated to
  * the newest version. Each commit is durable (WAL, synchronous=FULL) unless the caller asks for less (see Durability).
- * @throws DataDirUnusableError, DataDirInUseError, DatabaseDamagedError, DatabaseTooOldError, DatabaseTooNewError,
- * DatabaseUnusableError, DatabaseBusyError
+ * @throws DataDirUnusableError, DataDirInUseError, DatabaseDamagedError, DatabaseUnusableError, DatabaseBusyError
  */
 export function openDatabase(dataDir: string, log: Logger): Database {
   if (dataDir === ':memory:') return adoptDatabase(new Connection(dataDir), log);

@@ -3,13 +3,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { rewriteInPlace, syncFile } from '../../../common/files/sync-file.js';
 import { Connection, hasContent } from './database-file.js';
-import {
-  DatabaseBusyError,
-  DatabaseUnusableError,
-  isFailedWrite,
-  isStorageFull,
-  translatingCorruption,
-} from './storage-errors.js';
+import { DatabaseBusyError, diskError, isFailedWrite, isStorageFull, translatingCorruption } from './storage-errors.js';
 
 const WAIT_FOR_READERS_MS = 5_000;
 
@@ -36,7 +30,7 @@ export function recoverLeftoverWal(file: string): void {
   try {
     translatingCorruption(file, () => checkpointAlone(file, wasClean ? 0 : WAIT_FOR_READERS_MS));
   } catch (error) {
-    if (error instanceof Error && 'syscall' in error) throw new DatabaseUnusableError(file, error);
+    if (error instanceof Error && 'syscall' in error) throw diskError(file, error);
     if (!(error instanceof DatabaseBusyError)) throw error;
     if (!wasClean) throw new DatabaseBusyError(file, { cause: error, isRecovering: true });
   }

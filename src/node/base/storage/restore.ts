@@ -32,7 +32,7 @@ const CHUNK_BYTES = 4 * 1024 * 1024;
  * Restores a backup into a data directory that has no database. The backup is first copied into that directory and
  * checked for corruption. A single rename then makes it the node's database, so a crash leaves either the whole
  * database or none.
- * @throws BackupError, DataDirInUseError, DataDirUnusableError or DatabaseTooNewError, in which case no database was
+ * @throws BackupError, DataDirInUseError, DataDirUnusableError or DatabaseUnusableError, in which case no database was
  * created.
  */
 export async function restore(options: RestoreOptions): Promise<BackupSummary> {

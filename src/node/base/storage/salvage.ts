@@ -59,7 +59,7 @@ export class Salvage {
   readonly #fileBytes: number;
   #unreadable = 0;
 
-  /** @throws DatabaseTooOldError, DatabaseTooNewError */
+  /** @throws DatabaseUnusableError */
   constructor(readonly file: string) {
     this.#database = new Connection(file, { fileMustExist: true });
     try {

@@ -1,7 +1,7 @@
 // A spare database is installed by renaming its main file, so whatever is still in its WAL would be lost.
 import { hasContent } from './database-file.js';
 import type { Database } from './database.js';
-import { DatabaseBusyError, DatabaseUnusableError } from './storage-errors.js';
+import { DatabaseBusyError, diskError } from './storage-errors.js';
 
 /**
  * Call this after the last write. Closing the database runs a checkpoint too, but ignores a failure.
@@ -14,5 +14,5 @@ export function mergeWal(spare: Database): void {
 
 /** @throws DatabaseUnusableError if a part of the closed database is still in its WAL. */
 export function checkSelfContained(file: string): void {
-  if (hasContent(`${file}-wal`)) throw new DatabaseUnusableError(file, new Error('it was not written completely'));
+  if (hasContent(`${file}-wal`)) throw diskError(file, new Error('it was not written completely'));
 }

@@ -11,33 +11,23 @@ export class DataDirInUseError extends Error {
   }
 }
 
-export class DatabaseTooOldError extends Error {
-  override readonly name = 'DatabaseTooOldError';
-
-  constructor(file: string, found: number, oldest: number) {
-    super(
-      `database ${file} was written by an earlier minichain (schema ${found}, this one reads ${oldest} and later), whose ` +
-        'data cannot be migrated: move the file away or set another node.data_dir to start a new chain',
-    );
-  }
+/** The database is not corrupt, but this program cannot open it. The message says why, and what to do. */
+export class DatabaseUnusableError extends Error {
+  override readonly name = 'DatabaseUnusableError';
 }
 
-/**
- * @throws DatabaseTooOldError or DatabaseTooNewError if this program does not support schema `found`. Schema 0, an
- * empty database, is accepted.
- */
+/** @throws DatabaseUnusableError unless this program supports schema `found`, or it is 0, as in an empty database. */
 export function checkSchema(file: string, found: number): void {
   const newest = Math.max(SCHEMA, COIN_SCHEMA);
-  if (found > newest) throw new DatabaseTooNewError(file, found, newest);
-  if (found > 0 && found < FIRST_SCHEMA) throw new DatabaseTooOldError(file, found, FIRST_SCHEMA);
-}
-
-export class DatabaseTooNewError extends Error {
-  override readonly name = 'DatabaseTooNewError';
-
-  constructor(file: string, found: number, known: number) {
-    super(
-      `database ${file} has schema ${found}, this minichain knows ${known}: start the newer minichain that wrote it`,
+  if (found > newest) {
+    throw new DatabaseUnusableError(
+      `database ${file} has schema ${found}, this minichain knows ${newest}: start the newer minichain that wrote it`,
+    );
+  }
+  if (found > 0 && found < FIRST_SCHEMA) {
+    throw new DatabaseUnusableError(
+      `database ${file} was written by an earlier minichain (schema ${found}, this one reads ${FIRST_SCHEMA} and later), whose ` +
+        'data cannot be migrated: move the file away or set another node.data_dir to start a new chain',
     );
   }
 }
@@ -69,14 +59,9 @@ export class DatabaseDamagedError extends Error {
 }
 
 /** The database cannot be opened for an external reason, such as a full or failing disk or missing permissions. */
-export class DatabaseUnusableError extends Error {
-  override readonly name = 'DatabaseUnusableError';
-
-  constructor(file: string, cause: Error) {
-    super(`database ${file} cannot be used: ${cause.message}; check the disk and the file's permissions`, {
-      cause,
-    });
-  }
+export function diskError(file: string, cause: Error): DatabaseUnusableError {
+  const message = `database ${file} cannot be used: ${cause.message}; check the disk and the file's permissions`;
+  return new DatabaseUnusableError(message, { cause });
 }
 
 /**
@@ -119,7 +104,7 @@ export function translatingDiskErrors<T>(file: string, open: () => T): T {
     return open();
   } catch (error) {
     if (error instanceof Sqlite.SqliteError && /^SQLITE_(FULL|IOERR|CANTOPEN|READONLY|PERM)/.test(error.code)) {
-      throw new DatabaseUnusableError(file, error);
+      throw diskError(file, error);
     }
     throw error;
   }
@@ -156,17 +141,13 @@ export function unlessCorrupt<T>(read: () => T): T | undefined {
  * Runs `read` and converts SQLite's corruption errors to a DatabaseDamagedError about `file`, and its locking errors to
  * a DatabaseBusyError. Other errors are rethrown.
  */
-export function translatingCorruption<T>(file: string, read: () => T, remedy?: string): T {
+export function translatingCorruption<T>(file: string, read: () => T, remedy = REINDEX): T {
   try {
     return read();
   } catch (error) {
     if (isBusy(error)) throw new DatabaseBusyError(file, { cause: error });
     if (error instanceof Sqlite.SqliteError && /^SQLITE_(CORRUPT|NOTADB|IOERR_(SHORT_)?READ)/.test(error.code)) {
-      throw new DatabaseDamagedError(
-        file,
-        error.message,
-        remedy === undefined ? { cause: error } : { cause: error, remedy },
-      );
+      throw new DatabaseDamagedError(file, error.message, { cause: error, remedy });
     }
     throw error;
   }
