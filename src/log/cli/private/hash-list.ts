@@ -3,13 +3,13 @@ import { CliError, EXIT } from '../../../cli/kit/exit.js';
 import { readInputParts } from '../../../cli/kit/files/files.js';
 import { plural, wrapped } from '../../../cli/kit/output/format.js';
 import { widthOf, type Terminal } from '../../../cli/kit/output/terminal.js';
+import { BUCKETS, bucketOf } from './line-index.js';
 
 const MAX_LIST_BYTES = 512 * 1024 * 1024;
 const MAX_WORD_LENGTH = 65_536;
 const HASH_BYTES = 32;
 /** A hash, and the end offset of the previous slot in its bucket. */
 const SLOT_BYTES = HASH_BYTES + 4;
-const BUCKETS = 2 ** 20;
 const TOKEN = /[\r\n#]|"(?:private|salt)[\\"]?":|[\da-z]+/gi;
 /** Joining files that lack a last line feed leaves several hashes in one word. */
 const HASHES = /^(?:0x)?((?:[\da-f]{64})+)$/i;
@@ -36,10 +36,6 @@ export class HashList {
     this.#slots.writeUInt32LE(this.#buckets[bucketOf(hash)]!, start + HASH_BYTES);
     this.#buckets[bucketOf(hash)] = start + SLOT_BYTES;
   }
-}
-
-function bucketOf(hash: string): number {
-  return Number.parseInt(hash.slice(0, 8), 16) % BUCKETS;
 }
 
 /** @throws CliError (usage) */

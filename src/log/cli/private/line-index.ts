@@ -8,7 +8,7 @@ export interface Place {
   readonly lineNumber: number;
 }
 
-const BUCKETS = 2 ** 20;
+export const BUCKETS = 2 ** 20;
 const PAGE_ROWS = 4_096;
 
 /** A list of numbers that grows without being copied. */
@@ -75,7 +75,7 @@ export class LineIndex {
   }
 }
 
-function bucketOf(hash: string): number {
+export function bucketOf(hash: string): number {
   return Number.parseInt(hash.slice(0, 8), 16) % BUCKETS;
 }
 

@@ -118,9 +118,8 @@ export function* readWireBlock(raw: Uint8Array, known?: Hash, network?: NetworkK
 export function* verifyWireBlock(
   raw: Uint8Array,
   chain: Pick<ChainService, 'params' | 'validator'>,
-  known?: Hash,
 ): Steps<VerifiedBlock> {
-  return yield* chain.validator.verifyInSteps(yield* readWireBlock(raw, known, chain.params));
+  return yield* chain.validator.verifyInSteps(yield* readWireBlock(raw, undefined, chain.params));
 }
 
 /** @throws RuleError `bad-blk-length` */
