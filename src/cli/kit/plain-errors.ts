@@ -12,8 +12,6 @@ const PLAIN_ERRORS: ReadonlySet<string> = new Set([
   'DatabaseBusyError',
   'DataDirUnusableError',
   'DatabaseDamagedError',
-  'DatabaseTooNewError',
-  'DatabaseTooOldError',
   'DatabaseUnusableError',
   'NodeKeyError',
   'NothingToReindexError',

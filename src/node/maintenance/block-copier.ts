@@ -1,7 +1,7 @@
 import { decodeBlock, type Block } from '../../consensus/block.js';
 import { ZERO_HASH, type Hash } from '../../consensus/codec.js';
 import { MAX_BLOCK_WEIGHT, weightOf } from '../../consensus/coins/check-coins.js';
-import { RuleError } from '../../consensus/rule-error.js';
+import { unlessRuleBroken } from '../../consensus/rule-error.js';
 import type { VerifiedBlock } from '../../consensus/verify-block.js';
 import type { FoundBlock } from '../base/storage/salvage.js';
 import type { ChainService } from '../core/chain/chain.service.js';
@@ -51,7 +51,7 @@ export class BlockCopier {
   offer({ bytes, receivedMs }: FoundBlock): void {
     this.#offeredBlocks++;
     this.#offeredBytes += bytes.length;
-    const block = unlessInvalid(() => decodeBlock(bytes));
+    const block = unlessRuleBroken(() => decodeBlock(bytes));
     if (block === undefined) {
       this.counts.undecodable++;
       return;
@@ -61,7 +61,7 @@ export class BlockCopier {
     if (header.previousHash === ZERO_HASH) this.genesis ??= { hash, bits: header.bits };
     else if (!this.#has(header.previousHash)) this.#leaveOut(block, 'detached');
     else if (!this.#has(hash)) {
-      const verified = unlessInvalid(() => this.chain.validator.verify(block));
+      const verified = unlessRuleBroken(() => this.chain.validator.verify(block));
       if (verified === undefined) this.#leaveOut(block, 'refused');
       else this.#batch.set(hash, { block: verified, receivedMs });
     }
@@ -94,15 +94,5 @@ export class BlockCopier {
 
   #has(hash: Hash): boolean {
     return this.#batch.has(hash) || this.chain.node(hash) !== undefined;
-  }
-}
-
-/** Returns undefined if `check` finds a broken rule. */
-function unlessInvalid<T>(check: () => T): T | undefined {
-  try {
-    return check();
-  } catch (error) {
-    if (error instanceof RuleError) return undefined;
-    throw error;
   }
 }

@@ -1,6 +1,6 @@
 import { MinichainError } from '../../../client/minichain-error.js';
 import { readOtsProof, type BitcoinTime } from '../../../consensus/proofs/bitcoin/ots-proof.js';
-import { ProofError } from '../../../consensus/proofs/proof-error.js';
+import { unlessInvalid } from '../../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../../../cli/kit/exit.js';
 import type { Deadline } from '../../../cli/kit/ask/deadline.js';
 import type { NodeClient } from '../../../cli/kit/ask/node-client.js';
@@ -37,11 +37,6 @@ export function anchoredProof(client: NodeClient, id: string, deadline: Deadline
 
 /** Returns the Bitcoin time in an anchored .ots proof, or undefined for any other file. */
 export function bitcoinTimeIn(ots: Uint8Array): BitcoinTime | undefined {
-  try {
-    const { block } = readOtsProof(ots);
-    return 'header' in block ? block.bitcoin : undefined;
-  } catch (error) {
-    if (error instanceof ProofError) return undefined;
-    throw error;
-  }
+  const block = unlessInvalid(() => readOtsProof(ots))?.block;
+  return block !== undefined && 'header' in block ? block.bitcoin : undefined;
 }

@@ -1,7 +1,7 @@
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { ByteReader } from '../../../consensus/codec.js';
 import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
-import { RuleError } from '../../../consensus/rule-error.js';
+import { unlessRuleBroken } from '../../../consensus/rule-error.js';
 import { readTransaction, type Transaction } from '../../../consensus/transaction.js';
 import type { ChainService } from '../../../node/core/chain/chain.service.js';
 import { prefixOf } from '../../../node/core/chain/store/entry-rows.js';
@@ -20,7 +20,8 @@ export class EntryReader {
 
   /** @throws BlockDamagedError */
   read(block: BlockNode, row: IndexRow): Transaction | undefined {
-    const transaction = decode(this.#bytesAt(block, row.offset));
+    const bytes = this.#bytesAt(block, row.offset);
+    const transaction = unlessRuleBroken(() => readTransaction(new ByteReader(bytes, 'bad-txn-encoding')));
     if (transaction !== undefined && prefixOf(transaction.id) === row.idPrefix) return transaction;
     // Either the block or the index row is corrupt. Read the whole block with verification: that throws if the block is
     // corrupt, and otherwise finds the entry by its position.
@@ -35,14 +36,5 @@ export class EntryReader {
     }
     this.#body ??= this.chain.blocks.uncheckedBytesOf(block, 0, this.chain.params.maxBlockBytes);
     return this.#body.subarray(offset);
-  }
-}
-
-function decode(bytes: Buffer): Transaction | undefined {
-  try {
-    return readTransaction(new ByteReader(bytes, 'bad-txn-encoding'));
-  } catch (error) {
-    if (error instanceof RuleError) return undefined;
-    throw error;
   }
 }

@@ -5,7 +5,7 @@ import { rewardAt, supplyAt, type CoinRules } from '../../../consensus/coins/mon
 import { REGISTRY } from '../../base/common/injection-keys.js';
 import { mirrorGauge } from '../../base/common/mirror-metrics.js';
 import { ChainService } from '../../core/chain/chain.service.js';
-import { BlockDamagedError } from '../../core/chain/store/block-damaged-error.js';
+import { unlessDamaged } from '../../core/chain/store/block-damaged-error.js';
 
 @Injectable()
 export class CoinMetrics {
@@ -31,14 +31,11 @@ export class CoinMetrics {
 
   #tipFeesCents(rules: CoinRules): number {
     const { tip, blocks } = this.chain;
-    try {
+    const claimedCents = unlessDamaged(() => {
       const [first] = Iterator.from(blocks.transactionsOf(tip));
-      const claimedCents = first?.kind === 'coinbase' ? (first.output?.amountCents ?? 0) : 0;
-      return Math.max(0, claimedCents - rewardAt(tip.height, rules));
-    } catch (error) {
-      // An error here would fail the whole scrape, including the metric that reports the damage.
-      if (error instanceof BlockDamagedError) return Number.NaN;
-      throw error;
-    }
+      return first?.kind === 'coinbase' ? (first.output?.amountCents ?? 0) : 0;
+    });
+    // An error here would fail the whole scrape, including the metric that reports the damage.
+    return claimedCents === undefined ? Number.NaN : Math.max(0, claimedCents - rewardAt(tip.height, rules));
   }
 }

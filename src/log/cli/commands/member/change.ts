@@ -2,7 +2,7 @@
 // list.
 import type { Command } from 'commander';
 import { membersOf } from '../../../../consensus/proofs/allowed-signers.js';
-import { ProofError } from '../../../../consensus/proofs/proof-error.js';
+import { unlessInvalid } from '../../../../consensus/proofs/proof-error.js';
 import { clientCommand, clientOf, type ClientOptions } from '../../../../cli/kit/ask/client-command.js';
 import { NodeBusyError, type NodeClient } from '../../../../cli/kit/ask/node-client.js';
 import { CliError, EXIT } from '../../../../cli/kit/exit.js';
@@ -147,19 +147,10 @@ function nextSteps(keys: readonly KeyLine[], inForce: ListInForce | undefined): 
 
 /** @throws CliError (usage) */
 function readGivenLine(text: string): KeyLine {
-  const line = /[\r\n]/.test(text) ? undefined : parseOrUndefined(text);
+  const line = /[\r\n]/.test(text) ? undefined : unlessInvalid(() => parseLine(text));
   if (line?.kind !== 'key' || line.signer.fingerprint === undefined) {
     throw new CliError('give the whole line that `minichain member key` prints: name ssh-ed25519 AAAA...', EXIT.usage);
   }
   if (!hasVote(line)) throw new CliError('a line with valid-before or `# stolen` gives no vote', EXIT.usage);
   return line;
-}
-
-function parseOrUndefined(text: string): FileLine | undefined {
-  try {
-    return parseLine(text);
-  } catch (error) {
-    if (error instanceof ProofError) return undefined;
-    throw error;
-  }
 }

@@ -2,7 +2,7 @@ import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { ByteReader, type Hash } from '../../../../consensus/codec.js';
 import { HEADER_BYTES } from '../../../../consensus/header.js';
 import { BoundedMap } from '../../../../node/base/common/limits/bounded-map.js';
-import { BlockDamagedError } from '../../../../node/core/chain/store/block-damaged-error.js';
+import { unlessDamaged } from '../../../../node/core/chain/store/block-damaged-error.js';
 import type { MemberDeps } from '../member-deps.js';
 import type { Presence } from './presence.js';
 
@@ -125,12 +125,7 @@ export class WaitingEntries {
   }
 
   #sizeIfIntact(block: BlockNode): BlockSize {
-    try {
-      return this.#sizeOf(block);
-    } catch (error) {
-      if (error instanceof BlockDamagedError) return UNREADABLE;
-      throw error;
-    }
+    return unlessDamaged(() => this.#sizeOf(block)) ?? UNREADABLE;
   }
 
   #sizeOf({ hash }: BlockNode): BlockSize {

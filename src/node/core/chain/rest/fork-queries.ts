@@ -4,7 +4,7 @@ import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Transaction } from '../../../../consensus/transaction.js';
 import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
 import { viewWork } from './block-view.js';
-import { BlockDamagedError } from '../store/block-damaged-error.js';
+import { unlessDamaged } from '../store/block-damaged-error.js';
 import { ChainService } from '../chain.service.js';
 import type { Forks, TreeBlock } from './fork-schemas.js';
 import type { Orphan } from '../orphan-pool.js';
@@ -166,15 +166,12 @@ export class ForkQueries {
     const known = this.#heads.get(node.id);
     if (known !== undefined) return known;
     const receivedMs = this.chain.blocks.receivedMs(node) ?? 0;
-    try {
-      const head = { ...(block === undefined ? this.#read(node) : headOf(block.transactions)), receivedMs };
-      this.#heads.set(node.id, head);
-      return head;
-    } catch (error) {
-      // DamagedBlocks has already reported the corrupt block, and the block is being fetched again.
-      if (error instanceof BlockDamagedError) return { miner: null, entries: null, receivedMs };
-      throw error;
-    }
+    const contents = unlessDamaged(() => (block === undefined ? this.#read(node) : headOf(block.transactions)));
+    // DamagedBlocks has already reported the corrupt block, and the block is being fetched again.
+    if (contents === undefined) return { miner: null, entries: null, receivedMs };
+    const head = { ...contents, receivedMs };
+    this.#heads.set(node.id, head);
+    return head;
   }
 
   /** @throws BlockDamagedError */

@@ -28,3 +28,13 @@ export class BlockDamagedError extends Error {
     this[EXPLANATION] = isRepairable ? `block ${node.height} in ${file} is corrupt (${what}). ${repair}` : this.message;
   }
 }
+
+/** Returns undefined if `read` meets a corrupt block. */
+export function unlessDamaged<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof BlockDamagedError) return undefined;
+    throw error;
+  }
+}

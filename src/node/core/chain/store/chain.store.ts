@@ -17,7 +17,7 @@ import {
   type ReadTogether,
   type Transact,
 } from '../../../base/storage/transact.js';
-import { BlockDamagedError } from './block-damaged-error.js';
+import { BlockDamagedError, unlessDamaged } from './block-damaged-error.js';
 import { BodyCache } from './body-cache.js';
 import { EntryIndex, MAX_INDEX_ROWS, type LookAhead } from './entry-index.store.js';
 import type { EntryLocation } from './entry-rows.js';
@@ -318,12 +318,7 @@ export class ChainStore {
   }
 
   #readable(node: BlockNode): Block | undefined {
-    try {
-      return this.#translatingErrors(node, () => decodeBlock(this.loadBlockBytes(node)));
-    } catch (error) {
-      if (error instanceof BlockDamagedError) return undefined;
-      throw error;
-    }
+    return unlessDamaged(() => this.#translatingErrors(node, () => decodeBlock(this.loadBlockBytes(node))));
   }
 
   #loadBody(node: BlockNode): Buffer {

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { hashFromBytes, hashToBytes, type Hash } from '../../../../consensus/codec.js';
 import type { Payment } from '../../../../consensus/coins/payment.js';
-import { RuleError } from '../../../../consensus/rule-error.js';
+import { unlessRuleBroken } from '../../../../consensus/rule-error.js';
 import { decodeTransaction } from '../../../../consensus/transaction.js';
 import { DATABASE } from '../../../base/common/injection-keys.js';
 import type { Database } from '../../../base/storage/database.js';
@@ -58,13 +58,8 @@ export class DropStore {
   find(id: Hash): Payment | undefined {
     const row = translatingCorruption(this.database.name, () => this.#statements.find.get(hashToBytes(id)));
     if (row === undefined) return undefined;
-    try {
-      const payment = decodeTransaction(row.bytes);
-      return payment.kind === 'payment' && payment.id === id ? payment : undefined;
-    } catch (error) {
-      if (error instanceof RuleError) return undefined;
-      throw error;
-    }
+    const payment = unlessRuleBroken(() => decodeTransaction(row.bytes));
+    return payment?.kind === 'payment' && payment.id === id ? payment : undefined;
   }
 
   /** The newest drop that this wallet pays or receives, among those stored before the drop with this sequence. */

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { RuleError } from '../../../../consensus/rule-error.js';
+import { unlessRuleBroken } from '../../../../consensus/rule-error.js';
 import { hashFromBytes, hashToBytes } from '../../../../consensus/codec.js';
 import { decodeTransaction, isPoolable, type Poolable } from '../../../../consensus/transaction.js';
 import { DATABASE } from '../../../base/common/injection-keys.js';
@@ -109,12 +109,8 @@ export class MempoolStore {
   }
 
   #decode({ id, bytes }: Row): Poolable {
-    try {
-      const transaction = decodeTransaction(bytes);
-      if (isPoolable(transaction) && transaction.id === hashFromBytes(id)) return transaction;
-    } catch (error) {
-      if (!(error instanceof RuleError)) throw error;
-    }
+    const transaction = unlessRuleBroken(() => decodeTransaction(bytes));
+    if (transaction && isPoolable(transaction) && transaction.id === hashFromBytes(id)) return transaction;
     throw new DatabaseDamagedError(this.#database.name, 'an entry of the mempool is not the one that was stored');
   }
 }

@@ -1,4 +1,4 @@
-import { BlockDamagedError } from '../../chain/store/block-damaged-error.js';
+import { unlessDamaged } from '../../chain/store/block-damaged-error.js';
 import type { ChainService } from '../../chain/chain.service.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
@@ -33,17 +33,8 @@ export class UnsettledEntries {
   }
 
   #needsBlocks(node: BlockNode): boolean {
-    try {
-      const transactions = this.chain.blocks.transactionsOf(node);
-      for (let next = transactions.next(); next.done !== true; next = transactions.next()) {
-        if (isToBeSettled(next.value)) return true;
-      }
-      return false;
-    } catch (error) {
-      // A corrupt block is fetched again from a peer. Until then, assume that it contains entries.
-      if (error instanceof BlockDamagedError) return true;
-      throw error;
-    }
+    // A corrupt block is fetched again from a peer. Until then, assume that it contains entries.
+    return unlessDamaged(() => Iterator.from(this.chain.blocks.transactionsOf(node)).some(isToBeSettled)) ?? true;
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Hash } from '../../../../consensus/codec.js';
 import type { ChainService } from '../../chain/chain.service.js';
-import { BlockDamagedError } from '../../chain/store/block-damaged-error.js';
+import { unlessDamaged } from '../../chain/store/block-damaged-error.js';
 import { serveHeaders } from '../header-sync.js';
 import type { Body, BodyOf } from '../protocol/messages.js';
 import { LIMITS, decodeHash, decodeHashes } from '../protocol/wire.js';
@@ -11,12 +11,7 @@ import { LIMITS, decodeHash, decodeHashes } from '../protocol/wire.js';
  * withholding it.
  */
 export function serveBlocks(chain: ChainService, message: BodyOf<'getBlocks'>): BodyOf<'blocks'> {
-  try {
-    return chain.blocks.readTogether(() => ({ blocks: firstOf(chain, message) }));
-  } catch (error) {
-    if (error instanceof BlockDamagedError) return { blocks: [] };
-    throw error;
-  }
+  return { blocks: unlessDamaged(() => chain.blocks.readTogether(() => firstOf(chain, message))) ?? [] };
 }
 
 function firstOf(chain: ChainService, message: BodyOf<'getBlocks'>): { raw: Buffer }[] {
@@ -51,12 +46,7 @@ function* found(chain: ChainService, { hashes, startIndex, limit }: BodyOf<'getB
  * Returns the block's bytes, or undefined if they are corrupt on this disk. Peers then get the block from another node.
  */
 export function intactBlock(chain: Pick<ChainService, 'blocks'>, hash: Hash): Buffer | undefined {
-  try {
-    return chain.blocks.bytesOf(hash);
-  } catch (error) {
-    if (error instanceof BlockDamagedError) return undefined;
-    throw error;
-  }
+  return unlessDamaged(() => chain.blocks.bytesOf(hash));
 }
 
 /**
@@ -65,11 +55,7 @@ export function intactBlock(chain: Pick<ChainService, 'blocks'>, hash: Hash): Bu
  */
 export function answerWithHeaders(chain: ChainService, { locator, stopHash }: BodyOf<'getHeaders'>): Body {
   const stop = stopHash.length === 0 ? undefined : decodeHash(stopHash);
-  try {
-    const headers = serveHeaders(chain, decodeHashes(locator, LIMITS.locator), stop).map((raw) => ({ raw }));
-    return { $case: 'headers', value: { headers } };
-  } catch (error) {
-    if (error instanceof BlockDamagedError) return { $case: 'unsupported', value: {} };
-    throw error;
-  }
+  const headers = unlessDamaged(() => serveHeaders(chain, decodeHashes(locator, LIMITS.locator), stop));
+  if (headers === undefined) return { $case: 'unsupported', value: {} };
+  return { $case: 'headers', value: { headers: headers.map((raw) => ({ raw })) } };
 }

@@ -5,7 +5,7 @@
 // previous block. They go in batches, because a message to a thread costs about as much as a verification.
 import type { Block } from '../../../../consensus/block.js';
 import { checkBlock } from '../../../../consensus/check-block.js';
-import { RuleError } from '../../../../consensus/rule-error.js';
+import { unlessRuleBroken } from '../../../../consensus/rule-error.js';
 import type { Steps } from '../../../../consensus/steps.js';
 import { checkSignedParts, hasSignature, type Transaction } from '../../../../consensus/transaction.js';
 import type { SignatureThread } from '../../../base/signatures/signature-thread.js';
@@ -80,13 +80,4 @@ export class ThreadedChecks {
 function passesCheapRules(block: Block, { params }: Chain): true {
   checkBlock(block, params);
   return true;
-}
-
-function unlessRuleBroken<T>(check: () => T): T | undefined {
-  try {
-    return check();
-  } catch (error) {
-    if (error instanceof RuleError) return undefined;
-    throw error;
-  }
 }
