@@ -1,3 +1,5 @@
+import { ignoringErrors } from './ignoring-errors.js';
+
 /** @param hex an even number of hex digits. */
 export function bytesOfHex(hex: string): Uint8Array {
   return Uint8Array.from(hex.match(/../g) ?? [], (digits) => Number.parseInt(digits, 16));
@@ -9,11 +11,7 @@ export function hexOf(bytes: Uint8Array): string {
 
 /** Decodes base64, ignoring white space. Returns undefined if the text is not base64. */
 export function bytesOfBase64(text: string): Uint8Array | undefined {
-  try {
-    return Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
-  } catch {
-    return undefined;
-  }
+  return ignoringErrors(() => Uint8Array.from(atob(text), (char) => char.charCodeAt(0)));
 }
 
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { ignoringErrors } from '../../client/ignoring-errors.js';
 import { stopSelf } from '../../common/process/exit.js';
 import { shellWord } from '../../common/text/shell-quote.js';
 import type { Terminal } from './output/terminal.js';
@@ -81,9 +82,5 @@ function isAlive(pid: number): boolean {
 
 /** Reports whether the process has exited but has not been reaped by its parent yet. */
 function isZombie(pid: number): boolean {
-  try {
-    return /^State:\s*Z/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
-  } catch {
-    return false;
-  }
+  return /^State:\s*Z/m.test(ignoringErrors(() => readFileSync(`/proc/${pid}/status`, 'utf8')) ?? '');
 }

@@ -1,5 +1,6 @@
 import { hideSecrets } from '../../common/text/hide-secrets.js';
 import { checkOptions } from '../arguments.js';
+import { ignoringErrors } from '../ignoring-errors.js';
 import { connectionAdvice, connectionReason } from './connection-reason.js';
 import { concatBytes } from '../bytes.js';
 import { JsonNesting } from './json-nesting.js';
@@ -316,9 +317,5 @@ function retryAfter(headers: FetchAnswer['headers']): number | undefined {
 }
 
 function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return ignoringErrors((): unknown => JSON.parse(text));
 }

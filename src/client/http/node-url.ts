@@ -1,4 +1,5 @@
 import { hideSecrets } from '../../common/text/hide-secrets.js';
+import { ignoringErrors } from '../ignoring-errors.js';
 import { MinichainError } from '../minichain-error.js';
 
 interface NodeUrl {
@@ -44,12 +45,8 @@ export function parseUrl(given: string): NodeUrl {
 }
 
 function decodePassword(encoded: string): string {
-  try {
-    return decodeURIComponent(encoded);
-  } catch {
-    // The token contains a literal percent sign.
-    return encoded;
-  }
+  // The token may contain a literal percent sign.
+  return ignoringErrors(() => decodeURIComponent(encoded)) ?? encoded;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { ignoringErrors } from '../ignoring-errors.js';
 import type { Fetch } from './http.js';
 import { MinichainError } from '../minichain-error.js';
 import { defaultFetch, nodeFetch } from './node-fetch.js';
@@ -24,11 +25,7 @@ export function transportOf({ ca, fetch }: ClientOptions): Fetch {
 /** Node.js silently ignores an authority that it cannot parse, and then trusts no server. */
 export function hasCertificate(pem: string): boolean {
   const { X509Certificate } = globalThis.process.getBuiltinModule('node:crypto');
-  try {
-    return new X509Certificate(pem).raw.length > 0;
-  } catch {
-    return false;
-  }
+  return ignoringErrors(() => new X509Certificate(pem).raw.length > 0) ?? false;
 }
 
 function badCa(detail: string): MinichainError {

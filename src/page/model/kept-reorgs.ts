@@ -1,4 +1,5 @@
 import { computed, effect, signal, untracked } from '@preact/signals';
+import { ignoringErrors } from '../../client/ignoring-errors.js';
 import { firstHeight } from './branches.js';
 import { chainChanges } from './changes.js';
 import { isBlockLost } from './follow-nodes.js';
@@ -81,12 +82,8 @@ function plain({ hash, parent, height, miner, entries, payments, run }: TreeBloc
 }
 
 function read(key: string): Kept | undefined {
-  try {
-    return (JSON.parse(sessionStorage.getItem(key) ?? 'null') as Kept | null) ?? undefined;
-  } catch {
-    // Storage may be disabled in the browser.
-    return undefined;
-  }
+  // Storage may be disabled in the browser.
+  return ignoringErrors(() => JSON.parse(sessionStorage.getItem(key) ?? 'null') as Kept | null) ?? undefined;
 }
 
 function write(key: string, { tip, records }: Kept): void {

@@ -1,4 +1,5 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
+import { ignoringErrors } from '../../client/ignoring-errors.js';
 import { IS_SERVED_BY_NODE } from './capabilities.js';
 import { readPastedHash } from '../../common/text/pasted.js';
 
@@ -110,9 +111,5 @@ function parse(hash: string): Route {
 }
 
 function decode(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
+  return ignoringErrors(() => decodeURIComponent(text)) ?? text;
 }

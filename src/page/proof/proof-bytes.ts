@@ -1,3 +1,4 @@
+import { ignoringErrors } from '../../client/ignoring-errors.js';
 import { varintLength } from '../../consensus/codec.js';
 import { decodeTransaction, type Transaction } from '../../consensus/transaction.js';
 import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
@@ -115,11 +116,7 @@ export function shownRanges(length: number, changed: readonly number[]): (readon
 }
 
 export function readTransaction(hex: string): Transaction | undefined {
-  try {
-    return decodeTransaction(Buffer.from(hex, 'hex'));
-  } catch {
-    return undefined;
-  }
+  return ignoringErrors(() => decodeTransaction(Buffer.from(hex, 'hex')));
 }
 
 /** Splits the bytes of an entry or a payment into named fields. Returns an empty list for other bytes. */

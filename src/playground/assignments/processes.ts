@@ -1,6 +1,7 @@
 // Finds the processes of a student's program, adds up their CPU time and kills them.
 import { execFileSync, spawnSync, type ChildProcess } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
+import { ignoringErrors } from '../../client/ignoring-errors.js';
 
 export const IS_WINDOWS = process.platform === 'win32';
 /** Times in /proc are given in these ticks, regardless of the kernel's own tick rate. */
@@ -111,13 +112,4 @@ export function killAll({ pid, exitCode }: ChildProcess, folder: string): void {
   // List the processes again to catch any that were started in the meantime.
   for (const info of [...processes, ...(processesOf(pid, folder) ?? [])])
     ignoringErrors(() => process.kill(info.pid, 'SIGKILL'));
-}
-
-/** Runs `act` and returns undefined if it throws. Used for processes and files that may disappear at any moment. */
-export function ignoringErrors<T>(act: () => T): T | undefined {
-  try {
-    return act();
-  } catch {
-    return undefined;
-  }
 }

@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError } from 'commander';
 import type { Trust } from '../../../client/http/node-fetch.js';
 import { isSameHost, parseUrl } from '../../../client/http/node-url.js';
+import { ignoringErrors } from '../../../client/ignoring-errors.js';
 import { readPastedNumber } from '../../../common/text/pasted.js';
 import { shellWord } from '../../../common/text/shell-quote.js';
 import { publishedUrls } from '../compose/cli-service.js';
@@ -131,12 +132,10 @@ export function clientOfOther(url: string, options: ClientOptions, { env }: Term
 }
 
 function isOwnHost(url: string, env: Terminal['env']): boolean {
-  try {
-    return isSameHost(parseUrl(url).url, parseUrl(env['MINICHAIN_URL'] || DEFAULT_URL).url);
-  } catch {
-    // The variable may hold a list of nodes for another program.
-    return false;
-  }
+  // The variable may hold a list of nodes for another program.
+  return (
+    ignoringErrors(() => isSameHost(parseUrl(url).url, parseUrl(env['MINICHAIN_URL'] || DEFAULT_URL).url)) ?? false
+  );
 }
 
 function trustOf({ ca }: ClientOptions, env: Terminal['env']): Trust | undefined {

@@ -4,6 +4,7 @@ import { readlinkSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import type { Command } from 'commander';
 import { isSameAddress } from '../../../client/http/node-url.js';
+import { ignoringErrors } from '../../../client/ignoring-errors.js';
 import { CliError, EXIT } from '../exit.js';
 import { printable } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
@@ -76,18 +77,10 @@ function leavesFolder(path: string): boolean {
   for (let step = steps.shift(); step !== undefined; step = steps.shift()) {
     const next = join(at, step);
     if (next === '..') return true;
-    const target = linkAt(next);
+    const target = ignoringErrors(() => readlinkSync(next));
     if (target === undefined) at = next;
     else if (isAbsolute(target) || ++links > MAX_LINKS) return true;
     else steps.unshift(...target.split('/'));
   }
   return false;
-}
-
-function linkAt(path: string): string | undefined {
-  try {
-    return readlinkSync(path);
-  } catch {
-    return undefined;
-  }
 }

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream, lstatSync, readdirSync, statSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { ignoringErrors } from '../../../client/ignoring-errors.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../exit.js';
 import { bytes, printable } from '../output/format.js';
@@ -107,12 +108,8 @@ export function isFolder(path: string): boolean {
 }
 
 function tryStat(path: string): Stats | undefined {
-  try {
-    return statSync(path);
-  } catch {
-    // A symbolic link loop or an overlong name also counts as missing.
-    return undefined;
-  }
+  // A symbolic link loop or an overlong name also counts as missing.
+  return ignoringErrors(() => statSync(path));
 }
 
 async function readAll(

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { ignoringErrors } from '../../../client/ignoring-errors.js';
 import { processUser } from '../../../common/process/process-user.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { CliError, EXIT } from '../exit.js';
@@ -160,9 +161,5 @@ function connectionPorts(): readonly [number, number] | undefined {
 }
 
 function read(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
+  return ignoringErrors(() => readFileSync(path, 'utf8')) ?? '';
 }

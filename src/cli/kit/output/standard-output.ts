@@ -1,5 +1,6 @@
 import { fstatSync, writeFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
+import { ignoringErrors } from '../../../client/ignoring-errors.js';
 import { syncOpenFile } from '../../../common/files/sync-file.js';
 import type { Output } from './terminal.js';
 
@@ -50,10 +51,6 @@ export function syncOutput(output: Output): void {
 }
 
 function isRedirectedToFile(): boolean {
-  try {
-    return fstatSync(STDOUT).isFile();
-  } catch {
-    // On Windows, a process may have no standard output at all.
-    return false;
-  }
+  // On Windows, a process may have no standard output at all.
+  return ignoringErrors(() => fstatSync(STDOUT).isFile()) ?? false;
 }

@@ -3,6 +3,7 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { unwritable } from '../../../cli/kit/files/out-file.js';
+import { ignoringErrors } from '../../../client/ignoring-errors.js';
 import { makeDirectory } from '../../../common/files/make-directory.js';
 import { DATA_FILES } from '../../../node/base/storage/data-files.js';
 import { tryLock, type FileLock } from '../../../node/base/storage/file-lock.js';
@@ -55,8 +56,9 @@ export function ownFolder(path: string, record: unknown): OwnFolder {
 
 /** Takes over the abandoned folders in `parent` whose names start with `prefix`. */
 export function adoptFolders(parent: string, prefix: string): OwnFolder[] {
-  const names = unlessUnreadable(() => readdirSync(parent)) ?? [];
-  return names.flatMap((name) => (name.startsWith(prefix) && unlessUnreadable(() => adopt(join(parent, name)))) || []);
+  // What cannot be read is not known to be a cluster's, and so is left alone.
+  const names = ignoringErrors(() => readdirSync(parent)) ?? [];
+  return names.flatMap((name) => (name.startsWith(prefix) && ignoringErrors(() => adopt(join(parent, name)))) || []);
 }
 
 /** Deletes a node's files, and then the folder. Returns false if the folder stays, because it has other files too. */
@@ -85,13 +87,4 @@ function locked(path: string, record: unknown, lock: FileLock): OwnFolder {
     for (const name of [LOCK_FILE, `${LOCK_FILE}-journal`]) rmSync(join(path, name), { force: true });
   };
   return { path, record, disown };
-}
-
-/** What cannot be read is not known to be a cluster's, and so is left alone. */
-function unlessUnreadable<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }
