@@ -108,6 +108,12 @@ export function isTokenRefusal(error: unknown): boolean {
   return error instanceof MinichainError && (error.status === 401 || error.code === 'missing-scope');
 }
 
+/** For `catch`: turns a 404 response into undefined, and throws any other error again. */
+export function undefinedIfMissing(error: unknown): undefined {
+  if (error instanceof MinichainError && error.status === 404) return undefined;
+  throw error;
+}
+
 export function noMembers(): MinichainError {
   return new MinichainError({ code: 'no-members', detail: 'this network has no members, so no entry becomes final' });
 }

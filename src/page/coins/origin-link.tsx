@@ -1,9 +1,10 @@
 import type { JSX } from 'preact';
 import type { TransactionView } from '../../client/answers.js';
+import { undefinedIfMissing } from '../../client/minichain-error.js';
 import type { Outpoint } from '../../consensus/coins/payment.js';
 import { t } from '../model/format.js';
 import { home, homeUrl } from '../model/network.js';
-import { MinichainError, request } from '../model/rest.js';
+import { request } from '../model/rest.js';
 import { hrefOf } from '../model/route.js';
 import { useAnswer } from '../ui/use-answer.js';
 import { followOutput } from './payment-flow.jsx';
@@ -29,12 +30,7 @@ export function OriginLink({ input: { id, index }, isDescribed }: OriginLinkProp
 }
 
 async function findOrigin(id: string): Promise<TransactionView | 'missing'> {
-  try {
-    return await request(homeUrl(), 'GET /transactions/:id', { params: { id } });
-  } catch (error) {
-    if (error instanceof MinichainError && error.status === 404) return 'missing';
-    throw error;
-  }
+  return (await request(homeUrl(), 'GET /transactions/:id', { params: { id } }).catch(undefinedIfMissing)) ?? 'missing';
 }
 
 function describeOrigin(origin: TransactionView, index: number): string {

@@ -1,5 +1,6 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
 import type { JSX } from 'preact';
+import { undefinedIfMissing } from '../../client/minichain-error.js';
 import { taskQueue } from '../../common/task-queue.js';
 import { START_LAB } from '../../common/chain-words/without-cluster.js';
 import { homeRestarts } from '../../page/model/changes.js';
@@ -13,7 +14,7 @@ import { hasLeftPinnedChain, pinChain, unpinChain, whileLeavingChain } from '../
 import { chainAhead, finalBlock, home, homeUrl, nodes } from '../../page/model/network.js';
 import { dropOldNews } from '../../page/model/reorgs.js';
 import { closeReplay, replay } from '../../page/model/replay.js';
-import { request, MinichainError, reasonOf } from '../../page/model/rest.js';
+import { request, reasonOf } from '../../page/model/rest.js';
 import { goTo, type Route } from '../../page/model/route.js';
 import { followTip, isFollowing } from '../../page/tree/camera.js';
 import type { Chapter, Course, Play } from './chapter.js';
@@ -334,14 +335,9 @@ async function waitForClock(ended: AbortSignal): Promise<void> {
 
 /** Reports whether the network has a lab. If so, it first waits until the page knows the lab's nodes. */
 async function findLab(ended: AbortSignal): Promise<boolean> {
-  try {
-    await request(homeUrl(), 'GET /lab', {});
-    await waitFor(() => lab.peek() !== undefined && (hasLookedForNodes() || addressProblem.peek() !== ''), ended);
-    return true;
-  } catch (error) {
-    if (error instanceof MinichainError && error.status === 404) return false;
-    throw error;
-  }
+  if ((await request(homeUrl(), 'GET /lab', {}).catch(undefinedIfMissing)) === undefined) return false;
+  await waitFor(() => lab.peek() !== undefined && (hasLookedForNodes() || addressProblem.peek() !== ''), ended);
+  return true;
 }
 
 async function enter(at: number, ended: AbortSignal): Promise<void> {

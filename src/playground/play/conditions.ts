@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { CheatVerdict, TransactionStatus, TreeBlock } from '../../client/answers.js';
-import { MinichainError } from '../../client/minichain-error.js';
+import { undefinedIfMissing } from '../../client/minichain-error.js';
 import '../../common/english.js';
 import { partsOf } from '../../common/text/parts.js';
 import { describeState } from '../../common/chain-words/payment-state.js';
@@ -270,12 +270,8 @@ const paymentIsDropped = condition(
 /** Resolves to undefined if the node does not know the transaction. */
 function transactionOn(stage: Stage, nodeId: string, id: string): Promise<TransactionStatus | undefined> {
   return stage.client(nodeId).call(async (api) => {
-    try {
-      return (await api.ask('GET /transactions/:id', { params: { id } }, { signal: stage.signal })).body;
-    } catch (error) {
-      if (error instanceof MinichainError && error.status === 404) return undefined;
-      throw error;
-    }
+    const answer = api.ask('GET /transactions/:id', { params: { id } }, { signal: stage.signal });
+    return (await answer.catch(undefinedIfMissing))?.body;
   });
 }
 
