@@ -3,6 +3,7 @@ import type { Block } from '../../consensus/block.js';
 import { targetOf } from '../../consensus/target.js';
 import { count, t } from '../../page/model/format.js';
 import { headerSegments } from '../../page/proof/proof-bytes.js';
+import { Fact } from '../../page/ui/fact.jsx';
 import { HashChip } from '../../page/ui/hash-chip.jsx';
 
 export const HASH_DIGITS = 64;
@@ -57,14 +58,11 @@ export function HashingPicture({ block, showsHash, tries }: HashingProps): JSX.E
 export function Digits({ name, digits }: { readonly name: string; readonly digits: string }): JSX.Element {
   const rest = digits.replace(/^0+/, '');
   return (
-    <div>
-      <dt>{name}</dt>
-      <dd>
-        <code>
-          <b>{'0'.repeat(digits.length - rest.length)}</b>
-          {rest}
-        </code>
-      </dd>
-    </div>
+    <Fact name={name}>
+      <code>
+        <b>{'0'.repeat(digits.length - rest.length)}</b>
+        {rest}
+      </code>
+    </Fact>
   );
 }

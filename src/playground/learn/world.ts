@@ -3,6 +3,7 @@ import type { NodeTip } from '../../common/chain-words/network-sentence.js';
 import { t } from '../../page/model/format.js';
 import { home, nodes, nodeTips } from '../../page/model/network.js';
 import { watchEntry } from '../../page/model/follow.js';
+import { byName } from '../../page/model/node-states.js';
 import { request, send } from '../../page/model/rest.js';
 
 export interface LiveNode {
@@ -25,10 +26,6 @@ export function liveNode(nodeId = liveNodes()[0]?.nodeId ?? home.peek()?.nodeId 
   const node = liveNodes().find((live) => live.nodeId === nodeId);
   if (node === undefined) throw new Error(t('learn.down', { nodes: [nodeId] }));
   return node;
-}
-
-function byName(a: LiveNode, b: LiveNode): number {
-  return a.nodeId.localeCompare(b.nodeId, 'en', { numeric: true });
 }
 
 export function namesOf(some: readonly LiveNode[]): string[] {

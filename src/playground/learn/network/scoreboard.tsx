@@ -2,6 +2,7 @@ import type { ReadonlySignal, Signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { t } from '../../../page/model/format.js';
+import { Fact } from '../../../page/ui/fact.jsx';
 import { until } from '../until.js';
 import { WithBadges } from '../with-badges.jsx';
 import { nextScore, outcomeOf, type Score } from './score.js';
@@ -33,9 +34,9 @@ export function Scoreboard({ score, isKilling }: Props): JSX.Element {
   return (
     <div class="scoreboard">
       <dl aria-live="polite" aria-atomic="true">
-        <Figure name={t('net.stop.kills')} value={kills} />
-        <Figure name={t('net.stop.parts')} value={parts} />
-        <Figure name={t('net.stop.newLinks')} value={newLinks} />
+        <Fact name={t('net.stop.kills')}>{kills}</Fact>
+        <Fact name={t('net.stop.parts')}>{parts}</Fact>
+        <Fact name={t('net.stop.newLinks')}>{newLinks}</Fact>
       </dl>
       <ul>
         {latestLinks.map(([one, other], i) => (
@@ -48,15 +49,6 @@ export function Scoreboard({ score, isKilling }: Props): JSX.Element {
         {outcome === 'apart' && t('net.stop.split', { kills: split?.kills ?? 0 })}
         {outcome === 'healed' && t('net.stop.split.healed', { kills: split?.kills ?? 0 })}
       </p>
-    </div>
-  );
-}
-
-function Figure({ name, value }: { readonly name: string; readonly value: number }): JSX.Element {
-  return (
-    <div>
-      <dt>{name}</dt>
-      <dd>{value}</dd>
     </div>
   );
 }

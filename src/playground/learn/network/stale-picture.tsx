@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { duration, t } from '../../../page/model/format.js';
 import { badgeOf } from '../../../page/model/letters.js';
+import { Fact } from '../../../page/ui/fact.jsx';
 import { nodeColour } from '../../../page/ui/node-badge.jsx';
 import { LINK_MS, RUN_BLOCKS, type Delay, type StaleRun } from './stale-run.js';
 import { stalePercent } from './stale-share.js';
@@ -50,10 +51,9 @@ function Run({ run }: { readonly run: StaleRun }): JSX.Element {
       </div>
       <dl>
         {figures.map(([name, value], i) => (
-          <div key={i}>
-            <dt>{name}</dt>
-            <dd>{value}</dd>
-          </div>
+          <Fact key={i} name={name}>
+            {value}
+          </Fact>
         ))}
       </dl>
     </section>

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { clockTime, t } from '../../../page/model/format.js';
 import { printable } from '../../../page/model/printable.js';
+import { Fact } from '../../../page/ui/fact.jsx';
 import { NodeName } from '../../../page/ui/node-badge.jsx';
 import type { Arrow } from '../conversation.js';
 import { KINDS, protoFileOf, protoNameOf } from '../kinds.js';
@@ -60,12 +61,9 @@ function Facts({ rows, class: extra }: { readonly rows: readonly Row[]; readonly
   return (
     <dl class={extra}>
       {rows.map(([name, value]) => (
-        <div key={name}>
-          <dt>{name}</dt>
-          <dd>
-            <bdi>{printable(value)}</bdi>
-          </dd>
-        </div>
+        <Fact key={name} name={name}>
+          <bdi>{printable(value)}</bdi>
+        </Fact>
       ))}
     </dl>
   );
