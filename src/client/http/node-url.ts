@@ -33,7 +33,9 @@ export function parseUrl(given: string): NodeUrl {
   // A password such as `12/secret` would pass as a port and a path, and then appear in messages.
   const hasStrayCredentials = /^\w+:\/\/[^/]*:\d*\/.+@/.test(address) || (url?.username !== '' && url?.password === '');
   if (url && /^https?:$/.test(url.protocol) && !url.search && !url.hash && !hasStrayCredentials) {
-    const password = url.password === '' ? undefined : decodePassword(url.password);
+    // The token may contain a literal percent sign.
+    const password =
+      url.password === '' ? undefined : (ignoringErrors(() => decodeURIComponent(url.password)) ?? url.password);
     return { url: (url.origin + url.pathname).replace(/\/+$/, ''), password };
   }
   const shown = JSON.stringify(hideSecrets(given)).replace(NON_PRINTABLE, escaped);
@@ -42,11 +44,6 @@ export function parseUrl(given: string): NodeUrl {
     code: 'bad-url',
     detail: `a node's address looks like http://127.0.0.1:8091, got ${shown}${hint}`,
   });
-}
-
-function decodePassword(encoded: string): string {
-  // The token may contain a literal percent sign.
-  return ignoringErrors(() => decodeURIComponent(encoded)) ?? encoded;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { hexToBytes } from '@noble/hashes/utils.js';
+import { undefinedIfMissing } from '../../client/minichain-error.js';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Block } from '../../consensus/block.js';
 import type { BlockHeader } from '../../consensus/header.js';
@@ -7,7 +8,7 @@ import { loadConsensus, loadParams, type Consensus } from '../browser/load-conse
 import { t } from '../model/format.js';
 import { loadNetwork } from '../model/network-params.js';
 import { homeUrl } from '../model/network.js';
-import { request, getBytes, MinichainError } from '../model/rest.js';
+import { request, getBytes } from '../model/rest.js';
 
 /**
  * Maximum number of blocks after the edited one to load and mine again. This is more than enough to demonstrate
@@ -43,14 +44,11 @@ export async function loadPast(place: string): Promise<Past> {
     loadConsensus(),
     loadParams(),
     loadNetwork(),
-    request(homeUrl(), 'GET /blocks/:id', { params: { id: firstHeight } }).catch((error: unknown) => {
-      // The link may be about another branch, which is longer.
-      const isMissing = error instanceof MinichainError && error.status === 404;
-      throw isMissing ? new Error(t('past.noEntry', { height: firstHeight })) : error;
-    }),
+    request(homeUrl(), 'GET /blocks/:id', { params: { id: firstHeight } }).catch(undefinedIfMissing),
   ]);
-  const entry = first.transactions.find(({ id }) => id === entryId);
-  if (typeof entry?.data !== 'string') throw new Error(t('past.noEntry', { height: firstHeight }));
+  // The block is missing if the link is about another branch, which is longer.
+  const entry = first?.transactions.find(({ id }) => id === entryId);
+  if (!first || typeof entry?.data !== 'string') throw new Error(t('past.noEntry', { height: firstHeight }));
   const tip = firstHeight + first.confirmations - 1;
   const last = Math.min(tip, firstHeight + MAX_LATER_BLOCKS);
   const blocks: Block[] = [];

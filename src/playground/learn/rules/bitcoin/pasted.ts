@@ -1,4 +1,5 @@
 // Reads a Bitcoin header in the forms in which nodes and block explorers show it.
+import { ignoringErrors } from '../../../../client/ignoring-errors.js';
 import { HASH_BYTES } from '../../../../consensus/codec.js';
 import { encodeHeader, HEADER_BYTES } from '../../../../consensus/header.js';
 import { decodeBits } from '../../../../consensus/target.js';
@@ -16,13 +17,10 @@ type Pasted =
 
 export function readPasted(text: string): Pasted {
   if (!text.includes('{')) return readHex(text);
-  let json: Record<string, unknown>;
-  try {
-    // A copy from a terminal often includes the command and the next prompt.
-    json = JSON.parse(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1)) as typeof json;
-  } catch {
-    return { kind: 'badJson' };
-  }
+  // A copy from a terminal often includes the command and the next prompt.
+  const object = text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1);
+  const json = ignoringErrors(() => JSON.parse(object) as Record<string, unknown>);
+  if (json === undefined) return { kind: 'badJson' };
   const result = 'result' in json || 'error' in json ? json.result : json;
   if (typeof result === 'string') return readHex(result);
   return typeof result === 'object' && result !== null ? readFields({ ...result }) : { kind: 'badJson' };
