@@ -98,10 +98,9 @@ describe('DrawnSteps', () => {
   });
 
   it('draws all but the last step immediately when more than 20 are queued', () => {
-    const { timer, steps, drawn, push } = start();
+    const { timer, drawn, push } = start();
     for (let i = 0; i <= 20; i++) push(String(i), String(i));
     expect(drawn).toHaveLength(20);
-    expect(steps.waiting).toBe(1);
     timer.advance(STEP_MS);
     expect(drawn.at(-1)).toBe('20 at 600');
   });

@@ -37,10 +37,6 @@ export class DrawnSteps {
     this.#durationMs = durationMs;
   }
 
-  get waiting(): number {
-    return this.#waiting.length;
-  }
-
   /**
    * @param key undefined if the event needs no step of its own. The event then joins the last queued step, or is drawn
    * immediately if the queue is empty.

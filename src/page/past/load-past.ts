@@ -28,8 +28,6 @@ export interface Past {
   readonly blocks: readonly Block[];
   /** Ids of all transactions in `blocks`. The node has already validated them. */
   readonly checked: Set<string>;
-  /** Number of active-chain blocks above the last of `blocks`. */
-  readonly more: number;
   /** The first block's parent, with the ancestors that the rules for later times and targets read. */
   readonly parent: BlockNode;
   /** The most blocks that the node will disconnect. */
@@ -65,7 +63,6 @@ export async function loadPast(place: string): Promise<Past> {
     text: entry.data,
     blocks,
     checked: new Set(blocks.flatMap(({ transactions }) => transactions.map(({ id }) => id))),
-    more: tip - last,
     parent: await loadParent(rules, params, firstHeight - 1),
     maxReorgDepth: network.maxReorgDepth ?? Infinity,
   };

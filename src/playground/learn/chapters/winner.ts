@@ -23,7 +23,6 @@ interface Rival {
   readonly text: string;
   readonly id: string;
   readonly hash: string;
-  readonly height: number;
 }
 
 function play(): Play {
