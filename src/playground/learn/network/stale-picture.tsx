@@ -1,7 +1,6 @@
 import type { JSX } from 'preact';
 import { duration, t } from '../../../page/model/format.js';
 import { badgeOf } from '../../../page/model/letters.js';
-import { Fact } from '../../../page/ui/fact.jsx';
 import { nodeColour } from '../../../page/ui/node-badge.jsx';
 import { LINK_MS, RUN_BLOCKS, type Delay, type StaleRun } from './stale-run.js';
 import { stalePercent } from './stale-share.js';
@@ -51,9 +50,10 @@ function Run({ run }: { readonly run: StaleRun }): JSX.Element {
       </div>
       <dl>
         {figures.map(([name, value], i) => (
-          <Fact key={i} name={name}>
-            {value}
-          </Fact>
+          <div key={i}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </div>
         ))}
       </dl>
     </section>
