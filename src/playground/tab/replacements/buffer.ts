@@ -1,5 +1,6 @@
 // Replaces node:buffer. It adds to the pages' Buffer what only a node uses, and for which the npm package throws.
 import type * as original from 'node:buffer';
+import { ignoringErrors } from '../../../client/ignoring-errors.js';
 import { Buffer } from '../../../consensus/browser/corrected-buffer.js';
 
 export { Buffer };
@@ -25,11 +26,5 @@ for (const name of ['readBigUInt64LE', 'readBigUInt64BE', 'writeBigUInt64LE', 'w
   methods[name.replace('UInt', 'Uint')] = methods[name];
 }
 
-export const isUtf8: typeof original.isUtf8 = (input) => {
-  try {
-    new TextDecoder('utf-8', { fatal: true }).decode(input);
-    return true;
-  } catch {
-    return false;
-  }
-};
+export const isUtf8: typeof original.isUtf8 = (input) =>
+  ignoringErrors(() => new TextDecoder('utf-8', { fatal: true }).decode(input)) !== undefined;
