@@ -1,4 +1,4 @@
-import { ignoringErrors } from './ignoring-errors.js';
+import { ignoringErrors } from '../common/ignoring-errors.js';
 
 /** @param hex an even number of hex digits. */
 export function bytesOfHex(hex: string): Uint8Array {

@@ -1,6 +1,6 @@
 import { hideSecrets } from '../../common/text/hide-secrets.js';
 import { checkOptions } from '../arguments.js';
-import { ignoringErrors } from '../ignoring-errors.js';
+import { ignoringErrors } from '../../common/ignoring-errors.js';
 import { connectionAdvice, connectionReason } from './connection-reason.js';
 import { concatBytes } from '../bytes.js';
 import { JsonNesting } from './json-nesting.js';

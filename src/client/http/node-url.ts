@@ -1,5 +1,5 @@
 import { hideSecrets } from '../../common/text/hide-secrets.js';
-import { ignoringErrors } from '../ignoring-errors.js';
+import { ignoringErrors } from '../../common/ignoring-errors.js';
 import { MinichainError } from '../minichain-error.js';
 
 interface NodeUrl {

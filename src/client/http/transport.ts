@@ -1,4 +1,4 @@
-import { ignoringErrors } from '../ignoring-errors.js';
+import { ignoringErrors } from '../../common/ignoring-errors.js';
 import type { Fetch } from './http.js';
 import { MinichainError } from '../minichain-error.js';
 import { defaultFetch, nodeFetch } from './node-fetch.js';

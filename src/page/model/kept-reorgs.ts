@@ -1,5 +1,5 @@
 import { computed, effect, signal, untracked } from '@preact/signals';
-import { ignoringErrors } from '../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../common/ignoring-errors.js';
 import { firstHeight } from './branches.js';
 import { chainChanges } from './changes.js';
 import { isBlockLost } from './follow-nodes.js';

@@ -1,5 +1,5 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
-import { ignoringErrors } from '../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../common/ignoring-errors.js';
 import { IS_SERVED_BY_NODE } from './capabilities.js';
 import { readPastedHash } from '../../common/text/pasted.js';
 

@@ -1,4 +1,4 @@
-import { ignoringErrors } from '../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../common/ignoring-errors.js';
 import { varintLength } from '../../consensus/codec.js';
 import { decodeTransaction, type Transaction } from '../../consensus/transaction.js';
 import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';

@@ -1,6 +1,6 @@
 import { cpSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { ignoringErrors } from '../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../common/ignoring-errors.js';
 
 export const MAX_BYTES = 200e6;
 /** Each file counts as at least this many bytes towards MAX_BYTES, which limits a folder to 10,000 files. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { ignoringErrors } from '../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../common/ignoring-errors.js';
 import { privateFolder } from '../../common/files/private-folder.js';
 import type { Environment } from './software.js';
 

@@ -1,7 +1,7 @@
 // Finds the processes of a student's program, adds up their CPU time and kills them.
 import { execFileSync, spawnSync, type ChildProcess } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
-import { ignoringErrors } from '../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../common/ignoring-errors.js';
 
 export const IS_WINDOWS = process.platform === 'win32';
 /** Times in /proc are given in these ticks, regardless of the kernel's own tick rate. */

@@ -4,7 +4,7 @@ import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from 'node:chil
 import { lchownSync, lstatSync, readFileSync, readdirSync, readlinkSync, realpathSync } from 'node:fs';
 import { Server, connect } from 'node:net';
 import { dirname, join } from 'node:path';
-import { ignoringErrors } from '../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../common/ignoring-errors.js';
 import { findSoftware, OWN_BIN, type Environment, type Software } from './software.js';
 
 const NOBODY = 65534;

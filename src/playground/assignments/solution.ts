@@ -6,7 +6,7 @@ import { CliError, EXIT } from '../../cli/kit/exit.js';
 import { makeTemporaryDirectory } from '../../cli/kit/files/out-file.js';
 import { printable } from '../../cli/kit/output/format.js';
 import type { Terminal } from '../../cli/kit/output/terminal.js';
-import { ignoringErrors } from '../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../common/ignoring-errors.js';
 import { ErrorOutput, lastErrorOf } from './error-output.js';
 import { MAX_BYTES, TOO_LARGE, copyFolder, isTooLarge } from './folder-copy.js';
 import { CpuMeter, IS_WINDOWS, killAll, processesOf, type Usage } from './processes.js';

@@ -5,7 +5,7 @@ import { basename, dirname, join, posix, relative, resolve, sep } from 'node:pat
 import { CliError, EXIT } from '../../cli/kit/exit.js';
 import { printable, wrapped } from '../../cli/kit/output/format.js';
 import { widthOf, type Terminal } from '../../cli/kit/output/terminal.js';
-import { ignoringErrors } from '../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../common/ignoring-errors.js';
 import { shellWord } from '../../common/text/shell-quote.js';
 import { IS_WINDOWS } from '../assignments/processes.js';
 import { NoSandboxError, Sandbox } from '../assignments/sandbox.js';

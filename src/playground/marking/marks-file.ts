@@ -1,7 +1,7 @@
 import { constants, copyFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join, parse, relative, resolve } from 'node:path';
 import { checkOut, regularTarget, unwritable, writeOut } from '../../cli/kit/files/out-file.js';
-import { ignoringErrors } from '../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../common/ignoring-errors.js';
 import { CSV_START, csvCell } from '../../common/text/csv.js';
 import { printable } from '../../cli/kit/output/format.js';
 import { pointsOf, isPassed, type Row } from './row.js';

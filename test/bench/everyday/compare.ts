@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { ignoringErrors } from '../../../src/client/ignoring-errors.js';
+import { ignoringErrors } from '../../../src/common/ignoring-errors.js';
 import { median, type Row } from '../report.js';
 
 const MS_PER_TICK = 10;

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError } from 'commander';
 import type { Trust } from '../../../client/http/node-fetch.js';
 import { isSameHost, parseUrl } from '../../../client/http/node-url.js';
-import { ignoringErrors } from '../../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../../common/ignoring-errors.js';
 import { readPastedNumber } from '../../../common/text/pasted.js';
 import { shellWord } from '../../../common/text/shell-quote.js';
 import { publishedUrls } from '../compose/cli-service.js';

@@ -4,7 +4,7 @@ import { readlinkSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import type { Command } from 'commander';
 import { isSameAddress } from '../../../client/http/node-url.js';
-import { ignoringErrors } from '../../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../../common/ignoring-errors.js';
 import { CliError, EXIT } from '../exit.js';
 import { printable } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream, lstatSync, readdirSync, statSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { ignoringErrors } from '../../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../../common/ignoring-errors.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../exit.js';
 import { bytes, printable } from '../output/format.js';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { ignoringErrors } from '../../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../../common/ignoring-errors.js';
 import { processUser } from '../../../common/process/process-user.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { CliError, EXIT } from '../exit.js';

@@ -1,6 +1,6 @@
 import { fstatSync, writeFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { ignoringErrors } from '../../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../../common/ignoring-errors.js';
 import { syncOpenFile } from '../../../common/files/sync-file.js';
 import type { Output } from './terminal.js';
 

@@ -3,7 +3,7 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { unwritable } from '../../../cli/kit/files/out-file.js';
-import { ignoringErrors } from '../../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../../common/ignoring-errors.js';
 import { makeDirectory } from '../../../common/files/make-directory.js';
 import { DATA_FILES } from '../../../node/base/storage/data-files.js';
 import { tryLock, type FileLock } from '../../../node/base/storage/file-lock.js';

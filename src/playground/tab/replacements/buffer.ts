@@ -1,6 +1,6 @@
 // Replaces node:buffer. It adds to the pages' Buffer what only a node uses, and for which the npm package throws.
 import type * as original from 'node:buffer';
-import { ignoringErrors } from '../../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../../common/ignoring-errors.js';
 import { Buffer } from '../../../consensus/browser/corrected-buffer.js';
 
 export { Buffer };

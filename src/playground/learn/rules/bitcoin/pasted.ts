@@ -1,5 +1,5 @@
 // Reads a Bitcoin header in the forms in which nodes and block explorers show it.
-import { ignoringErrors } from '../../../../client/ignoring-errors.js';
+import { ignoringErrors } from '../../../../common/ignoring-errors.js';
 import { HASH_BYTES } from '../../../../consensus/codec.js';
 import { encodeHeader, HEADER_BYTES } from '../../../../consensus/header.js';
 import { decodeBits } from '../../../../consensus/target.js';
