@@ -16,7 +16,7 @@ it('a file is locked until its holder closes the lock', () => {
 it('the files that a killed holder leaves are not locked', () => {
   const [held, left] = [temporaryDirectory(), temporaryDirectory()];
   const lock = tryLock(join(held, 'lock'))!;
-  onTestFinished(() => void lock.close());
+  onTestFinished(() => lock.close());
   cpSync(held, left, { recursive: true });
   expect(readdirSync(left)).toContain('lock-journal');
   expect(isLocked(join(left, 'lock'))).toBe(false);
