@@ -1,11 +1,22 @@
+import { fileURLToPath } from 'node:url';
 import { Command, Help, type HelpConfiguration } from 'commander';
 import { CliError, EXIT } from '../kit/exit.js';
 import { commandName } from '../kit/npm-parent.js';
 import { printable } from '../kit/output/format.js';
 import type { Terminal } from '../kit/output/terminal.js';
-import { PACKAGE_FILES_HELP } from './package-files.js';
 
 const MAX_SHOWN = 60;
+
+/** The folder is indented so that it is never wrapped. */
+const PACKAGE_FILES_HELP = `The manual and the files for operators are in this folder:
+  ${fileURLToPath(new URL('../../..', import.meta.url))}
+    README.md                         the contents of the manual
+    docs/log/members.md               how to set up a member
+    deploy/systemd/minichain.service  the systemd unit
+    deploy/prometheus/alerts.yml      the alert rules
+    deploy/grafana/dashboards         the dashboards
+    examples                          programs to copy
+    dist/sbom.cdx.json                the bundled packages, for scanners`;
 
 export const LOG_GROUP = 'Keep a shared log between companies:';
 
