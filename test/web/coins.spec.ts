@@ -188,7 +188,7 @@ it('follows a payment that only another node knows, until that node drops it', a
   await form.getByLabel('Amount').fill('2,5');
   await button(page, 'Pay via node-3').click();
   await said.getByText('node-3 accepted dave → bob 2.50.').click();
-  await page.getByText('as node-3 sees it').waitFor();
+  await page.getByRole('region', { name: 'Payment' }).getByText('as node-3 sees it').waitFor();
   await page.goBack();
   await hidden.mine(1);
   await said.getByText('It is now in block').waitFor();
