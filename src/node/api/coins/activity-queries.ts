@@ -12,6 +12,8 @@ import { Injectable } from '@nestjs/common';
 import { openBlock } from '../../../consensus/block.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
+import { branchOf } from '../../../consensus/proofs/work/merkle-branch.js';
+import { MerkleTree } from '../../../consensus/proofs/work/merkle-tree.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import { viewTransaction } from '../../core/chain/rest/block-view.js';
 import { MempoolService } from '../../core/mempool/mempool.service.js';
@@ -36,6 +38,7 @@ const NEWEST: PastCursor = {
 /** What one request reads from, and how much it has read. */
 interface Reading extends Coins {
   readonly owner: Buffer;
+  readonly hasProofs: boolean;
   readonly work: { blocks: number; bytes: number; rows: number };
   past: PastCursor;
 }
@@ -60,14 +63,15 @@ export class ActivityQueries {
     return this.state.read(caller, (coins) => this.#page(key, query, coins));
   }
 
-  #page(key: string, { limit = DEFAULT_PAGE_LIMIT, cursor }: ActivityQuery, coins: Coins): ActivityPage {
+  #page(key: string, { limit = DEFAULT_PAGE_LIMIT, cursor, proofs }: ActivityQuery, coins: Coins): ActivityPage {
     const { tip, isCatchingUp } = coins;
     const work = { blocks: 0, bytes: 0, rows: 0 };
     const items: ActivityItem[] = [];
     const page = { key, height: tip.height, tip: tip.hash, isCatchingUp, items };
     const { blocks, bytes, rows } = MAX_PAGE_WORK;
     const past = cursor?.among === 'past' ? cursor : NEWEST;
-    for (const step of this.#steps({ ...coins, owner: Buffer.from(key, 'hex'), work, past }, cursor)) {
+    const reading = { ...coins, owner: Buffer.from(key, 'hex'), hasProofs: proofs !== undefined, work, past };
+    for (const step of this.#steps(reading, cursor)) {
       if (step.item !== undefined) items.push(step.item);
       if (items.length >= limit || work.blocks >= blocks || work.bytes >= bytes || work.rows >= rows) {
         return { ...page, next: activityCursorText(step.cursor) };
@@ -108,7 +112,8 @@ export class ActivityQueries {
   *#inBlock(reading: Reading, node: BlockNode, before: number, balanceCents: number): Generator<Step> {
     const { owner, ledger, tip, work } = reading;
     const bytes = this.chain.blocks.cachedBytesOf(node.hash)!;
-    const transactions = [...openBlock(bytes, node.hash).transactions].slice(0, before);
+    const transactions = [...openBlock(bytes, node.hash).transactions];
+    const tree = reading.hasProofs ? MerkleTree.of(transactions.map(({ id }) => id)) : undefined;
     const facts = {
       status: 'confirmed',
       block: { index: node.height, hash: node.hash },
@@ -116,7 +121,7 @@ export class ActivityQueries {
       confirmations: tip.height - node.height + 1,
       balanceCents,
     } as const;
-    for (const [position, transaction] of [...transactions.entries()].reverse()) {
+    for (const [position, transaction] of [...transactions.slice(0, before).entries()].reverse()) {
       if (!concerns(transaction, owner)) continue;
       const cursor = advance(reading, { block: node, position });
       if (this.chain.isActive(node)) {
@@ -124,7 +129,8 @@ export class ActivityQueries {
           work.rows += 1;
           return ledger.output(input)?.amountCents;
         });
-        yield { cursor, item: { ...flowOf(view, owner), ...facts } };
+        const proof = tree && { transaction: transaction.bytes.toString('hex'), ...branchOf(tree, position) };
+        yield { cursor, item: { ...flowOf(view, owner), ...facts, ...(proof && { proof }) } };
       } else if (transaction.kind === 'payment') {
         work.rows += 1;
         const isStored = this.mempool.drops.paymentOf(transaction.id) !== undefined;

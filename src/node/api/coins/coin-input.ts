@@ -48,7 +48,12 @@ function pageQuerySchema<Cursor>(things: string, read: (text: string) => Cursor 
 }
 
 export const walletQuerySchema = pageQuerySchema('outputs', readCursor);
-export const activityQuerySchema = pageQuerySchema('items', readActivityCursor);
+export const activityQuerySchema = pageQuerySchema('items', readActivityCursor).extend({
+  proofs: z
+    .literal('true', { error: expected('true') })
+    .meta({ description: 'Adds `proof` to each confirmed item, for a wallet that keeps only headers.' })
+    .optional(),
+});
 
 export type PaymentInput = z.infer<typeof paymentSchema>;
 export type WalletQuery = z.infer<typeof walletQuerySchema>;

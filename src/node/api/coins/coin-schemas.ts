@@ -72,6 +72,14 @@ const activityItemSchema = z
     }),
     reason: z.string().nullable().optional().meta({ description: 'Dropped only: as in GET /transactions/{id}.' }),
     conflictsWith: hashSchema.nullable().optional().meta({ description: 'Dropped only: its rival, if it has one.' }),
+    proof: z
+      .object({
+        transaction: z.string().meta({ description: "The transaction's bytes in hex." }),
+        merkle: z.array(hashSchema).readonly().meta({ description: 'The sibling hashes, from the leaf up.' }),
+        pos: z.int().meta({ description: 'Position of the transaction in its block.' }),
+      })
+      .optional()
+      .meta({ description: "Confirmed only, with `proofs=true`: the path to the block's Merkle root." }),
   })
   .meta({ id: 'ActivityItem' });
 
