@@ -65,7 +65,10 @@ export class HeaderTree {
     wanted?: WantedBlocks,
   ) {
     this.#wanted = wanted && {
-      heights: new Set([...wanted.heights, ...(wanted.starts ?? []).flatMap((start) => this.#neededFor(start))]),
+      heights: new Set([
+        ...wanted.heights,
+        ...(wanted.starts ?? []).flatMap((start) => heightsNeededFor(start, params)),
+      ]),
       hashes: new Set(wanted.hashes),
     };
     const isPlace = 'height' in root;
@@ -142,7 +145,7 @@ export class HeaderTree {
   #prune(last: TreeNode): void {
     if (this.#wanted === undefined) return;
     const { heights, hashes } = this.#wanted;
-    const needed = new Set(this.#neededFor(last.height + 1));
+    const needed = new Set(heightsNeededFor(last.height + 1, this.params));
     let kept = last;
     for (let at = last.parent; at?.parent !== undefined; at = at.parent) {
       if (needed.has(at.height) || heights.has(at.height) || hashes.has(at.hash)) kept = at;
@@ -152,13 +155,6 @@ export class HeaderTree {
         this.#merkleRoots.delete(at.hash);
       }
     }
-  }
-
-  /** Returns the heights below `height` that the rules read to check the headers from there on. */
-  #neededFor(height: number): number[] {
-    const { medianTimeSpan = 1, retargetInterval = 0 } = this.params ?? {};
-    const recent = Array.from({ length: Math.min(height, medianTimeSpan) }, (_, back) => height - 1 - back);
-    return retargetInterval === 0 ? recent : [...recent, height - 1 - ((height - 1) % retargetInterval)];
   }
 
   #check(header: BlockHeader, hash: Hash, parent: BlockNode): void {
@@ -187,6 +183,13 @@ export class HeaderTree {
   #knows(node: BlockNode, count: number): boolean {
     return this.#knownFrom === 0 || node.height - count + 1 >= this.#knownFrom;
   }
+}
+
+/** Returns the heights below `height` that the rules read to check the headers from there on. */
+export function heightsNeededFor(height: number, params: ConsensusParams | undefined): number[] {
+  const { medianTimeSpan = 1, retargetInterval = 0 } = params ?? {};
+  const recent = Array.from({ length: Math.min(height, medianTimeSpan) }, (_, back) => height - 1 - back);
+  return retargetInterval === 0 ? recent : [...recent, height - 1 - ((height - 1) % retargetInterval)];
 }
 
 /** @throws ProofError `format` */
