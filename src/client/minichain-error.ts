@@ -3,6 +3,7 @@
  * - `unreachable`: no node responded, or the response ended early. The request may or may not have arrived.
  * - `timeout`: the request timed out. It may or may not have arrived.
  * - `not-a-node`: the server is not a minichain node.
+ * - `too-long`: the response exceeds the option `maxBytes`.
  * - `bad-argument`: an argument or option has the wrong type.
  * - `bad-url`, `bad-token`, `bad-ca`: the address, token or authority cannot be used in a request.
  * - `other-id`: the node created a different entry than the one that was posted.
@@ -24,6 +25,7 @@ export type ClientCode =
   | 'unreachable'
   | 'timeout'
   | 'not-a-node'
+  | 'too-long'
   | 'bad-argument'
   | 'bad-url'
   | 'bad-token'

@@ -61,6 +61,8 @@ export interface RequestOptions {
   readonly signal?: AbortSignal | undefined;
   /** Time limit for the whole call, or Infinity for none. */
   readonly timeoutMs?: number | undefined;
+  /** Size limit for a JSON response, for a node that you do not trust. A longer one fails with `too-long`. */
+  readonly maxBytes?: number | undefined;
 }
 
 export interface KeyOption {
@@ -193,8 +195,9 @@ export class Http {
       for (let mayRepeat = method === 'GET'; ; mayRepeat = false) {
         const answer = await this.#open(method, path, body, signal, options);
         try {
-          return { bytes: await readBytes(answer, onPart), headers: answer.headers };
+          return { bytes: await readBytes(answer, options.maxBytes, onPart), headers: answer.headers };
         } catch (cause) {
+          if (cause instanceof MinichainError) throw cause;
           if (mayRepeat && !signal.aborted) continue;
           throw this.#cut(cause);
         }
@@ -240,7 +243,7 @@ export class Http {
     path: string,
     body: unknown,
     signal: AbortSignal,
-    { idempotencyKey }: KeyOption = {},
+    { idempotencyKey, maxBytes }: RequestOptions & KeyOption = {},
   ): Promise<FetchAnswer> {
     const headers: Record<string, string> = {};
     if (idempotencyKey !== undefined) headers['idempotency-key'] = idempotencyKey;
@@ -251,7 +254,7 @@ export class Http {
     const init = { method, headers, redirect: 'manual', signal, ...content } as const;
     const answer = await this.#fetch(this.url + path, init);
     if (answer.status >= 200 && answer.status <= 299) return answer;
-    const text = new TextDecoder().decode(await answer.arrayBuffer());
+    const text = new TextDecoder().decode(await readBytes(answer, maxBytes));
     throw refusal(answer, parseJson(text));
   }
 
@@ -271,18 +274,20 @@ export class Http {
 }
 
 /** @param onPart called after each chunk of the body. */
-async function readBytes(answer: FetchAnswer, onPart: () => void): Promise<Uint8Array> {
+async function readBytes(answer: FetchAnswer, maxBytes = Infinity, onPart?: () => void): Promise<Uint8Array> {
   const isShort = Number(answer.headers.get('content-length') ?? Infinity) <= SHORT_BODY_BYTES;
   const reader = isShort ? undefined : answer.body?.getReader();
   if (reader === undefined) return new Uint8Array(await answer.arrayBuffer());
   const parts: Uint8Array[] = [];
-  for (;;) {
+  for (let length = 0; length <= maxBytes;) {
     const { done, value } = await reader.read();
-    if (done) break;
-    onPart();
+    if (done) return concatBytes(parts);
+    onPart?.();
     parts.push(value);
+    length += value.length;
   }
-  return concatBytes(parts);
+  await reader.cancel();
+  throw new MinichainError({ code: 'too-long', detail: `the response has more than ${maxBytes} bytes` });
 }
 
 function refusal({ status, statusText, headers }: FetchAnswer, body: unknown): MinichainError {

@@ -69,13 +69,14 @@ export class Nodes {
   }
 
   json<T>(method: string, path: string, body?: unknown, options?: FailoverOptions): Promise<Answer<T>> {
+    const { idempotencyKey, maxBytes } = options ?? {};
     const isRepeatable =
       method === 'GET' ||
       /^\/payments(\?|$)/.test(path) ||
       (/^\/blocks(\?|$)/.test(path) && hasFixedId(body as PostedEntry | PostedList));
     return this.#send(
       kindOf(path, method),
-      (http, request) => http.json(method, path, body, { ...request, idempotencyKey: options?.idempotencyKey }),
+      (http, request) => http.json(method, path, body, { ...request, idempotencyKey, maxBytes }),
       options,
       isRepeatable,
     );

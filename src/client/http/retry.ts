@@ -37,9 +37,9 @@ export function timeLeft(timeoutMs: number | string, minMs = 1): () => number {
 
 /** Makes several requests share the caller's time limit, if there is one. Call the result for each request. */
 export function sharedLimit(options: RequestOptions = {}): () => RequestOptions {
-  const { signal, timeoutMs } = checkOptions(options);
+  const { signal, timeoutMs, maxBytes } = checkOptions(options);
   const leftMs = timeoutMs === undefined ? undefined : timeLeft(timeoutMs);
-  return () => ({ signal, timeoutMs: leftMs?.() });
+  return () => ({ signal, timeoutMs: leftMs?.(), maxBytes });
 }
 
 /**
