@@ -2,7 +2,7 @@ import { ignoringErrors } from '../common/ignoring-errors.js';
 
 /** @param hex an even number of hex digits. */
 export function bytesOfHex(hex: string): Uint8Array {
-  return Uint8Array.from(hex.match(/../g) ?? [], (digits) => Number.parseInt(digits, 16));
+  return new Uint8Array(hex.length >> 1).map((_, at) => Number.parseInt(hex.slice(2 * at, 2 * at + 2), 16));
 }
 
 export function hexOf(bytes: Uint8Array): string {

@@ -127,7 +127,10 @@ export interface Routes {
     query: { readonly limit?: number | undefined; readonly cursor?: string | undefined };
     answer: WalletView;
   };
-  'GET /wallets/:key/activity': { query: Routes['GET /wallets/:key']['query']; answer: ActivityPage };
+  'GET /wallets/:key/activity': {
+    query: Routes['GET /wallets/:key']['query'] & { readonly proofs?: true | undefined };
+    answer: ActivityPage;
+  };
   'GET /history': {
     query: {
       readonly key?: string | undefined;

@@ -1,4 +1,4 @@
-import type { Steps } from '../../consensus/steps.js';
+import type { Steps } from '../consensus/steps.js';
 
 /** How long to compute before yielding, so that the page can render and handle input. */
 const SLICE_MS = 12;

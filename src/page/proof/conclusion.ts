@@ -3,7 +3,7 @@ import { ProofError, type ProofCheck } from '../../consensus/proofs/proof-error.
 import { stepsOfJsonProof, type Proven } from '../../consensus/proofs/work/verify-proof.js';
 import { describeProof, type ProofWords } from '../../consensus/proofs/work/words.js';
 import { t } from '../model/format.js';
-import { runInSlices } from './time-slices.js';
+import { runInSlices } from '../../client/time-slices.js';
 import type { Wording } from './wording.js';
 
 export interface ValidConclusion {

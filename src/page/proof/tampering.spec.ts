@@ -7,7 +7,7 @@ import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import type { Steps } from '../../consensus/steps.js';
 import { nextForgery } from './forgery.js';
 import { headerRows } from './header-rows.js';
-import { runInSlices } from './time-slices.js';
+import { runInSlices } from '../../client/time-slices.js';
 import { pathOf } from './merkle-path.js';
 import { hexOf, shiftedDigit, withDigit, withHex, type Part } from './proof-bytes.js';
 import { isHeaderGood, runCheck, checkJsonProof, whyOf, type Conclusion } from './conclusion.js';

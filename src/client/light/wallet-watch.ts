@@ -1,0 +1,173 @@
+// Runs a LightWallet against several nodes. Each node is asked at its own pace, so none can hold up another.
+import { isHash, type Hash } from '../../consensus/codec.js';
+import { SETTLED } from '../../consensus/params.js';
+import type { NetworkView } from '../answers.js';
+import { checkArgument, checkOptions } from '../arguments.js';
+import { pause } from '../http/retry.js';
+import { MinichainError } from '../minichain-error.js';
+import { AskedNode } from './asked-node.js';
+import { GRACE_MS, chooseNetwork, type NetworkChoice } from './choose-network.js';
+import { LightWallet, type WalletItem } from './light-wallet.js';
+import type { NodeReport } from './node-report.js';
+import { REQUEST_MS, type WalletNode } from './wallet-node.js';
+
+/** The pause between two turns of one node. */
+const POLL_MS = 1_000;
+/** How often the wallet looks at what the turns have brought. */
+const LOOK_MS = 100;
+
+export type { NodeReport };
+
+export interface WalletNews {
+  /** `counted`: the item is new, or counts again. `confirmed`: its confirmations have changed, up to the sixth. */
+  readonly change: 'counted' | 'confirmed' | 'undone';
+  readonly item: WalletItem;
+}
+
+export interface WalletReport {
+  readonly height: number;
+  readonly tip: Hash;
+  /** Includes `immatureCents`. Both are null unless a node is `current`, because transactions may be missing. */
+  readonly balanceCents: number | null;
+  readonly immatureCents: number | null;
+  /** Oldest first. */
+  readonly items: readonly WalletItem[];
+  /** What has changed since the last report. */
+  readonly news: readonly WalletNews[];
+  readonly nodes: ReadonlyMap<string, NodeReport>;
+}
+
+type Asked = ReadonlyMap<string, AskedNode>;
+
+/** A light wallet that asks nodes. Run one `once` or `follow` at a time. It saves nothing. */
+export class WalletWatch {
+  /** The nodes of the latest call. */
+  #asked: Asked = new Map();
+  /** Each item's confirmations in the last report, up to SETTLED. */
+  #reported: ReadonlyMap<Hash, number> = new Map();
+
+  private constructor(readonly wallet: LightWallet) {}
+
+  /**
+   * @param key the wallet's public key as 64 hex digits, or a function that finds it once the network is known.
+   * @param nodes the nodes by name, for example a MinichainClient for each.
+   * @throws MinichainError `other-network`, `unreachable`, `no-coins`, `bad-wallet`
+   */
+  static async open(
+    key: string | ((network: NetworkView) => string | Promise<string>),
+    nodes: ReadonlyMap<string, WalletNode>,
+    options: NetworkChoice = {},
+  ): Promise<WalletWatch> {
+    checkArgument('key', key, 'a string', 'a function');
+    checkArgument('nodes', nodes, 'a Map');
+    checkOptions(options);
+    const { view, params } = await chooseNetwork(nodes, options);
+    const { coins } = params;
+    if (coins === undefined) throw new MinichainError({ code: 'no-coins', detail: 'this network has no coins' });
+    const digits = (typeof key === 'function' ? await key(view) : key).toLowerCase();
+    if (!isHash(digits)) {
+      const advice = 'pass 64 hex digits, as walletKeyOf returns them';
+      throw new MinichainError({ code: 'bad-wallet', detail: 'this is not a public key', advice });
+    }
+    return new WalletWatch(new LightWallet(digits, { ...params, coins }));
+  }
+
+  /**
+   * Gives each node one turn. It does not wait long for a node that brings nothing new, and reports it as `asking`.
+   * @throws only the signal's reason.
+   */
+  async once(nodes: ReadonlyMap<string, WalletNode>, signal?: AbortSignal): Promise<WalletReport> {
+    const ended = new AbortController();
+    const asking = signal === undefined ? ended.signal : AbortSignal.any([signal, ended.signal]);
+    const turns = Promise.all(Array.from(this.#choose(nodes).values(), (node) => node.takeTurn(asking)));
+    await Promise.race([turns, this.#untilQuiet(asking)]);
+    ended.abort();
+    await turns;
+    signal?.throwIfAborted();
+    return this.#report();
+  }
+
+  /** Asks each node about every second, and yields a report whenever something has changed, until the signal aborts. */
+  async *follow(nodes: ReadonlyMap<string, WalletNode>, signal?: AbortSignal): AsyncGenerator<WalletReport, void> {
+    const ended = new AbortController();
+    const asking = signal === undefined ? ended.signal : AbortSignal.any([signal, ended.signal]);
+    try {
+      const first = await this.once(nodes, asking);
+      let shown = this.#summary();
+      for (const node of this.#asked.values()) void askAlways(node, asking);
+      yield first;
+      for (let heldMs = 0; ;) {
+        await pause(LOOK_MS, asking);
+        // Between a header and its proofs, a payment that has only moved to another block would appear as undone.
+        const isBetween = !this.#isCurrent() && [...this.#asked.values()].some((node) => node.owesProofs);
+        heldMs = isBetween ? heldMs + LOOK_MS : 0;
+        if ((isBetween && heldMs < GRACE_MS) || this.#summary() === shown) continue;
+        shown = this.#summary();
+        yield this.#report();
+      }
+    } catch (error) {
+      if (!asking.aborted) throw error;
+    } finally {
+      ended.abort();
+    }
+  }
+
+  /** What a node has listed is remembered only while its name stands for the same object. */
+  #choose(nodes: ReadonlyMap<string, WalletNode>): Asked {
+    const chosen = Array.from(nodes, ([name, node]) => {
+      const known = this.#asked.get(name);
+      const asked = known?.node === node ? known : new AskedNode(this.wallet, node);
+      asked.reset();
+      return [name, asked] as const;
+    });
+    return (this.#asked = new Map(chosen));
+  }
+
+  /** Resolves when nothing new has arrived for a while, which is short if a node is current. */
+  async #untilQuiet(signal: AbortSignal): Promise<void> {
+    for (let quietMs = 0; quietMs < (this.#isCurrent() ? GRACE_MS : REQUEST_MS + GRACE_MS);) {
+      const before = this.#summary();
+      await pause(LOOK_MS, signal).catch(() => undefined);
+      if (signal.aborted) return;
+      quietMs = this.#summary() === before ? quietMs + LOOK_MS : 0;
+    }
+  }
+
+  #isCurrent(): boolean {
+    return [...this.#asked.values()].some(({ report }) => report.state === 'current');
+  }
+
+  /** Changes whenever a report would, and is much cheaper to make. */
+  #summary(): string {
+    return JSON.stringify([this.wallet.checks, [...this.#asked.values()].map(({ report }) => report)]);
+  }
+
+  #report(): WalletReport {
+    const { wallet } = this;
+    const items = wallet.items();
+    const news = items.flatMap((item) => newsOf(item, this.#reported.get(item.id) ?? 0));
+    this.#reported = new Map(items.map(({ id, confirmations }) => [id, Math.min(confirmations, SETTLED)]));
+    return {
+      height: wallet.tip.height,
+      tip: wallet.tip.hash,
+      ...(this.#isCurrent() ? wallet.balance() : { balanceCents: null, immatureCents: null }),
+      items,
+      news,
+      nodes: new Map(Array.from(this.#asked, ([name, { report }]) => [name, report])),
+    };
+  }
+}
+
+async function askAlways(node: AskedNode, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    await pause(POLL_MS, signal).catch(() => undefined);
+    if (!signal.aborted) await node.takeTurn(signal);
+  }
+}
+
+function newsOf(item: WalletItem, before: number): WalletNews[] {
+  const now = Math.min(item.confirmations, SETTLED);
+  if (now === before) return [];
+  if (now === 0) return [{ change: 'undone', item }];
+  return [{ change: before === 0 ? 'counted' : 'confirmed', item }];
+}
