@@ -37,6 +37,7 @@ const LONG = new Set([
   'final-soak',
   'growth',
   'history',
+  'light-wallet',
   'private-records',
   'scaling',
   'soak',
@@ -87,6 +88,7 @@ save();
 const runOne = fileURLToPath(new URL('run-one.mjs', import.meta.url));
 build();
 if (wanted.includes('tab')) build('build:tab');
+if (wanted.includes('light-wallet')) build('build:client');
 const output = compile(['test/bench', 'test/sim', 'test/web'], '.bench');
 
 /** @returns {Promise<import('./report.js').Report>} */
