@@ -2,16 +2,19 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Browser } from 'playwright-core';
 import { MinichainClient, WalletWatch, type Fetch } from '../../src/client/client.js';
-import { walletOf } from '../support/coins.js';
+import { MAX_BLOCK_WEIGHT } from '../../src/consensus/coins/check-coins.js';
+import { outputsFor, paymentOf, walletOf } from '../support/coins.js';
 import type { NodeProcess } from '../support/node-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { openBrowser } from '../web/browser.js';
-import { CoinChain, divide } from './coins/chains.js';
+import { CoinChain, PARAMS, divide } from './coins/chains.js';
 import { Nodes, sync } from './coins/nodes.js';
 import { unlessInterrupted } from './interruption.js';
 import { median, type Report, type Row } from './report.js';
 
 const BLOCKS = Number(process.env['BENCH_BLOCKS'] ?? 100_000);
+/** The payers' coins would not last for many more. */
+const MAX_PAYMENTS = 20_000;
 const OWN_PAYMENTS = 10;
 const ROUNDS = 3;
 
@@ -22,10 +25,7 @@ export async function run(): Promise<Report> {
   const directory = removableDirectory();
   const nodes = new Nodes(directory.path);
   try {
-    const rows = await unlessInterrupted(async () => [
-      ...(await firstSync(nodes, Math.ceil(BLOCKS / 5))),
-      ...(await longChain(nodes)),
-    ]);
+    const rows = await unlessInterrupted(async () => [...(await firstSync(nodes)), ...(await longChain(nodes))]);
     return { name: `a light wallet's first sync, medians of ${ROUNDS} rounds`, rows };
   } finally {
     await nodes.close();
@@ -34,10 +34,8 @@ export async function run(): Promise<Report> {
 }
 
 /** The blocks are full, and the wallet's payments are spread over them. Neither time includes the program's start. */
-export async function firstSync(nodes: Nodes, payments: number): Promise<Row[]> {
-  const chain = new CoinChain();
-  const recipientAt = (at: number): string => (at % Math.ceil(payments / OWN_PAYMENTS) === 0 ? 'phone' : 'shop');
-  chain.confirm(chain.spread(payments).map((owned, at) => divide(owned, [recipientAt(at), owned.name])));
+export async function firstSync(nodes: Nodes): Promise<Row[]> {
+  const chain = fullBlocks(Math.min(MAX_PAYMENTS, Math.ceil(BLOCKS / 5)));
   const source = await nodes.start('full-blocks', chain);
   const [light, full]: [number[], number[]] = [[], []];
   let lightBytes = 0;
@@ -67,6 +65,21 @@ export async function firstSync(nodes: Nodes, payments: number): Promise<Row[]> 
     { label: "the wallet's download", value: lightBytes / 1_000, unit: 'kB', ratio: lightBytes / fullBytes },
     { label: "the full node's blocks (baseline)", value: fullBytes / 1_000, unit: 'kB' },
   ];
+}
+
+/** Each payment spends the change of an earlier one, so that only a few empty blocks have to provide the coins. */
+function fullBlocks(count: number): CoinChain {
+  const chain = new CoinChain();
+  const unspent = chain.spread(Math.floor(MAX_BLOCK_WEIGHT / 3));
+  const payments = Array.from({ length: count }, (_, at) => {
+    const { name, output } = unspent[at]!;
+    const recipient = at % Math.ceil(count / OWN_PAYMENTS) === 0 ? 'phone' : 'shop';
+    const payment = paymentOf([name, recipient, 1], [output], PARAMS.genesis.hash);
+    unspent.push({ name, output: outputsFor(name, payment)[0]! });
+    return payment;
+  });
+  chain.confirm(payments);
+  return chain;
 }
 
 async function longChain(nodes: Nodes): Promise<Row[]> {

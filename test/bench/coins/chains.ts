@@ -9,7 +9,7 @@ import { COIN_RULES, minePaying, walletOf } from '../../support/coins.js';
 
 const BATCH = 256;
 
-const PARAMS = createParams({ network: 'minichain', difficulty: 0, coins: COIN_RULES });
+export const PARAMS = createParams({ network: 'minichain', difficulty: 0, coins: COIN_RULES });
 export const SETTINGS = {
   BLOCKCHAIN_DIFFICULTY: '0',
   BLOCKCHAIN_AUTO_MINE: 'false',
