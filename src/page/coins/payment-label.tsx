@@ -3,14 +3,14 @@ import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { t } from '../model/format.js';
 
-type PaymentLines = Pick<typeof import('./payment-line.js'), 'lineOf' | 'rewardOf' | 'allowedRewardAt'>;
+type PaymentLines = Pick<typeof import('./payment-line.js'), 'lineOf' | 'rewardOf' | 'allowedRewardAt' | 'feeOf'>;
 type Shown = Parameters<PaymentLines['lineOf']>[0];
 
 const lines = signal<PaymentLines | undefined>(undefined);
 
 export async function loadPaymentLines(): Promise<PaymentLines> {
-  const { lineOf, rewardOf, allowedRewardAt } = await import('./payment-line.js');
-  lines.value = { lineOf, rewardOf, allowedRewardAt };
+  const { lineOf, rewardOf, allowedRewardAt, feeOf } = await import('./payment-line.js');
+  lines.value = { lineOf, rewardOf, allowedRewardAt, feeOf };
   return lines.value;
 }
 

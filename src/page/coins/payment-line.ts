@@ -19,6 +19,11 @@ export function lineOf(payment: Parties | Payment): string {
   return `${nameOf(payer)} → ${t('payment.toSelf')} ${amountText(cents)}`;
 }
 
+/** Returns a text such as "fee 0.01", unless the node does not know the fee. */
+export function feeOf({ feeCents }: Pick<TransactionView, 'feeCents'>): string | undefined {
+  return typeof feeCents === 'number' ? t('mempool.fee', { amount: amountText(feeCents) }) : undefined;
+}
+
 /** If a wallet pays only itself, every output returns to it. Wallets put the change last. */
 export function isChange(payment: Parties, index: number): boolean {
   const { payer, outputs = [] } = payment;
