@@ -1,10 +1,11 @@
-// Nodes know only keys. The page recognises the cast, the nodes' ids, and the names that were typed in this browser.
+// Nodes know only keys. The page recognises the cast, the nodes' ids, and this browser's keys and typed names.
 import { computed, signal } from '@preact/signals';
 import { hexOf } from '../../client/bytes.js';
 import { shortKey, walletKeyOf } from '../../client/payments/wallets.js';
 import { CAST, isWalletName, practiceWallet } from '../../consensus/coins/wallet.js';
 import { keep, recall } from '../language/kept.js';
 import { nodeTips } from '../model/network.js';
+import { ownWallets } from './own-wallets.js';
 
 export interface NamedWallet {
   readonly name: string;
@@ -33,7 +34,8 @@ export const practiceNames = computed(() => [
 const nameByKey = computed(() => {
   const names = new Map<string, string>();
   const practice = practiceNames.value.map((name) => ({ name, key: hexOf(practiceWallet(name).key) }));
-  for (const { name, key } of [...labelled.value, ...practice]) if (!names.has(key)) names.set(key, name);
+  for (const { name, key } of [...ownWallets.value, ...labelled.value, ...practice])
+    if (!names.has(key)) names.set(key, name);
   return names;
 });
 
@@ -44,6 +46,7 @@ export const listedWallets = computed((): NamedWallet[] => {
   const older = new Set([
     ...typedNames.value.slice(MAX_LISTED),
     ...labelled.value.slice(MAX_LISTED).map(({ name }) => name),
+    ...ownWallets.value.slice(MAX_LISTED).map(({ name }) => name),
   ]);
   return namedWallets.value.filter(({ name }) => !older.has(name));
 });

@@ -9,6 +9,7 @@ import { t } from '../model/format.js';
 import type { NodeState } from '../model/network.js';
 import { MinichainError, reasonOf, request, send } from '../model/rest.js';
 import { hasName, namedWallets, nameOf, nodeIds, rememberName } from './names.js';
+import { OWN_PREFIX, ownWalletLabelled, ownWalletNamed } from './own-wallets.js';
 import { isUncertain, paymentsAt, postOwn, stopIfSilent, whyNotPaid } from './post-payment.js';
 import { readAmount } from './read-amount.js';
 
@@ -27,7 +28,8 @@ export type Outcome =
   | { readonly kind: 'replaced'; readonly text: '' }
   | { readonly kind: 'error'; readonly text: string; readonly field?: Field };
 
-type Wallet = Exclude<WalletReading, { kind: 'none' }> & { readonly text: string };
+type OwnReading = { readonly kind: 'own'; readonly key: string; readonly secretText: string };
+type Wallet = (Exclude<WalletReading, { kind: 'none' }> | OwnReading) & { readonly text: string };
 
 interface Order {
   readonly from: Wallet;
@@ -75,7 +77,7 @@ export async function pay(node: NodeState, draft: Draft, isWarned: boolean): Pro
     const doubts = [from, to].flatMap((wallet) => doubtAbout(wallet) ?? []);
     if (!isWarned && doubts.length > 0) return warning(order, doubts.join(' '));
     const payment = await paymentsAt(node.url).prepare(
-      { from: from.text, to: to.key, amountCents, feeCents },
+      { from: from.kind === 'own' ? from.secretText : from.text, to: to.key, amountCents, feeCents },
       { onRetry: stopIfSilent, force: true },
     );
     const isUnknown = !isWarned && (await isStranger(node.url, to.key));
@@ -113,7 +115,7 @@ async function post(node: NodeState, order: Order, orderText: string, payment: P
     const { wasKnown, wasDropped, isForbidden } = await postOwn(node.url, payment);
     if (isReplaced(node, orderText)) return REPLACED;
     unanswered.delete(orderText);
-    rememberName(from.text);
+    if (from.kind === 'practice') rememberName(from.text);
     if (to.kind === 'practice') rememberName(to.text);
     else if (!hasName(to.key)) rememberName(shortKey(to.key), to.key);
     const line = `${from.text} → ${nameOf(to.key)} ${amountText(amountCents)}`;
@@ -147,7 +149,7 @@ export async function mine({ url, nodeId }: NodeState, draft: Draft, isWarned = 
     const { blocks } = await mineBlocks((body) => send(url, 'POST /mine', { body: { ...body, to: payer.key } }), 1);
     const [block] = blocks;
     if (block === undefined) return { kind: 'error', text: t('money.pay.notMined', { node: nodeId }) };
-    rememberName(payer.text);
+    if (payer.kind === 'practice') rememberName(payer.text);
     return { kind: 'mined', text: t('money.pay.mined', { node: nodeId, height: block.index, name: payer.text }) };
   } catch (error) {
     return failureOf(error, draft);
@@ -162,6 +164,8 @@ async function isStranger(url: string, key: string): Promise<boolean> {
 
 function doubtAbout(wallet: Wallet): string | undefined {
   if (wallet.kind === 'practice') {
+    const namesake = ownWalletLabelled(wallet.text);
+    if (namesake !== undefined) return t('money.pay.notOwn', { name: wallet.text, own: namesake.name });
     const isShortened = isShortenedKey({ ...wallet, name: wallet.text, isPractice: true }, namedWallets.value);
     return isShortened ? t('money.pay.shortKey', { name: wallet.text }) : undefined;
   }
@@ -171,6 +175,7 @@ function doubtAbout(wallet: Wallet): string | undefined {
 
 function readPayer(draft: Draft): Wallet {
   const text = draft.from.trim();
+  if (text.startsWith(OWN_PREFIX)) return readOwn('from', text);
   const wallet = parseWallet(text, nodeIds.value);
   if (wallet.kind !== 'practice') throw new FieldError('from', t('money.pay.badPayer'));
   return { ...wallet, text };
@@ -178,9 +183,16 @@ function readPayer(draft: Draft): Wallet {
 
 function readRecipient(draft: Draft): Wallet {
   const text = draft.to.trim();
+  if (text.startsWith(OWN_PREFIX)) return readOwn('to', text);
   const wallet = parseWallet(text, nodeIds.value);
   if (wallet.kind === 'none') throw new FieldError('to', t('money.pay.badRecipient'));
   return { ...wallet, text };
+}
+
+function readOwn(field: Field, text: string): Wallet {
+  const wallet = ownWalletNamed(text);
+  if (wallet === undefined) throw new FieldError(field, t('money.pay.noKey', { name: text }));
+  return { kind: 'own', key: wallet.key, secretText: wallet.secretText, text: wallet.name };
 }
 
 function readCents(draft: Draft, field: 'amount' | 'fee'): number {

@@ -14,6 +14,7 @@ import { chosenNode, NodeChoice } from '../ui/composer.jsx';
 import { leadNewsWith } from '../ui/news-line.jsx';
 import { DropsNews } from './drops-news.jsx';
 import { practiceNames } from './names.js';
+import { ownWalletNamed, ownWallets } from './own-wallets.js';
 import type { Action, Field } from './pay-form-actions.js';
 import { currentOutcome } from './follow-sent-payment.js';
 import { draft, edit, isWarnedOf, outcome, run, runningAt } from './pay-form-state.js';
@@ -50,6 +51,7 @@ function Form(): JSX.Element {
   const isLive = node?.link === 'live' && !isChainChanging.value;
   const [aloneNote, setAcceptedBy] = useAloneNote();
   const isAccepted = outcome.value?.kind === 'paid' || outcome.value?.kind === 'mined';
+  const isOwnPayer = ownWalletNamed(draft().from.trim()) !== undefined;
 
   const act = async (action: Action): Promise<void> => {
     if (!isLive) return;
@@ -74,7 +76,7 @@ function Form(): JSX.Element {
         ))}
       </div>
       <datalist id="wallet-names">
-        {practiceNames.value.map((name) => (
+        {[...ownWallets.value.map(({ name }) => name), ...practiceNames.value].map((name) => (
           <option key={name} value={name} />
         ))}
       </datalist>
@@ -93,7 +95,7 @@ function Form(): JSX.Element {
       <ChainNote />
       {!isChainChanging.value && isAccepted && aloneNote}
       <p class="faint">
-        {t('money.pay.practice')} {isPracticeChain.value && t('money.pay.practiceChain')}
+        {t(isOwnPayer ? 'money.pay.own' : 'money.pay.practice')} {isPracticeChain.value && t('money.pay.practiceChain')}
       </p>
     </form>
   );

@@ -1,4 +1,4 @@
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import type { WalletOutput, WalletView } from '../../client/answers.js';
 import { amountText } from '../model/amount.js';
 import { t } from '../model/format.js';
@@ -7,33 +7,42 @@ import { hrefOf } from '../model/route.js';
 import { NodeBadge } from '../ui/node-badge.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { hasName, keyOf, listedWallets, namedWallets, nameOf, type NamedWallet } from './names.js';
+import { ownWalletOf } from './own-wallets.js';
 import { balanceOf, contentsOf, useSides, type Side } from './wallet-sides.js';
 import './wallets.css';
 
 const MAX_NOTES = 12;
 
 interface WalletsProps {
-  /** The wallets to show, even if they are empty. The default is every named wallet that owns something. */
+  /** The wallets to show, even if they are empty. The default is the reader's own, and all named ones with coins. */
   readonly names?: readonly string[] | undefined;
   /** The ids of the nodes whose opinions to show. By default, all live nodes are compared during a split. */
   readonly at?: readonly string[] | undefined;
+  /** Shown beside the title. */
+  readonly buttons?: ComponentChildren;
 }
 
 /** Shows who owns which outputs. The texts of the part `money` must have been loaded. */
-export function Wallets({ names, at }: WalletsProps): JSX.Element {
+export function Wallets({ names, at, buttons }: WalletsProps): JSX.Element {
   const wallets = names?.map(keyOf).map((key) => ({ key, name: nameOf(key) })) ?? listedWallets.value;
   const unlisted = names === undefined ? namedWallets.value.length - wallets.length : 0;
   const keys = wallets.map(({ key }) => key);
   const { sides = [], error } = useSides(keys, at) ?? {};
+  const isAlwaysShown = (key: string): boolean => names !== undefined || ownWalletOf(key) !== undefined;
   const shown = wallets.filter(({ key }) =>
-    viewsOf(key, sides).some((view) => names !== undefined || balanceOf(view) > 0 || view.totalCents > 0),
+    viewsOf(key, sides).some((view) => isAlwaysShown(key) || balanceOf(view) > 0 || view.totalCents > 0),
   );
   return (
     <Panel
       title={t('money.wallet.title')}
       url={`${homeUrl()}/wallets/${shown[0]?.key ?? keys[0]}`}
       class="wallets"
-      aside={sides.length > 1 && <span class="disagreement">{t('money.wallet.disagree')}</span>}
+      aside={
+        <>
+          {sides.length > 1 && <span class="disagreement">{t('money.wallet.disagree')}</span>}
+          {buttons}
+        </>
+      }
     >
       {error !== undefined && <p class="error">{error}</p>}
       <div class="wallet-list" tabIndex={0} role="group" aria-label={t('money.wallet.list')}>

@@ -1,6 +1,7 @@
 // What the overview gains on a network with coins.
 import type { JSX } from 'preact';
 import { t } from '../model/format.js';
+import { KeyButtons, KeysDialog } from './keys-dialog.jsx';
 import { Wallets } from './wallets-panel.jsx';
 import './wallets-stage.css';
 
@@ -14,7 +15,8 @@ export function StageWallets(): JSX.Element {
       <button type="button" class="skip" onClick={skip}>
         {t('money.wallet.skip')}
       </button>
-      <Wallets />
+      <Wallets buttons={<KeyButtons />} />
+      <KeysDialog />
     </div>
   );
 }

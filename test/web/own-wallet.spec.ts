@@ -1,0 +1,141 @@
+import { readFileSync } from 'node:fs';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { MinichainClient } from '../../src/client/minichain-client.js';
+import { walletKeyOf } from '../../src/client/payments/wallets.js';
+import { readKeyFile } from '../../src/consensus/private-key.js';
+import { seriousFaults } from './axe.js';
+import { openBrowser, visit } from './browser.js';
+import { button } from './lab-controls.js';
+import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
+import { expectBalances, expectPending, OPTIONS, POLL, result, row, submit } from './wallets.js';
+
+let browser: Browser;
+let network: ThreeNodes;
+beforeAll(async () => {
+  [browser, network] = await Promise.all([
+    openBrowser(),
+    startThreeNodes({ all: { COINS_ENABLED: 'true' }, labs: [1, 2, 3] }),
+  ]);
+});
+afterAll(async () => {
+  await browser.close();
+  await network.stop();
+});
+
+async function makeWallet(page: Page, name: string): Promise<void> {
+  await button(page, 'New wallet').click();
+  await page.locator('#key-label').fill(name);
+  await button(page, 'Make the key').click();
+}
+
+/** Returns the text of the file that the button saves. */
+async function save(page: Page, name: string, fileName: string): Promise<string> {
+  const [download] = await Promise.all([page.waitForEvent('download'), button(page, name).click()]);
+  expect(download.suggestedFilename()).toBe(fileName);
+  return readFileSync(await download.path(), 'utf8');
+}
+
+function openFile(page: Page, name: string, text: string): Promise<void> {
+  return page.locator('.keys [type=file]').setInputFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(text) });
+}
+
+/** The ways in which a request could spell the secret. */
+function spellingsOf(secretText: string): string[] {
+  const file = readKeyFile(secretText);
+  if (file.kind !== 'private') throw new Error(`the saved key is ${file.kind}`);
+  const seed = Buffer.from(file.key.seed);
+  return ['PRIVATE', ...secretText.split('\n').slice(1, 5), seed.toString('hex'), seed.toString('base64')];
+}
+
+it('makes a wallet that earns, pays and receives, and whose secret stays in the browser', async () => {
+  const [one] = network.nodes;
+  const client = new MinichainClient(one.url);
+  const sent: string[] = [];
+  const { page, faults } = await visit(browser, one, {
+    ...OPTIONS,
+    prepare: async (target) =>
+      target
+        .context()
+        .on('request', (request) => sent.push(JSON.stringify([request.url(), request.headers(), request.postData()]))),
+  });
+  const second = await page.context().newPage();
+  await second.goto(one.url);
+  await second.getByText('Coins come only from mining').waitFor();
+
+  await page.bringToFront();
+  await makeWallet(page, 'ada');
+  await page.getByText(`This browser keeps your keys for ${one.url} only.`).waitFor();
+  expect(await page.locator(':focus').innerText()).toBe('Save the key file');
+  expect(await seriousFaults(page)).toEqual([]);
+  const secretText = await save(page, 'Save the key file', 'ada');
+  const publicText = await save(page, 'Save .pub', 'ada.pub');
+  await button(page, 'Pay or mine with it').click();
+  await expectBalances(second, './ada', ['0']);
+  await second.close();
+
+  await button(page, 'Mine for ./ada').click();
+  await result(page, 'node-1 mined block 1 for ./ada.');
+  await client.mine(3, { to: 'alice' });
+  await page.reload();
+  await expectBalances(page, './ada', ['50']);
+  await submit(page, { From: './ada', To: 'bob', Amount: '5', Fee: '0.02' });
+  await result(page, 'node-1 accepted ./ada → bob 5.');
+  await client.pay({ from: secretText, to: 'carol', amountCents: 100, feeCents: 50 });
+  const lines = (): Promise<string[]> => page.locator('.mempool li').allInnerTexts();
+  await expect
+    .poll(async () => (await lines()).map((line) => line.replaceAll(/\s+/g, ' ')), POLL)
+    .toEqual(['./ada → bob 5 fee 0.02', './ada → carol 1 fee 0.50 ↳ waits for its parent']);
+
+  await submit(page, { From: 'alice', To: 'Ada', Amount: '7' });
+  await result(page, 'Ada is a practice wallet, from which anybody can spend. For your own wallet, write ./ada');
+  await submit(page, { To: './bob' });
+  await result(page, 'This browser has no key named ./bob.');
+  await submit(page, { To: './ada' });
+  await result(page, 'node-1 accepted alice → ./ada 7.');
+  await expectPending(page, './ada', ['+0.48 pending']);
+  expect(await client.balance(publicText)).toMatchObject({ pendingNetCents: 48 });
+
+  await row(page, './ada').getByRole('link', { name: './ada', exact: true }).click();
+  await page.getByRole('heading', { name: 'Wallet: ./ada' }).waitFor();
+  await page.goBack();
+  await button(page, 'Your keys').click();
+  await button(page, 'Forget…').click();
+  await page.getByText('Without its key file, nobody can ever spend its coins.').waitFor();
+  await button(page, 'Forget ./ada').click();
+  await page.getByText('This browser has no key of yours yet.').waitFor();
+  expect(await page.evaluate(() => JSON.stringify(localStorage))).not.toContain('PRIVATE');
+  await openFile(page, 'ada', secretText);
+  await page.getByText('The wallet ./ada is ready.').waitFor();
+  await expectBalances(page, './ada', ['50']);
+
+  const traffic = sent.join('\n');
+  expect(traffic).toContain(walletKeyOf(publicText));
+  expect(spellingsOf(secretText).filter((spelling) => traffic.includes(spelling))).toEqual([]);
+  expect(faults).toEqual([]);
+  await page.context().close();
+});
+
+it('lists a wallet that the browser cannot store only after its saved file was opened', async () => {
+  const { page, faults } = await visit(browser, network.nodes[0], {
+    ...OPTIONS,
+    prepare: (target) =>
+      target.addInitScript(() =>
+        Object.defineProperty(window, 'localStorage', {
+          get() {
+            throw new DOMException('blocked', 'SecurityError');
+          },
+        }),
+      ),
+  });
+  await makeWallet(page, 'zoe');
+  await page.getByText('This browser cannot store the new key.').waitFor();
+  expect(await button(page, 'Pay or mine with it').count()).toBe(0);
+  await openFile(page, 'notes.txt', 'hello');
+  await page.getByText('notes.txt is not a complete Ed25519 key.').waitFor();
+  await openFile(page, 'zoe', await save(page, 'Save the key file', 'zoe'));
+  await page.getByText('After a reload, open its file again.').waitFor();
+  await expectBalances(page, './zoe', ['0']);
+  expect(faults).toEqual([]);
+  await page.context().close();
+});
