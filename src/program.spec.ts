@@ -29,6 +29,7 @@ const NO_JSON = [
   'token',
   'token add',
   'token remove',
+  'wallet',
   'cluster',
   'completion',
   'member',

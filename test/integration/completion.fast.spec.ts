@@ -18,7 +18,7 @@ const CASES: readonly [string, readonly string[]][] = [
   ['minichain st', ['start', 'status', 'stamp']],
   ['minichain peers ', ['connect', 'disconnect', 'help']],
   ['minichain lab --url x pa', ['pace', 'partition', 'pause']],
-  ['minichain help wa', ['watch']],
+  ['minichain help wa', ['wallet', 'watch']],
   ['minichain help ex', ['exit-codes', 'export']],
   ['minichain status --wa', ['--wait', '--watch']],
   ['minichain proof --format ', ['json', 'merkleblock', 'ots', 'tlog']],

@@ -5,7 +5,7 @@ import { parseWallet } from '../../client/payments/wallets.js';
 import { practiceWallet } from '../../consensus/coins/wallet.js';
 import { bytesToSign, decodeArmour } from '../../consensus/ssh-signature.js';
 import { CliError, EXIT } from '../kit/exit.js';
-import { pathExists } from '../kit/files/files.js';
+import { isFile, pathExists } from '../kit/files/files.js';
 import { printable } from '../kit/output/format.js';
 import type { Terminal } from '../kit/output/terminal.js';
 import { loadKey, unusableKey, signMessage, type LoadedKey } from '../kit/sign/sign-entry.js';
@@ -36,11 +36,24 @@ export async function readPayer(text: string, network: CoinNetwork, { env }: Ter
   return { ...wallet, sign: (message, namespace) => Promise.resolve(sign(bytesToSign(message, namespace))) };
 }
 
+/**
+ * Like `readWallet`, but also takes the public key from a secret key's file. It asks for no passphrase.
+ * @throws CliError
+ */
+export function readWalletOrKeyFile(
+  text: string,
+  network: Pick<CoinNetwork, 'nodeIds'>,
+  { env }: Terminal,
+): Promise<TypedWallet> {
+  const isSecretFile = !text.endsWith('.pub') && parseWallet(text).kind === 'none' && isFile(text);
+  return isSecretFile ? payerOfFile(text, env) : readWallet(text, network);
+}
+
 async function payerOfFile(path: string, env: Terminal['env']): Promise<Payer> {
   const loaded = await loadKey(path);
   const key = publicKeyIn(loaded);
   if (key === undefined)
-    throw unusableKey(path, 'its public key cannot be read: use a key from `ssh-keygen -t ed25519`');
+    throw unusableKey(path, 'its public key cannot be read: make a key with `minichain wallet new FILE`');
   const sign = async (message: Uint8Array, namespace: string): Promise<Uint8Array> => {
     const decoded = decodeArmour(await signMessage(Buffer.from(message), namespace, path, loaded, env));
     if (decoded.kind !== 'decoded') throw unusableKey(path, decoded.reason);

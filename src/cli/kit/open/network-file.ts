@@ -94,7 +94,7 @@ maturity = ${coins.maturity}
 
 const REWARD_KEY = `
 # Without a key, this node's rewards go to the practice wallet of its id, from
-# which anybody can spend. Create a key: ssh-keygen -t ed25519 -f wallet
+# which anybody can spend. Create a key: minichain wallet new wallet
 # reward_key = "wallet.pub"
 `;
 

@@ -1,6 +1,8 @@
 // Reads the wallets and amounts that people type.
+import { readFileSync, statSync } from 'node:fs';
 import { hexOf } from '../../../client/bytes.js';
-import { parseWallet } from '../../../client/payments/wallets.js';
+import { parseWallet, shortKeyWarning } from '../../../client/payments/wallets.js';
+import { ignoringErrors } from '../../../common/ignoring-errors.js';
 import { parseAmount } from '../../../consensus/coins/amount.js';
 import { CAST, practiceWallet } from '../../../consensus/coins/wallet.js';
 import { plainText } from '../../../consensus/proofs/plain-text.js';
@@ -11,7 +13,7 @@ import { printable, wrapped } from '../output/format.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 import { namerOf, type CoinNetwork } from './coin-network.js';
 
-const MAX_PUBLIC_FILE_BYTES = 65_536;
+const MAX_KEY_FILE_BYTES = 65_536;
 const MAX_SHOWN = 80;
 
 export const WALLET_HELP = "a name, a node's id, a public key or a .pub file";
@@ -56,7 +58,7 @@ export function findWallet(text: string, network: NodeIds): Promise<TypedWallet 
 }
 
 async function readPublicFile(path: string): Promise<TypedWallet> {
-  const bytes = await readInput({ path, what: 'the public key', maxBytes: MAX_PUBLIC_FILE_BYTES });
+  const bytes = await readInput({ path, what: 'the public key', maxBytes: MAX_KEY_FILE_BYTES });
   const wallet = parseWallet(plainText(bytes).toString('latin1').trim());
   if (wallet.kind === 'practice') throw refusedWallet(path, 'the file contains no public key');
   if (wallet.kind === 'none') throw refusedWallet(path, wallet.reason);
@@ -96,8 +98,25 @@ export function notePracticeWallets(wallets: readonly TypedWallet[], { stderr }:
 
 /** Says why a name was probably meant as the key file of that name, if it was. */
 export function doubtAboutKeyFile({ text, name, isPractice }: TypedWallet, isPayer = false): string | undefined {
-  if (!isPractice || !isFile(`${text}.pub`)) return undefined;
-  return `${name} is a name, and not your key file: write ${isPayer ? `./${name}` : `${name}.pub`}`;
+  if (!isPractice) return undefined;
+  const hasPublicFile = isFile(`${text}.pub`);
+  if (!hasPublicFile && !isSecretKeyFile(text)) return undefined;
+  const doubt = `${name} is a name, and not your key file`;
+  if (isPayer) return `${doubt}: write ./${name}`;
+  return `${doubt}: ${hasPublicFile ? `write ${name}.pub` : `\`minichain balance ./${name}\` shows its public key`}`;
+}
+
+function isSecretKeyFile(path: string): boolean {
+  if (!isFile(path) || statSync(path).size > MAX_KEY_FILE_BYTES) return false;
+  return ignoringErrors(() => plainText(readFileSync(path)).includes('PRIVATE KEY')) ?? false;
+}
+
+/** @throws CliError if a name that was probably meant as a key has never been used, because its 0 would mislead. */
+export function checkMeant(wallet: TypedWallet, isUsed: boolean, { stderr }: Terminal): void {
+  const doubt = wallet.looksLikeShortKey ? shortKeyWarning(wallet.name) : doubtAboutKeyFile(wallet);
+  if (doubt === undefined) return;
+  if (!isUsed) throw new CliError(doubt, EXIT.usage);
+  stderr.write(wrapped(`minichain: warning: ${doubt}`, widthOf(stderr)));
 }
 
 /** Every typo is a valid wallet, so a recipient that nobody has used deserves a second look. */
