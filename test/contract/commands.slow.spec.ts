@@ -38,6 +38,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/^npx node examples|\.git\/hooks|commit\.proof/, 'examples.spec.ts runs these'],
   [/submit --lines|private\.log/, 'test/integration/log-recipes.spec.ts runs these'],
   [/^curl -N/, 'never exits'],
+  [/wallet watch \S+$/, 'never exits: src/cli/coins/watch-wallet.slow.spec.ts runs this'],
   [/^\.\/minichain chain --follow$/, 'never exits: the mining race has its own test below'],
 ];
 
@@ -51,15 +52,17 @@ const WITH_OUTPUT: Readonly<Record<string, readonly string[]>> = {
   'docs/follow-a-block.md': [],
   'docs/lab.md': [],
   'docs/network.md': [],
+  'docs/wallets.md': ['--coins'],
 };
 
 /** What the commands must also print, although the page does not show it. */
 const SHOWN: Readonly<Record<string, readonly (string | RegExp)[]>> = {
   'README.md': ['"status":"confirmed"', 'new block 1', 'my first entry', 'node-3 is banned'],
-  'docs/coins.md': [/^bob +5\.00 /m, '→ bob 2'],
+  'docs/coins.md': [/^bob +5\.00 /m],
   'docs/follow-a-block.md': [HASH_BY_HAND],
   'docs/merkle-proofs.md': ['The proof is valid: a proof as JSON', 'The proof is valid: an OpenTimestamps proof'],
   'docs/signing.md': ['ssh-keygen -Y verify'],
+  'docs/wallets.md': ['→ bob 2'],
 };
 
 const need = needOf('bash', 'curl', 'jq', 'ssh-keygen', 'openssl');

@@ -2,7 +2,8 @@ import { expect } from 'vitest';
 import type { Example } from './manual.js';
 
 /** A block's last command, if it only reads. A script is faster than a reader, so it may have to look again. */
-const LAST_LOOK = /^\.\/minichain (status|forks|peers|mempool|balance|lab messages|lab status)\b.*(?=\n(?![^]))/m;
+const LAST_LOOK =
+  /^\.\/minichain (status|forks|peers|mempool|balance|lab messages|lab status|wallet watch)\b.*(?=\n(?![^]))/m;
 const LOOK_AGAIN_MS = 20_000;
 
 /** Runs the commands, expects the lines that the page shows, and returns the output. */
