@@ -96,9 +96,11 @@ it('says what became of a payment that somebody else made first, or whose respon
   const client = new MinichainClient(one.url);
   await client.mine(3, { to: 'pat' });
   const { page } = await visit(browser, one, OPTIONS);
-  const beforePost = (act: (route: Route) => Promise<unknown>): Promise<unknown> =>
-    page.route('**/payments', act, { times: 1 });
-  const payFirst = (amountCents: number): Promise<unknown> =>
+  // One route serves the whole test, so that interception is not switched on or off while requests are under way.
+  const acts: ((route: Route) => Promise<unknown>)[] = [];
+  await page.route('**/payments', (route) => acts.shift()?.(route) ?? route.continue());
+  const beforePost = (act: (typeof acts)[number]): void => void acts.push(act);
+  const payFirst = (amountCents: number): void =>
     beforePost(async (route) => {
       await client.pay({ from: 'pat', to: 'shop', amountCents });
       await route.continue();
@@ -110,14 +112,14 @@ it('says what became of a payment that somebody else made first, or whose respon
   await result(page, 'The fee of 2 is more than the amount of 1.');
   await submit(page, { From: 'pat', To: 'b11d78aa', Amount: '.5', Fee: '0.01' });
   await result(page, 'b11d78aa looks like a shortened key');
-  await payFirst(50);
+  payFirst(50);
   await submit(page, { To: 'shop' });
   await result(page, 'so you added none');
-  await payFirst(100);
+  payFirst(100);
   await submit(page, {});
   await result(page, 'refused, because another payment of this wallet was first');
 
-  await beforePost(async (route) => {
+  beforePost(async (route) => {
     await route.fetch();
     await route.fulfill({ status: 500 });
   });
