@@ -48,7 +48,7 @@ function keyAt(given: string): Buffer | string {
     return whyUnreadable(error);
   }
   const file = readKeyFile(text);
-  if (file.kind === 'unusable') return 'is not an Ed25519 public key: create one with `ssh-keygen -t ed25519`';
+  if (file.kind === 'unusable') return 'is not an Ed25519 public key: create one with `minichain wallet new FILE`';
   if (file.kind !== 'public') return 'contains a private key, which a node must not have: name the public key';
   return text.includes('\n') ? 'has several lines: name a file with one key' : keyOfLine(text);
 }
