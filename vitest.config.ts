@@ -37,7 +37,7 @@ const LONGEST_FILES = [
   /sim\/(scenarios|proposer|backlog|coins|uneven|limits)|safety\/safety|members-guide/,
   /finality\.stress/,
   /containers\/members/,
-  /web\/(rules-lesson|learn|lab|money|network-blocks)/,
+  /web\/(rules-lesson|wallets-lesson|learn|lab|money|network-blocks)/,
 ];
 
 /** Starts the longest files first, so that they are not left running alone at the end. */

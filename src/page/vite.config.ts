@@ -79,9 +79,9 @@ export default defineConfig({
     partList,
     bufferFirst,
     languageFiles({
-      first: new RegExp(String.raw`^(?!about|phone\.|tab\.|money\.|rules\.|net\.|${LATER})`),
+      first: new RegExp(String.raw`^(?!about|phone\.|tab\.|money\.|rules\.|net\.|light\.|${LATER})`),
       later: new RegExp(`^(${LATER})`),
-      money: /^(money|rules|net)\./,
+      money: /^(money|rules|net|light)\./,
     }),
   ],
   worker: { format: 'es' },

@@ -152,9 +152,9 @@ describe('the lesson about money in a cluster', () => {
     const page = await open(chain.cluster.url(1), { path: '?sheet' });
     await page.getByText('25 minutes, after chapter 8.').waitFor();
     const rows = await page.locator('h2:has-text("Money") ~ section').allInnerTexts();
-    // The chapters of "Rules" and "Network" follow.
+    // The chapters of "Rules", "Network" and "Wallets" follow.
     expect(rows).toEqual(
-      [1, 2, 3, 4, 1, 2, 3, 1, 2, 3, 4].map((n): unknown =>
+      [1, 2, 3, 4, 1, 2, 3, 1, 2, 3, 4, 1, 2, 3, 4, 5].map((n): unknown =>
         expect.stringMatching(String.raw`${n}\. [A-Z][^?]+\?\s+\w`),
       ),
     );

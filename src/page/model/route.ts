@@ -11,10 +11,11 @@ export type Route =
 
 const DETAIL_ROUTES = ['block', 'past', 'entry', 'proof', 'search'] as const;
 
-/** Chapters are numbered through all lessons: ten in the first, four in "Money", three in "Rules", then "Network". */
+/** Chapters are numbered through all lessons: ten in the first, four in "Money", three in "Rules", four in "Network". */
 export const FIRST_MONEY_CHAPTER = 11;
 export const FIRST_RULES_CHAPTER = 15;
 export const FIRST_NETWORK_CHAPTER = 18;
+export const FIRST_WALLETS_CHAPTER = 22;
 
 const ownRoute = signal<Route>({ name: 'overview' });
 export const route: ReadonlySignal<Route> = ownRoute;
@@ -83,6 +84,7 @@ function numberOf(text: string | undefined): number | undefined {
   if (text === 'money') return FIRST_MONEY_CHAPTER;
   if (text === 'rules') return FIRST_RULES_CHAPTER;
   if (text === 'network') return FIRST_NETWORK_CHAPTER;
+  if (text === 'wallets') return FIRST_WALLETS_CHAPTER;
   return text === undefined ? undefined : Math.max(1, Number.parseInt(text, 10) || 1);
 }
 

@@ -1,7 +1,12 @@
 import { render, type JSX } from 'preact';
 import { loadTexts } from '../../page/language/language.jsx';
 import { t } from '../../page/model/format.js';
-import { chapterNumber, FIRST_MONEY_CHAPTER, FIRST_NETWORK_CHAPTER } from '../../page/model/route.js';
+import {
+  chapterNumber,
+  FIRST_MONEY_CHAPTER,
+  FIRST_NETWORK_CHAPTER,
+  FIRST_WALLETS_CHAPTER,
+} from '../../page/model/route.js';
 import { Action } from '../lab/page/action.jsx';
 import { toChain } from '../lab/page/calls.js';
 import { currentChain, lab } from '../lab/page/lab.js';
@@ -11,7 +16,12 @@ import { purposeOf } from './own-chains.js';
 import { leaveChain, returnError, returningTo } from './switch-chain.js';
 import './chain-notice.css';
 
-const FIRST_CHAPTERS = { blocks: 1, money: FIRST_MONEY_CHAPTER, network: FIRST_NETWORK_CHAPTER };
+const FIRST_CHAPTERS = {
+  blocks: 1,
+  money: FIRST_MONEY_CHAPTER,
+  network: FIRST_NETWORK_CHAPTER,
+  wallets: FIRST_WALLETS_CHAPTER,
+};
 
 const place = document.createElement('div');
 

@@ -11,6 +11,7 @@ import {
   FIRST_MONEY_CHAPTER,
   FIRST_NETWORK_CHAPTER,
   FIRST_RULES_CHAPTER,
+  FIRST_WALLETS_CHAPTER,
   hrefOf,
   learn,
   route,
@@ -40,6 +41,7 @@ function lazyChapters(load: () => Promise<Course>): FunctionComponent<{ readonly
 const MoneyChapters = lazyChapters(async () => (await import('./money/course.jsx')).MONEY_COURSE);
 const RulesChapters = lazyChapters(async () => (await import('./rules/course.jsx')).RULES_COURSE);
 const NetworkChapters = lazyChapters(async () => (await import('./network/course.jsx')).NETWORK_COURSE);
+const WalletsChapters = lazyChapters(async () => (await import('./wallets/course.jsx')).WALLETS_COURSE);
 
 export function LearnPanel({ number }: { readonly number: number }): JSX.Element {
   if (finalBlock.value !== undefined) {
@@ -50,6 +52,7 @@ export function LearnPanel({ number }: { readonly number: number }): JSX.Element
       </aside>
     );
   }
+  if (number >= FIRST_WALLETS_CHAPTER) return <WalletsChapters address={number} />;
   if (number >= FIRST_NETWORK_CHAPTER) return <NetworkChapters address={number} />;
   if (number >= FIRST_RULES_CHAPTER) return <RulesChapters address={number} />;
   if (number >= FIRST_MONEY_CHAPTER) return <MoneyChapters address={number} />;

@@ -10,6 +10,7 @@ import {
   FIRST_MONEY_CHAPTER,
   FIRST_NETWORK_CHAPTER,
   FIRST_RULES_CHAPTER,
+  FIRST_WALLETS_CHAPTER,
   learn,
   learnHref,
 } from '../../page/model/route.js';
@@ -22,6 +23,7 @@ const LESSONS = [
   { name: () => t('top.money'), firstChapter: FIRST_MONEY_CHAPTER },
   { name: () => t('top.rules'), firstChapter: FIRST_RULES_CHAPTER },
   { name: () => t('top.net'), firstChapter: FIRST_NETWORK_CHAPTER },
+  { name: () => t('top.wallets'), firstChapter: FIRST_WALLETS_CHAPTER },
 ];
 
 type Sandbox = typeof import('./money/sandbox.jsx').SANDBOX;

@@ -6,16 +6,19 @@ import { currentChain, lab } from '../lab/page/lab.js';
 
 /** Bitcoin's interval, so that the rewards outlast any visit. It also tells the sandbox's chain from the lesson's. */
 export const SANDBOX_HALVING_INTERVAL = 210_000;
+/** Tells the chain of "Wallets" from that of "Money", whose rewards would end within the lesson. */
+export const WALLETS_HALVING_INTERVAL = 1_000;
 
 export type Chain = NonNullable<LabView['chains']>[number];
 
-export type Purpose = 'blocks' | 'money' | 'network' | 'sandbox';
+export type Purpose = 'blocks' | 'money' | 'network' | 'wallets' | 'sandbox';
 
 /** Says what a chain was started for, or returns undefined for one of the reader's. "Rules" uses the chain of "Money". */
 export function purposeOf(chain: Chain | undefined): Purpose | undefined {
   if (chain?.lesson === undefined) return undefined;
   if (chain.outbound !== undefined) return 'network';
   if (chain.coins === undefined) return 'blocks';
+  if (chain.coins.halvingInterval === WALLETS_HALVING_INTERVAL) return 'wallets';
   return chain.coins.halvingInterval === SANDBOX_HALVING_INTERVAL ? 'sandbox' : 'money';
 }
 

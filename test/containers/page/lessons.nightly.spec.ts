@@ -68,6 +68,7 @@ describeWithEngine('the page under Compose', () => {
     ['Money', 11, 14],
     ['Rules', 15, 17],
     ['Network', 18, 21],
+    ['Wallets', 22, 26],
   ])('plays all chapters of "%s"', async (lesson, first, last) => {
     const project = await startWithLab(lesson.toLowerCase());
     // The player knows the steps outside the first lesson's panel by their German labels.

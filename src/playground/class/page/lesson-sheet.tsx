@@ -33,13 +33,15 @@ const NETWORK_CHAPTERS = [
   { name: 'stop', title: 'net.stop.title' },
   { name: 'stale', title: 'net.stale.title' },
 ] as const;
+const WALLETS_CHAPTERS = ['keys', 'bytes', 'cut', 'forge', 'hide'] as const;
 
 /** The start of the names of a question's text and its answer's. */
 type Topic =
   | `sheet.${(typeof CHAPTERS)[number]['name'] | (typeof QUESTIONS | typeof WITH_PHONES)[number] | 'end'}`
   | `money.lesson.sheet.${(typeof MONEY_CHAPTERS)[number]['name']}`
   | `rules.sheet.${(typeof RULES_CHAPTERS)[number]['name']}`
-  | `net.sheet.${(typeof NETWORK_CHAPTERS)[number]['name']}`;
+  | `net.sheet.${(typeof NETWORK_CHAPTERS)[number]['name']}`
+  | `light.sheet.${(typeof WALLETS_CHAPTERS)[number]}`;
 
 const asked = (topic: Topic): JSX.Element => (
   <p key={topic}>
@@ -90,6 +92,9 @@ export function LessonSheet(): JSX.Element {
       <h2>{t('net.sheet.title')}</h2>
       <p>{t('net.sheet.intro')}</p>
       {NETWORK_CHAPTERS.map(({ name, title }, i) => step(`net.sheet.${name}`, `${i + 1}. ${t(title)}`))}
+      <h2>{t('light.sheet.title')}</h2>
+      <p>{t('light.sheet.intro')}</p>
+      {WALLETS_CHAPTERS.map((name, i) => step(`light.sheet.${name}`, `${i + 1}. ${t(`light.${name}.title`)}`))}
     </main>
   );
 }

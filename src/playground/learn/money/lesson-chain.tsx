@@ -10,36 +10,46 @@ import { Instead } from '../../lab/page/instead.jsx';
 import { newChain } from '../../lab/page/calls.js';
 import { lab } from '../../lab/page/lab.js';
 import type { CourseChain } from '../chapter.js';
-import { canMineFor, purposeOf } from '../own-chains.js';
+import { canMineFor, purposeOf, type Purpose } from '../own-chains.js';
 import { oneAtATime, startedChain, switchChain } from '../switch-chain.js';
 
 const START_WITH_COINS = 'npm start -- --coins';
-/** The halving interval is short enough for the reader to mine through it. */
-const RULES: CoinRules = { rewardCents: 5_000, halvingInterval: 10, maturity: 3 };
+const RULES: Omit<CoinRules, 'halvingInterval'> = { rewardCents: 5_000, maturity: 3 };
 /** The rewards that must be left for a chapter to mine its funds. */
 const NEEDED_CENTS = 10_000;
 
 type Obstacle = 'noCoins' | 'noRewards' | 'noLab';
 
-export const enterChain: CourseChain['enter'] = async (labState, say) => {
-  if (labState === 'on' && lab.peek()?.cluster != null) {
-    await oneAtATime(() => enterInCluster(say));
-    return undefined;
+type CoinChain = Pick<CourseChain, 'isInUse' | 'enter'>;
+
+/** The halving interval is short enough for the reader to mine through it. */
+export const MONEY_CHAIN: CoinChain = coinChain('money', 10);
+
+/** @param halvingInterval must be one by which `purposeOf` recognises the purpose. */
+export function coinChain(purpose: Purpose, halvingInterval: number): CoinChain {
+  async function isInUse(): Promise<boolean> {
+    return canMineFor(purpose) && (await obstacleOfCoins()) === undefined;
   }
-  const obstacle = (await obstacleOfCoins()) ?? (labState === 'missing' ? 'noLab' : undefined);
-  return obstacle === undefined ? undefined : adviceFor(t(`money.lesson.${obstacle}`));
-};
 
-export async function isInUse(): Promise<boolean> {
-  return canMineFor('money') && (await obstacleOfCoins()) === undefined;
-}
+  async function enterInCluster(say: (text: string) => void): Promise<void> {
+    const isOwn = purposeOf(await startedChain()) === purpose;
+    if (await isInUse()) return;
+    say(t(isOwn ? 'money.lesson.replacing' : 'money.lesson.starting'));
+    // The chapters mine many blocks at once, which would raise an adjusting difficulty.
+    await switchChain(newChain({ ...RULES, halvingInterval, retargetInterval: 0, forLesson: true }));
+  }
 
-async function enterInCluster(say: (text: string) => void): Promise<void> {
-  const isOwn = purposeOf(await startedChain()) === 'money';
-  if (await isInUse()) return;
-  say(t(isOwn ? 'money.lesson.replacing' : 'money.lesson.starting'));
-  // The chapters mine many blocks at once, which would raise an adjusting difficulty.
-  await switchChain(newChain({ ...RULES, retargetInterval: 0, forLesson: true }));
+  return {
+    isInUse,
+    async enter(labState, say) {
+      if (labState === 'on' && lab.peek()?.cluster != null) {
+        await oneAtATime(() => enterInCluster(say));
+        return undefined;
+      }
+      const obstacle = (await obstacleOfCoins()) ?? (labState === 'missing' ? 'noLab' : undefined);
+      return obstacle === undefined ? undefined : adviceFor(t(`money.lesson.${obstacle}`));
+    },
+  };
 }
 
 /** Says why no funds can be mined on the present chain, or returns undefined. */

@@ -13,6 +13,7 @@ const WORDS: Readonly<Record<string, TextName>> = {
   [ACCEPTED]: 'money.paying.verdict.accepted',
   'bad-txns-premature-spend-of-coinbase': 'money.paying.verdict.early',
   'bad-txns-inputs-owner': 'money.paying.verdict.owner',
+  'bad-txns-inputs-missingorspent': 'money.paying.verdict.missing',
   'bad-sig': 'money.paying.verdict.signature',
 };
 

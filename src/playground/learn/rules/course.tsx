@@ -2,7 +2,7 @@ import { rich, t } from '../../../page/model/format.js';
 import { FIRST_MONEY_CHAPTER, FIRST_NETWORK_CHAPTER, FIRST_RULES_CHAPTER } from '../../../page/model/route.js';
 import { ChapterLink } from '../chapter-link.jsx';
 import type { Course } from '../chapter.js';
-import { enterChain, isInUse } from '../money/lesson-chain.jsx';
+import { MONEY_CHAIN } from '../money/lesson-chain.jsx';
 import { leaveAfterLesson } from '../switch-chain.js';
 import { CHAPTERS } from './chapters.js';
 
@@ -15,7 +15,7 @@ export const RULES_COURSE: Course = {
     { label: () => t('top.money'), number: FIRST_MONEY_CHAPTER },
     { label: () => t('top.net'), number: FIRST_NETWORK_CHAPTER },
   ],
-  chain: { isInUse, enter: enterChain, leave: leaveAfterLesson },
+  chain: { ...MONEY_CHAIN, leave: leaveAfterLesson },
   further: () => (
     <>
       <li>
