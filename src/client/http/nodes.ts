@@ -7,6 +7,8 @@ import { unlessAborted } from './unless-aborted.js';
 
 /** How long to wait for each node when asking all nodes which network they serve. */
 const DISCOVERY_TIMEOUT_MS = 2_000;
+/** Far more than a node's response to GET /network. */
+const MAX_NETWORK_BYTES = 1_048_576;
 /** Interval at which the nodes are asked for their network again, until more than half of them agree. */
 const DISCOVERY_INTERVAL_MS = 10_000;
 /** HTTP statuses that mean that the request itself is at fault. Every node would refuse it, so there is no failover. */
@@ -194,7 +196,7 @@ export class Nodes {
     await Promise.all(
       this.#endpoints.map(async ({ http }) => {
         try {
-          const { body } = await http.json<Network>('GET', '/network', undefined, { timeoutMs: DISCOVERY_TIMEOUT_MS });
+          const body = await networkAt(http, { timeoutMs: DISCOVERY_TIMEOUT_MS });
           answers.push({ url: http.url, ...body });
         } catch (error) {
           if (error instanceof MinichainError && error.retryAfterMs !== undefined) refusals.push(error);
@@ -228,11 +230,15 @@ export class Nodes {
 
   /** @throws MinichainError `other-network`, or the failure of the request. */
   async #check(endpoint: Endpoint, options: RequestOptions): Promise<void> {
-    const { body } = await endpoint.http.json<Network>('GET', '/network', undefined, options);
+    const body = await networkAt(endpoint.http, options);
     this.#genesis ??= body.genesis;
     if (body.genesis !== this.#genesis) throw otherNetwork({ url: endpoint.http.url, ...body }, this.#genesis);
     endpoint.isChecked = true;
   }
+}
+
+async function networkAt(http: Http, options: RequestOptions): Promise<Network> {
+  return (await http.json<Network>('GET', '/network', undefined, { ...options, maxBytes: MAX_NETWORK_BYTES })).body;
 }
 
 async function endsWithin(work: Promise<void>, ms: number, signal: AbortSignal | undefined): Promise<boolean> {

@@ -27,6 +27,8 @@ export class AskedNode {
   readonly #branch: Branch;
   #listed: Listed | undefined;
   #outcome: NodeReport | 'answered' = { state: 'asking' };
+  #turn: Promise<void> | undefined;
+  #newProofs = 0;
 
   constructor(
     private readonly wallet: LightWallet,
@@ -44,9 +46,14 @@ export class AskedNode {
     return { state: isCurrent ? 'current' : 'behind', height: tip.height };
   }
 
-  /** Whether the node has sent the wallet's tip, and still owes the proofs up to it. */
+  /** Grows with each new proof and each whole page of new headers. Single headers are too cheap to count. */
+  get progress(): number {
+    return this.#newProofs + Math.floor(this.#branch.newHeaders / PAGE_HEADERS);
+  }
+
+  /** Whether the node has sent the wallet's tip, and is being asked for the proofs up to it. */
   get owesProofs(): boolean {
-    return this.#outcome === 'answered' && this.#branch.tip.hash === this.wallet.tip.hash && !this.#hasListedAll;
+    return this.#turn !== undefined && this.#branch.tip.hash === this.wallet.tip.hash && !this.#hasListedAll;
   }
 
   get #hasListedAll(): boolean {
@@ -58,8 +65,12 @@ export class AskedNode {
     this.#outcome = { state: 'asking' };
   }
 
-  /** Reads what is new. A failure ends only this turn, and appears in the report. An abort leaves the report as it is. */
-  async takeTurn(signal: AbortSignal): Promise<void> {
+  /** Reads what is new, or waits for the turn that is under way. A failure appears in the report; an abort does not. */
+  takeTurn(signal: AbortSignal): Promise<void> {
+    return (this.#turn ??= this.#read(signal).finally(() => (this.#turn = undefined)));
+  }
+
+  async #read(signal: AbortSignal): Promise<void> {
     try {
       for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
         await this.#readHeaders(signal);
@@ -73,12 +84,15 @@ export class AskedNode {
     }
   }
 
-  /** Each page starts with a header that the wallet has already checked. A page that is not full is the last. */
-  async #readHeaders(signal: AbortSignal): Promise<void> {
+  /**
+   * Each page starts with a header that the wallet has already checked. A page that is not full is the last.
+   * @param last the header at which to stop. On a quickly growing chain, the proofs would otherwise never catch up.
+   */
+  async #readHeaders(signal: AbortSignal, last?: Hash): Promise<void> {
     let headers = await this.#findKnownHeader(signal);
     for (;;) {
-      const isKept = await runInSlices(this.#checkHeaders(headers.slice(1)), signal);
-      if (isKept && headers.length < PAGE_HEADERS) return;
+      const isKept = await runInSlices(this.#checkHeaders(headers.slice(1), last), signal);
+      if (isKept && (headers.length < PAGE_HEADERS || this.#branch.tip.hash === last)) return;
       const { height } = this.#branch.tip;
       ({ headers } = await askHeaders(this.node, height, signal));
       if (headers[0] === undefined || !this.#branch.resumeAt(height, headers[0])) {
@@ -99,9 +113,10 @@ export class AskedNode {
     }
   }
 
-  *#checkHeaders(headers: readonly string[]): Steps<boolean> {
+  *#checkHeaders(headers: readonly string[], last: Hash | undefined): Steps<boolean> {
     const nowSeconds = Math.floor(Date.now() / 1_000);
     for (const header of headers) {
+      if (this.#branch.tip.hash === last) break;
       yield 1;
       if (!this.#branch.extend(header, nowSeconds)) return false;
     }
@@ -119,7 +134,7 @@ export class AskedNode {
     for (let cursor: string | undefined, emptyPages = 0; emptyPages < MAX_EMPTY_PAGES;) {
       const limit = cursor === undefined ? FIRST_PAGE_ITEMS : PAGE_ITEMS;
       const { tip, isCatchingUp, claims, next } = await askClaims(this.node, wallet.key, { limit, cursor }, signal);
-      if (tip !== this.#branch.tip.hash) await this.#readHeaders(signal);
+      if (tip !== this.#branch.tip.hash) await this.#readHeaders(signal, tip);
       const pageTip = this.#headerOf(tip);
       if (pageTip === undefined) return;
 
@@ -137,7 +152,7 @@ export class AskedNode {
       if (ids.size === before) emptyPages += 1;
       cursor = next;
     }
-    throw new ProofError('format', 'its list does not end');
+    throw new Error('its list does not end');
   }
 
   /** Leaves out side blocks. If one of them wins later, the node is asked again. */
@@ -151,7 +166,9 @@ export class AskedNode {
   *#checkProofs(claims: readonly (readonly [WalletHeader, Claim])[], ids: Set<Hash>): Steps<void> {
     for (const [header, { proof }] of claims) {
       yield SIGNATURE_COST;
+      const before = this.wallet.proofCount;
       ids.add(this.wallet.acceptProof(header, proof));
+      this.#newProofs += this.wallet.proofCount - before;
     }
   }
 

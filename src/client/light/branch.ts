@@ -21,6 +21,9 @@ export class Branch {
   #start: WalletHeader;
   /** How many headers after `#start` may be kept. */
   #allowed = MAX_SIDE_HEADERS;
+  /** Headers up to this height do not count as new, so that a node gains nothing by sending them again. */
+  #newestHeight = 0;
+  #newHeaders = 0;
 
   constructor(private readonly wallet: LightWallet) {
     this.#tip = this.#start = wallet.tip;
@@ -28,6 +31,11 @@ export class Branch {
 
   get tip(): WalletHeader {
     return this.#tip;
+  }
+
+  /** How many headers the node has brought that the wallet did not have. */
+  get newHeaders(): number {
+    return this.#newHeaders;
   }
 
   /** Whether the branch is too long to keep, so that the tip has lost most of its ancestors. */
@@ -52,6 +60,10 @@ export class Branch {
     const { wallet } = this;
     const wasWeighed = this.isWeighed;
     const header = wallet.checkHeader(hex, this.#tip, nowSeconds);
+    if (!wallet.isActive(header) && header.height > this.#newestHeight) {
+      this.#newestHeight = header.height;
+      this.#newHeaders += 1;
+    }
     if (!wasWeighed) wallet.follow(header);
 
     if (wallet.isActive(header)) this.#restartAt(header);
@@ -59,6 +71,7 @@ export class Branch {
       // The branch has paid for its length with work.
       this.#allowed = header.height - this.#start.height + MAX_SIDE_HEADERS;
       this.#tip = this.#start;
+      this.#newestHeight = this.#start.height;
       return false;
     } else this.#tip = header;
 

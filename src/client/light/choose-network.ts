@@ -12,6 +12,11 @@ export interface NetworkChoice {
   readonly signal?: AbortSignal | undefined;
 }
 
+interface ChosenNetwork extends NodeNetwork {
+  /** The nodes that had not answered when the choice was made. */
+  readonly silent: ReadonlySet<WalletNode>;
+}
+
 /**
  * Learns the network's rules from the nodes. Whoever chooses the rules also chooses the difficulty, so the quickest node
  * must not decide.
@@ -20,17 +25,20 @@ export interface NetworkChoice {
 export async function chooseNetwork(
   nodes: ReadonlyMap<string, WalletNode>,
   { genesis, signal }: NetworkChoice,
-): Promise<NodeNetwork> {
+): Promise<ChosenNetwork> {
   const enough = new AbortController();
   const asking = signal === undefined ? enough.signal : AbortSignal.any([signal, enough.signal]);
   const isWanted = ({ params }: NodeNetwork): boolean => params.genesis.hash === genesis?.toLowerCase();
   const networks = new Map<string, NodeNetwork>();
   const failures = new Map<string, Error>();
+  const silent = new Set<WalletNode>();
   const answers = Array.from(nodes, async ([name, node]) => {
     try {
       networks.set(name, await askNetwork(node, asking));
     } catch (error) {
       failures.set(name, error as Error);
+      // With a given genesis block, the first answer ends the wait, so the other nodes have had no time.
+      if (asking.aborted && genesis === undefined) silent.add(node);
       return;
     }
     if ([...networks.values()].some(isWanted)) enough.abort();
@@ -50,8 +58,9 @@ export async function chooseNetwork(
     throw new MinichainError({ code: 'unreachable', detail: `no node can be used (${reasons.join('; ')})` });
   }
   const wanted = [first, ...others].find(isWanted);
-  if (wanted !== undefined) return wanted;
-  if (genesis === undefined && others.every(({ view }) => view.genesis === first.view.genesis)) return first;
+  if (wanted !== undefined) return { ...wanted, silent };
+  if (genesis === undefined && others.every(({ view }) => view.genesis === first.view.genesis))
+    return { ...first, silent };
 
   const found = Array.from(networks, ([name, { view }]) => `${name} has ${view.genesis}`).join(', ');
   const problem = genesis === undefined ? 'the nodes have different genesis blocks' : 'no node has this genesis block';

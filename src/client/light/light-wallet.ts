@@ -69,7 +69,7 @@ export class LightWallet {
   /** Bounded by the wallet's transactions in blocks that have been on the chain with the most work. */
   readonly #proven = new Map<Hash, Proven>();
   readonly #owner: Uint8Array;
-  #checks = 0;
+  #proofCount = 0;
 
   /** @param key the wallet's public key, as 64 hex digits. */
   constructor(
@@ -87,9 +87,8 @@ export class LightWallet {
     return this.#chain.at(-1) ?? this.#genesis;
   }
 
-  /** The number of headers and proofs that have passed their checks. It stands still while nothing new arrives. */
-  get checks(): number {
-    return this.#checks;
+  get proofCount(): number {
+    return this.#proofCount;
   }
 
   headerAt(height: number): WalletHeader | undefined {
@@ -125,7 +124,6 @@ export class LightWallet {
     }
     checkProofOfWork(header, hash, this.params);
     checkHeaderContext(header, hash, parent, this.params, nowSeconds);
-    this.#checks += 1;
     const { time, bits, merkleRoot } = header;
     return { hash, parent, height, time, bits, merkleRoot, chainWork: parent.chainWork + workOf(bits), id: 0 };
   }
@@ -160,7 +158,7 @@ export class LightWallet {
     }
     checkTransaction(transaction);
     checkSignature(transaction, this.params.genesis.hash);
-    this.#checks += 1;
+    this.#proofCount += 1;
     this.#proven.set(id, { transaction, places: [{ height, hash, proof }, ...places] });
     return id;
   }

@@ -11,6 +11,7 @@ import { WalletWatch, type WalletReport } from './wallet-watch.js';
 const SHOP = walletOf('shop').key.toString('hex');
 const otherParams = createParams({ network: 'other', difficulty: 0, coins: COIN_RULES });
 const never = (): Promise<never> => new Promise(() => {});
+const after = (ms: number, answer: () => unknown) => new Promise((resolve) => setTimeout(() => resolve(answer()), ms));
 const nodesOf = (nodes: Record<string, WalletNode>) => new Map(Object.entries(nodes));
 const newsOf = ({ news }: WalletReport) => news.map(({ change, item }) => [change, item.height, item.confirmations]);
 
@@ -92,10 +93,13 @@ describe('a light wallet with honest nodes', () => {
     expect((await watch.once(one)).balanceCents).toBe(500);
   });
 
-  it('reads the list of a node whose tip moves between the headers and the proofs', async () => {
+  it('reads the list of a node whose tip moves between any two requests', async () => {
     const { chain } = paidChain();
-    const activity = (key: string) => (chain.mine('shop'), Promise.resolve(chain.activity(key)));
-    expect(await askOnce({ one: chain.asked({ activity }) })).toMatchObject({ height: 3, balanceCents: 5_500 });
+    const one = chain.asked({
+      headers: async (query) => chain.grow(1).headers(query),
+      activity: async (key) => (chain.mine('shop'), chain.activity(key)),
+    });
+    expect(await askOnce({ one })).toMatchObject({ height: 4, balanceCents: 5_500 });
   });
 });
 
@@ -140,7 +144,7 @@ describe('a bad node beside an honest one', () => {
     ["somebody else's reward", withActivity({ ...page(), items: [alices] }), 'refused', /does not concern/],
     ['no proof', withActivity({ ...page(), items: [{ block: alices.block }] }), 'refused', /proof must be/],
     ['null', withActivity(null), 'refused', /must be a JSON object/],
-    ['an endless list', withActivity({ ...page(), next: 'more' }), 'refused', /does not end/],
+    ['an endless list', withActivity({ ...page(), next: 'more' }), 'no-answer', /does not end/],
     ['short headers', chain.asked({ headers: async () => ({ length: 9, headers: ['00'] }) }), 'refused', /80 bytes/],
     [
       'the headers of another network',
@@ -174,13 +178,38 @@ describe('a bad node beside an honest one', () => {
     expect(report.items).toMatchObject([{ amountCents: 500 }]);
   });
 
+  it('does not wait for a node that keeps sending the same side headers', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
+    const sides = [chain.fork(0).grow(1), chain.fork(0).grow(1)];
+    const bad = chain.asked({
+      headers: async (query) => sides[0]!.headers(query),
+      activity: () => after(GRACE_MS / 2, () => ({ ...sides.reverse()[0]!.activity(SHOP), next: 'more' })),
+    });
+    const startMs = Date.now();
+    expect((await withTime(askOnce({ bad, honest: chain.asked() }))).balanceCents).toBe(500);
+    expect(Date.now() - startMs).toBeLessThan(2 * GRACE_MS);
+  });
+
+  it.each([never, refusing('down', 503)])(
+    'asks again if the bad node brings a block and no proofs',
+    async (activity) => {
+      vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+      const [honest, next] = [chain.fork(), chain.fork().grow(1)];
+      const headers = (query: { from: number; limit: number }) =>
+        after(500, () => Object.assign(honest, next).headers(query));
+      const report = await withTime(askOnce({ bad: chain.asked({ headers, activity }), honest: honest.asked() }));
+      expect(report).toMatchObject({ height: 3, balanceCents: 500 });
+    },
+  );
+
   it('reports each new block while the bad node hangs', async () => {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-    const honest = chain.fork();
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
+    const [honest, startMs] = [chain.fork(), Date.now()];
     const nodes = nodesOf({ bad: chain.asked({ network: never, headers: never }), honest: honest.asked() });
     const reports = (await withTime(WalletWatch.open(SHOP, nodes))).follow(nodes);
     const next = async () => (await withTime(reports.next())).value as WalletReport;
     const first = await next();
+    expect(Date.now() - startMs).toBeLessThan(2 * GRACE_MS);
     expect([first.balanceCents, first.nodes.get('bad')]).toEqual([500, { state: 'asking' }]);
     honest.grow(1);
     expect(newsOf(await next())).toEqual([['confirmed', 2, 2]]);
@@ -190,16 +219,22 @@ describe('a bad node beside an honest one', () => {
 });
 
 describe('following a reorganisation', () => {
-  it('does not call a payment undone that has only moved to another block', async () => {
+  it('does not call a payment undone that has only moved to another block during a restart', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     const { chain, payment } = paidChain();
     const winner = chain.fork(1).grow(1);
     winner.mine('miner', [payment]);
-    const activity = (key: string) =>
-      new Promise((resolve) => setTimeout(() => resolve(chain.activity(key)), GRACE_MS / 2));
-    const nodes = nodesOf({ one: chain.asked({ activity }) });
+    let isDown = false;
+    const one = chain.asked({
+      headers: (query) => (isDown ? Promise.reject(new Error('down')) : Promise.resolve(chain.headers(query))),
+      activity: (key) => after(GRACE_MS / 2, () => chain.activity(key)),
+    });
+    const nodes = nodesOf({ one });
     const reports = (await WalletWatch.open(SHOP, nodes)).follow(nodes);
     await withTime(reports.next());
+    isDown = true;
+    expect((await withTime(reports.next())).value?.balanceCents).toBeNull();
+    isDown = false;
     Object.assign(chain, winner);
     const { value } = await withTime(reports.next());
     expect(value).toMatchObject({ balanceCents: 500, news: [], items: [{ height: 3, confirmations: 1 }] });

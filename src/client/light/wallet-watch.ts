@@ -1,4 +1,4 @@
-// Runs a LightWallet against several nodes. Each node is asked at its own pace, so none can hold up another.
+// Runs a LightWallet against several nodes. Each node is asked at its own pace.
 import { isHash, type Hash } from '../../consensus/codec.js';
 import { SETTLED } from '../../consensus/params.js';
 import type { NetworkView } from '../answers.js';
@@ -46,7 +46,15 @@ export class WalletWatch {
   /** Each item's confirmations in the last report, up to SETTLED. */
   #reported: ReadonlyMap<Hash, number> = new Map();
 
-  private constructor(readonly wallet: LightWallet) {}
+  /** The first report does not wait again for a node that was silent at the start. */
+  #silent: ReadonlySet<WalletNode>;
+
+  private constructor(
+    readonly wallet: LightWallet,
+    silent: ReadonlySet<WalletNode>,
+  ) {
+    this.#silent = silent;
+  }
 
   /**
    * @param key the wallet's public key as 64 hex digits, or a function that finds it once the network is known.
@@ -61,7 +69,7 @@ export class WalletWatch {
     checkArgument('key', key, 'a string', 'a function');
     checkArgument('nodes', nodes, 'a Map');
     checkOptions(options);
-    const { view, params } = await chooseNetwork(nodes, options);
+    const { view, params, silent } = await chooseNetwork(nodes, options);
     const { coins } = params;
     if (coins === undefined) throw new MinichainError({ code: 'no-coins', detail: 'this network has no coins' });
     const digits = (typeof key === 'function' ? await key(view) : key).toLowerCase();
@@ -69,37 +77,32 @@ export class WalletWatch {
       const advice = 'pass 64 hex digits, as walletKeyOf returns them';
       throw new MinichainError({ code: 'bad-wallet', detail: 'this is not a public key', advice });
     }
-    return new WalletWatch(new LightWallet(digits, { ...params, coins }));
+    return new WalletWatch(new LightWallet(digits, { ...params, coins }), silent);
   }
 
   /**
-   * Gives each node one turn. It does not wait long for a node that brings nothing new, and reports it as `asking`.
+   * Asks each node, and reports. It does not wait long for a node that brings nothing new, and reports it as `asking`.
    * @throws only the signal's reason.
    */
   async once(nodes: ReadonlyMap<string, WalletNode>, signal?: AbortSignal): Promise<WalletReport> {
-    const ended = new AbortController();
-    const asking = signal === undefined ? ended.signal : AbortSignal.any([signal, ended.signal]);
-    const turns = Promise.all(Array.from(this.#choose(nodes).values(), (node) => node.takeTurn(asking)));
-    await Promise.race([turns, this.#untilQuiet(asking)]);
-    ended.abort();
-    await turns;
-    signal?.throwIfAborted();
-    return this.#report();
+    for await (const report of this.follow(nodes, signal)) return report;
+    throw signal?.reason;
   }
 
   /** Asks each node about every second, and yields a report whenever something has changed, until the signal aborts. */
   async *follow(nodes: ReadonlyMap<string, WalletNode>, signal?: AbortSignal): AsyncGenerator<WalletReport, void> {
     const ended = new AbortController();
     const asking = signal === undefined ? ended.signal : AbortSignal.any([signal, ended.signal]);
+    const asked = [...this.#choose(nodes).values()];
+    const loops = asked.map((node) => askAlways(node, asking));
     try {
-      const first = await this.once(nodes, asking);
+      await this.#untilAnswered(asked, asking);
       let shown = this.#summary();
-      for (const node of this.#asked.values()) void askAlways(node, asking);
-      yield first;
+      yield this.#report();
       for (let heldMs = 0; ;) {
         await pause(LOOK_MS, asking);
         // Between a header and its proofs, a payment that has only moved to another block would appear as undone.
-        const isBetween = !this.#isCurrent() && [...this.#asked.values()].some((node) => node.owesProofs);
+        const isBetween = !this.#isCurrent() && asked.some((node) => node.owesProofs);
         heldMs = isBetween ? heldMs + LOOK_MS : 0;
         if ((isBetween && heldMs < GRACE_MS) || this.#summary() === shown) continue;
         shown = this.#summary();
@@ -109,6 +112,7 @@ export class WalletWatch {
       if (!asking.aborted) throw error;
     } finally {
       ended.abort();
+      await Promise.all(loops);
     }
   }
 
@@ -123,13 +127,27 @@ export class WalletWatch {
     return (this.#asked = new Map(chosen));
   }
 
-  /** Resolves when nothing new has arrived for a while, which is short if a node is current. */
-  async #untilQuiet(signal: AbortSignal): Promise<void> {
+  /** Waits for each node's first turn. The first report would otherwise show only what the quickest node has listed. */
+  async #untilAnswered(asked: readonly AskedNode[], signal: AbortSignal): Promise<void> {
+    const turnsOf = (nodes: readonly AskedNode[]): Promise<unknown> =>
+      Promise.all(nodes.map((node) => node.takeTurn(signal)));
+    const answered = new AbortController();
+    void turnsOf(asked.filter(({ node }) => !this.#silent.has(node)))
+      // A node is also behind if a block has arrived after its turn.
+      .then(() =>
+        turnsOf(this.#isCurrent() ? [] : asked.filter(({ report }) => ['behind', 'asking'].includes(report.state))),
+      )
+      .then(() => answered.abort());
+    this.#silent = new Set();
+
+    // A slower node is waited for only while it makes progress.
+    const progress = (): number[] => asked.map((node) => (node.report.state === 'asking' ? node.progress : 0));
     for (let quietMs = 0; quietMs < (this.#isCurrent() ? GRACE_MS : REQUEST_MS + GRACE_MS);) {
-      const before = this.#summary();
-      await pause(LOOK_MS, signal).catch(() => undefined);
-      if (signal.aborted) return;
-      quietMs = this.#summary() === before ? quietMs + LOOK_MS : 0;
+      const before = progress();
+      await pause(LOOK_MS, answered.signal).catch(() => undefined);
+      signal.throwIfAborted();
+      if (answered.signal.aborted) return;
+      quietMs = progress().some((now, at) => now !== before[at]) ? 0 : quietMs + LOOK_MS;
     }
   }
 
@@ -139,7 +157,11 @@ export class WalletWatch {
 
   /** Changes whenever a report would, and is much cheaper to make. */
   #summary(): string {
-    return JSON.stringify([this.wallet.checks, [...this.#asked.values()].map(({ report }) => report)]);
+    return JSON.stringify([
+      this.wallet.tip.hash,
+      this.wallet.proofCount,
+      [...this.#asked.values()].map(({ report }) => report),
+    ]);
   }
 
   #report(): WalletReport {
@@ -160,8 +182,8 @@ export class WalletWatch {
 
 async function askAlways(node: AskedNode, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
+    await node.takeTurn(signal);
     await pause(POLL_MS, signal).catch(() => undefined);
-    if (!signal.aborted) await node.takeTurn(signal);
   }
 }
 
