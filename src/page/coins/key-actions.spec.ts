@@ -40,7 +40,7 @@ const open = (text: string, name = 'ada'): ReturnType<typeof openWallet> => open
 
 it('makes one wallet for each valid name', () => {
   expect(makeWallet(' ada ').kind).toBe('made');
-  for (const name of ['ADA', './ada', '', 'a b', 'ada.pub', 'zoë']) expect(makeWallet(name).kind, name).toBe('error');
+  for (const name of ['ADA', './ada', '', 'a b', 'ada.pub', 'a/b']) expect(makeWallet(name).kind, name).toBe('error');
   expect(names()).toEqual(['./ada']);
 });
 
@@ -50,6 +50,12 @@ it('opens a file with a BOM and CRLF, and knows its key under another file name'
   expect(await open(saved, 'ada (1).txt')).toEqual({ kind: 'opened', key });
   expect(await open(secretText, 'copy')).toEqual({ kind: 'known', key });
   expect(ownWallets.value).toMatchObject([{ name: './ada-1', secretText }]);
+});
+
+it('keeps the letters of a file name such as Jürgen, also as macOS spells it', async () => {
+  await open(newKeyFiles().secretText, 'Jürgen'.normalize('NFD'));
+  expect(names()).toEqual(['./Jürgen']);
+  expect(makeWallet('zoë').kind).toBe('made');
 });
 
 it('says what is wrong with a file that cannot pay', async () => {

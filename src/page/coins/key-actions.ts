@@ -21,7 +21,7 @@ export type KeyOutcome =
   | { readonly kind: 'error'; readonly text: string };
 
 export function makeWallet(typed: string): KeyOutcome {
-  const label = typed.trim().replace(/^\.\//, '');
+  const label = typed.normalize().trim().replace(/^\.\//, '');
   if (label === '' || label !== labelFrom(label)) return failure(t('money.keys.badName', { n: MAX_LABEL_CHARS }));
   const namesake = ownWalletLabelled(label);
   if (namesake !== undefined) return failure(t('money.keys.taken', { name: namesake.name }));
@@ -47,7 +47,11 @@ export async function openWallet(file: File): Promise<KeyOutcome> {
 
 /** Turns a file's name, such as "ada (1).txt", into a label, such as "ada-1". */
 function labelFrom(name: string): string {
-  const words = name.replace(/\.\w+$/, '').match(/[\w-]+/g) ?? [];
+  const words =
+    name
+      .normalize()
+      .replace(/\.\w+$/, '')
+      .match(/[\p{L}\p{M}\p{N}_-]+/gu) ?? [];
   return words.join('-').slice(0, MAX_LABEL_CHARS);
 }
 
