@@ -26,6 +26,9 @@ it('makes a wallet that earns and pays without ssh-keygen, and is not confused w
   expect((await cli('mine 3 --to ada.pub')).code).toBe(EXIT.ok);
   expect((await cli('pay ./ada bob 2 --mine')).out).toContain('./ada → bob 2');
   expect((await cli('balance ada.pub')).out).toContain(key);
+  expect((await cli('pay ada.pub bob 1')).err).toContain('a public key cannot pay: name the secret key, ./ada');
+  expect((await cli('pay bob ADA 1')).err).toContain('ADA is a name, and not your key file: write ada.pub');
+  expect((await cli('balance ./adaa')).err).toMatch(/cannot read .*adaa/);
   rmSync('ada.pub');
   expect((await cli('balance ./ada')).out).toContain(key);
   expect((await cli('wallet watch ./ada --once')).out).toContain('balance 147.99 at block 4');

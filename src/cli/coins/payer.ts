@@ -2,15 +2,16 @@ import type { CheckedOrder } from '../../client/payments/build-payment.js';
 import { hexOf } from '../../client/bytes.js';
 import { keyOfLine } from '../../client/entries/signing-key.js';
 import { parseWallet } from '../../client/payments/wallets.js';
+import { shellWord } from '../../common/text/shell-quote.js';
 import { practiceWallet } from '../../consensus/coins/wallet.js';
 import { bytesToSign, decodeArmour } from '../../consensus/ssh-signature.js';
 import { CliError, EXIT } from '../kit/exit.js';
-import { isFile, pathExists } from '../kit/files/files.js';
+import { pathExists } from '../kit/files/files.js';
 import { printable } from '../kit/output/format.js';
 import type { Terminal } from '../kit/output/terminal.js';
 import { loadKey, unusableKey, signMessage, type LoadedKey } from '../kit/sign/sign-entry.js';
 import type { CoinNetwork } from '../kit/wallets/coin-network.js';
-import { readWallet, type TypedWallet } from '../kit/wallets/wallet-argument.js';
+import { isSecretKeyFile, readWallet, type TypedWallet } from '../kit/wallets/wallet-argument.js';
 
 /** An Ed25519 public key in SSH's wire format, as hex digits. */
 const WIRE_KEY = /0000000b7373682d6564323535313900000020([0-9a-f]{64})/;
@@ -24,10 +25,8 @@ export interface Payer extends TypedWallet {
  * @throws CliError
  */
 export async function readPayer(text: string, network: CoinNetwork, { env }: Terminal): Promise<Payer> {
-  // Node ids are left out, so that a peer cannot take the place of a key file by naming itself after it.
-  const isName = parseWallet(text).kind === 'practice';
-  const isKeyFile = text.endsWith('.pub') || (!isName && (pathExists(text) || /^[.~]?\//.test(text)));
-  if (isKeyFile) return payerOfFile(text, env);
+  if (text.endsWith('.pub')) await refuseBesideOpenSecret(text.replace(/\.pub$/, ''));
+  if (text.endsWith('.pub') || isPath(text)) return payerOfFile(text, env);
   const wallet = await readWallet(text, network);
   if (!wallet.isPractice) {
     throw new CliError('a public key cannot pay: give the name of its wallet, or its private key file', EXIT.usage);
@@ -45,8 +44,19 @@ export function readWalletOrKeyFile(
   network: Pick<CoinNetwork, 'nodeIds'>,
   { env }: Terminal,
 ): Promise<TypedWallet> {
-  const isSecretFile = !text.endsWith('.pub') && parseWallet(text).kind === 'none' && isFile(text);
-  return isSecretFile ? payerOfFile(text, env) : readWallet(text, network);
+  return !text.endsWith('.pub') && isPath(text) ? payerOfFile(text, env) : readWallet(text, network);
+}
+
+/** Node ids are left out, so that a peer cannot take the place of a key file by naming itself after it. */
+function isPath(text: string): boolean {
+  return parseWallet(text).kind !== 'practice' && (pathExists(text) || /^[.~]?\//.test(text));
+}
+
+/** ssh-keygen would silently sign with the secret key beside a .pub file, and the public key would seem to pay. */
+async function refuseBesideOpenSecret(path: string): Promise<void> {
+  if (!isSecretKeyFile(path) || (await loadKey(path)).file.kind !== 'private') return;
+  const shown = shellWord(printable(path.includes('/') ? path : `./${path}`));
+  throw new CliError(`a public key cannot pay: name the secret key, ${shown}`, EXIT.usage);
 }
 
 async function payerOfFile(path: string, env: Terminal['env']): Promise<Payer> {

@@ -99,6 +99,7 @@ export class WalletLines {
 
 function describeNode(node: NodeReport): string {
   const words = STATE_WORDS[node.state];
+  if (node.state === 'other-network') return `${words}: if you have changed the chain, start this command again`;
   if ('reason' in node) return `${words}: ${printable(node.reason)}`;
   return node.state === 'asking' || node.state === 'current' ? words : `${words}, at block ${count(node.height)}`;
 }
@@ -106,7 +107,8 @@ function describeNode(node: NodeReport): string {
 function describeNews({ change, item }: WalletNews, nameOf: NameOf): string {
   const { kind, other, amountCents, height, confirmations } = item;
   const party = other === null ? 'reward' : `${kind === 'sent' ? 'to' : 'from'} ${nameOf(other)}`;
-  const what = `${formatAmount(amountCents)} ${party} (${shortHash(item.id)})`;
+  const isToItself = kind === 'sent' && amountCents === 0;
+  const what = `${isToItself ? 'a payment to itself' : `${formatAmount(amountCents)} ${party}`} (${shortHash(item.id)})`;
   if (change === 'undone') return `${what} is UNDONE: its block ${count(height)} has lost`;
   const depth = plural(confirmations, 'confirmation');
   return change === 'counted' ? `${what} is in block ${count(height)}, ${depth}` : `${what} has ${depth}`;

@@ -1,5 +1,5 @@
 // Reads the wallets and amounts that people type.
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync, readdirSync, statSync } from 'node:fs';
 import { hexOf } from '../../../client/bytes.js';
 import { parseWallet, shortKeyWarning } from '../../../client/payments/wallets.js';
 import { ignoringErrors } from '../../../common/ignoring-errors.js';
@@ -99,14 +99,20 @@ export function notePracticeWallets(wallets: readonly TypedWallet[], { stderr }:
 /** Says why a name was probably meant as the key file of that name, if it was. */
 export function doubtAboutKeyFile({ text, name, isPractice }: TypedWallet, isPayer = false): string | undefined {
   if (!isPractice) return undefined;
-  const hasPublicFile = isFile(`${text}.pub`);
-  if (!hasPublicFile && !isSecretKeyFile(text)) return undefined;
+  // A name means the same wallet in any case, so the file may be spelt differently.
+  const stems = (ignoringErrors(() => readdirSync('.')) ?? []).map((file) => file.replace(/\.pub$/, ''));
+  const stem = [text, ...stems].find(
+    (one) => one.toLowerCase() === text.toLowerCase() && (isFile(`${one}.pub`) || isSecretKeyFile(one)),
+  );
+  if (stem === undefined) return undefined;
+  const file = printable(stem);
   const doubt = `${name} is a name, and not your key file`;
-  if (isPayer) return `${doubt}: write ./${name}`;
-  return `${doubt}: ${hasPublicFile ? `write ${name}.pub` : `\`minichain balance ./${name}\` shows its public key`}`;
+  if (isPayer) return `${doubt}: write ./${file}`;
+  if (isFile(`${stem}.pub`)) return `${doubt}: write ${file}.pub`;
+  return `${doubt}: \`minichain balance ./${file}\` shows its public key`;
 }
 
-function isSecretKeyFile(path: string): boolean {
+export function isSecretKeyFile(path: string): boolean {
   if (!isFile(path) || statSync(path).size > MAX_KEY_FILE_BYTES) return false;
   return ignoringErrors(() => plainText(readFileSync(path)).includes('PRIVATE KEY')) ?? false;
 }
