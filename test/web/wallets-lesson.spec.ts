@@ -69,7 +69,7 @@ it('the lesson about wallets shows what a real light wallet and real nodes concl
 
   const hide = await watch(page, 5);
   expect(hide.stages[2]).toMatch(
-    /Balance 20 .*up to date .*Eve’s node Its key is \S+ which has 5 coins.*node-1 Nothing/,
+    /Balance 20 .*up to date .*Eve’s node Knows that your phone owns \S+ which has 5 coins.*node-1 Nothing/,
   );
   expect(hide.stages[3]).toContain('Balance 5 −15 to shop');
   expect(hide.ending).toMatch(/kept the balance at 20, .* to 5\. The price: 4 nodes/);

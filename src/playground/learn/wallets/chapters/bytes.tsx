@@ -8,7 +8,7 @@ import type { Chapter, Play, Step } from '../../chapter.js';
 import { isInStep, mineTo } from '../../money/purse.js';
 import { branchOf, liveNode, type LiveNode } from '../../world.js';
 import { chapterOf, guessOf } from '../chapter-parts.js';
-import { pay } from '../pay.js';
+import { onePayment } from '../pay.js';
 import { PhoneStage } from '../phone-picture.jsx';
 import { honest, Phone } from '../phone.js';
 
@@ -33,6 +33,7 @@ function play(): Play {
   const node = liveNode();
   const phone = new Phone('shop', honest(node));
   const sizes = signal<Sizes | undefined>(undefined);
+  const payShop = onePayment(node, practiceWallet('alice'), phone.wallet, PRICE_CENTS);
   let paymentId = '';
   let blockBytes = 0;
 
@@ -40,7 +41,7 @@ function play(): Play {
     text: () => t('light.bytes.fill', { blocks: BLOCKS, texts: TEXTS_PER_BLOCK }),
     button: t('light.bytes.fill.button'),
     async act(ended) {
-      paymentId = await pay(node, practiceWallet('alice'), phone.wallet, PRICE_CENTS);
+      paymentId = await payShop();
       blockBytes = 0;
       for (let i = 0; i < BLOCKS && !ended.aborted; i++) blockBytes += await mineFullBlock(node);
     },

@@ -5,7 +5,7 @@ import { cutOff } from '../../../lab/page/calls.js';
 import { arrange } from '../../arrange.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
 import { handOut, postValid, signSpend, type HeldShare } from '../../money/hand-out.js';
-import { isInStep, mineTo, signAs } from '../../money/purse.js';
+import { isInStep, mineTo, signAs, type Postable } from '../../money/purse.js';
 import { practiceWallet } from '../../../../consensus/coins/wallet.js';
 import { waitUntil } from '../../watched-step.js';
 import { branchOf, heightOf } from '../../world.js';
@@ -22,7 +22,8 @@ function play(): Play {
   const names = { near: near.nodeId, far: far.nodeId };
   const phone = new Phone('shop', honest(near));
   let inputs: readonly HeldShare[] = [];
-  let paymentId: string | undefined;
+  let payment: Postable | undefined;
+  let rival: Postable | undefined;
   /** What the phone showed while it asked only one node. */
   let alone = { n: 0, height: 0 };
 
@@ -41,37 +42,34 @@ function play(): Play {
     button: t('light.cut.buy.button'),
     async act() {
       const outputs = [{ amountCents: PRICE_CENTS, owner: phone.wallet.key }];
-      const payment = await signAs(near, 'eve', { payer: practiceWallet('eve').key, inputs, outputs });
-      if (paymentId === undefined) await postValid(near, payment);
-      paymentId = payment.id;
+      payment ??= await signAs(near, 'eve', { payer: practiceWallet('eve').key, inputs, outputs });
+      await postValid(near, payment);
       await mineTo(near, 'eve', SETTLED);
     },
     waiting: () => t('light.mining'),
-    hasHappened: () => phone.counts(paymentId, SETTLED),
+    hasHappened: () => phone.counts(payment?.id, SETTLED),
   };
-  let isRivalPosted = false;
   const spendAgain: Step = {
-    text: () => t('light.cut.again', { n: phone.confirmationsOf(paymentId) }),
+    text: () => t('light.cut.again', { n: phone.confirmationsOf(payment?.id) }),
     button: t('light.cut.again.button'),
     async act() {
-      const rival = await signSpend(far, 'eve', inputs, { name: 'eve', amountCents: PRICE_CENTS });
-      if (!isRivalPosted) await postValid(far, rival);
-      isRivalPosted = true;
+      rival ??= await signSpend(far, 'eve', inputs, { name: 'eve', amountCents: PRICE_CENTS });
+      await postValid(far, rival);
       await mineTo(far, far.nodeId, Math.max(1, phone.height + 1 - (await branchOf(far)).height));
     },
     waiting: () => t('light.mining'),
-    hasHappened: async () => heightOf(far) > phone.height && phone.counts(paymentId),
+    hasHappened: async () => heightOf(far) > phone.height && phone.counts(payment?.id),
   };
   const askAnother: Step = {
     text: () => t('light.cut.ask', names),
     guess: guessOf('cut.ask'),
     button: t('light.cut.ask.button', names),
     act() {
-      alone = { n: phone.confirmationsOf(paymentId), height: phone.height };
+      alone = { n: phone.confirmationsOf(payment?.id), height: phone.height };
       phone.alsoAsk(honest(far));
       return Promise.resolve();
     },
-    hasHappened: () => phone.hasUndone(paymentId),
+    hasHappened: () => phone.hasUndone(payment?.id),
   };
 
   return {

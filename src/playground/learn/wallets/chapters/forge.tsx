@@ -48,6 +48,8 @@ function play(): Play {
     button: t('light.forge.send.button'),
     async act() {
       if (forged === undefined) return;
+      // Somebody else may have mined meanwhile.
+      if (await phone.hasUndone(forged.payment.id)) throw new Error(t('money.paying.unexpected'));
       believedCents = phone.balanceCents;
       const verdicts = [
         await askEveryNode(t('light.forge.payment'), postableOf(forged.payment)),
@@ -56,7 +58,7 @@ function play(): Play {
       attempts.value = verdicts;
       for (const attempt of verdicts) checkAnswer(attempt, NO_SUCH_OUTPUT);
     },
-    hasHappened: () => phone.counts(forged?.payment.id),
+    hasHappened: () => phone.look(),
   };
   const overtake: Step = {
     text: () => t('light.forge.overtake'),

@@ -5,11 +5,11 @@ import { practiceWallet } from '../../../../consensus/coins/wallet.js';
 import { amountText } from '../../../../page/model/amount.js';
 import { rich, t } from '../../../../page/model/format.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
-import { balanceAt, isInStep } from '../../money/purse.js';
+import { balanceAt, isInStep, mineTo } from '../../money/purse.js';
 import { heightOf, liveNode, liveNodes, namesOf } from '../../world.js';
 import { chapterOf, guessOf } from '../chapter-parts.js';
 import { hidingNode } from '../lying-node.js';
-import { payAndMine } from '../pay.js';
+import { onePayment } from '../pay.js';
 import { AskedName, PhoneStage } from '../phone-picture.jsx';
 import { EVES_NODE, honest, Phone, walletNodeOf } from '../phone.js';
 
@@ -25,6 +25,8 @@ function play(): Play {
   const phone = new Phone('you', [EVES_NODE, hidingNode(walletNodeOf(node), hidden)]);
   /** The balance that a full node finds for the phone's key. */
   const trueCents = signal(0);
+  const payGift = onePayment(node, practiceWallet('alice'), phone.wallet, GIFT_CENTS);
+  const payShop = onePayment(node, phone.wallet, practiceWallet('shop'), PRICE_CENTS);
   let giftId: string | undefined;
   let purchaseId: string | undefined;
   let believedCents = 0;
@@ -39,7 +41,8 @@ function play(): Play {
     text: () => t('light.hide.receive'),
     button: t('light.receive', { amount: amountText(GIFT_CENTS) }),
     async act() {
-      giftId = await payAndMine(node, practiceWallet('alice'), phone.wallet, GIFT_CENTS);
+      giftId = await payGift();
+      await mineTo(node, node.nodeId);
     },
     hasHappened: isUpToDate,
   };
@@ -48,8 +51,9 @@ function play(): Play {
     guess: guessOf('hide.spend'),
     button: t('light.hide.spend.button'),
     async act() {
-      purchaseId = await payAndMine(node, phone.wallet, practiceWallet('shop'), PRICE_CENTS);
+      purchaseId = await payShop();
       hidden.add(purchaseId);
+      await mineTo(node, node.nodeId);
     },
     hasHappened: isUpToDate,
   };
@@ -80,7 +84,7 @@ function play(): Play {
       t('light.end.checks'),
       t('light.end.trusts'),
     ],
-    more: () => <p>{rich('light.end.own', { command: <code>minichain wallet watch</code> })}</p>,
+    more: () => <p>{rich('light.end.own', { command: <code>./minichain wallet watch alice</code> })}</p>,
   };
 }
 

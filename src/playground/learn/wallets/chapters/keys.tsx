@@ -8,7 +8,7 @@ import { isInStep, mineTo, randomWallet, signAs } from '../../money/purse.js';
 import { askEveryNode, checkAnswer, Verdicts, type Attempt } from '../../money/verdicts.jsx';
 import { liveNode } from '../../world.js';
 import { chapterOf, guessOf } from '../chapter-parts.js';
-import { payAndMine } from '../pay.js';
+import { onePayment } from '../pay.js';
 import { PhoneStage, type Secret } from '../phone-picture.jsx';
 import { honest, Phone } from '../phone.js';
 
@@ -28,6 +28,8 @@ function play(): Play {
   const eve = practiceWallet('eve');
   const secret = signal<Secret>('none');
   const attempts = signal<readonly Attempt[]>([]);
+  const payGift = onePayment(node, practiceWallet('alice'), phone.wallet, GIFT_CENTS);
+  const payShop = onePayment(node, phone.wallet, practiceWallet('shop'), PRICE_CENTS);
   let giftId = '';
   let purchaseId: string | undefined;
 
@@ -50,7 +52,8 @@ function play(): Play {
     text: () => t('light.keys.receive'),
     button: t('light.receive', { amount: amountText(GIFT_CENTS) }),
     async act() {
-      giftId = await payAndMine(node, practiceWallet('alice'), phone.wallet, GIFT_CENTS);
+      giftId = await payGift();
+      await mineTo(node, node.nodeId);
     },
     hasHappened: async () => (await isInStep(node)) && phone.counts(giftId),
   };
@@ -83,7 +86,8 @@ function play(): Play {
     async act() {
       secret.value = 'kept';
       attempts.value = [];
-      purchaseId = await payAndMine(node, phone.wallet, practiceWallet('shop'), PRICE_CENTS);
+      purchaseId = await payShop();
+      await mineTo(node, node.nodeId);
     },
     hasHappened: async () => (await isInStep(node)) && phone.counts(purchaseId),
   };
