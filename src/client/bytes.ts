@@ -1,8 +1,19 @@
 import { ignoringErrors } from '../common/ignoring-errors.js';
 
+const LAST_DECIMAL_DIGIT = '9'.charCodeAt(0);
+
 /** @param hex an even number of hex digits. */
 export function bytesOfHex(hex: string): Uint8Array {
-  return new Uint8Array(hex.length >> 1).map((_, at) => Number.parseInt(hex.slice(2 * at, 2 * at + 2), 16));
+  const bytes = new Uint8Array(hex.length >> 1);
+  for (let at = 0; at < bytes.length; at++) bytes[at] = 16 * digitAt(hex, 2 * at) + digitAt(hex, 2 * at + 1);
+  return bytes;
+}
+
+/** Several times faster than `parseInt`, which matters for a chain of headers. */
+function digitAt(hex: string, at: number): number {
+  const code = hex.charCodeAt(at);
+  // The low four bits are the value of a decimal digit, and 1 to 6 for the letters a to f in either case.
+  return (code & 15) + (code > LAST_DECIMAL_DIGIT ? 9 : 0);
 }
 
 export function hexOf(bytes: Uint8Array): string {
