@@ -2,6 +2,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openBrowser } from './browser.js';
 import { firstStep, play } from './chapters.js';
+import { openLesson } from './lesson-menu.js';
 import { link, startOnOwnChain, type OwnChain } from './own-chain.js';
 import { visitForTest } from './visit-for-test.js';
 
@@ -91,7 +92,7 @@ it('a chapter stops with its miners when the lab is changed, and when another ta
   await other.getByRole('button', { name: /^Fork/ }).click();
   await other.getByRole('dialog').getByRole('button', { name: 'Keep it' }).click();
   expect(await cluster.lab(1)).toMatchObject({ groups: null, owner: { isDisturbed: false } });
-  await other.locator('.lessons').getByRole('link', { name: 'Blocks' }).click();
+  await openLesson(other, 'Blocks');
   await firstStep(other);
   await page.getByText('a lesson in another tab uses the network now').waitFor();
 

@@ -5,6 +5,7 @@ import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit, type VisitOptions } from './browser.js';
 import { button, selectNode, station, wire } from './lab-controls.js';
+import { openLesson } from './lesson-menu.js';
 
 const PHONE = { width: 390, height: 844 };
 const GRAFANA = 'http://localhost:3000';
@@ -198,7 +199,7 @@ describe('the top bar', () => {
       await close();
       await api.waitFor({ state: 'detached' });
     }
-    await page.getByRole('link', { name: 'Blocks', exact: true }).click();
+    await openLesson(page, 'Blocks');
     await waitFor('the first chapter opens', () => page.url().endsWith('?learn=1'));
     await page.locator('.learn').waitFor();
   });

@@ -70,7 +70,7 @@ it('takes the language from the URL, then the switch, then the browser, and fall
   await page.goto(`${node.url}/?sheet&lang=es`);
   await page.getByText(readLanguage('es')['sheet.owner.ask']!).waitFor();
   await page.goto(node.url);
-  await page.getByRole('link', { name: 'Geld', exact: true }).waitFor();
+  await page.getByRole('button', { name: 'Lektionen', exact: true }).waitFor();
   expect([await page.getAttribute('html', 'lang'), faults]).toEqual(['de', []]);
   await page.context().close();
 });

@@ -6,6 +6,7 @@ import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
 import { play } from './chapters.js';
 import { checkChapter, SAMPLE_CHAPTERS } from './first-lesson.js';
+import { openLesson } from './lesson-menu.js';
 import { FIRST_LESSON } from './summaries.js';
 import { visitForTest } from './visit-for-test.js';
 
@@ -36,9 +37,9 @@ describe('the chapters of the guided mode', () => {
     await page.getByRole('button', { name: 'Play with coins' }).click();
     await expect.poll(losses, { timeout: 30_000 }).toEqual(settings);
     await page.getByRole('button', { name: 'Keep it' }).click();
-    await page.locator('.lessons').getByRole('link', { name: 'Money' }).click();
+    await openLesson(page, 'Money');
     await page.locator('.learn').getByRole('button', { name: 'Keep it' }).click();
-    await page.locator('.lessons').getByRole('link', { name: 'Blocks' }).click();
+    await openLesson(page, 'Blocks');
     await page.locator('.loss-question').waitFor();
     expect(writes).toEqual([]);
 
@@ -54,6 +55,8 @@ describe('the chapters of the guided mode', () => {
     await page.locator('.app:not(.detail)').waitFor();
     await page.getByRole('link', { name: 'Close' }).click();
     await page.getByRole('heading', { name: 'Lab' }).waitFor();
+    await page.getByRole('button', { name: 'Lessons' }).click();
+    await page.getByRole('link', { name: '1. Blocks 45 min 1 of 10 chapters' }).waitFor();
     await waitFor('the nodes mine as configured', async () => (await cluster.lab(2)).mining.hashRate === 0);
     await page.context().close();
   });

@@ -9,6 +9,7 @@ import { waitFor } from '../support/wait.js';
 import { openBrowser } from './browser.js';
 import { forwardTo } from './forward.js';
 import { button, selectNode, station } from './lab-controls.js';
+import { openLesson } from './lesson-menu.js';
 import { resetLab } from './reset-lab.js';
 import { visitForTest } from './visit-for-test.js';
 import { expectBalances, POLL, result, submit } from './wallets.js';
@@ -135,7 +136,7 @@ it('edits the past, saves a proof and starts a lesson without its node', async (
   await page.locator('a[download$=".json"]').first().click();
   expect((await saved).suggestedFilename()).toMatch(/\.proof\.json$/);
 
-  await page.locator('.lessons a').first().click();
+  await openLesson(page, 'Blocks');
   await button(page, 'End it and go on').click();
   await page.getByText('Started node-1, which had not been running.').waitFor();
   await page.locator('.learn .task').waitFor();

@@ -6,6 +6,7 @@ import type { Browser, FrameLocator } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { listLanguages, readLanguage } from '../../src/page/language/language-folder.js';
 import { openBrowser, visit } from './browser.js';
+import { openLesson } from './lesson-menu.js';
 import { TAB_FILE } from './tab.js';
 
 interface Host {
@@ -67,7 +68,7 @@ describe('minichain.html in a preview or on a strict host', () => {
     const frame = await openAt({ sandbox: 'allow-scripts allow-forms', policy }, 'en');
     await frame.getByRole('button', { name: 'Post to node-1' }).click();
     await frame.getByText(/^All 3 nodes agree on block [1-9]/).waitFor();
-    await frame.getByRole('link', { name: 'Blocks', exact: true }).click();
+    await openLesson(frame, 'Blocks');
     await frame.getByRole('heading', { name: '1 A block' }).waitFor();
   });
 });

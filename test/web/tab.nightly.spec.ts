@@ -14,6 +14,7 @@ import { waitFor } from '../support/wait.js';
 import { openBrowser, type Visit } from './browser.js';
 import { play } from './chapters.js';
 import { button } from './lab-controls.js';
+import { openLesson } from './lesson-menu.js';
 import { ageingScript, missingIn } from './old-browser.js';
 import { BROKEN_GERMAN, BROKEN_TEXT, FIRST_LESSON, MONEY_LESSON } from './summaries.js';
 import { copyWith, partOf, Tab, TAB_FILE, visitFile } from './tab.js';
@@ -62,7 +63,7 @@ it('minichain.html runs on a static host under a sub-path, and saves a proof tha
   await download.saveAs(proof);
   expect(await run(['verify', proof])).toMatchObject({ code: 0, out: expect.stringContaining(text) as unknown });
 
-  await page.getByRole('link', { name: 'Blocks', exact: true }).click();
+  await openLesson(page, 'Blocks');
   await page.getByRole('heading', { name: '1 A block' }).waitFor();
   expect(page.url().replace(/#.*/, '')).toBe(`${file}?learn=1`);
   expect(requested).toEqual([path]);

@@ -200,7 +200,7 @@ describe('minichain.html, opened from the disk', () => {
     const { key, tip, height } = await one.status();
     await page.getByText(`All 3 nodes agree on block ${height}.`).waitFor();
     await page.getByLabel('Language').selectOption('Deutsch');
-    await page.getByRole('link', { name: 'Geld', exact: true }).waitFor();
+    await page.getByRole('button', { name: 'Lektionen', exact: true }).waitFor();
     await page.getByText('In diesem Tab laufen echte Knoten.').waitFor();
     await page.locator(`[data-key="${tip}"]`).first().waitFor();
     expect(await page.getByText('All 3 nodes agree').count()).toBe(0);

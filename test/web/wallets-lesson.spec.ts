@@ -5,6 +5,7 @@ import { ClusterProcess } from '../support/cluster-process.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit } from './browser.js';
 import { play } from './chapters.js';
+import { openLesson } from './lesson-menu.js';
 import { begins, link } from './own-chain.js';
 import { Tab } from './tab.js';
 
@@ -77,7 +78,7 @@ it('the lesson about wallets shows what a real light wallet and real nodes concl
 
 it('the phone believes invented coins in minichain.html too, and its nodes do not', async () => {
   const { page } = await Tab.open(browser, { reducedMotion: 'reduce' });
-  await page.locator('.offers').getByRole('link', { name: 'Wallets' }).click();
+  await openLesson(page, 'Wallets');
   await page.locator('.learn .task').waitFor({ timeout: 120_000 });
   await checkInventedCoins(page);
 }, 300_000);

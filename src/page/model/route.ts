@@ -16,6 +16,7 @@ export const FIRST_MONEY_CHAPTER = 11;
 export const FIRST_RULES_CHAPTER = 15;
 export const FIRST_NETWORK_CHAPTER = 18;
 export const FIRST_WALLETS_CHAPTER = 22;
+export const LAST_CHAPTER = 26;
 
 const ownRoute = signal<Route>({ name: 'overview' });
 export const route: ReadonlySignal<Route> = ownRoute;

@@ -1,6 +1,6 @@
 import { effect } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { totalOf } from '../../common/chain-words/contents.js';
 import { t } from '../model/format.js';
 import { blocks, home } from '../model/network.js';
@@ -62,8 +62,8 @@ function hasText({ block, state }: BlockBox): boolean {
   return (totalOf(block) > 0 || hasReward) && state !== 'orphan';
 }
 
-/** The block tree. It follows the tip until the user pans. */
-export function TreeWindow(): JSX.Element {
+/** The block tree. It follows the tip until the user pans. Its children appear in its frame. */
+export function TreeWindow({ children }: { readonly children?: ComponentChildren }): JSX.Element {
   const ref = useRef<HTMLDivElement>(null);
   const [focused, setFocused] = useState<string | undefined>();
   const [isDragging, setDragging] = useState(false);
@@ -245,6 +245,7 @@ export function TreeWindow(): JSX.Element {
           </g>
         </svg>
       </div>
+      {children}
       <div class="tools">
         {!isFollowing.value && (
           <button type="button" onClick={followTip}>

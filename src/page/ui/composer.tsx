@@ -33,6 +33,15 @@ export function aboutNode(nodeId: string, message: string): string {
   return nodeId === chosenNode.peek()?.nodeId ? message : `${nodeId}: ${message}`;
 }
 
+export const ENTRY_FIELD = 'entry';
+
+/** Selects the form's text, so that the user can type over it, or post it with Enter. */
+export function focusEntry(): void {
+  const field = document.querySelector<HTMLInputElement>(`#${ENTRY_FIELD}`);
+  field?.focus();
+  field?.select();
+}
+
 export function Composer({ hasTitle }: { readonly hasTitle: boolean }): JSX.Element {
   const text = draft.value ?? t('post.draft');
   const [error, setError] = useState('');
@@ -70,10 +79,10 @@ export function Composer({ hasTitle }: { readonly hasTitle: boolean }): JSX.Elem
   return (
     <form class="composer" onSubmit={onSubmit} aria-label={t('post.title')}>
       {hasTitle && <h2>{t('post.title')}</h2>}
-      <label for="entry">{t(isPracticeChain.value ? 'post.label.practice' : 'post.label')}</label>
+      <label for={ENTRY_FIELD}>{t(isPracticeChain.value ? 'post.label.practice' : 'post.label')}</label>
       <div class="row">
         <input
-          id="entry"
+          id={ENTRY_FIELD}
           value={text}
           onInput={(event) => (draft.value = event.currentTarget.value)}
           dir="auto"

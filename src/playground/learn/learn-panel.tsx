@@ -25,6 +25,7 @@ import type { Course, Guess, Story } from './chapter.js';
 import { FIRST_COURSE } from './course.jsx';
 import { answerOrder, markAt, type Mark } from './guesses.js';
 import { acceptLosses, begin, end, guess, lesson, placeOf, press, showPicture, type Lesson } from './lesson.js';
+import { markFinished } from './progress.js';
 import { troubleOf } from './trouble.js';
 import { WithBadges } from './with-badges.jsx';
 import './learn.css';
@@ -138,6 +139,9 @@ function Played({ now }: { readonly now: Lesson }): JSX.Element {
   const heading = useRef<HTMLHeadingElement>(null);
   // Focus the heading, so that keyboard users continue from here.
   useEffect(() => heading.current!.focus({ preventScroll: true }), []);
+  useEffect(() => {
+    if (phase === 'over') markFinished(course.firstNumber + number - 1);
+  }, [course, number, phase]);
   return (
     <>
       <h2 ref={heading} tabIndex={-1}>

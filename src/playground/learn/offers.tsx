@@ -5,26 +5,10 @@ import { loadTexts } from '../../page/language/language.jsx';
 import { t } from '../../page/model/format.js';
 import { finalBlock } from '../../page/model/network.js';
 import { servingNode } from '../../page/model/node-states.js';
-import {
-  chapterNumber,
-  FIRST_MONEY_CHAPTER,
-  FIRST_NETWORK_CHAPTER,
-  FIRST_RULES_CHAPTER,
-  FIRST_WALLETS_CHAPTER,
-  learn,
-  learnHref,
-} from '../../page/model/route.js';
-import { withinPage } from '../../page/ui/top-bar.jsx';
+import { chapterNumber } from '../../page/model/route.js';
 import { currentChain, lastKnownChain } from '../lab/page/lab.js';
+import { LessonMenu } from './lesson-menu.jsx';
 import { isSandbox } from './own-chains.js';
-
-const LESSONS = [
-  { name: () => t('top.blocks'), firstChapter: 1 },
-  { name: () => t('top.money'), firstChapter: FIRST_MONEY_CHAPTER },
-  { name: () => t('top.rules'), firstChapter: FIRST_RULES_CHAPTER },
-  { name: () => t('top.net'), firstChapter: FIRST_NETWORK_CHAPTER },
-  { name: () => t('top.wallets'), firstChapter: FIRST_WALLETS_CHAPTER },
-];
 
 type Sandbox = typeof import('./money/sandbox.jsx').SANDBOX;
 
@@ -43,18 +27,7 @@ export function Offers(): JSX.Element {
   const mayPlay = finalBlock.value === undefined && servingNode.value?.status?.class !== true;
   return (
     <div class="offers">
-      <div class="lessons">
-        <span id="lessons">{t('top.lessons')}</span>
-        <ul aria-labelledby="lessons">
-          {LESSONS.map(({ name, firstChapter }) => (
-            <li key={firstChapter}>
-              <a class="button" href={learnHref(firstChapter)} onClick={withinPage(() => learn(firstChapter))}>
-                {name()}
-              </a>
-            </li>
-          ))}
-        </ul>
-      </div>
+      <LessonMenu />
       {mayPlay && <PlayButton />}
     </div>
   );
