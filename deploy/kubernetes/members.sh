@@ -1,6 +1,6 @@
 #!/bin/sh
 # Creates and edits the member list in the ConfigMap minichain-members, and updates the pods. Needs only kubectl.
-# See docs/kubernetes.md.
+# See docs/log/kubernetes.md.
 set -eu
 
 usage() {

@@ -461,7 +461,7 @@ tests:
             exp_annotations:
               summary: The chain of node-1 lost a block that its witness had signed
               description: The witness key has stopped signing. Find out which chain is correct, then continue with a new key.
-              runbook: docs/alerts.md#minichainwitnessalarm
+              runbook: docs/log/alerts.md#minichainwitnessalarm
 
   - name: reports a block that waits for votes, except on a syncing node
     interval: 5s
@@ -489,7 +489,7 @@ tests:
             exp_annotations:
               summary: Blocks of node-1 are not becoming final
               description: A block has waited more than 2 minutes for enough members to vote. Until they do, a reorganisation can still move its entries.
-              runbook: docs/alerts.md#minichainnotfinal
+              runbook: docs/log/alerts.md#minichainnotfinal
 
   - name: reports a member that any node cannot reach for more than 5 minutes
     interval: 5s
@@ -514,7 +514,7 @@ tests:
             exp_annotations:
               summary: Member bolt cannot be reached
               description: A node has heard nothing from the member for more than 5 minutes. If more members go missing, blocks may stop becoming final.
-              runbook: docs/alerts.md#minichainmembermissing
+              runbook: docs/log/alerts.md#minichainmembermissing
 
   - name: reports a proposer rule that stays off, but not one that comes back
     interval: 5s
@@ -538,7 +538,7 @@ tests:
             exp_annotations:
               summary: The proposer rule is off on node-1
               description: For 15 minutes, chain work has chosen the blocks that members vote for. Final blocks are safe, but any peer can delay or misdate entries.
-              runbook: docs/alerts.md#minichainproposerruleoff
+              runbook: docs/log/alerts.md#minichainproposerruleoff
 
   - name: reports a split log on one node and a full disk on another
     interval: 5s
@@ -563,7 +563,7 @@ tests:
             exp_annotations:
               summary: node-1 has seen two conflicting final blocks
               description: The node casts no votes and serves no proofs until the members have chosen one branch.
-              runbook: docs/alerts.md#minichainlogsplit
+              runbook: docs/log/alerts.md#minichainlogsplit
       - eval_time: 3m
         alertname: MinichainFinalityObstacle
         exp_alerts: []
@@ -579,7 +579,7 @@ tests:
             exp_annotations:
               summary: 'Finality on node-2 is blocked: disk'
               description: For 2 minutes, this obstacle has prevented blocks from becoming final on the node, or prevented its member from voting.
-              runbook: docs/alerts.md#minichainfinalityobstacle
+              runbook: docs/log/alerts.md#minichainfinalityobstacle
 
   - name: reports a member that signed two conflicting votes
     interval: 5s
@@ -603,7 +603,7 @@ tests:
             exp_annotations:
               summary: node-1 has proof that a member broke the rules
               description: A member signed conflicting votes, or two final blocks conflict. The operators must decide whom to trust.
-              runbook: docs/alerts.md#minichainmembersalarm
+              runbook: docs/log/alerts.md#minichainmembersalarm
 
   - name: ignores a new node whose sync receives nothing for 90 s
     interval: 5s
@@ -849,7 +849,7 @@ tests:
             exp_annotations:
               summary: The oldest entry of node-1 has waited 2m 30s for a block
               description: Entries arrive faster than they become final, or the log has stopped. A backlog exists only on this node's disk.
-              runbook: docs/alerts.md#minichainbacklogslow
+              runbook: docs/log/alerts.md#minichainbacklogslow
       - eval_time: 4m
         alertname: MinichainBacklogSlow
         exp_alerts: []
@@ -1393,7 +1393,7 @@ tests:
             exp_annotations:
               summary: Entries cannot become final on node-1
               description: For 2 minutes, the node has lacked a quorum of voting members, or entries have waited while nothing became final.
-              runbook: docs/alerts.md#minichainlogstopped
+              runbook: docs/log/alerts.md#minichainlogstopped
       - eval_time: 4m
         alertname: MinichainMemberNotVoting
         exp_alerts: []
@@ -1407,7 +1407,7 @@ tests:
             exp_annotations:
               summary: Member bolt is reachable but does not vote
               description: For 5 minutes, the member has responded but could not vote. The log can survive one failure fewer.
-              runbook: docs/alerts.md#minichainmembernotvoting
+              runbook: docs/log/alerts.md#minichainmembernotvoting
 
   - name: reports a lasting health warning, but not a brief one
     interval: 1m
@@ -1458,7 +1458,7 @@ tests:
             exp_annotations:
               summary: node-1 refuses private records
               description: The folder node.private_dir is missing, was replaced or refuses writes, and senders may drop their records. `minichain status` gives the cause.
-              runbook: docs/alerts.md#minichainprivatedirunusable
+              runbook: docs/log/alerts.md#minichainprivatedirunusable
       - eval_time: 4m
         alertname: MinichainPrivateDirUnusable
         exp_alerts: []
@@ -1489,7 +1489,7 @@ tests:
             exp_annotations:
               summary: node-2 refused a batch of records (permanent)
               description: The node refused a batch within the last 10 minutes, and the sender may have dropped its records. The node's log names the sender and the reason.
-              runbook: docs/alerts.md#minichainbatchesrefused
+              runbook: docs/log/alerts.md#minichainbatchesrefused
       - eval_time: 3m
         alertname: MinichainBatchesRefused
         exp_alerts:
@@ -1502,7 +1502,7 @@ tests:
             exp_annotations:
               summary: node-1 refused a batch of records (temporary)
               description: The node refused a batch within the last 10 minutes, and the sender may have dropped its records. The node's log names the sender and the reason.
-              runbook: docs/alerts.md#minichainbatchesrefused
+              runbook: docs/log/alerts.md#minichainbatchesrefused
           - exp_labels:
               severity: warning
               job: minichain
@@ -1512,7 +1512,7 @@ tests:
             exp_annotations:
               summary: node-2 refused a batch of records (permanent)
               description: The node refused a batch within the last 10 minutes, and the sender may have dropped its records. The node's log names the sender and the reason.
-              runbook: docs/alerts.md#minichainbatchesrefused
+              runbook: docs/log/alerts.md#minichainbatchesrefused
       - eval_time: 13m
         alertname: MinichainBatchesRefused
         exp_alerts: []

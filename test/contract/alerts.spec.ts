@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { loadAlerts } from '../support/dashboard-queries.js';
 import { PromQuery } from '../support/promql.js';
 
-const RUNBOOK = 'docs/alerts.md';
+const RUNBOOKS = ['docs/alerts.md', 'docs/log/alerts.md'];
 
 interface RuleTests {
   readonly rule_files: readonly string[];
@@ -38,15 +38,17 @@ describe.each(alerts.map((rule) => [rule.alert, rule] as const))('%s', (alert, {
     expect(['critical', 'warning']).toContain(labels['severity']);
     expect(annotations['summary']).toMatch(/\S{3}/);
     expect(annotations['description']).toMatch(/^[A-Z\d].{20,}[.]$/);
-    expect(annotations['runbook']).toBe(`${RUNBOOK}#${alert.toLowerCase()}`);
+    expect(RUNBOOKS.map((page) => `${page}#${alert.toLowerCase()}`)).toContain(annotations['runbook']);
   });
 
-  it('has one section in the runbook', () => {
-    expect(
-      readFileSync(RUNBOOK, 'utf8')
+  it('has one section, in the runbook that it links to', () => {
+    const sections = RUNBOOKS.flatMap((page) =>
+      readFileSync(page, 'utf8')
         .split('\n')
-        .filter((line) => /^#+ /.test(line) && line.endsWith(` ${alert}`)),
-    ).toHaveLength(1);
+        .filter((line) => /^#+ /.test(line) && line.endsWith(` ${alert}`))
+        .map(() => `${page}#${alert.toLowerCase()}`),
+    );
+    expect(sections).toEqual([annotations['runbook']]);
   });
 
   it('has a test case in which it fires and one in which it does not', () => {

@@ -27,7 +27,7 @@ const TIMEOUT_MS = 120_000;
 
 const fences = [
   ...fencesOf(PAGE),
-  ...['docs/operations.md', 'docs/tls.md', 'docs/backup.md']
+  ...['docs/log/operations.md', 'docs/tls.md', 'docs/backup.md']
     .flatMap((page) => fencesOf(page))
     .filter(({ text }) => text.includes('/etc/minichain')),
   ...fencesOf('docs/log/member-changes.md'),

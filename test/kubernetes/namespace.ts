@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { fencesOf } from '../support/manual.js';
 
-const MANUAL = 'docs/kubernetes.md';
+const PAGES = ['docs/kubernetes.md', 'docs/log/kubernetes.md'];
 const COMMAND_TIMEOUT_MS = 8 * 60_000;
 
 /** The image under test. The cluster must have it, or be able to pull it. */
@@ -67,8 +67,10 @@ export class Namespace {
 
   /** Runs the only shell block of the manual that contains `text`, and returns its output. */
   follow(text: string): Promise<string> {
-    const blocks = fencesOf(MANUAL).filter((fence) => fence.language === 'sh' && fence.text.includes(text));
-    if (blocks.length !== 1) throw new Error(`${MANUAL} has ${blocks.length} blocks with "${text}", 1 expected`);
+    const blocks = PAGES.flatMap((page) => fencesOf(page)).filter(
+      (fence) => fence.language === 'sh' && fence.text.includes(text),
+    );
+    if (blocks.length !== 1) throw new Error(`the manual has ${blocks.length} blocks with "${text}", 1 expected`);
     return this.shell(blocks[0]!.text);
   }
 

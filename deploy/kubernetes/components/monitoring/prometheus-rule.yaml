@@ -69,7 +69,7 @@ spec:
           annotations:
             summary: '{{ $labels.node }} refuses private records'
             description: The folder node.private_dir is missing, was replaced or refuses writes, and senders may drop their records. `minichain status` gives the cause.
-            runbook: docs/alerts.md#minichainprivatedirunusable
+            runbook: docs/log/alerts.md#minichainprivatedirunusable
 
         # Temporary refusals count too, because some senders retry only once.
         - alert: MinichainBatchesRefused
@@ -82,7 +82,7 @@ spec:
           annotations:
             summary: '{{ $labels.node }} refused a batch of records ({{ $labels.kind }})'
             description: The node refused a batch within the last 10 minutes, and the sender may have dropped its records. The node's log names the sender and the reason.
-            runbook: docs/alerts.md#minichainbatchesrefused
+            runbook: docs/log/alerts.md#minichainbatchesrefused
 
         - alert: MinichainNoPeers
           # A node that knows no peer addresses is meant to run alone.
@@ -165,7 +165,7 @@ spec:
           annotations:
             summary: The chain of {{ $labels.node }} lost a block that its witness had signed
             description: The witness key has stopped signing. Find out which chain is correct, then continue with a new key.
-            runbook: docs/alerts.md#minichainwitnessalarm
+            runbook: docs/log/alerts.md#minichainwitnessalarm
 
         # Syncing nodes are excluded, because they fetch blocks that became final long ago. So are nodes whose final
         # height rises, because blocks from an outage are old when their turn comes.
@@ -180,7 +180,7 @@ spec:
           annotations:
             summary: Blocks of {{ $labels.node }} are not becoming final
             description: A block has waited more than 2 minutes for enough members to vote. Until they do, a reorganisation can still move its entries.
-            runbook: docs/alerts.md#minichainnotfinal
+            runbook: docs/log/alerts.md#minichainnotfinal
 
         # Unlike MinichainNotFinal, this fires before anybody writes.
         - alert: MinichainLogStopped
@@ -191,7 +191,7 @@ spec:
           annotations:
             summary: Entries cannot become final on {{ $labels.node }}
             description: For 2 minutes, the node has lacked a quorum of voting members, or entries have waited while nothing became final.
-            runbook: docs/alerts.md#minichainlogstopped
+            runbook: docs/log/alerts.md#minichainlogstopped
 
         - alert: MinichainLogSplit
           expr: minichain_finality_obstacle{reason="contradiction"} == 1
@@ -200,7 +200,7 @@ spec:
           annotations:
             summary: '{{ $labels.node }} has seen two conflicting final blocks'
             description: The node casts no votes and serves no proofs until the members have chosen one branch.
-            runbook: docs/alerts.md#minichainlogsplit
+            runbook: docs/log/alerts.md#minichainlogsplit
 
         - alert: MinichainFinalityObstacle
           expr: minichain_finality_obstacle{reason!="contradiction"} == 1 unless on (job, instance) minichain_sync_active == 1
@@ -210,7 +210,7 @@ spec:
           annotations:
             summary: 'Finality on {{ $labels.node }} is blocked: {{ $labels.reason }}'
             description: For 2 minutes, this obstacle has prevented blocks from becoming final on the node, or prevented its member from voting.
-            runbook: docs/alerts.md#minichainfinalityobstacle
+            runbook: docs/log/alerts.md#minichainfinalityobstacle
 
         - alert: MinichainMemberNotVoting
           expr: max by (job, member) (minichain_member_state{state=~"cannot-vote|behind|other-list"}) == 1
@@ -220,7 +220,7 @@ spec:
           annotations:
             summary: Member {{ $labels.member }} is reachable but does not vote
             description: For 5 minutes, the member has responded but could not vote. The log can survive one failure fewer.
-            runbook: docs/alerts.md#minichainmembernotvoting
+            runbook: docs/log/alerts.md#minichainmembernotvoting
 
         - alert: MinichainMemberMissing
           expr: max by (job, member) (minichain_member_missing) == 1
@@ -230,7 +230,7 @@ spec:
           annotations:
             summary: Member {{ $labels.member }} cannot be reached
             description: A node has heard nothing from the member for more than 5 minutes. If more members go missing, blocks may stop becoming final.
-            runbook: docs/alerts.md#minichainmembermissing
+            runbook: docs/log/alerts.md#minichainmembermissing
 
         # The rule may be off for a while during an upgrade, and for ten minutes before the member list enters the log.
         - alert: MinichainProposerRuleOff
@@ -241,7 +241,7 @@ spec:
           annotations:
             summary: The proposer rule is off on {{ $labels.node }}
             description: For 15 minutes, chain work has chosen the blocks that members vote for. Final blocks are safe, but any peer can delay or misdate entries.
-            runbook: docs/alerts.md#minichainproposerruleoff
+            runbook: docs/log/alerts.md#minichainproposerruleoff
 
         - alert: MinichainMembersAlarm
           expr: minichain_members_alarms > 0
@@ -250,7 +250,7 @@ spec:
           annotations:
             summary: '{{ $labels.node }} has proof that a member broke the rules'
             description: A member signed conflicting votes, or two final blocks conflict. The operators must decide whom to trust.
-            runbook: docs/alerts.md#minichainmembersalarm
+            runbook: docs/log/alerts.md#minichainmembersalarm
 
         # A sync that receives nothing ends within seconds, and the next starts up to a minute later. Scrapes rarely catch
         # such a sync in progress, so failed syncs are counted too.
@@ -277,7 +277,7 @@ spec:
           annotations:
             summary: The oldest entry of {{ $labels.node }} has waited {{ $value | humanizeDuration }} for a block
             description: Entries arrive faster than they become final, or the log has stopped. A backlog exists only on this node's disk.
-            runbook: docs/alerts.md#minichainbacklogslow
+            runbook: docs/log/alerts.md#minichainbacklogslow
 
         - alert: MinichainMempoolNearFull
           expr: |

@@ -1,4 +1,4 @@
-# A new network whose pods are members: their votes make blocks final. See "Members" in docs/kubernetes.md.
+# A new network whose pods are members: their votes make blocks final. See "Members" in docs/log/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
