@@ -103,7 +103,7 @@ function watchBlocks(net: SimNetwork, node: Node): void {
 }
 
 /**
- * Returns a list that grows with each new proposer. One known weakness does not count (docs/security.md): an honest
+ * Returns a list that grows with each new proposer. One known weakness does not count (docs/log/security.md): an honest
  * proposer loses the role if it lacks a block that the other members wait for.
  */
 function watchRole(network: SimMemberMesh, { isBusy }: Fault): string[] {
