@@ -129,8 +129,20 @@ describe.skipIf(need.isMissing)(`the commands in the manual${need.note}`, () => 
     await expect.poll(winners, { timeout: 240_000 }).toBe(3);
   });
 
-  it('succeed in the TypeScript examples of docs/client.md, run in order', async () => {
-    const programs = fencesOf('docs/client.md').filter(({ language }) => language === 'ts');
+  const clientExamples = fencesOf('docs/client.md').filter(({ language }) => language === 'ts');
+  const needsCoins = ({ text }: { text: string }): boolean => text.includes('Cents');
+
+  it('pay and watch a wallet in the TypeScript examples of docs/client.md', async () => {
+    const target = await startLikeNpm(join(directory.path, 'client-coins'), ['--coins']);
+    const [pay, watch] = clientExamples.filter(needsCoins).map(({ text }) => onCluster(text, target));
+    for (const program of [`${pay}console.log(totalCents);`, `${watch}console.log(balanceCents);`]) {
+      const command = `${shellQuote(process.execPath)} --input-type=module-typescript - <<'END'\n${program}\nEND`;
+      expect((await run(command, resolve('.'), target)).text).toMatch(/^250$/m);
+    }
+  });
+
+  it('succeed in the other TypeScript examples of docs/client.md, run in order', async () => {
+    const programs = clientExamples.filter((example) => !needsCoins(example));
     // Omit the lab request, because a partition would block the other examples.
     const text = onCluster(programs.map((fence) => fence.text).join('')).replace(/^.*POST \/lab.*\n/m, '');
     const inPlace = text.replace("'outbox'", JSON.stringify(join(directory.path, 'outbox')));
