@@ -125,6 +125,29 @@ it('one change swaps a member, replaces a key and declares the old one stolen, a
   expect(members('bolt').warnings.join()).toContain('it is not in the list');
 });
 
+it('entries go straight to a proposer whose earlier node is still running with a retired key', async () => {
+  await found(THREE);
+  const successors = THREE.map((name) => `${name}-2`);
+  // Every key is replaced in turn, because any member may end up as the proposer.
+  for (const [at, successor] of successors.entries()) {
+    const replaced = THREE.slice(0, at + 1);
+    const file = replaced.map(ended).join('') + lines(...successors.slice(0, at + 1), ...THREE.slice(at + 1));
+    await add(successor, file, THREE);
+    await net.meshed();
+    give(file, ...THREE, ...successors);
+    await net.inVersion(at + 2);
+  }
+  await postUntilFinal(...successors, ...THREE);
+  await net.pass(10_000);
+
+  const proposer = `${members('acme-2').proposerRule.proposer}-2`;
+  const writer = successors.find((node) => node !== proposer)!;
+  const origins: (string | undefined)[] = [];
+  net.node(proposer).mempool.events.on('added', ({ origin }) => origins.push(origin));
+  await postUntilFinal(writer);
+  expect(origins).toEqual([writer]);
+});
+
 it('members that are gone, or never started, are removed together', async () => {
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
   const five = [...THREE, 'dora', 'erin'];

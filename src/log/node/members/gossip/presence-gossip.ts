@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type { Hash } from '../../../../consensus/codec.js';
 import { isSignedBy } from '../../../../consensus/ed25519.js';
+import type { MemberKey } from '../../../consensus/membership/version.js';
 import { presenceBytes } from '../../../consensus/membership/vote.js';
 import type { Clock } from '../../../../node/base/common/time/clock.js';
 import { RateLimiter } from '../../../../node/base/common/limits/token-bucket.js';
@@ -35,7 +36,8 @@ export interface PresenceGossipDeps {
 export class PresenceGossip {
   readonly #deps: PresenceGossipDeps;
   readonly #relays = new RateLimiter(RELAYS_PER_SECOND);
-  readonly #members = new WeakMap<Peer, string>();
+  /** Holds keys instead of names, because a member's earlier node may stay connected after its key is retired. */
+  readonly #keys = new WeakMap<Peer, MemberKey>();
   /** The monotonic time until which each follower's report of overdue entries counts. */
   readonly #overdueUntilMs = new WeakMap<Peer, number>();
   #sent: MemberState | undefined;
@@ -45,9 +47,10 @@ export class PresenceGossip {
     this.#deps = deps;
   }
 
-  /** Returns the member whose presence message has named the peer as its node. */
+  /** Returns the member whose current key has named the peer as its node in a presence message. */
   memberOf(peer: Peer): string | undefined {
-    return this.#members.get(peer);
+    const key = this.#keys.get(peer);
+    return key && this.#deps.membership.voters.voterOf(key);
   }
 
   /** Sends a presence message, if this node has a member. */
@@ -128,7 +131,7 @@ export class PresenceGossip {
     if (!isSignedBy(presenceBytes(genesis, signed.state), signed.key, signed.signature)) {
       throw new WireError('wrong-proof', `a presence message that ${member} has not signed`);
     }
-    if (isDirect) this.#members.set(peer, member);
+    if (isDirect) this.#keys.set(peer, key);
     membership.presence.noteState(key, state, isDirect);
     // Linked peers get it too. Their link may be silently broken, and nothing else would repair the loss.
     const others = [...peers()].filter((other) => other !== peer);
