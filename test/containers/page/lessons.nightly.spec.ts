@@ -18,18 +18,18 @@ describeWithEngine('the page under Compose', () => {
 
     await project.run('docker compose kill lab');
     await page.getByText(/^All 3 nodes agree on block \d+\.$/).waitFor();
-    await page.getByRole('button', { name: 'Back to my chain' }).waitFor();
+    const genesisOf = async (node: 'node1' | 'node3'): Promise<string> =>
+      (await project.get<{ genesis: string }>(node, '/status')).genesis;
+    const sandbox = await genesisOf('node1');
     await project.run('docker compose restart node3');
-    await page.getByText('node-3 is on another chain').waitFor();
-    await shown(START_LAB);
-    expect(await project.run('docker compose logs node1')).toContain('node-3 is on another chain');
-    expect(await project.run('docker compose exec -T node1 minichain lab 2>&1')).toContain(
-      'node-3 is on another chain',
-    );
-    expect(await page.getByText('the branch with the most work wins').count()).toBe(0);
-    await project.run(START_LAB);
-    await page.getByText('node-3 is on another chain').waitFor({ state: 'detached' });
+    await expect.poll(() => genesisOf('node3')).toBe(sandbox);
     await page.getByText(/^All 3 nodes agree on block \d+\.$/).waitFor();
+    await page.getByRole('button', { name: 'Back to my chain' }).click();
+    await shown(START_LAB);
+    await project.run(START_LAB);
+    await page.getByRole('button', { name: 'Play with coins' }).waitFor();
+    await expect.poll(() => genesisOf('node3')).not.toBe(sandbox);
+    await page.getByText('Three nodes, connected. Nothing mined yet.').waitFor();
 
     await project.run('docker compose kill lab node2');
     await page.goto(`${project.url('node1')}/?learn=money`);
