@@ -14,6 +14,7 @@ import { deal, grow, type Scenario, type Stage } from './scenario.js';
 const STEPS = 50;
 const LARGEST_LIMIT = 3;
 const AGREEMENT_MS = 240_000;
+const MAX_LATENCY_MS = 800;
 
 /** What a node demands of the number of entries in a block. */
 interface Demands {
@@ -31,8 +32,8 @@ class Referee {
   readonly #counts = new Map<string, number>();
   /** The node that acknowledged each entry and payment. */
   readonly acknowledged = new Map<Hash, string>();
-  /** The sides of all silent partitions so far. A peer that is cut off in that way looks like one that stalls. */
-  readonly silentSides: (readonly string[])[] = [];
+  /** The last time at which each pair of nodes was seen to be separated by a silent partition. */
+  readonly #silentAtMs = new Map<string, number>();
 
   constructor(private readonly net: SimNetwork) {
     net.startWatchers.push((node) => this.#watch(node));
@@ -73,6 +74,26 @@ class Referee {
     }
   }
 
+  /** Call this before anything that may end a silent partition. */
+  noteSilentLinks(): void {
+    const { clock, dead, net: links, nodes } = this.net;
+    if (!links.isSilent) return;
+    // The partition also hides that a node has stopped.
+    const names = [...nodes.map(nameOf), ...dead];
+    for (const one of names) {
+      for (const other of names) {
+        if (!links.isLinked(one, other)) this.#silentAtMs.set(`${one} ${other}`, clock.monotonicMs());
+      }
+    }
+  }
+
+  /** A peer behind a silent partition looks like one that stalls, until a round trip after the partition has ended. */
+  #isSilenced(name: string, peer: string): boolean {
+    this.noteSilentLinks();
+    const silentAtMs = this.#silentAtMs.get(`${name} ${peer}`) ?? -Infinity;
+    return this.net.clock.monotonicMs() <= silentAtMs + 2 * MAX_LATENCY_MS;
+  }
+
   #watch(node: Node): void {
     const { net } = this;
     this.#demands.delete(nameOf(node));
@@ -88,8 +109,7 @@ class Referee {
       net.count(`blocks refused as too ${isBreakAway ? 'small' : 'large'}`);
     });
     node.peers.events.on('penalised', ({ nodeId, code }) => {
-      const wasCutOff = this.silentSides.some((side) => side.includes(nameOf(node)) && !side.includes(nodeId));
-      if (code === 'stalling' && wasCutOff) return;
+      if (code === 'stalling' && this.#isSilenced(nameOf(node), nodeId)) return;
       net.violations.push(`${nameOf(node)} has penalised ${nodeId} for ${code}`);
     });
   }
@@ -179,12 +199,6 @@ async function postAndMine(turn: Turn, maxBlocks = 3): Promise<void> {
   }
 }
 
-function partitionSilently({ net, dice, names, referee }: Turn): void {
-  const sides = deal(dice, names, 2);
-  referee.silentSides.push(...sides);
-  net.partitionSilently(...sides);
-}
-
 function endNode({ net, dice, node }: Turn): Promise<void> | undefined {
   if (net.dead.length > 0) return undefined;
   return dice.next() < 0.5 ? net.kill(nameOf(node)) : net.stop(nameOf(node));
@@ -219,9 +233,9 @@ const ACTS: readonly (readonly [weight: number, act: (turn: Turn) => unknown])[]
   [4, backdate],
   [6, (turn) => turn.referee.setLimit(strictest(turn), undefined)],
   [4, ({ net, dice, names }) => net.partition(...deal(dice, names, 2))],
-  [2, partitionSilently],
+  [2, ({ net, dice, names }) => net.partitionSilently(...deal(dice, names, 2))],
   [9, ({ net }) => net.heal()],
-  [4, ({ net, dice }) => net.setConditions({ latencyMs: [1, 1 + dice.below(800)] })],
+  [4, ({ net, dice }) => net.setConditions({ latencyMs: [1, 1 + dice.below(MAX_LATENCY_MS)] })],
   [5, endNode],
   [6, (turn) => restartNode(turn, true)],
   [5, (turn) => restartNode(turn, false)],
@@ -242,6 +256,7 @@ export const limits: Scenario = {
       await dice.pick(WEIGHTED_ACTS)({ ...stage, referee, node: dice.pick(net.nodes), step });
       // The short pauses let a limit change while blocks and headers are on their way.
       await net.pass(dice.below(dice.pick([50, 1_000, 15_000])));
+      referee.noteSilentLinks();
       for (const node of net.nodes) {
         referee.checkChoice(node);
         referee.checkNothingLost(node);
