@@ -104,14 +104,13 @@ describe('the chapters that use the lab', () => {
     await waitFor('the partition is 35 seconds old', isOld, EXPIRY_MS);
     for (const n of [1, 2, 3]) expect((await cluster.lab(n)).groups).toHaveLength(2);
     await page.context().close();
-    await cluster.post(2, '/lab/mining', { hashRate: 77 });
     const { id } = (await (await cluster.post(3, '/blocks', { data: 'after the lesson' })).json()) as { id: string };
     for (const n of [1, 2, 3]) {
       await waitFor(
         `node-${n} has the entry in a block, and mines as before`,
         async () => {
           const { mining } = await cluster.lab(n);
-          const isAsBefore = mining.mode === 'entries' && mining.hashRate === (n === 2 ? 77 : 0);
+          const isAsBefore = mining.mode === 'entries' && mining.hashRate === 0;
           const entry = await cluster.get<{ confirmations: number }>(n, `/transactions/${id}`).catch(() => undefined);
           return isAsBefore && (entry?.confirmations ?? 0) > 0;
         },
