@@ -110,10 +110,17 @@ async function shutDown(nemesis: Nemesis, leaving: Member): Promise<void> {
     const final = new Set(blocks.slice(0, finalHeight + 1).flatMap(({ entries }) => entries.map(({ id }) => id)));
     const missing = recording.acknowledged.find(({ node, id }) => node === leaving.name && !final.has(id));
     if (missing === undefined) return true;
-    const state = await Promise.all(['/status', '/peers', '/members'].map((path) => leaving.getText(path)));
-    throw new Error([`"${missing.data}" is not final`, ...state, leaving.node.output.slice(-4000)].join('\n'));
+    const states = await Promise.all([leaving, ...cluster.members].map((member) => describeNode(member, missing.id)));
+    throw new Error([`"${missing.data}" is not final`, ...states].join('\n'));
   });
   await leaving.kill();
+}
+
+/** Shows whether an entry has reached this node, and what could hold it up there. */
+async function describeNode(member: Member, entryId: string): Promise<string> {
+  const paths = [`/transactions/${entryId}`, '/health/ready', '/peers', '/members'];
+  const replies = await Promise.all(paths.map(async (path) => String((await member.request(path))?.body)));
+  return [`${member.name}:`, ...replies, member.node.output.slice(-4000)].join('\n');
 }
 
 export const MEMBER_CHANGES: readonly MemberChange[] = [add, remove, rekey];
