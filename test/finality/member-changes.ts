@@ -5,6 +5,7 @@ import { readChain } from './end-state.js';
 import type { Member } from './member.js';
 import { missingWorkOf } from './missing-work.js';
 import type { MemberChange, Nemesis, PreparedChange } from './nemesis.js';
+import type { Acknowledgement } from './recording.js';
 
 const POSTS_BETWEEN_COPIES = 3;
 
@@ -105,14 +106,20 @@ async function shutDown(nemesis: Nemesis, leaving: Member): Promise<void> {
   // The node may hold the rest of a list that got no response. That rest becomes final before this last post.
   await nemesis.until(`${leaving.name} acknowledges a last post`, () => workload.postOnce(leaving));
   const observer = nemesis.random.pick(cluster.members);
-  await nemesis.until(`the entries of ${leaving.name} are final on ${observer.name}`, async () => {
-    const { blocks, finalHeight } = await readChain(observer);
-    const final = new Set(blocks.slice(0, finalHeight + 1).flatMap(({ entries }) => entries.map(({ id }) => id)));
-    const missing = recording.acknowledged.find(({ node, id }) => node === leaving.name && !final.has(id));
-    if (missing === undefined) return true;
-    const states = await Promise.all([leaving, ...cluster.members].map((member) => describeNode(member, missing.id)));
-    throw new Error([`"${missing.data}" is not final`, ...states].join('\n'));
-  });
+  let missing: Acknowledgement | undefined;
+  try {
+    await nemesis.until(`the entries of ${leaving.name} are final on ${observer.name}`, async () => {
+      const { blocks, finalHeight } = await readChain(observer);
+      const final = new Set(blocks.slice(0, finalHeight + 1).flatMap(({ entries }) => entries.map(({ id }) => id)));
+      missing = recording.acknowledged.find(({ node, id }) => node === leaving.name && !final.has(id));
+      return missing === undefined;
+    });
+  } catch (error) {
+    if (missing === undefined) throw error;
+    const { id, data } = missing;
+    const states = await Promise.all([leaving, ...cluster.members].map((member) => describeNode(member, id)));
+    throw new Error([`"${data}" is not final`, ...states].join('\n'), { cause: error });
+  }
   await leaving.kill();
 }
 
