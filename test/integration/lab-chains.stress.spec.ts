@@ -66,10 +66,7 @@ it('rejects an unknown chain with a list of the known ones, and rejects a switch
 });
 
 it('if a node cannot start on a chain, all nodes switch back and the log explains why', async () => {
-  await waitFor('the change is over', async () => {
-    const lab = await cluster.lab(1);
-    return lab.chains!.every(({ isStarting }) => !isStarting);
-  });
+  await cluster.onChain(({ name }) => name === made.name);
   const chainDirectory = join(directory.path, 'chains', 'broken');
   mkdirSync(chainDirectory);
   writeFileSync(join(chainDirectory, 'chain.toml'), '[network]\nname = "broken"\n');

@@ -39,11 +39,7 @@ it('runs a new chain on a sparse network without a hub, and returns to the full 
   const ownTip = await cluster.mine(1, 2);
   await cluster.agree(ownTip, 1, 2, 3);
   await cluster.post(1, '/lab/new-chain', { outbound: 2 });
-  const hasStarted = async (): Promise<boolean | undefined> =>
-    (await cluster.lab(1)).chains?.some(
-      ({ outbound, isCurrent, isStarting }) => outbound === 2 && isCurrent && !isStarting,
-    );
-  await waitFor('the sparse chain has started', hasStarted, START_MS);
+  await cluster.onChain(({ outbound }) => outbound === 2);
 
   const { added } = (await (await cluster.post(1, '/lab/add', { count: 6 })).json()) as LabView;
   expect(added!.map(({ via }) => via)).toEqual(['node-3', 'node-4', 'node-5', 'node-6', 'node-7', 'node-8']);

@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ClusterChain } from '../../src/playground/lab/in-node/cluster-port.js';
 import type { LabView } from '../../src/playground/lab/in-node/lab-schemas.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { freePort, freeRow, ROW_LENGTH } from './free-port.js';
@@ -172,6 +173,16 @@ export class ClusterProcess {
       },
       90_000,
     );
+  }
+
+  /**
+   * Waits until a change to a matching chain is over. Before that, one node may respond while another is still down,
+   * and the cluster refuses the next change.
+   */
+  async onChain(isWanted: (chain: ClusterChain) => boolean): Promise<void> {
+    const hasStarted = async (): Promise<boolean | undefined> =>
+      (await this.lab(1)).chains?.some((chain) => chain.isCurrent && !chain.isStarting && isWanted(chain));
+    await waitFor('all nodes run on the expected chain', hasStarted, 90_000);
   }
 
   /** Waits until node `n` has exactly `others` peers. */

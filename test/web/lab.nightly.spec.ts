@@ -163,6 +163,7 @@ describe('a cluster that changes its chain', () => {
       const names = await blockNames(page);
       return names.length === 1 && names[0] === 'Block 0, genesis; node-1, node-2 and node-3 are here';
     });
+    await cluster.onChain(({ isFirst }) => !isFirst);
     await cluster.post(1, `/lab/chains/${first.name}`);
     await page.getByText(`All 3 nodes agree on block ${height}.`).waitFor();
     await page.locator(`[data-key="${tip}"]`).waitFor();

@@ -2,7 +2,6 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { freePort } from '../support/free-port.js';
-import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
 import { play } from './chapters.js';
 import { checkChapter, SAMPLE_CHAPTERS } from './first-lesson.js';
@@ -57,7 +56,8 @@ describe('the chapters of the guided mode', () => {
     await page.getByRole('heading', { name: 'Lab' }).waitFor();
     await page.getByRole('button', { name: 'Lessons' }).click();
     await page.getByRole('link', { name: '1. Blocks 45 min 1 of 10 chapters' }).waitFor();
-    await waitFor('the nodes mine as configured', async () => (await cluster.lab(2)).mining.hashRate === 0);
+    await cluster.onChain(({ isFirst }) => isFirst);
+    expect((await cluster.lab(2)).mining.hashRate).toBe(0);
     await page.context().close();
   });
 

@@ -4,7 +4,6 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { Status } from '../../src/client/answers.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
-import { waitFor } from '../support/wait.js';
 import { openBrowser } from './browser.js';
 import { begins, link } from './own-chain.js';
 import { visitForTest } from './visit-for-test.js';
@@ -65,9 +64,7 @@ it("runs twelve nodes, and gives the reader's nodes and chain back when the less
   await link(page, 'Close').click();
   // Those changes are the reader's, so they last until the reader leaves the chain.
   await page.locator('.chain-notice').getByRole('button', { name: 'Back to my chain' }).click();
-  const isBack = async (): Promise<boolean | undefined> =>
-    (await cluster.lab(1)).chains?.some(({ isFirst, isCurrent, isStarting }) => isFirst && isCurrent && !isStarting);
-  await waitFor("the nodes are on the reader's chain", isBack, SWITCH_MS);
+  await cluster.onChain(({ isFirst }) => isFirst);
   await page.getByText('All 3 nodes agree on block 2.').waitFor();
   for (const n of [1, 2, 3]) {
     const lab = await cluster.lab(n);

@@ -47,7 +47,8 @@ describe('the page through a forwarded port', () => {
     const { page } = await visitForTest(browser, forward.url, { path: '?learn=1' });
     expect(await play(page, 1)).toMatch(/You guessed right: every node\./);
     await page.getByRole('link', { name: 'Close' }).click();
-    await waitFor('the nodes mine as configured', async () => (await cluster.lab(2)).mining.hashRate === 0);
+    await cluster.onChain(({ isFirst }) => isFirst);
+    expect((await cluster.lab(2)).mining.hashRate).toBe(0);
   });
 
   it('shows that another node is down, and that it is back', async () => {

@@ -5,10 +5,7 @@ import { expect } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
-import { waitFor } from '../support/wait.js';
 import { firstStep } from './chapters.js';
-
-const SWITCH_MS = 90_000;
 
 /** Waits until the chapter with this number on the panel offers its first step. */
 export async function begins(page: Page, number: number): Promise<void> {
@@ -43,11 +40,7 @@ export async function startOnOwnChain({ mayGrow = false } = {}): Promise<OwnChai
   const own = await status();
 
   async function waitUntilBack(): Promise<void> {
-    const isBack = async (): Promise<boolean | undefined> =>
-      (await cluster.lab(1)).chains?.some(
-        (chain) => chain.name === own.network && chain.isCurrent && !chain.isStarting,
-      );
-    await waitFor("the nodes are on the reader's chain", isBack, SWITCH_MS);
+    await cluster.onChain(({ name }) => name === own.network);
     expect((await status()).tip).toBe(own.tip);
   }
 

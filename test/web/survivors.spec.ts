@@ -141,6 +141,7 @@ it('edits the past, saves a proof and starts a lesson without its node', async (
   await page.getByText('Started node-1, which had not been running.').waitFor();
   await page.locator('.learn .task').waitFor();
   await page.getByRole('link', { name: 'Close' }).click();
+  await cluster.onChain(({ isFirst }) => isFirst);
   await headline(page, new RegExp(`^All 3 nodes agree on block ${height}`));
 });
 
