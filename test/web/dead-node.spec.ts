@@ -5,6 +5,7 @@ import { converged, NodeProcess } from '../support/node-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 import { blockNames, openBrowser, visit } from './browser.js';
+import { waitUntilFollowed } from './lab-controls.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 import { visitForTest } from './visit-for-test.js';
 
@@ -28,6 +29,7 @@ describe('a page whose node dies', () => {
     await one.submit('before');
     await one.post('/mine', {});
     await page.getByText('All 3 nodes agree on block 1.').waitFor();
+    await waitUntilFollowed(page, 2, 3);
 
     await one.kill('SIGKILL');
     await page.getByText('node-1 is down').waitFor();
@@ -62,6 +64,7 @@ describe('a page whose node dies', () => {
     await waitFor('node-1 has two peers', async () => (await one.get<Status>('/status')).peers.connected === 2);
     const { page } = await visitForTest(browser, one.url);
     await page.getByText('All 4 nodes agree').waitFor();
+    await waitUntilFollowed(page, 2, 3);
 
     await one.kill('SIGKILL');
     await page.getByText(/^All 3 nodes agree on block \d+\. node-1 is down\.$/).waitFor();

@@ -36,3 +36,9 @@ export async function waitForLastNode(page: Page): Promise<void> {
   await selectNode(page, 3);
   await button(page, 'Pause mining: node-3').waitFor();
 }
+
+/** Waits until the page follows these nodes itself. The headline does not show that, because it also counts peers. */
+export async function waitUntilFollowed(page: Page, ...nodes: readonly number[]): Promise<void> {
+  for (const n of nodes)
+    await page.locator('.composer option', { hasText: `node-${n}` }).waitFor({ state: 'attached' });
+}

@@ -8,6 +8,7 @@ import { startPrivateNode, TOKENS } from '../support/private-node.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { blockNames, openBrowser, visit } from './browser.js';
+import { waitUntilFollowed } from './lab-controls.js';
 import { startThreeNodes } from './three-nodes.js';
 
 const READ_QUESTION = /shows its chain only with a token/;
@@ -49,8 +50,7 @@ it("asks for the token of the class's own node while the page uses another one",
   const { page } = await visit(browser, network.nodes[0]);
   const reveal = page.getByRole('button', { name: 'Show the join code' });
   await reveal.waitFor();
-  await page.locator('.composer option', { hasText: 'node-2' }).waitFor({ state: 'attached' });
-  await page.locator('.composer option', { hasText: 'node-3' }).waitFor({ state: 'attached' });
+  await waitUntilFollowed(page, 2, 3);
   // Only the serving node can supply the dialog's code.
   await reveal.click();
   await page.getByRole('dialog').getByRole('button', { name: 'Cancel' }).click();
