@@ -4,8 +4,10 @@ import { ClusterProcess } from '../support/cluster-process.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit, type VisitOptions } from './browser.js';
+import { firstStep } from './chapters.js';
 import { button, selectNode, station, wire } from './lab-controls.js';
 import { openLesson } from './lesson-menu.js';
+import { visitForTest } from './visit-for-test.js';
 
 const PHONE = { width: 390, height: 844 };
 const GRAFANA = 'http://localhost:3000';
@@ -26,9 +28,7 @@ afterAll(async () => {
 });
 
 async function open(options?: VisitOptions): Promise<Page> {
-  const { page } = await visit(browser, { url: cluster.url(1) }, { reducedMotion: 'reduce', ...options });
-  onTestFinished(() => page.context().close());
-  return page;
+  return (await visitForTest(browser, cluster.url(1), { reducedMotion: 'reduce', ...options })).page;
 }
 
 const boxesOf = (elements: Locator): Promise<DOMRect[]> =>
@@ -184,6 +184,8 @@ describe('the top bar', () => {
     ['one row in a lesson on a phone', '?lang=de&learn=2', PHONE, 1],
   ])('has %s', async (_name, path, viewport, rows) => {
     const page = await open({ path, viewport });
+    // A lesson restarts the nodes, which must be over before the next test.
+    if (path.includes('learn=')) await firstStep(page);
     await page.locator('.whose').waitFor({ state: 'attached' });
     const [bar] = await boxesOf(page.locator('.top-bar'));
     expect(bar?.height).toBeLessThanOrEqual(rows * 40 + 14);

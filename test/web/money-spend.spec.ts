@@ -1,14 +1,15 @@
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import type { StoredBlock } from '../../src/client/answers.js';
 import { MinichainClient } from '../../src/client/minichain-client.js';
 import { formatAmount } from '../../src/consensus/coins/amount.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { seriousFaults } from './axe.js';
-import { openBrowser, visit, type Visit, type VisitOptions } from './browser.js';
+import { openBrowser, type Visit, type VisitOptions } from './browser.js';
 import { play } from './chapters.js';
 import { MONEY_LESSON } from './summaries.js';
+import { visitForTest } from './visit-for-test.js';
 
 const PHONE = { width: 390, height: 844 };
 const WAIT_MS = 60_000;
@@ -165,12 +166,12 @@ it.each([
 
 async function open(chapter: number, options: VisitOptions): Promise<Visit> {
   const path = `?learn=${chapter}`;
-  const opened = await visit(
-    browser,
-    { url: cluster.url(1) },
-    { path, bypassCSP: true, reducedMotion: 'reduce', ...options },
-  );
-  onTestFinished(() => opened.page.context().close());
+  const opened = await visitForTest(browser, cluster.url(1), {
+    path,
+    bypassCSP: true,
+    reducedMotion: 'reduce',
+    ...options,
+  });
   await opened.page.locator('.learn .task button.primary').waitFor();
   // Requests fail while the nodes restart on the lesson's chain.
   opened.faults.length = 0;
