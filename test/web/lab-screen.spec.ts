@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished }
 import { ClusterProcess } from '../support/cluster-process.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
-import { openBrowser, visit, type VisitOptions } from './browser.js';
+import { openBrowser, type VisitOptions } from './browser.js';
 import { firstStep } from './chapters.js';
 import { button, selectNode, station, wire } from './lab-controls.js';
 import { openLesson } from './lesson-menu.js';
@@ -137,8 +137,7 @@ describe('nodes with different rules', () => {
       await chain.connected(n, 2);
       await chain.post(n, '/lab/mining', { mode: 'off' });
     }
-    const { page } = await visit(browser, { url: chain.url(1) }, { reducedMotion: 'reduce', bypassCSP: true });
-    onTestFinished(() => page.context().close());
+    const { page } = await visitForTest(browser, chain.url(1), { reducedMotion: 'reduce', bypassCSP: true });
     const choose = async (n: number, label: string): Promise<void> => {
       await selectNode(page, n);
       await page.getByLabel(`Limit of node-${n}`).selectOption({ label });
